@@ -7,6 +7,7 @@ import { coreFlagValues, type Logger, readTextFile } from "@mesolite/runtime";
 import {
   aclsFlag,
   coordinationAddress,
+  reloadingAddress,
   credentialFlag,
   credentialsFlag,
   disabledEndpoints,
@@ -78,6 +79,7 @@ export async function agentOptionsFromFlags(flags: AgentServerFlags, log: Logger
     zookeeper: usesZooKeeper
       ? {
           address: master,
+          latestAddress: reloadingAddress(flags, "master", master, log),
           sessionTimeoutMs: flags.zk_session_timeout,
           security: zookeeperSecurity("agent", flags, log),
         }

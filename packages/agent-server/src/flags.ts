@@ -47,7 +47,7 @@ export const agentFlags = [
     "master",
     "string",
     undefined,
-    "Master to register with: host:port, zk://host1:2181/mesos, or the file:// URL of a file that contains one of these",
+    "Master to register with: host:port, zk://host1:2181/mesos, or the file:// URL of a file that contains one of these. Changes to the ZooKeeper servers in the file apply without a restart",
     { required: true },
   ),
   flag("zk_session_timeout", "duration", "10secs", "ZooKeeper session timeout"),

@@ -8,6 +8,8 @@ export interface ClientOptions {
    * browser, a URL may be relative.
    */
   readonly url: string | readonly string[];
+  /** Called before each request. If it returns another array than before, those URLs replace `url`. An empty array is ignored. */
+  readonly latestUrls?: (() => readonly string[]) | undefined;
   /** For HTTP basic authentication. */
   readonly credential?: { readonly principal: string; readonly secret: string } | undefined;
   /**
@@ -83,7 +85,8 @@ const maxBodyBytes = 400_000_000;
 export class Connection {
   readonly #service: Service;
   readonly #options: ClientOptions;
-  readonly #servers: readonly Server[];
+  #servers: readonly Server[];
+  #latestUrls: readonly string[] | undefined;
   #preferred: Server;
 
   /** @throws TypeError if the list of URLs is empty */
@@ -126,6 +129,7 @@ export class Connection {
     read: (response: OpenResponse) => Promise<T>,
   ): Promise<T> {
     const target = withQuery(path, options.query);
+    this.#updateServers();
     const preferred = this.#preferred;
     // Reject paths that would address the wrong resource. For example, `/v2/apps/../groups` resolves to `/v2/groups`, and a
     // DELETE with an empty group ID would delete the root group.
@@ -158,6 +162,17 @@ export class Connection {
     }
     // Prefer an error that a server returned, such as "no leader", because it explains more than a refused connection.
     throw errors.find(({ status }) => status !== 0) ?? errors[0];
+  }
+
+  #updateServers(): void {
+    const urls = this.#options.latestUrls?.();
+    if (urls === this.#latestUrls) return;
+    this.#latestUrls = urls;
+    const servers = urls?.map(parseServer) ?? [];
+    const [first] = servers;
+    if (!first) return;
+    this.#servers = servers;
+    this.#preferred = servers.find(({ url }) => url === this.#preferred.url) ?? first;
   }
 
   async #followRedirects(first: Server, method: Method, target: string, options: RequestOptions): Promise<OpenResponse> {

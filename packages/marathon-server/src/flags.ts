@@ -13,9 +13,15 @@ export const marathonFlags = [
   flag("logging_level", "string", undefined, "Minimum severity to log: error, warn, info or debug"),
 
   // Mesos
-  flag("master", "string", undefined, "Mesos master to register with: host:port, http://host:port or zk://host1:2181/mesos", {
-    required: true,
-  }),
+  flag(
+    "master",
+    "string",
+    undefined,
+    "Mesos master to register with: host:port, http://host:port, zk://host1:2181/mesos, or the file:// URL of a file that contains one of these. Changes to the ZooKeeper servers in the file apply without a restart",
+    {
+      required: true,
+    },
+  ),
   flag("framework_name", "string", "marathon", "Framework name under which Marathon registers with Mesos"),
   flag("mesos_role", "string", "*", "Mesos role whose resources Marathon uses"),
   flag("mesos_user", "string", undefined, "User that tasks run as. The default is the user that runs Marathon"),
@@ -145,7 +151,7 @@ export const marathonFlags = [
     "zk",
     "string",
     "zk://localhost:2181/marathon",
-    "ZooKeeper URL for state and leader election. By default, Marathon uses the path /marathon on the ZooKeeper servers of --master. If --master is not a zk:// URL either, Marathon uses the embedded store in --data_dir",
+    "ZooKeeper URL for state and leader election, or a file:// URL of a file that contains it. Changes to the ZooKeeper servers in the file apply without a restart. By default, Marathon uses the path /marathon on the ZooKeeper servers of --master. If --master is not a zk:// URL either, Marathon uses the embedded store in --data_dir",
   ),
   flag("zk_session_timeout", "int", "10000", "ZooKeeper session timeout in milliseconds"),
   ...coreFlagTable(marathonCoreFlags),

@@ -8,6 +8,8 @@ import {
   aclsFlag,
   canOthersRead,
   coordinationAddress,
+  type CoordinationOptions,
+  reloadingAddress,
   credentialsFlag,
   derivedFrom,
   isCoordinationUrl,
@@ -61,10 +63,7 @@ export function marathonOptionsFromFlags(flags: MarathonServerFlags, log: Logger
     httpPort: port,
     https,
     dataDir,
-    zookeeper: zk === undefined ? undefined : { address: zk, ...session },
-    masterZooKeeper: isCoordinationUrl(master)
-      ? { address: coordinationAddress("marathon", "master", master, invalidFlag), ...session }
-      : undefined,
+    ...coordinationOf(flags, zk, session, log),
     core: {
       ...coreConfig(flags, master, `${https?.isOnly ? "https" : "http"}://${hostnameOf(flags)}:${first}`, zk),
       secretKeyId: secrets?.keyId,
@@ -130,9 +129,32 @@ function checkMaster(master: string): void {
 function zookeeperOf(flags: MarathonServerFlags, master: string, log: Logger): string | undefined {
   if (flags.isSet("zk")) return coordinationAddress("marathon", "zk", flags.zk, invalidFlag);
   if (!isCoordinationUrl(master)) return undefined;
-  const derived = `${coordinationAddress("marathon", "master", master, invalidFlag).replace(/^(\w+:\/\/[^/]+).*$/, "$1")}/marathon`;
+  const derived = withMarathonPath(coordinationAddress("marathon", "master", master, invalidFlag));
   log.info(`--zk is not set: using ${withoutCredentials(derived)} for state and leader election, derived from --master`);
   return derived;
+}
+
+function withMarathonPath(address: string): string {
+  return `${address.replace(/^(\w+:\/\/[^/]+).*$/, "$1")}/marathon`;
+}
+
+function coordinationOf(
+  flags: MarathonServerFlags,
+  zk: string | undefined,
+  session: Pick<CoordinationOptions, "sessionTimeoutMs" | "security">,
+  log: Logger,
+): Pick<MarathonOptions, "zookeeper" | "masterZooKeeper"> {
+  const master = isCoordinationUrl(flags.master)
+    ? coordinationAddress("marathon", "master", flags.master, invalidFlag)
+    : undefined;
+  const latestMaster = master === undefined ? undefined : reloadingAddress(flags, "master", master, log);
+  const latestZk = flags.isSet("zk")
+    ? reloadingAddress(flags, "zk", flags.zk, log)
+    : latestMaster && derivedFrom(latestMaster, withMarathonPath);
+  return {
+    zookeeper: zk === undefined ? undefined : { address: zk, latestAddress: latestZk, ...session },
+    masterZooKeeper: master === undefined ? undefined : { address: master, latestAddress: latestMaster, ...session },
+  };
 }
 
 /**

@@ -91,7 +91,7 @@ export const masterFlags = [
     "zk",
     "string",
     undefined,
-    "ZooKeeper URL for leader election and the registry, such as zk://host1:2181,host2:2181/mesos, or a file:// URL of a file that contains it",
+    "ZooKeeper URL for leader election and the registry, such as zk://host1:2181,host2:2181/mesos, or a file:// URL of a file that contains it. Changes to the ZooKeeper servers in the file apply without a restart",
   ),
   flag("zk_session_timeout", "duration", "10secs", "ZooKeeper session timeout"),
   flag(

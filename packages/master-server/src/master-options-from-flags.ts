@@ -4,6 +4,7 @@ import { coreFlagValues, type Logger } from "@mesolite/runtime";
 import {
   aclsFlag,
   coordinationAddress,
+  reloadingAddress,
   credentialsFlag,
   disabledEndpoints,
   domainFlag,
@@ -67,6 +68,7 @@ export async function masterOptionsFromFlags(flags: MasterServerFlags, log: Logg
         ? undefined
         : {
             address: coordinationAddress("master", "zk", zk),
+            latestAddress: reloadingAddress(flags, "zk", zk, log),
             sessionTimeoutMs: flags.zk_session_timeout,
             security: zookeeperSecurity("master", flags, log),
           },

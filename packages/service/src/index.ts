@@ -9,6 +9,7 @@ export { derivedFrom, type Reloading, watchSetting } from "./auth/reloading.ts";
 export { reloadingSecrets } from "./auth/reloading-secrets.ts";
 export { missingEncryption, orStartError, requiresTls } from "./auth/tls.ts";
 export { withoutCredentials } from "./coordination/address.ts";
+export { reloadingAddress } from "./coordination/reloading-address.ts";
 export { coordinationAddress, firstServer, isCoordinationUrl, watchMasters } from "./coordination/backends.ts";
 export type { CoordinationOptions, Coordinator, ReadNodes } from "./coordination/coordinator.ts";
 export { isFromOwnPage, LeaderProxy } from "./coordination/leader-proxy.ts";

@@ -48,7 +48,7 @@ export class ZkSessions {
   /** The daemon's ZooKeeper user, or undefined if it does not authenticate. */
   readonly user: string | undefined;
   readonly sessionTimeoutMs: number;
-  readonly #address: ZooKeeperAddress;
+  #address: ZooKeeperAddress;
   readonly #security: ZkSecurity;
   readonly #log: (message: string) => void;
   readonly #listeners = new Set<(client: ZooKeeper) => void>();
@@ -83,6 +83,17 @@ export class ZkSessions {
 
   get closed(): boolean {
     return this.#closed;
+  }
+
+  /**
+   * Uses the servers in `address` for future connections, and keeps the current session.
+   * @throws StoreError "io" if the address is invalid
+   */
+  useServersOf(address: string): void {
+    const parsed = parseZooKeeperAddress(address);
+    if (!parsed.ok) throw new StoreError("io", parsed.error);
+    this.#address = { ...this.#address, servers: parsed.value.servers };
+    this.#client.setServers(parsed.value.servers);
   }
 
   /** Logs a message about an operation that is being retried. The same message is logged at most once a minute. */

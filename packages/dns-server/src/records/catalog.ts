@@ -63,7 +63,7 @@ export class Catalog {
       this.mesosZone,
       dcosTaskZone(cluster, this.tasks),
       dcosVipZone(virtualServices, () => hasServices() && cluster.isLoaded),
-      zookeeperZone(cluster, settings.zookeeperHosts),
+      zookeeperZone(cluster, () => settings.zookeeperHosts),
     ];
   }
 

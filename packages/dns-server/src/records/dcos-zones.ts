@@ -62,12 +62,13 @@ export function dcosVipZone(services: VirtualServices, isLoaded: () => boolean):
 }
 
 /** `zk-1.zk` to `zk-5.zk`. With fewer than five servers the list repeats, because packages use all five names. */
-export function zookeeperZone(cluster: ClusterTable, zookeeperHosts: readonly string[]): Zone {
+export function zookeeperZone(cluster: ClusterTable, zookeeperHosts: () => readonly string[]): Zone {
   return {
     domain: "zk",
     ...ttls,
     lookup(name): Lookup {
-      const hosts = zookeeperHosts.length > 0 ? zookeeperHosts : cluster.masters.hosts;
+      const configured = zookeeperHosts();
+      const hosts = configured.length > 0 ? configured : cluster.masters.hosts;
       const number = Number(/^zk-([1-9])$/.exec(name)?.[1]);
       if (!(number <= Math.max(5, hosts.length))) return "absent";
       const addresses = cluster.addressesOf(hosts[(number - 1) % hosts.length]);

@@ -3,6 +3,7 @@ import { serviceDomain } from "@mesolite/api";
 import { type Log, readTextFile } from "@mesolite/runtime";
 import {
   coordinationAddress,
+  reloadingAddress,
   credentialFlag,
   isCoordinationUrl,
   makeDir,
@@ -32,6 +33,7 @@ export interface ForwardingSettings {
 
 export interface DnsSettings extends MesosZoneSettings {
   readonly masters: MasterSource;
+  /** Changes when the file of `--master` changes. */
   readonly zookeeperHosts: readonly string[];
   readonly workDir: string | undefined;
   /** Empty if DNS is disabled. */
@@ -102,7 +104,6 @@ export function dnsSettingsOf(flags: DnsFlags, log: Log): DnsSettings {
   if (!config.DNSOn && !config.HTTPOn) throw invalid(inFile("dnsOn and httpOn", "false"), "at least one of them to be true");
   if (flags.work_dir !== undefined) makeDir("dns", "work_dir", flags.work_dir);
   const masters = mastersOf(flags, config, log);
-  const zookeeperServers = /^zk:\/\/(?:[^/]*@)?([^/]*)/.exec(masters.zookeeper?.address ?? "")?.[1]?.split(",") ?? [];
   const resolversOf = (texts: Setting<readonly string[]>): Resolver[] => each(texts, "IP or IP:PORT", parseResolver);
   const addressesOf = (texts: Setting<readonly string[]>): string[] =>
     each(texts, "an IP address", (ip) => (isIP(ip) ? ip : undefined));
@@ -127,12 +128,9 @@ export function dnsSettingsOf(flags: DnsFlags, log: Log): DnsSettings {
   const [httpAddress = ""] = addressesOf({ ...httpIp, value: [httpIp.value] });
   return {
     masters,
-    zookeeperHosts: zookeeperServers.map((server) =>
-      server
-        .trim()
-        .replace(/:\d+$/, "")
-        .replace(/^\[|\]$/g, ""),
-    ),
+    get zookeeperHosts() {
+      return zookeeperHostsOf(masters);
+    },
     workDir: flags.work_dir,
     ips: config.DNSOn ? addressesOf(ips) : [],
     port,
@@ -192,6 +190,17 @@ function readConfig(path: string | undefined, log: Log): MesosDnsConfig {
   return { ...defaultsWithFile, ...parsed.value.config };
 }
 
+function zookeeperHostsOf({ zookeeper }: MasterSource): string[] {
+  const address = zookeeper?.latestAddress?.current ?? zookeeper?.address ?? "";
+  const servers = /^zk:\/\/(?:[^/]*@)?([^/]*)/.exec(address)?.[1]?.split(",") ?? [];
+  return servers.map((server) =>
+    server
+      .trim()
+      .replace(/:\d+$/, "")
+      .replace(/^\[|\]$/g, ""),
+  );
+}
+
 function mastersOf(flags: DnsFlags, config: MesosDnsConfig, log: Log): MasterSource {
   const { master } = flags;
   const flagName = (key: string): string => (master === undefined ? `config=${flags.config}: ${key}` : "master");
@@ -218,6 +227,7 @@ function mastersOf(flags: DnsFlags, config: MesosDnsConfig, log: Log): MasterSou
         ? undefined
         : {
             address: coordinationAddress("dns", flagName("zk"), zk),
+            latestAddress: reloadingAddress(flags, "master", zk, log),
             sessionTimeoutMs: flags.zk_session_timeout,
             security: zookeeperSecurity("dns", flags, log),
           },

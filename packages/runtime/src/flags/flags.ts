@@ -43,6 +43,8 @@ export type FlagValues<Table extends FlagTable> = {
 interface FlagSources<Name extends string> {
   /** Whether the flag was given on the command line or in the environment. */
   isSet(name: Name): boolean;
+  /** Returns the path of the file from which the flag's value was read, if any. */
+  fileOf(name: Name): string | undefined;
   /**
    * Returns what `/flags` shows: the text of every flag that has a value, sorted, under the name that the operator used. A value that
    * was read from a file is shown as the file's path, so that secrets are not exposed.
@@ -69,6 +71,7 @@ interface GivenFlag {
   readonly spelling: string;
   readonly text: string;
   readonly value: FlagValue;
+  readonly file: string | undefined;
 }
 
 export function refuse(exitCode: number, message: string): Extract<FlagsOutcome, { kind: "refused" }> {
@@ -93,7 +96,8 @@ export function finishFlags<Table extends FlagTable>(
     if (!resolved.ok) return refuse(exitCode, `${typedAs}: ${resolved.error}`);
     const parsed = parseFlagValue(spec.type, resolved.value.text);
     if (!parsed.ok) return refuse(exitCode, `${typedAs}: ${parsed.error}`);
-    given.set(spec.name, { spelling, text: resolved.value.fromFile ? text.trim() : resolved.value.text, value: parsed.value });
+    const file = resolved.value.fromFile ? text.trim().replace(/^file:\/\//, "") : undefined;
+    given.set(spec.name, { spelling, text: file === undefined ? resolved.value.text : text.trim(), value: parsed.value, file });
     if (spelling !== spec.name) warnings.push(`${typedAs} is a deprecated name: use --${spec.name}`);
     if (spec.effect === "none yet") warnings.push(`${typedAs} ${ignoredClause(spec)}`);
   }
@@ -102,6 +106,7 @@ export function finishFlags<Table extends FlagTable>(
 
   const flags: FlagSources<string> = {
     isSet: (name) => given.has(name),
+    fileOf: (name) => given.get(name)?.file,
     effective: () => effectiveTexts(specs, given),
     warnings,
   };

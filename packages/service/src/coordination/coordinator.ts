@@ -1,6 +1,7 @@
 import { type Election, EmbeddedGroup, type Membership, type Store, type ZkSecurity } from "@mesolite/coordination";
 import type { Result } from "@mesolite/base";
 import type { LeaderWatch } from "@mesolite/net";
+import type { Reloading } from "../auth/reloading.ts";
 
 /** A daemon's leader election, and the store for the leader's state. */
 export interface Coordinator {
@@ -20,6 +21,8 @@ export type ReadNodes = (below: string) => Promise<ReadonlyMap<string, Uint8Arra
 export interface CoordinationOptions {
   /** A URL whose scheme selects the backend: `zk://user:password@host1:port1,host2:port2/path`. */
   readonly address: string;
+  /** Replaces `address` if the servers can change while the daemon runs. */
+  readonly latestAddress?: Reloading<string> | undefined;
   readonly sessionTimeoutMs: number;
   /** A user name and password, and TLS certificates. */
   readonly security: ZkSecurity;
@@ -45,6 +48,8 @@ export interface CoordinationBackend {
    * flag's name, so it starts with `:` or `=`
    */
   parseAddress(address: string): Result<{ readonly firstHost: string | undefined }>;
+  /** Whether two valid addresses have the same path and credentials. */
+  differsOnlyInServers(a: string, b: string): boolean;
   /** Opens the election and the store. The store must reject writes from a daemon that is not the leader. */
   openCoordinator(options: CoordinationOptions, paths: CoordinationPaths, warn: (message: string) => void): Coordinator;
   /** Follows the leading master without being a candidate. */

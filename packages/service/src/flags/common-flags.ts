@@ -66,7 +66,7 @@ export const marathonClientFlags = [
     "marathon",
     "list",
     "http://127.0.0.1:8080",
-    "URL of Marathon. For high availability, list the URLs of all Marathon instances, separated by commas",
+    "URL of Marathon. For high availability, list the URLs of all Marathon instances, separated by commas. With a file:// URL, the list is read from that file and reloaded when it changes",
   ),
   flag(
     "marathon_credential",

@@ -1,8 +1,9 @@
 import { err, ok } from "@mesolite/base";
 import { openZkStore, readZkTree, ZkElection, ZkMembership, ZkSessions } from "@mesolite/coordination";
 import { parseZooKeeperAddress } from "@mesolite/zookeeper";
+import { watchSetting } from "../../auth/reloading.ts";
 import { withoutCredentials } from "../address.ts";
-import type { CoordinationBackend } from "../coordinator.ts";
+import type { CoordinationBackend, CoordinationOptions } from "../coordinator.ts";
 
 export const zookeeperBackend: CoordinationBackend = {
   scheme: "zk",
@@ -14,8 +15,13 @@ export const zookeeperBackend: CoordinationBackend = {
     return ok({ firstHost: parsed.value.servers[0]?.host });
   },
 
+  differsOnlyInServers(a, b) {
+    const [one, other] = [parseZooKeeperAddress(a), parseZooKeeperAddress(b)];
+    return one.ok && other.ok && one.value.path === other.value.path && one.value.credentials === other.value.credentials;
+  },
+
   openCoordinator(options, { group, label, state }, log) {
-    const sessions = new ZkSessions({ ...options, log });
+    const { sessions, close } = openSessions(options, log);
     const at = (below: string): string =>
       below === "" ? sessions.path : `${sessions.path === "/" ? "" : sessions.path}/${below}`;
     const election = new ZkElection({ sessions, group: at(group), label });
@@ -24,16 +30,26 @@ export const zookeeperBackend: CoordinationBackend = {
       membership: new ZkMembership({ sessions, group: at(group) }),
       openStore: () => openZkStore({ sessions, root: at(state), fence: () => election.electionNode() }),
       readNodes: (below) => readZkTree(sessions, at(below)),
-      close: () => sessions.close(),
+      close,
     };
   },
 
   watchMasters(options, log) {
-    const sessions = new ZkSessions({ ...options, log });
+    const { sessions, close } = openSessions(options, log);
     const membership = new ZkMembership({ sessions });
-    return { watchLeader: (...listeners) => membership.watchLeader(...listeners), close: () => sessions.close() };
+    return { watchLeader: (...listeners) => membership.watchLeader(...listeners), close };
   },
 };
+
+function openSessions({ latestAddress, ...options }: CoordinationOptions, log: (message: string) => void) {
+  const sessions = new ZkSessions({ ...options, address: latestAddress?.current ?? options.address, log });
+  const stopWatching = latestAddress && watchSetting(latestAddress, (address) => sessions.useServersOf(address));
+  const close = (): Promise<void> => {
+    stopWatching?.();
+    return sessions.close();
+  };
+  return { sessions, close };
+}
 
 /**
  * Returns the error message for a ZooKeeper address that has no path. If the address also lacks `zk://`, it is probably the
