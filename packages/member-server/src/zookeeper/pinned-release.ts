@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { mkdir } from "node:fs/promises";
 import { basename, join, resolve } from "node:path";
-import { updateFile } from "./server-files.ts";
+import { writeIfChanged } from "../machine/machine-files.ts";
 
 export interface PinnedJar {
   readonly name: string;
@@ -80,7 +80,7 @@ export async function fetchJars(jars: readonly PinnedJar[], repository: string, 
     });
     const actual = createHash("sha256").update(jar).digest("hex");
     if (actual !== sha256) throw new Error(`The SHA-256 checksum of ${url} is ${actual}, but must be ${sha256}. ${remedy}`);
-    await updateFile(join(directory, name), jar);
+    await writeIfChanged(join(directory, name), jar);
   }
 }
 

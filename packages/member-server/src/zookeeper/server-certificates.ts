@@ -1,7 +1,8 @@
 import { X509Certificate } from "node:crypto";
 import { makeCertificate } from "@mesolite/net/make-certificates";
 import type { ClusterKeys, MachineConfig } from "../machine/machine-config.ts";
-import { readOptional, type ServerFiles, updateFile } from "./server-files.ts";
+import { writeIfChanged } from "../machine/machine-files.ts";
+import { readOptional, type ServerFiles } from "./server-files.ts";
 
 interface Stores {
   /** A PEM file with the server's key and certificate. */
@@ -29,12 +30,12 @@ export async function ensureCertificates(
     [quorum, keys.quorumCa],
   ] as const) {
     const ca = new X509Certificate(authority.certificate);
-    await updateFile(trustStore, authority.certificate);
+    await writeIfChanged(trustStore, authority.certificate);
     if (isCurrent(await readOptional(keyStore), ca, ip)) continue;
     const validity = { from: new Date(ca.validFrom), until: new Date(ca.validTo) };
     const pair = makeCertificate(authority, { name: "ZooKeeper", hosts: [ip, name], keyType: "ec", ...validity });
     await files.changeRevision();
-    await updateFile(keyStore, pair.certificate + pair.key);
+    await writeIfChanged(keyStore, pair.certificate + pair.key);
   }
 }
 

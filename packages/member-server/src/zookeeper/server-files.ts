@@ -1,6 +1,6 @@
 import { randomBytes } from "node:crypto";
-import { cp, mkdir, open, readdir, readFile, rename, rm } from "node:fs/promises";
-import { basename, dirname, join } from "node:path";
+import { cp, mkdir, readdir, readFile, rename, rm } from "node:fs/promises";
+import { basename, join } from "node:path";
 import {
   type Acl,
   encodeEmptySnapshot,
@@ -8,6 +8,7 @@ import {
   formatEnsembleServer,
   parseEnsembleConfig,
 } from "@mesolite/zookeeper";
+import { writeIfChanged } from "../machine/machine-files.ts";
 import { firstZxidOf } from "./ensemble-plan.ts";
 
 export type Settings = Readonly<Record<string, string | number | boolean>>;
@@ -37,7 +38,7 @@ export class ServerFiles {
 
   async create(serverId: number): Promise<void> {
     await mkdir(this.#database, { recursive: true, mode: 0o700 });
-    await updateFile(join(this.dataDir, "myid"), `${serverId}\n`);
+    await writeIfChanged(join(this.dataDir, "myid"), `${serverId}\n`);
   }
 
   async hasData(): Promise<boolean> {
@@ -60,9 +61,9 @@ export class ServerFiles {
   async writeConfig(settings: Settings, { servers, version }: EnsembleConfig): Promise<void> {
     await this.changeRevision();
     const dynamicConfigFile = this.path(dynamicPrefix + version.toString(16));
-    await updateFile(dynamicConfigFile, servers.map((server) => `${formatEnsembleServer(server)}\n`).join(""));
+    await writeIfChanged(dynamicConfigFile, servers.map((server) => `${formatEnsembleServer(server)}\n`).join(""));
     const lines = Object.entries({ ...settings, dynamicConfigFile }).map(([key, value]) => `${key}=${value}\n`);
-    await updateFile(this.configFile, lines.join(""));
+    await writeIfChanged(this.configFile, lines.join(""));
   }
 
   /** Deletes the server's record of a reconfiguration that was proposed but not committed. */
@@ -76,13 +77,13 @@ export class ServerFiles {
   }
 
   async changeRevision(): Promise<void> {
-    await updateFile(this.path("revision"), randomBytes(8).toString("hex"));
+    await writeIfChanged(this.path("revision"), randomBytes(8).toString("hex"));
   }
 
   /** Creates the database of a new ensemble. The snapshot comes last, so that an interrupted call can be repeated. */
   async createDatabase(epoch: number, rootAcl: readonly Acl[]): Promise<void> {
     await this.writeEpoch(epoch);
-    await updateFile(join(this.#database, `snapshot.${firstZxidOf(epoch).toString(16)}`), encodeEmptySnapshot(rootAcl));
+    await writeIfChanged(join(this.#database, `snapshot.${firstZxidOf(epoch).toString(16)}`), encodeEmptySnapshot(rootAcl));
   }
 
   async readEpoch(): Promise<number> {
@@ -91,7 +92,7 @@ export class ServerFiles {
 
   /** The server does not start if the accepted epoch is below the current one, so the order matters. */
   async writeEpoch(epoch: number): Promise<void> {
-    for (const name of ["acceptedEpoch", "currentEpoch"]) await updateFile(join(this.#database, name), String(epoch));
+    for (const name of ["acceptedEpoch", "currentEpoch"]) await writeIfChanged(join(this.#database, name), String(epoch));
   }
 
   /** Copies the whole directory to a new directory next to it, and returns the path of the copy. */
@@ -112,21 +113,4 @@ export async function readOptional(path: string): Promise<string | undefined> {
     if ((error as NodeJS.ErrnoException).code === "ENOENT") return undefined;
     throw error;
   }
-}
-
-/** Replaces a file atomically and durably, unless it already has this content. Only the owner can read the file. */
-export async function updateFile(path: string, content: string | Uint8Array): Promise<void> {
-  if ((await readOptional(path)) === content) return;
-  // ZooKeeper treats every file whose name starts with "snapshot" as a snapshot.
-  const temporary = join(dirname(path), `.${basename(path)}.new`);
-  const file = await open(temporary, "w", 0o600);
-  try {
-    await file.writeFile(content);
-    await file.sync();
-  } finally {
-    await file.close();
-  }
-  await rename(temporary, path);
-  const directory = await open(dirname(path), "r");
-  await directory.sync().finally(() => directory.close());
 }
