@@ -84,11 +84,16 @@ function patternsOf(group: string): readonly string[] {
  * first matching policy applies, so subgroups come before their parents.
  */
 function appPolicies(deployers: readonly User[]): readonly AppPolicy[] {
-  const groups = [...new Set(deployers.flatMap((deployer) => deployer.groups))].sort().reverse();
-  return groups.map((group) => {
-    const owners = deployers.filter((deployer) => deployer.groups.some((own) => `${group}/`.startsWith(`${own}/`)));
-    return { apps: patternsOf(group), users: [...new Set(owners.flatMap(({ runAs }) => runAs))].sort() };
-  });
+  const usersByGroup = new Map<string, readonly string[]>();
+  for (const { groups, runAs } of deployers)
+    for (const group of groups) usersByGroup.set(group, [...(usersByGroup.get(group) ?? []), ...runAs]);
+  return [...usersByGroup.keys()]
+    .sort()
+    .reverse()
+    .map((group) => {
+      const withAncestors = group.split("/").map((_, index, segments) => segments.slice(0, index + 1).join("/"));
+      return { apps: patternsOf(group), users: [...new Set(withAncestors.flatMap((id) => usersByGroup.get(id) ?? []))].sort() };
+    });
 }
 
 /** Returns the `--acls` file of the masters, the agents and Marathon. */

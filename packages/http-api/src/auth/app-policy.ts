@@ -43,7 +43,9 @@ function analysisOf(acls: Acls): Analysis {
   const known = cache.get(acls);
   if (known) return known;
   const limited = findLimitedGroups(acls);
-  const analysis = { limited, withoutPolicy: limited.filter((pattern) => !appPolicyOf(acls, pattern)) };
+  const withPolicy = new Set(acls.appPolicies?.flatMap(({ apps }) => apps));
+  const withoutPolicy = limited.filter((pattern) => !entriesCovering(pattern).some((entry) => withPolicy.has(entry)));
+  const analysis = { limited, withoutPolicy };
   cache.set(acls, analysis);
   return analysis;
 }
@@ -56,17 +58,21 @@ function findLimitedGroups(acls: Acls): readonly string[] {
   // "/%" stands for all IDs that no rule names. In the loop below, undefined stands for all principals that no rule names. The
   // root group "/" is skipped because it has no definition of its own.
   const patterns = [...new Set([...namesIn("objects"), "/%"])].filter((pattern) => pattern !== "/");
-  const patternsByTop = new Map<string, string[]>();
+  const coveredBy = new Map<string, string[]>();
   for (const pattern of patterns)
-    patternsByTop.set(topLevelOf(pattern), [...(patternsByTop.get(topLevelOf(pattern)) ?? []), pattern]);
+    for (const entry of entriesCovering(pattern)) {
+      const covered = coveredBy.get(entry) ?? [];
+      covered.push(pattern);
+      coveredBy.set(entry, covered);
+    }
   const found = new Set<string>();
   for (const principal of new Set([...namesIn("principals"), undefined])) {
     const own = ({ principals }: AclRule): boolean => coversPrincipal(principals, principal);
     const ownAcls = { ...acls, rules: { create_apps: create_apps.filter(own), update_apps: update_apps.filter(own) } };
-    // Without a rule for all objects, only patterns that start like one of the principal's own can be allowed.
+    // Without a rule for all objects, only the patterns that the principal's rules cover can be allowed.
     const objects = [...ownAcls.rules.create_apps, ...ownAcls.rules.update_apps].map((rule) => rule.objects);
-    const tops = acls.permissive || objects.includes("ANY") ? undefined : new Set(objects.flat().map(topLevelOf));
-    const candidates = !tops || tops.has("%") ? patterns : [...tops].flatMap((top) => patternsByTop.get(top) ?? []);
+    const isOpen = acls.permissive || objects.includes("ANY");
+    const candidates = isOpen ? patterns : [...new Set(objects.flat().flatMap((entry) => coveredBy.get(entry) ?? []))];
     const allowed = candidates.filter((object) =>
       (["create_apps", "update_apps"] as const).some((action) => decide(ownAcls, { principal, action, object }).isAllowed),
     );
@@ -75,8 +81,10 @@ function findLimitedGroups(acls: Acls): readonly string[] {
   return [...found].sort();
 }
 
-function topLevelOf(pattern: string): string {
-  return pattern.split("/", 2)[1] ?? "";
+/** Returns the entries of an `apps` list that cover an ID or pattern: `/a/b`, `/%` and `/a/%` for `/a/b`. */
+function entriesCovering(id: string): readonly string[] {
+  const segments = id.split("/");
+  return [id, ...segments.slice(1).map((_, index) => `${segments.slice(0, index + 1).join("/")}/%`)];
 }
 
 /** Builds the warning for groups that have no app policy. See `groupsWithoutPolicy`. */

@@ -13,7 +13,8 @@ export function parseAcls(text: string): Result<Acls> {
   if (!parsed.ok) return parsed;
   const { value } = parsed;
   if (!isRecord(value)) return err('expected an object, such as {"permissive":true,"run_tasks":[]}');
-  const twice = repeatedName(text); // The JSON parser would silently keep only the last duplicate.
+  // The JSON parser would silently keep only the last duplicate. The search is slow, so it is skipped for a generated file.
+  const twice = JSON.stringify(value) === text.trim() ? undefined : repeatedName(text);
   if (twice !== undefined) return err(twice);
   const { permissive = true, app_policies, ...actions } = value;
   if (typeof permissive !== "boolean") return err('"permissive" must be true or false');
