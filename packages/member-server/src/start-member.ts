@@ -14,6 +14,7 @@ import { localRoutes } from "./http/local-routes.ts";
 import { machineRoutes } from "./http/machine-routes.ts";
 import { removalRoutes, settleTimeoutMs } from "./http/removal-routes.ts";
 import { statusRoutes } from "./http/status-routes.ts";
+import { userRoutes } from "./http/user-routes.ts";
 import { type Identity, readIdentity } from "./machine/identity.ts";
 import { type Layout, layoutOf } from "./machine/layout.ts";
 import { lockDirectory, makeMachineDirectories, readMachineConfig, writeMachineConfig } from "./machine/machine-files.ts";
@@ -85,7 +86,7 @@ async function open({ dir, log, ...options }: MemberOptions, cleanup: Cleanup): 
       polls: new Map(),
     });
     api.add(removalRoutes, { ...master, daemons });
-    api.add([...statusRoutes, ...joinTokenRoutes], master);
+    api.add([...statusRoutes, ...joinTokenRoutes, ...userRoutes], master);
   } else api.rejectMasterRoutes(config.name);
   const server = await listen(identity, api, log);
   cleanup.add(() => server.close());

@@ -1,22 +1,20 @@
-import { createHash, randomBytes } from "node:crypto";
+import { randomBytes } from "node:crypto";
 import { type NewUser, userRequestSchema } from "@mesolite/api";
 import { must } from "@mesolite/base";
 import { addUser, type ClusterState, removeUser, setPassword, userOf } from "@mesolite/membership";
 import { type HttpResponse, jsonResponse } from "@mesolite/net";
 import { ClusterError } from "../cluster-error.ts";
+import { sha256 } from "../machine/certificates.ts";
 import { readJsonBody, type Route } from "./route.ts";
 
-function newPassword(): { readonly password: string; readonly sha256: string } {
-  const password = randomBytes(16).toString("hex");
-  return { password, sha256: createHash("sha256").update(password).digest("hex") };
-}
+const newPassword = (): string => randomBytes(16).toString("hex");
 
 function passwordResponse(status: number, { users }: ClusterState, name: string, password: string): HttpResponse {
   const user = must(
     users.find((one) => one.name === name),
     "the changed user",
   );
-  return { ...jsonResponse({ ...userOf(user), password } satisfies NewUser), status, headers: { "Cache-Control": "no-store" } };
+  return jsonResponse({ ...userOf(user), password } satisfies NewUser, status);
 }
 
 export const userRoutes: readonly Route[] = [
@@ -32,8 +30,8 @@ export const userRoutes: readonly Route[] = [
     access: "admin",
     async handle(request, caller, { store, log }) {
       const user = await readJsonBody(request, userRequestSchema);
-      const { password, sha256 } = newPassword();
-      const state = await store.change((current) => addUser(current, user, sha256));
+      const password = newPassword();
+      const state = await store.change((current) => addUser(current, user, sha256(password)));
       log.info(`${caller.principal} added the user ${user.name} with the role ${user.role}`);
       return passwordResponse(201, state, user.name, password);
     },
@@ -55,8 +53,8 @@ export const userRoutes: readonly Route[] = [
     async handle({ params: { name = "" } }, caller, { store, log }) {
       if (caller.role !== "admin" && caller.principal !== name)
         throw new ClusterError("forbidden", "Only an administrator can reset the password of another user");
-      const { password, sha256 } = newPassword();
-      const state = await store.change((current) => setPassword(current, name, sha256));
+      const password = newPassword();
+      const state = await store.change((current) => setPassword(current, name, sha256(password)));
       log.info(`${caller.principal} reset the password of the user ${name}`);
       return passwordResponse(200, state, name, password);
     },
