@@ -4,6 +4,9 @@ import type { Command } from "commander";
 export const commands: Readonly<Record<string, () => Promise<(program: Command) => void>>> = {
   up: async () => (await import("./up/up-command.ts")).addUpCommands,
   down: async () => (await import("./up/up-command.ts")).addUpCommands,
+  init: async () => (await import("./machine/machine-commands.ts")).addMachineCommands,
+  join: async () => (await import("./machine/machine-commands.ts")).addMachineCommands,
+  member: async () => (await import("./machine/machine-commands.ts")).addMachineCommands,
   example: async () => (await import("./example/example-command.ts")).addExampleCommand,
   apply: async () => (await import("./apply/apply-command.ts")).addApplyCommand,
   plan: async () => (await import("./plan/plan-command.ts")).addPlanCommand,

@@ -8,7 +8,12 @@ Local cluster
   up                  run a master, agents, Marathon, DNS and a load balancer in one process, on 127.0.0.1
   down                stop the tasks that are still running after "up" has exited
 
+Production cluster
+  init                create a cluster with TLS and authentication, with this machine as its first master
+  join TOKEN          add this machine to a cluster, as a master or an agent
+
 Daemons
+  member              manage the daemons of a machine that init or join has set up
   dns                 serve the names and virtual IPs of services; run it on every agent machine
   proxy               run the load balancer for the apps and pods that have an "expose" field
   master, agent, marathon
@@ -82,7 +87,7 @@ Examples
 
 Commands connect to the master at --master (or MESOLITE_MASTER; default http://127.0.0.1:5050) and to Marathon at --marathon
 (or MESOLITE_MARATHON; default http://127.0.0.1:8080). If only Marathon is specified, they use the master that Marathon uses.
-This does not apply to the daemons, up, down, can, token, certs, import, example, spark-driver and replay. For https:// addresses,
+This does not apply to the daemons, up, down, init, join, can, token, certs, import, example, spark-driver and replay. For https:// addresses,
 set MESOLITE_CA_FILE to trust a certificate authority in addition to those of the system.
 
 Run "mesolite COMMAND --help" for the options of a command, and "mesolite --version" for the version.

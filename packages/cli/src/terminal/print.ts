@@ -12,7 +12,7 @@ export async function print(content: string | Uint8Array, to: Writable = process
 }
 
 /** Writes a short text to stdout. */
-export function writeOut(text: string, ...written: [] | [() => void]): void {
+export function writeOut(text: string, ...written: [] | [(error?: Error | null) => void]): void {
   process.stdout.write(escapeControls(text), ...written);
 }
 

@@ -34,14 +34,39 @@ const reserved: Readonly<Record<string, string>> = {
   help: `see ${services.map(({ programs }) => `${programs[0]} --help`).join(", ")}`,
 };
 
+/** The differences between the commands that accept daemon flags. */
+export interface FlagRules {
+  readonly command: string;
+  /** The command's own options, which are suggested for a misspelled flag. */
+  readonly options: readonly string[];
+  /** For a flag that the command sets itself, returns advice on what to use instead. Returns undefined for any other flag. */
+  readonly alternativeTo: (flag: string, owners: readonly Service<ServiceName>[]) => string | undefined;
+}
+
+const upRules: FlagRules = {
+  command: "up",
+  options: [
+    "dir",
+    "agents",
+    ...services.map(({ name }) => portOptionOf(name).slice(2)),
+    ...services.filter(({ up }) => up.optional).map(({ name }) => `no-${name}`),
+  ],
+  alternativeTo(flag, owners) {
+    const portOptions = owners.filter(({ up }) => up.portFlag === flag).map(({ name }) => portOptionOf(name));
+    return portOptions.length > 0 ? `use ${portOptions.join(" or ")}` : reserved[flag];
+  },
+};
+
 const flagPattern = new RegExp(`^--(?:(${services.map(({ name }) => name).join("|")})\\.)?([^=]+)(=.*)?$`, "s");
 
 /**
  * Passes each flag to every daemon that accepts it. A flag with a prefix, such as `--agent.name`, goes only to that daemon.
  * @param args `--name=value`, `--name value`, `--name`, `--no-name` or `--disable_name`
- * @throws StartError for a flag that no daemon accepts, or that `up` sets itself
+ * @throws StartError for a flag that no daemon accepts, or that the command sets itself
  */
-export function assignFlags(args: readonly string[]): ServiceFlags {
+export function assignFlags(args: readonly string[], rules = upRules): ServiceFlags {
+  const { command } = rules;
+  const usageError = (problem: string): StartError => new StartError(`${command}: ${problem} See mesolite ${command} --help`);
   const assigned = mapServices((): string[] => []);
   for (let i = 0; i < args.length; i++) {
     const arg = args[i] ?? "";
@@ -55,9 +80,9 @@ export function assignFlags(args: readonly string[]): ServiceFlags {
     const only = prefix ?? defaultOwners[name.toLowerCase()];
     const owners = ownersOf(name, only);
     const spec = owners[0] && specOf(owners[0], name);
-    if (!spec) throw usageError(`unknown option --${prefix === undefined ? "" : `${prefix}.`}${name}.${suggestion(name)}`);
-    const instead = alternativeTo(spec.name, owners);
-    if (instead !== undefined) throw usageError(`--${name} is set by up: ${instead}.`);
+    if (!spec) throw usageError(`unknown option --${prefix === undefined ? "" : `${prefix}.`}${name}.${suggestion(name, rules)}`);
+    const instead = rules.alternativeTo(spec.name, owners);
+    if (instead !== undefined) throw usageError(`--${name} is set by ${command}: ${instead}.`);
     for (const owner of owners) assigned[owner.name].push(`--${name}${value}`);
   }
   return assigned;
@@ -79,10 +104,6 @@ function ownersOf(name: string, only: string | undefined): readonly Service<Serv
   return all.filter((service) => required.length === 0 || required.includes(specOf(service, name)));
 }
 
-function usageError(problem: string): StartError {
-  return new StartError(`up: ${problem} See mesolite up --help`);
-}
-
 /** Mesos ignores the case of names and negates with `--no-name`. Marathon negates with `--disable_name`. */
 function specOf({ flags, flagSyntax }: Service, typed: string): FlagSpec | undefined {
   const names =
@@ -92,17 +113,9 @@ function specOf({ flags, flagSyntax }: Service, typed: string): FlagSpec | undef
   return flags.find((spec) => names.some((name) => spec.name === name || spec.alias?.includes(name)));
 }
 
-/** For a flag that `up` sets itself, returns advice on what to use instead. Returns undefined for any other flag. */
-function alternativeTo(flag: string, owners: readonly Service<ServiceName>[]): string | undefined {
-  const portOptions = owners.filter(({ up }) => up.portFlag === flag).map(({ name }) => portOptionOf(name));
-  return portOptions.length > 0 ? `use ${portOptions.join(" or ")}` : reserved[flag];
-}
-
-function suggestion(typed: string): string {
-  const switches = services.filter(({ up }) => up.optional).map(({ name }) => `no-${name}`);
-  const own = ["dir", "agents", ...services.map(({ name }) => portOptionOf(name).slice(2)), ...switches];
+function suggestion(typed: string, { options, alternativeTo }: FlagRules): string {
   const flags = services
     .flatMap(({ flags }) => flags.map(({ name }) => name))
     .filter((name) => alternativeTo(name, services) === undefined);
-  return didYouMean(typed, [...new Set([...own, ...flags])]);
+  return didYouMean(typed, [...new Set([...options, ...flags])]);
 }

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import type { ComponentName } from "@mesolite/api";
 import { oneLine } from "@mesolite/base";
+import { StartError } from "@mesolite/runtime";
 import type { ProcessSpec } from "./process-spec.ts";
 
 export const memberUnit = "mesolite.service";
@@ -36,7 +37,7 @@ export class Systemd {
       return (await promisify(execFile)(this.#systemctl, args, { timeout: timeoutMs })).stdout;
     } catch (error) {
       const { stderr, message } = error as Error & { readonly stderr?: string };
-      throw new Error(`systemctl ${args.join(" ")} failed: ${oneLine(stderr || message, 300)}`, { cause: error });
+      throw new StartError(`systemctl ${args.join(" ")} failed: ${oneLine(stderr || message, 300)}`);
     }
   }
 
@@ -104,6 +105,6 @@ export function unitText(name: ComponentName | "member", { command, args, env }:
 }
 
 /** systemd accepts the escapes that JSON uses for quotes and line breaks, and expands specifiers that start with `%`. */
-function quoted(word: string): string {
+export function quoted(word: string): string {
   return JSON.stringify(word).replaceAll("%", "%%");
 }

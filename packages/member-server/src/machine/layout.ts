@@ -23,6 +23,8 @@ export function layoutOf(dir: string) {
     state: secret("state.json"),
     /** The content for an empty ZooKeeper. `init` writes it, and the member daemon deletes it when ZooKeeper has stored it. */
     seed: secret("seed.json"),
+    /** Exists until `init` has printed the join commands and the administrator's password. */
+    welcome: secret("welcome.json"),
     /** The CLI's context on this machine. */
     context: secret("context.json"),
     /** The cluster's CA certificate. Everybody can read it, because tasks and frameworks need it. */

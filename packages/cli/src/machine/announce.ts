@@ -1,0 +1,74 @@
+/** The output of `init` and `join` when the machine serves. */
+import { readFileSync, rmSync } from "node:fs";
+import { ClientError } from "@mesolite/client";
+import type { Layout, MachineConfig } from "@mesolite/member-server";
+import { defaultMachineDir } from "@mesolite/member-server/layout";
+import { certificateSha256, type LocalClients, readWelcome } from "@mesolite/member-server/setup";
+import { machineUrl } from "@mesolite/membership";
+import { registerMachineContext } from "../contexts/machine-context.ts";
+import { CommandError } from "../report.ts";
+import { writeErr, writeOut } from "../terminal/print.ts";
+
+export function readyLine({ name, role, ip }: MachineConfig, { addresses }: LocalClients): string {
+  return `The ${role} ${name} (${ip}) is ready in the cluster ${addresses.name}.\n`;
+}
+
+/** Prints everything in one write, so that a script that waits for "is ready" has the rest too. */
+export async function announce(layout: Layout, config: MachineConfig, clients: LocalClients): Promise<void> {
+  if (layout.dir !== defaultMachineDir) registerContext(layout, clients.addresses.name);
+  const welcome = await readWelcome(layout);
+  const paragraphs = [
+    ...(welcome ? [await joinCommands(config, clients)] : []),
+    ...(config.role === "master" ? [accessText(layout, config, welcome?.adminPassword)] : []),
+    ...(config.zookeeperId !== undefined && clients.addresses.master.length === 2 ? [twoMasters] : []),
+    readyLine(config, clients),
+  ];
+  const isPrinted = await new Promise((resolve) => writeOut(`\n${paragraphs.join("\n")}`, (error) => resolve(!error)));
+  if (isPrinted) rmSync(layout.welcome, { force: true });
+}
+
+const twoMasters =
+  "Warning: two masters are no safer than one, because the cluster stops if either fails. Join a third master.\n";
+
+function registerContext(layout: Layout, name: string): void {
+  try {
+    registerMachineContext(layout.dir, name);
+  } catch (error) {
+    if (!(error instanceof CommandError)) throw error;
+    writeErr(`Warning: other commands need --dir ${layout.dir}. ${error.message}\n`);
+  }
+}
+
+async function joinCommands(config: MachineConfig, { member }: LocalClients): Promise<string> {
+  try {
+    const master = await member.createJoinToken({ role: "master" });
+    const agent = await member.createJoinToken({ role: "agent" });
+    return `To add a master, run this on another machine. Three masters tolerate the failure of one.
+
+  sudo mesolite join ${master.token}${config.zookeeperId === undefined ? " --external-zk" : ""}
+
+To add a machine that only runs tasks:
+
+  sudo mesolite join ${agent.token}
+
+These tokens expire at ${new Date(agent.expiresAtMs).toISOString().slice(0, 16).replace("T", " ")} UTC. "mesolite join-token" creates new ones.
+`;
+  } catch (error) {
+    if (!(error instanceof ClientError)) throw error;
+    return `The join tokens could not be created: ${error.message}. Run "mesolite join-token master" or "mesolite join-token agent".\n`;
+  }
+}
+
+function accessText(layout: Layout, config: MachineConfig, adminPassword: string | undefined): string {
+  const url = machineUrl(config, "marathon");
+  const account =
+    adminPassword === undefined
+      ? ""
+      : `User:     admin\nPassword: ${adminPassword}\n\nSave the password now. It is not shown again.\n`;
+  return `To use the cluster from another computer:
+
+  mesolite login ${url} --ca-hash sha256:${certificateSha256(readFileSync(layout.ca, "utf8"))}
+
+Web UI:   ${url}
+${account}`;
+}

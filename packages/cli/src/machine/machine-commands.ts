@@ -1,0 +1,89 @@
+import { defaultMachineDir } from "@mesolite/member-server/layout";
+import { type Command, Option } from "commander";
+import { CommandError, report } from "../report.ts";
+import type { InitOptions, JoinOptions, SetupOptions } from "./set-up.ts";
+
+const flagsHelp = `
+Running the command again is safe. It finishes an interrupted run, and starts the installed version of Mesolite.
+
+Daemon flags follow "--", as for "mesolite up", and apply only to this machine. A flag goes to every daemon that has it, or with a
+prefix to one of master, agent, marathon, dns, proxy, zookeeper and member. The flags are stored. Another run with "--" replaces them.
+`;
+
+/** Adds `init`, `join` and `member`. */
+export function addMachineCommands(program: Command): void {
+  const init = program
+    .command("init")
+    .usage("[options] [-- daemon flags]")
+    .description("Create a cluster with TLS and authentication, with this machine as its first master");
+  addSetupOptions(init)
+    .option("--cluster-name <name>", "name of the cluster, which the web UI and contexts show")
+    .option("--zk <url>", "use an existing ZooKeeper ensemble, such as zk://zk1:2181,zk2:2181/mesolite")
+    .addHelpText(
+      "after",
+      `${flagsHelp}
+Examples
+  sudo mesolite init
+  sudo mesolite init --ip 10.0.0.5 -- --attributes=rack:a --proxy.port=8000
+  sudo mesolite init --foreground --dir /tmp/a --ip 127.0.0.71 --name a`,
+    )
+    .action((options: InitOptions) =>
+      report(async () => (await import("./set-up.ts")).init({ ...options, daemonFlags: splitArguments(init, 0).daemonFlags })),
+    );
+
+  const join = program
+    .command("join")
+    .usage("[options] TOKEN [-- daemon flags]")
+    .description('Add this machine to a cluster. TOKEN is from "mesolite join-token", and "-" reads it from standard input');
+  addSetupOptions(join)
+    .option("--external-zk", "do not check for ZooKeeper, because the cluster was created with --zk")
+    .addHelpText(
+      "after",
+      `${flagsHelp}
+A machine that has already joined needs no token. With a new token, it learns the current addresses of the masters.
+
+Examples
+  sudo mesolite join TOKEN
+  ssh a sudo mesolite join-token agent --quiet | sudo mesolite join - -- --attributes=rack:b`,
+    )
+    .action((options: JoinOptions) =>
+      report(async () => {
+        const { operands, daemonFlags } = splitArguments(join, 1);
+        await (await import("./set-up.ts")).join(operands[0], { ...options, daemonFlags });
+      }),
+    );
+
+  program
+    .command("member")
+    .description("Run the daemon that manages a machine from init or join. The unit mesolite.service runs this command")
+    .addOption(dirOption())
+    .action((options: Pick<SetupOptions, "dir">) => report(async () => (await import("./set-up.ts")).member(options)));
+}
+
+function dirOption(): Option {
+  return new Option("--dir <path>", "directory for the machine's keys, data and logs")
+    .default(defaultMachineDir)
+    .env("MESOLITE_DIR");
+}
+
+function addSetupOptions(command: Command): Command {
+  return command
+    .allowExcessArguments()
+    .option("--ip <address>", "address at which other machines reach this one; default: the address of the outgoing route")
+    .option("--name <name>", "unique name of this machine; default: its host name")
+    .addOption(dirOption())
+    .option("--foreground", "run the daemons as child processes instead of installing systemd units")
+    .option("--install-zookeeper", "install Java and ZooKeeper without a prompt if a master lacks them");
+}
+
+/** Commander drops the `--`, so its position comes from the process's arguments. */
+function splitArguments(
+  command: Command,
+  maxOperands: number,
+): Pick<SetupOptions, "daemonFlags"> & { operands: readonly string[] } {
+  const separator = process.argv.indexOf("--");
+  const count = command.args.length - (separator < 0 ? 0 : process.argv.length - separator - 1);
+  // The error does not quote the argument, which may be a token.
+  if (count > maxOperands) throw new CommandError(`Too many arguments. See mesolite ${command.name()} --help`);
+  return { operands: command.args.slice(0, count), daemonFlags: separator < 0 ? undefined : command.args.slice(count) };
+}

@@ -1,0 +1,39 @@
+import { rmSync } from "node:fs";
+import { type Layout, startMember } from "@mesolite/member-server";
+import { claimPidFile } from "@mesolite/member-server/setup";
+import { logUncaughtErrors, openLog, stopInTime } from "@mesolite/service";
+import { ignoreHangup, ignoreOutputErrors } from "../daemon/ignore-terminal-loss.ts";
+import { showProcessName } from "../daemon/program-name.ts";
+import { CommandError } from "../report.ts";
+
+/** Longer than the time in which the daemons, and then ZooKeeper, are stopped or killed. */
+const stopTimeoutMs = 40_000;
+
+/**
+ * Runs the member daemon in this process until a signal arrives or the machine is removed, and exits.
+ * @param announce waits until the machine serves, and prints that
+ */
+export async function runMember(layout: Layout, announce: () => Promise<void>): Promise<never> {
+  const holder = claimPidFile(layout.pidFile("member"));
+  if (holder !== undefined) throw new CommandError(`The machine in ${layout.dir} is already running (process ${holder})`);
+  process.once("exit", () => rmSync(layout.pidFile("member"), { force: true }));
+  ignoreOutputErrors();
+  // Other users can see the command line, which may contain a join token.
+  process.argv.splice(2, Infinity, "member", "--dir", layout.dir);
+  showProcessName("mesolite");
+  const log = openLog("mesolite-member", { logging_level: "info", log_dir: layout.logs });
+  logUncaughtErrors("mesolite-member", log, () => process.exit(1));
+  ignoreHangup((line) => log.info(line));
+  process.on("SIGUSR1", () => {}); // Without a handler, SIGUSR1 makes Node open its debugger to every user of the machine.
+  // The handlers stay installed, so that a repeated signal cannot leave the daemons running without a supervisor.
+  const signal = new Promise<undefined>((resolve) => {
+    for (const name of ["SIGINT", "SIGTERM"] as const) process.on(name, () => resolve(undefined));
+  });
+  const member = await startMember({ dir: layout.dir, log });
+  announce().catch((error: Error) => log.error(error.message));
+  const failure = await Promise.race([signal, member.failed]);
+  if (!failure) log.info("Stopping; tasks keep running");
+  await stopInTime(member.stop(), (line) => log.warn(line), stopTimeoutMs);
+  if (failure) log[failure.exitStatus === 0 ? "info" : "error"](failure.message);
+  return process.exit(failure?.exitStatus ?? 0);
+}

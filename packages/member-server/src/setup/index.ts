@@ -1,0 +1,8 @@
+// The interface for the commands `init`, `join`, `leave` and `member`.
+export { claimPidFile } from "../components/pid-file.ts";
+export { Systemd } from "../components/systemd.ts";
+export { certificateSha256 } from "../machine/certificates.ts";
+export { type LocalClients, localClients } from "./local-clients.ts";
+export { startMemberUnit } from "./member-unit.ts";
+export { readWelcome, type SetupRequest, setUpMachine, withSetupLock } from "./set-up-machine.ts";
+export { waitUntilServing } from "./wait-until-serving.ts";

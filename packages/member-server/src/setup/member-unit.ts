@@ -1,0 +1,32 @@
+/** The unit of the member daemon, which `init` and `join` install and `leave` removes. */
+import { existsSync, readFileSync } from "node:fs";
+import { mesoliteCommand } from "../components/component-specs.ts";
+import { stopOrder } from "../components/runner.ts";
+import { memberUnit, quoted, type Systemd, unitOf, unitText } from "../components/systemd.ts";
+
+/** Installs and enables the unit, and restarts it, so that the daemon reads the new settings and runs the installed package. */
+export async function startMemberUnit(systemd: Systemd, dir: string): Promise<void> {
+  // The daemon must find the same Java as the preflight check.
+  const { JAVA_HOME: javaHome } = process.env;
+  const spec = { ...mesoliteCommand("member", "--dir", dir), env: { ...(javaHome && { JAVA_HOME: javaHome }) } };
+  await systemd.install(memberUnit, unitText("member", spec));
+  await systemd.run("enable", "--quiet", memberUnit);
+  await systemd.run("restart", memberUnit);
+}
+
+export function isMemberUnitOf(systemd: Systemd, dir: string): boolean {
+  const path = systemd.pathOf(memberUnit);
+  return existsSync(path) && readFileSync(path, "utf8").includes(` ${quoted(dir).replaceAll("$", "$$$$")}\n`);
+}
+
+/** Stops and removes all units. Tasks keep running. */
+export async function removeUnits(systemd: Systemd): Promise<void> {
+  const isInstalled = (unit: string): boolean => existsSync(systemd.pathOf(unit));
+  // The member daemon stops first, because it would start the others again.
+  if (isInstalled(memberUnit)) await systemd.run("disable", "--now", "--quiet", memberUnit);
+  const units = stopOrder.map(unitOf).filter(isInstalled);
+  if (units.length > 0) await systemd.run("stop", ...units);
+  // This fails for a unit that is not loaded, which has nothing to reset.
+  await systemd.run("reset-failed", ...units, memberUnit).catch(() => {});
+  await systemd.remove([...units, memberUnit]);
+}
