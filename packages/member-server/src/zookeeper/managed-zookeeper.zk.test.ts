@@ -70,8 +70,8 @@ test(
     const dir = mkdtempSync(join(tmpdir(), "mesolite-managed-zk-"));
     const subnet = `127.${randomInt(1, 255)}.${randomInt(1, 255)}`;
     const master = (id: number, host: number) => new TestMaster(dir, id, `${subnet}.${host}`);
-    const [first, second, third, replacement] = [master(1, 1), master(2, 2), master(3, 3), master(4, 1)];
-    const all = [first, second, third, replacement];
+    const [first, second, third, replacement, last] = [master(1, 1), master(2, 2), master(3, 3), master(4, 1), master(5, 5)];
+    const all = [first, second, third, replacement, last];
     const clients: ZooKeeper[] = [];
     onTestFinished(async ({ task }) => {
       await Promise.all(clients.map((client) => client.detach()));
@@ -85,7 +85,7 @@ test(
     const settle = async (running: readonly TestMaster[], voters: readonly number[]): Promise<void> => {
       const round = async (each: TestMaster) => {
         await each.ensure(machines);
-        const isSettled = await each.zookeeper.reconcile(() => Promise.resolve({ machines, nextZooKeeperId: 5 }));
+        const isSettled = await each.zookeeper.reconcile(() => Promise.resolve({ machines, nextZooKeeperId: 6 }));
         const status = await each.zookeeper.status();
         return { isSettled, isUp: status.state !== "down", voters: status.voters };
       };
@@ -159,10 +159,16 @@ test(
     await connect(replacement, zooKeeperLogin(keys)).create("/after", undefined, { acl: creatorAcl });
     await expectProtectedData(replacement);
 
-    // The first server returns at another address. None of the voters that it knows is running, so it must find the new one.
+    // The leader hands over to a new server and leaves.
     await second.kill();
-    const returned = master(1, 5);
-    all.push(returned);
-    await settle([returned], [4]);
+    machines = [replacement.record, last.record];
+    await settle([replacement, last], [4, 5]);
+    machines = [last.record];
+    await settle([replacement, last], [5]);
+    await replacement.kill();
+
+    // The third server knows none of the current voters, and still finds them.
+    await settle([third], [5]);
+    await expectProtectedData(third);
   },
 );
