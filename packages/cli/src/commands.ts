@@ -6,6 +6,7 @@ export const commands: Readonly<Record<string, () => Promise<(program: Command) 
   down: async () => (await import("./up/up-command.ts")).addUpCommands,
   init: async () => (await import("./machine/machine-commands.ts")).addMachineCommands,
   join: async () => (await import("./machine/machine-commands.ts")).addMachineCommands,
+  leave: async () => (await import("./machine/machine-commands.ts")).addMachineCommands,
   member: async () => (await import("./machine/machine-commands.ts")).addMachineCommands,
   example: async () => (await import("./example/example-command.ts")).addExampleCommand,
   apply: async () => (await import("./apply/apply-command.ts")).addApplyCommand,

@@ -11,6 +11,7 @@ Local cluster
 Production cluster
   init                create a cluster with TLS and authentication, with this machine as its first master
   join TOKEN          add this machine to a cluster, as a master or an agent
+  leave               move the tasks off this machine, and remove it from its cluster
 
 Daemons
   member              manage the daemons of a machine that init or join has set up
@@ -87,7 +88,7 @@ Examples
 
 Commands connect to the master at --master (or MESOLITE_MASTER; default http://127.0.0.1:5050) and to Marathon at --marathon
 (or MESOLITE_MARATHON; default http://127.0.0.1:8080). If only Marathon is specified, they use the master that Marathon uses.
-This does not apply to the daemons, up, down, init, join, can, token, certs, import, example, spark-driver and replay. For https:// addresses,
+This does not apply to the daemons, up, down, init, join, leave, can, token, certs, import, example, spark-driver and replay. For https:// addresses,
 set MESOLITE_CA_FILE to trust a certificate authority in addition to those of the system.
 
 Run "mesolite COMMAND --help" for the options of a command, and "mesolite --version" for the version.

@@ -9,6 +9,7 @@ import { openRunner } from "./components/open-runner.ts";
 import type { Runner } from "./components/runner.ts";
 import { Callers } from "./http/callers.ts";
 import { ClusterApi } from "./http/cluster-api.ts";
+import { evacuationRoutes } from "./http/evacuation-routes.ts";
 import { joinTokenRoutes } from "./http/join-token-routes.ts";
 import { localRoutes } from "./http/local-routes.ts";
 import { machineRoutes } from "./http/machine-routes.ts";
@@ -86,7 +87,7 @@ async function open({ dir, log, ...options }: MemberOptions, cleanup: Cleanup): 
       polls: new Map(),
     });
     api.add(removalRoutes, { ...master, daemons });
-    api.add([...statusRoutes, ...joinTokenRoutes, ...userRoutes], master);
+    api.add([...statusRoutes, ...joinTokenRoutes, ...evacuationRoutes, ...userRoutes], master);
   } else api.rejectMasterRoutes(config.name);
   const server = await listen(identity, api, log);
   cleanup.add(() => server.close());

@@ -9,7 +9,7 @@ import { isTransient, UnavailableError, unlessUnavailable } from "./failover.ts"
 const maxNamed = 10;
 
 /**
- * Finds an agent by ID, ID suffix (S3), host name or host:port. An unreachable agent is not listed by the master, so only its
+ * Finds an agent by ID, ID suffix (S3), machine name, host name or host:port. An unreachable agent is not listed by the master, so only its
  * full ID matches.
  * @throws CommandError unless exactly one agent matches
  */
@@ -41,10 +41,10 @@ export async function agentsOf(url: string, id?: string): Promise<readonly Agent
   return [...response.slaves, ...(response.recovered_slaves ?? [])];
 }
 
-function matchesName({ id, hostname, port }: Agent, name: string): boolean {
-  return (
-    id === name || (/^S\d+$/.test(name) && id.endsWith(`-${name}`)) || [hostname, `${hostname}:${port ?? 5051}`].includes(name)
-  );
+/** The agents of a cluster from `mesolite init` have the name of their machine as the attribute `machine`. */
+function matchesName({ id, hostname, port, attributes }: Agent, name: string): boolean {
+  const names = [id, hostname, `${hostname}:${port ?? 5051}`, attributes?.["machine"]];
+  return names.includes(name) || (/^S\d+$/.test(name) && id.endsWith(`-${name}`));
 }
 
 /** Sends an operator call. @returns why the master rejected it, or undefined @throws CommandError if the master does not respond */

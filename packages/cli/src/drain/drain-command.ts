@@ -4,7 +4,7 @@ import { exitOnBrokenPipe } from "../terminal/print.ts";
 import { report } from "../report.ts";
 import { drain, type DrainOptions, undrain } from "./drain.ts";
 
-const agent = "the agent's host name, HOST:PORT, ID, or ID suffix (such as S3)";
+const agent = "the agent's machine name, host name, HOST:PORT, ID, or ID suffix (such as S3)";
 
 /** Adds `drain` and `undrain`. */
 export function addDrainCommands(program: Command): void {

@@ -1,6 +1,7 @@
 import { defaultMachineDir } from "@mesolite/member-server/layout";
 import { type Command, Option } from "commander";
 import { CommandError, report } from "../report.ts";
+import type { LeaveOptions } from "./leave.ts";
 import type { InitOptions, JoinOptions, SetupOptions } from "./set-up.ts";
 
 const flagsHelp = `
@@ -10,7 +11,7 @@ Daemon flags follow "--", as for "mesolite up", and apply only to this machine. 
 prefix to one of master, agent, marathon, dns, proxy, zookeeper and member. The flags are stored. Another run with "--" replaces them.
 `;
 
-/** Adds `init`, `join` and `member`. */
+/** Adds `init`, `join`, `leave` and `member`. */
 export function addMachineCommands(program: Command): void {
   const init = program
     .command("init")
@@ -52,6 +53,25 @@ Examples
         await (await import("./set-up.ts")).join(operands[0], { ...options, daemonFlags });
       }),
     );
+
+  program
+    .command("leave")
+    .description("Move the tasks off this machine, remove it from its cluster, and stop its daemons")
+    .addOption(dirOption())
+    .option("--timeout <time>", "fail if Marathon's instances have not moved within this time; default: wait indefinitely")
+    .option(
+      "--force",
+      "kill the tasks instead of moving them, and leave even if the cluster is unreachable or this is its last master",
+    )
+    .addHelpText(
+      "after",
+      `
+Persistent volumes and other data stay on this machine, and the command prints their directory. Apps with volumes on this machine
+start elsewhere with empty ones. The machine can join a cluster again afterwards.
+
+After Ctrl-C or a timeout, run the command again to finish, or "mesolite undrain NAME" to cancel.`,
+    )
+    .action((options: LeaveOptions) => report(async () => (await import("./leave.ts")).leave(options)));
 
   program
     .command("member")

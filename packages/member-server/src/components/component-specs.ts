@@ -165,10 +165,12 @@ function agentSettings(machine: Machine): Settings {
     cgroups_root: isDefault ? undefined : cgroupsRootOf(config),
     runtime_dir: isDefault ? undefined : layout.run,
     resolver_dir: resolverDirOf(machine),
-    fetcher_cache_dir: join(layout.dir, "fetch"),
+    fetcher_cache_dir: layout.fetcherCache,
     systemd_enable_support: String(config.supervisor === "systemd"),
     // The operator changes resources and attributes by running `init` or `join` again.
     reconfiguration_policy: "any",
+    // A master that is still recovering drops the first attempt.
+    authentication_timeout_min: "2secs",
     authentication_timeout_max: "10secs",
   };
 }

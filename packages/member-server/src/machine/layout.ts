@@ -59,6 +59,7 @@ export function layoutOf(dir: string) {
     /** Scheduled backups. Only on masters. */
     backups: join(dir, "backups"),
     logs: join(dir, "log"),
+    fetcherCache: join(dir, "fetch"),
     /** The files that matter only while the daemons or their tasks are running. */
     run: join(dir, "run"),
     /** Identifies the running process of a daemon, or of an `init`, `join` or `leave` command. */

@@ -1,8 +1,10 @@
 // The interface for the commands `init`, `join`, `leave` and `member`.
 export { claimPidFile } from "../components/pid-file.ts";
 export { Systemd } from "../components/systemd.ts";
+export type { EvacuationResponse } from "../http/evacuation-routes.ts";
 export { certificateSha256 } from "../machine/certificates.ts";
 export { type LocalClients, localClients } from "./local-clients.ts";
 export { startMemberUnit } from "./member-unit.ts";
 export { readWelcome, type SetupRequest, setUpMachine, withSetupLock } from "./set-up-machine.ts";
+export { tearDown } from "./tear-down.ts";
 export { waitUntilServing } from "./wait-until-serving.ts";

@@ -31,7 +31,9 @@ import { defaultAddress } from "./default-address.ts";
 import { extractPorts, portFlagOf } from "./ports.ts";
 import { preflight } from "./preflight.ts";
 
-type RestoredCluster = NonNullable<Parameters<typeof createCluster>[0]["restored"]> & { saveStores(layout: Layout): Promise<void> };
+type RestoredCluster = NonNullable<Parameters<typeof createCluster>[0]["restored"]> & {
+  saveStores(layout: Layout): Promise<void>;
+};
 
 export interface InitGoal {
   readonly command: "init";

@@ -29,6 +29,11 @@ export async function markAgentsGone(context: MemberContext, signal: AbortSignal
     } catch (error) {
       if (!(error instanceof ClientError && error.status === 404)) throw error;
     }
+    // `mesolite leave` cannot delete its evacuation, because the machine's password is already revoked. A leftover one is harmless.
+    await context
+      .marathon(timeoutMs)
+      .evacuations.remove(value, { signal })
+      .catch(() => {});
     await context.store.change((state) => ok(forgetGoneAgent(state, value)));
   }
 }

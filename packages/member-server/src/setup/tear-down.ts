@@ -1,0 +1,103 @@
+/** The local part of `mesolite leave`. Each step can be repeated. */
+import { execFile } from "node:child_process";
+import { existsSync, readdirSync, renameSync, rmdirSync, rmSync, symlinkSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { promisify } from "node:util";
+import { oneLine } from "@mesolite/base";
+import { makeDirectory, silentLog } from "@mesolite/runtime";
+import { inheritedVariables, stopLeftoverChildren } from "../components/child-runner.ts";
+import { cgroupsRootOf, componentSpecs } from "../components/component-specs.ts";
+import { runningPid, stopRecorded } from "../components/pid-file.ts";
+import type { ProcessSpec } from "../components/process-spec.ts";
+import { stopOrder } from "../components/runner.ts";
+import type { Systemd } from "../components/systemd.ts";
+import type { Layout } from "../machine/layout.ts";
+import type { MachineConfig } from "../machine/machine-config.ts";
+import { removeUnits } from "./member-unit.ts";
+
+export interface TearDownOptions {
+  readonly layout: Layout;
+  readonly config: MachineConfig;
+  readonly systemd: Systemd;
+  /** Whether the cluster has removed the machine. If not, this may be the last master, so its keys are kept. */
+  readonly isRemoved: boolean;
+  readonly report: (line: string) => void;
+}
+
+/** The member daemon of a removed machine kills the tasks, waits for ZooKeeper's reconfiguration, and exits. */
+const retireTimeoutMs = 90_000;
+const memberStopTimeoutMs = 45_000;
+const cleanupTimeoutMs = 120_000;
+
+/**
+ * Stops the machine's daemons and tasks, and moves its data aside, so that the directory can be set up again.
+ * @returns the directory that has the data
+ */
+export async function tearDown({ layout, config, systemd, isRemoved, report }: TearDownOptions): Promise<string> {
+  const deadlineMs = performance.now() + (isRemoved ? retireTimeoutMs : 0);
+  while (runningPid(layout.pidFile("member")) !== undefined && performance.now() < deadlineMs) await sleep(200);
+  if (config.supervisor === "systemd") await removeUnits(systemd);
+  await stopRecorded(layout.pidFile("member"), memberStopTimeoutMs);
+  await stopLeftoverChildren(layout, silentLog);
+  // The member daemon writes the files that the daemons need before it starts them, and they are deleted after this step.
+  if (existsSync(layout.credential) && existsSync(layout.view)) {
+    const { agent, dns } = componentSpecs({ layout, config });
+    const warn = (what: string) => (error: Error) => report(`Warning: cannot ${what}: ${error.message}`);
+    await Promise.all([
+      runToEnd(agent, "--recover=cleanup").catch(warn("stop the remaining tasks")),
+      process.getuid?.() === 0 && runToEnd(dns, "--cleanup").catch(warn("remove the routes of the virtual IPs")),
+    ]);
+  }
+  removeCgroups(cgroupsRootOf(config));
+  return moveData(layout, config, isRemoved);
+}
+
+async function runToEnd({ command, args, env }: ProcessSpec, flag: string): Promise<void> {
+  const name = flag.replace(/=.*/, "=");
+  const options = { env: { ...inheritedVariables(), ...env }, timeout: cleanupTimeoutMs, maxBuffer: 16 * 2 ** 20 };
+  await promisify(execFile)(command, [...args.filter((word) => !word.startsWith(name)), flag], options).catch(
+    ({ stderr, message }: Error & { stderr?: string }) => {
+      throw new Error(oneLine(stderr?.trim().split("\n").at(-1) || message, 500));
+    },
+  );
+}
+
+/** Removes the empty parent cgroup of the tasks from the unified hierarchy, or from each hierarchy of cgroup v1. */
+function removeCgroups(root: string, hierarchy = "/sys/fs/cgroup"): void {
+  for (const parent of existsSync(hierarchy) ? ["", ...readdirSync(hierarchy)] : []) {
+    try {
+      rmdirSync(join(hierarchy, parent, root));
+    } catch {
+      // The cgroup does not exist in this hierarchy, or a task could not be stopped.
+    }
+  }
+}
+
+/** The directory itself stays, because it may be a mount point. The settings move last, so that a rerun finds them. */
+function moveData(layout: Layout, config: MachineConfig, isRemoved: boolean): string {
+  const target = join(layout.dir, `left-${config.name}-${config.id.slice(0, 8)}`);
+  makeDirectory(target);
+  rmSync(dirname(layout.credential), { recursive: true, force: true });
+  const runtimeFiles = readdirSync(layout.run).map((name) => join(layout.run, name));
+  for (const path of [layout.fetcherCache, ...runtimeFiles.filter((each) => each !== layout.pidFile("setup"))])
+    rmSync(path, { recursive: true, force: true });
+  const paths = [...stopOrder.map(layout.workDir), layout.backups, layout.logs, layout.ca, dirname(layout.machine)];
+  for (const path of paths.filter((each) => existsSync(each))) moveAside(path, join(target, basename(path)));
+  if (isRemoved) rmSync(join(target, basename(dirname(layout.machine))), { recursive: true, force: true });
+  return target;
+}
+
+/** A mount point cannot be renamed, so its content moves to a subdirectory, to which `target` then links. */
+function moveAside(path: string, target: string): void {
+  if (existsSync(target)) return;
+  try {
+    renameSync(path, target);
+  } catch (error) {
+    if (!["EBUSY", "EXDEV"].includes((error as NodeJS.ErrnoException).code ?? "")) throw error;
+    const inside = join(path, basename(dirname(target)));
+    makeDirectory(inside);
+    for (const name of readdirSync(path)) if (!name.startsWith("left-")) renameSync(join(path, name), join(inside, name));
+    symlinkSync(inside, target);
+  }
+}
