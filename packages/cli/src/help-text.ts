@@ -55,6 +55,13 @@ Monitoring and troubleshooting
   explain NAME        show why an app is not running or a framework gets no offers, and how to fix it
   usage               show the CPU, memory and GPU hours of each role or framework in a period
 
+Machines of a cluster from init
+  join-token master|agent
+                      print the command that adds a machine; also: join-token list, join-token revoke
+  cluster status      show the machines, leaders, quorum, versions and certificate expiry
+  cluster remove NAME remove a dead machine, and revoke its identity
+  cluster recover     restore the quorum from one surviving master
+
 Maintenance
   drain AGENT         stop all tasks on an agent, prevent new ones, and wait until the agent is empty
   undrain AGENT       reactivate a drained agent

@@ -23,7 +23,8 @@ export const maxClockSkewMs = 30_000;
 export type Applicant = Pick<MachineRecord, "id" | "name" | "role" | "ip" | "ports" | "keySha256">;
 
 /** Omits the fields that are not part of the API. */
-export function publicMachine({ keySha256: _, ...machine }: MachineRecord): Machine {
+export function publicMachine(record: MachineRecord): Machine {
+  const { keySha256: _, ...machine } = record;
   return machine;
 }
 
@@ -171,10 +172,10 @@ export function keepOnlyMaster(state: ClusterState, id: string, nowMs: number): 
   return ok({ ...without(state, others), revision: Math.max(state.revision + 1, nowMs) });
 }
 
-/** @param agentIds the agents that the master knows, by IP address */
+/** @param agentIds the agents that the master knows, by machine name */
 export function recordAgentIds(state: ClusterState, agentIds: ReadonlyMap<string, string>): ClusterState {
   const machines = state.machines.map((machine) => {
-    const agentId = agentIds.get(machine.ip);
+    const agentId = agentIds.get(machine.name);
     const isNew = agentId !== undefined && agentId !== machine.agentId && !state.goneAgentIds?.includes(agentId);
     return isNew ? { ...machine, agentId } : machine;
   });

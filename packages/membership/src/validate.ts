@@ -31,18 +31,18 @@ const viewSchema = object({ ...commonFields, masters: array(machineSchema).min(1
 
 /** Checks the structure and the invariants of a stored cluster state. */
 export function validateClusterState(value: unknown): Result<ClusterState> {
-  const problem = problemOf(stateSchema, value, "") ?? brokenInvariant(value as ClusterState);
+  const problem = problemOf(stateSchema, value) ?? brokenInvariant(value as ClusterState);
   return problem === undefined ? ok(value as ClusterState) : err(problem);
 }
 
 export function validateMachineView(value: unknown): Result<MachineView> {
-  const problem = problemOf(viewSchema, value, "");
+  const problem = problemOf(viewSchema, value);
   return problem === undefined ? ok(value as MachineView) : err(problem);
 }
 
 /** Checks a value against a schema. Defaults are not filled in. The error names the field, and never contains its value. */
 export function validate<S extends AnySchema>(schema: S, value: unknown): Result<Infer<S>> {
-  const problem = problemOf(schema, value, "");
+  const problem = problemOf(schema, value);
   return problem === undefined ? ok(value) : err(problem);
 }
 
@@ -64,54 +64,62 @@ function brokenInvariant({ machines, removedIds, users, joinTokens, nextZooKeepe
   return undefined;
 }
 
-function problemOf({ shape, annotations }: AnySchema, value: unknown, path: string): string | undefined {
-  const field = path === "" ? "the document" : path;
-  if (value === undefined) return (annotations.presence ?? "required") === "required" ? `${field} is missing` : undefined;
+function problemOf(schema: AnySchema, value: unknown): string | undefined {
+  const problem = check(schema, value);
+  return problem?.startsWith(" ") ? `the document${problem}` : problem?.replace(/^\./, "");
+}
+
+/**
+ * Returns the path below `value` followed by the problem, as in `.ports.agent is missing`. Nothing is allocated for a valid scalar,
+ * because the state of a large cluster has 30,000 of them.
+ */
+function check({ shape, annotations }: AnySchema, value: unknown): string | undefined {
+  if (value === undefined) return (annotations.presence ?? "required") === "required" ? " is missing" : undefined;
   if (value === null && annotations.isNullable) return undefined;
-  const expect = (isMet: boolean, what: string): string | undefined => (isMet ? undefined : `${field} must be ${what}`);
-  const { min = -Infinity, max = Infinity } = annotations;
-  const range = (size: number, unit: string): string | undefined =>
-    expect(size >= min, `at least ${min}${unit}`) ?? expect(size <= max, `at most ${max}${unit}`);
-  const isObject = typeof value === "object" && value !== null && !Array.isArray(value);
-  const member = (name: string, schema: AnySchema): string | undefined =>
-    problemOf(schema, (value as Record<string, unknown>)[name], path === "" ? name : `${path}.${name}`);
   switch (shape.type) {
     case "string":
-      if (typeof value !== "string") return expect(false, "a string");
-      return range(value.length, " characters long") ?? expect(shape.pattern?.test(value) ?? true, "in the expected format");
+      if (typeof value !== "string") return " must be a string";
+      return shape.pattern?.test(value) === false
+        ? " has an invalid format"
+        : checkRange(annotations, value.length, " characters long");
     case "integer":
-      return expect(Number.isSafeInteger(value), "an integer") ?? range(value as number, "");
+      return Number.isSafeInteger(value) ? checkRange(annotations, value as number) : " must be an integer";
     case "number":
-      return expect(Number.isFinite(value), "a number") ?? range(value as number, "");
+      return Number.isFinite(value) ? checkRange(annotations, value as number) : " must be a number";
     case "boolean":
-      return expect(typeof value === "boolean", "true or false");
+      return typeof value === "boolean" ? undefined : " must be true or false";
     case "unknown":
       return undefined;
     case "enum":
-      return shape.values.includes(value as string) ? undefined : expect(false, shape.values.join(" or "));
+      return shape.values.includes(value as string) ? undefined : ` must be ${shape.values.join(" or ")}`;
     case "array":
-      if (!Array.isArray(value)) return expect(false, "a list");
-      return range(value.length, " items long") ?? first(value, (item, i) => problemOf(shape.items, item, `${path}[${i}]`));
+      if (!Array.isArray(value)) return " must be a list";
+      for (let i = 0; i < value.length; i++) {
+        const problem = check(shape.items, value[i]);
+        if (problem !== undefined) return `[${i}]${problem}`;
+      }
+      return checkRange(annotations, value.length, " items long");
     case "record":
-      return expect(isObject, "an object") ?? first(Object.keys(value as object), (name) => member(name, shape.values));
     case "object":
-      return expect(isObject, "an object") ?? first(Object.entries(shape.fields), ([name, schema]) => member(name, schema));
+      if (typeof value !== "object" || value === null || Array.isArray(value)) return " must be an object";
+      for (const name in shape.type === "object" ? shape.fields : value) {
+        const problem = check(
+          shape.type === "object" ? shape.fields[name]! : shape.values,
+          (value as Record<string, unknown>)[name],
+        );
+        if (problem !== undefined) return `.${name}${problem}`;
+      }
+      return undefined;
     case "union":
-      return expect(
-        shape.options.some((option) => problemOf(option, value, path) === undefined),
-        "in the expected format",
-      );
+      return shape.options.every((option) => check(option, value) !== undefined) ? " has an invalid format" : undefined;
     case "lazy":
-      return problemOf(shape.resolve(), value, path);
+      return check(shape.resolve(), value);
     default:
       return unreachable(shape);
   }
 }
 
-function first<T>(items: readonly T[], check: (item: T, index: number) => string | undefined): string | undefined {
-  for (const [index, item] of items.entries()) {
-    const problem = check(item, index);
-    if (problem !== undefined) return problem;
-  }
-  return undefined;
+function checkRange({ min, max }: AnySchema["annotations"], size: number, unit = ""): string | undefined {
+  if (min !== undefined && size < min) return ` must be at least ${min}${unit}`;
+  return max !== undefined && size > max ? ` must be at most ${max}${unit}` : undefined;
 }

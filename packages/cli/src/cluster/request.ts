@@ -98,7 +98,7 @@ function readErrorText(error: ClientError): string {
  * @param where the name of the server to show in the message for a 401 response
  */
 export function accessErrorText({ code, service, url, status, body, message }: ClientError, where: string): string | undefined {
-  const option = service === "marathon" ? "--marathon" : "--master";
+  const option = service === "marathon" || service === "cluster" ? "--marathon" : "--master";
   const setAddress = `Set the address with ${option} http://HOST:PORT`;
   if (url.startsWith("/")) return `The address of the server is unknown. Set it with ${option} http://HOST:PORT`;
   if (status === 401) return unauthenticatedText(where, option, body);

@@ -17,11 +17,19 @@ export function addYesOption(command: Command): Command {
  * Prompts for confirmation before data is deleted. There is no prompt without a terminal, as in a script.
  * @throws CommandError unless the operator confirms
  */
-export async function confirmDeletion({ yes }: ConfirmOptions): Promise<void> {
+export function confirmDeletion(options: ConfirmOptions): Promise<void> {
+  return confirm("Delete this data permanently?", "Nothing was deleted.", options);
+}
+
+/**
+ * Like {@link confirmDeletion}, with another question.
+ * @param outcome the message if the operator declines
+ */
+export async function confirm(question: string, outcome: string, { yes }: ConfirmOptions): Promise<void> {
   if (yes || !process.stdin.isTTY || !process.stderr.isTTY) return;
   const terminal = createInterface({ input: process.stdin, output: process.stderr });
   const closed = new Promise<string>((resolve) => terminal.once("close", () => resolve("")));
-  const answer = await Promise.race([terminal.question("Delete this data permanently? [y/N] ").catch(() => ""), closed]);
+  const answer = await Promise.race([terminal.question(`${question} [y/N] `).catch(() => ""), closed]);
   terminal.close();
-  if (!/^y(es)?$/i.test(answer.trim())) throw new CommandError("Cancelled. Nothing was deleted.");
+  if (!/^y(es)?$/i.test(answer.trim())) throw new CommandError(`Cancelled. ${outcome}`);
 }

@@ -16,7 +16,8 @@ export async function refreshAgentIds(context: MemberContext, signal?: AbortSign
     .connection.get<AgentList>("/slaves", { query, signal });
   // If a machine has had several agents, the active one comes last and wins.
   const agents = [...recovered, ...slaves.filter(({ active }) => !active), ...slaves.filter(({ active }) => active)];
-  const ids = new Map(agents.map(({ id, pid, hostname }) => [/@\[?(.*?)\]?:\d+$/.exec(pid ?? "")?.[1] ?? hostname, id]));
+  // Every agent has the name of its machine as an attribute. The operator may have changed its host name.
+  const ids = new Map(agents.map(({ id, attributes }) => [String(attributes?.["machine"]), id]));
   const { store } = context;
   if (recordAgentIds(store.current, ids) !== store.current) await store.change((state) => ok(recordAgentIds(state, ids)));
 }

@@ -59,10 +59,13 @@ export class Daemons {
     });
   }
 
-  /** Stops ZooKeeper, calls `work`, and starts ZooKeeper again. */
+  /**
+   * Stops ZooKeeper, calls `work`, and starts ZooKeeper again. The master and Marathon are stopped too, because they may have data
+   * that the recovered server lacks. The next `ensure` starts them.
+   */
   withZooKeeperStopped(work: () => Promise<void>): Promise<void> {
     return this.#enqueue(async () => {
-      await this.#runner.stop("zookeeper");
+      for (const name of ["marathon", "master", "zookeeper"] as const) await this.#runner.stop(name);
       await work();
       await this.#ensureZooKeeper();
     });

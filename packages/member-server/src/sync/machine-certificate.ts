@@ -19,6 +19,8 @@ export class MachineCertificate {
   /** @throws StartError if the machine has no usable certificate, and cannot get one */
   static async load(identity: Identity, link: MasterLink): Promise<MachineCertificate> {
     const certificate = new MachineCertificate(identity, link);
+    // Loading the library later would block the event loop while the master serves requests.
+    if (identity.keys) await import("@mesolite/net/make-certificates");
     const path = identity.layout.certificate;
     const stored = (await readTextIfExists(path)) ?? "";
     // An agent starts with an old certificate, because it must not depend on a master.

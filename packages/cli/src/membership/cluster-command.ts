@@ -1,0 +1,48 @@
+import type { Command } from "commander";
+import { addAddresses } from "../cluster/addresses.ts";
+import { clusterClientOf } from "../contexts/cluster-client.ts";
+import { report } from "../report.ts";
+import { exitOnBrokenPipe, print } from "../terminal/print.ts";
+import { clusterRequest } from "./cluster-request.ts";
+import { recoverCluster, type RecoverOptions, removeMachine, type RemoveOptions } from "./removal.ts";
+import { statusText } from "./status-text.ts";
+
+const yesHelp = "do not ask for confirmation (the command asks only when it runs in a terminal)";
+
+/** Adds `cluster` with its subcommands. */
+export function addClusterCommand(program: Command): void {
+  const cluster = program
+    .command("cluster")
+    .usage("[status] | remove NAME | recover")
+    .description("Show and repair a cluster from mesolite init")
+    .hook("preSubcommand", exitOnBrokenPipe);
+  addAddresses(cluster.command("status", { isDefault: true }))
+    .description("show the machines, leaders, quorum, versions and certificate expiry; exits with 1 if there is no quorum")
+    .option("--json", "print the status as JSON")
+    .action(({ json }: { readonly json?: true }, command: Command) =>
+      report(async () => {
+        const status = await clusterRequest(clusterClientOf(command).status());
+        await print(json ? `${JSON.stringify(status)}\n` : statusText(status));
+        if (!status.quorum.hasQuorum) process.exitCode = 1;
+      }),
+    );
+  addAddresses(cluster.command("remove <name>").alias("rm"))
+    .description("remove a dead machine, revoke its identity, and mark its agent as gone")
+    .option("--force", "remove the machine even if it is still running; its tasks are killed")
+    .option("-y, --yes", yesHelp)
+    .action((name: string, options: RemoveOptions, command: Command) =>
+      report(() => removeMachine(clusterClientOf(command), name, options)),
+    );
+  cluster
+    .command("recover")
+    .description("restore the quorum by making this machine the only master")
+    .option("--dir <path>", "the directory of this machine, if init or join was given one")
+    .option("-y, --yes", yesHelp)
+    .addHelpText(
+      "after",
+      `
+Run this on one surviving master, and only if a majority of the masters is lost for good. All other masters are removed from the
+cluster. Changes that had not reached this machine are lost.`,
+    )
+    .action((options: RecoverOptions) => report(() => recoverCluster(options)));
+}

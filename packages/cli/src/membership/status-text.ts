@@ -1,0 +1,44 @@
+import type { ClusterStatus } from "@mesolite/api";
+import { versionText } from "@mesolite/membership";
+import { columns } from "../terminal/columns.ts";
+import { cleanText } from "../terminal/print.ts";
+
+export function statusText(status: ClusterStatus): string {
+  const summary = [
+    ["Cluster:", status.name],
+    ["Quorum:", quorumText(status.quorum)],
+    ["Leading master:", status.masterLeader ?? "none"],
+    ["Leading Marathon:", status.marathonLeader ?? "none"],
+    ["CA expires:", dayOf(status.caExpiresAtMs)],
+  ];
+  const machines = status.machines.toSorted(
+    (a, b) => b.role.localeCompare(a.role) || a.name.localeCompare(b.name, "en", { numeric: true }),
+  );
+  const rows = machines.map((machine) => {
+    const { name, role, ip, report } = machine;
+    const details = report
+      ? [report.zookeeper ?? "-", versionText(report), dayOf(report.certificateExpiresAtMs)]
+      : ["-", "-", "-"];
+    return [name, role, ip, stateText(machine), ...details];
+  });
+  const header = ["NAME", "ROLE", "ADDRESS", "STATE", "ZOOKEEPER", "VERSION", "CERTIFICATE EXPIRES"];
+  const tables = [summary, [header, ...rows]].map((table) => columns(table.map((row) => row.map(cleanText))));
+  const warnings = status.warnings.map(({ text }) => `Warning: ${cleanText(text)}\n`).join("");
+  return [...tables, ...(warnings === "" ? [] : [warnings])].join("\n");
+}
+
+function quorumText({ isManaged, hasQuorum, voters, available }: ClusterStatus["quorum"]): string {
+  const servers = isManaged ? `${available} of ${voters} ZooKeeper servers in the quorum` : "existing ZooKeeper ensemble";
+  return `${hasQuorum ? "yes" : "NO"} (${servers})`;
+}
+
+function stateText({ state, report }: ClusterStatus["machines"][number]): string {
+  if (state === "joining") return "joining";
+  if (!report) return "missing";
+  if (report.components.some(({ isRunning }) => !isRunning)) return "failing";
+  return report.isReady ? "ready" : "starting";
+}
+
+function dayOf(ms: number): string {
+  return new Date(ms).toJSON()?.slice(0, 10) ?? "unknown"; // toJSON returns null for a time that is out of range.
+}

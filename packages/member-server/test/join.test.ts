@@ -1,0 +1,142 @@
+import { createPrivateKey, generateKeyPairSync } from "node:crypto";
+import { once } from "node:events";
+import { existsSync, rmSync, statSync } from "node:fs";
+import { createServer } from "node:https";
+import { dirname } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { expect, onTestFinished, test } from "vitest";
+import { ClusterClient } from "@mesolite/client";
+import { defaultPorts, formatJoinToken, type JoinToken, parseJoinToken } from "@mesolite/membership";
+import { eventually } from "../../../tests/support/eventually.ts";
+import { orThrow } from "../src/cluster-error.ts";
+import { createCluster } from "../src/enrollment/create-cluster.ts";
+import { joinRequest } from "../src/enrollment/protocol.ts";
+import { publicPem } from "../src/machine/certificates.ts";
+import { clusterTransport } from "../src/machine/cluster-transport.ts";
+import { withFakeZooKeeper } from "./test-cluster.ts";
+
+const changed = (token: string, fields: Partial<JoinToken>): string =>
+  formatJoinToken({ ...orThrow(parseJoinToken(token)), ...fields });
+
+test(
+  "every invalid join gets its own error, and leaves the cluster and the directory unchanged",
+  { timeout: 30_000 },
+  async () => {
+    const { cluster, a } = await withFakeZooKeeper();
+    const expiring = await a.client().createJoinToken({ role: "agent", lifetimeSeconds: 1 });
+    const revoked = await a.client().createJoinToken({ role: "agent" });
+    await a.client().revokeJoinToken(revoked.id);
+    const token = await a.token("agent");
+    const b = cluster.machine("b");
+    const before = (await a.client().status()).machines.map(({ id }) => id);
+    const rejects = (joining: Promise<unknown>, code: string) => expect(joining).rejects.toMatchObject({ code });
+
+    await rejects(b.join(token.slice(0, -3)), "invalidJoinToken");
+    await rejects(b.join(changed(token, { caSha256: "0".repeat(64) })), "caMismatch");
+    expect(a.auditLog).not.toContain("POST /v2/cluster/machines");
+    await rejects(b.join(changed(token, { secret: "00" })), "invalidJoinToken");
+    await rejects(b.join(revoked.token), "joinTokenRevoked");
+    await rejects(b.join(token, { role: "master" }), "joinTokenRole");
+    await rejects(b.join(token, { name: "A" }), "nameInUse");
+    await rejects(b.join(token, { ip: a.options.ip }), "ipInUse");
+    await rejects(b.join(token, { ip: "0.0.0.0" }), "invalidField");
+    await rejects(b.join(changed(token, { addresses: [{ ip: b.options.ip, port: cluster.ports.cluster }] })), "unavailable");
+    await sleep(Math.max(0, expiring.expiresAtMs - Date.now()) + 5);
+    await rejects(b.join(expiring.token), "joinTokenExpired");
+
+    const skewed = createServer({ cert: a.read("certificate"), key: a.read("key") }, (_request, response) =>
+      response.setHeader("Date", new Date(Date.now() + 86_400_000).toUTCString()).end(a.read("ca")),
+    );
+    onTestFinished(() => void skewed.close());
+    await once(skewed.listen(cluster.ports.agent, a.options.ip), "listening");
+    await rejects(b.join(changed(token, { addresses: [{ ip: a.options.ip, port: cluster.ports.agent }] })), "clockSkew");
+
+    const key = createPrivateKey(b.read("key"));
+    const machine = { name: "b", role: "agent", ip: b.options.ip, ports: defaultPorts } as const;
+    const request = (nowMs = Date.now()) => joinRequest(orThrow(parseJoinToken(token)), machine, key, nowMs);
+    const post = (body: unknown) => a.client().connection.request("POST", "/v2/cluster/machines", { body });
+    await rejects(post(request(Date.now() - 120_000)), "clockSkew");
+    await rejects(post({ protocol: 0, minProtocol: 0 }), "versionTooOld");
+    await rejects(post({ ...request(), protocol: 9, minProtocol: 9 }), "versionTooOld");
+    await rejects(post({ ...request(), publicKey: publicPem(createPrivateKey(a.read("key"))) }), "invalidKey");
+    await rejects(post({ ...request(), publicKey: publicPem(generateKeyPairSync("ed25519").privateKey) }), "invalidKey");
+    await rejects(post({ ...request(), ports: { ...defaultPorts, agent: 0 } }), "invalidField");
+    await rejects(post("{"), "invalidJson");
+    await rejects(post("x".repeat(100_000)), "payloadTooLarge");
+
+    expect((await a.client().status()).machines.map(({ id }) => id)).toEqual(before);
+    expect((await a.client().joinTokens()).map(({ id }) => id)).toEqual([orThrow(parseJoinToken(token)).id]);
+    expect(existsSync(b.layout.machine)).toBe(false);
+  },
+);
+
+test("concurrent joins at two masters both succeed, unless they have the same name", { timeout: 30_000 }, async () => {
+  const { cluster, a } = await withFakeZooKeeper();
+  const b = await cluster.add("b", "master", a);
+  const tokens = [await a.token("agent"), await b.token("agent")];
+  const race = async (names: readonly string[]) => {
+    const results = await Promise.allSettled(names.map((name, i) => cluster.machine(name).join(tokens[i]!)));
+    return results.map((result) => (result.status === "fulfilled" ? "joined" : (result.reason as { code: string }).code)).sort();
+  };
+  expect(await race(["c", "d"])).toEqual(["joined", "joined"]);
+  expect(await race(["e", "e"])).toEqual(["joined", "nameInUse"]);
+  await eventually("both masters have all machines", () => [a, b].every(({ state }) => state.machines.length === 5), 5_000);
+});
+
+test(
+  "an interrupted join resumes with the same identity, also if ZooKeeper's response is lost",
+  { timeout: 30_000 },
+  async () => {
+    const { zookeeper, cluster, a } = await withFakeZooKeeper();
+    let writes = 0;
+    zookeeper.onRequest = ({ kind }) => (kind === "setData" && ++writes % 2 === 1 ? "responseLost" : undefined);
+    const token = await a.token("master");
+    expect(await a.client().joinTokens()).toHaveLength(1);
+    writes = 0;
+    const b = cluster.machine("b");
+    const { config } = await b.join(token);
+    for (const file of [b.layout.machine, b.layout.clusterKeys]) rmSync(file); // A kill before the last files were written.
+    expect((await a.client().addresses()).master).toHaveLength(1);
+
+    expect(await b.join(token)).toEqual({ config, isNew: true });
+    await (
+      await b.start()
+    ).ready;
+    await eventually("the first master lists the second", () => a.read("marathons").includes(b.options.ip), 5_000);
+    await a.client().revokeJoinToken(orThrow(parseJoinToken(token)).id);
+    expect(await b.join(token)).toEqual({ config, isNew: false });
+    await expect(b.join(changed(token, { caSha256: "0".repeat(64) }))).rejects.toMatchObject({ code: "conflict" });
+    expect(await createCluster(a.options)).toMatchObject({ isNew: false });
+  },
+);
+
+test("an agent machine gets no cluster key, and secrets are readable only by their owner", { timeout: 30_000 }, async () => {
+  const { cluster, zk, a } = await withFakeZooKeeper();
+  const b = await cluster.add("b", "agent", a);
+  expect([...b.running].sort()).toEqual(["agent", "dns", "proxy"]);
+  const onlyMasters = [
+    "clusterKeys",
+    "state",
+    "masterCredentials",
+    "zkOfMaster",
+    "zkOfMarathon",
+    "marathonSecret",
+    "secretKey",
+  ] as const;
+  expect(onlyMasters.filter((file) => existsSync(b.layout[file]))).toEqual([]);
+  expect(b.read("zk")).toBe(`${zk}/mesos`);
+  const modeOf = (path: string): string => (statSync(path).mode & 0o777).toString(8);
+  for (const file of [...onlyMasters, "key", "machine", "context", "keystore", "credential", "executorKey"] as const)
+    expect([file, modeOf(a.layout[file]), modeOf(dirname(a.layout[file]))]).toEqual([file, "600", "700"]);
+  expect(modeOf(a.layout.ca)).toBe("644");
+  await eventually("the master accepts the agent", () => a.read("masterCredentials").includes(b.credential.secret), 5_000);
+
+  // An agent's certificate comes from the same CA, but must not be enough to receive requests that are meant for a master.
+  const ofMasters = new ClusterClient({
+    url: b.url,
+    credential: b.credential,
+    transport: clusterTransport({ ca: b.read("ca") }),
+  });
+  await expect(ofMasters.machine()).rejects.toMatchObject({ code: "tlsFailed" });
+  await expect(createCluster({ ...cluster.machine("other").options, zk })).rejects.toMatchObject({ code: "conflict" });
+});

@@ -1,0 +1,207 @@
+/** Runs member daemons in the test's process, on loopback addresses. Stand-ins replace the master and Marathon. */
+import { randomInt } from "node:crypto";
+import { once } from "node:events";
+import { readFileSync } from "node:fs";
+import type { IncomingMessage, ServerResponse } from "node:http";
+import { createServer } from "node:https";
+import { join } from "node:path";
+import { json } from "node:stream/consumers";
+import { onTestFinished } from "vitest";
+import type { ComponentName, MachinePorts, MachineRole } from "@mesolite/api";
+import { ClusterClient } from "@mesolite/client";
+import type { Credential } from "@mesolite/http-api";
+import type { ClusterState } from "@mesolite/membership";
+import { silentLog } from "@mesolite/runtime";
+import { FakeZooKeeper } from "@mesolite/zookeeper/testing";
+import { freePorts, scratchDir } from "../../../tests/support/scratch.ts";
+import { ChildRunner } from "../src/components/child-runner.ts";
+import type { Runner } from "../src/components/runner.ts";
+import { createCluster, type CreateClusterOptions } from "../src/enrollment/create-cluster.ts";
+import type { Enrollment, EnrollmentOptions } from "../src/enrollment/enrollment.ts";
+import { joinCluster, type JoinClusterOptions } from "../src/enrollment/join-cluster.ts";
+import { clusterTransport } from "../src/machine/cluster-transport.ts";
+import { type Layout, layoutOf } from "../src/machine/layout.ts";
+import { type Member, startMember } from "../src/start-member.ts";
+
+export const admin: Credential = { principal: "admin", secret: "0123456789abcdef0123456789abcdef" };
+
+export class TestCluster {
+  /** The agents that the stand-in masters were asked to mark as gone. */
+  readonly goneAgents = new Set<string>();
+  readonly machines: TestMachine[] = [];
+  readonly ports: MachinePorts;
+  readonly dir = scratchDir("member");
+  readonly subnet = `127.${randomInt(1, 255)}.${randomInt(1, 255)}`;
+
+  private constructor(ports: MachinePorts) {
+    this.ports = ports;
+  }
+
+  static async open(): Promise<TestCluster> {
+    const names = ["cluster", "agent", "master", "marathon", "zookeeper", "zookeeperQuorum", "zookeeperElection"];
+    const numbers = await freePorts(names.length);
+    const cluster = new TestCluster(Object.fromEntries(names.map((name, i) => [name, numbers[i]])) as MachinePorts);
+    onTestFinished(async () => {
+      await Promise.all(cluster.machines.map((machine) => machine.stop()));
+      cluster.dir.remove();
+    });
+    return cluster;
+  }
+
+  machine(name: string): TestMachine {
+    const machine = new TestMachine(this, name, this.machines.length + 1);
+    this.machines.push(machine);
+    return machine;
+  }
+
+  /** Creates and starts the first master. */
+  async init(name: string, options: Partial<CreateClusterOptions> = {}): Promise<TestMachine> {
+    const machine = this.machine(name);
+    await createCluster({ ...machine.options, adminPassword: admin.secret, ...options });
+    await (
+      await machine.start()
+    ).ready;
+    return machine;
+  }
+
+  /** Joins and starts a machine. */
+  async add(name: string, role: MachineRole, master: TestMachine): Promise<TestMachine> {
+    const machine = this.machine(name);
+    await machine.join(await master.token(role));
+    await (
+      await machine.start()
+    ).ready;
+    return machine;
+  }
+}
+
+export class TestMachine {
+  readonly options: EnrollmentOptions;
+  readonly layout: Layout;
+  readonly url: string;
+  /** The daemons that the member daemon has started. Only ZooKeeper really runs. */
+  readonly running = new Set<ComponentName>();
+  hasKilledTasks = false;
+  readonly #cluster: TestCluster;
+  #stop = async (): Promise<void> => {};
+
+  constructor(cluster: TestCluster, name: string, host: number) {
+    const [dir, ip] = [join(cluster.dir.path, String(host)), `${cluster.subnet}.${host}`];
+    this.#cluster = cluster;
+    this.options = { dir, name, ip, ports: cluster.ports, supervisor: "foreground", flags: {} };
+    this.layout = layoutOf(dir);
+    this.url = `https://${ip}:${cluster.ports.cluster}`;
+  }
+
+  read(file: Exclude<keyof Layout, "workDir" | "pidFile">): string {
+    return readFileSync(this.layout[file], "utf8");
+  }
+
+  get auditLog(): string {
+    return readFileSync(join(this.layout.logs, "member-audit.log"), "utf8");
+  }
+
+  get state(): ClusterState {
+    return JSON.parse(this.read("state")) as ClusterState;
+  }
+
+  /** The credentials of the CLI on this machine. */
+  get credential(): Credential {
+    const { principal, secret } = JSON.parse(this.read("context")) as Credential;
+    return { principal, secret };
+  }
+
+  client(credential = admin): ClusterClient {
+    return new ClusterClient({
+      url: this.url,
+      credential,
+      transport: clusterTransport({ ca: this.read("ca"), allowsAgents: true }),
+    });
+  }
+
+  async token(role: MachineRole): Promise<string> {
+    return (await this.client().createJoinToken({ role })).token;
+  }
+
+  join(token: string, options: Partial<JoinClusterOptions> = {}): Promise<Enrollment> {
+    return joinCluster({ ...this.options, token, ...options });
+  }
+
+  async start(): Promise<Member> {
+    const member = await startMember({ dir: this.layout.dir, log: silentLog, runner: this.#runner() });
+    const { ports } = this.#cluster;
+    const identity = { cert: this.read("certificate"), key: this.read("key") };
+    const servers = [ports.master, ports.marathon].map((port) =>
+      createServer(identity, (request, response) => void this.#respond(request, response)).listen(port, this.options.ip),
+    );
+    await Promise.all(servers.map((server) => once(server, "listening")));
+    this.#stop = async () => {
+      for (const server of servers) server.close().closeAllConnections();
+      await member.stop();
+    };
+    return member;
+  }
+
+  stop(): Promise<void> {
+    return this.#stop();
+  }
+
+  #runner(): Runner {
+    const children = new ChildRunner({ layout: this.layout, config: this.options, log: silentLog });
+    const { running } = this;
+    return {
+      ensure: async (name, spec) => {
+        running.add(name);
+        if (name === "zookeeper") await children.ensure(name, spec);
+      },
+      stop: async (name) => {
+        running.delete(name);
+        await children.stop(name);
+      },
+      stopAgentAndTasks: async () => void (this.hasKilledTasks = running.delete("agent")),
+      status: () => [...running].map((name) => ({ name, isRunning: true, restarts: 0 })),
+      close: async () => {
+        running.clear();
+        await children.close();
+      },
+    };
+  }
+
+  /** Each stand-in is its own leader, and knows a volume on every machine, and an agent on each that runs one. */
+  async #respond(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    const { ports, machines, goneAgents } = this.#cluster;
+    const { ip } = this.options;
+    type Call = { readonly mark_agent_gone?: { readonly agent_id: { readonly value: string } } };
+    const call = request.method === "POST" ? ((await json(request).catch(() => ({}))) as Call) : {};
+    if (call.mark_agent_gone) goneAgents.add(call.mark_agent_gone.agent_id.value);
+    const names = machines.filter(({ running }) => running.has("agent")).map(({ options }) => options.name);
+    response.end(
+      JSON.stringify({
+        leader: `${ip}:${ports.marathon}`,
+        get_master: { master_info: { address: { ip }, port: ports.master } },
+        volumes: machines.map(({ options: { name, ip: host } }) => ({
+          id: `volume-of-${name}`,
+          agentId: `agent-of-${name}`,
+          appId: "/db",
+          containerPath: "data",
+          host,
+        })),
+        slaves: names.map((name) => ({ id: `agent-of-${name}`, active: true, attributes: { machine: name } })),
+      }),
+    );
+  }
+}
+
+/** Starts a cluster that uses an existing ensemble, with the master `a`. */
+export async function withFakeZooKeeper(): Promise<{
+  zookeeper: FakeZooKeeper;
+  zk: string;
+  cluster: TestCluster;
+  a: TestMachine;
+}> {
+  const zookeeper = await FakeZooKeeper.start();
+  onTestFinished(() => zookeeper.stop());
+  const zk = `zk://${zookeeper.connectString}/test`;
+  const cluster = await TestCluster.open();
+  return { zookeeper, zk, cluster, a: await cluster.init("a", { zk }) };
+}
