@@ -11,6 +11,9 @@ export const commands: Readonly<Record<string, () => Promise<(program: Command) 
   "join-token": async () => (await import("./membership/join-token-command.ts")).addJoinTokenCommand,
   cluster: async () => (await import("./membership/cluster-command.ts")).addClusterCommand,
   example: async () => (await import("./example/example-command.ts")).addExampleCommand,
+  login: async () => (await import("./contexts/context-commands.ts")).addContextCommands,
+  logout: async () => (await import("./contexts/context-commands.ts")).addContextCommands,
+  context: async () => (await import("./contexts/context-commands.ts")).addContextCommands,
   apply: async () => (await import("./apply/apply-command.ts")).addApplyCommand,
   plan: async () => (await import("./plan/plan-command.ts")).addPlanCommand,
   diff: async () => (await import("./diff/diff-command.ts")).addDiffCommand,
@@ -46,6 +49,7 @@ export const aliases: Readonly<Record<string, string>> = {
   rm: "remove",
   delete: "remove",
   users: "user",
+  contexts: "context",
   volume: "volumes",
   service: "services",
 };

@@ -20,6 +20,11 @@ Daemons
   master, agent, marathon
                       run that daemon, like mesos-master, mesos-agent and marathon with flags
 
+Contexts
+  login URL           verify a cluster, log in, and use it for all further commands
+  logout              delete the credentials of the current context
+  context             list the clusters that you can use; "context use NAME" selects one
+
 Apps
   apply FILE          create or update apps from a JSON or YAML file or directory, and wait until they are running
   plan FILE           preview an apply: changes, steps, placement, and instances that would not fit
@@ -95,6 +100,7 @@ Examples
 
 Commands connect to the master at --master (or MESOLITE_MASTER; default http://127.0.0.1:5050) and to Marathon at --marathon
 (or MESOLITE_MARATHON; default http://127.0.0.1:8080). If only Marathon is specified, they use the master that Marathon uses.
+Both options accept a comma-separated list or a zk:// address. Without them, commands use the current context, if there is one.
 This does not apply to the daemons, up, down, init, join, leave, can, token, certs, import, example, spark-driver and replay. For https:// addresses,
 set MESOLITE_CA_FILE to trust a certificate authority in addition to those of the system.
 

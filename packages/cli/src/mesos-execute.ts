@@ -4,6 +4,8 @@ import { readTextFile } from "@mesolite/runtime";
 import { watchMasters } from "./cluster/watch-masters.ts";
 import { mesosExecute } from "./execute/mesos-execute.ts";
 import { writeErr, writeOut } from "./terminal/print.ts";
+import { report } from "./report.ts";
+import { followLeader, masterGroup } from "./tools/tool-master.ts";
 
 const exitCodes = { SIGINT: 130, SIGTERM: 143 } as const;
 
@@ -17,16 +19,23 @@ function onInterrupt(handler: (exitCode: number) => void): () => void {
   return () => process.off("SIGINT", listener).off("SIGTERM", listener);
 }
 
-const exitCode = await mesosExecute({
-  argv: process.argv.slice(2),
-  env: process.env,
-  readFile: readTextFile,
-  user: ownUser(),
-  watchMasters: (url) => watchMasters("mesos-execute", "master", url, (line) => writeErr(`${line}\n`)),
-  io: {
-    out: (line) => writeOut(`${line}\n`),
-    err: (line) => writeErr(`${line}\n`),
-    onInterrupt,
-  },
-});
-process.exit(exitCode);
+await report(async () =>
+  process.exit(
+    await mesosExecute({
+      argv: process.argv.slice(2),
+      env: process.env,
+      readFile: readTextFile,
+      user: ownUser(),
+      watchMasters: (url) => watchMasters("mesos-execute", "master", url, (line) => writeErr(`${line}\n`)),
+      groupOf: (master) => {
+        const url = masterGroup(master);
+        return url === undefined ? undefined : { url, locator: followLeader(url) };
+      },
+      io: {
+        out: (line) => writeOut(`${line}\n`),
+        err: (line) => writeErr(`${line}\n`),
+        onInterrupt,
+      },
+    }),
+  ),
+);

@@ -17,7 +17,7 @@ await runTool<Options>(
   {
     name: "mesos-ps",
     about: "Lists the running tasks of all frameworks with their resource usage.",
-    required: { master: "host:port, zk://… or file://…" },
+    required: { master: "host:port, a list of these, zk://… or file://…; default: the current context" },
     add: (command) =>
       command
         .option("--timeout <seconds>", "how long to wait for the master, and for each agent", "5.0")

@@ -1,7 +1,8 @@
 import { Command } from "commander";
 import { afterEach, expect, test, vi } from "vitest";
 import { serve } from "../../test/serve.ts";
-import { type Addresses, addAddresses, masterOf } from "./addresses.ts";
+import { type Addresses, addAddresses } from "./addresses.ts";
+import { masterOf } from "./marathons-master.ts";
 
 afterEach(() => vi.unstubAllEnvs());
 

@@ -2,11 +2,11 @@ import { clusterUrl } from "@mesolite/net";
 import { type Command, Option } from "commander";
 import { CommandError, report } from "../report.ts";
 import { applyContext, matchingUrls } from "../contexts/apply-context.ts";
-import { type ContextOptions, type SelectedContext, selectContext } from "../contexts/select-context.ts";
+import { type ContextOptions, type SelectedContext, selectContextOrNone } from "../contexts/select-context.ts";
 import { writeErr } from "../terminal/print.ts";
 import { type ServerGroupOptions, useServerGroup } from "./server-group.ts";
-import { marathonAt, optional } from "./request.ts";
-import { type Login, loginByToken, withLogin } from "./credentials.ts";
+import { discoverMaster, masterOf } from "./marathons-master.ts";
+import { type Login, loginByToken, splitAddresses, splitLogin, withLogin } from "./credentials.ts";
 
 /** The URLs of the cluster. Credentials in a URL are sent with HTTP basic authentication. */
 export interface Addresses {
@@ -15,10 +15,10 @@ export interface Addresses {
   readonly master: string;
 }
 
-interface TypedLogin {
-  readonly principal?: string;
-  readonly secret?: string;
-  readonly token?: string;
+export interface TypedLogin {
+  readonly principal?: string | undefined;
+  readonly secret?: string | undefined;
+  readonly token?: string | undefined;
 }
 
 /** Adds `--marathon`, `--master`, `--context`, `--dir` and the authentication options to a command that contacts a cluster. */
@@ -91,12 +91,18 @@ async function resolveAddresses(action: Command): Promise<void> {
     void action.setOptionValueWithSource(kind, url, action.getOptionValueSource(kind));
   const given = kinds.filter((kind) => action.getOptionValueSource(kind) !== "default");
   const { context, dir } = action.opts<ContextOptions>();
-  const selected = contextFor({ context: isTyped("dir") && !isTyped("context") ? undefined : context, dir }, given.length > 0);
+  const selected = selectContextOrNone(
+    { context: isTyped("dir") && !isTyped("context") ? undefined : context, dir },
+    given.length > 0,
+  );
   const matches = new Map(given.map((kind) => [kind, selected && matchingUrls(selected.context, kind, valueOf(kind))]));
   const foreign = given.find((kind) => matches.get(kind) === undefined);
   if (selected && foreign === undefined) {
     const urlFor = applyContext(selected, login);
     for (const kind of kinds) set(kind, urlFor(kind, matches.get(kind)));
+    // The context of a cluster without a cluster API has no master if Marathon had none at the time of the login.
+    if (valueOf("master") === "")
+      set("master", (await discoverMaster(valueOf("marathon"), splitLogin(valueOf("marathon")).login))?.[0] ?? "");
     targets.set(action, { selected, clusterApi: urlFor("cluster", matches.get("marathon")) });
     return;
   }
@@ -109,35 +115,16 @@ async function resolveAddresses(action: Command): Promise<void> {
   const usesMarathonsMaster = given.includes("marathon") && !given.includes("master");
   const master = usesMarathonsMaster ? await masterOf(valueOf("marathon")) : valueOf("master");
   const masters = await serversOf("master", master, login);
-  if (usesMarathonsMaster && master !== "" && isGroup(marathons)) {
-    const discover = async (): Promise<readonly string[]> => {
-      const current = await masterOf(valueOf("marathon")).catch(() => "");
-      return current === "" ? [] : [withLogin(current, login)];
-    };
-    set("master", urlOf({ ...masters, discover }));
-  } else set("master", urlOf(masters));
+  const follows = usesMarathonsMaster && master !== "" && isGroup(marathons);
+  set("master", urlOf(follows ? { ...masters, discover: () => discoverMaster(valueOf("marathon"), login) } : masters));
   targets.set(action, { clusterApi: urlOf({ ...marathons, kind: "cluster" }) });
-}
-
-/** @param hasAddress whether a flag or variable gives an address. A broken current context must not fail such a command */
-function contextFor(options: ContextOptions, hasAddress: boolean): SelectedContext | undefined {
-  try {
-    return selectContext(options);
-  } catch (error) {
-    if (error instanceof CommandError && hasAddress && !options.context && options.dir === undefined) return undefined;
-    throw error;
-  }
 }
 
 /** Parses one address, a comma-separated list, or a zk:// address. */
 async function serversOf(kind: keyof Addresses, value: string, login: Login | undefined): Promise<ServerGroupOptions> {
+  if (value.startsWith("zk://")) return (await import("./zookeeper-leader.ts")).serversInZooKeeper(kind, value, login);
   const toUrl = (address: string): string => withLogin(address && withScheme[kind](plain(address)), login);
   return { kind, urls: splitAddresses(value).map(toUrl) };
-}
-
-/** Splits a list at its commas, except for those in a password. An empty value is one empty address. */
-function splitAddresses(value: string): readonly string[] {
-  return value.match(/(?:https?:\/\/[^/@]*@)?[^,\s]+/g) ?? [""];
 }
 
 function isGroup({ urls, discover }: ServerGroupOptions): boolean {
@@ -152,23 +139,13 @@ function urlOf(servers: ServerGroupOptions): string {
  * @param isPasswordTyped whether the password was given on the command line. If so, the password overrides a token from the
  *   environment
  */
-function loginOf({ principal, secret, token }: TypedLogin, isPasswordTyped: boolean): Login | undefined {
+export function loginOf({ principal, secret, token }: TypedLogin, isPasswordTyped: boolean): Login | undefined {
   if (token && !isPasswordTyped) return loginByToken(token);
   if (principal === undefined && secret === undefined) return undefined;
   if (principal !== undefined && secret !== undefined) return { principal, secret };
   throw new CommandError(
     `--${principal === undefined ? "principal" : "secret"} is missing: --principal and --secret must be used together`,
   );
-}
-
-/**
- * @returns the URL of Marathon's master, or an empty string if it has none
- * @throws CommandError if Marathon does not respond
- */
-export async function masterOf(marathon: string): Promise<string> {
-  const info = await optional(marathonAt(marathon).info());
-  const url = info?.marathon_config?.["mesos_leader_ui_url"];
-  return typeof url === "string" && /^https?:\/\/./.test(url) ? plain(url) : "";
 }
 
 /** Removes trailing slashes. */

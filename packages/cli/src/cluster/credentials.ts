@@ -54,3 +54,8 @@ function decoded(text: string): string {
     return text; // The text contains a literal percent sign.
   }
 }
+
+/** Splits a list at its commas, except for those in a password. An empty value is one empty address. */
+export function splitAddresses(value: string): readonly string[] {
+  return value.match(/(?:https?:\/\/[^/@]*@)?[^,\s]+/g) ?? [""];
+}

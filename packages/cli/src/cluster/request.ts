@@ -7,7 +7,7 @@ import { AgentClient, ClientError, codeOfResponse, MarathonClient, MasterClient 
 import { nodeTransport } from "@mesolite/client/node";
 import { CommandError } from "../report.ts";
 import { problemText } from "./error-text.ts";
-import { serverGroupOf } from "./server-group.ts";
+import { contextOfUrl, serverGroupOf } from "./server-group.ts";
 
 export function marathonAt(url: string, timeoutMs?: number): MarathonClient {
   return new MarathonClient({ url, timeoutMs, transport: nodeTransport, locator: serverGroupOf("marathon", url) });
@@ -101,6 +101,13 @@ export function accessErrorText({ code, service, url, status, body, message }: C
   const option = service === "marathon" || service === "cluster" ? "--marathon" : "--master";
   const setAddress = `Set the address with ${option} http://HOST:PORT`;
   if (url.startsWith("/")) return `The address of the server is unknown. Set it with ${option} http://HOST:PORT`;
+  const context = contextOfUrl(url);
+  if (context !== undefined && status === 401)
+    return (
+      invalidTokenText(where, body) ?? `${where} rejected the credentials for the context "${context}". Run "mesolite login"`
+    );
+  if (context !== undefined && (code === "unreachable" || code === "timeout"))
+    return `No response from ${new URL(url).origin}, or from any other server of the context "${context}". To use another cluster, see "mesolite context list"`;
   if (status === 401) return unauthenticatedText(where, option, body);
   if (code === "invalidResponse") return `${message}; another program may be listening there. ${setAddress}`;
   if (code !== "unreachable" && code !== "timeout") return status === 0 ? message : undefined;

@@ -5,7 +5,7 @@
 import { connect } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ClientError, ServerLocator } from "@mesolite/client";
-import { isTlsProblem, openUrl } from "@mesolite/net";
+import { displayUrl, isTlsProblem, openUrl } from "@mesolite/net";
 import { writeErr } from "../terminal/print.ts";
 import { splitLogin, withLogin } from "./credentials.ts";
 
@@ -15,10 +15,12 @@ export interface ServerGroupOptions {
   readonly kind: ServerKind;
   /** At least one URL, in the order of preference. Each may contain credentials. */
   readonly urls: readonly string[];
-  /** Returns further URLs to try if none of the known ones works. */
-  readonly discover?: (() => Promise<readonly string[]>) | undefined;
+  /** Returns further URLs to try if none of the known ones works, or undefined if their source is unavailable too. */
+  readonly discover?: (() => Promise<readonly string[] | undefined>) | undefined;
   /** Called when the group has changed to a server that works. */
   readonly onLocated?: ((url: string) => void) | undefined;
+  /** The name of the context, for error messages. */
+  readonly context?: string | undefined;
   readonly electionTimeoutMs?: number | undefined;
 }
 
@@ -51,6 +53,11 @@ export class ServerGroup implements ServerLocator {
     this.#urls = options.urls;
   }
 
+  /** Returns the name of the group's context if `url` is on one of its servers. */
+  contextOf(url: string): string | undefined {
+    return this.#urls.some((server) => `${url}/`.startsWith(`${displayUrl(server)}/`)) ? this.#options.context : undefined;
+  }
+
   /** If no server works, this returns one anyway, so that the request fails with that server's error. */
   locate(): Promise<string> {
     if (this.#search === undefined || performance.now() >= this.#expiresAtMs) {
@@ -81,10 +88,11 @@ export class ServerGroup implements ServerLocator {
         this.#found = url;
         return url;
       }
-      const discovered = ((await discover?.()) ?? []).filter((each) => !this.#urls.includes(each));
+      const current = await discover?.();
+      const discovered = (current ?? []).filter((each) => !this.#urls.includes(each));
       this.#urls = [...discovered, ...this.#urls];
       // With discovery, only the former leader may be known, so an election looks as if all servers were down.
-      const mayRecover = running !== undefined || discover !== undefined;
+      const mayRecover = running !== undefined || current !== undefined;
       if (!mayRecover || performance.now() >= deadlineMs) {
         this.#found = undefined;
         return running ?? this.#urls[0] ?? "";
@@ -133,6 +141,7 @@ async function probeAll(kind: ServerKind, urls: readonly string[]): Promise<{ ur
 
 async function probe(kind: ServerKind, url: string, signal: AbortSignal): Promise<Probe> {
   const response = await head(url + probePaths[kind], signal);
+  // A standby Marathon that waits for a dead leader accepts connections, unlike a machine that drops packets.
   if (response === "timeout") return kind === "marathon" && (await isListening(url, signal)) ? "leaderless" : "down";
   if (response === "failed") return "down";
   const { status, location } = response;
@@ -166,12 +175,12 @@ async function head(url: string, finished: AbortSignal): Promise<Head> {
   }
 }
 
-/** Distinguishes a standby that is waiting for its leader from a machine that drops packets. */
-function isListening(url: string, signal: AbortSignal): Promise<boolean> {
+/** Whether the server accepts a TCP connection. */
+export function isListening(url: string, signal: AbortSignal, timeoutMs = 2 * staggerMs): Promise<boolean> {
   const { hostname, port, protocol } = new URL(url);
   const to = { host: hostname.replace(/^\[|\]$/g, ""), port: Number(port || (protocol === "https:" ? 443 : 80)) };
   return new Promise((resolve) => {
-    const socket = connect({ ...to, signal, timeout: 2 * staggerMs });
+    const socket = connect({ ...to, signal, timeout: timeoutMs });
     const finish = (isConnected: boolean): void => {
       socket.destroy();
       resolve(isConnected);
@@ -196,4 +205,9 @@ export function useServerGroup(options: ServerGroupOptions): string {
 /** @param url a result of `useServerGroup`, or the URL of a single server */
 export function serverGroupOf(kind: ServerKind, url: string): ServerGroup | undefined {
   return groups.get(`${kind} ${url}`);
+}
+
+/** Returns the name of the context that `url` is from. */
+export function contextOfUrl(url: string): string | undefined {
+  return [...groups.values()].map((group) => group.contextOf(url)).find((name) => name !== undefined);
 }

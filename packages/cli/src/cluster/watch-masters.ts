@@ -14,7 +14,7 @@ export async function watchMasters(
   flag: string,
   url: string,
   log: (line: string) => void,
-): Promise<Result<LeaderWatch>> {
+): Promise<Result<LeaderWatch & { close(): Promise<void> }>> {
   const masters = await import("@mesolite/cluster/zookeeper");
   try {
     const security = masters.zookeeperSecurityOfTools(program, { warn: log });

@@ -1,12 +1,13 @@
 import { clusterTls, Tls, useClusterTls } from "@mesolite/net";
-import { type Login, splitLogin, withLogin } from "../cluster/credentials.ts";
+import { type Login, splitAddresses, splitLogin, withLogin } from "../cluster/credentials.ts";
+import { discoverMaster } from "../cluster/marathons-master.ts";
 import { type ServerKind, useServerGroup } from "../cluster/server-group.ts";
 import { type Context, loginOfContext } from "./context.ts";
 import type { SelectedContext } from "./select-context.ts";
 import { contextUpdater } from "./update-context.ts";
 
-/** Makes this process trust only `ca`, and verify every server, whatever the LIBPROCESS_SSL_… variables say. */
-export function trustOnly(ca: string): void {
+/** Makes this process trust only `ca`, or the default CAs if it is undefined, and verify every server, whatever the LIBPROCESS_SSL_… variables say. */
+export function trustOnly(ca: string | undefined): void {
   const verification = { verifiesServers: true, verifiesAddresses: true, nameScheme: "openssl" } as const;
   useClusterTls(new Tls({ ...clusterTls().settings, ...verification, supportsDowngrade: false, caPem: ca }));
 }
@@ -24,13 +25,22 @@ export function urlsOf(context: Context, kind: ServerKind): readonly string[] {
  */
 export function matchingUrls(context: Context, kind: ServerKind, value: string): readonly string[] | undefined {
   const urls = urlsOf(context, kind);
-  if (value.startsWith("zk://")) return kind === "master" && value === context.zookeeper ? urls : undefined;
-  const matches = value.split(",").map((typed) => {
+  if (value.startsWith("zk://")) return isContextsZooKeeper(context, kind, value) ? urls : undefined;
+  const matches = splitAddresses(value).map((typed) => {
     const { address, login } = splitLogin(typed.trim().replace(/\/+$/, ""));
     const match = urls.find((url) => url === address || url.replace(/^https?:\/\//, "") === address);
     return match && withLogin(match, login);
   });
   return matches.every((url) => url !== undefined) ? matches : undefined;
+}
+
+/** Whether the address names only servers of the context's ensemble, and the path of its masters or of Marathon. */
+function isContextsZooKeeper({ zookeeper = "" }: Context, kind: ServerKind, address: string): boolean {
+  const pattern = /^zk:\/\/([^/@]+)(\/.*)$/;
+  const [, servers = "", path = ""] = pattern.exec(zookeeper) ?? [];
+  const [, typedServers, typedPath] = pattern.exec(address) ?? [];
+  const expected = kind === "master" ? path : path.replace(/\/mesos$/, "/marathon");
+  return typedPath === expected && typedServers?.split(",").every((server) => servers.split(",").includes(server)) === true;
 }
 
 /**
@@ -43,10 +53,15 @@ export function applyContext(
   login: Login | undefined,
 ): (kind: ServerKind, urls?: readonly string[]) => string {
   const { context } = selected;
-  if (context.ca !== undefined) trustOnly(context.ca);
+  trustOnly(context.ca);
   const onLocated = contextUpdater(selected);
-  return (kind, urls = urlsOf(context, kind)) => {
+  const credentials = login ?? loginOfContext(context);
+  const groupOf = (kind: ServerKind, urls = urlsOf(context, kind)): string => {
     if (urls.length === 0) return "";
-    return useServerGroup({ kind, urls: urls.map((url) => withLogin(url, login ?? loginOfContext(context))), onLocated });
+    const asksMarathon = kind === "master" && context.clusterId === undefined;
+    const discover = asksMarathon ? () => discoverMaster(groupOf("marathon"), credentials) : undefined;
+    const withLogins = urls.map((url) => withLogin(url, credentials));
+    return useServerGroup({ kind, urls: withLogins, discover, onLocated, context: selected.name });
   };
+  return groupOf;
 }

@@ -42,3 +42,13 @@ function contextNamed(name: string, dir: string | undefined, file?: ContextFile)
 export function unknownContext(name: string): CommandError {
   return new CommandError(`There is no context "${name}". See "mesolite context list", or add one with "mesolite login URL"`);
 }
+
+/** @param hasAddress whether a flag or variable gives an address. A broken current context must not fail such a command */
+export function selectContextOrNone(options: ContextOptions, hasAddress: boolean): SelectedContext | undefined {
+  try {
+    return selectContext(options);
+  } catch (error) {
+    if (error instanceof CommandError && hasAddress && !options.context && options.dir === undefined) return undefined;
+    throw error;
+  }
+}

@@ -15,9 +15,9 @@ export function contextUpdater({ name, context, machineDir }: SelectedContext): 
   return (url) => {
     if (machineDir !== undefined) return;
     const server = displayUrl(url);
-    if (isRefreshed) return save(name, context, (stored) => preferring(stored, server, context));
-    isRefreshed = true;
     save(name, context, (stored) => preferring(stored, server, context));
+    if (isRefreshed) return;
+    isRefreshed = true;
     void fetchAddresses(context, server).then((addresses) => {
       if (addresses) save(name, context, (stored) => withAddresses(stored, addresses));
     });

@@ -1,6 +1,6 @@
 import { err, ok, type Result } from "@mesolite/base";
 import { principalOfToken } from "@mesolite/http-api";
-import { type LeaderWatch, masterLocator, displayUrl } from "@mesolite/net";
+import { type LeaderWatch, type MasterLocator, masterLocator, displayUrl } from "@mesolite/net";
 import { isRevocable, validateRole } from "@mesolite/resources";
 import type { ContentKind, FrameworkOptions, MasterLocator, UnplacedTask } from "@mesolite/sdk";
 import type { FrameworkInfo_Capability_Type } from "@mesolite/wire";
@@ -30,6 +30,8 @@ export interface OptionSources {
   readonly readFile: (path: string) => string;
   /** Watches the leader of a `zk://` master. */
   readonly masters?: LeaderWatch | undefined;
+  /** Replaces `--master` for a context or a list of masters. `url` may contain credentials. */
+  readonly group?: { readonly url: string; readonly locator: MasterLocator } | undefined;
 }
 
 /** Validates all flags before anything is sent. The error message names the invalid flag. */
@@ -38,7 +40,7 @@ export function executeOptions(flags: ExecuteFlags, sources: OptionSources): Res
   if (!task.ok) return task;
   const contentKind = contentKindOf(flags.content_type);
   if (!contentKind.ok) return contentKind;
-  const { address, login } = splitLogin(flags.master);
+  const { address, login } = splitLogin(sources.group?.url ?? flags.master);
   const token = login === undefined ? flags.token?.trim() : login.principal === "" ? login.secret : undefined;
   const [principal = login?.principal, secret = login?.secret] =
     token === undefined ? [flags.principal, flags.secret] : [principalOfToken(token)];
@@ -57,7 +59,7 @@ export function executeOptions(flags: ExecuteFlags, sources: OptionSources): Res
     master: displayUrl(address),
     credential: token !== undefined || principal === undefined || secret === undefined ? undefined : { principal, secret },
     token,
-    locator: locator.value,
+    locator: sources.group?.locator ?? locator.value,
     framework: framework.value,
     task: task.value,
     contentKind: contentKind.value,

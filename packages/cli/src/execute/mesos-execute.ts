@@ -1,8 +1,8 @@
 import type { Result } from "@mesolite/base";
-import type { LeaderWatch } from "@mesolite/net";
+import { displayUrl, type LeaderWatch } from "@mesolite/net";
 import { type FlagsInput, mesosVersion, parseStoutFlags } from "@mesolite/runtime";
 import { executeFlags } from "./flags.ts";
-import { executeOptions } from "./execute-options.ts";
+import { executeOptions, type OptionSources } from "./execute-options.ts";
 import { type ExecuteIo, type ExecuteTimes, executeTask } from "./execute-task.ts";
 
 export interface MesosExecuteInput extends Pick<FlagsInput, "argv" | "env" | "readFile"> {
@@ -12,14 +12,22 @@ export interface MesosExecuteInput extends Pick<FlagsInput, "argv" | "env" | "re
   readonly times?: ExecuteTimes;
   /** Watches the leading master of a `zk://` address. The error message names the flag. */
   readonly watchMasters: (url: string) => Promise<Result<LeaderWatch>>;
+  /**
+   * Returns the masters of a list or of the context in use, or undefined if `master` is neither.
+   * @param master undefined if the flag is absent
+   */
+  readonly groupOf?: (master: string | undefined) => OptionSources["group"];
 }
 
 /** Runs mesos-execute and returns its exit status. Never rejects because of invalid input or an unreachable master. */
-export async function mesosExecute({ argv, env, readFile, io, user, times, watchMasters }: MesosExecuteInput): Promise<number> {
+export async function mesosExecute(input: MesosExecuteInput): Promise<number> {
+  const { argv, env, readFile, io, user, times, watchMasters, groupOf } = input;
+  const needsMaster = env["MESOS_MASTER"] === undefined && !argv.some((word) => /^--(master|help|version)(=|$)/.test(word));
+  const current = needsMaster ? groupOf?.(undefined) : undefined;
   const parsed = parseStoutFlags({
     program: "mesos-execute",
     specs: executeFlags,
-    argv,
+    argv: current ? [`--master=${displayUrl(current.url)}`, ...argv] : argv,
     env,
     readFile,
     version: `mesos ${mesosVersion}`,
@@ -33,12 +41,16 @@ export async function mesosExecute({ argv, env, readFile, io, user, times, watch
       return parsed.exitCode;
     case "flags": {
       const master = parsed.flags.master;
-      const watch = master.startsWith("zk://") ? await watchMasters(master) : undefined;
+      const found = current ?? groupOf?.(master);
+      // Credentials from flags replace those of the context.
+      const hasLogin = (parsed.flags.principal ?? parsed.flags.token) !== undefined;
+      const group = found && hasLogin ? { ...found, url: displayUrl(found.url) } : found;
+      const watch = !group && master.startsWith("zk://") ? await watchMasters(master) : undefined;
       if (watch && !watch.ok) {
         io.err(`${watch.error}. See mesos-execute --help`);
         return 1;
       }
-      const options = executeOptions(parsed.flags, { user, readFile, masters: watch?.value });
+      const options = executeOptions(parsed.flags, { user, readFile, masters: watch?.value, group });
       if (!options.ok) {
         io.err(`${options.error}. See mesos-execute --help`);
         return 1;

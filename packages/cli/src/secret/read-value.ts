@@ -42,7 +42,11 @@ export function withoutBreak(value: Buffer): Buffer {
 
 const [enter, newLine, erase, backspace, interrupt, endOfInput] = ["\r", "\n", "\x7f", "\b", "\x03", "\x04"];
 
-async function readHidden(prompt: string, terminal: ReadStream): Promise<Buffer> {
+export async function readHidden(
+  prompt: string,
+  terminal: ReadStream,
+  cancelled = "Cancelled. The secret was not set.",
+): Promise<Buffer> {
   writeErr(prompt);
   terminal.setRawMode(true);
   terminal.setEncoding("utf8");
@@ -50,7 +54,7 @@ async function readHidden(prompt: string, terminal: ReadStream): Promise<Buffer>
   try {
     for await (const text of terminal as AsyncIterable<string>) {
       for (const letter of text) {
-        if (letter === interrupt) throw new CommandError("Cancelled. The secret was not set.", 130);
+        if (letter === interrupt) throw new CommandError(cancelled, 130);
         if (letter === enter || letter === newLine || letter === endOfInput) return Buffer.from(typed.join(""));
         if (letter === erase || letter === backspace) typed = typed.slice(0, -1);
         else typed.push(letter);

@@ -1,6 +1,6 @@
-import { createInterface } from "node:readline/promises";
 import type { Command } from "commander";
 import { CommandError } from "../report.ts";
+import { ask, isInteractive } from "./ask.ts";
 
 export interface ConfirmOptions {
   readonly yes?: true;
@@ -26,10 +26,6 @@ export function confirmDeletion(options: ConfirmOptions): Promise<void> {
  * @param outcome the message if the operator declines
  */
 export async function confirm(question: string, outcome: string, { yes }: ConfirmOptions): Promise<void> {
-  if (yes || !process.stdin.isTTY || !process.stderr.isTTY) return;
-  const terminal = createInterface({ input: process.stdin, output: process.stderr });
-  const closed = new Promise<string>((resolve) => terminal.once("close", () => resolve("")));
-  const answer = await Promise.race([terminal.question(`${question} [y/N] `).catch(() => ""), closed]);
-  terminal.close();
-  if (!/^y(es)?$/i.test(answer.trim())) throw new CommandError(`Cancelled. ${outcome}`);
+  if (yes || !isInteractive()) return;
+  if (!/^y(es)?$/i.test(await ask(`${question} [y/N] `))) throw new CommandError(`Cancelled. ${outcome}`);
 }

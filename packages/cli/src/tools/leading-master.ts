@@ -1,9 +1,10 @@
 import { lookup } from "node:dns/promises";
-import { clusterUrl, type LeaderWatch, masterLocator, readMasterInfo } from "@mesolite/net";
+import { clusterUrl, displayUrl, type LeaderWatch, masterLocator, readMasterInfo } from "@mesolite/net";
 import { readTextFile } from "@mesolite/runtime";
 import { loginFromEnvironment, splitLogin, withLogin } from "../cluster/credentials.ts";
 import { watchMasters } from "../cluster/watch-masters.ts";
 import { CommandError } from "../report.ts";
+import { fromContext, leaderOf, masterGroup } from "./tool-master.ts";
 
 export interface MasterLookupOptions {
   readonly program: string;
@@ -20,11 +21,13 @@ const noLeaderStatus = 255;
 
 /**
  * Returns `IP:port` of the leading master. A direct address is only resolved, without checking that a master runs there.
- * @param master `host:port`, `zk://…`, or `file://PATH` of a file that contains one of these
+ * @param master `host:port`, a comma-separated list, `zk://…`, or `file://PATH` of a file that contains one of these
  * @throws CommandError
  */
 export async function leadingMaster(master: string, options: MasterLookupOptions): Promise<string> {
-  const text = master.startsWith("file://") ? readAddress(master) : master.trim();
+  const typed = master.startsWith("file://") ? readAddress(master) : master.trim();
+  const group = masterGroup(typed);
+  const text = group === undefined ? typed : displayUrl(await leaderOf(group));
   if (text.startsWith("zk://")) return electedMaster(text, options);
   const locator = masterLocator(text, { readFile: readTextFile });
   if (!locator.ok) throw new CommandError(`${options.program}: ${locator.error}`);
@@ -42,6 +45,8 @@ export async function leadingMaster(master: string, options: MasterLookupOptions
  * @throws CommandError
  */
 export async function leadingMasterUrl(master: string, options: MasterLookupOptions): Promise<string> {
+  const group = masterGroup(master === fromContext ? undefined : master);
+  if (group !== undefined) return group;
   const { address, login = loginFromEnvironment() } = splitLogin(master);
   const resolved = await leadingMaster(address, options);
   // Keep the given host name for HTTPS, because the certificate is issued for that name.

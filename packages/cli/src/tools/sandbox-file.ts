@@ -7,7 +7,7 @@ import { leadingMasterUrl } from "./leading-master.ts";
 
 /** The required options of `mesos-cat` and `mesos-tail`. */
 export const sandboxFileOptions = {
-  master: "host:port, zk://… or file://…",
+  master: "host:port, a list of these, zk://… or file://…; default: the current context",
   framework: "framework ID",
   task: "task ID",
   file: "path in the sandbox, such as stdout",

@@ -2,6 +2,7 @@ import { mesosVersion } from "@mesolite/runtime/mesos-version";
 import { Command } from "commander";
 import { report } from "../report.ts";
 import { writeErr, writeOut } from "../terminal/print.ts";
+import { fromContext, masterGroup } from "./tool-master.ts";
 
 /** The exit statuses of the Apache Mesos tools for a missing option and an unknown option. */
 const missingStatus = 255;
@@ -27,7 +28,11 @@ export async function runTool<Options extends Readonly<Record<string, unknown>>>
     .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : unknownStatus));
   for (const [option, help] of Object.entries(required)) command.option(`--${option} <${option}>`, help);
   add?.(command);
-  const options = command.parse().opts<Options>();
+  command.parse();
+  await report(async () => {
+    if (command.getOptionValue("master") === undefined && masterGroup(undefined)) command.setOptionValue("master", fromContext);
+  });
+  const options = command.opts<Options>();
   const missing = Object.keys(required).find((option) => !options[option]);
   if (missing !== undefined) {
     writeErr(`Missing --${missing}\n\n${command.helpInformation()}`);

@@ -1,6 +1,7 @@
 import { delimiter, dirname, relative } from "node:path";
 import { services } from "@mesolite/cluster/services";
 import { type AllInOne, defaultUpOptions, type UpOptions } from "@mesolite/cluster/up";
+import { selectContext } from "../contexts/select-context.ts";
 
 /** Returns the message that is printed once the cluster is up. */
 export function startupMessage({ urls, notes }: AllInOne, { dir }: UpOptions, tookMs: number): string {
@@ -24,6 +25,20 @@ ${notes.map((note) => `\n  ${note}`).join("")}${notes.length === 0 ? "" : "\n"}
   Ctrl-C ends it; tasks keep running.
 
 `;
+}
+
+/** Returns a note if other commands would not contact the cluster of `up`, and otherwise an empty string. */
+export function contextNote(): string {
+  const variable = process.env["MESOLITE_CONTEXT"];
+  const remedy = variable ? "unset MESOLITE_CONTEXT" : `${typed("mesolite")} context use local`;
+  try {
+    const selected = selectContext({ context: variable });
+    if (selected === undefined) return "";
+    const { name, context } = selected;
+    return `  Note: commands use the context "${name}" (${context.marathon[0]}). To use the local cluster:\n    ${remedy}\n\n`;
+  } catch (error) {
+    return `  Note: ${(error as Error).message}\n\n`;
+  }
 }
 
 /**

@@ -5,7 +5,7 @@ import { InvalidArgumentError, Option, type Command } from "commander";
 import { ignoreHangup, ignoreOutputErrors } from "../daemon/ignore-terminal-loss.ts";
 import { showProcessName } from "../daemon/program-name.ts";
 import { report } from "../report.ts";
-import { shutdownMessage, startupMessage } from "./messages.ts";
+import { contextNote, shutdownMessage, startupMessage } from "./messages.ts";
 import { writeErr, writeOut } from "../terminal/print.ts";
 
 type Typed = Pick<UpOptions, "dir" | keyof UpPorts | "agents"> & {
@@ -108,7 +108,7 @@ async function runUp(options: UpOptions): Promise<void> {
   // is abandoned, and the next `mesolite up` recovers its state.
   const cluster = await Promise.race([starting, signal.then((name) => sleep(startGraceMs, name))]);
   if (typeof cluster === "string") return process.exit(cluster === "SIGINT" ? 130 : 143);
-  writeOut(startupMessage(cluster, options, performance.now() - startedMs));
+  writeOut(startupMessage(cluster, options, performance.now() - startedMs) + contextNote());
   await signal;
   writeOut(shutdownMessage(await cluster.stop(), options.dir));
   process.exit(0);

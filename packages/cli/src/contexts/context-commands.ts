@@ -1,0 +1,157 @@
+import { type Command, Option } from "commander";
+import { CommandError, report } from "../report.ts";
+import { columns } from "../terminal/columns.ts";
+import { writeOut } from "../terminal/print.ts";
+import { type Context, isBuiltIn, localContext, localName, machineName } from "./context.ts";
+import { readContextFile, updateContextFile, withContext, withoutContext } from "./context-file.ts";
+import { logIn, type LoginOptions, warnOfOverrides } from "./login.ts";
+import { findMachineContext, machineDirOf } from "./machine-context.ts";
+import { selectContext, unknownContext } from "./select-context.ts";
+import { caHash } from "./server-ca.ts";
+
+const contextHelp = `
+A context has the addresses of a cluster, its CA and your credentials. "mesolite login" creates one. Two are built in: "local" is
+the cluster of "mesolite up", and "machine" is the cluster that this machine joined with "init" or "join".
+
+A command uses the first of these: --marathon and --master, their variables, --context or MESOLITE_CONTEXT, the current context,
+"machine", "local". The contexts are stored in $XDG_CONFIG_HOME/mesolite/contexts.json, by default below ~/.config.
+`;
+
+/** Adds `login`, `logout` and `context`. */
+export function addContextCommands(program: Command): void {
+  const login = program
+    .command("login")
+    .description("Verify a cluster, log in, and save both as the current context")
+    .argument("[url]", "URL of Marathon, such as https://10.0.0.1:8443, or a comma-separated list; default: the current context")
+    .option("--name <name>", "name of the context; default: the name of the cluster")
+    .option("--ca-hash <hash>", "trust the cluster's CA if its certificate has this hash, sha256:HEX, instead of asking")
+    .option("--ca-file <path>", "trust the CA certificates in this PEM file")
+    .addOption(new Option("--principal <name>", "user name").env("MESOLITE_PRINCIPAL"))
+    .option("--password-stdin", "read the password from standard input instead of a prompt or MESOLITE_SECRET")
+    .addOption(new Option("--token <token>", "token to use instead of a password").env("MESOLITE_TOKEN"))
+    .option("--master <urls>", "URLs of the masters of a cluster that was set up by hand; default: the one that Marathon uses")
+    .option("--allow-http", "allow sending the password without TLS to another machine")
+    .action((url: string | undefined, options: Omit<LoginOptions, "isPrincipalTyped">) => {
+      const isTyped = (name: string): boolean => login.getOptionValueSource(name) === "cli";
+      const isPrincipalTyped = isTyped("principal") && !isTyped("token");
+      // The password in the environment belongs to the user name in the environment, if there is one.
+      const isOtherUser = options.principal !== (process.env["MESOLITE_PRINCIPAL"] ?? options.principal);
+      const secret = isOtherUser ? undefined : process.env["MESOLITE_SECRET"];
+      return report(() => logIn(url, { ...options, secret, isPrincipalTyped }));
+    });
+  program
+    .command("logout")
+    .description("Delete the credentials of a context, and keep its addresses")
+    .argument("[name]", "default: the current context")
+    .action(reported(logOut));
+  const context = program.command("context").description("List and select clusters").addHelpText("after", contextHelp);
+  context.command("list", { isDefault: true }).alias("ls").description("List the contexts").action(reported(list));
+  context.command("use <name>").description("Make a context the current one").action(reported(use));
+  context
+    .command("show [name]")
+    .description("Show the addresses, user and CA hash of a context; default: the one in use")
+    .option("--dir <path>", "show the context of the machine that init or join set up in this directory")
+    .option("--json", "print JSON")
+    .action((name: string | undefined, options: ShowOptions) => report(async () => show(name, options)));
+  context.command("remove <name>").aliases(["rm", "delete"]).description("Delete a context").action(reported(remove));
+}
+
+function reported<T>(run: (argument: T) => void): (argument: T) => Promise<void> {
+  return (argument) => report(async () => run(argument));
+}
+
+/** The name of the context that commands use if they get no address. */
+function nameInUse(): string {
+  const chosen = process.env["MESOLITE_CONTEXT"] || readContextFile().current;
+  return chosen ?? (findMachineContext(machineDirOf()) ? machineName : localName);
+}
+
+function userOf({ principal, token }: Context): string {
+  return token === undefined ? (principal ?? "-") : "(token)";
+}
+
+function list(): void {
+  const inUse = nameInUse();
+  const hasMachine = inUse === machineName || findMachineContext(machineDirOf()) !== undefined;
+  const names = [...readContextFile().contexts.keys(), ...(hasMachine ? [machineName] : []), localName];
+  const rows = names.map((name) => [name === inUse ? "*" : "", name, ...summaryOf(name)]);
+  writeOut(columns([["", "NAME", "USER", "MARATHON"], ...rows]));
+  warnOfOverrides();
+}
+
+function summaryOf(name: string): readonly string[] {
+  try {
+    const context = selectContext({ context: name })?.context ?? localContext;
+    return [userOf(context), context.marathon.join(",")];
+  } catch (error) {
+    if (error instanceof CommandError) return ["-", error.message];
+    throw error;
+  }
+}
+
+function use(name: string): void {
+  selectContext({ context: name });
+  updateContextFile((file) => ({ ...file, current: name }));
+  writeOut(`The current context is now "${name}".\n`);
+  warnOfOverrides();
+}
+
+interface ShowOptions {
+  readonly dir?: string;
+  readonly json?: true;
+}
+
+function show(wanted: string | undefined, { dir, json }: ShowOptions): void {
+  const selected = selectContext({ context: wanted ?? (dir === undefined ? nameInUse() : undefined), dir });
+  const { name = localName, context = localContext, machineDir } = selected ?? {};
+  const { marathon, master, cluster, zookeeper, loginUrl, principal } = context;
+  const hash = context.ca === undefined ? undefined : hashOrProblem(context.ca);
+  if (json) {
+    const fields = { name, principal, marathon, master, cluster, zookeeper, loginUrl, caHash: hash, machineDir };
+    return writeOut(`${JSON.stringify(fields, undefined, 2)}\n`);
+  }
+  const rows = Object.entries({
+    Name: name,
+    User: userOf(context),
+    "Login URL": loginUrl,
+    Marathon: marathon.join(", "),
+    Masters: master.join(", "),
+    "Cluster API": cluster?.join(", "),
+    ZooKeeper: zookeeper,
+    "CA hash": hash,
+    Directory: machineDir,
+  });
+  writeOut(columns(rows.flatMap(([label, value]) => (value ? [[`${label}:`, value]] : []))));
+}
+
+function hashOrProblem(ca: string): string {
+  try {
+    return caHash(ca);
+  } catch {
+    return "(the certificate is invalid; log in again)";
+  }
+}
+
+function remove(name: string): void {
+  if (isBuiltIn(name)) throw new CommandError(`The context "${name}" is built in, and cannot be removed`);
+  updateContextFile((file) => {
+    if (!file.contexts.has(name)) throw unknownContext(name);
+    return withoutContext(file, name);
+  });
+  writeOut(`Removed the context "${name}". Commands use "${nameInUse()}".\n`);
+}
+
+function logOut(wanted: string | undefined): void {
+  const name = wanted ?? nameInUse();
+  if (name === localName) return writeOut(`The context "${localName}" has no credentials.\n`);
+  updateContextFile((file) => {
+    const stored = file.contexts.get(name);
+    if (stored === undefined && name !== machineName) throw unknownContext(name);
+    if (stored === undefined || "machineDir" in stored)
+      throw new CommandError(
+        `The context "${name}" uses the credentials of this machine, so there is no login to delete. Select another context with "mesolite context use NAME"`,
+      );
+    return withContext(file, name, { ...stored, principal: undefined, secret: undefined, token: undefined });
+  });
+  writeOut(`Deleted the credentials of "${name}". Run "mesolite login --name ${name}" to log in again.\n`);
+}
