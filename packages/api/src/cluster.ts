@@ -118,6 +118,7 @@ export const machineReportSchema = object(
     nowMs: integer("The time on the machine's clock, in milliseconds since the epoch."),
     components: array(componentSchema, "The machine's daemons."),
     zookeeper: enumOf(["leader", "follower", "observer", "down"], "The state of the machine's ZooKeeper server.").optional(),
+    zookeeperPlainPort: integer("The port on which ZooKeeper accepts clients without TLS, if there is one.").optional(),
     warnings: array(warningSchema, "Problems that the member daemon has found on this machine."),
   },
   "The state of a machine, as its member daemon reports it.",

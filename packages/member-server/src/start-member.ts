@@ -25,6 +25,7 @@ import { MachineCertificate } from "./sync/machine-certificate.ts";
 import { MasterLink } from "./sync/master-link.ts";
 import { openMaster } from "./sync/open-master.ts";
 import { Synchronizer } from "./sync/synchronizer.ts";
+import { parseZooKeeperFlags } from "./zookeeper/zookeeper-flags.ts";
 
 const program = "mesolite member";
 
@@ -64,6 +65,7 @@ async function open({ dir, log, ...options }: MemberOptions, cleanup: Cleanup): 
   await daemons.writeFiles();
   const sync = new Synchronizer({ replica, daemons, link, certificate, master, log });
 
+  const zookeeperFlags = parseZooKeeperFlags(config.flags.zookeeper ?? []);
   const release = releaseInfo();
   const report = async (): Promise<MachineReport> => ({
     ...release,
@@ -72,6 +74,7 @@ async function open({ dir, log, ...options }: MemberOptions, cleanup: Cleanup): 
     certificateExpiresAtMs: certificate.expiresAtMs,
     components: daemons.status(),
     zookeeper: (await master?.ensemble?.status())?.state,
+    zookeeperPlainPort: master?.ensemble && zookeeperFlags.ok ? zookeeperFlags.value.plainPort : undefined,
     warnings: sync.warnings(),
     nowMs: Date.now(),
   });

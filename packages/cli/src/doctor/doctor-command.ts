@@ -7,6 +7,8 @@ import { agentUrl } from "../cluster/credentials.ts";
 import { print } from "../terminal/print.ts";
 import { CommandError, report } from "../report.ts";
 import { appPolicyWarning } from "./app-policies.ts";
+import { serverGroupOf } from "../cluster/server-group.ts";
+import { checkManagedCluster } from "./managed-cluster.ts";
 import { missingAclsWarning } from "./missing-acls.ts";
 import { type Checked, diagnose, type Findings } from "./unauthenticated-access.ts";
 import { addOpenPortOptions, checkOpenPorts, namedOpenPorts, reportedOpenPorts } from "./open-ports.ts";
@@ -25,30 +27,36 @@ export function addDoctorCommand(program: Command): void {
     )
     .action((addresses: Addresses) =>
       report(async () => {
-        const daemons = await examine(addresses);
+        const managed = await checkManagedCluster(command);
+        const daemons = await examine(addresses, managed.coversZooKeeper ? async () => ({}) : checkZooKeeper);
         const { marathon } = addresses;
         const reported = daemons.some(({ kind }) => kind === "marathon") ? await reportedOpenPorts(marathon) : undefined;
         const others = await checkOpenPorts([...namedOpenPorts(command), ...(reported?.ports ?? [])]);
-        const unchecked = [...(reported?.unchecked ?? []), ...(others.unchecked ?? [])];
-        const { text, hasRisks } = diagnose([...daemons, ...others.daemons], unchecked);
+        const unchecked = [...(reported?.unchecked ?? []), ...(others.unchecked ?? []), ...managed.unchecked];
+        const { text, hasRisks } = diagnose([...daemons, ...others.daemons], unchecked, managed);
         await print(text + (await appPolicyWarning(marathon)) + (await missingAclsWarning(marathon, daemons)));
         if (hasRisks) process.exitCode = 1;
       }),
     );
 }
 
-async function examine({ master, marathon }: Addresses): Promise<readonly Checked[]> {
+type ZooKeeperCheck = typeof checkZooKeeper;
+
+async function examine(addresses: Addresses, checkNodes: ZooKeeperCheck): Promise<readonly Checked[]> {
+  // Some checks send plain HTTP requests, which do not fail over.
+  const master = (await serverGroupOf("master", addresses.master)?.locate()) ?? addresses.master;
+  const marathon = (await serverGroupOf("marathon", addresses.marathon)?.locate()) ?? addresses.marathon;
   const response = await attempt(masterAt(master).flags());
   if (response.kind === "failed") {
     const prefix = response.isForbidden ? "Authentication and ACLs were not checked: " : "";
     throw new CommandError(prefix + response.message);
   }
   const flags = response.kind === "found" ? response.value : undefined;
-  const { risks = [], unchecked = [] } = await checkZooKeeper("master", flags?.["zk"]);
+  const { risks = [], unchecked = [] } = await checkNodes("master", flags?.["zk"]);
   const findings = { risks: [...(await checkDowngrade(master)), ...risks], unchecked };
   return [
     { kind: "master", name: `master ${displayUrl(master)}`, flags, isReadable: isReadable(master), ...findings },
-    ...(await marathonsOf(marathon)),
+    ...(await marathonsOf(marathon, checkNodes)),
     ...(await agentsOf(master)),
   ];
 }
@@ -57,18 +65,18 @@ async function examine({ master, marathon }: Addresses): Promise<readonly Checke
  * Sends Marathon a request without credentials to find out whether it requires authentication, because Marathon never reports
  * whether --http_credentials is set. Returns an empty list if there is no Marathon.
  */
-async function marathonsOf(marathon: string): Promise<readonly Checked[]> {
+async function marathonsOf(marathon: string, checkNodes: ZooKeeperCheck): Promise<readonly Checked[]> {
   const url = `${marathon.replace(/^(https?:\/\/)[^/@]*@/, "$1")}/v2/info`;
   const { status } = await fetchText(url, { silenceMs: agentTimeoutMs }).catch(() => ({ status: 0 }));
   if (status === 0) return [];
   const flags: Record<string, string> = status === 401 ? { http_credentials: "set" } : {};
-  const { risks = [], unchecked = [] } = await checkMarathonConfig(marathon);
+  const { risks = [], unchecked = [] } = await checkMarathonConfig(marathon, checkNodes);
   const findings = { risks: [...(await checkDowngrade(marathon)), ...risks], unchecked };
   return [{ kind: "marathon", name: `marathon ${displayUrl(marathon)}`, flags, isReadable: isReadable(marathon), ...findings }];
 }
 
 /** Checks the HTTP port and the ZooKeeper nodes that Marathon reports in its configuration. */
-async function checkMarathonConfig(marathon: string): Promise<Findings> {
+async function checkMarathonConfig(marathon: string, checkNodes: ZooKeeperCheck): Promise<Findings> {
   const response = await attempt(marathonAt(marathon, agentTimeoutMs).info());
   const info = response.kind === "found" ? response.value : undefined;
   const httpPort = info?.http_config?.["http_port"];
@@ -76,7 +84,7 @@ async function checkMarathonConfig(marathon: string): Promise<Findings> {
     const reason = response.kind === "failed" ? response.message : "/v2/info does not show the configuration to this user";
     return { unchecked: [`Marathon's HTTP port and ZooKeeper nodes were not checked: ${reason}`] };
   }
-  const { risks = [], unchecked = [] } = await checkZooKeeper("marathon", info?.zookeeper_config?.["zk"]);
+  const { risks = [], unchecked = [] } = await checkNodes("marathon", info?.zookeeper_config?.["zk"]);
   return { risks: [...(marathon.startsWith("https:") ? await checkHttpPort(marathon, httpPort) : []), ...risks], unchecked };
 }
 

@@ -26,6 +26,12 @@ export interface Checked extends Findings {
   readonly isReadable?: boolean;
 }
 
+/** A server that has no flags to read. */
+export interface OtherServer {
+  readonly name: string;
+  readonly risks: readonly Risk[];
+}
+
 export interface Diagnosis {
   readonly text: string;
   readonly hasRisks: boolean;
@@ -36,7 +42,11 @@ export interface Diagnosis {
  * with the same findings are grouped.
  * @param moreNotes messages about checks that could not be made, which belong to no single daemon
  */
-export function diagnose(daemons: readonly Checked[], moreNotes: readonly string[] = []): Diagnosis {
+export function diagnose(
+  daemons: readonly Checked[],
+  moreNotes: readonly string[] = [],
+  { servers = [], checked = [] }: { readonly servers?: readonly OtherServer[]; readonly checked?: readonly string[] } = {},
+): Diagnosis {
   const lines: string[] = [];
   const namesByRisks = new Map<string, string[]>();
   const silent = daemons.filter(({ flags }) => flags === undefined).map(({ name }) => name);
@@ -56,11 +66,13 @@ export function diagnose(daemons: readonly Checked[], moreNotes: readonly string
     const open = key.split("\n").filter((line) => line.startsWith("  "));
     if (open.length > 0) lines.push(headOf(names), ...open, "");
   }
+  for (const { name, risks } of servers)
+    if (risks.length > 0) lines.push(name, ...aligned(risks.map(({ risk, remedy }) => [remedy, risk])), "");
   const hasRisks = lines.length > 0;
   const responding = daemons.filter(({ kind, flags }) => flags !== undefined && !serviceNamed(kind).security.openPort);
   const text = hasRisks
     ? `An unauthenticated client that can reach these daemons can do the following:\n\n${lines.join("\n")}\n${howText}${unknown && "\n"}`
-    : `Authentication is enabled on: ${countOf(responding)}.\n`;
+    : `Authentication is enabled on: ${[countOf(responding), ...checked].join(", ")}.\n`;
   return { text: text + unknown, hasRisks };
 }
 
@@ -78,6 +90,10 @@ function riskLines(
     .map(([flag, what]) => [`--${flag}`, what]);
   if (isReadable) open.push([tlsSetting, "read network traffic, including passwords"]);
   open.push(...risks.map(({ risk, remedy }) => [remedy, risk] as const));
+  return aligned(open);
+}
+
+function aligned(open: readonly (readonly [remedy: string, risk: string])[]): string[] {
   const width = Math.max(0, ...open.map(([, what]) => what.length));
   return open.map(([flag, what]) => `  ${what.padEnd(width)}  ${flag}`);
 }

@@ -6,8 +6,13 @@ const remedy = "zk://NAME:PASSWORD@… in --zk, or ZooKeeper's setAcl";
 /**
  * Checks what a ZooKeeper client without credentials can do to a daemon's nodes.
  * @param address the value of `--zk` that the daemon reports
+ * @param ca the CA of an ensemble with TLS. By default, the MESOS_ZK_SSL_… variables apply
  */
-export async function checkZooKeeper(daemon: "master" | "marathon", address: unknown): Promise<Findings> {
+export async function checkZooKeeper(
+  daemon: "master" | "marathon" | "cluster",
+  address: unknown,
+  ca?: string,
+): Promise<Findings> {
   if (typeof address !== "string" || !address.startsWith("zk://")) return {};
   const shown = address.replace(/\/\/.*@/, "//");
   const { findPublicNodes, StartError, zookeeperSecurityOfTools } = await import("@mesolite/cluster/zookeeper");
@@ -16,7 +21,7 @@ export async function checkZooKeeper(daemon: "master" | "marathon", address: unk
   });
   try {
     const security = zookeeperSecurityOfTools("mesolite doctor", { warn: (line) => writeErr(`${line}\n`) });
-    const nodes = await findPublicNodes(daemon, shown, security);
+    const nodes = await findPublicNodes(daemon, shown, ca === undefined ? security : { tls: () => ({ ca }) });
     if (!nodes.ok) return unchecked(nodes.error);
     const access = [
       { verb: "read", path: nodes.value.readable[0] },

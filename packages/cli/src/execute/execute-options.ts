@@ -1,6 +1,6 @@
 import { err, ok, type Result } from "@mesolite/base";
 import { principalOfToken } from "@mesolite/http-api";
-import { type LeaderWatch, type MasterLocator, masterLocator, displayUrl } from "@mesolite/net";
+import { type LeaderWatch, masterLocator, displayUrl } from "@mesolite/net";
 import { isRevocable, validateRole } from "@mesolite/resources";
 import type { ContentKind, FrameworkOptions, MasterLocator, UnplacedTask } from "@mesolite/sdk";
 import type { FrameworkInfo_Capability_Type } from "@mesolite/wire";

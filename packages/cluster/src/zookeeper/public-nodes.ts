@@ -22,18 +22,14 @@ const timeoutMs = 5_000;
  * @returns an error message if the nodes cannot be checked
  */
 export async function findPublicNodes(
-  daemon: "master" | "marathon",
+  daemon: "master" | "marathon" | "cluster",
   address: string,
   security: ZkSecurity,
 ): Promise<Result<PublicNodes>> {
   const parsed = parseZooKeeperAddress(address);
   if (!parsed.ok) return parsed;
   const { servers, path: base } = parsed.value;
-  const places = daemon === "master" ? masterPaths : marathonPaths;
-  const election = places.group === "" ? [base] : [base, `${base}/${places.group}`];
-  // ZooKeeper ACLs are not inherited, so also check two of the child nodes. `writes` is a sample of Mesolite's nodes, and `apps` is
-  // a sample of the nodes that the original Marathon created.
-  const state = ["", "/writes", "/apps"].map((below) => `${base}/${places.state}${below}`);
+  const { election, state } = pathsOf(daemon, base);
   const client = new ZooKeeper({ servers, path: "/", credentials: undefined }, { ...security, requestTimeoutMs: timeoutMs });
   try {
     await client.connected();
@@ -52,6 +48,17 @@ export async function findPublicNodes(
   } finally {
     await client.close();
   }
+}
+
+function pathsOf(daemon: "master" | "marathon" | "cluster", base: string): Record<"election" | "state", readonly string[]> {
+  // The member daemons have no election. A client that can write to the root of a managed ensemble could fill its disk.
+  if (daemon === "cluster") return { election: base === "/cluster" ? [base, "/"] : [base], state: [`${base}/state`] };
+  const places = daemon === "master" ? masterPaths : marathonPaths;
+  const election = places.group === "" ? [base] : [base, `${base}/${places.group}`];
+  // ZooKeeper ACLs are not inherited, so also check two of the child nodes. `writes` is a sample of Mesolite's nodes, and `apps` is
+  // a sample of the nodes that the original Marathon created.
+  const state = ["", "/writes", "/apps"].map((below) => `${base}/${places.state}${below}`);
+  return { election, state };
 }
 
 /** Returns the permission bits of `world:anyone`, or undefined if the node does not exist. */
