@@ -52,7 +52,7 @@ export async function findPublicNodes(
 
 function pathsOf(daemon: "master" | "marathon" | "cluster", base: string): Record<"election" | "state", readonly string[]> {
   // The member daemons have no election. A client that can write to the root of a managed ensemble could fill its disk.
-  if (daemon === "cluster") return { election: base === "/cluster" ? [base, "/"] : [base], state: [`${base}/state`] };
+  if (daemon === "cluster") return { election: base === "/cluster" ? [base, "/"] : [base], state: [base] };
   const places = daemon === "master" ? masterPaths : marathonPaths;
   const election = places.group === "" ? [base] : [base, `${base}/${places.group}`];
   // ZooKeeper ACLs are not inherited, so also check two of the child nodes. `writes` is a sample of Mesolite's nodes, and `apps` is
