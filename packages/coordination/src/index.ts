@@ -8,6 +8,7 @@ export * from "./embedded/embedded-store.ts";
 export { decodeFrame, encodeFrame, type Frame } from "./embedded/frame.ts";
 export * from "./interfaces.ts";
 export { type Candidate, rankCandidates } from "./zookeeper/rank-candidates.ts";
+export { readZkSnapshot } from "./zookeeper/read-snapshot.ts";
 export { keysOfZkStore, readZkTree } from "./zookeeper/read-tree.ts";
 export { zkStoreNames } from "./zookeeper/store-layout.ts";
 export { type ZkSecurity, type ZkSessionsOptions, ZkSessions } from "./zookeeper/zk-sessions.ts";

@@ -59,6 +59,11 @@ export async function decodeValue(path: string, head: Uint8Array, readParts: () 
   );
 }
 
+/** Whether the value of a key's node is stored in the node's children. */
+export function hasParts(head: Uint8Array): boolean {
+  return head[0] === form.partsPlain || head[0] === form.partsDeflated;
+}
+
 /** Splits `bytes` into pieces of at most {@link maxPartBytes}. */
 export function split(bytes: Uint8Array): Uint8Array[] {
   const count = Math.ceil(bytes.length / maxPartBytes);

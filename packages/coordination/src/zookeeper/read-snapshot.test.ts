@@ -1,0 +1,85 @@
+import { randomBytes } from "node:crypto";
+import { FakeZooKeeper } from "@mesolite/zookeeper/testing";
+import { expect, onTestFinished, test } from "vitest";
+import type { Put } from "../interfaces.ts";
+import { readZkSnapshot } from "./read-snapshot.ts";
+import { ZkSessions } from "./zk-sessions.ts";
+import { openZkStore } from "./zk-store.ts";
+
+const root = "/marathon/state";
+const put = (key: string, value: number | undefined): Put => ({
+  key,
+  value: value === undefined ? undefined : Buffer.from(`${value}`),
+});
+
+async function startStore(isLeading: (server: FakeZooKeeper) => boolean = () => true) {
+  const server = await FakeZooKeeper.start();
+  const address = `zk://marathon:sesame@${server.connectString}${root}`;
+  const sessions = new ZkSessions({ address, log: () => {} });
+  onTestFinished(async () => {
+    await sessions.close();
+    await server.stop();
+  });
+  const store = await openZkStore({ sessions, root, fence: () => (isLeading(server) ? root : undefined) });
+  await store.load();
+  const snapshot = async (): Promise<Record<string, string>> =>
+    Object.fromEntries(
+      [...(await readZkSnapshot({ address }))].map(([key, value]) => [key, Buffer.from(value).toString("latin1")]),
+    );
+  return { server, sessions, store, snapshot };
+}
+
+test("a snapshot contains whole commits while the leader creates, changes and deletes keys", async () => {
+  const { sessions, store, snapshot } = await startStore();
+  const fixed = Array.from({ length: 20 }, (_, i) => `fixed-${i}`);
+  const commit = (round: number): Promise<void> =>
+    store.commit([
+      ...fixed.map((key) => put(key, round)),
+      put(`only-${round}`, round),
+      put(`only-${round - 1}`, undefined),
+      put("odd", round % 2 === 1 ? round : undefined),
+    ]);
+  let committed = 1;
+  await commit(committed);
+  const writing = new AbortController();
+  const writer = (async () => {
+    while (!writing.signal.aborted) {
+      await commit(committed + 1);
+      committed++;
+      // The pause is counted in round trips, so that it does not depend on the speed of the machine.
+      if (committed % 3 === 0) for (let i = 0; i < 8; i++) await sessions.client.exists(root);
+    }
+  })();
+  for (let i = 0; i < 2; i++) {
+    const before = committed;
+    const found = await snapshot();
+    const round = Number(found["fixed-0"]);
+    const keys = [...fixed, `only-${round}`, ...(round % 2 === 1 ? ["odd"] : [])];
+    expect(found).toEqual(Object.fromEntries(keys.map((key) => [key, `${round}`])));
+    expect(round).toBeGreaterThanOrEqual(before);
+  }
+  writing.abort();
+  await writer;
+  expect(committed).toBeGreaterThan(4);
+});
+
+test("a large commit that its leader applied only in part appears as a whole", async () => {
+  const keyCount = ({ tree }: FakeZooKeeper): number =>
+    tree.get(root) ? tree.childrenOf(root).flatMap((name) => tree.childrenOf(`${root}/${name}`)).length : 0;
+  const { server, store, snapshot } = await startStore((zookeeper) => keyCount(zookeeper) < 900);
+  const large = randomBytes(1_000_000);
+  await store.commit([put("deleted", 1), { key: "large", value: large }]);
+  const many = Array.from({ length: 1_500 }, (_, i) => put(`key-${i}`, 2));
+  await expect(store.commit([...many, put("deleted", undefined)])).rejects.toMatchObject({ fault: "fenced" });
+  expect(keyCount(server)).toBeLessThan(1_100);
+
+  const { large: found, ...others } = await snapshot();
+  expect(found === large.toString("latin1")).toBe(true);
+  expect(others).toEqual(Object.fromEntries(many.map(({ key }) => [key, "2"])));
+});
+
+test("a missing store is empty, and a wrong password is an error", async () => {
+  const { server } = await startStore();
+  expect((await readZkSnapshot({ address: `zk://${server.connectString}/other` })).size).toBe(0);
+  await expect(readZkSnapshot({ address: `zk://marathon:wrong@${server.connectString}${root}` })).rejects.toThrow("ACL");
+});

@@ -1,0 +1,163 @@
+import { posix } from "node:path";
+import { setImmediate } from "node:timers/promises";
+import { isZooKeeperError, parseZooKeeperAddress, ZooKeeper } from "@mesolite/zookeeper";
+import { StoreError } from "../interfaces.ts";
+import { describeError, isTransient } from "./errors.ts";
+import { decodeIntent } from "./intent.ts";
+import { pooled } from "./pooled.ts";
+import { withRetry } from "./retry.ts";
+import { bucketNames, intentPath, keyOf } from "./store-layout.ts";
+import { decodeValue, hasParts } from "./stored-value.ts";
+import type { ZkSecurity } from "./zk-sessions.ts";
+
+export interface ZkSnapshotOptions {
+  /** `zk://user:password@host1:port1,host2:port2/path`, where the path is the store's root. */
+  readonly address: string;
+  readonly security?: ZkSecurity | undefined;
+  /** How long to follow a store that changes too often to be copied. Default 120,000. */
+  readonly timeoutMs?: number;
+}
+
+const connectTimeoutMs = 10_000;
+/** One watch is set for each key. The largest stores have a few hundred thousand keys. */
+const maxWatches = 5_000_000;
+/** The number of values to decode before other work gets a turn, which takes a few milliseconds. */
+const valuesPerSlice = 1_000;
+
+/**
+ * Reads a store as it was between two commits, while its leader keeps writing. It changes nothing, and includes every commit that
+ * was acknowledged before the call. The result is empty if the store does not exist.
+ * @throws StoreError
+ */
+export async function readZkSnapshot(options: ZkSnapshotOptions): Promise<ReadonlyMap<string, Uint8Array>> {
+  const address = parseZooKeeperAddress(options.address);
+  if (!address.ok) throw new StoreError("io", address.error);
+  const root = address.value.path;
+  // The snapshot has its own session, because closing the session is what removes the watches.
+  const client = new ZooKeeper({ ...address.value, path: "/" }, { ...options.security, maxWatches });
+  const mirror = new StoreMirror(client, root);
+  try {
+    await client.connected(connectTimeoutMs);
+    await withRetry(() => client.sync("/"), connectTimeoutMs);
+    await mirror.catchUp(options.timeoutMs ?? 120_000);
+  } catch (error) {
+    if (error instanceof StoreError) throw error;
+    const message = describeError(`cannot read ${root}`, error, address.value.credentials?.replace(/:.*$/s, ""));
+    throw new StoreError(isTransient(error) ? "unavailable" : "io", message, { cause: error });
+  } finally {
+    await client.close();
+  }
+  return mirror.contents();
+}
+
+/**
+ * A copy of a store's nodes. Every node is read with a watch, and read again when the watch fires. ZooKeeper delivers a watch
+ * event before any response that reflects the change. So if no watch has fired when the last response arrives, the copy equals
+ * the tree at the time of that response.
+ */
+class StoreMirror {
+  readonly #client: ZooKeeper;
+  readonly #root: string;
+  readonly #intent: string;
+  readonly #buckets: ReadonlySet<string>;
+  readonly #data = new Map<string, Uint8Array>();
+  readonly #children = new Map<string, readonly string[]>();
+  readonly #staleData = new Set<string>();
+  readonly #staleChildren = new Set<string>();
+
+  constructor(client: ZooKeeper, root: string) {
+    this.#client = client;
+    this.#root = root;
+    this.#intent = intentPath(root);
+    this.#buckets = new Set(bucketNames.map((name) => `${root}/${name}`));
+    this.#staleChildren.add(root);
+  }
+
+  async catchUp(timeoutMs: number): Promise<void> {
+    const deadlineMs = performance.now() + timeoutMs;
+    while (this.#staleData.size + this.#staleChildren.size > 0) {
+      if (performance.now() > deadlineMs)
+        throw new StoreError(
+          "unavailable",
+          `cannot copy ${this.#root}: it has changed without a pause for ${timeoutMs / 1000} s`,
+        );
+      const reads = [
+        ...[...this.#staleChildren].map((path) => () => this.#readChildren(path)),
+        ...[...this.#staleData].map((path) => () => this.#readData(path)),
+      ];
+      this.#staleChildren.clear();
+      this.#staleData.clear();
+      const affected = await pooled(reads, this.#client, (read) => read());
+      for (const path of new Set(affected)) if (path !== undefined) this.#findUnread(path);
+    }
+  }
+
+  /** Decodes the copy. A complete intent is a commit that may be partly applied, so its puts replace the nodes of its keys. */
+  async contents(): Promise<ReadonlyMap<string, Uint8Array>> {
+    const hasIntent = (this.#data.get(this.#intent)?.length ?? 0) > 0;
+    const puts = hasIntent ? await decodeIntent(this.#intent, this.#partsOf(this.#intent)) : [];
+    const intended = new Map(puts.map(({ key, value }) => [key, value]));
+    const contents = new Map<string, Uint8Array>();
+    for (const bucket of this.#buckets) {
+      for (const name of this.#children.get(bucket) ?? []) {
+        const [key, path] = [keyOf(name), `${bucket}/${name}`];
+        if (intended.has(key)) continue;
+        contents.set(key, await decodeValue(path, this.#dataOf(path), async () => Buffer.concat(this.#partsOf(path))));
+        if (contents.size % valuesPerSlice === 0) await setImmediate();
+      }
+    }
+    for (const [key, value] of intended) if (value) contents.set(key, value);
+    return contents;
+  }
+
+  /** @returns the node whose children may now have to be read */
+  async #readData(path: string): Promise<string | undefined> {
+    const watch = (): void => void this.#staleData.add(path);
+    const node = await ifExists(() => this.#client.getData(path, { watch }));
+    if (node) this.#data.set(path, node.data);
+    else this.#data.delete(path);
+    // A node that is missing may have been created again since, in which case its parent lists it.
+    if (!node) return posix.dirname(path);
+    return this.#isParent(path) ? path : undefined;
+  }
+
+  async #readChildren(path: string): Promise<string> {
+    const watch = (): void => void this.#staleChildren.add(path);
+    const names = await ifExists(() => this.#client.getChildren(path, { watch }));
+    const isOwn = (name: string): boolean => path !== this.#root || this.#isParent(`${path}/${name}`);
+    if (names) this.#children.set(path, names.filter(isOwn));
+    else this.#children.delete(path);
+    return path;
+  }
+
+  #findUnread(path: string): void {
+    const names = this.#children.get(path);
+    if (!names && this.#data.has(path) && this.#isParent(path)) this.#staleChildren.add(path);
+    for (const name of names ?? []) if (!this.#data.has(`${path}/${name}`)) this.#staleData.add(`${path}/${name}`);
+  }
+
+  #isParent(path: string): boolean {
+    if (path === this.#intent || this.#buckets.has(path)) return true;
+    const head = this.#data.get(path);
+    return head !== undefined && hasParts(head) && this.#buckets.has(posix.dirname(path));
+  }
+
+  #partsOf(path: string): Uint8Array[] {
+    return (this.#children.get(path) ?? []).map((_, i) => this.#dataOf(`${path}/${i}`));
+  }
+
+  #dataOf(path: string): Uint8Array {
+    const data = this.#data.get(path);
+    if (!data) throw new StoreError("corrupt", `the ZooKeeper node ${path} is missing`);
+    return data;
+  }
+}
+
+async function ifExists<T>(read: () => Promise<T>): Promise<T | undefined> {
+  try {
+    return await withRetry(read, connectTimeoutMs);
+  } catch (error) {
+    if (isZooKeeperError(error, "NoNode")) return undefined;
+    throw error;
+  }
+}
