@@ -156,6 +156,7 @@ const core = {
     method: "GET",
     path: "/v2/leader",
     summary: "Get the address of the leader",
+    query: { embed: embed(["outcome"]) },
     responses: { 200: returns(leaderSchema) },
   },
   abdicate: {
@@ -167,7 +168,7 @@ const core = {
         "A `file:///` URI in the same directory as --backup_location. Before the next leader starts, it writes a backup to this file.",
       ),
       restore: optionalText(
-        "A `file:///` URI in the same directory as --backup_location. The next leader replaces its state with this backup.",
+        "A `file:///` URI in the same directory as --backup_location, on the machine of the current leader. That leader checks the file before it responds, and the next leader replaces its state with the backup. `GET /v2/leader?embed=outcome` reports the result.",
       ),
     },
     responses: { 200: returns(messageSchema) },

@@ -32,7 +32,28 @@ export const messageSchema = object({ message: string("A confirmation.") }, "A c
 
 const leader = string("The `host:port` of the leading Marathon.");
 
-export const leaderSchema = object({ leader }, "The current leader.").named("Leader");
+const backupResult = object(
+  {
+    location: string("The location from the request."),
+    succeeded: boolean("If false, the state is unchanged."),
+    error: string("The reason for the failure.").optional(),
+  },
+  "The result of a backup or a restore.",
+).named("BackupResult");
+export type BackupResult = Infer<typeof backupResult>;
+
+const backupOutcome = object(
+  {
+    performedBy: string("The `host:port` of the Marathon that performed the request. A backup file is on its machine."),
+    finishedAt: string("The time, in ISO 8601 format."),
+    backup: backupResult.optional(),
+    restore: backupResult.optional(),
+  },
+  "With `embed=outcome`, the outcome of the last `DELETE /v2/leader` that requested a backup or a restore. Mesolite only.",
+);
+export type BackupOutcome = Infer<typeof backupOutcome>;
+
+export const leaderSchema = object({ leader, outcome: backupOutcome.optional() }, "The current leader.").named("Leader");
 
 export const infoSchema = object(
   {

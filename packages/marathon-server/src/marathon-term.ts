@@ -145,6 +145,7 @@ export class MarathonTerm implements Term {
       newId: () => nodeEnv().newId(),
       pending: this.#pending,
       diskShortage: parts.diskShortage,
+      readNodes: parts.readNodes,
       events: this.#events,
       services: this.#services,
       page: staticFiles({ root: options.pagesDir, index: "marathon.html", headers: pageHeaders }),
@@ -160,7 +161,12 @@ export class MarathonTerm implements Term {
   static async begin(parts: MarathonTermParts): Promise<MarathonTerm> {
     const { zookeeper, log, core } = parts.options;
     const build = (): string => String(buildInfo().timeSeconds);
-    const recovered = await prepareStore(parts.store, { location: core.backupLocation, build, log });
+    const recovered = await prepareStore(parts.store, {
+      location: core.backupLocation,
+      build,
+      self: parts.config.leaderHostPort,
+      log,
+    });
     if (zookeeper && parts.readNodes) await detectOldMarathon(zookeeper.address, parts.readNodes, recovered, log);
     const term = new MarathonTerm(parts);
     const { acls: file } = parts.options;

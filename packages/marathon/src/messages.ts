@@ -88,6 +88,8 @@ export interface ApiRequestEvent {
   readonly principal?: string | undefined;
   /** Set if the server process itself deletes an evacuation, which needs no permission. */
   readonly isInternal?: true;
+  /** For DELETE /v2/leader, the compressed backup that `restore` names. The server process has read and checked it. */
+  readonly restoreContent?: Uint8Array;
 }
 
 export type Query = Readonly<Record<string, readonly string[]>>;

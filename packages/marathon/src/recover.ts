@@ -1,4 +1,4 @@
-import { appFields } from "@mesolite/api";
+import { appFields, type BackupOutcome } from "@mesolite/api";
 import { Random } from "@mesolite/base";
 import { decodeUtf8 } from "@mesolite/wire";
 import type { MarathonConfig } from "./config.ts";
@@ -104,6 +104,7 @@ export function recoverState(
     isSubscribed: false,
     hasRegistered: false,
     frameworkId: read(storeKeys.frameworkId) as string | undefined,
+    backupOutcome: read(storeKeys.backupOutcome) as BackupOutcome | undefined,
     masterUrl: undefined,
     homeRegion: undefined,
     subscribedRoles: [],

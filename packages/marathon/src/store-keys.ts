@@ -6,6 +6,10 @@ export const storeKeys = {
   frameworkId: "framework-id",
   /** A pending backup or restore that the next leader performs before it starts. */
   pendingBackup: "errand",
+  /** The compressed backup of the pending restore. The next leader may be on a machine that does not have the file. */
+  pendingRestore: "pending-restore",
+  /** The outcome of the last backup or restore that a client requested. */
+  backupOutcome: "backup-outcome",
   /** Identifies the program build that the last leader ran. A leader with a different build may migrate the stored state. */
   build: "build",
   callbackUrls: "callback-urls",

@@ -1,7 +1,9 @@
 import { createReadStream } from "node:fs";
-import { open, rename, rm } from "node:fs/promises";
+import { open, rename, rm, stat } from "node:fs/promises";
 import { createInterface } from "node:readline";
-import type { Result } from "@mesolite/base";
+import { buffer } from "node:stream/consumers";
+import { pipeline } from "node:stream/promises";
+import { createGunzip, createGzip } from "node:zlib";
 import { BackupReader, backupLines } from "@mesolite/marathon";
 
 /** Write in chunks of this length, so that other work can run in between. */
@@ -30,9 +32,18 @@ export async function writeBackup(path: string, contents: ReadonlyMap<string, Ui
   await rename(temporaryPath, path);
 }
 
-/** @throws the system error if the file cannot be read */
-export async function readBackup(path: string): Promise<Result<ReadonlyMap<string, Uint8Array>>> {
+/** Reads and compresses a backup file. @throws the system error if the file cannot be read */
+export async function compressBackup(path: string): Promise<Uint8Array> {
+  // A named pipe or a device would never end.
+  if (!(await stat(path)).isFile()) throw new Error("it is not a regular file");
+  return pipeline(createReadStream(path), createGzip({ level: 1 }), buffer);
+}
+
+/** Parses the result of {@link compressBackup}. @throws if it is not a complete backup */
+export async function parseBackup(compressed: Uint8Array): Promise<ReadonlyMap<string, Uint8Array>> {
   const reader = new BackupReader();
-  for await (const line of createInterface({ input: createReadStream(path), crlfDelay: Infinity })) reader.take(line);
-  return reader.end();
+  for await (const line of createInterface({ input: createGunzip().end(compressed), crlfDelay: Infinity })) reader.take(line);
+  const contents = reader.end();
+  if (!contents.ok) throw new Error(contents.error);
+  return contents.value;
 }

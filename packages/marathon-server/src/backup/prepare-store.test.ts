@@ -6,6 +6,9 @@ import { afterEach, beforeEach, expect, test } from "vitest";
 import { prepareStore } from "./prepare-store.ts";
 
 const pendingBackupKey = "errand";
+const outcomeKey = "backup-outcome";
+const outcomeIn = (contents: ReadonlyMap<string, Uint8Array>): unknown =>
+  JSON.parse(new TextDecoder().decode(contents.get(outcomeKey)));
 
 let dir = "";
 const logged: string[] = [];
@@ -32,11 +35,13 @@ function storeWith(entries: Record<string, unknown>) {
     },
     close: async () => {},
   };
-  const now = () => Object.fromEntries([...contents].map(([key, value]) => [key, value.toString()]));
+  const now = () =>
+    Object.fromEntries([...contents].filter(([key]) => key !== outcomeKey).map(([key, value]) => [key, value.toString()]));
   return { store, now, commits };
 }
 
-const ready = (store: Store, location?: string, build = "1") => prepareStore(store, { location, build: () => build, log });
+const ready = (store: Store, location?: string, build = "1") =>
+  prepareStore(store, { location, build: () => build, self: "a:8080", log });
 
 test("backs up the state, and restores a backup in one commit", async () => {
   const file = join(dir, "copy");
@@ -48,7 +53,7 @@ test("backs up the state, and restores a backup in one commit", async () => {
   const later = storeWith({ "apps/b": { id: "/b" }, "root-version": "2", [pendingBackupKey]: { restore: file } });
   const contents = await ready(later.store);
   expect(later.now()).toEqual(first.now());
-  expect([...contents.keys()].sort()).toEqual(["apps/a", "root-version"]);
+  expect([...contents.keys()].sort()).toEqual(["apps/a", outcomeKey, "root-version"]);
   expect(later.commits).toHaveLength(1);
 });
 
@@ -60,7 +65,7 @@ test.each([
   writeFileSync(join(dir, "foreign"), "apps\n");
   const paths = Object.fromEntries(Object.entries(pending).map(([name, file]) => [name, join(dir, file)]));
   const { store, now } = storeWith({ "apps/b": { id: "/b" }, [pendingBackupKey]: paths });
-  await ready(store);
+  expect(outcomeIn(await ready(store))).toMatchObject({ performedBy: "a:8080", restore: { succeeded: false } });
   expect(now()).toEqual({ "apps/b": '{"id":"/b"}' });
   expect(logged.join()).toMatch(/Failed to (restore|back up) the state/);
 });
@@ -83,7 +88,9 @@ test("cancels a restore that does not fit on the disk, and keeps the state", asy
   const { store, now } = storeWith({ "apps/b": { id: "/b" }, [pendingBackupKey]: { restore: file } });
   const commit: Store["commit"] = (puts) =>
     puts.some(({ value }) => value) ? Promise.reject(new StoreError("full", "no space")) : store.commit(puts);
-  expect([...(await ready({ ...store, commit })).keys()]).toEqual(["apps/b"]);
+  const contents = await ready({ ...store, commit });
+  expect([...contents.keys()]).toEqual(["apps/b", outcomeKey]);
+  expect(outcomeIn(contents)).toMatchObject({ restore: { succeeded: false, error: "the disk is full" } });
   expect(now()).toEqual({ "apps/b": '{"id":"/b"}' });
   expect(logged.at(-1)).toContain("The disk is full");
 });

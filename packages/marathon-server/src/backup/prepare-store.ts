@@ -1,7 +1,8 @@
+import type { BackupOutcome, BackupResult } from "@mesolite/api";
 import { type Put, type Store, StoreError } from "@mesolite/coordination";
-import { pendingBackupIn, restoredStore, storeKeys } from "@mesolite/marathon";
+import { pendingBackupIn, restoredStore, stagedBackupId, storeKeys } from "@mesolite/marathon";
 import type { Log } from "@mesolite/runtime";
-import { readBackup, writeBackup } from "./backup-file.ts";
+import { compressBackup, parseBackup, writeBackup } from "./backup-file.ts";
 
 type Contents = ReadonlyMap<string, Uint8Array>;
 
@@ -10,42 +11,89 @@ export interface PrepareStoreOptions {
   readonly location: string | undefined;
   /** Returns an identifier of this build of the program. */
   readonly build: () => string;
+  /** The `host:port` of this Marathon. */
+  readonly self: string;
   readonly log: Log;
 }
 
+const requestDeleted: readonly Put[] = [storeKeys.pendingBackup, storeKeys.pendingRestore].map((key) => ({
+  key,
+  value: undefined,
+}));
+
 /**
  * Loads the state for a new leader. If a client requested a backup or restore from the previous leader with DELETE /v2/leader,
- * this function performs it first. It also copies the state to --backup_location when a new build of Marathon becomes the leader
- * for the first time. A failed backup or restore is logged and leaves the state unchanged.
+ * this function performs it first, and stores the outcome. It also copies the state to --backup_location when a new build of
+ * Marathon becomes the leader for the first time. A failed backup or restore leaves the state unchanged.
  */
-export async function prepareStore(store: Store, { location, build, log }: PrepareStoreOptions): Promise<Contents> {
+export async function prepareStore(store: Store, options: PrepareStoreOptions): Promise<Contents> {
+  const { self, log } = options;
   const found = await store.load();
-  const puts: Put[] = [];
-  const backUp = async (path: string): Promise<boolean> =>
-    attempt(log, `Failed to back up the state to ${path}`, async () => {
-      await writeBackup(path, found);
-      log.info(`Backed up the state to ${path}`);
-    });
-  if (location !== undefined) {
-    const own = build();
-    const last = found.get(storeKeys.build);
-    const isNew = last === undefined || new TextDecoder().decode(last) !== own;
-    if (isNew && (found.size === 0 || (await backUp(location))))
-      puts.push({ key: storeKeys.build, value: new TextEncoder().encode(own) });
-  }
+  const puts = await backUpForNewBuild(found, options);
   const pending = pendingBackupIn(found);
-  const isSafe = pending?.backup === undefined || (await backUp(pending.backup));
-  const restored = pending?.restore !== undefined && isSafe ? await restoredFrom(pending.restore, log) : undefined;
-  if (restored) puts.push(...replacing(found, restoredStore(found, restored, Date.now())));
-  else if (pending) puts.push({ key: storeKeys.pendingBackup, value: undefined });
-  if (puts.length === 0) return found;
-  if (await commitIfSpace(store, puts, log)) return applied(found, puts);
-  if (!pending) return found;
+  if (!pending) {
+    // A leader of an older release deletes only the request.
+    if (found.has(storeKeys.pendingRestore)) puts.push(...requestDeleted);
+    return puts.length > 0 && (await commitIfSpace(store, puts, log)) ? applied(found, puts) : found;
+  }
+  const backup = pending.backup === undefined ? undefined : await backUp(found, pending.backup, log);
+  const restore = pending.restore === undefined ? undefined : await planRestore(found, pending.restore, backup, log);
+  const outcomeWith = (result: BackupResult | undefined): Put => {
+    const outcome: BackupOutcome = { performedBy: self, finishedAt: new Date().toISOString(), backup, restore: result };
+    return { key: storeKeys.backupOutcome, value: Buffer.from(JSON.stringify(outcome)) };
+  };
+  const all = [...puts, ...(restore?.puts ?? requestDeleted), outcomeWith(restore?.result)];
+  if (await commitIfSpace(store, all, log)) {
+    if (restore?.result.succeeded) log.info(`Restored the state from ${pending.restore}`);
+    return applied(found, all);
+  }
   // The disk is full, so cancel the pending backup or restore. Otherwise a later start would restore the backup when the operator
-  // no longer expects it.
-  const cancelled = [{ key: storeKeys.pendingBackup, value: undefined }];
-  await store.commit(cancelled);
-  return applied(found, cancelled);
+  // no longer expects it. There is no space for the outcome, so only this leader reports it.
+  await store.commit(requestDeleted);
+  return applied(found, [
+    ...requestDeleted,
+    outcomeWith(restore && { ...restore.result, succeeded: false, error: "the disk is full" }),
+  ]);
+}
+
+async function backUpForNewBuild(found: Contents, { location, build, log }: PrepareStoreOptions): Promise<Put[]> {
+  if (location === undefined) return [];
+  const own = build();
+  const last = found.get(storeKeys.build);
+  if (last !== undefined && new TextDecoder().decode(last) === own) return [];
+  const isSafe = found.size === 0 || (await backUp(found, location, log)).succeeded;
+  return isSafe ? [{ key: storeKeys.build, value: new TextEncoder().encode(own) }] : [];
+}
+
+async function backUp(found: Contents, path: string, log: Log): Promise<BackupResult> {
+  const location = `file://${path}`;
+  try {
+    await writeBackup(path, found);
+    log.info(`Backed up the state to ${path}`);
+    return { location, succeeded: true };
+  } catch (error) {
+    log.error(`Failed to back up the state to ${path}: ${(error as Error).message}`);
+    return { location, succeeded: false, error: (error as Error).message };
+  }
+}
+
+/** @param backup the result of the backup that the same request asked for */
+async function planRestore(
+  found: Contents,
+  source: string,
+  backup: BackupResult | undefined,
+  log: Log,
+): Promise<{ readonly result: BackupResult; readonly puts?: readonly Put[] }> {
+  const location = stagedBackupId(source) === undefined ? `file://${source}` : source;
+  try {
+    if (backup?.succeeded === false) throw new Error("the current state could not be backed up first");
+    // A leader of an older release stores only the path.
+    const contents = await parseBackup(found.get(storeKeys.pendingRestore) ?? (await compressBackup(source)));
+    return { result: { location, succeeded: true }, puts: replacing(found, restoredStore(found, contents, Date.now())) };
+  } catch (error) {
+    log.error(`Failed to restore the state from ${source}; the state is unchanged: ${(error as Error).message}`);
+    return { result: { location, succeeded: false, error: (error as Error).message } };
+  }
 }
 
 async function commitIfSpace(store: Store, puts: readonly Put[], log: Log): Promise<boolean> {
@@ -57,27 +105,6 @@ async function commitIfSpace(store: Store, puts: readonly Put[], log: Log): Prom
     log.error(
       `The disk is full, so Marathon's stored state was not changed. Any requested restore is canceled. Cause: ${error.message}`,
     );
-    return false;
-  }
-}
-
-async function restoredFrom(path: string, log: Log): Promise<Contents | undefined> {
-  let contents: Contents | undefined;
-  await attempt(log, `Failed to restore the state from ${path}; the state is unchanged`, async () => {
-    const read = await readBackup(path);
-    if (!read.ok) throw new Error(read.error);
-    contents = read.value;
-    log.info(`Restored the state from ${path}`);
-  });
-  return contents;
-}
-
-async function attempt(log: Log, problem: string, work: () => Promise<void>): Promise<boolean> {
-  try {
-    await work();
-    return true;
-  } catch (error) {
-    log.error(`${problem}: ${(error as Error).message}`);
     return false;
   }
 }

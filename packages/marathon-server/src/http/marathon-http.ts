@@ -20,11 +20,12 @@ import {
   rejectCrossOrigin,
   taken,
 } from "@mesolite/net";
-import { decodePath, type HttpAuthenticator, type PendingReplies } from "@mesolite/service";
+import { decodePath, type HttpAuthenticator, type PendingReplies, type ReadNodes } from "@mesolite/service";
 import { reportWatch, type WatchRouteParts, watchServices } from "../services/watch-routes.ts";
 import { agentHandlers } from "./agent-routes.ts";
 import { artifactHandlers } from "../artifacts/artifact-routes.ts";
 import { ArtifactStore } from "../artifacts/artifact-store.ts";
+import { withRestoreContent } from "../backup/restore-content.ts";
 import { type CertificateRouteParts, getCertificateKeys, sealFor } from "../certificates/certificate-routes.ts";
 import type { EventBus } from "../events/event-bus.ts";
 import { indexPage } from "./index-page.ts";
@@ -48,6 +49,8 @@ export interface MarathonHttpParts extends CertificateRouteParts, WatchRoutePart
   readonly pending: PendingReplies;
   /** Returns why the store's disk counts as full, or undefined while it has space. */
   readonly diskShortage: () => string | undefined;
+  /** Undefined without ZooKeeper. */
+  readonly readNodes?: ReadNodes | undefined;
   readonly events: EventBus;
   readonly page: Handler;
   /** Resolves to the agent's `host:port`, as the master reports it. */
@@ -176,7 +179,9 @@ async function handleApiRequest(
   if (result.kind === "event") {
     const rejection = rejectionOnFullDisk(result.event, parts.diskShortage());
     if (rejection !== undefined) return errorResponse(503, "diskFull", rejection);
-    const reply = await parts.pending.request(requestId, request.response, () => parts.dispatch(result.event));
+    const event = await withRestoreContent(parts, result.event);
+    if (!event.ok) return event.error;
+    const reply = await parts.pending.request(requestId, request.response, () => parts.dispatch(event.value));
     return toResponse({ ...reply, headers: { ...result.headers, ...reply.headers } });
   }
   if (result.kind === "dryRun")

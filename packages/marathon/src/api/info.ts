@@ -21,7 +21,8 @@ export const ping: Read = (_state, _params, { headers }) => {
   return { status: 200, body: first.type === "application/json" ? '"pong"' : "pong", contentType: first.type };
 };
 
-export const getLeader: Read = (state) => json<Leader>({ leader: state.config.leaderHostPort });
+export const getLeader: Read = ({ config, backupOutcome }, _params, { query }) =>
+  json<Leader>({ leader: config.leaderHostPort, outcome: query["embed"]?.includes("outcome") ? backupOutcome : undefined });
 
 /**
  * Abdicates leadership. The response is sent before this process steps down. Any requested backup or restore is performed by the
@@ -33,6 +34,7 @@ export const deleteLeader: Write = (turn, _params, request) => {
   const backupRequest = readPendingBackup(request.query, turn.state.config.backupLocation);
   if (!backupRequest.ok) return refusalResponse({ kind: "unprocessable", message: backupRequest.error });
   if (backupRequest.value) turn.persist(storeKeys.pendingBackup, backupRequest.value);
+  if (request.restoreContent) turn.persist(storeKeys.pendingRestore, request.restoreContent);
   turn.abdicate();
   return json<Message>({ message: "Leadership abdicated" });
 };

@@ -10,10 +10,15 @@ const header = '{"backup":"mesolite marathon","form":1}';
 /** The trailer line, which distinguishes a complete backup from a truncated one. */
 const trailer = (entries: number): string => `{"entries":${entries}}`;
 
+/** Whether a key belongs in a backup. The records of backups and restores themselves do not. */
+export function isBackedUp(key: string): boolean {
+  return key !== storeKeys.pendingBackup && key !== storeKeys.pendingRestore && key !== storeKeys.backupOutcome;
+}
+
 /** Yields the lines of a backup, without line terminators. */
 export function* backupLines(store: ReadonlyMap<string, Uint8Array>): Generator<string, void, undefined> {
   yield header;
-  const keys = [...store.keys()].filter((key) => key !== storeKeys.pendingBackup).sort();
+  const keys = [...store.keys()].filter(isBackedUp).sort();
   for (const key of keys) yield lineOf(key, store.get(key) ?? new Uint8Array(0));
   yield trailer(keys.length);
 }

@@ -3,10 +3,21 @@ import { decodeUtf8 } from "@mesolite/wire";
 import type { Query } from "../messages.ts";
 import { storeKeys } from "../store-keys.ts";
 
-/** A backup or restore that the next leader performs before it starts. The fields are file paths on that leader's machine. */
+/** A backup or restore that the next leader performs before it starts. The fields are file paths, or `zk:ID` for a restore. */
 export interface PendingBackup {
   readonly backup?: string;
   readonly restore?: string;
+}
+
+/**
+ * The node below the path of --zk where `mesolite restore` stages a backup for `restore=zk:ID`. The compressed backup is split
+ * across the children `ID-0`, `ID-1`, …
+ */
+export const stagedBackupsNode = "staged-backups";
+
+/** Returns the ID of a backup that is staged in ZooKeeper, or undefined for any other location. */
+export function stagedBackupId(location: string): string | undefined {
+  return /^zk:([0-9a-f]{1,64})$/.exec(location)?.[1];
 }
 
 /**
@@ -19,6 +30,10 @@ export function readPendingBackup(query: Query, location: string | undefined): R
   for (const name of ["backup", "restore"] as const) {
     const uri = query[name]?.[0];
     if (uri === undefined) continue;
+    if (name === "restore" && stagedBackupId(uri) !== undefined) {
+      pending.restore = uri;
+      continue;
+    }
     const path = pathOfUri(uri);
     if (!path.ok) return err(`${name}: ${path.error}`);
     if (location === undefined)

@@ -16,6 +16,9 @@ type Contents = ReadonlyMap<string, Uint8Array>;
 export function restoredStore(current: Contents, backup: Contents, nowMs: number): Contents {
   const result = new Map(backup);
   const put = (key: string, record: unknown): void => void result.set(key, encodeUtf8(JSON.stringify(record)));
+  // Without its framework ID, Marathon would register as a new framework and leave the current tasks running.
+  const frameworkId = current.get(storeKeys.frameworkId);
+  if (frameworkId && !backup.has(storeKeys.frameworkId)) result.set(storeKeys.frameworkId, frameworkId);
   const isOwned = (instanceId: string): boolean =>
     read<Instance>(backup, storeKeys.instance(instanceId))?.reservation !== undefined;
   for (const deletion of records<VolumeDeletion>(current, storeKeys.volumeDeletion(""))) {

@@ -1,3 +1,4 @@
+import type { BackupOutcome } from "@mesolite/api";
 import type { Random } from "@mesolite/base";
 import type { Offer } from "@mesolite/wire";
 import type { MarathonConfig } from "../config.ts";
@@ -88,6 +89,8 @@ export interface MarathonState {
   /** Whether a master has accepted a subscription since this core started. */
   hasRegistered: boolean;
   frameworkId: string | undefined;
+  /** The outcome of the last backup or restore that a client requested. */
+  readonly backupOutcome: BackupOutcome | undefined;
   masterUrl: string | undefined;
   /** The region of the leading master. */
   homeRegion: string | undefined;

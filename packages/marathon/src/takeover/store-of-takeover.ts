@@ -31,6 +31,7 @@ const bookkeepingKeys: ReadonlySet<string> = new Set([
   storeKeys.healthRecordedAfter,
   storeKeys.build,
   storeKeys.pendingBackup,
+  storeKeys.backupOutcome,
 ]);
 
 /** Whether the store has data that would be lost if it were overwritten. */
