@@ -206,5 +206,10 @@ export const clusterErrorStatuses = {
   lastMaster: 409,
   quorumAtRisk: 409,
   hasQuorum: 409,
+
+  invalidBackup: 400,
+  wrongPassphrase: 400,
+  wrongCluster: 409,
+  restoreFailed: 500,
 } as const;
 export type ClusterErrorCode = keyof typeof clusterErrorStatuses;

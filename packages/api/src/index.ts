@@ -25,6 +25,7 @@ export * from "./job-definition.ts";
 export * from "./apps.ts";
 export * from "./certificates.ts";
 export * from "./cluster.ts";
+export * from "./cluster-backup.ts";
 export * from "./deployments.ts";
 export * from "./evacuations.ts";
 export * from "./events.ts";

@@ -5,6 +5,7 @@ import { allocatorQuota } from "./operator-calls/update-quota.ts";
 import { openMigrationWindow } from "./registry/migration-window.ts";
 import { recoverRegistry } from "./registry/recover.ts";
 import { putMaster, putWeight } from "./registry/registry.ts";
+import { recoveryTimeoutMs } from "./registry/restored-registry.ts";
 import { reviewIntervalMs, scheduleReview } from "./sharing/requests.ts";
 import { log, persist, setTimer, type Turn } from "./turn.ts";
 import { recoverUsage } from "./usage/ledger.ts";
@@ -30,7 +31,8 @@ export function start(turn: Turn, event: Started): void {
   if (event.flags.preemptibleRoles.length > 0) scheduleReview(turn, reviewIntervalMs);
   startProbing(turn);
   const expected = state.recoveredAgents.size;
-  if (expected > 0) setTimer(turn, event.flags.agentReregisterTimeoutMs, { kind: "recoveredAgentsTimedOut" });
+  const timeoutMs = recoveryTimeoutMs(turn, event.recovered);
+  if (expected > 0) setTimer(turn, timeoutMs, { kind: "recoveredAgentsTimedOut" });
   log(
     turn,
     "info",

@@ -5,6 +5,9 @@ import { hostAndPort, machineUrl, protocolVersion } from "@mesolite/membership";
 import { type HttpListening, isTlsProblem, listenHttp, tlsFrom } from "@mesolite/net";
 import { type Log, StartError } from "@mesolite/runtime";
 import { AuditLog, buildInfo, Cleanup, type Daemon, type Failure, releasedFile, ThrottledLog } from "@mesolite/service";
+import { parseBackupFlags } from "./backup/backup-flags.ts";
+import { backupRoutes } from "./backup/backup-routes.ts";
+import { scheduleBackups } from "./backup/schedule-backups.ts";
 import { openRunner } from "./components/open-runner.ts";
 import type { Runner } from "./components/runner.ts";
 import { Callers } from "./http/callers.ts";
@@ -66,6 +69,11 @@ async function open({ dir, log, ...options }: MemberOptions, cleanup: Cleanup): 
   const sync = new Synchronizer({ replica, daemons, link, certificate, master, log });
 
   const zookeeperFlags = parseZooKeeperFlags(config.flags.zookeeper ?? []);
+  const backupSettings = parseBackupFlags(config.flags.member ?? []);
+  if (!backupSettings.ok) throw new StartError(`${program}: ${backupSettings.error}`);
+  const backups = master && scheduleBackups(master, backupSettings.value);
+  cleanup.add(() => backups?.close());
+
   const release = releaseInfo();
   const report = async (): Promise<MachineReport> => ({
     ...release,
@@ -75,7 +83,7 @@ async function open({ dir, log, ...options }: MemberOptions, cleanup: Cleanup): 
     components: daemons.status(),
     zookeeper: (await master?.ensemble?.status())?.state,
     zookeeperPlainPort: master?.ensemble && zookeeperFlags.ok ? zookeeperFlags.value.plainPort : undefined,
-    warnings: sync.warnings(),
+    warnings: [...sync.warnings(), ...(backups?.warnings() ?? [])],
     nowMs: Date.now(),
   });
   const audit = new AuditLog(program, join(layout.logs, "member-audit.log"), (line) => log.error(line));
@@ -90,7 +98,7 @@ async function open({ dir, log, ...options }: MemberOptions, cleanup: Cleanup): 
       polls: new Map(),
     });
     api.add(removalRoutes, { ...master, daemons });
-    api.add([...statusRoutes, ...joinTokenRoutes, ...evacuationRoutes, ...userRoutes], master);
+    api.add([...statusRoutes, ...joinTokenRoutes, ...evacuationRoutes, ...userRoutes, ...backupRoutes], master);
   } else api.rejectMasterRoutes(config.name);
   const server = await listen(identity, api, log);
   cleanup.add(() => server.close());

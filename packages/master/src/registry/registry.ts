@@ -12,6 +12,8 @@ export const keys = {
   master: "registry/master",
   /** Present while the migration window is open: the IDs of the masters that have led since the registry was created, one per line. */
   migration: "registry/migration",
+  /** Present after the registry was rebuilt from a backup. See `restored-registry.ts`. */
+  restored: "registry/restored",
   agent: (id: string): string => `registry/agents/${id}`,
   unreachable: (id: string): string => `registry/unreachable/${id}`,
   gone: (id: string): string => `registry/gone/${id}`,

@@ -25,6 +25,10 @@ export function layoutOf(dir: string) {
     seed: secret("seed.json"),
     /** Exists until `init` has printed the join commands and the administrator's password. */
     welcome: secret("welcome.json"),
+    /** The backup that `init --restore` was given. The member daemon deletes it when ZooKeeper has stored its content. */
+    seedStores: secret("seed.backup"),
+    /** The passphrase of the files in `backups`. Only on masters. */
+    backupPassphrase: secret("backup-passphrase"),
     /** The CLI's context on this machine. */
     context: secret("context.json"),
     /** The cluster's CA certificate. Everybody can read it, because tasks and frameworks need it. */

@@ -6,6 +6,7 @@ import type { ClusterWarning } from "@mesolite/api";
 import { ok } from "@mesolite/base";
 import { dropStaleJoins, markMember } from "@mesolite/membership";
 import type { Log } from "@mesolite/runtime";
+import { applySeed } from "../backup/seed.ts";
 import type { Replica } from "../store/replica.ts";
 import { markAgentsGone, refreshAgentIds } from "./agent-records.ts";
 import type { Daemons } from "./daemons.ts";
@@ -148,5 +149,7 @@ export class Synchronizer {
 
 /** Completes `init`, once ZooKeeper has the cluster state. */
 async function finishSeeding(master: MasterContext): Promise<void> {
-  await rm(master.layout.seed, { force: true });
+  const { layout, config, log } = master;
+  await applySeed({ layout, clusterId: config.clusterId, zookeeper: master.zookeeper(), log });
+  await rm(layout.seed, { force: true });
 }

@@ -1,0 +1,43 @@
+/** The backup routes of the cluster API. */
+import { array, enumOf, type Infer, integer, object, string } from "./schema.ts";
+
+export const minPassphraseLength = 8;
+
+export const backupRequestSchema = object({
+  passphrase: string("The passphrase under which the cluster's keys are encrypted.").min(minPassphraseLength),
+  from: string("The name of a saved backup to return instead of the current state.").optional(),
+});
+
+const savedBackupSchema = object({
+  name: string("The file name."),
+  kind: enumOf(["scheduled", "before-restore"], "The reason for the backup."),
+  createdAtMs: integer("The time of the backup, in milliseconds since the epoch."),
+  bytes: integer("The size of the file."),
+});
+export type SavedBackup = Infer<typeof savedBackupSchema>;
+
+const backupListSchema = object({
+  machine: string("The master machine that responded. Each master keeps its own backups."),
+  directory: string("The directory of the files on that machine."),
+  backups: array(savedBackupSchema, "The backups, newest first."),
+});
+export type BackupList = Infer<typeof backupListSchema>;
+
+const restoreChangeSchema = object({
+  kind: enumOf(["app", "pod", "group", "job", "secret", "quota", "weight", "maintenance", "user"], "The kind of object."),
+  id: string("The ID, or the name of the secret, role, machine or user."),
+  action: enumOf(["create", "update", "delete"], "The effect of the restore."),
+  detail: string("The fields or values that change.").optional(),
+});
+export type RestoreChange = Infer<typeof restoreChangeSchema>;
+
+const restoreReportSchema = object({
+  createdAtMs: integer("The time of the backup, in milliseconds since the epoch."),
+  changes: array(restoreChangeSchema, "The differences between the cluster and the backup."),
+  notes: array(string(), "Consequences that the changes do not show."),
+  previousState: object(
+    { machine: string("The master machine that has the file."), name: string("The file name.") },
+    "The backup that was saved before the restore. Absent for a dry run, and if nothing changed.",
+  ).optional(),
+});
+export type RestoreReport = Infer<typeof restoreReportSchema>;

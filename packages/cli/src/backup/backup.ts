@@ -1,0 +1,101 @@
+import { randomUUID } from "node:crypto";
+import { access, constants, link, lstat, open, readFile, rename, rm } from "node:fs/promises";
+import { dirname } from "node:path";
+import { buffer } from "node:stream/consumers";
+import type { BackupList } from "@mesolite/api";
+import { clusterApiPath, type ClusterClient } from "@mesolite/client";
+import { decodeArchive, decryptKeys } from "@mesolite/member-server";
+import { CommandError } from "../report.ts";
+import { columns } from "../terminal/columns.ts";
+import { print } from "../terminal/print.ts";
+import { newPassphrase, type PassphraseOptions } from "./passphrase.ts";
+
+export interface BackupOptions extends PassphraseOptions {
+  readonly force?: true;
+  readonly from?: string;
+  readonly list?: true;
+  readonly showPassphrase?: true;
+}
+
+/** Downloads a backup. The file appears only after its content has been read back from the disk and decrypted. */
+export async function backUp({ connection }: ClusterClient, file: string, options: BackupOptions): Promise<void> {
+  const { force, from } = options;
+  await checkTarget(file, force);
+  const passphrase = await newPassphrase(options);
+  const response = await connection.open("POST", `${clusterApiPath}/backup`, { body: { passphrase, from }, isReadOnly: true });
+  const archive = await buffer(response.body);
+  const draft = `${file}.${randomUUID()}.draft`;
+  try {
+    await writeDurably(draft, archive);
+    const backup = await decodeArchive(await readFile(draft));
+    await decryptKeys(backup, passphrase);
+    await (force ? rename(draft, file) : renameIfAbsent(draft, file));
+    await syncDirectory(dirname(file));
+    const subject = `the cluster ${backup.state.name} as of ${timeText(backup.createdAtMs)}`;
+    await print(
+      `Wrote and verified ${file} (${sizeText(archive.length)}): ${subject}.\nKeep the passphrase: "mesolite init --restore" needs it.\n`,
+    );
+  } catch (error) {
+    throw new CommandError(`Cannot write ${file}: ${(error as Error).message}`);
+  } finally {
+    await rm(draft, { force: true });
+  }
+}
+
+export async function listBackups({ connection }: ClusterClient): Promise<void> {
+  const { machine, directory, backups } = await connection.get<BackupList>(`${clusterApiPath}/backups`);
+  if (backups.length === 0) return print(`The master ${machine} has no backups in ${directory} yet.\n`);
+  const rows = backups.map(({ name, createdAtMs, bytes }) => [name, timeText(createdAtMs), sizeText(bytes)]);
+  await print(columns([["NAME", "TIME", "SIZE"], ...rows]));
+  const hint = 'To use a copy of one after all masters are lost, you need the output of "mesolite backup --show-passphrase".';
+  await print(`\nThe files are in ${directory} on the master ${machine}.\n${hint}\n`, process.stderr);
+}
+
+export async function showPassphrase({ connection }: ClusterClient): Promise<void> {
+  await print(`${(await connection.get<{ readonly passphrase: string }>(`${clusterApiPath}/backup-passphrase`)).passphrase}\n`);
+}
+
+export function timeText(timeMs: number): string {
+  return `${new Date(timeMs).toISOString().slice(0, 19).replace("T", " ")} UTC`;
+}
+
+function sizeText(bytes: number): string {
+  return bytes < 2 ** 20 ? `${Math.ceil(bytes / 1024)} KiB` : `${(bytes / 2 ** 20).toFixed(1)} MiB`;
+}
+
+async function checkTarget(file: string, force: true | undefined): Promise<void> {
+  const existing = await lstat(file).catch(() => undefined);
+  if (existing && !existing.isFile())
+    throw new CommandError(`${file} is not a regular file. Specify the name of the backup file`);
+  if (existing && !force) throw new CommandError(`${file} already exists. Choose another name, or replace it with --force`);
+  await access(dirname(file), constants.W_OK).catch((error: Error) => {
+    throw new CommandError(`Cannot write ${file}: ${error.message}`);
+  });
+}
+
+async function writeDurably(path: string, content: Uint8Array): Promise<void> {
+  const handle = await open(path, "wx", 0o600);
+  try {
+    await handle.writeFile(content);
+    await handle.sync();
+  } finally {
+    await handle.close();
+  }
+}
+
+/** A link fails if the target has appeared in the meantime. File systems without links get a check and a rename instead. */
+async function renameIfAbsent(draft: string, file: string): Promise<void> {
+  try {
+    await link(draft, file);
+  } catch {
+    await checkTarget(file, undefined);
+    await rename(draft, file);
+  }
+}
+
+/** Errors are ignored, because some file systems cannot sync a directory. */
+async function syncDirectory(directory: string): Promise<void> {
+  const handle = await open(directory, "r").catch(() => undefined);
+  await handle?.sync().catch(() => {});
+  await handle?.close();
+}

@@ -1,0 +1,70 @@
+import { readFile, stat } from "node:fs/promises";
+import { createInterface } from "node:readline/promises";
+import { buffer } from "node:stream/consumers";
+import type { RestoreReport } from "@mesolite/api";
+import { ClientError, clusterApiPath, type ClusterClient } from "@mesolite/client";
+import { decodeArchive, maxArchiveBytes } from "@mesolite/member-server";
+import { CommandError } from "../report.ts";
+import { columns } from "../terminal/columns.ts";
+import { print } from "../terminal/print.ts";
+import { timeText } from "./backup.ts";
+
+export interface RestoreOptions {
+  readonly from?: string;
+  readonly dryRun?: true;
+  readonly yes?: true;
+}
+
+export async function restore(client: ClusterClient, file: string | undefined, options: RestoreOptions): Promise<void> {
+  const body = (await loadArchive(client, file, options.from)).toString("base64");
+  const send = async (dryRun: boolean): Promise<RestoreReport> => {
+    const request = { body, query: { dryRun }, isReadOnly: dryRun };
+    return (await client.connection.request<RestoreReport>("POST", `${clusterApiPath}/restore`, request)).body;
+  };
+  const preview = await send(true);
+  await print(previewText(preview));
+  if (options.dryRun || preview.changes.length === 0) return;
+  if (!options.yes) await confirm();
+  const { previousState } = await send(false).catch((error: unknown) => {
+    if (!(error instanceof ClientError) || error.status !== 0 || error.isUnsent) throw error;
+    throw new CommandError(`${error.message}. The restore may be incomplete. Run the command again to check and to finish it`);
+  });
+  await print('Restored the backup. Marathon is starting and stopping tasks to match it; see "mesolite ps".\n');
+  if (!previousState) return;
+  const { machine, name } = previousState;
+  await print(`The previous state is saved on ${machine}. To return to it: mesolite restore --from ${name}\n`);
+}
+
+async function loadArchive({ connection }: ClusterClient, file: string | undefined, name: string | undefined): Promise<Buffer> {
+  if (name !== undefined && file === undefined)
+    return buffer((await connection.open("GET", `${clusterApiPath}/backups/${encodeURIComponent(name)}`)).body);
+  if (file === undefined || name !== undefined)
+    throw new CommandError("Specify either FILE or --from NAME. See mesolite restore --help");
+  try {
+    if ((await stat(file)).size > maxArchiveBytes) throw new Error("The file is too large to be a backup");
+    const archive = await readFile(file);
+    await decodeArchive(archive);
+    return archive;
+  } catch (error) {
+    throw new CommandError(`${file}: ${(error as Error).message}. Nothing was changed`);
+  }
+}
+
+function previewText({ createdAtMs, changes, notes }: RestoreReport): string {
+  const backup = `the backup of ${timeText(createdAtMs)}`;
+  const rows = changes.map(({ action, kind, id, detail = "" }) => [`  ${action}`, kind, id, detail]);
+  const summary =
+    changes.length === 0
+      ? `The cluster already matches ${backup}. There is nothing to restore.\n`
+      : `Restoring ${backup} makes these changes:\n${columns(rows)}`;
+  return summary + notes.map((note) => `${note}.\n`).join("");
+}
+
+async function confirm(): Promise<void> {
+  if (!process.stdin.isTTY) throw new CommandError("Nothing was changed. To restore without a terminal, add --yes");
+  const terminal = createInterface({ input: process.stdin, output: process.stderr });
+  const closed = new Promise<string>((resolve) => terminal.once("close", () => resolve("")));
+  const reply = await Promise.race([terminal.question("Restore this backup? [y/N] ").catch(() => ""), closed]);
+  terminal.close();
+  if (!/^y(es)?$/i.test(reply.trim())) throw new CommandError("Cancelled. Nothing was changed");
+}

@@ -1,0 +1,169 @@
+/**
+ * The backup archive. Format 1 consists of:
+ * - the line `mesolite-backup 1`
+ * - the size of the whole archive (u48; all numbers are big-endian)
+ * - frames, each with its length (u32). The first is the header as JSON. The others are gzip blocks of records, which consist of
+ *   a section number (u8), the key's length (u32), the key, the value's length (u32) and the value.
+ * - the SHA-256 hash of everything before it
+ *
+ * Blocks are small, so that neither reading nor writing blocks the event loop.
+ */
+import { createHash } from "node:crypto";
+import { setImmediate } from "node:timers/promises";
+import { promisify } from "node:util";
+import { gunzip, gzip } from "node:zlib";
+import { integer, object, string } from "@mesolite/api/schema";
+import { type ClusterState, validate, validateClusterState } from "@mesolite/membership";
+import { BackupError } from "./backup-error.ts";
+
+export type Contents = ReadonlyMap<string, Uint8Array>;
+
+export interface Backup {
+  readonly createdAtMs: number;
+  readonly state: ClusterState;
+  readonly marathon: Contents;
+  /** The master's registry and usage records. */
+  readonly master: Contents;
+  /** The result of `encryptKeys`. */
+  readonly encryptedKeys: string;
+  /** Whether the keys are encrypted under the cluster's recovery passphrase instead of one that the operator chose. */
+  readonly hasRecoveryPassphrase: boolean;
+}
+
+export const maxArchiveBytes = 128 * 2 ** 20;
+/** The size limit after decompression, which protects the daemon's memory. */
+const maxContentBytes = 2 ** 30;
+const blockBytes = 256 * 1024;
+/** A block exceeds `blockBytes` by at most one value of a store. */
+const maxBlockBytes = 65 * 2 ** 20;
+
+export const archivePrefix = "mesolite-backup ";
+const firstLine = Buffer.from(`${archivePrefix}1\n`);
+const sizeBytes = 6;
+const hashBytes = 32;
+const stateKey = "state";
+const headerSchema = object({ createdAtMs: integer(), encryptedKeys: string(), passphrase: string() });
+
+/** @throws BackupError if the archive would be too large to restore */
+export async function encodeArchive(backup: Backup): Promise<Buffer> {
+  const { createdAtMs, encryptedKeys } = backup;
+  const header = { createdAtMs, encryptedKeys, passphrase: backup.hasRecoveryPassphrase ? "recovery" : "operator" };
+  const size = Buffer.alloc(sizeBytes);
+  const pieces = [firstLine, size, ...framed(Buffer.from(JSON.stringify(header)))];
+  const sections = [new Map([[stateKey, Buffer.from(JSON.stringify(backup.state))]]), backup.marathon, backup.master];
+  let contentBytes = 0;
+  for (const block of blocksOf(sections)) {
+    contentBytes += block.length;
+    pieces.push(...framed(await promisify(gzip)(block)));
+  }
+  const total = pieces.reduce((sum, piece) => sum + piece.length, hashBytes);
+  if (total > maxArchiveBytes || contentBytes > maxContentBytes)
+    throw new BackupError(
+      "limitReached",
+      "The cluster's state exceeds the limit for a backup: 1 GiB, or 128 MiB after compression",
+    );
+  size.writeUIntBE(total, 0, sizeBytes);
+  return Buffer.concat([...pieces, await hashOf(pieces)]);
+}
+
+/** Verifies and parses an archive. @throws BackupError `invalidBackup` */
+export async function decodeArchive(bytes: Uint8Array): Promise<Backup> {
+  const frames = await verifiedFrames(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length));
+  try {
+    const header = validate(headerSchema, JSON.parse(frames.frame().toString()));
+    if (!header.ok) throw new Error(header.error);
+    const sections = [new Map<string, Buffer>(), new Map<string, Buffer>(), new Map<string, Buffer>()] as const;
+    for (let contentBytes = 0; !frames.isAtEnd;) {
+      const block = await promisify(gunzip)(frames.frame(), { maxOutputLength: maxBlockBytes });
+      contentBytes += block.length;
+      if (contentBytes > maxContentBytes) throw new Error("it is larger than 1 GiB after decompression");
+      for (const records = new Reader(block); !records.isAtEnd;) {
+        const section = sections[records.take(1).readUInt8()];
+        if (!section) throw new Error("it has an unknown section");
+        section.set(records.frame().toString(), records.frame());
+      }
+    }
+    const [cluster, marathon, master] = sections;
+    const state = validateClusterState(JSON.parse(cluster.get(stateKey)?.toString() ?? "null"));
+    if (!state.ok) throw new Error(state.error);
+    const { createdAtMs, encryptedKeys, passphrase } = header.value;
+    return { createdAtMs, state: state.value, marathon, master, encryptedKeys, hasRecoveryPassphrase: passphrase === "recovery" };
+  } catch (error) {
+    throw invalid(`The backup is invalid: ${(error as Error).message}`);
+  }
+}
+
+async function verifiedFrames(archive: Buffer): Promise<Reader> {
+  const framesAt = firstLine.length + sizeBytes;
+  const start = archive.subarray(0, firstLine.length);
+  if (!start.equals(firstLine.subarray(0, start.length))) {
+    const format = new RegExp(`^${archivePrefix}(\\d+)\n`).exec(archive.toString("latin1", 0, 32))?.[1];
+    if (format === undefined) throw invalid("The file is not a backup from `mesolite backup`, or its first bytes are damaged");
+    throw invalid(`The backup has format ${format}, which this version of Mesolite cannot read. Upgrade Mesolite`);
+  }
+  if (archive.length < framesAt + hashBytes) throw invalid(`The backup is truncated: it has only ${archive.length} bytes`);
+  const size = archive.readUIntBE(firstLine.length, sizeBytes);
+  if (archive.length < size) throw invalid(`The backup is truncated or damaged: it has ${archive.length} of ${size} bytes`);
+  const hashed = archive.subarray(0, -hashBytes);
+  if (archive.length > size || !(await hashOf([hashed])).equals(archive.subarray(-hashBytes)))
+    throw invalid("The backup is damaged: its checksum does not match its content");
+  return new Reader(hashed.subarray(framesAt));
+}
+
+function* blocksOf(sections: readonly Contents[]): Generator<Buffer> {
+  let [pieces, bytes]: [Uint8Array[], number] = [[], 0];
+  for (const [section, contents] of sections.entries()) {
+    for (const [key, value] of contents) {
+      pieces.push(Uint8Array.of(section), ...framed(Buffer.from(key)), ...framed(value));
+      bytes += key.length + value.length;
+      if (bytes < blockBytes) continue;
+      yield Buffer.concat(pieces);
+      [pieces, bytes] = [[], 0];
+    }
+  }
+  if (pieces.length > 0) yield Buffer.concat(pieces);
+}
+
+function framed(bytes: Uint8Array): Uint8Array[] {
+  const length = Buffer.allocUnsafe(4);
+  length.writeUInt32BE(bytes.length);
+  return [length, bytes];
+}
+
+async function hashOf(pieces: readonly Uint8Array[]): Promise<Buffer> {
+  const hash = createHash("sha256");
+  for (const piece of pieces) {
+    for (let at = 0; at < piece.length; at += 2 ** 20) {
+      hash.update(piece.subarray(at, at + 2 ** 20));
+      await setImmediate();
+    }
+  }
+  return hash.digest();
+}
+
+class Reader {
+  readonly #bytes: Buffer;
+  #at = 0;
+
+  constructor(bytes: Buffer) {
+    this.#bytes = bytes;
+  }
+
+  get isAtEnd(): boolean {
+    return this.#at === this.#bytes.length;
+  }
+
+  take(length: number): Buffer {
+    if (this.#at + length > this.#bytes.length) throw new Error("a record is incomplete");
+    this.#at += length;
+    return this.#bytes.subarray(this.#at - length, this.#at);
+  }
+
+  frame(): Buffer {
+    return this.take(this.take(4).readUInt32BE());
+  }
+}
+
+function invalid(message: string): BackupError {
+  return new BackupError("invalidBackup", message);
+}

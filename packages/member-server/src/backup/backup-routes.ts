@@ -1,0 +1,100 @@
+import { setImmediate } from "node:timers/promises";
+import { type BackupList, backupRequestSchema } from "@mesolite/api";
+import type { HttpRequest, HttpResponse } from "@mesolite/net";
+import { booleanParameter, readJsonBody, type Route } from "../http/route.ts";
+import type { MemberContext } from "../member-context.ts";
+import { archivePrefix, decodeArchive, encodeArchive, maxArchiveBytes } from "./archive.ts";
+import { BackupError } from "./backup-error.ts";
+import { encryptKeys, recoveryPassphrase } from "./encrypted-keys.ts";
+import { previewRestore, restore } from "./restore.ts";
+import { listBackups, readSavedBackup } from "./saved-backups.ts";
+import { takeSnapshot } from "./stores.ts";
+
+export const backupRoutes: readonly Route[] = [
+  {
+    method: "POST",
+    path: "/backup",
+    access: "admin",
+    async handle(request, { principal }, context) {
+      const { passphrase, from } = await readJsonBody(request, backupRequestSchema);
+      return limited(context, async () => {
+        const snapshot = await (from === undefined ? takeSnapshot(context) : decodeArchive(await readSavedBackup(context, from)));
+        const encryptedKeys = await encryptKeys(context.keys, snapshot.state.clusterId, passphrase);
+        context.log.info(`${principal} is downloading a backup with the cluster's keys`);
+        return download(await encodeArchive({ ...snapshot, encryptedKeys, hasRecoveryPassphrase: false }));
+      });
+    },
+  },
+  {
+    method: "GET",
+    path: "/backups",
+    access: "admin",
+    handle: async (_request, _caller, { config, layout }) =>
+      json({ machine: config.name, directory: layout.backups, backups: await listBackups(layout) } satisfies BackupList),
+  },
+  {
+    method: "GET",
+    path: "/backups/:name",
+    access: "admin",
+    handle: async ({ params }, _caller, context) => download(await readSavedBackup(context, params["name"] ?? "")),
+  },
+  {
+    method: "GET",
+    path: "/backup-passphrase",
+    access: "admin",
+    handle(_request, { principal }, { keys, log }) {
+      log.info(`${principal} is reading the recovery passphrase`);
+      return json({ passphrase: recoveryPassphrase(keys) });
+    },
+  },
+  {
+    method: "POST",
+    path: "/restore",
+    access: "admin",
+    handle(request, { principal }, context) {
+      const perform = booleanParameter(request, "dryRun") ? previewRestore : restore;
+      return limited(context, async () =>
+        json(await perform(context, await decodeArchive(await readArchive(request)), principal)),
+      );
+    },
+  },
+];
+
+/** Each of these requests holds a copy of the cluster's state in memory. */
+const maxConcurrent = 3;
+const inProgress = new WeakMap<MemberContext, number>();
+
+async function limited(context: MemberContext, work: () => Promise<HttpResponse>): Promise<HttpResponse> {
+  const add = (count: number): void => void inProgress.set(context, (inProgress.get(context) ?? 0) + count);
+  if (inProgress.get(context) === maxConcurrent)
+    throw new BackupError("tooManyRequests", `${maxConcurrent} backups or restores are in progress on this master. Retry later`);
+  add(1);
+  try {
+    return await work();
+  } finally {
+    add(-1);
+  }
+}
+
+/** The body is the archive, either as it is or in Base64 without line breaks. */
+async function readArchive(request: HttpRequest): Promise<Uint8Array> {
+  const { buffer, byteOffset, length } = await request.readBody(Math.ceil(maxArchiveBytes / 3) * 4);
+  const body = Buffer.from(buffer, byteOffset, length);
+  if (body.toString("latin1", 0, archivePrefix.length) === archivePrefix) return body;
+  let decodedBytes = 0;
+  for (let at = 0; at < length; at += 2 ** 20) {
+    decodedBytes += body.write(body.toString("latin1", at, at + 2 ** 20), decodedBytes, "base64");
+    await setImmediate();
+  }
+  return body.subarray(0, decodedBytes);
+}
+
+const headers = { "Cache-Control": "no-store" };
+
+function download(body: Uint8Array): HttpResponse {
+  return { status: 200, contentType: "application/octet-stream", headers, body };
+}
+
+function json(body: object): HttpResponse {
+  return { status: 200, contentType: "application/json", headers, body: JSON.stringify(body) };
+}

@@ -1,0 +1,132 @@
+/** `mesolite restore`: returns a running cluster to the state of a backup. The machines and their agents stay as they are. */
+import type { RestoreChange, RestoreReport } from "@mesolite/api";
+import { ok } from "@mesolite/base";
+import type { Json } from "@mesolite/client";
+import type { UserRecord } from "@mesolite/membership";
+import { master } from "@mesolite/wire";
+import type { MemberContext } from "../member-context.ts";
+import type { Backup } from "./archive.ts";
+import { BackupError } from "./backup-error.ts";
+import { marathonChanges, withCurrentTasks } from "./marathon-plan.ts";
+import { compare, type MasterPlan, masterPlan } from "./master-plan.ts";
+import { RestoreSession } from "./restore-session.ts";
+import { saveBackup } from "./saved-backups.ts";
+import { readStore, type Snapshot, takeSnapshot } from "./stores.ts";
+
+const safetyRetention = { recent: 10, days: 0 };
+
+interface Plan {
+  readonly marathon: readonly RestoreChange[];
+  readonly master: MasterPlan;
+  readonly users: readonly RestoreChange[];
+  readonly report: RestoreReport;
+}
+
+/** Reports what a restore would change. @param caller the principal whose account is left unchanged */
+export async function previewRestore(context: MemberContext, backup: Backup, caller: string): Promise<RestoreReport> {
+  checkCluster(context, backup);
+  return (await planOf(await takeSnapshot(context), backup, caller)).report;
+}
+
+/**
+ * Saves a backup of the current state, and then restores Marathon, the master's settings and the users. Each part is skipped if it
+ * equals the backup, so repeating a restore that failed finishes it.
+ * @throws BackupError
+ */
+export async function restore(context: MemberContext, backup: Backup, caller: string): Promise<RestoreReport> {
+  checkCluster(context, backup);
+  const session = await RestoreSession.open(context);
+  try {
+    const current = await takeSnapshot(context);
+    const plan = await planOf(current, backup, caller);
+    if (plan.report.changes.length === 0) return plan.report;
+    const name = await saveBackup(context, current, "before-restore", safetyRetention).catch((error: unknown) => {
+      const problem = `Cannot save a backup of the current state on ${context.config.name}: ${(error as Error).message}`;
+      throw new BackupError("restoreFailed", `${problem}. Nothing was changed`);
+    });
+    const description = `the backup of ${new Date(backup.createdAtMs).toISOString()}`;
+    context.log.info(`${caller} is restoring ${description}. The current state is saved as ${name}`);
+    await apply(context, session, { backup, plan, caller, savedAs: name });
+    context.log.info(`Restored ${description}`);
+    return { ...plan.report, previousState: { machine: context.config.name, name } };
+  } finally {
+    await session.close();
+  }
+}
+
+interface Restore {
+  readonly backup: Backup;
+  readonly plan: Plan;
+  readonly caller: string;
+  readonly savedAs: string;
+}
+
+async function apply(context: MemberContext, session: RestoreSession, { backup, plan, caller, savedAs }: Restore): Promise<void> {
+  const restored: string[] = [];
+  const step = async (part: string, changes: readonly RestoreChange[], work: () => Promise<unknown>): Promise<void> => {
+    if (changes.length === 0) return;
+    try {
+      await work();
+      restored.push(part);
+    } catch (error) {
+      const message = [
+        `Failed to restore ${part}: ${(error as Error).message}`,
+        ...(restored.length > 0 ? [`Already restored: ${restored.join(" and ")}`] : []),
+        `Run the command again to finish the restore. The previous state is saved on ${context.config.name} as ${savedAs}`,
+      ].join(". ");
+      context.log.error(message);
+      throw new BackupError("restoreFailed", message);
+    }
+  };
+  await step("Marathon's state", plan.marathon, async () => {
+    // Read the store again, because tasks may have changed while the backup of the current state was saved.
+    await session.restoreMarathon(await withCurrentTasks(await readStore(context.zookeeper(), "marathon"), backup.marathon));
+  });
+  await step("the master's settings", plan.master.changes, async () => {
+    for (const call of plan.master.calls)
+      await context.master().call(JSON.parse(master.Call.toJsonText(call)) as Json<master.Call>);
+  });
+  await step("the users", plan.users, () =>
+    context.store.change((state) => ok({ ...state, users: restoredUsers(state.users, backup.state.users, caller) })),
+  );
+}
+
+function checkCluster({ store: { current } }: MemberContext, { state }: Backup): void {
+  if (state.clusterId === current.clusterId) return;
+  throw new BackupError(
+    "wrongCluster",
+    `The backup is from another cluster (${state.name}, ID ${state.clusterId}); this is ${current.name}, ID ${current.clusterId}. To rebuild that cluster, run \`mesolite init --restore\` on a new machine`,
+  );
+}
+
+async function planOf(current: Snapshot, backup: Backup, caller: string): Promise<Plan> {
+  const marathon = await marathonChanges(current.marathon, backup.marathon);
+  const settings = masterPlan(current.master, backup.master);
+  const userChanges = (wanted: readonly UserRecord[]): RestoreChange[] =>
+    compare("user", byName(current.state.users), byName(wanted), userText);
+  const users = userChanges(restoredUsers(current.state.users, backup.state.users, caller));
+  const notes = [...settings.notes];
+  if (marathon.some(({ kind, action }) => (kind === "app" || kind === "pod") && action !== "create"))
+    notes.push("No persistent volume is destroyed. Volumes that lose their instance are retained; see `mesolite volumes`");
+  if (users.some(({ action }) => action === "create")) notes.push("Users that are created again get their old passwords back");
+  if (userChanges(backup.state.users).length > users.length) notes.push(`Your own account, ${caller}, stays as it is`);
+  const byId = marathon.toSorted((a, b) => (`${a.kind} ${a.id}` < `${b.kind} ${b.id}` ? -1 : 1));
+  const report = { createdAtMs: backup.createdAtMs, changes: [...byId, ...settings.changes, ...users], notes };
+  return { marathon, master: settings, users, report };
+}
+
+/** Existing users keep their passwords, because a password may have been reset after it leaked. */
+function restoredUsers(current: readonly UserRecord[], backup: readonly UserRecord[], caller: string): UserRecord[] {
+  const now = byName(current);
+  const users = byName(backup.map((user) => ({ ...user, passwordSha256: (now.get(user.name) ?? user).passwordSha256 })));
+  const own = now.get(caller);
+  return [...(own ? users.set(caller, own) : users).values()];
+}
+
+function byName(users: readonly UserRecord[]): Map<string, UserRecord> {
+  return new Map(users.map((user) => [user.name, user]));
+}
+
+function userText({ role, groups, runAs }: UserRecord): string {
+  return [role, ...(groups.length > 0 ? ["in", ...groups] : []), ...(runAs.length > 0 ? ["as", ...runAs] : [])].join(" ");
+}

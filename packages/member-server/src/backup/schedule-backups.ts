@@ -1,0 +1,51 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import type { ClusterWarning } from "@mesolite/api";
+import type { MemberContext } from "../member-context.ts";
+import type { BackupSettings } from "./backup-flags.ts";
+import { listBackups, saveBackup } from "./saved-backups.ts";
+import { takeSnapshot } from "./stores.ts";
+
+export interface BackupSchedule {
+  /** Reports the failure of the last attempt, if it failed. */
+  warnings(): readonly ClusterWarning[];
+  /** Stops the schedule. A backup in progress is not awaited, because its file appears only when it is complete. */
+  close(): void;
+}
+
+/** How often the schedule is checked. This is also the delay of the first backup, and of the retry after a failure. */
+const checkIntervalMs = 60_000;
+
+/** Saves backups in this machine's directory. The newest file determines when the next one is due, so restarts do not matter. */
+export function scheduleBackups(context: MemberContext, { intervalMs, ...retention }: BackupSettings): BackupSchedule {
+  const { layout, log } = context;
+  const stopped = new AbortController();
+  let failure: string | undefined;
+
+  async function backUpIfDue(): Promise<void> {
+    const nowMs = Date.now();
+    const isRecent = (createdAtMs: number): boolean => createdAtMs <= nowMs && nowMs - createdAtMs < intervalMs;
+    if ((await listBackups(layout)).some(({ kind, createdAtMs }) => kind === "scheduled" && isRecent(createdAtMs))) return;
+    const snapshot = await takeSnapshot(context);
+    if (!stopped.signal.aborted) log.info(`Saved the backup ${await saveBackup(context, snapshot, "scheduled", retention)}`);
+  }
+
+  async function run(): Promise<void> {
+    const delayMs = Math.max(100, Math.min(intervalMs, checkIntervalMs));
+    while (await sleep(delayMs, true, { signal: stopped.signal, ref: false }).catch(() => false)) {
+      try {
+        await backUpIfDue();
+        failure = undefined;
+      } catch (error) {
+        const text = `The scheduled backup to ${layout.backups} failed, and is being retried: ${(error as Error).message}`;
+        if (text !== failure) log.warn(text);
+        failure = text;
+      }
+    }
+  }
+
+  if (intervalMs > 0) void run();
+  return {
+    warnings: () => (failure === undefined ? [] : [{ code: "backupFailed", text: failure }]),
+    close: () => stopped.abort(),
+  };
+}

@@ -1,0 +1,134 @@
+/** `mesolite init --restore`: rebuilds a cluster whose masters are all lost. */
+import { readFile, rm } from "node:fs/promises";
+import type { Machine } from "@mesolite/api";
+import { openZkStore, type Put, ZkSessions } from "@mesolite/coordination";
+import { restoredStore, storeKeys } from "@mesolite/marathon";
+import { restoredEntry, restoredMark } from "@mesolite/master";
+import type { ClusterState } from "@mesolite/membership";
+import type { Log } from "@mesolite/runtime";
+import type { Layout } from "../machine/layout.ts";
+import type { ClusterKeys } from "../machine/machine-config.ts";
+import { makeMachineDirectories, writeFileAtomically } from "../machine/machine-files.ts";
+import type { ZooKeeperAccess } from "../member-context.ts";
+import { type Backup, decodeArchive } from "./archive.ts";
+import { decryptKeys } from "./encrypted-keys.ts";
+import { ifMissing } from "./saved-backups.ts";
+import { forEachPaced, readStore, recordOf, storeAddress, type StoreName } from "./stores.ts";
+
+export interface RestoredCluster {
+  readonly keys: ClusterKeys;
+  /** The state without masters. `createCluster` adds this machine. */
+  readonly state: ClusterState;
+  readonly createdAtMs: number;
+  readonly lostMasters: readonly Machine[];
+  /** Leaves the stores for {@link applySeed}. Call it before `createCluster`, so that no daemon can start without them. */
+  saveStores(layout: Layout): Promise<void>;
+}
+
+/**
+ * Verifies and decrypts a backup. It writes nothing.
+ * @throws BackupError `invalidBackup` or `wrongPassphrase`
+ */
+export async function seedFromBackup(archive: Uint8Array, passphrase: string): Promise<RestoredCluster> {
+  const backup = await decodeArchive(archive);
+  const { state, createdAtMs } = backup;
+  const lostMasters = mastersOf(state);
+  return {
+    keys: await decryptKeys(backup, passphrase),
+    state: {
+      ...state,
+      // Agent machines may have seen any later revision, even one from an earlier restore of the same backup. The time exceeds
+      // them all, because a cluster changes less than once per millisecond.
+      revision: Math.max(state.revision + 1_000_000, Date.now()),
+      machines: state.machines.filter(({ role }) => role !== "master"),
+      removedIds: [...state.removedIds, ...lostMasters.map(({ id }) => id)],
+      // A token may have been revoked since, and it contains the address of a lost master.
+      joinTokens: [],
+    },
+    createdAtMs,
+    lostMasters,
+    async saveStores(layout) {
+      await makeMachineDirectories(layout);
+      await writeFileAtomically(layout.seedStores, archive);
+    },
+  };
+}
+
+export interface SeedParts {
+  readonly layout: Layout;
+  readonly clusterId: string;
+  readonly zookeeper: ZooKeeperAccess;
+  readonly log: Log;
+}
+
+/**
+ * Writes the stores that `init --restore` left in the machine's directory to ZooKeeper, if there are any. The master and Marathon
+ * must not start before it has succeeded. After a failure or a crash, call it again.
+ */
+export async function applySeed(parts: SeedParts): Promise<void> {
+  const archive = await readFile(parts.layout.seedStores).catch(ifMissing);
+  if (!archive) return;
+  const backup = await decodeArchive(archive);
+  // The file may be left from an interrupted `init --restore` that was followed by a plain `init`.
+  if (backup.state.clusterId !== parts.clusterId) return rm(parts.layout.seedStores);
+  await seedStore(parts, "marathon", await marathonPuts(backup), []);
+  await seedStore(parts, "master", await masterPuts(backup), [restoredMark]);
+  await rm(parts.layout.seedStores);
+  parts.log.info(`Restored the backup of ${new Date(backup.createdAtMs).toISOString()}`);
+}
+
+/**
+ * A store that has content keeps it. Either an earlier attempt wrote it, in one commit, or it is in an external ensemble that
+ * survived the masters and is newer than the backup.
+ * @param marks written in either case
+ */
+async function seedStore(
+  { zookeeper, log }: SeedParts,
+  name: StoreName,
+  content: readonly Put[],
+  marks: readonly Put[],
+): Promise<void> {
+  const isEmpty = (await readStore(zookeeper, name)).size === 0;
+  if (!isEmpty) log.info(`ZooKeeper already has the ${name} state, which is kept`);
+  const puts = isEmpty ? [...content, ...marks] : marks;
+  if (puts.length === 0) return;
+  const sessions = new ZkSessions({
+    address: storeAddress(zookeeper, name),
+    security: zookeeper.security,
+    log: (line) => log.warn(line),
+  });
+  // A store retries for as long as its writer leads. There is no election here, so the time limit takes its place.
+  const deadlineMs = performance.now() + 120_000;
+  try {
+    const fence = (): string | undefined => (performance.now() < deadlineMs ? sessions.path : undefined);
+    const store = await openZkStore({ sessions, root: sessions.path, fence });
+    await store.load();
+    await store.commit(puts);
+  } finally {
+    await sessions.close();
+  }
+}
+
+async function marathonPuts({ marathon }: Backup): Promise<Put[]> {
+  const nowMs = Date.now();
+  const puts: Put[] = [];
+  await forEachPaced(restoredStore(new Map(), marathon, nowMs), ([key, value]) => {
+    const instance = key.startsWith(storeKeys.instance("")) ? recordOf<{ condition: string; task: object }>(value) : undefined;
+    if (!instance?.task || !["Provisioned", "Staging", "Starting"].includes(instance.condition ?? ""))
+      return void puts.push({ key, value });
+    // Restart the launch timeout. Otherwise Marathon would kill the task before its agent can report that it has started.
+    puts.push({ key, value: Buffer.from(JSON.stringify({ ...instance, task: { ...instance.task, stagedAtMs: nowMs } })) });
+  });
+  return puts;
+}
+
+async function masterPuts({ master, state }: Backup): Promise<Put[]> {
+  const lostHosts = new Set(mastersOf(state).map(({ ip }) => ip));
+  const puts: Put[] = [];
+  await forEachPaced(master, ([key, value]) => void puts.push(restoredEntry(key, value, lostHosts, Date.now())));
+  return puts;
+}
+
+function mastersOf({ machines }: ClusterState): readonly Machine[] {
+  return machines.filter(({ role }) => role === "master");
+}

@@ -1,0 +1,61 @@
+/** Access to the stores of Marathon and the master, which are in ZooKeeper. */
+import { setImmediate } from "node:timers/promises";
+import { readZkSnapshot } from "@mesolite/coordination";
+import { isBackedUp } from "@mesolite/marathon";
+import type { MemberContext, ZooKeeperAccess } from "../member-context.ts";
+import type { Backup, Contents } from "./archive.ts";
+import { BackupError } from "./backup-error.ts";
+
+/** A backup without the keys. */
+export type Snapshot = Pick<Backup, "createdAtMs" | "state" | "marathon" | "master">;
+
+/** The node of each store, below the path of its daemon's --zk. */
+const storeNodes = { marathon: "state", master: "registry" } as const;
+export type StoreName = keyof typeof storeNodes;
+
+export function storeAddress(zookeeper: ZooKeeperAccess, name: StoreName): string {
+  return `${zookeeper[name]}/${storeNodes[name]}`;
+}
+
+export function readStore(zookeeper: ZooKeeperAccess, name: StoreName): Promise<Contents> {
+  return readZkSnapshot({ address: storeAddress(zookeeper, name), security: zookeeper.security });
+}
+
+/**
+ * Reads the state of the whole cluster. Marathon's store is read first, so that the registry has every agent that Marathon's
+ * instances run on, and the cluster state has every machine of those agents.
+ * @throws ClusterError
+ */
+export async function takeSnapshot(context: MemberContext): Promise<Snapshot> {
+  const read = (name: StoreName): Promise<Contents> =>
+    readStore(context.zookeeper(), name).catch((error: unknown) => {
+      throw new BackupError("unavailable", `Cannot read the cluster's state: ${(error as Error).message}`);
+    });
+  const createdAtMs = Date.now();
+  const marathon = new Map<string, Uint8Array>();
+  await forEachPaced(await read("marathon"), ([key, value]) => void (isBackedUp(key) && marathon.set(key, value)));
+  const master = await read("master");
+  if (master.size === 0) throw new BackupError("unavailable", "No master has been elected yet. Retry later");
+  return { createdAtMs, marathon, master, state: await context.store.read() };
+}
+
+/** Visits the items, and lets other work run every 5 ms. */
+export async function forEachPaced<T>(items: Iterable<T>, visit: (item: T) => void): Promise<void> {
+  let sinceMs = performance.now();
+  for (const item of items) {
+    visit(item);
+    if (performance.now() - sinceMs < 5) continue;
+    await setImmediate();
+    sinceMs = performance.now();
+  }
+}
+
+/** Parses a record of Marathon's store. Returns undefined if it is damaged, because a restore also repairs a damaged store. */
+export function recordOf<T extends object>(value: Uint8Array | undefined): Partial<T> | undefined {
+  try {
+    const record: unknown = value && JSON.parse(Buffer.from(value.buffer, value.byteOffset, value.length).toString());
+    return typeof record === "object" && record !== null ? record : undefined;
+  } catch {
+    return undefined;
+  }
+}
