@@ -7,7 +7,7 @@ export { readMachineConfig } from "./machine/machine-files.ts";
 export { createCluster } from "./enrollment/create-cluster.ts";
 export { joinCluster } from "./enrollment/join-cluster.ts";
 export { type Member, startMember } from "./start-member.ts";
-export { BackupError } from "./backup/backup-error.ts";
+export { parseBackupFlags } from "./backup/backup-flags.ts";
 export { decodeArchive, maxArchiveBytes } from "./backup/archive.ts";
 export { decryptKeys } from "./backup/encrypted-keys.ts";
 export { seedFromBackup } from "./backup/seed.ts";

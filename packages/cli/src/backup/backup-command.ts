@@ -1,5 +1,7 @@
 import { type Command, Option } from "commander";
 import { addAddresses } from "../cluster/addresses.ts";
+import { problemText } from "../cluster/error-text.ts";
+import { required } from "../cluster/request.ts";
 import { clusterClientOf } from "../contexts/cluster-client.ts";
 import { CommandError, report } from "../report.ts";
 import { exitOnBrokenPipe } from "../terminal/print.ts";
@@ -60,5 +62,5 @@ export function addBackupCommands(program: Command): void {
 
 function run(action: () => Promise<void>): Promise<void> {
   exitOnBrokenPipe();
-  return report(action);
+  return report(() => required(action(), ({ body }) => problemText(body)));
 }

@@ -1,7 +1,7 @@
 /** The daemon flags that follow `--` in `init` and `join`. */
 import { assignFlags, type FlagRules } from "@mesolite/cluster/assign-flags";
 import { services } from "@mesolite/cluster/services";
-import type { MachineConfig } from "@mesolite/member-server";
+import { type MachineConfig, parseBackupFlags } from "@mesolite/member-server";
 import { parseDaemonFlags } from "@mesolite/service/define-service";
 import { CommandError } from "../report.ts";
 
@@ -54,5 +54,7 @@ export function machineFlags(command: string, words: readonly string[]): Machine
     const outcome = parseDaemonFlags(service, { program: `mesolite ${service.name}`, argv: assigned[service.name], env });
     if (outcome.kind === "refused") throw new CommandError(`${service.name}: ${outcome.message.trimEnd()}`);
   }
+  const member = parseBackupFlags(own.member.filter((word) => !word.startsWith("--port=")));
+  if (!member.ok) throw new CommandError(`member: ${member.error.trimEnd()}`);
   return { ...assigned, ...own };
 }

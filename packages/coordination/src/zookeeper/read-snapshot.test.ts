@@ -78,8 +78,9 @@ test("a large commit that its leader applied only in part appears as a whole", a
   expect(others).toEqual(Object.fromEntries(many.map(({ key }) => [key, "2"])));
 });
 
-test("a missing store is empty, and a wrong password is an error", async () => {
-  const { server } = await startStore();
+test("a missing store is empty, and an invalid value is an error", async () => {
+  const { server, sessions, snapshot } = await startStore();
   expect((await readZkSnapshot({ address: `zk://${server.connectString}/other` })).size).toBe(0);
-  await expect(readZkSnapshot({ address: `zk://marathon:wrong@${server.connectString}${root}` })).rejects.toThrow("ACL");
+  await sessions.client.create(`${root}/00/foreign`, Uint8Array.of(9));
+  await expect(snapshot()).rejects.toMatchObject({ fault: "corrupt" });
 });

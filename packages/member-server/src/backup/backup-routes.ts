@@ -1,6 +1,6 @@
 import { setImmediate } from "node:timers/promises";
 import { type BackupList, backupRequestSchema } from "@mesolite/api";
-import type { HttpRequest, HttpResponse } from "@mesolite/net";
+import { type HttpRequest, type HttpResponse, jsonResponse } from "@mesolite/net";
 import { booleanParameter, readJsonBody, type Route } from "../http/route.ts";
 import type { MemberContext } from "../member-context.ts";
 import { archivePrefix, decodeArchive, encodeArchive, maxArchiveBytes } from "./archive.ts";
@@ -30,7 +30,7 @@ export const backupRoutes: readonly Route[] = [
     path: "/backups",
     access: "admin",
     handle: async (_request, _caller, { config, layout }) =>
-      json({ machine: config.name, directory: layout.backups, backups: await listBackups(layout) } satisfies BackupList),
+      jsonResponse({ machine: config.name, directory: layout.backups, backups: await listBackups(layout) } satisfies BackupList),
   },
   {
     method: "GET",
@@ -44,7 +44,7 @@ export const backupRoutes: readonly Route[] = [
     access: "admin",
     handle(_request, { principal }, { keys, log }) {
       log.info(`${principal} is reading the recovery passphrase`);
-      return json({ passphrase: recoveryPassphrase(keys) });
+      return jsonResponse({ passphrase: recoveryPassphrase(keys) });
     },
   },
   {
@@ -54,7 +54,7 @@ export const backupRoutes: readonly Route[] = [
     handle(request, { principal }, context) {
       const perform = booleanParameter(request, "dryRun") ? previewRestore : restore;
       return limited(context, async () =>
-        json(await perform(context, await decodeArchive(await readArchive(request)), principal)),
+        jsonResponse(await perform(context, await decodeArchive(await readArchive(request)), principal)),
       );
     },
   },
@@ -89,12 +89,6 @@ async function readArchive(request: HttpRequest): Promise<Uint8Array> {
   return body.subarray(0, decodedBytes);
 }
 
-const headers = { "Cache-Control": "no-store" };
-
 function download(body: Uint8Array): HttpResponse {
-  return { status: 200, contentType: "application/octet-stream", headers, body };
-}
-
-function json(body: object): HttpResponse {
-  return { status: 200, contentType: "application/json", headers, body: JSON.stringify(body) };
+  return { status: 200, contentType: "application/octet-stream", body };
 }

@@ -69,7 +69,7 @@ export class FakeZooKeeper {
 
   /** Starts listening. After `stop`, it resumes on the same port with the same nodes and sessions. */
   listen(): Promise<void> {
-    const server = createServer((socket) => this.#accept(socket));
+    const server = createServer({ noDelay: true }, (socket) => this.#accept(socket));
     this.#server = server;
     return new Promise((resolve, reject) => {
       server.once("error", reject);

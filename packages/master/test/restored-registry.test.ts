@@ -1,0 +1,42 @@
+import { restoredEntry, restoredMark } from "@mesolite/master";
+import { expect, test } from "vitest";
+import { World } from "./kit/world.ts";
+
+/** Elects a master with the registry as `init --restore` writes it. */
+function restore(world: World, lostHosts: readonly string[]): void {
+  const puts = [...world.store].map(([key, value]) => restoredEntry(key, value, new Set(lostHosts), 1_000));
+  world.store.clear();
+  for (const { key, value } of [...puts, restoredMark]) if (value) world.store.set(key, value);
+  world.elect();
+}
+
+test("after a restore, agents have ten minutes to return, also across a failover, except those of lost masters", () => {
+  const world = new World({ agentReregisterTimeoutMs: 20_000, probesAgents: false });
+  for (const hostname of ["lost", "slow"]) world.newAgent("cpus:2;mem:64", hostname).register();
+  restore(world, ["lost"]);
+  const counts = (): number[] => [world.state.recoveredAgents.size, world.state.unreachableAgents.size];
+  world.advance(300_000);
+  world.elect();
+  world.advance(290_000);
+  expect(counts()).toEqual([1, 1]);
+  world.advance(20_000);
+  expect(counts()).toEqual([0, 2]);
+  world.elect();
+  expect(world.registryKeys).not.toContain(restoredMark.key);
+});
+
+test("a restored registry neither drains an agent nor keeps a machine down", () => {
+  const world = new World();
+  world.newAgent("cpus:2;mem:64", "drained").register();
+  const [id = ""] = world.state.agents.keys();
+  const machine_ids = [{ hostname: "down" }];
+  const schedule = { windows: [{ machine_ids, unavailability: { start: { nanoseconds: 0 } } }] };
+  world.operate({ type: "DRAIN_AGENT", drain_agent: { agent_id: { value: id } } });
+  world.operate({ type: "UPDATE_MAINTENANCE_SCHEDULE", update_maintenance_schedule: { schedule } });
+  world.operate({ type: "START_MAINTENANCE", start_maintenance: { machines: machine_ids } });
+  const modes = (): string[] => [...world.state.machines.values()].map(({ mode }) => mode);
+  expect([modes(), world.state.agents.get(id)?.drain]).toEqual([["DOWN"], expect.anything()]);
+  restore(world, []);
+  expect(world.state.recoveredAgents.get(id)).toMatchObject({ deactivated: true, drain: undefined });
+  expect(modes()).toEqual(["DRAINING"]);
+});
