@@ -75,7 +75,9 @@ export async function backupCluster(caller = "admin") {
   await makeMachineDirectories(context.layout);
   const app = createHttpApp({ errorPage: ({ message, status }) => jsonResponse({ message }, status) });
   for (const route of backupRoutes)
-    app.route(route.method, clusterApiPath + route.path, (request) => route.handle(request, { principal: caller, role: "admin", groups: [] }, context));
+    app.route(route.method, clusterApiPath + route.path, (request) =>
+      route.handle(request, { principal: caller, role: "admin", groups: [] }, context),
+    );
   const server = createServer(app.listener);
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   onTestFinished(async () => {
@@ -89,7 +91,12 @@ export async function backupCluster(caller = "admin") {
   const frameworkId = (): Promise<string> =>
     vi.waitFor(async () => (await context.marathon().info()).frameworkId ?? Promise.reject(new Error("not registered yet")));
   async function start(marathons: number): Promise<void> {
-    const options = await masterOptions(["--hostname=127.0.0.1", "--quorum=1", `--zk=${access.master}`, `--work_dir=${dir}/master`]);
+    const options = await masterOptions([
+      "--hostname=127.0.0.1",
+      "--quorum=1",
+      `--zk=${access.master}`,
+      `--work_dir=${dir}/master`,
+    ]);
     const master = await startMaster({ ...options, registry: "durable" });
     daemons.push(master);
     urls.master = master.url;

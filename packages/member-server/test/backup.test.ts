@@ -106,7 +106,9 @@ test("a restore shows its changes, survives a failure in the middle, and can be 
 
   const masterUrl = urls.master;
   urls.master = "http://127.0.0.1:1";
-  await expect(restore(client, file, { yes: true })).rejects.toThrow(/Failed to restore the master's .* Already restored: Marathon/);
+  await expect(restore(client, file, { yes: true })).rejects.toThrow(
+    /Failed to restore the master's .* Already restored: Marathon/,
+  );
   urls.master = masterUrl;
   await restore(client, file, { yes: true });
   expect(await settings(cluster)).toEqual(backedUp);
@@ -136,11 +138,16 @@ test("a scheduled backup rebuilds the cluster on an empty ZooKeeper, also if the
   rmSync(layout.backups);
   await vi.waitFor(() => expect(scheduled.warnings()).toEqual([]));
   scheduled.close();
-  const archive = await vi.waitFor(() => readFileSync(join(layout.backups, readdirSync(layout.backups).find((name) => name.endsWith(".backup")) ?? "")));
+  const archive = await vi.waitFor(() =>
+    readFileSync(join(layout.backups, readdirSync(layout.backups).find((name) => name.endsWith(".backup")) ?? "")),
+  );
 
   await expect(seedFromBackup(archive, passphrase)).rejects.toThrow("recovery passphrase");
   const seed = await seedFromBackup(archive, readFileSync(layout.backupPassphrase, "utf8").trim());
-  expect(seed).toMatchObject({ keys, state: { machines: [{ name: "b" }], removedIds: ["id-a"], users: lost.store.current.users } });
+  expect(seed).toMatchObject({
+    keys,
+    state: { machines: [{ name: "b" }], removedIds: ["id-a"], users: lost.store.current.users },
+  });
   expect(seed.state.revision).toBeGreaterThan(1_000_000);
 
   const rebuilt = await backupCluster();

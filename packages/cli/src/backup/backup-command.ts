@@ -1,8 +1,7 @@
 import { type Command, Option } from "commander";
 import { addAddresses } from "../cluster/addresses.ts";
-import { problemText } from "../cluster/error-text.ts";
-import { required } from "../cluster/request.ts";
 import { clusterClientOf } from "../contexts/cluster-client.ts";
+import { clusterRequest } from "../membership/cluster-request.ts";
 import { CommandError, report } from "../report.ts";
 import { exitOnBrokenPipe } from "../terminal/print.ts";
 import { backUp, type BackupOptions, listBackups, showPassphrase } from "./backup.ts";
@@ -62,5 +61,5 @@ export function addBackupCommands(program: Command): void {
 
 function run(action: () => Promise<void>): Promise<void> {
   exitOnBrokenPipe();
-  return report(() => required(action(), ({ body }) => problemText(body)));
+  return report(() => clusterRequest(action()));
 }
