@@ -1,6 +1,7 @@
 import { useQuery } from "@tanstack/react-query";
 import { type ReactNode, useDeferredValue, useEffect, useMemo, useRef, useState } from "react";
 import { Button } from "../shared/button.tsx";
+import { statusOf } from "../shared/http.ts";
 import { locale, numberText } from "../shared/language.ts";
 import { LogLines } from "../shared/log-lines.tsx";
 import { type LogText, appendText, lineText, linesWith, noText } from "../shared/log-text.ts";
@@ -15,7 +16,7 @@ import { messages } from "./messages.ts";
  * @param isWhole whether the log fills the page, which gives it more space and more buttons
  */
 export function AppLogs({ app, isWhole = false }: { app: App; isWhole?: boolean }): ReactNode {
-  const read = useInstanceLogs(app);
+  const { read, isDenied } = useInstanceLogs(app);
   const latest = read ?? noText;
   const [paused, setPaused] = useState<LogText>();
   const [isFollowing, follow] = useState(true);
@@ -51,7 +52,7 @@ export function AppLogs({ app, isWhole = false }: { app: App; isWhole?: boolean 
         isWrapped={isWrapped}
         isFollowing={isFollowing && !paused}
         follow={follow}
-        empty={count === 0 ? messages.noInstance : read ? messages.noOutput : "…"}
+        empty={count === 0 ? messages.noInstance : isDenied ? messages.logsDenied : read ? messages.noOutput : "…"}
       />
     </section>
   );
@@ -69,9 +70,9 @@ const minInitialLines = 5;
 
 /**
  * Polls the logs once a second while the browser tab is visible.
- * @returns undefined until the first responses arrive
+ * @returns `read` is undefined until the first responses arrive
  */
-function useInstanceLogs(app: App): LogText | undefined {
+function useInstanceLogs(app: App): { readonly read: LogText | undefined; readonly isDenied: boolean } {
   const frameworkId = useQuery(info).data?.frameworkId;
   const ids = (app.tasks ?? []).map(({ id }) => id).join(" ");
   const tasks = useRef(app.tasks);
@@ -81,6 +82,7 @@ function useInstanceLogs(app: App): LogText | undefined {
   const known = useRef<ReadonlyMap<string, Source>>(new Map());
   const latest = useRef(noText);
   const [log, setLog] = useState<LogText>();
+  const [isDenied, setIsDenied] = useState(false);
   useEffect(() => {
     if (frameworkId === undefined || ids === "") return undefined;
     const abort = new AbortController();
@@ -97,16 +99,20 @@ function useInstanceLogs(app: App): LogText | undefined {
     };
     const poll = async (): Promise<void> => {
       const time = new Date().toLocaleTimeString(locale, { hour12: false });
-      // Read errors are ignored: a deleted or temporarily unreadable file adds no lines.
+      // Other read errors are ignored: a deleted or temporarily unreadable file adds no lines.
+      let isForbidden = false;
+      const onError = (error: Error): void => void (isForbidden ||= statusOf(error) === 403);
       const waiting = document.hidden ? [] : [...sources];
       const readNext = async (): Promise<void> => {
         for (let next = waiting.shift(); next && !abort.signal.aborted; next = waiting.shift())
-          await readOne(next, time).catch(() => {});
+          await readOne(next, time).catch(onError);
       };
       await Promise.all(Array.from({ length: maxConcurrentReads }, readNext));
       if (abort.signal.aborted) return;
       setLog(latest.current);
-      timer = setTimeout(() => void poll(), pollMs);
+      setIsDenied(isForbidden);
+      // Each denied request is written to the audit log.
+      if (!isForbidden) timer = setTimeout(() => void poll(), pollMs);
     };
     void poll();
     return () => {
@@ -114,7 +120,7 @@ function useInstanceLogs(app: App): LogText | undefined {
       clearTimeout(timer);
     };
   }, [frameworkId, ids]);
-  return log;
+  return { read: log, isDenied };
 }
 
 /** Downloads the displayed lines as a file. The complete log files are in each instance's sandbox. */

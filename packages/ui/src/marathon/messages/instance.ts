@@ -52,6 +52,7 @@ export const instanceMessages = catalogue({
     resumeUpdates: "Resume",
     wrap: "Wrap",
     download: "Download",
+    logsDenied: "(reading logs requires the access_sandboxes permission)",
     noOutput: "(no output yet)",
   },
   zh: {
@@ -105,6 +106,7 @@ export const instanceMessages = catalogue({
     resumeUpdates: "继续",
     wrap: "换行",
     download: "下载",
+    logsDenied: "（查看日志需要 access_sandboxes 权限）",
     noOutput: "（目前没有输出）",
   },
 });
