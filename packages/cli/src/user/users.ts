@@ -4,6 +4,7 @@ import type { Command } from "commander";
 import { targetOf } from "../cluster/addresses.ts";
 import { clusterClientOf } from "../contexts/cluster-client.ts";
 import { updateContextFile, withContext } from "../contexts/context-file.ts";
+import { clusterRequest } from "../membership/cluster-request.ts";
 import { CommandError } from "../report.ts";
 import { columns } from "../terminal/columns.ts";
 import { print, writeErr } from "../terminal/print.ts";
@@ -23,7 +24,7 @@ function printResult(command: Command, result: unknown, text: string): Promise<v
 }
 
 export async function listUsers(command: Command): Promise<void> {
-  const users = await clusterClientOf(command).users();
+  const users = await clusterRequest(clusterClientOf(command).users());
   const rows = users.map(({ name, role, groups, runAs }) => [name, role, groups.join(",") || "-", runAs.join(",") || "-"]);
   await printResult(command, users, columns([["NAME", "ROLE", "GROUPS", "RUN AS"], ...rows]));
 }
@@ -35,8 +36,8 @@ export async function addUser(command: Command): Promise<void> {
     throw new CommandError("The role is missing: add --role admin, --role viewer, or --group ID for a deployer");
   if (role === "deployer" && !groups) throw new CommandError("A deployer needs a group: add --group ID, as in --group /shop");
   const client = clusterClientOf(command);
-  const others = role === "deployer" ? await client.users() : [];
-  const user = await client.addUser({ name, role, groups, runAs });
+  const others = role === "deployer" ? await clusterRequest(client.users()) : [];
+  const user = await clusterRequest(client.addUser({ name, role, groups, runAs }));
   const text = `Added the ${role} ${name}.\n${passwordText(user)}${role === "deployer" ? policyText(user, others) : ""}`;
   await printResult(command, user, text);
   await sleep(reloadMs);
@@ -44,15 +45,15 @@ export async function addUser(command: Command): Promise<void> {
 
 export async function removeUser(command: Command): Promise<void> {
   const [name = ""] = command.args;
-  const client = clusterClientOf(command);
-  await client.removeUser(name);
+  await clusterRequest(clusterClientOf(command).removeUser(name));
   await printResult(command, { removed: name }, `Removed the user ${name}. The apps that it deployed keep running.\n`);
   await sleep(reloadMs);
 }
 
 export async function resetPassword(command: Command): Promise<void> {
   const client = clusterClientOf(command);
-  const user = await client.resetPassword(command.args[0] ?? (await client.whoami()).principal);
+  const name = command.args[0] ?? (await clusterRequest(client.whoami())).principal;
+  const user = await clusterRequest(client.resetPassword(name));
   await printResult(command, user, `Reset the password of ${user.name}.\n${passwordText(user)}`);
   storePassword(command, user);
   await sleep(reloadMs);

@@ -1,0 +1,34 @@
+import { expect, test } from "vitest";
+import type { NewUser } from "@mesolite/api";
+import { withFakeZooKeeper } from "./test-cluster.ts";
+
+const rejects = (request: Promise<unknown>, code: string) => expect(request).rejects.toMatchObject({ code });
+const loginOf = ({ name, password }: NewUser) => ({ principal: name, secret: password });
+
+test("users are added, reset and removed, and every machine follows", { timeout: 30_000 }, async () => {
+  const { cluster, a } = await withFakeZooKeeper();
+  const b = await cluster.add("b", "agent", a);
+  const soon = { timeout: 5_000 };
+  const ann = await a.client().addUser({ name: "ann", role: "deployer", groups: ["/shop"] });
+  await expect.poll(() => b.read("acls"), soon).toContain('"/shop/%"');
+  expect(b.read("httpCredentials")).toContain('"ann"');
+  expect(a.read("state") + a.read("masterCredentials") + a.auditLog).not.toContain(ann.password);
+  expect((await a.client().users())[1]).toEqual({ name: "ann", role: "deployer", groups: ["/shop"], runAs: ["nobody"] });
+  await rejects(a.client().addUser({ name: "ann", role: "viewer" }), "alreadyExists");
+  await rejects(a.client().removeUser("admin"), "conflict");
+
+  for (const client of [a.client(loginOf(ann)), a.client(b.credential)]) {
+    await rejects(client.users(), "forbidden");
+    await rejects(client.addUser({ name: "eve", role: "admin" }), "forbidden");
+    await rejects(client.removeUser("ann"), "forbidden");
+    await rejects(client.resetPassword("admin"), "forbidden");
+  }
+
+  const renewed = await a.client(loginOf(ann)).resetPassword("ann");
+  await rejects(a.client(loginOf(ann)).whoami(), "unauthenticated");
+  expect(await a.client(loginOf(renewed)).whoami()).toMatchObject({ principal: "ann", role: "deployer" });
+
+  await a.client().removeUser("ann");
+  await rejects(a.client(loginOf(renewed)).whoami(), "unauthenticated");
+  await expect.poll(() => b.read("httpCredentials") + b.read("acls"), soon).not.toContain('"ann"');
+});
