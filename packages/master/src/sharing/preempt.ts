@@ -33,9 +33,9 @@ export function preemptsFor({ state, nowMs }: ClusterView, request: WaitingReque
  * Returns the time from which the request may preempt for a fair share. Each launch that needs no preemption restarts the delay.
  * That has a limit, because a trickle of launches would otherwise starve the tasks at the end of a long queue.
  */
-export function fairShareDueAtMs({ preemptionDelayMs }: MasterFlags, request: WaitingRequest): number {
+export function fairShareDueAtMs(flags: MasterFlags, request: WaitingRequest): number {
   const latestStartMs = request.isAssumed ? Infinity : oldestArrivalMs(request) + maxPostponementMs;
-  return Math.min(request.progressAtMs, latestStartMs) + preemptionDelayMs;
+  return Math.min(request.progressAtMs, latestStartMs) + flags.preemptionDelayMs;
 }
 
 function oldestArrivalMs({ arrivals, count, sinceMs }: WaitingRequest): number {
