@@ -1,4 +1,5 @@
 // The interface for the commands `init`, `join`, `leave` and `member`.
+export { componentSpecs } from "../components/component-specs.ts";
 export { claimPidFile } from "../components/pid-file.ts";
 export { Systemd } from "../components/systemd.ts";
 export type { EvacuationResponse } from "../http/evacuation-routes.ts";

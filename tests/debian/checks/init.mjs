@@ -1,0 +1,87 @@
+import { deepEqual, equal, match, notEqual, ok } from "node:assert/strict";
+import { spawnSync } from "node:child_process";
+import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { test } from "node:test";
+import { eventually, run } from "../machine.mjs";
+
+const ip = "192.0.2.10";
+const dir = "/var/lib/mesolite/machine";
+const classicUnits = ["mesos-master.service", "marathon.service", "mesos-slave.service"];
+const daemons = ["zookeeper", "master", "marathon", "agent", "dns", "proxy"];
+
+const pidOf = (unit) => run("systemctl", "show", "--value", "--property=MainPID", unit).trim();
+const daemonPids = () => Object.fromEntries(daemons.map((name) => [name, pidOf(`mesolite@${name}`)]));
+const installedUnits = () => readdirSync("/etc/systemd/system").filter((name) => /^mesolite(@.*)?\.service$/.test(name));
+const packageDir = () => `${run("npm", "root", "--global").trim()}/mesolite`;
+
+/** The virtual machine has no network card, so a virtual one provides its only address until the check `t` finishes. */
+function addAddress(t) {
+  run("ip", "link", "add", "lan0", "type", "veth", "peer", "name", "lan1");
+  t.after(() => run("ip", "link", "delete", "lan0"));
+  run("ip", "address", "add", `${ip}/24`, "dev", "lan0");
+  for (const name of ["lan0", "lan1"]) run("ip", "link", "set", name, "up");
+}
+
+/** Replaces the classic units with the machine of `init` until the check `t` finishes. */
+function disableClassicUnits(t) {
+  run("systemctl", "disable", "--now", ...classicUnits);
+  t.after(async () => {
+    if (installedUnits().length > 0) {
+      console.log(run("journalctl", "--no-pager", "--lines=150", "--unit=mesolite*"));
+      run("mesolite", "leave", "--force");
+    }
+    rmSync(dir, { recursive: true, force: true });
+    run("systemctl", "enable", "--now", ...classicUnits.map((unit) => `${packageDir()}/systemd/${unit}`));
+    await eventually("the classic agent responds", async () => (await fetch("http://localhost:5051/health")).ok || undefined);
+  });
+}
+
+/** Makes the installed package look like a later build until the check `t` finishes. */
+function upgradePackage(t) {
+  const file = `${packageDir()}/dist/build.json`;
+  const original = readFileSync(file, "utf8");
+  t.after(() => writeFileSync(file, original));
+  writeFileSync(file, JSON.stringify({ ...JSON.parse(original), gitSha: "upgraded" }));
+}
+
+/** Returns the PID of the app's process, which it sends through the proxy. */
+const servedPid = () =>
+  eventually("the proxy returns the app's response", async () => {
+    const response = await fetch(`http://${ip}`);
+    return response.ok ? response.text() : undefined;
+  });
+
+void test("init installs units that serve an app, an upgrade keeps its task, and leave removes the units", async (t) => {
+  addAddress(t);
+  const refused = spawnSync("mesolite", ["init"], { encoding: "utf8" });
+  equal(refused.status, 1);
+  match(refused.stderr, /systemctl disable --now .*mesos-master/);
+  deepEqual(installedUnits(), []);
+  disableClassicUnits(t);
+
+  // The emulated CPU is too slow for the default timeouts.
+  const flags = ["--master.zk_session_timeout=60secs", "--marathon.zk_session_timeout=60000", "--agent_ping_timeout=30secs"];
+  const output = run("mesolite", "init", "--", ...flags);
+  match(output, /Password: \w+/);
+  match(output, /The master debian \(192\.0\.2\.10\) is ready/);
+  equal(run("systemctl", "is-enabled", "mesolite").trim(), "enabled");
+
+  const cmd = `exec node -e 'require("http").createServer((_, out) => out.end(String(process.pid))).listen(process.env.PORT0)'`;
+  writeFileSync("/tmp/web.json", JSON.stringify({ id: "/web", cmd, cpus: 0.5, mem: 128, expose: { host: ip } }));
+  await eventually("the app is deployed", () => run("mesolite", "apply", "/tmp/web.json"));
+  const task = await servedPid();
+  const before = daemonPids();
+
+  match(run("mesolite", "init"), /is ready/);
+  deepEqual(daemonPids(), before);
+
+  upgradePackage(t);
+  match(run("mesolite", "init"), /is ready/);
+  const after = daemonPids();
+  for (const name of daemons) (name === "zookeeper" ? equal : notEqual)(after[name], before[name], name);
+  equal(await servedPid(), task);
+
+  match(run("mesolite", "leave", "--force"), /Its data is kept in/);
+  deepEqual(installedUnits(), []);
+  for (const pid of [task, ...Object.values(after)]) ok(!existsSync(`/proc/${pid}`), `process ${pid} has exited`);
+});
