@@ -8,11 +8,12 @@ import { machineDirOf, unregisterMachineContext } from "../contexts/machine-cont
 import { planLines, progressLines, reportedApps } from "../drain/evacuation-text.ts";
 import { acrossFailover } from "../drain/failover.ts";
 import { CommandError } from "../report.ts";
+import { confirm, type ConfirmOptions } from "../terminal/confirm.ts";
 import { typedDurationMs } from "../terminal/parse-duration.ts";
 import { print, writeErr } from "../terminal/print.ts";
 import { asCommandError } from "./set-up.ts";
 
-export interface LeaveOptions {
+export interface LeaveOptions extends ConfirmOptions {
   readonly dir?: string;
   readonly force?: true;
   readonly timeout?: string;
@@ -20,7 +21,8 @@ export interface LeaveOptions {
 
 const pollIntervalMs = 500;
 
-export async function leave({ dir, force, timeout }: LeaveOptions): Promise<void> {
+export async function leave(options: LeaveOptions): Promise<void> {
+  const { dir, timeout } = options;
   const timeoutMs = timeout === undefined ? undefined : typedDurationMs(timeout);
   if (timeoutMs && !timeoutMs.ok) throw new CommandError(`--timeout: ${timeoutMs.error}`);
   const layout = layoutOf(machineDirOf(dir));
@@ -28,7 +30,7 @@ export async function leave({ dir, force, timeout }: LeaveOptions): Promise<void
   const run = async (): Promise<void> => {
     const config = await readMachineConfig(layout);
     if (!config) return;
-    const isRemoved = config.isRemoved === true || (await removeFromCluster(layout, config, force === true, timeoutMs?.value));
+    const isRemoved = config.isRemoved === true || (await removeFromCluster(layout, config, options, timeoutMs?.value));
     const report = (line: string): void => writeErr(`${line}\n`);
     const kept = await tearDown({ layout, config, systemd: new Systemd(), isRemoved, report });
     await print(summary(config, kept, isRemoved));
@@ -39,8 +41,13 @@ export async function leave({ dir, force, timeout }: LeaveOptions): Promise<void
 }
 
 /** @returns whether the cluster has removed the machine. Without `force`, a failure is thrown instead. */
-async function removeFromCluster(layout: Layout, config: MachineConfig, force: boolean, timeoutMs = Infinity): Promise<boolean> {
-  const { name } = config;
+async function removeFromCluster(
+  layout: Layout,
+  config: MachineConfig,
+  options: LeaveOptions,
+  timeoutMs = Infinity,
+): Promise<boolean> {
+  const [{ name }, { force }] = [config, options];
   const clients = await localClients(layout, config);
   try {
     if (!clients) throw new CommandError("Its member daemon has never run");
@@ -48,7 +55,7 @@ async function removeFromCluster(layout: Layout, config: MachineConfig, force: b
     if (await wasRemoved(cluster, config)) return true;
     if (!force) {
       await cluster.removeMachine(name, { force: true, dryRun: true });
-      await evacuate(cluster, name, timeoutMs);
+      await evacuate(cluster, name, options, timeoutMs);
     }
     const { warnings } = await cluster.removeMachine(name, { force: true });
     for (const { text } of warnings) writeErr(`Warning: ${text}\n`);
@@ -76,17 +83,25 @@ async function wasRemoved({ connection }: ClusterClient, { id }: MachineConfig):
 }
 
 /** Waits until Marathon has moved its instances. The removal then kills the tasks of other frameworks. */
-async function evacuate({ connection }: ClusterClient, name: string, timeoutMs: number): Promise<void> {
+async function evacuate({ connection }: ClusterClient, name: string, options: ConfirmOptions, timeoutMs: number): Promise<void> {
   const path = `${clusterApiPath}/machines/${encodeURIComponent(name)}/evacuation`;
-  const send = async (method: "GET" | "POST") =>
-    (await acrossFailover("the cluster", () => connection.request<EvacuationResponse>(method, path))).body.evacuation;
-  const deadlineMs = performance.now() + timeoutMs;
-  const plan = await send("POST");
+  const send = async (method: "GET" | "POST", dryRun?: true) =>
+    (await acrossFailover("the cluster", () => connection.request<EvacuationResponse>(method, path, { query: { dryRun } }))).body
+      .evacuation;
+  const plan = await send("POST", true);
   const lines = plan ? planLines(plan, { gone: true, force: false }) : [];
+  if (lines.length > 0) await print(`Marathon's instances on ${name}:\n${lines.map((line) => `  ${line}\n`).join("")}`);
+  if (plan?.apps.some(({ method }) => method === "persistentVolume"))
+    await confirm(
+      "The volumes stay on this machine, but their apps lose access to them. Leave?",
+      "Nothing was changed.",
+      options,
+    );
+  const started = await send("POST");
   if (lines.length > 0) await print(`Evacuating ${name}. Ctrl-C stops waiting, and "mesolite undrain ${name}" cancels\n`);
-  for (const line of lines) await print(`  ${line}\n`);
+  const deadlineMs = performance.now() + timeoutMs;
   const printed = new Map<string, string>();
-  for (let evacuation = plan; evacuation && evacuation.remaining > 0; evacuation = await send("GET")) {
+  for (let evacuation = started; evacuation && evacuation.remaining > 0; evacuation = await send("GET")) {
     for (const app of reportedApps(evacuation)) {
       const state = `${app.status} ${app.instances}`;
       if (printed.get(app.appId) !== state) for (const line of progressLines(app, undefined)) await print(`  ${line}\n`);

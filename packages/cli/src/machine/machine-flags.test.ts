@@ -10,7 +10,15 @@ import { expect, onTestFinished, test } from "vitest";
 import { machineFlags } from "./machine-flags.ts";
 
 test("flags go to the daemons that have them, or to the one in their prefix", () => {
-  const words = ["--attributes", "rack:a", "--proxy.port=81", "--zookeeper.plain_port", "2181", "--member.port=9444", "--dns.ip=127.0.0.1"];
+  const words = [
+    "--attributes",
+    "rack:a",
+    "--proxy.port=81",
+    "--zookeeper.plain_port",
+    "2181",
+    "--member.port=9444",
+    "--dns.ip=127.0.0.1",
+  ];
   expect(machineFlags("init", words)).toEqual({
     master: [],
     marathon: [],
@@ -47,8 +55,16 @@ test.each(services)("every setting of $name is a valid flag, and the operator's 
   const { args, env } = componentSpecs({ layout, config })[service.name];
   const names = Object.keys(env).flatMap((name) => /^(?:MESOS|MARATHON)_(.*)/.exec(name)?.[1]?.toLowerCase() ?? []);
   expect(names.filter((name) => !service.flags.some((spec) => spec.name === name))).toEqual([]);
-  expect(names).toEqual(expect.arrayContaining(Object.keys(service.security.authenticationFlags).filter((name) => name !== "http_credentials")));
+  expect(names).toEqual(
+    expect.arrayContaining(Object.keys(service.security.authenticationFlags).filter((name) => name !== "http_credentials")),
+  );
   const outcome = parseDaemonFlags(service, { program: service.name, argv: args.slice(2), env });
-  const expected = { master: { agent_ping_timeout: 9_000 }, agent: { attributes: "machine:a;rack:a" }, marathon: { disable_http: true }, dns: { http_ip: "127.0.0.71" }, proxy: { ip: "127.0.0.71" } };
+  const expected = {
+    master: { agent_ping_timeout: 9_000 },
+    agent: { attributes: "machine:a;rack:a" },
+    marathon: { disable_http: true },
+    dns: { http_ip: "127.0.0.71" },
+    proxy: { ip: "127.0.0.71" },
+  };
   expect(outcome).toMatchObject({ kind: "flags", flags: expected[service.name] });
 });

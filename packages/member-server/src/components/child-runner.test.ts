@@ -85,7 +85,10 @@ test("a daemon inherits neither flags nor credentials from the operator's shell"
   const { runner, output } = open();
   onTestFinished(() => void vi.unstubAllEnvs());
   vi.stubEnv("MESOS_ROLES", "x").stubEnv("MESOLITE_SECRET", "x").stubEnv("HTTPS_PROXY", "proxy");
-  await runner.ensure("master", shell('echo "$MESOS_ROLES,$MESOLITE_SECRET,$HTTPS_PROXY,$MESOS_IP"; exec sleep 60', { MESOS_IP: "ip" }));
+  await runner.ensure(
+    "master",
+    shell('echo "$MESOS_ROLES,$MESOLITE_SECRET,$HTTPS_PROXY,$MESOS_IP"; exec sleep 60', { MESOS_IP: "ip" }),
+  );
   await expect.poll(() => output("master"), soon).toBe(",,proxy,ip\n");
 });
 

@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { silentLog } from "@mesolite/runtime";
 import { expect, onTestFinished, test } from "vitest";
+import { need } from "../../../../tests/support/needs.ts";
 import { layoutOf } from "../machine/layout.ts";
 import { removeUnits, startMemberUnit } from "../setup/member-unit.ts";
 import { checkSystemd } from "../setup/preflight.ts";
@@ -91,7 +92,9 @@ test("the status comes from systemd, and keeps the last failure after the unit r
   expect(await poll("SubState=auto-restart NRestarts=1 Result=exit-code ExecMainStatus=1")).toEqual([
     { name: "master", isRunning: false, restarts: 1, lastError },
   ]);
-  expect(await poll("SubState=running NRestarts=2 Result=success")).toEqual([{ name: "master", isRunning: true, restarts: 2, lastError }]);
+  expect(await poll("SubState=running NRestarts=2 Result=success")).toEqual([
+    { name: "master", isRunning: true, restarts: 2, lastError },
+  ]);
 });
 
 test("leaving stops the member daemon first, and removes all units", async () => {
@@ -108,7 +111,11 @@ test("the preflight check names classic units and a machine in another directory
   const { dir, systemd } = host();
   await startMemberUnit(systemd, "/srv/$a 100%");
   expect(await checkSystemd({ dir: "/srv/$a 100%", systemd })).toEqual([]);
-  const units = ["Id=marathon.service\nActiveState=active", "Id=mesos-slave.service\nUnitFileState=enabled", "Id=mesos-master.service\nActiveState=inactive"];
+  const units = [
+    "Id=marathon.service\nActiveState=active",
+    "Id=mesos-slave.service\nUnitFileState=enabled",
+    "Id=mesos-master.service\nActiveState=inactive",
+  ];
   writeFileSync(join(dir, "show.out"), units.join("\n\n"));
   expect(await checkSystemd({ dir: "/srv/b", systemd })).toEqual([
     expect.stringMatching(/disable --now marathon.service mesos-slave.service$/),
@@ -118,7 +125,8 @@ test("the preflight check names classic units and a machine in another directory
   expect(await checkSystemd({ dir: "/srv/b", systemd })).toEqual([expect.stringContaining("--foreground")]);
 });
 
-test("arguments are quoted, and systemd-analyze accepts all units where it is installed", async () => {
+test("arguments are quoted, and systemd-analyze accepts all units", async (context) => {
+  need(context, "systemdAnalyze");
   const { units, systemd, runner } = host();
   await startMemberUnit(systemd, "/srv/a");
   const current = runner();
@@ -127,6 +135,8 @@ test("arguments are quoted, and systemd-analyze accepts all units where it is in
   expect(agent).toContain(String.raw`ExecStart="/bin/sleep" "--x={\"a\": \"40%% $$HOME\"}\n"`);
   expect(agent).toContain('Environment="A=40%% $B"');
   expect(agent).toContain("KillMode=process");
-  const verified = spawnSync("systemd-analyze", ["verify", ...readdirSync(units).map((name) => join(units, name))], { encoding: "utf8" });
-  expect((verified.stderr ?? "").split("\n").filter((line) => line.includes("mesolite"))).toEqual([]);
+  const verified = spawnSync("systemd-analyze", ["verify", ...readdirSync(units).map((name) => join(units, name))], {
+    encoding: "utf8",
+  });
+  expect(verified.stderr.split("\n").filter((line) => line.includes("mesolite"))).toEqual([]);
 });

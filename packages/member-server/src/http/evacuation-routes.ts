@@ -5,7 +5,7 @@ import { machinePrincipal } from "@mesolite/membership";
 import { type HttpRequest, jsonResponse } from "@mesolite/net";
 import { ClusterError } from "../cluster-error.ts";
 import type { MemberContext } from "../member-context.ts";
-import type { Caller, Route } from "./route.ts";
+import { booleanParameter, type Caller, type Route } from "./route.ts";
 
 /** The evacuation is absent if the machine has no registered agent. */
 export interface EvacuationResponse {
@@ -17,15 +17,15 @@ const maxOtherAgents = 1_000;
 /** The default of `mesolite drain --job-timeout`. */
 const jobTimeoutSeconds = 60;
 
-type Step = (agent: AgentSummary, all: readonly AgentSummary[], context: MemberContext) => Promise<Evacuation>;
+type Step = (agent: AgentSummary, all: readonly AgentSummary[], context: MemberContext, dryRun: boolean) => Promise<Evacuation>;
 
-const start: Step = async ({ id }, all, context) => {
-  await context.master().call({ type: "DEACTIVATE_AGENT", deactivate_agent: { agent_id: { value: id } } });
+const start: Step = async ({ id }, all, context, dryRun) => {
+  if (!dryRun) await context.master().call({ type: "DEACTIVATE_AGENT", deactivate_agent: { agent_id: { value: id } } });
   const others = otherAgentsOf(all, id);
   const otherAgents = others.length <= maxOtherAgents ? others : undefined;
   // Instances with persistent volumes keep running until the removal marks the agent as gone, which starts them elsewhere.
   const request = { jobTimeoutSeconds, keepResident: true, whileDeactivated: true, otherAgents };
-  return (await context.marathon().evacuations.put(id, request)).body;
+  return (await context.marathon().evacuations.put(id, request, { dryRun })).body;
 };
 
 const read: Step = ({ id }, _, context) => context.marathon().evacuations.get(id);
@@ -47,7 +47,9 @@ async function perform(step: Step, request: HttpRequest, caller: Caller, context
       throw new ClusterError("unavailable", `The agent of ${name} has not reregistered with the new leader yet`);
     const agents = slaves.filter(({ pid }) => pid?.endsWith(`@${machine.ip}:${machine.ports.agent}`));
     const agent = agents.find(({ active }) => active) ?? agents.at(-1);
-    const response: EvacuationResponse = { evacuation: agent && (await step(agent, slaves, context)) };
+    const response: EvacuationResponse = {
+      evacuation: agent && (await step(agent, slaves, context, booleanParameter(request, "dryRun"))),
+    };
     return jsonResponse(response);
   } catch (error) {
     if (!(error instanceof ClientError)) throw error;

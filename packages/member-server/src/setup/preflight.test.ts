@@ -25,7 +25,9 @@ test("all port problems are reported together, each with its flag", async () => 
 });
 
 test("port flags become the machine's ports, and the other flags stay", () => {
-  expect(extractPorts({ marathon: ["--https_port=9443", "--max_apps=5"], member: ["--port=9444"], proxy: ["--port=81"] })).toEqual({
+  expect(
+    extractPorts({ marathon: ["--https_port=9443", "--max_apps=5"], member: ["--port=9444"], proxy: ["--port=81"] }),
+  ).toEqual({
     ok: true,
     value: { ports: { marathon: 9443, cluster: 9444 }, flags: { marathon: ["--max_apps=5"], member: [], proxy: ["--port=81"] } },
   });
@@ -35,7 +37,14 @@ test("port flags become the machine's ports, and the other flags stay", () => {
 test("an agent machine needs no master ports, and its unauthenticated HTTP ports are on loopback", () => {
   const flags = { proxy: ["--no-https", "--port=8000"] };
   const listeners = listenersOf({ role: "agent", ip: "10.0.0.5", ports: defaultPorts, flags, runsZooKeeper: false });
-  expect(listeners.map(({ ip, port }) => `${ip}:${port}`)).toEqual(["10.0.0.5:8444", "10.0.0.5:5051", "10.0.0.5:53", "127.0.0.1:8123", "0.0.0.0:8000", "127.0.0.1:9090"]);
+  expect(listeners.map(({ ip, port }) => `${ip}:${port}`)).toEqual([
+    "10.0.0.5:8444",
+    "10.0.0.5:5051",
+    "10.0.0.5:53",
+    "127.0.0.1:8123",
+    "0.0.0.0:8000",
+    "127.0.0.1:9090",
+  ]);
 });
 
 test("a clock that was never set is a problem", () => {
