@@ -20,6 +20,8 @@ export function addMachineCommands(program: Command): void {
   addSetupOptions(init)
     .option("--cluster-name <name>", "name of the cluster, which the web UI and contexts show")
     .option("--zk <url>", "use an existing ZooKeeper ensemble, such as zk://zk1:2181,zk2:2181/mesolite")
+    .option("--restore <file>", "rebuild a cluster whose masters are all lost, from a backup")
+    .option("--passphrase-file <file>", "read the passphrase of the backup from this file")
     .addHelpText(
       "after",
       `${flagsHelp}

@@ -1,7 +1,9 @@
 /** Runs `init`, `join` and `member`. */
+import { readFile } from "node:fs/promises";
 import { createInterface } from "node:readline/promises";
-import { ClusterError, layoutOf, readMachineConfig } from "@mesolite/member-server";
+import { ClusterError, layoutOf, readMachineConfig, seedFromBackup } from "@mesolite/member-server";
 import { type SetupRequest, setUpMachine, startMemberUnit, Systemd, waitUntilServing } from "@mesolite/member-server/setup";
+import { passphraseFor } from "../backup/passphrase.ts";
 import { machineDirOf } from "../contexts/machine-context.ts";
 import { CommandError } from "../report.ts";
 import { writeErr, writeOut } from "../terminal/print.ts";
@@ -36,8 +38,9 @@ const startTimeoutMs = 10 * 60_000;
 const report = (line: string): void => writeErr(`${line}\n`);
 
 export function init(options: InitOptions): Promise<void> {
-  const { clusterName, zk } = options;
-  return setUp({ command: "init", clusterName, zk }, options);
+  const { clusterName, zk, restore: file } = options;
+  const restore = file === undefined ? undefined : () => readBackup(file, options);
+  return setUp({ command: "init", clusterName, zk, restore }, options);
 }
 
 export async function join(typed: string | undefined, options: JoinOptions): Promise<void> {
@@ -77,6 +80,13 @@ async function setUp(goal: SetupRequest["goal"], options: SetupOptions): Promise
 export function asCommandError(error: unknown): never {
   const isExpected = error instanceof ClusterError || (error instanceof Error && "syscall" in error);
   throw isExpected ? new CommandError(error.message) : error;
+}
+
+async function readBackup(file: string, { passphraseFile }: InitOptions) {
+  const archive = await readFile(file).catch((error: Error) => {
+    throw new CommandError(`Cannot read the backup ${file}: ${error.message}`);
+  });
+  return seedFromBackup(archive, await passphraseFor(archive, { passphraseFile }));
 }
 
 async function firstLineOfInput(): Promise<string> {

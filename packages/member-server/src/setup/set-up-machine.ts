@@ -7,6 +7,7 @@ import type { MachinePorts } from "@mesolite/api";
 import { ok } from "@mesolite/base";
 import { checkApplicant, defaultPorts, type JoinToken, parseJoinToken } from "@mesolite/membership";
 import { silentLog, StartError } from "@mesolite/runtime";
+import type { RestoredCluster } from "../backup/seed.ts";
 import { orThrow } from "../cluster-error.ts";
 import { stopLeftoverChildren } from "../components/child-runner.ts";
 import { claimPidFile, runningPid } from "../components/pid-file.ts";
@@ -30,10 +31,6 @@ import { parseZooKeeperFlags } from "../zookeeper/zookeeper-flags.ts";
 import { defaultAddress } from "./default-address.ts";
 import { extractPorts, portFlagOf } from "./ports.ts";
 import { preflight } from "./preflight.ts";
-
-type RestoredCluster = NonNullable<Parameters<typeof createCluster>[0]["restored"]> & {
-  saveStores(layout: Layout): Promise<void>;
-};
 
 export interface InitGoal {
   readonly command: "init";
