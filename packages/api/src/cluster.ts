@@ -4,7 +4,7 @@ import { array, boolean, enumOf, type Infer, integer, object, string } from "./s
 const machineRole = enumOf(["master", "agent"], "A master machine also runs a master, Marathon and ZooKeeper.");
 export type MachineRole = Infer<typeof machineRole>;
 
-export const portsSchema = object(
+const portsSchema = object(
   {
     cluster: integer("The port of the cluster API."),
     agent: integer("The agent's port."),

@@ -75,7 +75,7 @@ export class TestCluster {
   }
 }
 
-export class TestMachine {
+class TestMachine {
   readonly options: EnrollmentOptions;
   readonly layout: Layout;
   readonly url: string;

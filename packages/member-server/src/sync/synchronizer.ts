@@ -4,6 +4,7 @@ import { rm } from "node:fs/promises";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ClusterWarning } from "@mesolite/api";
 import { ok } from "@mesolite/base";
+import { ClientError } from "@mesolite/client";
 import { dropStaleJoins, markMember } from "@mesolite/membership";
 import type { Log } from "@mesolite/runtime";
 import { applySeed } from "../backup/seed.ts";
@@ -109,6 +110,7 @@ export class Synchronizer {
       if (dropStaleJoins(state, Date.now()) !== state) await store.change((latest) => ok(dropStaleJoins(latest, Date.now())));
     });
     const updateMembership = loops.start("update this master's membership", this.#interval(3_000), async () => {
+      if (!store.hasQuorum) return;
       if (!replica.isMember) {
         // A server becomes a voter only after it has copied the data and the machine has joined. A join that is interrupted before
         // that point therefore cannot cost the ensemble its quorum.
@@ -116,7 +118,7 @@ export class Synchronizer {
         await store.change((state) => markMember(state, config.id));
       }
       const isReconciled = (await ensemble?.reconcile(() => store.read())) ?? true;
-      if (isReconciled && store.hasQuorum && daemons.areRunning) this.#becomeReady();
+      if (isReconciled && daemons.areRunning) this.#becomeReady();
     });
     replica.onChange(updateMembership);
     loops.start("check the other masters", 5_000, (signal) => link.checkPeers(signal));
@@ -130,8 +132,13 @@ export class Synchronizer {
     let refreshedMs = -Infinity;
     loops.start("record the IDs of the agents", 5_000, async (signal) => {
       if (!this.#isReady || !store.hasQuorum || (!lacksAgentId() && performance.now() - refreshedMs < 30_000)) return;
-      await refreshAgentIds(master, signal);
-      refreshedMs = performance.now();
+      try {
+        await refreshAgentIds(master, signal);
+        refreshedMs = performance.now();
+      } catch (error) {
+        // An election is no failure of this daemon, and the status already reports a missing leader.
+        if (!(error instanceof ClientError && error.isTransient)) throw error;
+      }
     });
   }
 
