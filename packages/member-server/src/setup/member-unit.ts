@@ -14,9 +14,10 @@ export async function startMemberUnit(systemd: Systemd, dir: string): Promise<vo
   await systemd.run("restart", memberUnit);
 }
 
-export function isMemberUnitOf(systemd: Systemd, dir: string): boolean {
+/** Whether the installed units belong to a machine in another directory. */
+export function runsOtherMachine(systemd: Systemd, dir: string): boolean {
   const path = systemd.pathOf(memberUnit);
-  return existsSync(path) && readFileSync(path, "utf8").includes(` ${quoted(dir).replaceAll("$", "$$$$")}\n`);
+  return existsSync(path) && !readFileSync(path, "utf8").includes(` ${quoted(dir).replaceAll("$", "$$$$")}\n`);
 }
 
 /** Stops and removes all units. Tasks keep running. */

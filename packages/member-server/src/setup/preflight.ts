@@ -11,7 +11,7 @@ import { operatorFlag } from "../components/operator-flags.ts";
 import { memberUnit, type Systemd } from "../components/systemd.ts";
 import type { MachineConfig } from "../machine/machine-config.ts";
 import { findJava, findPrograms, findZooKeeper } from "../zookeeper/find-zookeeper.ts";
-import { isMemberUnitOf } from "./member-unit.ts";
+import { runsOtherMachine } from "./member-unit.ts";
 import { type Listener, listenersOf, type MachinePlan } from "./ports.ts";
 
 export interface PreflightOptions extends MachinePlan, Pick<MachineConfig, "supervisor"> {
@@ -62,11 +62,13 @@ export async function checkSystemd({ dir, systemd }: Pick<PreflightOptions, "dir
   const units = await systemd.show(classicUnits, ["ActiveState", "UnitFileState"]).catch(() => undefined);
   if (!units) return ["systemd is not running on this machine. Add --foreground to run the daemons without it"];
   const conflicts = [...units]
-    .filter(([, unit]) => /^activ/.test(unit.get("ActiveState") ?? "") || unit.get("UnitFileState") === "enabled")
+    .filter(
+      ([, unit]) => ["active", "activating"].includes(unit.get("ActiveState") ?? "") || unit.get("UnitFileState") === "enabled",
+    )
     .map(([name]) => name)
     .join(" ");
   const path = systemd.pathOf(memberUnit);
-  const isOtherMachine = existsSync(path) && !isMemberUnitOf(systemd, dir);
+  const isOtherMachine = runsOtherMachine(systemd, dir);
   return [
     ...(conflicts === ""
       ? []

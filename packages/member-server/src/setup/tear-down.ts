@@ -14,7 +14,7 @@ import { stopOrder } from "../components/runner.ts";
 import type { Systemd } from "../components/systemd.ts";
 import type { Layout } from "../machine/layout.ts";
 import type { MachineConfig } from "../machine/machine-config.ts";
-import { removeUnits } from "./member-unit.ts";
+import { removeUnits, runsOtherMachine } from "./member-unit.ts";
 
 export interface TearDownOptions {
   readonly layout: Layout;
@@ -37,7 +37,7 @@ const cleanupTimeoutMs = 120_000;
 export async function tearDown({ layout, config, systemd, isRemoved, report }: TearDownOptions): Promise<string> {
   const deadlineMs = performance.now() + (isRemoved ? retireTimeoutMs : 0);
   while (runningPid(layout.pidFile("member")) !== undefined && performance.now() < deadlineMs) await sleep(200);
-  if (config.supervisor === "systemd") await removeUnits(systemd);
+  if (config.supervisor === "systemd" && !runsOtherMachine(systemd, layout.dir)) await removeUnits(systemd);
   await stopRecorded(layout.pidFile("member"), memberStopTimeoutMs);
   await stopLeftoverChildren(layout, silentLog);
   // The member daemon writes the files that the daemons need before it starts them, and they are deleted after this step.
