@@ -81,6 +81,50 @@ test("with --gone, drain exits when the master no longer knows the agent", async
   ]);
 });
 
+/** Starts a mock master that lists node-a as given until it is marked gone, and makes each request take four seconds. */
+async function masterWithLost(listing: (polls: number) => object) {
+  const types: unknown[] = [];
+  let [polls, nowMs] = [0, Date.now()];
+  vi.spyOn(Date, "now").mockImplementation(() => nowMs);
+  const answer = async (request: IncomingMessage, response: ServerResponse): Promise<unknown> => {
+    nowMs += 4_000;
+    const isGone = types.includes("MARK_AGENT_GONE");
+    if (polls > 8) return response.writeHead(400).end("the command waited for too long");
+    if (request.method === "GET") return response.end(JSON.stringify({ slaves: [other], ...(!isGone && listing(polls++)) }));
+    const { type } = JSON.parse(await text(request)) as master.Call;
+    if (type !== "GET_STATE") types.push(type);
+    return response.writeHead(isGone ? 400 : 200).end("{}");
+  };
+  return { types, master: await serve((request, response) => void answer(request, response)) };
+}
+
+const recovered = { recovered_slaves: [{ id, hostname: "node-a" }] };
+
+test.each([
+  ["has not reregistered", recovered],
+  ["does not respond", { slaves: [{ id, hostname: "node-a", active: true, missing_since: 1 }] }],
+])("--gone marks an agent that %s as gone, although its instances never stop", async (_, listing) => {
+  const { types, master } = await masterWithLost(() => listing);
+  const { requests, marathon } = await marathonWith(() => [200, blocked]);
+  await drain("node-a", { master, marathon, gone: true });
+  expect([types, requests.at(-1)]).toEqual([["DEACTIVATE_AGENT", "MARK_AGENT_GONE"], "DELETE"]);
+  expect(lines.at(-1)).toBe("node-a did not respond and is marked as gone\n");
+});
+
+test("--gone marks an agent that has not reregistered as gone in a cluster without Marathon", async () => {
+  const { types, master } = await masterWithLost(() => recovered);
+  await drain("node-a", { master, marathon: "http://127.0.0.1:1", gone: true });
+  expect(types).toEqual(["DRAIN_AGENT", "MARK_AGENT_GONE"]);
+});
+
+test("--gone drains an agent that reregisters soon after a failover", async () => {
+  const { types, master } = await masterWithLost((polls) =>
+    polls < 3 ? recovered : { slaves: [{ id, hostname: "node-a", ...drained }] },
+  );
+  await drain("node-a", { master, marathon: "http://127.0.0.1:1", gone: true });
+  expect(types).toEqual(["DRAIN_AGENT"]);
+});
+
 test("prints the master's reason for rejecting a drain", async () => {
   const { addresses } = await masterWith([{}], () => "Agent is not capable of draining");
   await expect(drain("node-a", addresses)).rejects.toThrow("Cannot drain node-a: Agent is not capable of draining");
