@@ -28,6 +28,8 @@ export interface AgentSummary {
   /** Connected, and not deactivated. */
   readonly active?: boolean;
   readonly deactivated?: boolean;
+  /** When the agent was reported as missing, in seconds since the epoch. Absent while it responds. Mesolite only. */
+  readonly missing_since?: number;
   readonly drain_info?: { readonly state: string };
   readonly attributes?: Readonly<Record<string, string | number>>;
   /** The total resources. Scalars are numbers, and ranges and sets are text. */
@@ -35,6 +37,14 @@ export interface AgentSummary {
   readonly domain?: {
     readonly fault_domain?: { readonly region?: { readonly name: string }; readonly zone?: { readonly name: string } };
   };
+}
+
+/** The agents that do not respond or have not reregistered, but are not marked unreachable yet. */
+export interface MissingAgentList {
+  /** Absent if the master is Apache Mesos or an older release. */
+  readonly missing_agents?: readonly { readonly id: string; readonly hostname: string; readonly missing_since: number }[];
+  /** Present while `--agent_removal_pause_threshold` keeps the master from marking agents unreachable. */
+  readonly removal_pause?: { readonly missing: number; readonly total: number; readonly text: string };
 }
 
 export interface AgentList {
@@ -89,6 +99,10 @@ export class MasterClient extends MesosClient<master.Call, master.Response> {
   /** The registered agents, or the one with the given ID. */
   agents({ id, signal }: CallOptions & { readonly id?: string | undefined } = {}): Promise<AgentList> {
     return this.connection.get("/slaves", { signal, query: { slave_id: id } });
+  }
+
+  missingAgents(options?: CallOptions): Promise<MissingAgentList> {
+    return this.connection.get("/slaves", { ...options, query: { view: "missing" } });
   }
 
   /** Explains why a framework, or the frameworks of a role, receive no offers, or for whom a task was preempted. */

@@ -5,6 +5,11 @@ import { accessErrorText, masterAt, optional } from "../cluster/request.ts";
 import { CommandError } from "../report.ts";
 import { isTransient, UnavailableError, unlessUnavailable } from "./failover.ts";
 
+export interface ListedAgent extends Agent {
+  /** Set if the agent has not reregistered since the master was elected. */
+  readonly isRecovered?: true;
+}
+
 /** Maximum number of agents listed in an error message. */
 const maxNamed = 10;
 
@@ -30,15 +35,15 @@ export async function findAgent(url: string, name: string): Promise<Agent> {
 }
 
 /** Returns the current state of an agent, or undefined if it is unreachable or gone. */
-export async function getAgent(url: string, id: string): Promise<Agent | undefined> {
+export async function getAgent(url: string, id: string): Promise<ListedAgent | undefined> {
   return (await agentsOf(url, id)).find((agent) => agent.id === id);
 }
 
-export async function agentsOf(url: string, id?: string): Promise<readonly Agent[]> {
+export async function agentsOf(url: string, id?: string): Promise<readonly ListedAgent[]> {
   const response = await optional(unlessUnavailable(masterAt(url).agents({ id })));
   if (response === undefined)
     throw new CommandError(`${displayUrl(url)} is not a Mesos master. Set the address with --master http://HOST:PORT`);
-  return [...response.slaves, ...(response.recovered_slaves ?? [])];
+  return [...response.slaves, ...(response.recovered_slaves ?? []).map((agent) => ({ ...agent, isRecovered: true }) as const)];
 }
 
 /** The agents of a cluster from `mesolite init` have the name of their machine as the attribute `machine`. */

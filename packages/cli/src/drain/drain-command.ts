@@ -13,7 +13,7 @@ export function addDrainCommands(program: Command): void {
     .argument("<agent>", agent)
     .description("Move all tasks off an agent, prevent new ones, and wait until the agent is empty")
     .option("--grace <time>", "maximum time for a task to stop, such as 5mins; default: each task's own grace period")
-    .option("--gone", "mark the agent as permanently gone once it is empty; its persistent volumes are lost")
+    .option("--gone", "mark the agent as permanently gone once it is empty or does not respond; its persistent volumes are lost")
     .option("--dry-run", "only show what would happen to each app")
     .option("--force", "stop instances without waiting for their replacements; with --timeout, only after the timeout")
     .option("--timeout <time>", "fail if Marathon's instances have not moved within this time; default: wait indefinitely")

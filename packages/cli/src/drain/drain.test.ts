@@ -76,7 +76,7 @@ test("with --gone, drain exits when the master no longer knows the agent", async
   const { addresses } = await masterWith([{}, {}, undefined], (nth) => (nth > 2 ? "Unknown agent" : undefined));
   await drain("S0", { ...addresses, gone: true });
   expect(lines.slice(2)).toEqual([
-    "  the agent is unreachable; its tasks will be stopped when it reconnects\n",
+    "  the agent is missing; it will be marked as gone unless it responds within 15 s\n",
     "node-a is drained and marked as gone\n",
   ]);
 });

@@ -11,6 +11,7 @@ import { CommandError } from "../report.ts";
 import { findAgent, getAgent, operate } from "./agents.ts";
 import { endEvacuation, evacuate, hasEvacuation } from "./evacuate.ts";
 import { acrossFailover } from "./failover.ts";
+import { LostAgent } from "./lost-agent.ts";
 import { waitingText } from "./waiting-text.ts";
 
 export interface DrainOptions extends Addresses {
@@ -42,8 +43,14 @@ export async function drain(name: string, options: DrainOptions): Promise<void> 
   const [timeoutMs, jobTimeoutMs] = [durationMs("--timeout", timeout), durationMs("--job-timeout", jobTimeout)];
   const agent = await findAgent(url, name);
   const how = { graceMs, timeoutMs, jobTimeoutMs, gone: gone === true, force: force === true, dryRun: dryRun === true };
-  const isEvacuated = await evacuate(agent, name, addresses, how);
+  const lost = gone ? new LostAgent(agent, url) : undefined;
+  const lostText = `${agent.hostname} did not respond and is marked as gone\n`;
+  const isEvacuated = await evacuate(agent, name, addresses, { ...how, lost });
   if (dryRun) return;
+  if (lost?.isGone) {
+    await endEvacuation(agent, addresses);
+    return print(lostText);
+  }
   const max_grace_period = graceMs === undefined ? undefined : graceOf(graceMs);
   const call: Json<master.Call> = {
     type: "DRAIN_AGENT",
@@ -59,7 +66,8 @@ export async function drain(name: string, options: DrainOptions): Promise<void> 
   const within = grace === undefined ? "" : ` within ${grace}`;
   await print(`Draining ${agent.hostname}: stopping its tasks${within}; no new tasks will start there\n`);
   const isStillKnown = async (): Promise<boolean> => (await acrossFailover("the master", () => operate(url, call))) === undefined;
-  await untilDrained(agent, addresses, isStillKnown);
+  await untilDrained(agent, addresses, isStillKnown, lost);
+  if (lost?.isGone) return print(lostText);
   await print(
     gone
       ? `${agent.hostname} is drained and marked as gone\n`
@@ -119,7 +127,12 @@ async function tasksOrNone(addresses: Addresses): Promise<readonly Task[] | unde
 }
 
 /** @param isStillKnown called if the master does not list the agent, to distinguish an unreachable agent from a removed one */
-async function untilDrained(agent: Agent, addresses: Addresses, isStillKnown: () => Promise<boolean>): Promise<void> {
+async function untilDrained(
+  agent: Agent,
+  addresses: Addresses,
+  isStillKnown: () => Promise<boolean>,
+  lost?: LostAgent,
+): Promise<void> {
   let [lastText, tasksAtMs] = ["", 0];
   const printIfChanged = async (text: string): Promise<void> => {
     if (text !== lastText) await print(`  ${text}\n`);
@@ -128,9 +141,10 @@ async function untilDrained(agent: Agent, addresses: Addresses, isStillKnown: ()
   for (;;) {
     const now = await acrossFailover("the master", () => getAgent(addresses.master, agent.id));
     if (now?.drain_info?.state === "DRAINED") return;
+    if (!now && !(await isStillKnown())) return;
+    if (await lost?.markGoneIfLost(now)) return;
     if (!now) {
-      if (!(await isStillKnown())) return;
-      await printIfChanged("the agent is unreachable; its tasks will be stopped when it reconnects");
+      if (!lost) await printIfChanged("the agent is unreachable; its tasks will be stopped when it reconnects");
     } else if (!now.drain_info && now.deactivated !== undefined) {
       throw new CommandError(`${agent.hostname} is no longer draining: another client reactivated it`);
     } else if (Date.now() >= tasksAtMs) {

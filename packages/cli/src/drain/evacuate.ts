@@ -10,6 +10,7 @@ import { print } from "../terminal/print.ts";
 import { agentsOf, getAgent, operate } from "./agents.ts";
 import { planLines, progressLines, reportedApps } from "./evacuation-text.ts";
 import { acrossFailover } from "./failover.ts";
+import type { LostAgent } from "./lost-agent.ts";
 
 export interface EvacuateOptions {
   readonly graceMs: number | undefined;
@@ -18,6 +19,8 @@ export interface EvacuateOptions {
   readonly gone: boolean;
   readonly force: boolean;
   readonly dryRun: boolean;
+  /** Set with --gone. The wait ends when it has marked the agent as gone. */
+  readonly lost: LostAgent | undefined;
 }
 
 const pollIntervalMs = 500;
@@ -100,7 +103,7 @@ async function untilEvacuated(
   agent: Agent,
   addresses: Addresses,
   request: EvacuationRequest,
-  { timeoutMs = Infinity, force }: EvacuateOptions,
+  { timeoutMs = Infinity, force, lost }: EvacuateOptions,
 ): Promise<void> {
   const { id, hostname } = agent;
   const put = (body: EvacuationRequest): Promise<unknown> =>
@@ -114,6 +117,7 @@ async function untilEvacuated(
   for (;;) {
     const evacuation = await optional(acrossFailover("Marathon", () => marathon.evacuations.get(id)));
     if (evacuation?.remaining === 0) return;
+    if (await lost?.markGoneIfLost(await acrossFailover("the master", () => getAgent(addresses.master, id)))) return;
     if (!evacuation) {
       // The evacuation also ends when another client has the master drain the agent.
       if ((await acrossFailover("the master", () => getAgent(addresses.master, id)))?.drain_info) return;
