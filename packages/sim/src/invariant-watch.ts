@@ -18,6 +18,7 @@ import { checkOverCapacity, liveTaskIds, taskIds } from "./invariants/over-capac
 import { OverbookedAgents } from "./invariants/overbooked-agents.ts";
 import { OverdueDeployments } from "./invariants/overdue-deployments.ts";
 import { RegistryWrites } from "./invariants/registry-writes.ts";
+import { PausedRemovals } from "./invariants/removal-pause.ts";
 import { checkRevocableOffers } from "./invariants/revocable-resources.ts";
 import { checkRoleLimits } from "./invariants/role-limits.ts";
 import { AutomaticRollbacks, PausedCanaries } from "./invariants/rollout-invariants.ts";
@@ -52,6 +53,7 @@ export class InvariantWatch {
   readonly #launchedTaskIds = new Set<string>();
   readonly #overdue = new Map<MarathonNode, OverdueDeployments>();
   readonly #registry = new RegistryWrites();
+  readonly #pausedRemovals = new PausedRemovals();
   readonly #overbooked = new OverbookedAgents();
   /**
    * The agents that are exempt from the resource accounting check, keyed by master state. An agent becomes exempt when its
@@ -92,6 +94,7 @@ export class InvariantWatch {
       operators.master.stepped(master.state);
     }
     this.#noteRemovals(node, master.state);
+    this.#pausedRemovals.stepped(master.state, event);
     const freeOn = (agentId: string): Free => ({
       scalars: master.allocator.freeOn(agentId) ?? new Map(),
       others: master.allocator.freeExtrasOn(agentId) ?? nothing,

@@ -20,7 +20,13 @@ import { ElectedMasters } from "./nodes/elected-masters.ts";
 import { KnownLeaders } from "./nodes/known-leaders.ts";
 import { MarathonBackups } from "./nodes/marathon-backups.ts";
 import { MarathonNode } from "./nodes/marathon-node.ts";
-import { drawMarathonConfig, drawMasterFlags, drawRareFlags, defaultReregisterTimeoutMs } from "./nodes/master-flags.ts";
+import {
+  drawMarathonConfig,
+  drawMasterFlags,
+  drawRareFlags,
+  drawRemovalPause,
+  defaultReregisterTimeoutMs,
+} from "./nodes/master-flags.ts";
 import { MasterNode } from "./nodes/master-node.ts";
 import { EventQueue } from "./platform/event-queue.ts";
 import { drawClockRate } from "./platform/process-clock.ts";
@@ -117,7 +123,9 @@ export class World {
     const sharingRandom = new Random(seed ^ 0x05a21e55);
     const preempts = sharingRandom.chance(0.15);
     if (preempts) Object.assign(this.#masterFlags, drawSharingFlags(sharingRandom));
-    this.#marathonConfig = drawMarathonConfig(this.random);
+    const pauses = drawRemovalPause(seed);
+    if (pauses) Object.assign(this.#masterFlags, { agentRemovalPauseThreshold: 0.4, probesAgents: true });
+    this.#marathonConfig = { ...drawMarathonConfig(this.random), reconcilesOnConnect: pauses };
     const { queue, random } = this;
     this.trace = new Trace(queue);
     this.network = new SimulatedNetwork(queue, random);

@@ -168,6 +168,7 @@ export const marathonEvents = all<MarathonKind | Exclude<scheduler.Event_Type, "
   killRetry: true,
   launchTokens: true,
   matchOffers: true,
+  missingAgentsListed: true,
   overdueCheck: true,
   pollReservations: true,
   probeFinished: true,

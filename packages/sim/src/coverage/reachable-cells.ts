@@ -210,6 +210,7 @@ export const machines: Readonly<Record<string, Machine>> = {
         "aclsChanged acmeRecordChanged certificatesChecked clockSet eventStreamAttached eventStreamDetached readinessCheck",
         "the simulation has no ACL changes, certificates, clock changes, event streams or readiness checks",
       ),
+      rule("ScaleApplication|RestartApplication|StopApplication", "missingAgentsListed", "Marathon only displays this list"),
     ],
   },
 };

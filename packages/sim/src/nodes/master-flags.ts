@@ -1,4 +1,4 @@
-import type { Random } from "@mesolite/base";
+import { Random } from "@mesolite/base";
 import type { MarathonConfig } from "@mesolite/marathon";
 import type { MasterFlags } from "@mesolite/master";
 
@@ -44,6 +44,14 @@ export function drawRareFlags(random: Random): Partial<MasterFlags> {
     ...(random.chance(0.2) && { maxExecutorsPerAgent: 2 }),
     ...(random.chance(0.1) && { drawnOrder: { roles: true, frameworks: random.chance(0.5) } }),
   };
+}
+
+/**
+ * Returns whether the cluster has `--agent_removal_pause_threshold`, `--probe_agents` and `--reconcile_on_connect`. The last two add
+ * messages, which would change the runs of the seeds that planted bugs are pinned to.
+ */
+export function drawRemovalPause(seed: number): boolean {
+  return new Random(seed ^ 0x09a06000).chance(0.04);
 }
 
 export function drawMarathonConfig(random: Random): Partial<MarathonConfig> {
