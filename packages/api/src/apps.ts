@@ -54,6 +54,9 @@ export const appStatusSchema = object({
   tasksHealthy: taskCounts.fields.healthy.optional(),
   tasksUnhealthy: taskCounts.fields.unhealthy.optional(),
   tasksUnreachable: integer("The number of tasks on unreachable agents. Mesolite only.").optional(),
+  tasksUnconfirmed: integer(
+    "The number of tasks on missing agents. They also count in their last known state. Mesolite only.",
+  ).optional(),
   deployments: deploymentRefs.optional(),
   readinessCheckResults: readinessCheckResults.optional(),
   lastTaskFailure: taskFailureSchema.optional(),

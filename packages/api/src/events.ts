@@ -169,6 +169,10 @@ const eventFields = {
     },
     "A scheduled job run was skipped.",
   ),
+  missing_agents_changed: object(
+    { missing: integer("The number of missing agents.") },
+    "The set of missing agents changed. Sent only to subscribers that request it by name.",
+  ),
 };
 
 export type EventType = keyof typeof eventFields;

@@ -226,6 +226,16 @@ const agentStatusSchema = union(
 );
 export type AgentStatus = Infer<typeof agentStatusSchema>;
 
+const removalPauseSchema = object(
+  {
+    missing: integer("The number of missing agents."),
+    total: integer("The number of agents, including the missing ones."),
+    isEnding: boolean("Whether enough agents have returned, and the master only waits for the others for a short time."),
+  },
+  "Present while the master marks no agent unreachable, because of its `--agent_removal_pause_threshold`.",
+);
+export type RemovalPause = Infer<typeof removalPauseSchema>;
+
 const checkFailure = string("The failure message of one of the failing checks.").optional();
 const statusMessage = string("The message of the task's status update.");
 const tooLarge = {
@@ -380,6 +390,19 @@ export const causeSchema = union(
         text,
       },
       "Instances are launched but not running yet.",
+    ),
+    object(
+      {
+        kind: literal("unconfirmed"),
+        instances,
+        agentId,
+        host,
+        agents: integer("The number of missing agents that these instances are on."),
+        sinceMs: number("The time at which the agent was reported as missing."),
+        removalPause: removalPauseSchema.optional(),
+        text,
+      },
+      "Some instances are on missing agents, so their state is unknown. The other fields describe one of these agents.",
     ),
     object(
       { kind: literal("unreachable"), instances, leftMs: leftMs.optional(), text },

@@ -60,6 +60,9 @@ const instanceStatus = object(
     ),
     statusSince,
     message: string("Why the instance is degraded.").optional(),
+    unconfirmedSince: timestamp(
+      "Present only while the instance's agent is missing. The other fields then show the last known state. Mesolite only.",
+    ).optional(),
     agentHostname: string("The host name of the agent.").optional(),
     agentId: string("The ID of the agent.").optional(),
     agentRegion: string("The region of the agent.").optional(),

@@ -82,6 +82,9 @@ export const taskSchema = object(
     heldBack: string(
       "The agent's explanation of why it is throttling the task. Present only while the task is throttled. Mesolite only.",
     ).optional(),
+    unconfirmedSince: timestamp(
+      "Present only while the task's agent is missing. The other fields then show the last known state. Mesolite only.",
+    ).optional(),
     servicePorts: array(integer(), "The service ports of the app."),
     localVolumes: array(localVolume, "The persistent volumes of the instance."),
   },

@@ -46,6 +46,7 @@ import { Probes } from "./health/probe.ts";
 import { EvacuationWatch } from "./mesos/evacuation-watch.ts";
 import { getAgent } from "./mesos/get-agent.ts";
 import { listReservations } from "./mesos/list-reservations.ts";
+import { MissingAgentsWatch } from "./mesos/missing-agents-watch.ts";
 import { ServiceFeed } from "./services/service-feed.ts";
 
 /**
@@ -82,6 +83,7 @@ export class MarathonTerm implements Term {
   readonly #callbacks: Webhooks | undefined;
   readonly #certificates: CertificateManager;
   readonly #evacuations: EvacuationWatch;
+  readonly #missingAgents: MissingAgentsWatch;
   readonly #runner: CoreRunner<MarathonEvent>;
   readonly #parts: MarathonTermParts;
   readonly #masters: ReturnType<typeof watchMasters> | undefined;
@@ -137,6 +139,11 @@ export class MarathonTerm implements Term {
       endEvacuation: (agentId) => this.#endEvacuation(agentId),
       warn: (message) => log.warn(message),
     });
+    this.#missingAgents = new MissingAgentsWatch({
+      masterUrl: () => this.#client.masterUrl,
+      authorization,
+      feed: (event) => this.#feed(event),
+    });
     this.listener = marathonHttp({
       options: { ...options, core: parts.config },
       state: () => this.#core.state,
@@ -178,6 +185,7 @@ export class MarathonTerm implements Term {
     await inSlices(term.#core.indexClaims());
     term.#certificates.start();
     term.#evacuations.start();
+    term.#missingAgents.start();
     return term;
   }
 
@@ -192,6 +200,7 @@ export class MarathonTerm implements Term {
     this.#stopAclsWatch?.();
     this.#certificates.stop();
     this.#evacuations.stop();
+    this.#missingAgents.stop();
     this.#client.close();
     this.#outage.clear();
     this.#events.closeAll();

@@ -85,6 +85,12 @@ function handle(turn: Turn, event: MarathonEvent, changes: ChangeState): void {
     case "reservationsListed":
       onReservationsListed(turn, event.agents);
       return resumeAfterAgentList(changes, turn);
+    case "missingAgentsListed":
+      turn.state.missing = {
+        sinceMs: new Map(event.agents.map(({ id, sinceMs }) => [id, sinceMs])),
+        removalPause: event.removalPause,
+      };
+      return turn.publish("missing_agents_changed", { missing: event.agents.length });
     case "clockSet":
       return onClockSet(turn, event.aheadMs);
     case "aclsChanged":

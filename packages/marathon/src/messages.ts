@@ -1,4 +1,4 @@
-import type { Amounts, Certificate } from "@mesolite/api";
+import type { Amounts, Certificate, RemovalPause } from "@mesolite/api";
 import type { ServiceWatcher, ServiceWatchEvent, WatchReport } from "@mesolite/api";
 import type { CommonEffect } from "@mesolite/base";
 import type { Acls } from "@mesolite/http-api";
@@ -24,6 +24,12 @@ export type MarathonEvent =
   | ApiRequestEvent
   /** The result of `listReservations`. `agents` is absent if the request failed. */
   | { readonly kind: "reservationsListed"; readonly agents?: readonly AgentReservations[] | undefined }
+  /** The master's list of missing agents has changed. */
+  | {
+      readonly kind: "missingAgentsListed";
+      readonly agents: readonly { readonly id: string; readonly sinceMs: number }[];
+      readonly removalPause?: RemovalPause | undefined;
+    }
   | { readonly kind: "probeFinished"; readonly probeId: string; readonly result: ProbeResult }
   /**
    * The wall clock is `aheadMs` ahead of the core's monotonic clock, because the system time was changed or the machine was

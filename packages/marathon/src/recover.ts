@@ -102,6 +102,7 @@ export function recoverState(
     unsettledApps: new Set(),
     launchTokens: config.launchTokens,
     isSubscribed: false,
+    missing: { sinceMs: new Map() },
     hasRegistered: false,
     frameworkId: read(storeKeys.frameworkId) as string | undefined,
     backupOutcome: read(storeKeys.backupOutcome) as BackupOutcome | undefined,

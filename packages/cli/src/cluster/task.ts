@@ -36,6 +36,8 @@ export interface Task {
    * the instance to run, and "suspended" otherwise.
    */
   readonly idle?: "waiting" | "suspended";
+  /** Set while the task's agent is missing. `state` and `health` are then the last known values. */
+  readonly unconfirmedSinceMs?: number | undefined;
   /** When the task entered its current state. */
   readonly sinceMs: number;
   /** The status message for the current state. */

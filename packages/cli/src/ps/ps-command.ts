@@ -3,8 +3,10 @@ import { type Addresses, addAddresses } from "../cluster/addresses.ts";
 import { standaloneContainers } from "../cluster/standalone-containers.ts";
 import { clusterTasks } from "../cluster/cluster-tasks.ts";
 import { marathonTasks, ofPresentApps, withMarathon } from "../cluster/marathon-tasks.ts";
+import { bestEffort, masterAt } from "../cluster/request.ts";
 import { exitOnBrokenPipe, print, writeErr } from "../terminal/print.ts";
 import { report } from "../report.ts";
+import { missingWarning, withUnconfirmed } from "./missing-agents.ts";
 import { rowsOf, taskTable } from "./task-table.ts";
 
 interface Options extends Addresses {
@@ -25,6 +27,7 @@ export function addPsCommand(program: Command): void {
     .addHelpText(
       "after",
       `
+The state "unconfirmed" means that the task's agent is missing, so the task may or may not be running.
 LAST EXIT shows why a task terminated. For a running task, it shows why the previous task terminated.
 GPU shows the indexes of a task's GPUs on its host, and appears only if a task has any.
 Pass the value of TASK to "mesolite logs".`,
@@ -36,18 +39,21 @@ Pass the value of TASK to "mesolite logs".`,
 }
 
 async function ps(name: string | undefined, { json, all, standalone, ...addresses }: Options): Promise<void> {
-  const [{ tasks: known, problem, hidden }, marathon, containers] = await Promise.all([
+  const [{ tasks: known, problem, hidden }, marathon, missing = {}, containers] = await Promise.all([
     clusterTasks(addresses),
     marathonTasks(addresses, 2_000),
+    bestEffort(masterAt(addresses.master, 2_000).missingAgents()),
     standalone && standaloneContainers(addresses),
   ]);
   if (containers && containers.silent.length > 0) writeErr(`These agents did not respond: ${containers.silent.join(", ")}\n`);
   if (problem !== undefined) writeErr(`${problem}\nShowing only Marathon's tasks.\n`);
   if (hidden !== undefined) writeErr(`${hidden}\n`);
   const isChosen = name !== undefined || all === true;
-  const merged = marathon === undefined ? known : withMarathon(known, marathon);
+  const merged = withUnconfirmed(marathon === undefined ? known : withMarathon(known, marathon), marathon?.tasks ?? [], missing);
   const tasks = marathon === undefined || isChosen ? merged : ofPresentApps(merged, marathon);
   const nowMs = Date.now();
+  const warning = missingWarning(missing, nowMs);
+  if (warning !== "") writeErr(warning);
   const rows = rowsOf([...tasks, ...(containers?.tasks ?? [])], { name, all }, nowMs);
   if (json === true)
     return print(

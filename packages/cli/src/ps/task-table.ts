@@ -92,8 +92,11 @@ export function taskTable(rows: readonly Row[], nowMs: number, width?: number): 
 }
 
 function cellsOf({ task, before }: Row, nowMs: number): string[] {
-  const { framework, app, state, sinceMs, host, ports } = task;
-  const health = [task.health, task.heldBack === undefined ? undefined : "throttled"].filter((word) => word !== undefined);
+  const { framework, app, host, ports, unconfirmedSinceMs } = task;
+  const isConfirmed = unconfirmedSinceMs === undefined;
+  const { state, sinceMs } = isConfirmed ? task : { state: "unconfirmed", sinceMs: Math.min(unconfirmedSinceMs, nowMs) };
+  const words = isConfirmed ? [task.health, task.heldBack === undefined ? undefined : "throttled"] : [];
+  const health = words.filter((word) => word !== undefined);
   return [
     framework,
     app,

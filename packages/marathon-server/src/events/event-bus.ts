@@ -1,4 +1,4 @@
-import { eventJson, jobEventTypes, type PublishedEvent, type CanView } from "@mesolite/marathon";
+import { eventJson, optInEventTypes, type PublishedEvent, type CanView } from "@mesolite/marathon";
 import { type EventStream, type HttpRequest, openEventStream, sseFrame, sseHeartbeat } from "@mesolite/net";
 import { type RecentEvent, RecentEvents } from "./recent-events.ts";
 
@@ -81,6 +81,6 @@ export class EventBus {
 }
 
 function wants({ types, sees }: Subscriber, { event: { eventType, about } }: RecentEvent): boolean {
-  const isOfType = types.size === 0 ? !jobEventTypes.some((type) => type === eventType) : types.has(eventType);
+  const isOfType = types.size === 0 ? !optInEventTypes.some((type) => type === eventType) : types.has(eventType);
   return isOfType && about.every(sees);
 }

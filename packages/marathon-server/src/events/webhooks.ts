@@ -1,4 +1,4 @@
-import { eventJson, jobEventTypes, type PublishedEvent } from "@mesolite/marathon";
+import { eventJson, optInEventTypes, type PublishedEvent } from "@mesolite/marathon";
 import { fetchText, displayUrl } from "@mesolite/net";
 
 export interface WebhooksOptions {
@@ -37,7 +37,7 @@ export class Webhooks {
 
   /** @param registered the URLs that were registered through the API */
   publish(event: PublishedEvent, registered: ReadonlySet<string>): void {
-    if (jobEventTypes.some((type) => type === event.eventType)) return; // Job events are not sent, because existing webhook receivers do not recognize them.
+    if (optInEventTypes.some((type) => type === event.eventType)) return; // These events are not sent, because existing webhook receivers do not recognize them.
     const urls = new Set([...this.#options.urls, ...registered]);
     for (const url of this.#targets.keys()) if (!urls.has(url)) this.#remove(url);
     if (urls.size === 0) return;

@@ -3,6 +3,7 @@ import { appToJson } from "../runspec/app/app-json.ts";
 import type { App } from "../runspec/app/app.ts";
 import { shownApp } from "../state/coverage.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
+import { unconfirmedSinceMs } from "../state/missing-agents.ts";
 import { tasksOf } from "./task-json.ts";
 import { countTasks, taskStats } from "./task-stats.ts";
 
@@ -75,15 +76,22 @@ function embedded(state: MarathonState, app: App, embed: ReadonlySet<AppEmbed>, 
     fields.tasksHealthy = counts.healthy;
     fields.tasksUnhealthy = counts.unhealthy;
   }
-  // `tasksUnreachable` is a Mesolite extension. It has its own embed, so that Marathon clients never see a key that they do not
-  // know.
-  if (embed.has("unreachable")) fields.tasksUnreachable = state.instances.tallyOf(app.id).unreachable;
+  // These counts are Mesolite extensions. They have their own embed, so that Marathon clients never see a key that they do not know.
+  if (embed.has("unreachable")) {
+    fields.tasksUnreachable = state.instances.tallyOf(app.id).unreachable;
+    fields.tasksUnconfirmed = countUnconfirmed(state, app.id);
+  }
   if (embed.has("deployments")) fields.deployments = deploymentsOf(state, app.id);
   if (embed.has("readiness")) fields.readinessCheckResults = readinessResults(state, app.id);
   if (embed.has("lastTaskFailure")) fields.lastTaskFailure = state.failures.get(app.id);
   if (embed.has("tasks")) fields.tasks = tasksOf(state, app.id);
   if (embed.has("taskStats")) Object.assign(fields, statsFields(state, app, nowMs));
   return fields;
+}
+
+function countUnconfirmed({ missing, instances }: MarathonState, appId: string): number {
+  if (missing.sinceMs.size === 0) return 0;
+  return instances.countWhere(appId, (instance) => unconfirmedSinceMs(missing, instance) !== undefined);
 }
 
 /** Marathon 1.9 and later call the key `tasksStats`. Older clients and Marathon's own web UI expect `taskStats`. */

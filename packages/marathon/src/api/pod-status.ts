@@ -10,7 +10,7 @@ import { podOf, type Pod } from "../runspec/pod/pod.ts";
 import { timestampOf } from "../runspec/timestamp.ts";
 import type { MarathonState, TaskFailure } from "../state/marathon-state.ts";
 import { definitionOf } from "../state/spec-of.ts";
-import { localVolumes } from "./task-json.ts";
+import { localVolumes, unconfirmedSince } from "./task-json.ts";
 
 type InstanceState = PodInstanceStatus["status"];
 
@@ -41,6 +41,7 @@ function instanceStatus(state: MarathonState, app: PodAsApp, instance: Instance,
     status,
     statusSince: since,
     message,
+    unconfirmedSince: unconfirmedSince(state, instance),
     agentHostname: agent?.host,
     agentId: agent?.agentId,
     agentRegion: agent?.region,

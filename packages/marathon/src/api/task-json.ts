@@ -8,6 +8,7 @@ import type { App } from "../runspec/app/app.ts";
 import { timestampOf } from "../runspec/timestamp.ts";
 import type { HealthResult } from "../state/health-state.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
+import { unconfirmedSinceMs } from "../state/missing-agents.ts";
 import { definitionOf } from "../state/spec-of.ts";
 
 /** Renders a task for the REST API. Times, ports and version are included only until the task terminates. */
@@ -33,9 +34,15 @@ export function taskJson(state: MarathonState, instance: Instance): Task | undef
     healthCheckResults: healthJson(state, instance, app),
     checkResult: task.checkStatus === undefined ? undefined : checkJson(task.checkStatus),
     heldBack: isLive ? task.heldBack : undefined,
+    unconfirmedSince: unconfirmedSince(state, instance),
     servicePorts: app ? servicePortsOf(app) : [],
     localVolumes: localVolumes(instance),
   };
+}
+
+export function unconfirmedSince({ missing }: MarathonState, instance: Instance): string | undefined {
+  const sinceMs = unconfirmedSinceMs(missing, instance);
+  return sinceMs === undefined ? undefined : timestampOf(sinceMs);
 }
 
 export function localVolumes({ appId, reservation }: Instance): readonly LocalVolume[] {

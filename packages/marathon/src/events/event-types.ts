@@ -31,8 +31,7 @@ export const eventTypes = [
   "framework_message_event",
 ] as const;
 
-/** Job events are sent only to subscribers that request them by name. */
-export const jobEventTypes = [
+const jobEventTypes = [
   "job_created",
   "job_updated",
   "job_deleted",
@@ -43,7 +42,10 @@ export const jobEventTypes = [
   "job_run_skipped",
 ] as const;
 
-export type MarathonEventType = (typeof eventTypes)[number] | JobEventType;
+/** The events that Apache Marathon does not have. Only subscribers that request them by name receive them. */
+export const optInEventTypes = [...jobEventTypes, "missing_agents_changed"] as const;
+
+export type MarathonEventType = (typeof eventTypes | typeof optInEventTypes)[number];
 export type JobEventType = (typeof jobEventTypes)[number];
 
 /** An event on /v2/events. */

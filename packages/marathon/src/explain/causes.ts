@@ -18,6 +18,7 @@ import { delayLeftMs, validBackoff } from "../scaling/launch-backoff.ts";
 import { holdersOf } from "../services/watchers.ts";
 import { instancesOf } from "../state/coverage.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
+import { unconfirmedSinceMs } from "../state/missing-agents.ts";
 import { dataCauses } from "./data-causes.ts";
 import { reportsBeforeKillFailure, reportsBeforeKillRunning } from "./uncoded-text.ts";
 
@@ -56,12 +57,25 @@ export function causesOf(state: MarathonState, app: App, nowMs: number): CauseDa
   const others =
     waitsForOffers && !hasUnpinnedInstance(state, app) ? queued.filter((cause) => !isWaitingForOffers(cause)) : queued;
   return [
+    ...unconfirmed(state, app),
     ...waiting,
     ...instanceCauses(state, app, nowMs),
     ...data,
     ...others,
     ...outdated(state, app),
     ...evacuationCauses(state, app, waitsForOffers, nowMs),
+  ];
+}
+
+function unconfirmed({ missing, instances }: MarathonState, app: App): CauseData[] {
+  const affected = instances.ofApp(app.id).filter((instance) => unconfirmedSinceMs(missing, instance) !== undefined);
+  const [first] = affected;
+  if (!first?.agent) return [];
+  const { agentId, host } = first.agent;
+  const agents = new Set(affected.map(({ agent }) => agent?.agentId)).size;
+  const sinceMs = unconfirmedSinceMs(missing, first) ?? 0;
+  return [
+    { kind: "unconfirmed", instances: affected.length, agentId, host, agents, sinceMs, removalPause: missing.removalPause },
   ];
 }
 

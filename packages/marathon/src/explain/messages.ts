@@ -74,6 +74,8 @@ function causeText(cause: WithoutText<Cause>, nowMs: number): string {
       return `${count(cause.instances, "new instance")} must keep running for another ${spanText(cause.leftMs)} before the deployment continues`;
     case "starting":
       return `${count(cause.instances, "instance has", "instances have")} been starting for ${spanText(nowMs - cause.sinceMs)}: images and files are being fetched, or the agent is slow. Marathon relaunches any instance that is still not running after another ${spanText(cause.leftMs)}`;
+    case "unconfirmed":
+      return unconfirmedText(cause, nowMs);
     case "unreachable":
       return `${are(cause.instances)} on an unreachable agent${cause.leftMs === undefined ? "" : `: replacement starts in ${spanText(cause.leftMs)} unless the agent reconnects`}`;
     case "waitsForData":
@@ -154,6 +156,19 @@ function failureText({ runId, atMs, host, state, message }: CauseOf<"tasksFail">
   if (runId !== undefined) return `the last run, ${runId}, failed ${when}: ${message || "no message"}`;
   // Keep only the first paragraph, because Mesos appends pages of kernel statistics after an empty line.
   return `the last task ended ${when} with ${state}${detail(message.split("\n\n", 1)[0])}`;
+}
+
+function unconfirmedText(
+  { instances, host, agents, sinceMs, removalPause: pause }: CauseOf<"unconfirmed">,
+  nowMs: number,
+): string {
+  const others = agents > 1 ? ` (one of ${agents} missing agents with instances)` : "";
+  const fact = `${are(instances)} unconfirmed: agent ${host}${others} has been missing for ${spanText(Math.max(0, nowMs - sinceMs))}`;
+  const remedy = `If the machine is permanently lost, run "mesolite drain ${host} --gone"`;
+  if (!pause) return `${fact}. The master will mark it unreachable unless it responds. ${remedy}`;
+  if (pause.isEnding)
+    return `${fact}. After a partition, the master waits up to 90 s before it marks agents unreachable. ${remedy}`;
+  return `${fact}. Replacement is paused because ${pause.missing} of ${pause.total} agents are missing (--agent_removal_pause_threshold). Check the network. ${remedy}`;
 }
 
 const agentStates = {

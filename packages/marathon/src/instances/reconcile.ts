@@ -15,6 +15,16 @@ export function reconcile(turn: Turn): void {
   setTimer(turn, "reconcile", turn.nowMs + config.reconciliationIntervalMs, { kind: "reconcile" });
 }
 
+/**
+ * Schedules a reconciliation after a subscription. The master does not resend the loss of an agent that happened while Marathon was
+ * disconnected, so its instances would otherwise count as running until the next periodic reconciliation.
+ */
+export function scheduleReconciliation(turn: Turn): void {
+  const { config } = turn.state;
+  if (!config.reconcilesOnConnect) return;
+  setTimer(turn, "reconcile", turn.nowMs + config.reconciliationInitialDelayMs, { kind: "reconcile" });
+}
+
 /** Reconciles unconfirmed launches, which may have been lost in a disconnect or a restart of Marathon. */
 export function reconcileUnconfirmed(turn: Turn): void {
   reconcileInstances(

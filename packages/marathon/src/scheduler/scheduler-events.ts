@@ -1,7 +1,7 @@
 import type { scheduler } from "@mesolite/wire";
 import { restartDiscovery } from "../every-agent/update-coverage.ts";
 import { resumeKills } from "../instances/kill-service.ts";
-import { reconcileInstances, reconcileAgent, reconcileUnconfirmed } from "../instances/reconcile.ts";
+import { reconcileInstances, reconcileAgent, reconcileUnconfirmed, scheduleReconciliation } from "../instances/reconcile.ts";
 import { expungeInstance, putInstance } from "../instances/update-instance.ts";
 import { frameworkInfo, wantedRoles } from "../launch-queue/framework-info.ts";
 import { addOffers } from "../launch-queue/process-offers.ts";
@@ -82,6 +82,7 @@ function onSubscribed(turn: Turn, subscribed: scheduler.Event_Subscribed): void 
   state.hasRegistered = true;
   resumeKills(turn);
   reconcileUnconfirmed(turn);
+  scheduleReconciliation(turn);
   restartDiscovery(turn);
   state.volumes.pollSinceMs = turn.nowMs;
   pollReservations(turn);

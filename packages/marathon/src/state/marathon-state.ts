@@ -16,6 +16,7 @@ import type { KillState } from "./kill-state.ts";
 import type { KnownAgents } from "./known-agents.ts";
 import type { MatchProgress } from "./match-progress.ts";
 import type { Counters } from "./metrics.ts";
+import type { MissingAgents } from "./missing-agents.ts";
 import type { QueueEntry } from "./queue-entry.ts";
 import type { RequestState } from "./request-state.ts";
 import type { ReviveState } from "./revive-state.ts";
@@ -86,6 +87,7 @@ export interface MarathonState {
   readonly unsettledApps: Set<string>;
   launchTokens: number;
   isSubscribed: boolean;
+  missing: MissingAgents;
   /** Whether a master has accepted a subscription since this core started. */
   hasRegistered: boolean;
   frameworkId: string | undefined;

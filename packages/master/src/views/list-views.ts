@@ -37,7 +37,12 @@ export function slavesParts(context: ApiContext, query: Query): Generator<string
 function missingParts({ state, nowMs }: ApiContext): Generator<string, void, undefined> {
   const missing = missingAgents(state);
   const { removalPause: pause } = state;
-  const paused = pause && { missing: pause.missing, total: pause.total, text: removalPauseText(pause, nowMs) };
+  const paused = pause && {
+    missing: pause.missing,
+    total: pause.total,
+    resumes_at: pause.resumesAtMs && pause.resumesAtMs / 1_000,
+    text: removalPauseText(pause, nowMs),
+  };
   return (function* () {
     yield '{"missing_agents":';
     yield* arrayParts(missing, ({ id, hostname, sinceMs }) => JSON.stringify({ id, hostname, missing_since: sinceMs / 1_000 }));

@@ -9,6 +9,7 @@ import { type MachineView, marathonPrincipal } from "@mesolite/membership";
 import { releasedFile } from "@mesolite/service";
 import { defaultMachineDir, type Layout } from "../machine/layout.ts";
 import type { MachineConfig } from "../machine/machine-config.ts";
+import { failoverSettings } from "./failover-settings.ts";
 import { operatorFlag } from "./operator-flags.ts";
 import type { ProcessSpec } from "./process-spec.ts";
 
@@ -113,13 +114,7 @@ function masterSettings(machine: Machine): Settings {
     authenticate_frameworks: true,
     authenticate_http_frameworks: true,
     http_framework_authenticators: "basic",
-    // With these values, the instances of a dead machine are replaced within a minute, also if that machine had the leader.
-    agent_ping_timeout: "5secs",
-    max_agent_ping_timeouts: 5,
-    agent_reregister_timeout: "20secs",
-    agent_removal_pause_threshold: "40%",
-    agent_removal_rate_limit: "1/5secs",
-    allocator_recovery_timeout: "30secs",
+    ...failoverSettings.master,
   };
 }
 
@@ -141,10 +136,7 @@ function marathonSettings({ layout, config }: Machine): Settings {
     mesos_authentication_secret_file: layout.marathonSecret,
     secret_key_file: layout.secretKey,
     cluster_api: `https://${ip}:${ports.cluster}`,
-    reconciliation_initial_delay: 2_000,
-    min_revive_offers_interval: 1_000,
-    task_lost_expunge_initial_delay: 10_000,
-    task_lost_expunge_interval: 5_000,
+    ...failoverSettings.marathon,
   };
 }
 

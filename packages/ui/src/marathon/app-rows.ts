@@ -80,6 +80,7 @@ export function hostsByApp(instances: readonly Instance[]): Map<string, string> 
 const statesBySeverity: readonly AppState[] = [
   "unhealthy",
   "unreachable",
+  "unconfirmed",
   "delayed",
   "waiting",
   "deploying",

@@ -7,7 +7,7 @@ export const appsPath = "../v2/apps?embed=unreachable";
 export interface App
   extends
     Definition,
-    Pick<api.App, "tasksUnreachable" | "lastTaskFailure">,
+    Pick<api.App, "tasksUnreachable" | "tasksUnconfirmed" | "lastTaskFailure">,
     Record<"tasksStaged" | "tasksRunning" | "tasksHealthy" | "tasksUnhealthy", number> {
   readonly deployments: readonly Pick<api.Deployment, "id">[];
   readonly tasks?: readonly Instance[];
@@ -46,7 +46,9 @@ export type HealthCheck = Partial<api.HealthCheck>;
 export interface Instance
   extends
     Pick<api.Task, "id" | "host" | "state">,
-    Partial<Pick<api.Task, "appId" | "slaveId" | "version" | "ports" | "stagedAt" | "startedAt" | "heldBack">> {
+    Partial<
+      Pick<api.Task, "appId" | "slaveId" | "version" | "ports" | "stagedAt" | "startedAt" | "heldBack" | "unconfirmedSince">
+    > {
   /** The message of a container's last status update. */
   readonly message?: string;
   /** Present for a container of a pod. */

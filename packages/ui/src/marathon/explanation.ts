@@ -3,6 +3,7 @@ import { queryOptions } from "@tanstack/react-query";
 import { agentOffersText, offerChangeTexts, roleOffersText } from "../shared/diagnosis/offer-text.ts";
 import { marathon } from "./client.ts";
 import type { QueueItem } from "./api.ts";
+import { countUnconfirmed } from "./app-state.ts";
 import type { App } from "./app.ts";
 import { fitChangeText, masterProblemText, mismatchText } from "./diagnosis/text.ts";
 
@@ -33,7 +34,7 @@ export const explanation = (id: string, isWanted: boolean) =>
 
 export function isUnfinished(app: App, queued: QueueItem | undefined): boolean {
   const isNowhere = app.onEveryAgent === true && app.instances === 0;
-  const isShort = app.tasksRunning < app.instances || isNowhere;
+  const isShort = app.tasksRunning < app.instances || isNowhere || countUnconfirmed(app) > 0;
   return queued !== undefined || app.deployments.length > 0 || app.tasksUnhealthy > 0 || isShort;
 }
 

@@ -86,7 +86,7 @@ export function listName({ pod }: App): string {
 /** Rows with a lower rank need attention more urgently. */
 function attentionRank(row: Row): number {
   if (isNext(row)) return 1;
-  return row.state !== "TASK_RUNNING" || healthOf(row) === false ? 0 : 2;
+  return row.state !== "TASK_RUNNING" || row.unconfirmedSince !== undefined || healthOf(row) === false ? 0 : 2;
 }
 
 /** The `next` row stands for the instances that have no task yet. */
@@ -251,6 +251,13 @@ function State({ instance, routing }: { instance: Instance; routing: Routing }):
   const evacuation = routing.evacuatedAgents.includes(instance.slaveId ?? "") && (
     <div className="why-task">{serviceMessages.evacuatingNote}</div>
   );
+  if (instance.unconfirmedSince !== undefined)
+    return (
+      <>
+        <StateLabel tone="wait">{messages.states.unconfirmed}</StateLabel>
+        <div className="why-task">{messages.agentMissing}</div>
+      </>
+    );
   if (instance.state === "TASK_RUNNING" && routing.traffic.get(instance.id)?.state === "draining")
     return (
       <>
@@ -270,9 +277,11 @@ function State({ instance, routing }: { instance: Instance; routing: Routing }):
   );
 }
 
-/** Returns undefined if there is no health check result yet. */
-function healthOf({ healthCheckResults = [] }: Instance): boolean | undefined {
-  return healthCheckResults.length === 0 ? undefined : healthCheckResults.every((result) => result.alive);
+/** Returns undefined if there is no health check result yet, or if the result may be stale. */
+function healthOf({ healthCheckResults = [], unconfirmedSince }: Instance): boolean | undefined {
+  return healthCheckResults.length === 0 || unconfirmedSince !== undefined
+    ? undefined
+    : healthCheckResults.every((result) => result.alive);
 }
 
 function healthText(row: Row): string {
@@ -283,7 +292,11 @@ function healthText(row: Row): string {
 function Health({ row }: { row: Row }): ReactNode {
   const word = healthText(row);
   if (word === "")
-    return isNext(row) || row.healthCheckResults === undefined ? "" : <span className="muted">{messages.notPassed}</span>;
+    return isNext(row) || row.healthCheckResults === undefined || row.unconfirmedSince !== undefined ? (
+      ""
+    ) : (
+      <span className="muted">{messages.notPassed}</span>
+    );
   return <span className={word === messages.healthy ? "ok" : "bad"}>{word}</span>;
 }
 

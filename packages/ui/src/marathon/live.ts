@@ -44,8 +44,8 @@ const jobTypes = [
   "job_run_failed",
   "job_run_skipped",
 ];
-const wanted = [...types, ...jobTypes];
-/** The event list omits these events, because another, more readable event carries the same information. */
+const wanted = [...types, ...jobTypes, "missing_agents_changed"];
+/** The event list omits these events, because another, more readable event or the state of the app carries the same information. */
 const silent = new Set([
   "instance_changed_event",
   "health_status_changed_event",
@@ -56,6 +56,7 @@ const silent = new Set([
   "event_stream_detached",
   "deployment_step_success",
   "job_run_updated",
+  "missing_agents_changed",
 ]);
 /**
  * The maximum number of events to keep, which is enough to fill several screens. It bounds the memory of a tab that stays open

@@ -28,6 +28,7 @@ export function podAsApp(pod: PodStatus, deployments: readonly Deployment[]): Ap
     tasksRunning: count("STABLE") + degradedBy("false", "unknown"),
     tasksHealthy: 0,
     tasksUnhealthy: degradedBy("false"),
+    tasksUnconfirmed: instances.filter(({ unconfirmedSince }) => unconfirmedSince !== undefined).length,
     tasks: instances.flatMap(tasksOf),
     deployments: deployments.filter(({ affectedApps }) => affectedApps.includes(id)),
   };
@@ -47,7 +48,14 @@ function healthOf({ conditions }: ContainerStatus): string | undefined {
   return health?.reason === "health-unreported-by-mesos" ? "unknown" : health?.value;
 }
 
-function tasksOf({ id: instanceId, agentHostname = "", agentId, containers, localVolumes }: PodInstanceStatus): Instance[] {
+function tasksOf({
+  id: instanceId,
+  agentHostname = "",
+  agentId,
+  containers,
+  localVolumes,
+  unconfirmedSince,
+}: PodInstanceStatus): Instance[] {
   return containers.map((container) => {
     const { name, status, statusSince, message, containerId, endpoints } = container;
     const health = healthOf(container);
@@ -58,6 +66,7 @@ function tasksOf({ id: instanceId, agentHostname = "", agentId, containers, loca
       host: agentHostname,
       ...(agentId !== undefined && { slaveId: agentId }),
       ...(localVolumes && { localVolumes }),
+      ...(unconfirmedSince !== undefined && { unconfirmedSince }),
       state: status,
       startedAt: statusSince,
       ports: endpoints.flatMap(({ allocatedHostPort }) => allocatedHostPort ?? []),

@@ -30,6 +30,7 @@ export function AgentPage(): ReactNode {
   const { tab = "overview" } = useSearch({ strict: false }) as { tab?: string };
   const { cluster, revision } = useCluster();
   const agent = cluster.agents.get(agentId);
+  const state = cluster.missing.has(agentId) ? "missing" : agent?.state;
   const { tasks } = cluster;
   const here = useMemo(
     () => [...tasks.agentId.keys()].filter((row) => tasks.agentId[row] === agentId),
@@ -49,13 +50,13 @@ export function AgentPage(): ReactNode {
       </div>
       <div className="bar tight">
         <h1>{agent ? `${agent.host}:${agent.port}` : hostOf(cluster, agentId)}</h1>
-        {agent && <StateLabel tone={agentState(agent.state).tone}>{agentState(agent.state).text}</StateLabel>}
+        {state && <StateLabel tone={agentState(state).tone}>{agentState(state).text}</StateLabel>}
         <span className="push" />
         {agent && cluster.isComplete && <AgentActions agent={agent} running={running} />}
       </div>
       <Tabs label={messages.agent} tabs={tabs} value={tab} />
       <Loading>
-        {!agent && <p className="hint">{messages.noSuchAgent}</p>}
+        {!agent && <p className="hint">{state ? messages.notReregistered : messages.noSuchAgent}</p>}
         {tab === "overview" && agent && <Overview agent={agent} cluster={cluster} />}
         {(tab === "tasks" || (tab === "overview" && (!agent || running.length > 0))) && (
           <section className={tab === "overview" ? "section" : undefined}>

@@ -6,7 +6,7 @@ import type { CellColumn } from "../shared/table-layout.tsx";
 import { PlainLink } from "../shared/plain-link.tsx";
 import { SearchBox } from "../shared/search-box.tsx";
 import { StateLabel } from "../shared/state-label.tsx";
-import type { Agent, LostAgent } from "./cluster/cluster.ts";
+import type { Agent, Cluster, LostAgent } from "./cluster/cluster.ts";
 import { tasksByAgent } from "./cluster/summary.ts";
 import { useCluster } from "./cluster/use-cluster.ts";
 import { useListSearch } from "./list-search.ts";
@@ -15,16 +15,13 @@ import { UsedOf } from "./meters.tsx";
 import { agentState, shortAgentId } from "./states.ts";
 import { messages } from "./messages.ts";
 
-const states = ["unreachable", "active", "draining", "drained", "deactivated", "disconnected"] as const;
+const states = ["missing", "unreachable", "active", "draining", "drained", "deactivated", "disconnected"] as const;
 
 /** Lists all agents with their state and resource allocation. */
 export function AgentsPage(): ReactNode {
   const { cluster, revision } = useCluster();
   const { q, state, change } = useListSearch();
-  const all = useMemo(
-    () => [...cluster.agents.values(), ...cluster.unreachable.map(listed)],
-    [cluster, cluster.revisions.agents],
-  );
+  const all = useMemo(() => listedAgents(cluster), [cluster, cluster.revisions.agents]);
   const tasks = useMemo(() => tasksByAgent(cluster), [cluster, revision]);
   const rows = useMemo(() => {
     const wanted = q.trim().toLowerCase();
@@ -59,19 +56,27 @@ export function AgentsPage(): ReactNode {
   );
 }
 
-/** A row of the agent list. An unreachable agent is listed with no resources. */
+/** A row of the agent list. An agent that is not registered is listed with no resources. */
 interface Listed extends Omit<Agent, "state"> {
   readonly state: string;
 }
 
 const nothing = { cpus: 0, gpus: 0, mem: 0, disk: 0 };
 
-function listed({ id, sinceMs, host }: LostAgent): Listed {
+function listedAgents({ agents, missing, unreachable }: Cluster): Listed[] {
+  return [
+    ...[...agents.values()].map((agent) => (missing.has(agent.id) ? { ...agent, state: "missing" } : agent)),
+    ...[...missing.values()].filter(({ id }) => !agents.has(id)).map((agent) => listed(agent, "missing")),
+    ...unreachable.map((agent) => listed(agent, "unreachable")),
+  ];
+}
+
+function listed({ id, sinceMs, host }: LostAgent, state: string): Listed {
   return {
     id,
     host: host || shortAgentId(id),
     port: 0,
-    state: "unreachable",
+    state,
     sinceMs,
     total: nothing,
     used: nothing,

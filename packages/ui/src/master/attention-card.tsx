@@ -51,6 +51,20 @@ interface Line {
 
 function lineOf(item: Attention, nowMs: number): Line {
   switch (item.kind) {
+    case "removalsPaused": {
+      const { missing, total, resumesAtMs } = item.pause;
+      const text = resumesAtMs === undefined ? messages.removalsPaused(missing, total) : messages.removalsResuming;
+      return { word: messages.replacementPaused, tone: "bad", text, to: "/agents", search: { state: "missing" } };
+    }
+    case "missing": {
+      const { agent, tasks } = item;
+      return ofAgent(
+        agent,
+        messages.missingAgent,
+        "bad",
+        messages.missingFor(agent.host, span(Math.max(0, nowMs - agent.sinceMs)), tasks),
+      );
+    }
     case "unreachable": {
       const { agent, tasks } = item;
       const name = agent.host || shortAgentId(agent.id);
@@ -85,7 +99,7 @@ function lineOf(item: Attention, nowMs: number): Line {
   }
 }
 
-function ofAgent({ id }: Agent, word: string, tone: Tone, text: string): Line {
+function ofAgent({ id }: Pick<Agent, "id">, word: string, tone: Tone, text: string): Line {
   return { word, tone, text, to: "/agents/$agentId", params: { agentId: id } };
 }
 

@@ -7,7 +7,7 @@ import { Tabs } from "../shared/tabs.tsx";
 import { isTerminal } from "./cluster/tasks.ts";
 import { useCluster } from "./cluster/use-cluster.ts";
 import { parseSandboxPath } from "./old-links.ts";
-import { hostOf, taskState } from "./states.ts";
+import { hostOf, taskRowState } from "./states.ts";
 import { messages } from "./messages.ts";
 
 const Terminal = lazy(async () => ({ default: (await import("./terminal.tsx")).Terminal }));
@@ -34,7 +34,7 @@ export function SandboxPage(): ReactNode {
   const taskId = search.task ?? params.taskId ?? executorId;
   const row = tasks.find(frameworkId, taskId);
   const isRunning = row !== undefined && !isTerminal(tasks.state[row] ?? "");
-  const shown = row === undefined ? undefined : taskState(tasks.state[row] ?? "", tasks.health[row]);
+  const shown = row === undefined ? undefined : taskRowState(cluster, row);
   const tab = search.tab === "terminal" ? "terminal" : "files";
   const tabs = [
     { key: "files", text: messages.sandbox },

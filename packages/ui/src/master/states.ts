@@ -1,5 +1,6 @@
 import type { Tone } from "../shared/state-label.tsx";
 import type { AgentState, Cluster, FrameworkState } from "./cluster/cluster.ts";
+import { isTerminal } from "./cluster/tasks.ts";
 import { messages } from "./messages.ts";
 
 /** The display form of a state, so that every page uses the same text and colour. */
@@ -31,7 +32,20 @@ export function taskState(state: string, health = -1): ShownState {
   return ofTasks[state] ?? { text: state, tone: "idle" }; // A newer master may send unknown states.
 }
 
-const ofAgents: Readonly<Record<AgentState | "gone" | "unreachable", ShownState>> = {
+const unconfirmed: ShownState = { text: messages.unconfirmed, tone: "wait" };
+
+/** Whether the task in this row of `cluster.tasks` is active on a missing agent. */
+export function isUnconfirmed({ tasks, missing }: Cluster, row: number): boolean {
+  const state = tasks.state[row] ?? "";
+  return missing.has(tasks.agentId[row] ?? "") && !isTerminal(state) && state !== "TASK_UNREACHABLE";
+}
+
+export function taskRowState(cluster: Cluster, row: number): ShownState {
+  return isUnconfirmed(cluster, row) ? unconfirmed : taskState(cluster.tasks.state[row] ?? "", cluster.tasks.health[row]);
+}
+
+const ofAgents: Readonly<Record<AgentState | "gone" | "missing" | "unreachable", ShownState>> = {
+  missing: { text: messages.missingAgent, tone: "bad" },
   unreachable: { text: messages.unreachable, tone: "bad" },
   active: { text: messages.active, tone: "ok" },
   deactivated: { text: messages.deactivated, tone: "idle" },
@@ -57,8 +71,11 @@ export function frameworkState(state: string): ShownState {
   return ofFrameworks[state as FrameworkState] ?? { text: state, tone: "idle" };
 }
 
-export function hostOf({ agents, unreachable }: Cluster, agentId: string): string {
-  return agents.get(agentId)?.host ?? (unreachable.find(({ id }) => id === agentId)?.host || shortAgentId(agentId));
+export function hostOf({ agents, missing, unreachable }: Cluster, agentId: string): string {
+  return (
+    (agents.get(agentId) ?? missing.get(agentId))?.host ??
+    (unreachable.find(({ id }) => id === agentId)?.host || shortAgentId(agentId))
+  );
 }
 
 /** Returns the distinctive suffix of an agent id, such as "S12". */

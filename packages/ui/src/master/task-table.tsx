@@ -7,7 +7,7 @@ import { PlainLink } from "../shared/plain-link.tsx";
 import { StateLabel } from "../shared/state-label.tsx";
 import type { Cluster } from "./cluster/cluster.ts";
 import type { Tasks } from "./cluster/tasks.ts";
-import { hostOf, taskState } from "./states.ts";
+import { hostOf, taskRowState } from "./states.ts";
 import { useMissingPermission } from "./permissions.tsx";
 import { messages } from "./messages.ts";
 
@@ -63,7 +63,7 @@ function columnsOf(cluster: Cluster): CellColumn<number>[] {
     hosts.set(id, known);
     return known;
   };
-  const shown = (row: number) => taskState(tasks.state[row] ?? "", tasks.health[row]);
+  const shown = (row: number) => taskRowState(cluster, row);
   return [
     {
       key: "name",

@@ -6,7 +6,7 @@ import { isTerminal } from "./cluster/tasks.ts";
 import { useCluster } from "./cluster/use-cluster.ts";
 import { useListSearch } from "./list-search.ts";
 import { Loading } from "./loading.tsx";
-import { hostOf, taskState } from "./states.ts";
+import { hostOf, isUnconfirmed, taskState } from "./states.ts";
 import { TaskTable } from "./task-table.tsx";
 import { messages } from "./messages.ts";
 
@@ -54,10 +54,11 @@ export function TasksPage(): ReactNode {
   );
 }
 
-function groupsOf({ tasks }: Cluster): readonly Group[] {
+function groupsOf(cluster: Cluster): readonly Group[] {
+  const { tasks } = cluster;
   return tasks.state.map((state, row) => {
     const { tone } = taskState(state, tasks.health[row]);
-    if (tone === "bad") return "trouble";
+    if (tone === "bad" || isUnconfirmed(cluster, row)) return "trouble";
     if (isTerminal(state)) return "ended";
     return tone === "busy" ? "starting" : "running";
   });

@@ -224,11 +224,11 @@ function drawMark(
   context: CanvasRenderingContext2D,
   tile: Tile,
   { row, x, y, width, height }: Mark,
-  { cluster: { tasks }, grid, toneOf }: Picture,
+  { cluster: { tasks, missing }, grid, toneOf }: Picture,
   colour: (name: string) => string,
 ): void {
   const isUnhealthy = tasks.state[row] === "TASK_RUNNING" && tasks.health[row] === 0;
-  context.fillStyle = colour(isUnhealthy ? "bad" : toneOf(row));
+  context.fillStyle = colour(missing.has(tile.agent.id) ? "line" : isUnhealthy ? "bad" : toneOf(row));
   if (grid.detail !== "named") return context.fillRect(tile.x + x, tile.y + y, width, height > 3 ? height - 0.5 : height);
   context.beginPath();
   context.roundRect(tile.x + x, tile.y + y, width, height, 2);

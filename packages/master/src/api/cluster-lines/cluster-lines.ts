@@ -1,7 +1,9 @@
 import type { AclAction } from "@mesolite/http-api";
 import type { master, Task } from "@mesolite/wire";
 import type { ClusterSnapshot } from "../../snapshots/cluster-snapshot.ts";
+import type { RemovalPause } from "../../state/agent.ts";
 import { type MasterState, type TaskRecord, toTask } from "../../state/index.ts";
+import { missingAgents } from "../../state/missing-agents.ts";
 import type { ApiContext } from "../../views/context.ts";
 import {
   type AgentRow,
@@ -31,6 +33,10 @@ export interface ClusterLine {
   readonly agentsGone?: readonly string[];
   /** The full list of unreachable agents, as `[id, sinceMs, host]`. The host is "" if it is no longer known. */
   readonly unreachable?: readonly (readonly [string, number, string])[];
+  /** The full list of missing agents, as `[id, sinceMs, host]`. It includes agents that have not reregistered and have no row. */
+  readonly missing?: readonly (readonly [string, number, string])[];
+  /** Sent with `missing` while the master marks no agent unreachable. */
+  readonly removalPause?: RemovalPause | undefined;
   readonly frameworks?: readonly FrameworkRow[];
   readonly tasks?: readonly TaskRow[];
   readonly taskStates?: readonly TaskStateRow[];
@@ -73,7 +79,13 @@ export function* clusterLines(cluster: ClusterSnapshot, state: MasterState): Gen
     ),
   ];
   const seen = { state, viewer: cluster.viewer };
-  yield lineText({ about: aboutMaster(seen), frameworks, roles: roleRows(seen), machines: machineRows(seen) });
+  yield lineText({
+    about: aboutMaster(seen),
+    frameworks,
+    roles: roleRows(seen),
+    machines: machineRows(seen),
+    ...missingLine(state),
+  });
   const all = [...cluster.frameworks, ...cluster.completedFrameworks];
   yield* lines(cluster.agents, (rows) => ({ agents: rows.map(agentRow) }));
   for (const { offers } of all) yield* lines(offers, (rows) => ({ offers: rows.map(offerRow) }));
@@ -82,6 +94,14 @@ export function* clusterLines(cluster: ClusterSnapshot, state: MasterState): Gen
   for (const { unreachable } of all) yield* lines(unreachable, tasks);
   for (const { completed } of all) yield* lines(completed, tasks);
   yield lineText({ complete: true });
+}
+
+/** The limit keeps the line short after a failover of a large cluster, when all agents are missing for a moment. */
+const maxMissing = 2_000;
+
+export function missingLine(state: MasterState): ClusterLine {
+  const listed = missingAgents(state).slice(0, maxMissing);
+  return { missing: listed.map(({ id, sinceMs, hostname }) => [id, sinceMs, hostname]), removalPause: state.removalPause };
 }
 
 function* lines<T>(records: readonly T[], lineOf: (rows: readonly T[]) => ClusterLine): Generator<string, void, undefined> {

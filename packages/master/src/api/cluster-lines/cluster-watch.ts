@@ -1,7 +1,7 @@
 import type { Viewer } from "@mesolite/http-api";
 import { seesFramework, seesFrameworkId } from "../../permissions/visibility.ts";
 import type { AgentRecord, CompletedFramework, FrameworkRecord, MasterState, OfferRecord } from "../../state/index.ts";
-import { type ClusterLine, lineText, machineRows, roleRows } from "./cluster-lines.ts";
+import { type ClusterLine, lineText, machineRows, missingLine, roleRows } from "./cluster-lines.ts";
 import { agentRow, frameworkRow, offerRow } from "./rows.ts";
 
 /**
@@ -29,11 +29,14 @@ export class ClusterWatch {
   readonly #offers = new ChangeTracker<OfferRecord>(new Map(), Object.is);
   #settings: readonly unknown[] = [];
   #unreachable: readonly string[] = [];
+  /** The text of the last line about missing agents. */
+  #missing: string;
   /** Hostnames of unreachable agents, kept here because the master discards them. */
   readonly #lostHosts = new Map<string, string>();
 
   constructor(state: MasterState) {
     this.#agents = new ChangeTracker(state.agents, isSameAgentRow);
+    this.#missing = lineText(missingLine(state));
     this.#frameworks = new ChangeTracker(state.frameworks, Object.is);
     this.#completed = new ChangeTracker(state.completedFrameworks, Object.is);
   }
@@ -44,6 +47,7 @@ export class ClusterWatch {
     this.#settings = settings;
     return {
       ...this.#pollAgents(state),
+      missing: this.#pollMissing(state),
       frameworks: this.#frameworks.poll(state.frameworks).changed,
       completed: this.#completed.poll(state.completedFrameworks).changed,
       offers: this.#offers.poll(heldOffers(state, nowMs)),
@@ -60,6 +64,12 @@ export class ClusterWatch {
     return { unreachable: newest.map(({ id, unreachableSinceMs }) => [id, unreachableSinceMs, this.#lostHosts.get(id) ?? ""]) };
   }
 
+  #pollMissing(state: MasterState): ClusterLine | undefined {
+    const [before, line] = [this.#missing, missingLine(state)];
+    this.#missing = lineText(line);
+    return this.#missing === before ? undefined : line;
+  }
+
   #pollAgents(state: MasterState): Pick<Changes, "agents" | "unreachable"> {
     const agents = this.#agents.poll(state.agents);
     for (const { id, info } of agents.gone) if (state.unreachableAgents.has(id)) this.#lostHosts.set(id, info.hostname);
@@ -74,11 +84,12 @@ export class ClusterWatch {
 /** Returns the lines for the changes that the viewer may see. The result may be empty. */
 export function changeLines(changes: Changes, seen: { readonly state: MasterState; readonly viewer: Viewer }): readonly string[] {
   const { state, viewer } = seen;
-  const { agents, unreachable, offers, hasNewSettings } = changes;
+  const { agents, unreachable, missing, offers, hasNewSettings } = changes;
   const lines: ClusterLine[] = [];
   if (agents.changed.length > 0) lines.push({ agents: agents.changed.map(agentRow) });
   if (agents.gone.length > 0) lines.push({ agentsGone: agents.gone.map(({ id }) => id) });
   if (unreachable) lines.push(unreachable);
+  if (missing) lines.push(missing);
   const frameworks = [
     ...changes.frameworks.map((framework) => ({ framework, unregisteredAtMs: 0 })),
     ...changes.completed,
@@ -106,6 +117,8 @@ export interface Changes {
   readonly agents: Change<AgentRecord>;
   /** Set if the list of unreachable agents changed. */
   readonly unreachable?: ClusterLine;
+  /** Set if the list of missing agents or the pause of removals changed. */
+  readonly missing?: ClusterLine | undefined;
   readonly frameworks: readonly FrameworkRecord[];
   readonly completed: readonly CompletedFramework[];
   readonly offers: Change<OfferRecord>;

@@ -2,7 +2,8 @@ import type { Agent, Cluster, LostAgent } from "./cluster.ts";
 
 /** A problem that needs an operator's attention. The kinds are listed from most to least severe. */
 export type Attention =
-  | { readonly kind: "unreachable"; readonly agent: LostAgent; readonly tasks: number }
+  | { readonly kind: "removalsPaused"; readonly pause: NonNullable<Cluster["removalPause"]> }
+  | { readonly kind: "missing" | "unreachable"; readonly agent: LostAgent; readonly tasks: number }
   | { readonly kind: "disconnected"; readonly agent: Agent; readonly tasks: number }
   | ({ readonly kind: "unhealthy" | "failing" } & TasksOfName)
   | { readonly kind: "frameworkAway"; readonly id: string; readonly name: string }
@@ -55,10 +56,12 @@ export function attention(cluster: Cluster, nowMs: number): readonly Attention[]
     if (state === "TASK_RUNNING" || state === "TASK_UNREACHABLE" || state === "TASK_KILLING")
       onAgent.set(tasks.agentId[row] ?? "", (onAgent.get(tasks.agentId[row] ?? "") ?? 0) + 1);
   }
-  const all = [...agents.values()];
+  const all = [...agents.values()].filter(({ id }) => !cluster.missing.has(id));
   const ofState = (state: Agent["state"]) =>
     all.filter((agent) => agent.state === state).map((agent) => ({ agent, tasks: onAgent.get(agent.id) ?? 0 }));
   return [
+    ...(cluster.removalPause ? [{ kind: "removalsPaused" as const, pause: cluster.removalPause }] : []),
+    ...[...cluster.missing.values()].map((agent) => ({ kind: "missing" as const, agent, tasks: onAgent.get(agent.id) ?? 0 })),
     ...cluster.unreachable
       .filter(({ sinceMs }) => sinceMs > nowMs - recentMs)
       .map((agent) => ({ kind: "unreachable" as const, agent, tasks: onAgent.get(agent.id) ?? 0 })),

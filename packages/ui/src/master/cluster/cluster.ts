@@ -75,6 +75,9 @@ export interface Cluster {
   about: ClusterLine["about"];
   readonly agents: Map<string, Agent>;
   unreachable: readonly LostAgent[];
+  /** By ID. An agent that has not reregistered since the election is listed only here. */
+  missing: ReadonlyMap<string, LostAgent>;
+  removalPause: ClusterLine["removalPause"];
   readonly frameworks: Map<string, Framework>;
   readonly tasks: Tasks;
   readonly offers: Map<string, Offer>;
@@ -94,6 +97,8 @@ export function newCluster(): Cluster {
     about: undefined,
     agents: new Map(),
     unreachable: [],
+    missing: new Map(),
+    removalPause: undefined,
     frameworks: new Map(),
     tasks: new Tasks(),
     offers: new Map(),
@@ -110,6 +115,12 @@ export function applyLine(cluster: Cluster, line: ClusterLine): void {
   if (line.about) cluster.about = line.about;
   if (line.frameworks) applyFrameworks(cluster, line.frameworks);
   if (line.agents ?? line.agentsGone ?? line.unreachable) applyAgents(cluster, line);
+  if (line.missing) {
+    cluster.missing = new Map(line.missing.map(([id, sinceMs, host]) => [id, { id, sinceMs, host }]));
+    cluster.removalPause = line.removalPause;
+    cluster.revisions.agents++;
+    cluster.revisions.tasks++; // The tasks of missing agents are shown as unconfirmed.
+  }
   if (line.tasks ?? line.taskStates) applyTasks(cluster, line);
   if (line.offers ?? line.offersGone) applyOffers(cluster, line);
   if (line.roles) {

@@ -4,6 +4,7 @@ export const agentMessages = catalogue({
   en: {
     searchAgents: "Search host, ID, attribute",
     noAgents: "No agent has registered yet.",
+    notReregistered: "This agent has not reregistered since the master was elected, so its tasks are unknown.",
     noSuchAgent: "No agent with this ID is registered. It is unreachable or was removed.",
     drain: "Drain",
     deactivate: "Deactivate",
@@ -43,6 +44,7 @@ export const agentMessages = catalogue({
   zh: {
     searchAgents: "搜索主机、ID、属性",
     noAgents: "还没有代理节点注册。",
+    notReregistered: "主节点当选后此节点尚未重新注册，因此其任务未知。",
     noSuchAgent: "没有以此 ID 注册的代理节点，该节点已失联或被移除。",
     drain: "排空",
     deactivate: "停用",

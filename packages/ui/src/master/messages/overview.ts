@@ -13,6 +13,12 @@ export const overviewMessages = catalogue({
     noFramework: "No framework is registered.",
     unreachableFor: (name: string, time: string, tasks: number) =>
       `${name} for ${time}${tasks > 0 ? `, affecting ${plural(tasks, "task")}` : ""}`,
+    replacementPaused: "Paused",
+    removalsPaused: (missing: number, total: number) =>
+      `${missing} of ${total} agents are missing, so no tasks are replaced. Check the network. If a machine is permanently lost, run "mesolite drain AGENT --gone".`,
+    removalsResuming: "Missing agents have up to 90 s to reconnect before their tasks are replaced.",
+    missingFor: (name: string, time: string, tasks: number) =>
+      `${name} for ${time}${tasks > 0 ? `; ${plural(tasks, "task")} unconfirmed` : ""}`,
     disconnectedAgent: (name: string, tasks: number) =>
       `${name} is not connected${tasks > 0 ? `; its ${plural(tasks, "task")} ${tasks === 1 ? "keeps" : "keep"} running` : ""}`,
     unhealthyTasks: (name: string, tasks: number) =>
@@ -34,6 +40,12 @@ export const overviewMessages = catalogue({
     noFramework: "没有已注册的框架。",
     unreachableFor: (name: string, time: string, tasks: number) =>
       `${name} 已失联 ${time}${tasks > 0 ? `，涉及 ${tasks} 个任务` : ""}`,
+    replacementPaused: "已暂停",
+    removalsPaused: (missing: number, total: number) =>
+      `${total} 个节点中有 ${missing} 个无响应，任务不会被替换。请检查网络。如果机器已永久损坏，请运行“mesolite drain AGENT --gone”。`,
+    removalsResuming: "无响应的节点最多还有 90 秒可以重新连接，之后其任务将被替换。",
+    missingFor: (name: string, time: string, tasks: number) =>
+      `${name} 已有 ${time}无响应${tasks > 0 ? `；${tasks} 个任务的状态未确认` : ""}`,
     disconnectedAgent: (name: string, tasks: number) => `${name} 未连接${tasks > 0 ? `；其 ${tasks} 个任务继续运行` : ""}`,
     unhealthyTasks: (name: string, tasks: number) => `${name}：${tasks} 个任务未通过健康检查`,
     failingTasks: (name: string, tasks: number) => `${name} 在 10 分钟内失败 ${tasks} 次`,

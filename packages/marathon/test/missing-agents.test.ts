@@ -1,0 +1,34 @@
+import { expect, it } from "vitest";
+import { cluster } from "./cluster.ts";
+import { sleepApp } from "./fake-cluster.ts";
+
+function withMissingAgent(removalPause?: { missing: number; total: number; isEnding: boolean }) {
+  const c = cluster();
+  c.http("POST", "/v2/apps", sleepApp("/web", 1, { unreachableStrategy: "disabled" }));
+  c.advance(10_000);
+  const [{ slaveId, id }] = c.http("GET", "/v2/tasks").json.tasks;
+  c.dispatch({ kind: "missingAgentsListed", agents: [{ id: slaveId, sinceMs: c.nowMs - 5_000 }], removalPause });
+  const app = () => c.http("GET", "/v2/apps?embed=unreachable&embed=apps.tasks").json.apps[0];
+  return { c, taskId: id as string, app, cause: () => c.http("GET", "/v2/apps//web/explain").json.causes[0] };
+}
+
+it("reports the instances of a missing agent as unconfirmed, and keeps their state, until the agent responds", () => {
+  const { c, app, cause } = withMissingAgent();
+  const task = { state: "TASK_RUNNING", unconfirmedSince: new Date(c.nowMs - 5_000).toISOString() };
+  expect(app()).toMatchObject({ tasksRunning: 1, tasksUnconfirmed: 1, tasks: [task] });
+  expect(cause().text).toMatch(/^1 instance is unconfirmed: agent \S+ has been missing for 5 s\. .*--gone/);
+  expect(c.types()).toContain("missing_agents_changed");
+  c.dispatch({ kind: "missingAgentsListed", agents: [] });
+  expect([app().tasksUnconfirmed, app().tasks[0].unconfirmedSince]).toEqual([0, undefined]);
+});
+
+it("explains that replacement is paused", () => {
+  const { cause } = withMissingAgent({ missing: 2, total: 3, isEnding: false });
+  expect(cause().text).toContain("Replacement is paused because 2 of 3 agents are missing");
+});
+
+it("does not count an unreachable instance as unconfirmed", () => {
+  const { c, taskId, app } = withMissingAgent();
+  c.update(taskId, "TASK_UNREACHABLE");
+  expect(app().tasksUnconfirmed).toBe(0);
+});

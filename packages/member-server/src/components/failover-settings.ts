@@ -1,0 +1,20 @@
+/**
+ * The flags with which the instances of a dead machine are replaced within a minute, also if that machine had the leaders. The time
+ * budget is in docs/operations/high-availability.md, and tests/chaos/machine-failure.test.ts checks it.
+ */
+export const failoverSettings = {
+  master: {
+    agent_ping_timeout: "5secs",
+    max_agent_ping_timeouts: 5,
+    agent_reregister_timeout: "20secs",
+    agent_removal_pause_threshold: "40%",
+    agent_removal_rate_limit: "1/5secs",
+    allocator_recovery_timeout: "30secs",
+  },
+  marathon: {
+    reconciliation_initial_delay: 2_000,
+    min_revive_offers_interval: 1_000,
+    task_lost_expunge_initial_delay: 10_000,
+    task_lost_expunge_interval: 5_000,
+  },
+} as const;
