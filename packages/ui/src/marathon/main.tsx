@@ -128,11 +128,16 @@ const evacuation = createRoute({
   validateSearch: (search: Search): EvacuationSearch => ({ ...(search as EvacuationSearch), host: text(search, "host").host }),
   component: lazyRouteComponent(() => import("./evacuations/evacuation-page.tsx"), "EvacuationPage"),
 });
+const cluster = createRoute({
+  getParentRoute: () => root,
+  path: "/cluster",
+  component: lazyRouteComponent(() => import("./cluster/cluster-page.tsx"), "ClusterPage"),
+});
 const jobRoutes = [jobs, createJob, job, jobTask];
 const router = createRouter({
   routeTree: root.addChildren([
     ...[home, legacyApps, group, create, plan, app, legacyView, instance],
-    ...[deploymentsRoute, events, ...jobRoutes, secrets, volumes, evacuation],
+    ...[deploymentsRoute, events, ...jobRoutes, secrets, volumes, evacuation, cluster],
   ]),
   history: createHashHistory(),
   defaultNotFoundComponent: () => <p>{messages.noSuchPage}</p>,
@@ -167,6 +172,7 @@ function Shell(): ReactNode {
       side="services"
       otherUrl={data && ((data.marathon_config["mesos_leader_ui_url"] as string | undefined) ?? null)}
       counts={counts}
+      hasClusterApi={data?.marathon_config["cluster_api"] === true}
       isLive={brokenSinceMs === undefined}
       foot={data?.leader !== undefined && <LeaderName address={data.leader} />}
     >

@@ -5,15 +5,17 @@ interface Props {
   readonly error: Error | null;
   /** The operation that failed. `error` contains the reason for the failure. */
   readonly what?: string;
+  /** Does not scroll to the message. For a part of a page that the user is not working with. */
+  readonly isQuiet?: boolean;
   /** Suggested remedies. */
   readonly children?: ReactNode;
 }
 
 /** Shows the server's error message for a failed request. Renders nothing if there is no error. */
-export function Problem({ error, what, children }: Props): ReactNode {
+export function Problem({ error, what, isQuiet, children }: Props): ReactNode {
   if (!error) return null;
   return (
-    <div className="problem" role="alert" ref={reveal}>
+    <div className="problem" role="alert" ref={isQuiet ? undefined : reveal}>
       {what !== undefined && <b>{what}</b>}
       <p>{errorText(error)}</p>
       {children}

@@ -43,6 +43,15 @@ export const railEntries: readonly RailEntry[] = [
   { key: "maintenance", side: "cluster", text: messages.maintenance, path: "/maintenance", keys: "g m", isWide: true },
 ];
 
+/** Marathon serves this page if it has a cluster API. The link is listed with the master's pages, which describe the cluster too. */
+export const clusterEntry: RailEntry = {
+  key: "machines",
+  side: "services",
+  text: messages.machines,
+  path: "/cluster",
+  isWide: true,
+};
+
 /** Whether a page belongs to an entry, so that the entry is highlighted as current. */
 export function isWithin({ path, covers = [] }: Pick<RailEntry, "path" | "covers">, page: string): boolean {
   return (

@@ -1,0 +1,128 @@
+import type { ClusterStatus } from "@mesolite/api";
+import { useQuery } from "@tanstack/react-query";
+import type { ReactNode } from "react";
+import { Banner, MaybeStale } from "../../shared/banner.tsx";
+import { DataTable } from "../../shared/data-table.tsx";
+import { Problem } from "../../shared/problem.tsx";
+import { StateLabel } from "../../shared/state-label.tsx";
+import type { CellColumn } from "../../shared/table-layout.tsx";
+import { Backups } from "./backups.tsx";
+import { JoinTokens } from "./join-tokens.tsx";
+import { machineState, type Member } from "./machine-state.ts";
+import { messages } from "./messages.ts";
+import { status, whoami } from "./queries.ts";
+import { Expiry } from "./section.tsx";
+import { Users } from "./users.tsx";
+
+/** The machines of a cluster from `mesolite init`. Administrators also see join tokens, users and backups. */
+export function ClusterPage(): ReactNode {
+  const { data, error, dataUpdatedAt } = useQuery(status);
+  const caller = useQuery(whoami).data;
+  return (
+    <>
+      <div className="bar">
+        <h1>{messages.cluster}</h1>
+        <span className="muted">{data?.name}</span>
+      </div>
+      <Problem error={error} what={messages.requestFailed} />
+      {data && (
+        <MaybeStale isOld={error !== null} sinceMs={dataUpdatedAt}>
+          {data.warnings.map(({ text }) => (
+            <Banner key={text} isBad={!data.quorum.hasQuorum}>
+              {text}
+            </Banner>
+          ))}
+          <Summary status={data} nowMs={dataUpdatedAt} />
+          <DataTable
+            label={messages.machines}
+            rows={data.machines}
+            columns={columns(data, dataUpdatedAt)}
+            rowKey={({ id }) => id}
+            empty={messages.nothingFound}
+          />
+        </MaybeStale>
+      )}
+      {(data ?? error) && caller?.role === "admin" && (
+        <>
+          <JoinTokens />
+          <Users self={caller.principal} />
+          <Backups />
+        </>
+      )}
+    </>
+  );
+}
+
+function Summary({ status: { quorum, ...rest }, nowMs }: { status: ClusterStatus; nowMs: number }): ReactNode {
+  const { hasQuorum, available, voters, isManaged } = quorum;
+  const isComplete = available === undefined || available === voters;
+  const leader = (name: string | undefined): ReactNode => name ?? <StateLabel tone="bad">{messages.noLeader}</StateLabel>;
+  const servers = available === undefined || voters === undefined ? undefined : messages.serversOf(available, voters);
+  return (
+    <div className="card pad cluster-summary">
+      <dl className="facts wide">
+        <div>
+          <dt>{messages.quorum}</dt>
+          <dd>
+            <StateLabel tone={hasQuorum ? (isComplete ? "ok" : "wait") : "bad"}>
+              {hasQuorum ? messages.hasQuorum : messages.noQuorum}
+            </StateLabel>{" "}
+            <span className="muted">{isManaged ? servers : messages.externalEnsemble}</span>
+          </dd>
+        </div>
+        <div>
+          <dt>{messages.leadingMaster}</dt>
+          <dd>{leader(rest.masterLeader)}</dd>
+        </div>
+        <div>
+          <dt>{messages.leadingMarathon}</dt>
+          <dd>{leader(rest.marathonLeader)}</dd>
+        </div>
+        <div>
+          <dt>{messages.caExpiry}</dt>
+          <dd>
+            <Expiry atMs={rest.caExpiresAtMs} nowMs={nowMs} />
+          </dd>
+        </div>
+      </dl>
+    </div>
+  );
+}
+
+function columns({ masterLeader, marathonLeader }: ClusterStatus, nowMs: number): CellColumn<Member>[] {
+  const leads = ({ name, report }: Member): string =>
+    [name === masterLeader && "Mesos", name === marathonLeader && "Marathon", report?.zookeeper === "leader" && "ZooKeeper"]
+      .filter(Boolean)
+      .join(", ");
+  return [
+    { key: "name", title: messages.machine, value: ({ name }) => name, cell: ({ name }) => <b>{name}</b> },
+    {
+      key: "state",
+      title: messages.machineState,
+      value: (machine) => machineState(machine).text,
+      cell: (machine) => <StateLabel tone={machineState(machine).tone}>{machineState(machine).text}</StateLabel>,
+    },
+    { key: "role", title: messages.role, value: ({ role }) => messages.machineRoles[role] },
+    { key: "leads", title: messages.leaderOf, isOptional: true, value: leads },
+    {
+      key: "ip",
+      title: messages.address,
+      isOptional: true,
+      value: ({ ip }) => ip,
+      cell: ({ ip }) => <span className="mono">{ip}</span>,
+    },
+    {
+      key: "version",
+      title: messages.release,
+      isOptional: true,
+      value: ({ report }) => [report?.version, report?.gitSha?.slice(0, 7)].filter(Boolean).join(" · "),
+    },
+    {
+      key: "certificate",
+      title: messages.certificateExpiry,
+      isOptional: true,
+      value: ({ report }) => report?.certificateExpiresAtMs ?? 0,
+      cell: ({ report }) => report && <Expiry atMs={report.certificateExpiresAtMs} nowMs={nowMs} />,
+    },
+  ];
+}

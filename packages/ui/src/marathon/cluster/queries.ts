@@ -1,0 +1,41 @@
+import type { BackupList } from "@mesolite/api";
+import { clusterApiPath, ClusterClient } from "@mesolite/client";
+import { queryOptions } from "@tanstack/react-query";
+import { clientOptions } from "../../shared/http.ts";
+
+/** Marathon forwards the requests to the member daemon of its machine. */
+export const cluster = new ClusterClient(clientOptions(".."));
+
+/** The cluster API has no events, so everything is polled. */
+const statusPollMs = 5_000;
+const listPollMs = 15_000;
+
+export const status = queryOptions({
+  queryKey: ["cluster", "status"],
+  queryFn: ({ signal }) => cluster.status({ signal }),
+  refetchInterval: statusPollMs,
+});
+
+export const whoami = queryOptions({
+  queryKey: ["cluster", "whoami"],
+  queryFn: ({ signal }) => cluster.whoami({ signal }),
+  refetchInterval: listPollMs,
+});
+
+export const joinTokens = queryOptions({
+  queryKey: ["cluster", "join-tokens"],
+  queryFn: ({ signal }) => cluster.joinTokens({ signal }),
+  refetchInterval: listPollMs,
+});
+
+export const users = queryOptions({
+  queryKey: ["cluster", "users"],
+  queryFn: ({ signal }) => cluster.users({ signal }),
+  refetchInterval: listPollMs,
+});
+
+export const backups = queryOptions({
+  queryKey: ["cluster", "backups"],
+  queryFn: ({ signal }) => cluster.connection.get<BackupList>(`${clusterApiPath}/backups`, { signal }),
+  refetchInterval: listPollMs,
+});

@@ -1,0 +1,138 @@
+/** Tests the cluster page in a real browser, against a real Marathon that forwards to a mock cluster API. */
+import { once } from "node:events";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { text } from "node:stream/consumers";
+import type { BackupList, ClusterStatus, JoinTokenInfo, MachineReport, User } from "@mesolite/api";
+import { expect, onTestFinished, test } from "vitest";
+import { need } from "../support/needs.ts";
+import { checkAppearance } from "./appearance.ts";
+import { startCluster } from "./cluster.ts";
+import { openBrowser } from "./pages.ts";
+
+const nowMs = Date.now();
+const dayMs = 86_400_000;
+
+function machine(name: string, number: number, report?: Partial<MachineReport>): ClusterStatus["machines"][number] {
+  const ports = { cluster: 1, agent: 2, master: 3, marathon: 4, zookeeper: 5, zookeeperQuorum: 6, zookeeperElection: 7 };
+  const healthy = { version: "0.1.0", protocol: 1, machineId: name, isReady: true, nowMs, components: [], warnings: [] };
+  return {
+    ...{
+      id: name,
+      name,
+      role: number <= 3 ? "master" : "agent",
+      ip: `10.0.0.${number}`,
+      ports,
+      state: "member",
+      joinedAtMs: nowMs,
+    },
+    report: report && { ...healthy, certificateExpiresAtMs: nowMs + 80 * dayMs, ...report },
+  };
+}
+
+const status: ClusterStatus = {
+  clusterId: "id",
+  name: "prod",
+  machines: [
+    machine("alder", 1, { zookeeper: "leader" }),
+    machine("birch", 2, { zookeeper: "follower" }),
+    machine("cedar", 3),
+    machine("elm", 4, { components: [{ name: "proxy", isRunning: false, restarts: 3 }] }),
+  ],
+  masterLeader: "alder",
+  marathonLeader: "birch",
+  quorum: { isManaged: true, hasQuorum: true, voters: 3, available: 2 },
+  caExpiresAtMs: nowMs + 3_650 * dayMs,
+  warnings: [{ code: "machineDown", text: "cedar does not respond. If it is lost, run: mesolite cluster remove cedar" }],
+};
+
+const backups: BackupList = {
+  machine: "alder",
+  directory: "/var/lib/mesolite/machine/backups",
+  backups: [{ name: "scheduled-1.backup", kind: "scheduled", createdAtMs: nowMs - dayMs / 8, bytes: 48_000 }],
+};
+
+async function mockClusterApi() {
+  const api = {
+    url: "",
+    role: "admin",
+    joinTokens: [] as JoinTokenInfo[],
+    users: [{ name: "admin", role: "admin", groups: [], runAs: [] }] as User[],
+    writes: [] as string[],
+  };
+  const respond = (route: string, body: string): unknown => {
+    if (!route.startsWith("GET")) api.writes.push(`${route} ${body}`.trim());
+    if (route === "POST /join-tokens")
+      api.joinTokens.push({ id: "f3a9c1", role: "master", expiresAtMs: nowMs + dayMs, createdBy: "admin" });
+    if (route === "POST /users") api.users.push({ runAs: [], ...JSON.parse(body) } as User);
+    if (route === "DELETE /join-tokens/f3a9c1") api.joinTokens.pop();
+    if (route === "DELETE /users/ann") api.users.pop();
+    const { role, joinTokens, users } = api;
+    if (route === "GET /status") return status;
+    return route === "GET /backups"
+      ? backups
+      : { principal: "admin", role, joinTokens, users, token: "TOKEN", password: "PASSWORD" };
+  };
+  const server = createServer((request, response) => {
+    const route = `${request.method} ${request.url?.replace("/v2/cluster", "")}`;
+    void text(request).then((body) => response.end(JSON.stringify(respond(route, body))));
+  });
+  onTestFinished(() => void server.close().closeAllConnections());
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  api.url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  return api;
+}
+
+test("shows the machines to everybody, and lets an administrator manage join tokens and users", async (context) => {
+  need(context, "chromium");
+  const api = await mockClusterApi();
+  await using cluster = await startCluster(["--no-dns", "--no-proxy", `--marathon.cluster_api=${api.url}`]);
+  await using browser = await openBrowser();
+  const { page, errors } = browser;
+  await page.goto(`${cluster.marathonUrl}/ui/`);
+  await page.getByRole("link", { name: "Machines" }).click();
+  const row = (table: string, hasText: string) => page.getByRole("table", { name: table }).getByRole("row").filter({ hasText });
+  await row("Machines", "cedar").getByText("Not responding").waitFor();
+  await row("Machines", "elm").getByText("Not running: proxy").waitFor();
+  await row("Machines", "alder").getByText("Mesos, ZooKeeper").waitFor();
+  await page.getByText("2 of 3 servers").waitFor();
+
+  const dialog = page.getByRole("dialog");
+  const press = (name: string) => dialog.getByRole("button", { name, exact: true }).click();
+  await page.getByRole("button", { name: "Create a join token" }).click();
+  await dialog.getByLabel("Role").selectOption("master");
+  await press("Create");
+  expect(await dialog.getByLabel("Run this command").inputValue()).toBe("sudo mesolite join TOKEN");
+  await press("Done");
+  await page.getByRole("button", { name: "Add a user" }).click();
+  await dialog.getByLabel("User name").fill("ann");
+  await dialog.getByLabel("Role").selectOption("deployer");
+  await dialog.getByLabel("Groups").fill("/shop, /blog");
+  const problems = [...(await checkAppearance(page, "managed-cluster-user", dialog))];
+  await press("Add");
+  expect(await dialog.getByLabel("Password").inputValue()).toBe("PASSWORD");
+  await press("Done");
+  await row("Backups", "Scheduled").getByRole("link", { name: "Download" }).waitFor();
+  await page.evaluate(() => window.scrollTo(0, 0));
+  problems.push(...(await checkAppearance(page, "managed-cluster", row("Users", "ann"))));
+
+  await page.getByRole("button", { name: "Revoke f3a9c1" }).click();
+  await press("Revoke");
+  await page.getByText("There is no valid join token").waitFor();
+  await page.getByRole("button", { name: "Remove ann" }).click();
+  await press("Remove");
+  await row("Users", "ann").waitFor({ state: "hidden" });
+  expect(api.writes).toEqual([
+    'POST /join-tokens {"role":"master","lifetimeSeconds":86400}',
+    'POST /users {"name":"ann","role":"deployer","groups":["/shop","/blog"]}',
+    "DELETE /join-tokens/f3a9c1",
+    "DELETE /users/ann",
+  ]);
+
+  api.role = "viewer";
+  await page.getByRole("button", { name: "中文" }).click();
+  await row("机器", "cedar").getByText("无响应").waitFor();
+  problems.push(...(await checkAppearance(page, "managed-cluster-viewer", row("机器", "cedar"))));
+  expect(await page.getByRole("table").count()).toBe(1);
+  expect([...problems, ...errors]).toEqual([]);
+});
