@@ -1,4 +1,5 @@
 import { createInterface } from "node:readline/promises";
+import { setImmediate } from "node:timers/promises";
 
 export function isInteractive(): boolean {
   return process.stdin.isTTY && process.stderr.isTTY;
@@ -10,5 +11,6 @@ export async function ask(question: string): Promise<string> {
   const closed = new Promise<string>((resolve) => terminal.once("close", () => resolve("")));
   const answer = await Promise.race([terminal.question(question).catch(() => ""), closed]);
   terminal.close();
+  await setImmediate(); // Node stops reading on the next tick, which would also stop a prompt that had started by then.
   return answer.trim();
 }
