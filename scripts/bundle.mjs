@@ -29,7 +29,11 @@ const { output } = await build.write({
     chunk.isDynamicEntry && chunk.name !== "src" ? "[name].js" : `${largestPackage(chunk.moduleIds)}.js`,
   // Every program loads these small modules. One file for all of them shortens each start.
   codeSplitting: {
-    groups: [{ name: "base", test: /packages\/base\/src\/(flags\/|(assert|bytes|duration|one-line|result|span-text)\.ts)/ }],
+    groups: [
+      { name: "base", test: /packages\/base\/src\/(flags\/|(assert|bytes|duration|one-line|result|span-text)\.ts)/ },
+      // The group also takes the modules that this one imports: the contexts file, output and error reporting.
+      { name: "cli-base", test: /packages\/cli\/src\/contexts\/select-context\.ts/ },
+    ],
   },
   comments: false,
 });

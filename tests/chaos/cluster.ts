@@ -148,7 +148,12 @@ function member({ role, host, directory, run, command }: MemberParts): Member & 
   const start = (): void => {
     const [program = "", ...words] = host.prefix;
     const log = openSync(`${directory}/log`, "a");
-    const env = { PATH: process.env["PATH"], HOME: process.env["HOME"], CHAOS_RUN: run };
+    const env = {
+      PATH: process.env["PATH"],
+      HOME: process.env["HOME"],
+      XDG_CONFIG_HOME: process.env["XDG_CONFIG_HOME"],
+      CHAOS_RUN: run,
+    };
     const started = spawn(program, [...words, ...command], { stdio: ["ignore", log, log], env, cwd: directory });
     closeSync(log);
     child = started;

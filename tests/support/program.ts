@@ -5,6 +5,9 @@ import { eventually } from "./eventually.ts";
 
 export const repository = join(import.meta.dirname, "../..");
 
+/** Keeps commands away from the developer's contexts. vitest.config.ts sets the variable to a temporary directory. */
+const ownContexts = { XDG_CONFIG_HOME: process.env["XDG_CONFIG_HOME"] };
+
 /** A process that a test started, with its output so far. */
 export interface Program {
   readonly child: ChildProcess;
@@ -31,7 +34,7 @@ export function start(program: string, args: readonly string[], options: Options
   const without = options.withServiceDiscovery ? {} : { MESOLITE_NO_DNS: "1", MESOLITE_NO_PROXY: "1" };
   const child = spawn(file, args, {
     cwd: options.cwd ?? repository,
-    env: { PATH: process.env["PATH"], HOME: process.env["HOME"], ...without, ...options.env },
+    env: { PATH: process.env["PATH"], HOME: process.env["HOME"], ...ownContexts, ...without, ...options.env },
     stdio: ["ignore", "pipe", "pipe"],
   });
   let text = "";

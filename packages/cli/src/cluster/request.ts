@@ -2,9 +2,12 @@
  * Creates the API clients that the commands use, and converts client errors into messages that tell the user which option to
  * correct.
  */
+import { existsSync } from "node:fs";
 import { oneLine } from "@mesolite/base";
 import { AgentClient, ClientError, codeOfResponse, MarathonClient, MasterClient } from "@mesolite/client";
 import { nodeTransport } from "@mesolite/client/node";
+import { layoutOf } from "@mesolite/member-server/layout";
+import { machineDirOf } from "../contexts/machine-context.ts";
 import { CommandError } from "../report.ts";
 import { problemText } from "./error-text.ts";
 import { contextOfUrl, serverGroupOf } from "./server-group.ts";
@@ -113,7 +116,14 @@ export function accessErrorText({ code, service, url, status, body, message }: C
   if (code !== "unreachable" && code !== "timeout") return status === 0 ? message : undefined;
   const origin = url.replace(/^(\w+:\/\/[^/]+).*/s, "$1");
   const isLocal = /\/\/(127\.0\.0\.1|localhost)[:/]/.test(`${origin}/`);
-  return `No response from ${origin}. ${setAddress}${isLocal ? ', or start a local cluster with "mesolite up"' : ""}`;
+  return `No response from ${origin}. ${setAddress}${isLocal ? localAdvice() : ""}`;
+}
+
+/** A user other than root cannot read the context of a machine, so the command has used the default addresses. */
+function localAdvice(): string {
+  return existsSync(layoutOf(machineDirOf()).ca)
+    ? '. For the cluster of this machine, use sudo, or run "mesolite login URL"'
+    : ', or start a local cluster with "mesolite up"';
 }
 
 /** The message for a 401 response that rejects a token. Undefined for any other 401. @param where must not contain credentials */

@@ -67,3 +67,15 @@ Authentication was not checked on agent f: /flags could not be read.
     hasRisks: true,
   });
 });
+
+test("reports the risks of servers that have no flags, and names them in the summary only if there are none", () => {
+  const checked = ["ZooKeeper (over TLS)"];
+  const risks = [{ risk: "connect to port 2181 without TLS", remedy: "close it" }];
+  const open = diagnose([], [], { servers: [{ name: "ZooKeeper on a", risks }], checked });
+  expect(open.hasRisks).toBe(true);
+  expect(open.text).toContain("ZooKeeper on a\n  connect to port 2181 without TLS  close it\n");
+  expect(diagnose([], [], { servers: [{ name: "ZooKeeper on a", risks: [] }], checked })).toEqual({
+    hasRisks: false,
+    text: "Authentication is enabled on: 0 agents, ZooKeeper (over TLS).\n",
+  });
+});

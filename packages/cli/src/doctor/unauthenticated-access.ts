@@ -66,12 +66,13 @@ export function diagnose(
     const open = key.split("\n").filter((line) => line.startsWith("  "));
     if (open.length > 0) lines.push(headOf(names), ...open, "");
   }
+  const advice = lines.length > 0 ? howText : "";
   for (const { name, risks } of servers)
     if (risks.length > 0) lines.push(name, ...aligned(risks.map(({ risk, remedy }) => [remedy, risk])), "");
   const hasRisks = lines.length > 0;
   const responding = daemons.filter(({ kind, flags }) => flags !== undefined && !serviceNamed(kind).security.openPort);
   const text = hasRisks
-    ? `An unauthenticated client that can reach these daemons can do the following:\n\n${lines.join("\n")}\n${howText}${unknown && "\n"}`
+    ? `An unauthenticated client that can reach these daemons can do the following:\n\n${lines.join("\n")}\n${advice}${unknown && "\n"}`
     : `Authentication is enabled on: ${[countOf(responding), ...checked].join(", ")}.\n`;
   return { text: text + unknown, hasRisks };
 }

@@ -47,8 +47,8 @@ export async function readHidden(
   terminal: ReadStream,
   cancelled = "Cancelled. The secret was not set.",
 ): Promise<Buffer> {
-  writeErr(prompt);
   terminal.setRawMode(true);
+  writeErr(prompt);
   terminal.setEncoding("utf8");
   let typed: string[] = [];
   try {
