@@ -10,7 +10,7 @@ import { startCluster } from "../ui/cluster.ts";
 test("login prompts for a user name and a hidden password, and later commands need no options", async () => {
   await using cluster = await startCluster(["--marathon.http_credentials=ann:s3cret"]);
   const config = scratchDir("login");
-  onTestFinished(() => config[Symbol.dispose]());
+  onTestFinished(() => config.remove());
   const env = { XDG_CONFIG_HOME: config.path };
   const line = `'${join(repository, "bin/mesolite")}' login ${cluster.marathonUrl} --name dev`;
   const terminal = spawn("script", ["-qec", line, "/dev/null"], { env: { PATH: process.env["PATH"], ...env } });

@@ -6,7 +6,8 @@ import { useServerGroup } from "./server-group.ts";
 
 afterEach(() => vi.restoreAllMocks());
 
-const refusing = "http://127.0.0.1:1";
+/** Server groups outlive a test, so this is not port 1, which other tests use as a single address. */
+const refusing = "http://127.0.0.1:2";
 
 /** Starts a server that responds with `status()`, or never if that is undefined. */
 async function server(status: () => number | undefined, location?: () => string) {

@@ -78,7 +78,7 @@ async function mockCluster(signer: KeyPair = ca) {
     if (authorization !== undefined) mock.passwords.push(authorization);
     if (url === "/v2/cluster/ca") return void response.end(ca.certificate);
     if (authorization !== password) return void response.writeHead(401).end();
-    const addresses = { clusterId: "id", name: "prod", cluster: [], marathon: mock.members, master: ["https://127.0.0.1:1"] };
+    const addresses = { clusterId: "id", name: "prod", cluster: [], marathon: mock.members, master: ["https://127.0.0.1:2"] };
     response.end(JSON.stringify({ ...addresses, principal: "ann", role: "admin", apps: [{ id: mock.url }] }));
   };
   const server = createServer({ cert, key }, handler).listen(0, "127.0.0.1");
@@ -161,10 +161,10 @@ test("login rejects a wrong password, and saves only the certificates of --ca-fi
 test("login works for a cluster without a cluster API or authentication", async () => {
   const url = await serve((request, response) => {
     response.statusCode = request.url === "/v2/info" ? 200 : 404;
-    response.end(JSON.stringify({ version: "1.11", marathon_config: { mesos_leader_ui_url: "http://127.0.0.1:1/" } }));
+    response.end(JSON.stringify({ version: "1.11", marathon_config: { mesos_leader_ui_url: "http://127.0.0.1:2/" } }));
   });
   await run("login", `${url}/ui/#/apps`, "--name", "dev");
-  expect(await run("addresses")).toBe(`${url} http://127.0.0.1:1`);
+  expect(await run("addresses")).toBe(`${url} http://127.0.0.1:2`);
   await expect(logIn("s3cret", url, "--master", "10.0.0.1:5050")).rejects.toThrow("without encryption");
   await expect(run("login", await serve((_, response) => void response.writeHead(404).end()))).rejects.toThrow("not a Marathon");
 });
@@ -232,7 +232,7 @@ test.each(['{"contexts": {"a": {"secret": "s3cret', "[]", '{"contexts": {"a": {"
     save("prod", prod);
     const path = contextFilePath() ?? "";
     writeFileSync(path, text);
-    for (const args of [["addresses"], ["context", "use", "local"], ["login", "https://127.0.0.1:1"]]) {
+    for (const args of [["addresses"], ["context", "use", "local"], ["login", "https://127.0.0.1:2"]]) {
       await expect(run(...args)).rejects.toThrow(`${path} is invalid`);
       expect(output).not.toContain("s3cret");
     }
