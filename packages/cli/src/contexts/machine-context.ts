@@ -12,7 +12,7 @@ export function machineDirOf(typed?: string): string {
 }
 
 /** The directory has no context that this user can read. */
-export class NoMachineContextError extends CommandError {}
+class NoMachineContextError extends CommandError {}
 
 /** @throws CommandError */
 export function readMachineContext(dir: string): Context {
