@@ -1,11 +1,12 @@
 import { readFile, stat } from "node:fs/promises";
-import { createInterface } from "node:readline/promises";
 import { buffer } from "node:stream/consumers";
 import type { RestoreReport } from "@mesolite/api";
 import { ClientError, clusterApiPath, type ClusterClient } from "@mesolite/client";
 import { decodeArchive, maxArchiveBytes } from "@mesolite/member-server";
 import { CommandError } from "../report.ts";
+import { isInteractive } from "../terminal/ask.ts";
 import { columns } from "../terminal/columns.ts";
+import { confirm } from "../terminal/confirm.ts";
 import { print } from "../terminal/print.ts";
 import { timeText } from "./backup.ts";
 
@@ -24,7 +25,8 @@ export async function restore(client: ClusterClient, file: string | undefined, o
   const preview = await send(true);
   await print(previewText(preview));
   if (options.dryRun || preview.changes.length === 0) return;
-  if (!options.yes) await confirm();
+  if (!options.yes && !isInteractive()) throw new CommandError("Nothing was changed. To restore without a terminal, add --yes");
+  await confirm("Restore this backup?", "Nothing was changed.", options);
   const { previousState } = await send(false).catch((error: unknown) => {
     if (!(error instanceof ClientError) || error.status !== 0 || error.isUnsent) throw error;
     throw new CommandError(`${error.message}. The restore may be incomplete. Run the command again to check and to finish it`);
@@ -58,13 +60,4 @@ function previewText({ createdAtMs, changes, notes }: RestoreReport): string {
       ? `The cluster already matches ${backup}. There is nothing to restore.\n`
       : `Restoring ${backup} makes these changes:\n${columns(rows)}`;
   return summary + notes.map((note) => `${note}.\n`).join("");
-}
-
-async function confirm(): Promise<void> {
-  if (!process.stdin.isTTY) throw new CommandError("Nothing was changed. To restore without a terminal, add --yes");
-  const terminal = createInterface({ input: process.stdin, output: process.stderr });
-  const closed = new Promise<string>((resolve) => terminal.once("close", () => resolve("")));
-  const reply = await Promise.race([terminal.question("Restore this backup? [y/N] ").catch(() => ""), closed]);
-  terminal.close();
-  if (!/^y(es)?$/i.test(reply.trim())) throw new CommandError("Cancelled. Nothing was changed");
 }
