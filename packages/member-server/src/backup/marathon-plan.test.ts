@@ -35,3 +35,7 @@ test("only unchanged apps and jobs that are not being deployed keep their curren
   expect(ids("endpoints/")).toEqual(ids("instances/"));
   expect([ids("retained-volumes/"), ids("job-runs/"), String(merged.get("job-marks/j"))]).toEqual([[], ["j/2"], '"new"']);
 });
+
+test("a volume deletion in the backup is not repeated", async () => {
+  expect((await withCurrentTasks(storeOf({}), storeOf({ "volume-deletions/db-1": {} }))).size).toBe(0);
+});

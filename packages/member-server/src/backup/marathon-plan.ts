@@ -63,7 +63,10 @@ export async function withCurrentTasks(current: Contents, backup: Contents): Pro
   }
   const result = new Map<string, Uint8Array>();
   const replaced = await taskKeys(backup, unchanged);
-  await forEachPaced(backup, ([key, value]) => void (replaced.has(key) || result.set(key, value)));
+  await forEachPaced(backup, ([key, value]) => {
+    // A volume deletion in the backup may have been cancelled by an earlier restore. Marathon keeps those that are still pending.
+    if (!replaced.has(key) && !key.startsWith(storeKeys.volumeDeletion(""))) result.set(key, value);
+  });
   await forEachPaced(await taskKeys(current, unchanged), (key) => {
     const value = current.get(key);
     if (value) result.set(key, value);
