@@ -1,10 +1,13 @@
+import { once } from "node:events";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
 import { PassThrough } from "node:stream";
 import { text } from "node:stream/consumers";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import type { Task } from "../cluster/task.ts";
 import type { LogFile } from "./log-file.ts";
 import { logOutput } from "./log-output.ts";
-import { printTail } from "./task-logs.ts";
+import { openTask, printTail } from "./task-logs.ts";
 
 test("the last lines of a growing file are those it had when its size was read", async () => {
   let content = "one\ntwo\nthree\n";
@@ -24,4 +27,19 @@ test("the last lines of a growing file are those it had when its size was read",
   expect(await printTail({ task: {} as Task, readings: [reading] }, 2, undefined)).toBe(true);
   to.end();
   expect(await text(to)).toBe("two\nthree\n");
+});
+
+test("a denied log is reported once, and the command fails", async () => {
+  const server = createServer((_, response) => response.writeHead(403).end("Principal 'vera' is not authorized"));
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  const stderr = vi.spyOn(process.stderr, "write").mockReturnValue(true);
+  onTestFinished(() => {
+    stderr.mockRestore();
+    process.exitCode = undefined;
+    server.close().closeAllConnections();
+  });
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  await printTail(openTask({ id: "task", app: "/web", agentId: "S0" } as Task, { master: url, marathon: url }), 10, undefined);
+  expect(stderr.mock.calls).toEqual([[expect.stringContaining("Principal 'vera' is not authorized")]]);
+  expect(process.exitCode).toBe(1);
 });
