@@ -35,6 +35,13 @@ export interface LogPage {
 
 export class LogProblem extends Error {
   override readonly name = "LogProblem";
+  /** Whether the caller lacks the permission to read the log. */
+  readonly isForbidden: boolean;
+
+  constructor(message: string | undefined, isForbidden = false) {
+    super(message);
+    this.isForbidden = isForbidden;
+  }
 }
 
 /**
@@ -54,15 +61,15 @@ export function logFile(task: Task, name: string, { master, marathon }: Partial<
 
   /** Tries each source in turn. The source that has the file is tried first for later requests. */
   const first = async <T>(request: (source: AgentClient) => Promise<T>): Promise<T | undefined> => {
-    const problems: string[] = [];
+    const problems: { readonly message: string; readonly isForbidden: boolean }[] = [];
     for (const source of sources) {
       const outcome = await attempt(request(source));
-      if (outcome.kind === "failed") problems.push(outcome.message);
+      if (outcome.kind === "failed") problems.push(outcome);
       if (outcome.kind !== "found") continue;
       sources = [source, ...sources.filter((other) => other !== source)];
       return outcome.value;
     }
-    if (problems.length === sources.length) throw new LogProblem(problems[0]);
+    if (problems.length === sources.length) throw new LogProblem(problems[0]?.message, problems[0]?.isForbidden);
     return undefined;
   };
   const page = (offset: number, length: number): Promise<Page | undefined> =>

@@ -1,7 +1,7 @@
 import { deletedText } from "@mesolite/base";
 import type { Addresses } from "../cluster/addresses.ts";
 import { shortId, type Task } from "../cluster/task.ts";
-import { type LogFile, logFile, type LogName, pageBytes, startOfLines } from "./log-file.ts";
+import { type LogFile, logFile, type LogName, LogProblem, pageBytes, startOfLines } from "./log-file.ts";
 import { type LogOutput, logOutput } from "./log-output.ts";
 import { note } from "./note.ts";
 
@@ -56,6 +56,10 @@ export async function printTail({ task, readings }: OpenedTask, tail: number, la
       if (!(error instanceof Error)) throw error;
       isSilent = false;
       note(`cannot read ${file.name} of ${shortId(task)}: ${error.message}`);
+      if (!(error instanceof LogProblem && error.isForbidden)) continue;
+      // The command continues, because the caller may have access to the logs of other tasks.
+      process.exitCode = 1;
+      break;
     }
   }
   return !isSilent;
