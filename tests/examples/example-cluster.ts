@@ -1,8 +1,8 @@
 import { randomBytes } from "node:crypto";
-import { existsSync, mkdirSync, readdirSync, rmdirSync } from "node:fs";
+import { existsSync, mkdirSync } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
-import { eventually } from "../support/eventually.ts";
+import { cgroupMount, removeCgroups } from "../support/cgroups.ts";
 import type { Program } from "../support/program.ts";
 import { scratchDir } from "../support/scratch.ts";
 import { installPackage } from "./installation.ts";
@@ -52,7 +52,6 @@ interface Addresses {
 /** Every machine has Node and the package below this prefix, in the layout of `npm install --global`. */
 const prefix = "/run/npm";
 const packageDirectory = `${prefix}/lib/node_modules/mesolite`;
-const cgroupMount = "/sys/fs/cgroup";
 
 /** Needs root and iproute2. The machines have no internet access, so fill the download cache first. */
 export async function openExampleCluster(example: string, options: ExampleClusterOptions = {}): Promise<ExampleCluster> {
@@ -187,23 +186,4 @@ async function outputOf(shell: Program, lines: string, timeoutMs = 60_000): Prom
   } finally {
     await shell.stop("SIGKILL");
   }
-}
-
-/** Removes the cgroups whose names start with `name` from every hierarchy. */
-async function removeCgroups(name: string): Promise<void> {
-  const remove = (path: string): void => {
-    for (const child of subdirectories(path)) remove(child);
-    rmdirSync(path);
-  };
-  // A cgroup stays busy for a moment after its last process was killed.
-  await eventually("the cluster's cgroups are removed", () => {
-    const roots = subdirectories(cgroupMount).flatMap(subdirectories);
-    for (const root of roots) if (root.includes(`/${name}-`)) remove(root);
-    return true;
-  });
-}
-
-function subdirectories(path: string): readonly string[] {
-  const entries = readdirSync(path, { withFileTypes: true });
-  return entries.filter((entry) => entry.isDirectory()).map(({ name }) => join(path, name));
 }

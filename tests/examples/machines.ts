@@ -19,6 +19,8 @@ export interface MachineSpec {
 export interface Machine {
   readonly name: string;
   readonly ip: string;
+  /** The machine's network alone, for a process that uses the files of the test's host. */
+  readonly host: Host;
   /** The value of HOME on the machine. */
   readonly home: string;
   /** Returns the path at which the test process can access a file of the machine. */
@@ -27,12 +29,16 @@ export interface Machine {
   start(lines: string, directory?: string): Program;
   /** Disconnects or reconnects the machine's network link. */
   setLink(up: boolean): void;
+  /** Simulates a power failure. The link goes down before the processes are killed, so no peer sees a connection close. */
+  powerOff(): Promise<void>;
 }
 
 export interface Machines {
   readonly all: readonly Machine[];
   /** Kills every process on the machines, and removes their namespaces. */
   remove(): Promise<void>;
+  /** Like `remove`, but does not wait for the processes. An `exit` handler can call it. */
+  abort(): void;
 }
 
 /**
@@ -42,7 +48,11 @@ export interface Machines {
 export async function addMachines(directory: string, specs: readonly MachineSpec[]): Promise<Machines> {
   const hosts = addHosts(specs.map(({ ip }) => ip));
   const remove = async (): Promise<void> => {
-    for (const host of hosts.all) await eventually(`the processes on ${host.ip} exit`, () => killProcesses(host) === 0, 60_000);
+    for (const host of hosts.all) await killAll(host);
+    hosts.remove();
+  };
+  const abort = (): void => {
+    for (const host of hosts.all) killProcesses(host);
     hosts.remove();
   };
   try {
@@ -50,7 +60,7 @@ export async function addMachines(directory: string, specs: readonly MachineSpec
     const all = await Promise.all(
       specs.map((spec, index) => boot(spec, hosts.all[index] as Host, join(directory, spec.name), names.join(""))),
     );
-    return { all, remove };
+    return { all, remove, abort };
   } catch (error) {
     await remove();
     throw error;
@@ -89,6 +99,7 @@ async function boot(spec: MachineSpec, host: Host, root: string, names: string):
   return {
     name: spec.name,
     ip: spec.ip,
+    host,
     home,
     pathOf: (path) => `/proc/${holder.pid}/root${path}`,
     start: (lines, directory = home) =>
@@ -97,7 +108,15 @@ async function boot(spec: MachineSpec, host: Host, root: string, names: string):
         withServiceDiscovery: true,
       }),
     setLink: (up) => host.setLink(up),
+    powerOff: async () => {
+      host.setLink(false);
+      await killAll(host);
+    },
   };
+}
+
+async function killAll(host: Host): Promise<void> {
+  await eventually(`the processes on ${host.ip} exit`, () => killProcesses(host) === 0, 60_000);
 }
 
 /** Kills the processes in the host's network namespace, and returns their number. */
