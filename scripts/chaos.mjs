@@ -3,6 +3,7 @@
 //
 //   npm run chaos -- --minutes 10 --seed 7
 //
+// --managed tests a cluster that `mesolite init` and `mesolite join` make from the packed build.
 // A failed run keeps its history and logs; --keep DIR always keeps them. --list prints the test file instead of running it.
 import { spawnSync } from "node:child_process";
 import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
@@ -12,7 +13,7 @@ import { parseArgs } from "node:util";
 import { checkNode, ensureBuilt, ensureInstalled, root } from "./prepare.mjs";
 
 checkNode();
-const { minutes, seed, keep, list } = settings();
+const { minutes, seed, managed, keep, list } = settings();
 ensureInstalled();
 ensureBuilt();
 
@@ -36,6 +37,7 @@ const env = {
   CHAOS_MINUTES: String(minutes),
   CHAOS_SEED: String(seed),
   CHAOS_REPORT: report,
+  ...(managed ? { CHAOS_MANAGED: "1" } : {}),
   ...(keep === undefined ? {} : { CHAOS_KEEP: keep }),
 };
 const result = vitest("run", { env });
@@ -45,11 +47,12 @@ console.log(text ?? "chaos: the run produced no report; see the output above");
 process.exit(text === undefined ? 1 : (result.status ?? 1));
 
 function settings() {
-  const usage = "usage: npm run chaos -- [--minutes 10] [--seed 1] [--keep DIR] [--list]";
+  const usage = "usage: npm run chaos -- [--minutes 10] [--seed 1] [--managed] [--keep DIR] [--list]";
   try {
     const options = {
       minutes: { type: "string" },
       seed: { type: "string" },
+      managed: { type: "boolean" },
       keep: { type: "string" },
       list: { type: "boolean" },
     };
@@ -57,6 +60,7 @@ function settings() {
     const parsed = {
       minutes: Number(values.minutes ?? 10),
       seed: Number(values.seed ?? Math.floor(Math.random() * 1e6)),
+      managed: values.managed === true,
       keep: values.keep,
       list: values.list === true,
     };

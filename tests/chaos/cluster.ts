@@ -6,7 +6,7 @@ import { repository } from "../support/program.ts";
 import { addHosts, type Host, type Hosts } from "../tutorial/hosts.ts";
 import type { Role } from "./history.ts";
 
-export const sessionMs = 4_000;
+const sessionMs = 4_000;
 const network = "192.168.145";
 const countOf: Readonly<Record<Role, number>> = { zookeeper: 3, master: 3, marathon: 3, agent: 2 };
 const firstAddress: Readonly<Record<Role, number>> = { zookeeper: 11, master: 21, marathon: 31, agent: 41 };
@@ -19,15 +19,30 @@ export interface Member {
   start(): void;
   signal(signal: NodeJS.Signals): void;
   setLink(up: boolean): void;
-  /** A report for each unexpected exit. */
-  readonly unexpectedExits: readonly string[];
+}
+
+/** The settings that the load needs for a cluster with TLS and authentication. */
+export interface LoadAccess {
+  readonly caFile: string;
+  readonly credential: { readonly principal: string; readonly secret: string };
+  /** `USER:PASSWORD` */
+  readonly zookeeperLogin: string;
 }
 
 export interface ChaosCluster {
   readonly members: readonly Member[];
   readonly loadHost: Host;
   readonly directory: string;
+  /** The daemons' ZooKeeper session timeout. */
+  readonly sessionMs: number;
+  /** Whether each host runs all roles, so that a partition also disconnects a ZooKeeper server. */
+  readonly sharesHosts: boolean;
   addresses(role: Role): string[];
+  start(): Promise<LoadAccess | undefined>;
+  /** Returns a report for each unexpected exit of a daemon. */
+  unexpectedExits(): Promise<readonly string[]>;
+  /** Returns the paths of the daemons' logs, by the file name under which each is kept. */
+  logFiles(): ReadonlyMap<string, string>;
   /** Kills every process that the cluster started and removes the hosts. The caller must kill the tasks. */
   remove(): Promise<void>;
   /** Removes the hosts, even if processes still run on them. */
@@ -62,7 +77,22 @@ export function addCluster(directory: string, run: string): ChaosCluster {
     await Promise.all(members.map((one) => one.end()));
     hosts.remove();
   };
-  return { members, loadHost, directory, addresses, remove, removeHosts: () => hosts.remove() };
+  return {
+    members,
+    loadHost,
+    directory,
+    sessionMs,
+    sharesHosts: false,
+    addresses,
+    start: async () => {
+      for (const one of members) one.start();
+      return undefined;
+    },
+    unexpectedExits: async () => members.flatMap((one) => one.unexpectedExits),
+    logFiles: () => new Map(all.map(({ role, index }) => [`${role}-${index + 1}.log`, `${directory}/${role}-${index + 1}/log`])),
+    remove,
+    removeHosts: () => hosts.remove(),
+  };
 }
 
 interface CommandParts {
@@ -140,7 +170,12 @@ interface MemberParts {
   readonly command: readonly string[];
 }
 
-function member({ role, host, directory, run, command }: MemberParts): Member & { end(): Promise<void> } {
+interface ProcessMember extends Member {
+  readonly unexpectedExits: readonly string[];
+  end(): Promise<void>;
+}
+
+function member({ role, host, directory, run, command }: MemberParts): ProcessMember {
   let child: ChildProcess | undefined;
   // On a busy machine a killed process may exit only after its successor has started.
   const killed = new WeakSet<ChildProcess>();

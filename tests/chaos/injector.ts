@@ -1,8 +1,8 @@
 // Injects the faults of a plan into a cluster, and restarts killed processes as a supervisor would.
 import { setTimeout as sleep } from "node:timers/promises";
-import { type ChaosCluster, type Member, sessionMs } from "./cluster.ts";
+import type { ChaosCluster, Member } from "./cluster.ts";
 import { faultPlan, type PlannedFault } from "./fault-plan.ts";
-import { type ChaosEvent, eventsOf, type Group } from "./history.ts";
+import { type ChaosEvent, eventsOf, type Role } from "./history.ts";
 
 export interface InjectorParts {
   readonly cluster: ChaosCluster;
@@ -18,33 +18,43 @@ const recoveryMs = 2_000;
 /** Resolves when the time is up and every fault has been healed. */
 export async function injectFaults(parts: InjectorParts): Promise<void> {
   const active = new Map<string, Promise<void>>();
-  const plan = faultPlan(parts.seed, sessionMs);
+  const plan = faultPlan(parts.seed, parts.cluster.sessionMs);
   for (;;) {
     const { value: planned } = plan.next();
     await sleep(planned.afterMs);
-    while (active.has(planned.role) || active.size >= maxConcurrentFaults) await Promise.race(active.values());
+    const isAlone = affectsAllRoles(parts.cluster, planned);
+    while (active.has(planned.role) || active.size >= (isAlone ? 1 : maxConcurrentFaults)) await Promise.race(active.values());
     if (Date.now() >= parts.untilMs) break;
     const done = injectFault(parts, planned).finally(() => active.delete(planned.role));
     active.set(planned.role, done);
+    if (isAlone) await done;
   }
   await Promise.all(active.values());
 }
 
+/** Such a fault runs alone, because a second one could affect the same role on another host. */
+function affectsAllRoles({ sharesHosts }: ChaosCluster, { fault }: PlannedFault): boolean {
+  return sharesHosts && fault === "cut";
+}
+
 async function injectFault({ cluster, history }: InjectorParts, planned: PlannedFault): Promise<void> {
   const { role, fault } = planned;
-  const leader = role === "master" || role === "marathon" ? leaderOf(history, role) : undefined;
+  const leader = leaderOf(history, role);
   const all = cluster.members.filter((one) => one.role === role);
   const member = all.find(({ address }) => address === leader) ?? all[planned.pick % all.length];
   if (!member) return;
-  const { address: host } = member;
+  const ipOf = ({ address }: Member): string | undefined => address.split(":")[0];
+  const affected = affectsAllRoles(cluster, planned) ? cluster.members.filter((one) => ipOf(one) === ipOf(member)) : [member];
+  const leaders = affected.filter((one) => one.address === leaderOf(history, one.role));
   const sinceMs = Date.now();
-  history.push({ kind: "fault", role, fault, host, led: host === leader, atMs: sinceMs });
+  for (const one of affected)
+    history.push({ kind: "fault", role: one.role, fault, host: one.address, led: leaders.includes(one), atMs: sinceMs });
   begin(member, fault);
   await sleep(planned.durationMs);
   finish(member, fault);
-  await waitForRecovery(history, member);
-  if (host === leader) await waitForFailover(history, member, sinceMs);
-  history.push({ kind: "healed", role, host, atMs: Date.now() });
+  await Promise.all(affected.map((one) => waitForRecovery(history, one)));
+  await Promise.all(leaders.map((one) => waitForFailover(history, one, sinceMs)));
+  for (const one of affected) history.push({ kind: "healed", role: one.role, host: one.address, atMs: Date.now() });
 }
 
 function begin(member: Member, fault: PlannedFault["fault"]): void {
@@ -79,8 +89,8 @@ async function waitForFailover(history: readonly ChaosEvent[], { role, address }
   while (!serves() && Date.now() < sinceMs + 30_000) await sleep(250);
 }
 
-/** Returns the elected leader, but only if it is already serving requests. */
-function leaderOf(history: readonly ChaosEvent[], group: Group): string | undefined {
+/** Returns the elected leader, but only if it is already serving requests. Agents and ZooKeeper servers have none. */
+function leaderOf(history: readonly ChaosEvent[], group: Role): string | undefined {
   const elected = eventsOf(history, "leader").findLast((event) => event.group === group)?.host;
   const serving = eventsOf(history, "serves").findLast((event) => event.group === group)?.host;
   return elected === serving ? elected : undefined;

@@ -1,7 +1,8 @@
 // A batch framework. It runs short tasks, each of which writes a marker file when its work is done.
-import { ZkMembership, ZkSessions } from "../../packages/coordination/dist/index.js";
+import { ZkMembership } from "../../packages/coordination/dist/index.js";
 import { masterLocator } from "../../packages/net/dist/index.js";
 import { Scheduler, task } from "../../packages/sdk/dist/index.js";
+import { openSessions } from "./load-access.mjs";
 
 const final = /^TASK_(FINISHED|FAILED|KILLED|ERROR|LOST|DROPPED|GONE|UNKNOWN)$/;
 const maxPending = 8;
@@ -10,8 +11,8 @@ const reconcileEveryMs = 4_000;
 const reconcileAfterMs = 10_000;
 
 export async function runBatch({ settings, emit, isCalm, newId }) {
-  const { zookeepers, sessionMs, worked, run } = settings;
-  const sessions = new ZkSessions({ address: `zk://${zookeepers.join(",")}/mesos`, sessionTimeoutMs: sessionMs, log: () => {} });
+  const { access, worked, run } = settings;
+  const sessions = openSessions(settings, "/mesos");
   const locator = masterLocator("zk://masters", { readFile: () => "", watchOf: () => new ZkMembership({ sessions }) });
   const pending = new Map();
   let nextLaunchMs = 0;
@@ -40,6 +41,7 @@ export async function runBatch({ settings, emit, isCalm, newId }) {
 
   const scheduler = new Scheduler({
     master: locator.value,
+    credential: access?.credential,
     framework: { name: "batch", user: "root", failoverTimeoutMs: 3_600_000, checkpoint: true },
     onOffers: (offers) => offers.forEach(launch),
     onUpdate: ({ task_id, state }) => {

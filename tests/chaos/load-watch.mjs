@@ -2,7 +2,8 @@
 // ZooKeeper servers for their status.
 import { connect } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
-import { ZkSessions } from "../../packages/coordination/dist/index.js";
+import { connect as connectTls } from "node:tls";
+import { leaderOf, openSessions, request } from "./load-access.mjs";
 
 const groups = {
   master: { election: "/mesos", writes: "/mesos/registry/writes", candidate: /^json\.info_(\d+)$/ },
@@ -11,23 +12,23 @@ const groups = {
 const pollIntervalMs = 200;
 
 export function watchLeaders({ settings, emit }) {
-  const { zookeepers, masters, marathons, sessionMs } = settings;
-  const sessions = new ZkSessions({ address: `zk://${zookeepers.join(",")}/`, sessionTimeoutMs: sessionMs, log: () => {} });
+  const { zookeepers, masters, marathons, access } = settings;
+  const sessions = openSessions(settings, "/");
   for (const [group, nodes] of Object.entries(groups)) void watchGroup({ group, nodes, sessions, emit });
   const report = changeReporter(emit);
   for (const host of masters)
     void probe(
-      () => leads(`http://${host}/slaves`),
+      () => leads(settings, `${host}/slaves`),
       () => report("master", host),
     );
   for (const host of marathons) {
-    const isOwn = (response) => response.headers.get("x-marathon-leader") === `http://${host}`;
+    const isOwn = (response) => leaderOf(response) === `http://${host}`;
     void probe(
-      () => leads(`http://${host}/v2/leader`, isOwn),
+      () => leads(settings, `${host}/v2/leader`, isOwn),
       () => report("marathon", host),
     );
   }
-  for (const host of zookeepers) void watchServer(host, emit);
+  for (const host of zookeepers) void watchServer(host, access ? connectTls : connect, emit);
 }
 
 async function watchGroup({ group, nodes, sessions, emit }) {
@@ -80,25 +81,25 @@ async function probe(check, onSuccess) {
   }
 }
 
-async function leads(url, isOwn = () => true) {
-  const response = await fetch(url, { redirect: "manual", signal: AbortSignal.timeout(700) });
+async function leads(settings, target, isOwn = () => true) {
+  const response = await request(settings, target, { redirect: "manual", signal: AbortSignal.timeout(700) });
   await response.text();
   return response.status === 200 && isOwn(response);
 }
 
-async function watchServer(address, emit) {
+async function watchServer(address, open, emit) {
   const [host, port] = address.split(":");
   for (;;) {
-    const mode = await modeOf(host, Number(port));
+    const mode = await modeOf(open, host, Number(port));
     if (mode) emit({ kind: "zookeeper", host: address, mode, atMs: Date.now() });
     await sleep(1_000);
   }
 }
 
-function modeOf(host, port) {
+function modeOf(open, host, port) {
   return new Promise((resolve) => {
     let reply = "";
-    const socket = connect(port, host, () => socket.write("srvr"));
+    const socket = open(port, host, () => socket.write("srvr"));
     socket.setTimeout(1_000, () => socket.destroy());
     socket.on("data", (chunk) => (reply += chunk));
     socket.on("error", () => {});

@@ -3,6 +3,7 @@
 import { randomUUID } from "node:crypto";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
+import { leaderOf, request } from "./load-access.mjs";
 import { runBatch } from "./load-batch.mjs";
 import { watchLeaders } from "./load-watch.mjs";
 
@@ -20,14 +21,14 @@ const pause = (fromMs, toMs) => sleep(fromMs + Math.random() * (toMs - fromMs));
 /** Sends one write to a random Marathon instance. */
 async function write(method, app, value, body) {
   const startedMs = Date.now();
-  const url = `http://${pick(marathons)}/v2/apps${app}?force=true`;
+  const target = `${pick(marathons)}/v2/apps${app}?force=true`;
   let outcome = "unknown";
   let leader;
   try {
     const init = { method, body: JSON.stringify(body), headers: { "Content-Type": "application/json" } };
-    const response = await fetch(url, { ...init, signal: AbortSignal.timeout(8_000) });
+    const response = await request(settings, target, { ...init, signal: AbortSignal.timeout(8_000) });
     await response.text();
-    leader = response.headers.get("x-marathon-leader") ?? undefined;
+    leader = leaderOf(response);
     if (response.ok) outcome = "done";
     else if (response.status < 500) outcome = "refused";
   } catch (error) {
@@ -80,18 +81,18 @@ async function createAndDelete(app) {
   }
 }
 
-const json = async (url) => {
-  const response = await fetch(url, { signal: AbortSignal.timeout(4_000) });
-  if (!response.ok) throw new Error(`${url}: ${response.status}`);
+const json = async (target) => {
+  const response = await request(settings, target, { signal: AbortSignal.timeout(4_000) });
+  if (!response.ok) throw new Error(`${target}: ${response.status}`);
   return response.json();
 };
 
 async function reportStatus(batch) {
   const marathon = pick(marathons);
   try {
-    const { apps } = await json(`http://${marathon}/v2/apps?embed=apps.tasks`);
-    const deployments = await json(`http://${marathon}/v2/deployments`);
-    const { slaves } = await json(`http://${pick(masters)}/slaves`);
+    const { apps } = await json(`${marathon}/v2/apps?embed=apps.tasks`);
+    const deployments = await json(`${marathon}/v2/deployments`);
+    const { slaves } = await json(`${pick(masters)}/slaves`);
     emit({
       kind: "status",
       apps: apps.map(({ id, instances, tasksRunning, labels, tasks }) => ({

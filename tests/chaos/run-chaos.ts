@@ -1,19 +1,22 @@
 // One chaos run: starts a cluster and its load, injects faults, waits for quiescence and returns the history.
 import { type ChildProcess, spawn } from "node:child_process";
 import { randomBytes } from "node:crypto";
-import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { copyFileSync, existsSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 import { eventually } from "../support/eventually.ts";
 import { repository } from "../support/program.ts";
 import { scratchDir } from "../support/scratch.ts";
-import { addCluster, type ChaosCluster, sessionMs } from "./cluster.ts";
+import { addCluster, type ChaosCluster, type LoadAccess } from "./cluster.ts";
 import { type ChaosEvent, eventsOf, type Status, steadyApps } from "./history.ts";
 import { injectFaults } from "./injector.ts";
+import { addManagedCluster } from "./managed-cluster.ts";
 import { killLeftovers, runningTasks } from "./processes.ts";
 
 export interface ChaosOptions {
   readonly seed: number;
+  /** Whether the cluster is made with `mesolite init` and `mesolite join`. */
+  readonly isManaged: boolean;
   /** How long faults are injected. */
   readonly faultsMs: number;
   /** How long the cluster may take to settle afterwards. */
@@ -30,6 +33,7 @@ export interface ChaosRun {
   /** Reports of daemons that exited unexpectedly. */
   readonly unexpectedExits: readonly string[];
   readonly settledMs: number | undefined;
+  readonly sessionMs: number;
 }
 
 export async function runChaos(options: ChaosOptions): Promise<ChaosRun> {
@@ -46,10 +50,10 @@ export async function runChaos(options: ChaosOptions): Promise<ChaosRun> {
   const history: ChaosEvent[] = [];
   try {
     mkdirSync(`${scratch.path}/worked`);
-    cluster = addCluster(scratch.path, run);
+    cluster = options.isManaged ? await addManagedCluster(scratch.path, run) : addCluster(scratch.path, run);
     return await execute(options, cluster, run, history, (child) => (load = child));
   } finally {
-    keepFiles(options.keep, scratch.path, history);
+    keepFiles(options.keep, cluster, history);
     load?.kill("SIGKILL");
     await cluster?.remove();
     while (killLeftovers(run) > 0) await sleep(50);
@@ -67,8 +71,7 @@ async function execute(
 ): Promise<ChaosRun> {
   const { log } = options;
   const beganMs = Date.now();
-  for (const member of cluster.members) member.start();
-  const load = startLoad(options, cluster, run);
+  const load = startLoad(options, cluster, run, await cluster.start());
   onLoad(load);
   let ready = false;
   createInterface({ input: load.stdout ?? process.stdin }).on("line", (line) => {
@@ -88,14 +91,14 @@ async function execute(
     const calmFromMs = Date.now();
     log("calm");
     load.stdin?.write("calm\n");
-    const settled = await eventually("settled", () => isSettled(history, calmFromMs), options.settleTimeoutMs).then(
+    const settled = await eventually("settled", () => isSettled(cluster, history, calmFromMs), options.settleTimeoutMs).then(
       () => true,
       () => false,
     );
     if (load.exitCode !== null) throw new Error(`the load generator exited unexpectedly with ${load.exitCode}`);
     for (const taskId of readdirSync(`${cluster.directory}/worked`)) history.push({ kind: "worked", taskId });
-    const unexpectedExits = cluster.members.flatMap((member) => member.unexpectedExits);
-    return { history, unexpectedExits, settledMs: settled ? Date.now() - calmFromMs : undefined };
+    const unexpectedExits = await cluster.unexpectedExits();
+    return { history, unexpectedExits, settledMs: settled ? Date.now() - calmFromMs : undefined, sessionMs: cluster.sessionMs };
   } finally {
     clearInterval(polling);
     load.stdin?.write("end\n");
@@ -103,10 +106,11 @@ async function execute(
   }
 }
 
-function startLoad(options: ChaosOptions, cluster: ChaosCluster, run: string): ChildProcess {
+function startLoad(options: ChaosOptions, cluster: ChaosCluster, run: string, access: LoadAccess | undefined): ChildProcess {
   const settings = {
     run,
-    sessionMs,
+    access,
+    sessionMs: cluster.sessionMs,
     steadyApps,
     scaledApps: options.scaledApps,
     maxInstances: options.maxInstances,
@@ -117,27 +121,30 @@ function startLoad(options: ChaosOptions, cluster: ChaosCluster, run: string): C
   };
   const [program = "", ...words] = cluster.loadHost.prefix;
   const file = `${repository}/tests/chaos/load.mjs`;
+  const tls = access && {
+    NODE_EXTRA_CA_CERTS: access.caFile,
+    LIBPROCESS_SSL_ENABLED: "true",
+    LIBPROCESS_SSL_CA_FILE: access.caFile,
+  };
   return spawn(program, [...words, process.execPath, file, JSON.stringify(settings)], {
     stdio: ["pipe", "pipe", "inherit"],
-    env: { ...process.env, CHAOS_RUN: run },
+    env: { ...process.env, ...tls, CHAOS_RUN: run },
   });
 }
 
 /** Whether a status taken after the faults stopped shows no pending work, and the running processes match it. */
-function isSettled(history: readonly ChaosEvent[], calmFromMs: number): boolean {
+function isSettled(cluster: ChaosCluster, history: readonly ChaosEvent[], calmFromMs: number): boolean {
   const status = history.findLast((event): event is Status => event.kind === "status");
   if (!status || status.atMs < calmFromMs + 2_000) return false;
-  if (status.deployments > 0 || status.pending > 0 || status.agents < 2) return false;
+  if (status.deployments > 0 || status.pending > 0 || status.agents < cluster.addresses("agent").length) return false;
   if (status.apps.some(({ instances, running, taskIds }) => running !== instances || taskIds.length !== instances)) return false;
   const wanted = status.apps.reduce((sum, { instances }) => sum + instances, 0);
   const processes = eventsOf(history, "processes").at(-1);
   return processes !== undefined && processes.atMs > status.atMs && processes.tasks.length === wanted;
 }
 
-function keepFiles(directory: string, scratch: string, history: readonly ChaosEvent[]): void {
+function keepFiles(directory: string, cluster: ChaosCluster | undefined, history: readonly ChaosEvent[]): void {
   mkdirSync(directory, { recursive: true });
   writeFileSync(`${directory}/history.jsonl`, history.map((event) => `${JSON.stringify(event)}\n`).join(""));
-  for (const name of readdirSync(scratch)) {
-    if (existsSync(`${scratch}/${name}/log`)) writeFileSync(`${directory}/${name}.log`, readFileSync(`${scratch}/${name}/log`));
-  }
+  for (const [name, path] of cluster?.logFiles() ?? []) if (existsSync(path)) copyFileSync(path, `${directory}/${name}`);
 }
