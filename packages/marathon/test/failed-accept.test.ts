@@ -89,3 +89,16 @@ describe("an ACCEPT that failed", () => {
     expect([...c.store.keys()].filter((key) => key.startsWith("instances/"))).toEqual([]);
   });
 });
+
+it("replaces a task that was lost during a disconnection, unless --reconcile_on_connect is off", () => {
+  const isReplaced = (reconcilesOnConnect: boolean): boolean => {
+    const c = cluster(1, { reconcilesOnConnect });
+    c.http("POST", "/v2/apps", sleepApp("/a", 1));
+    c.advance(60_000);
+    c.tasks.clear();
+    c.disconnect();
+    c.advance(60_000);
+    return c.running("/a").length === 1;
+  };
+  expect([isReplaced(true), isReplaced(false)]).toEqual([true, false]);
+});
