@@ -1,4 +1,4 @@
-import { leaseMs, pingAfterMs, readTimeoutMs, propagationMs } from "./lease.ts";
+import { leaseMs, readTimeoutMs, propagationMs } from "./lease.ts";
 
 /**
  * Tracks a session's timing: the time of the server's last response, the pings that the server has answered, and the time until
@@ -32,11 +32,13 @@ export class Heartbeat {
     return this.#receivedAtMs + readTimeoutMs(this.#timeoutMs);
   }
 
+  /**
+   * The earliest time at which the response to a ping confirms the previous ping (see lease.ts). Pings are sent regardless of other
+   * traffic, because only they renew the lease. At this rate, the lease survives any pause of up to 45% of the session timeout.
+   */
   get pingDueMs(): number {
     if (this.#pingSentAtMs !== undefined) return Infinity;
-    const { sentAtMs, answeredAtMs } = this.#lastPing;
-    // Delay the next ping long enough that its response confirms the previous ping (see lease.ts).
-    return Math.max(sentAtMs + pingAfterMs(this.#timeoutMs), answeredAtMs + propagationMs(this.#timeoutMs));
+    return this.#lastPing.answeredAtMs + propagationMs(this.#timeoutMs);
   }
 
   /** Records a successful handshake, which always involves the ensemble's leader. */

@@ -28,11 +28,6 @@ export function leaseMs(sessionTimeoutMs: number): number {
   return Math.max(0, sessionTimeoutMs - Math.max(sessionTimeoutMs * marginShare, minMarginMs));
 }
 
-/** The ping interval. Pings are sent regardless of other traffic, because only they renew the lease. */
-export function pingAfterMs(sessionTimeoutMs: number): number {
-  return sessionTimeoutMs / 3;
-}
-
 /** The connection is dropped after this much silence, which leaves a third of the session timeout to find another server. */
 export function readTimeoutMs(sessionTimeoutMs: number): number {
   return (sessionTimeoutMs * 2) / 3;

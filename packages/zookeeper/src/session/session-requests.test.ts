@@ -59,11 +59,11 @@ describe("requests", () => {
   test("on timeout, an unsent request is NotSent, a sent one has an unknown outcome, and a late response is ignored", () => {
     const bench = new Bench().goOnline();
     bench.submit(1, write, { deadlineMs: 300 });
-    bench.submit(2, { ...read, watch: false }, { deadlineMs: 900 });
+    bench.submit(2, { ...read, watch: false }, { deadlineMs: 700 });
     bench.submit(3, write, { deadlineMs: 300 });
     expect(bench.session.wakeAtMs()).toBe(300);
     expect(failures(bench.at(300))).toEqual(["1 OutcomeUnknown", "3 NotSent"]);
-    expect(bench.session.wakeAtMs()).toBe(900);
+    expect(bench.session.wakeAtMs()).toBe(700);
     expect(bench.frame(encodeHeader(1, 1n, 0))).toEqual([]);
     expect(only(bench.frame(dataReply(2)), "answer")).toMatchObject([{ id: 2 }]);
   });

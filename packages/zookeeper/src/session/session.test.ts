@@ -160,17 +160,17 @@ describe("time", () => {
     expect([10_000, 2000, 1000, 100].map(leaseMs)).toEqual([9500, 1900, 900, 0]);
   });
 
-  test("pings every third of the session timeout regardless of traffic, with one ping outstanding at most", () => {
+  test("pings every quarter of the session timeout regardless of traffic, with one ping outstanding at most", () => {
     const bench = new Bench().goOnline();
-    expect(bench.session.wakeAtMs()).toBe(1000);
-    bench.at(900);
+    expect(bench.session.wakeAtMs()).toBe(750);
+    bench.at(700);
     bench.submit(1, write);
-    expect(packets(bench.at(1000))).toEqual([{ kind: "ping" }]);
+    expect(packets(bench.at(750))).toEqual([{ kind: "ping" }]);
     expect(bench.session.wakeAtMs()).toBe(2000);
     bench.at(1100);
     bench.frame(encodeHeader(1, 1n, 0));
     bench.frame(pingReply);
-    expect(packets(bench.at(2000))).toEqual([{ kind: "ping" }]);
+    expect(packets(bench.at(1850))).toEqual([{ kind: "ping" }]);
   });
 
   test("drops the connection after two thirds of the session timeout in silence, before the session is at risk", () => {
@@ -207,7 +207,7 @@ describe("time", () => {
     bench.at(2500);
     bench.frame(pingReply);
     expect(bench.session.safeForMs(2500)).toBe(1000 + 2850 - 2500);
-    expect(bench.session.wakeAtMs()).toBe(2500 + 750); // Later than 2000 + 1000.
+    expect(bench.session.wakeAtMs()).toBe(2500 + 750);
   });
 
   test("other responses keep the connection alive, but only pings renew the lease", () => {
