@@ -26,7 +26,8 @@ test("a write skips servers that refuse connections or never respond, without wa
   const startMs = performance.now();
   await marathonAt(url).write("POST", "/v2/apps", { body: {} });
   expect(performance.now() - startMs).toBeLessThan(2_900);
-  expect([silent.requests, working.requests]).toEqual([["GET /ping"], ["GET /ping", "POST /v2/apps"]]);
+  expect(new Set(silent.requests)).toEqual(new Set(["GET /ping"]));
+  expect(working.requests.filter((request) => request !== "GET /ping")).toEqual(["POST /v2/apps"]);
 });
 
 test("waits while a standby master still redirects to the dead leader", async () => {
@@ -38,7 +39,22 @@ test("waits while a standby master still redirects to the dead leader", async ()
     () => (++redirects < 3 ? refusing : elected.url).replace("http:", ""),
   );
   await masterAt(useServerGroup({ kind: "master", urls: [standby.url, refusing] })).call({ type: "UPDATE_WEIGHTS" });
-  expect(elected.requests).toEqual(["GET /health", "POST /api/v1"]);
+  expect([...new Set(elected.requests)]).toEqual(["GET /health", "POST /api/v1"]);
+});
+
+test("finds a new leader while the probe of the dead one is still waiting", async () => {
+  const elected = await server(() => 200);
+  let [isProbed, hasTimedOut] = [false, false];
+  const dead = await serve((request) => {
+    isProbed = true;
+    request.socket.on("close", () => (hasTimedOut ||= elected.requests.length === 0));
+  });
+  const standby = await server(
+    () => 307,
+    () => (isProbed ? elected.url : dead).replace("http:", ""),
+  );
+  await masterAt(useServerGroup({ kind: "master", urls: [standby.url] })).call({ type: "UPDATE_WEIGHTS" });
+  expect([elected.requests.at(-1), hasTimedOut]).toEqual(["POST /api/v1", false]);
 });
 
 test("reports the server's error if an election does not finish", async () => {

@@ -2,6 +2,7 @@
  * Failover between the servers of a context, a comma-separated list or a zk:// address. Before a request, the servers are probed
  * concurrently, so a machine that drops packets costs a fraction of a second, and a write is sent only to a server that works.
  */
+import { setMaxListeners } from "node:events";
 import { connect } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ClientError, ServerLocator } from "@mesolite/client";
@@ -27,6 +28,8 @@ export interface ServerGroupOptions {
 /** The head start of each server over the next one. */
 const staggerMs = 250;
 const probeTimeoutMs = 3_000;
+/** While a probe waits for a dead leader, the servers are probed again at this interval, so that a new leader is found promptly. */
+const reprobeIntervalMs = 600;
 /** An election after a machine has failed takes ZooKeeper's session timeout, 10 s by default, and a few seconds more. */
 const defaultElectionTimeoutMs = 30_000;
 const retryDelayMs = 400;
@@ -113,28 +116,35 @@ const waitingFor: Readonly<Record<ServerKind, string>> = {
 async function probeAll(kind: ServerKind, urls: readonly string[]): Promise<{ url?: string; running?: string | undefined }> {
   const finished = new AbortController();
   const { signal } = finished;
+  setMaxListeners(0, signal);
   let running: string | undefined;
+  let reprobe: NodeJS.Timeout | undefined;
   try {
     return await new Promise((resolve) => {
       const probes: Promise<void>[] = [];
+      const start = async (url: string): Promise<void> => {
+        const result = await probe(kind, url, signal);
+        if (result === "leaderless") running ??= url;
+        if (typeof result !== "object") return;
+        finished.abort();
+        resolve(result);
+      };
       const startAll = async (): Promise<void> => {
         for (const url of urls) {
           if (signal.aborted) return;
-          const probed = probe(kind, url, signal).then((result) => {
-            if (result === "leaderless") running ??= url;
-            if (typeof result !== "object") return;
-            finished.abort();
-            resolve(result);
-          });
+          const probed = start(url);
           probes.push(probed);
           await Promise.race([probed, sleep(staggerMs, undefined, { ref: false })]);
         }
+        if (signal.aborted) return;
+        reprobe = setInterval(() => urls.forEach((url) => void start(url)), reprobeIntervalMs);
         await Promise.all(probes);
         resolve({ running });
       };
       void startAll();
     });
   } finally {
+    clearInterval(reprobe);
     finished.abort();
   }
 }
