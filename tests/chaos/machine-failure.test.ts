@@ -8,7 +8,7 @@ import { type Logger, parseStoutFlags } from "../../packages/runtime/src/index.t
 import type { AgentNode } from "../../packages/sim/src/index.ts";
 import { VirtualCluster } from "./virtual-cluster.ts";
 
-/** ZooKeeper's `syncLimit` of 5 s, 3 s for its election, and one tick by which it rounds up a session's expiry. */
+/** More than ZooKeeper's `syncLimit` of 3 s, its election, and the tick by which it rounds up a session's expiry. */
 const zookeeperOutageMs = 9_000;
 /** The part of the minute that is left for a task to start. */
 const taskStartMs = 10_000;

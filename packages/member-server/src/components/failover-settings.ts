@@ -4,6 +4,8 @@
  */
 export const failoverSettings = {
   master: {
+    // A leader then survives a pause of 3 s, its own or ZooKeeper's.
+    zk_session_timeout: "7secs",
     agent_ping_timeout: "5secs",
     max_agent_ping_timeouts: 5,
     agent_reregister_timeout: "20secs",
@@ -12,6 +14,7 @@ export const failoverSettings = {
     allocator_recovery_timeout: "30secs",
   },
   marathon: {
+    zk_session_timeout: 7_000,
     reconciliation_initial_delay: 2_000,
     min_revive_offers_interval: 1_000,
     task_lost_expunge_initial_delay: 10_000,

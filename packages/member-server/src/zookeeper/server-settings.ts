@@ -16,9 +16,10 @@ export function serverSettings(
   const { client, quorum } = storesOf(files);
   return {
     dataDir: files.dataDir,
-    tickTime: 1000,
-    initLimit: 30,
-    syncLimit: 5,
+    // The followers replace a silent leader after 3 s. Every session then starts again, so this time adds to a failover.
+    tickTime: 500,
+    initLimit: 60,
+    syncLimit: 6,
     maxSessionTimeout: 60_000,
     maxClientCnxns: 300,
     // The default lets a server that missed an election wait up to a minute before it contacts the others again.
