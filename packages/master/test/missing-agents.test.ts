@@ -167,4 +167,28 @@ describe("--agent_removal_pause_threshold=40%", () => {
     world.advance(92_000);
     expect([...world.state.unreachableAgents.keys()]).toEqual([other!.id]);
   });
+
+  const drain = (world: World, { id = "" }: FakeAgent) =>
+    world.operate({ type: "DRAIN_AGENT", drain_agent: { agent_id: { value: id } } });
+
+  test("does not count drained agents", () => {
+    const world = new World(flags);
+    const [first, second, failed, survivor] = agentsOf(world, 4);
+    world.elect();
+    survivor!.reregister();
+    for (const agent of [first!, second!]) drain(world, agent);
+    world.advance(21_000);
+    expect([...world.state.unreachableAgents.keys()]).toEqual([first!.id, second!.id, failed!.id]);
+  });
+
+  test("lets the operator release one agent from a pause by draining it", () => {
+    const world = new World(flags);
+    const agents = agentsOf(world, 5);
+    silence(agents.slice(0, 4));
+    world.advance(120_000);
+    drain(world, agents[2]!);
+    world.advance(2_000);
+    expect([...world.state.unreachableAgents.keys()]).toEqual([agents[2]!.id]);
+    expect(report(world).removal_pause).toMatchObject({ missing: 3, total: 4 });
+  });
 });
