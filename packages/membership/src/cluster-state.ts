@@ -25,6 +25,11 @@ export interface ClusterState {
   readonly removedIds: readonly string[];
   /** The agents of removed machines that the master has not marked as gone yet. */
   readonly goneAgentIds?: readonly string[];
+  /**
+   * The agents of masters that a recovery has dropped, and that the master has not drained yet. They are not marked as gone, because
+   * their instances with persistent volumes would then start elsewhere with empty volumes.
+   */
+  readonly lostAgentIds?: readonly string[];
   readonly users: readonly UserRecord[];
   readonly joinTokens: readonly JoinTokenRecord[];
 }

@@ -169,7 +169,13 @@ export function keepOnlyMaster(state: ClusterState, id: string, nowMs: number): 
       "This master has not finished joining, so it may not have the cluster's data. Recover on another master",
     );
   const others = state.machines.filter((one) => one.role === "master" && one.id !== id);
-  return ok({ ...without(state, others), revision: Math.max(state.revision + 1, nowMs) });
+  return ok({ ...withoutLostMachines(state, others), revision: Math.max(state.revision + 1, nowMs) });
+}
+
+/** Drops machines that a recovery or a restore has declared lost. Their agents are drained, so that their instances are replaced. */
+export function withoutLostMachines(state: ClusterState, lost: readonly MachineRecord[]): ClusterState {
+  const lostAgentIds = [...(state.lostAgentIds ?? []), ...lost.flatMap(({ agentId }) => agentId ?? [])];
+  return { ...without(state, lost), lostAgentIds: lostAgentIds.slice(-machineLimits.removedIds) };
 }
 
 /** @param agentIds the agents that the master knows, by machine name */
@@ -182,9 +188,10 @@ export function recordAgentIds(state: ClusterState, agentIds: ReadonlyMap<string
   return machines.every((machine, i) => machine === state.machines[i]) ? state : { ...state, machines };
 }
 
-export function forgetGoneAgent(state: ClusterState, agentId: string): ClusterState {
-  if (!state.goneAgentIds?.includes(agentId)) return state;
-  return { ...state, goneAgentIds: state.goneAgentIds.filter((id) => id !== agentId) };
+/** Records that the master has marked an agent as gone, or has drained it. */
+export function forgetAgent(state: ClusterState, list: "goneAgentIds" | "lostAgentIds", agentId: string): ClusterState {
+  if (!state[list]?.includes(agentId)) return state;
+  return { ...state, [list]: state[list].filter((id) => id !== agentId) };
 }
 
 function without(state: ClusterState, removed: readonly MachineRecord[]): ClusterState {

@@ -24,6 +24,7 @@ const stateSchema = object({
   machines: array(machineSchema.extend({ keySha256: sha256 })),
   removedIds: array(string()),
   goneAgentIds: array(string()).optional(),
+  lostAgentIds: array(string()).optional(),
   joinTokens: array(joinTokenSchema.extend({ secretSha256: sha256, isRevoked: boolean().optional() })),
 });
 

@@ -20,7 +20,7 @@ export function updateRemovalPause(turn: Turn): boolean {
   const threshold = state.flags.agentRemovalPauseThreshold;
   if (threshold === undefined) return false;
   if (state.removals.size === 0) return endPause(turn);
-  const counts = { missing: countSuspects(state), total: state.agents.size + state.recoveredAgents.size };
+  const counts = countAgents(state);
   // The tolerance keeps a share that equals the threshold from exceeding it through rounding.
   if (counts.missing > 1 && counts.missing / counts.total > threshold + 1e-9) {
     state.removalPause = counts;
@@ -42,12 +42,18 @@ function endPause(turn: Turn): false {
 }
 
 /**
- * Counts the agents that show any sign of being lost. Agents that a partition hides at the same moment time out up to one ping
- * interval apart, so the count includes those that have not timed out yet.
+ * Counts as missing the agents that show any sign of being lost. Agents that a partition hides at the same moment time out up to one
+ * ping interval apart, so the count includes those that have not timed out yet. Drained agents are expected to disappear, and are
+ * not counted at all.
  */
-function countSuspects({ agents, recoveredAgents, observers, removals }: MasterState): number {
-  let count = recoveredAgents.size;
-  for (const { id, connected, missingSinceMs } of agents.values())
-    if (!connected || missingSinceMs !== undefined || removals.has(id) || (observers.get(id)?.missed ?? 0) > 0) count++;
-  return count;
+function countAgents({ agents, recoveredAgents, observers, removals }: MasterState): { missing: number; total: number } {
+  let missing = 0;
+  for (const { drain } of recoveredAgents.values()) if (!drain) missing++;
+  let total = missing;
+  for (const { id, drain, connected, missingSinceMs } of agents.values()) {
+    if (drain) continue;
+    total++;
+    if (!connected || missingSinceMs !== undefined || removals.has(id) || (observers.get(id)?.missed ?? 0) > 0) missing++;
+  }
+  return { missing, total };
 }

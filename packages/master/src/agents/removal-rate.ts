@@ -1,5 +1,6 @@
 import type { Removal } from "../state/agent.ts";
 import { count, log, setTimer, type Turn } from "../turn.ts";
+import { adminStateFor } from "./admin-state.ts";
 import { updateRemovalPause } from "./removal-pause.ts";
 import { markRecoveredUnreachable, markUnreachable } from "./unreachable.ts";
 
@@ -36,9 +37,10 @@ export function cancelRemoval(turn: Turn, agentId: string, kind?: Removal["kind"
 /** Performs the next scheduled removal. */
 export function removeNext(turn: Turn): void {
   const { state, nowMs } = turn;
-  if (updateRemovalPause(turn)) return setTimer(turn, pauseReviewIntervalMs, { kind: "removalDue" });
-  const [next] = state.removals;
-  if (!next) return;
+  const isPaused = updateRemovalPause(turn);
+  // A pause protects running tasks. The operator has already given up those of a drained agent.
+  const [next] = isPaused ? [...state.removals].filter(([id]) => adminStateFor(state, id)?.drain) : state.removals;
+  if (!next) return isPaused ? setTimer(turn, pauseReviewIntervalMs, { kind: "removalDue" }) : undefined;
   const [agentId, removal] = next;
   state.removals.delete(agentId);
   state.nextRemovalAtMs = nowMs + (state.flags.agentRemovalIntervalMs ?? 0);

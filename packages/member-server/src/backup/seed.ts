@@ -4,7 +4,7 @@ import type { Machine } from "@mesolite/api";
 import { openZkStore, type Put, ZkSessions } from "@mesolite/coordination";
 import { restoredStore, storeKeys } from "@mesolite/marathon";
 import { restoredEntry, restoredMark } from "@mesolite/master";
-import type { ClusterState } from "@mesolite/membership";
+import type { ClusterState, withoutLostMachines } from "@mesolite/membership";
 import type { Log } from "@mesolite/runtime";
 import type { Layout } from "../machine/layout.ts";
 import type { ClusterKeys } from "../machine/machine-config.ts";
@@ -36,12 +36,10 @@ export async function seedFromBackup(archive: Uint8Array, passphrase: string): P
   return {
     keys: await decryptKeys(backup, passphrase),
     state: {
-      ...state,
+      ...withoutLostMachines(state, lostMasters),
       // Agent machines may have seen any later revision, even one from an earlier restore of the same backup. The time exceeds
       // them all, because a cluster changes less than once per millisecond.
       revision: Math.max(state.revision + 1_000_000, Date.now()),
-      machines: state.machines.filter(({ role }) => role !== "master"),
-      removedIds: [...state.removedIds, ...lostMasters.map(({ id }) => id)],
       // A token may have been revoked since, and it contains the address of a lost master.
       joinTokens: [],
     },

@@ -4,7 +4,7 @@
  */
 import { ok } from "@mesolite/base";
 import { type AgentList, ClientError } from "@mesolite/client";
-import { forgetGoneAgent, recordAgentIds } from "@mesolite/membership";
+import { forgetAgent, recordAgentIds } from "@mesolite/membership";
 import type { MemberContext } from "../member-context.ts";
 
 const timeoutMs = 3_000;
@@ -35,6 +35,19 @@ export async function markAgentsGone(context: MemberContext, signal: AbortSignal
       .marathon(timeoutMs)
       .evacuations.remove(value, { signal })
       .catch(() => {});
-    await context.store.change((state) => ok(forgetGoneAgent(state, value)));
+    await context.store.change((state) => ok(forgetAgent(state, "goneAgentIds", value)));
+  }
+}
+
+/** Drains the agents of lost masters. Otherwise the master would take their absence for a partition, and replace nothing. */
+export async function drainLostAgents(context: MemberContext, signal: AbortSignal): Promise<void> {
+  for (const value of context.store.current.lostAgentIds ?? []) {
+    try {
+      await context.master(timeoutMs).call({ type: "DRAIN_AGENT", drain_agent: { agent_id: { value } } }, { signal });
+    } catch (error) {
+      // The master responds with 400 if it does not know the agent.
+      if (!(error instanceof ClientError && error.status === 400)) throw error;
+    }
+    await context.store.change((state) => ok(forgetAgent(state, "lostAgentIds", value)));
   }
 }

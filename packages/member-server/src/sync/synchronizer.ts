@@ -9,7 +9,7 @@ import { dropStaleJoins, markMember } from "@mesolite/membership";
 import type { Log } from "@mesolite/runtime";
 import { applySeed } from "../backup/seed.ts";
 import type { Replica } from "../store/replica.ts";
-import { markAgentsGone, refreshAgentIds } from "./agent-records.ts";
+import { drainLostAgents, markAgentsGone, refreshAgentIds } from "./agent-records.ts";
 import type { Daemons } from "./daemons.ts";
 import { Loops } from "./loops.ts";
 import type { MachineCertificate } from "./machine-certificate.ts";
@@ -128,6 +128,9 @@ export class Synchronizer {
     replica.onChange(
       loops.start("mark the agents of removed machines as gone", 1_000, (signal) => markAgentsGone(master, signal)),
     );
+    loops.start("drain the agents of lost masters", 1_000, async (signal) => {
+      if (this.#isReady) await drainLostAgents(master, signal);
+    });
     const lacksAgentId = (): boolean => store.current.machines.some(({ agentId }) => agentId === undefined);
     let refreshedMs = -Infinity;
     loops.start("record the IDs of the agents", 5_000, async (signal) => {

@@ -4,7 +4,10 @@ import { Violation } from "../violation.ts";
 /** The part of the master's state that the check reads. */
 export type PauseView = Pick<MasterState, "agents" | "recoveredAgents" | "unreachableAgents" | "flags">;
 
-/** Checks that no timeout marks an agent unreachable while more agents are missing than `--agent_removal_pause_threshold` allows. */
+/**
+ * Checks that no timeout marks an agent unreachable while more agents are missing than `--agent_removal_pause_threshold` allows.
+ * Drained agents are exempt.
+ */
 export class PausedRemovals {
   /** For each master, the agents that it had after its previous event, if too many of them were missing. */
   readonly #protected = new WeakMap<PauseView, readonly string[]>();
@@ -17,8 +20,9 @@ export class PausedRemovals {
     const removed = before.find((id) => state.unreachableAgents.has(id));
     if (removed !== undefined)
       throw new Violation("removal pause", `agent ${removed} was marked unreachable while too many agents were missing`);
-    const all = [...state.agents.keys(), ...state.recoveredAgents.keys()];
-    const responding = [...state.agents.values()].filter((agent) => agent.connected && agent.missingSinceMs === undefined);
+    const registered = [...state.agents].filter(([, agent]) => !agent.drain);
+    const all = [...registered, ...[...state.recoveredAgents].filter(([, agent]) => !agent.drain)].map(([id]) => id);
+    const responding = registered.filter(([, agent]) => agent.connected && agent.missingSinceMs === undefined);
     const missing = all.length - responding.length;
     this.#protected.set(state, missing > 1 && missing > threshold * all.length ? all : []);
   }
