@@ -1,7 +1,7 @@
 /** For tests of task logs: reads rotated files, and finds the log writer of a test's own directory. */
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { expect } from "vitest";
-import { findRunningWith } from "../src/process/process-table.ts";
+import { findRunningWith, readProcess } from "../src/process/process-table.ts";
 
 /** Returns the lines 1 to `count`, as `seq` prints them. */
 export function numberedLines(count: number): string {
@@ -28,5 +28,14 @@ export async function killLogWriter(directory: string, { withShell = false } = {
   const { writer, shell } = await logWriterPids(directory);
   expect(writer).toHaveLength(1);
   for (const pid of [...(withShell ? shell : []), ...writer]) process.kill(pid, "SIGKILL");
-  await expect.poll(async () => (await logWriterPids(directory)).writer).not.toContain(writer[0]);
+  await expect.poll(() => hasExited(writer[0]!)).toBe(true);
+}
+
+/** The main thread of a killed process may be a zombie already while its other threads still keep the files open. */
+function hasExited(pid: number): boolean {
+  try {
+    return readdirSync(`/proc/${pid}/task`).length <= 1 && (readProcess(pid)?.state ?? "Z") === "Z";
+  } catch {
+    return true;
+  }
 }
