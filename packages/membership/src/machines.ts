@@ -173,7 +173,7 @@ export function keepOnlyMaster(state: ClusterState, id: string, nowMs: number): 
 }
 
 /** Drops machines that a recovery or a restore has declared lost. Their agents are drained, so that their instances are replaced. */
-export function withoutLostMachines(state: ClusterState, lost: readonly MachineRecord[]): ClusterState {
+export function withoutLostMachines(state: ClusterState, lost: readonly Machine[]): ClusterState {
   const lostAgentIds = [...(state.lostAgentIds ?? []), ...lost.flatMap(({ agentId }) => agentId ?? [])];
   return { ...without(state, lost), lostAgentIds: lostAgentIds.slice(-machineLimits.removedIds) };
 }
@@ -194,10 +194,10 @@ export function forgetAgent(state: ClusterState, list: "goneAgentIds" | "lostAge
   return { ...state, [list]: state[list].filter((id) => id !== agentId) };
 }
 
-function without(state: ClusterState, removed: readonly MachineRecord[]): ClusterState {
+function without(state: ClusterState, removed: readonly Machine[]): ClusterState {
   return {
     ...state,
-    machines: state.machines.filter((one) => !removed.includes(one)),
+    machines: state.machines.filter((one) => !removed.some(({ id }) => id === one.id)),
     removedIds: [...state.removedIds, ...removed.map(({ id }) => id)].slice(-machineLimits.removedIds),
   };
 }

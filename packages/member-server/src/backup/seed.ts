@@ -4,7 +4,7 @@ import type { Machine } from "@mesolite/api";
 import { openZkStore, type Put, ZkSessions } from "@mesolite/coordination";
 import { restoredStore, storeKeys } from "@mesolite/marathon";
 import { restoredEntry, restoredMark } from "@mesolite/master";
-import type { ClusterState, withoutLostMachines } from "@mesolite/membership";
+import { type ClusterState, withoutLostMachines } from "@mesolite/membership";
 import type { Log } from "@mesolite/runtime";
 import type { Layout } from "../machine/layout.ts";
 import type { ClusterKeys } from "../machine/machine-config.ts";
