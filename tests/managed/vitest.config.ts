@@ -1,4 +1,4 @@
-// The configuration of `npm run test:managed`, which needs the whole machine for about ten minutes.
+// The configuration of `npm run test:managed`, which needs the whole machine for about five minutes.
 import { defineConfig } from "vitest/config";
 
 export default defineConfig({

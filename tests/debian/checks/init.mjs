@@ -59,8 +59,13 @@ void test("init installs units that serve an app, an upgrade keeps its task, and
   deepEqual(installedUnits(), []);
   disableClassicUnits(t);
 
-  // The emulated CPU is too slow for the default timeouts.
-  const flags = ["--master.zk_session_timeout=60secs", "--marathon.zk_session_timeout=60000", "--agent_ping_timeout=30secs"];
+  // The emulated CPU is too slow for the default timeouts. For example, the agent needs over a minute to restart.
+  const flags = [
+    "--master.zk_session_timeout=60secs",
+    "--marathon.zk_session_timeout=60000",
+    "--agent_ping_timeout=30secs",
+    "--master.agent_reregister_timeout=5mins",
+  ];
   const output = run("mesolite", "init", "--", ...flags);
   match(output, /Password: \w+/);
   match(output, /The master debian \(192\.0\.2\.10\) is ready/);
