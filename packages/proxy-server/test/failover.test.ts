@@ -27,6 +27,68 @@ async function heldBackend() {
   return { held, ...(await httpBackend((_, response) => held.push(response))) };
 }
 
+/** A backend that stops at its first request, and then ignores connections as a machine without power does. */
+async function dyingBackend(): Promise<{ port: number; died: Promise<unknown> }> {
+  const worker = new Worker(
+    `const { parentPort } = require("node:worker_threads");
+    const server = require("node:http").createServer(() => {
+      parentPort.postMessage("died");
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
+    });
+    server.listen({ host: "127.0.0.1", port: 0, backlog: 1 }, () => parentPort.postMessage(server.address().port));`,
+    { eval: true, execArgv: [] },
+  );
+  const sockets: Socket[] = [];
+  onTestFinished(async () => {
+    for (const socket of sockets) socket.destroy();
+    await worker.terminate();
+  });
+  const [port] = await once(worker, "message");
+  const fillBacklog = (): number => sockets.push(...[1, 2].map(() => connect(port, "127.0.0.1").on("error", () => {})));
+  return { port, died: once(worker, "message").then(fillBacklog) };
+}
+
+describe("an instance whose machine dies", () => {
+  /** Sends a request to the only instance, which dies. Another instance then appears. */
+  async function sendToDying(options: object, flags: readonly string[] = []) {
+    const [dying, other] = [await dyingBackend(), await echoBackend("b")];
+    const timeouts = ["--connect_timeout=300ms", "--instance_timeout=30secs", ...flags];
+    const lab = await ProxyLab.start([service("/web", [dying.port])], timeouts);
+    const reply = lab.send("/", options);
+    await dying.died;
+    lab.feed.setEndpoint("/web", fakeEndpoint("web.1", other.port));
+    return { lab, reply };
+  }
+
+  test("a GET that waits for it goes to another instance, even if there is no other traffic", async () => {
+    const { reply } = await sendToDying({});
+    expect((await reply).echo).toMatchObject({ name: "b" });
+  });
+
+  test("a POST that waits for it is not sent again", async () => {
+    const { lab, reply } = await sendToDying(post, ["--stall_timeout=2secs"]);
+    await lab.synced();
+    await lab.distribution(2);
+    expect(await reply).toMatchObject({ status: 504, reason: "instance_timeout" });
+  });
+
+  test("a slow GET stays with an instance that accepts connections, even if the master cannot reach its agent", async () => {
+    let connections = 0;
+    let respond = (): void => {};
+    const slow = await tcpBackend((socket) => {
+      connections++;
+      socket.once("data", () => (respond = () => socket.end("HTTP/1.1 200 OK\r\nContent-Length: 4\r\n\r\nslow")));
+    });
+    const lab = await ProxyLab.start([service("/web", [slow.port, (await echoBackend("b")).port])]);
+    const reply = lab.send();
+    await eventually(() => connections).toBeGreaterThan(0);
+    lab.feed.setEndpoint("/web", fakeEndpoint("web.0", slow.port, { state: "unreachable" }));
+    await expect.poll(() => connections, { timeout: 10_000 }).toBeGreaterThan(1);
+    respond();
+    expect((await reply).body).toBe("slow");
+  });
+});
+
 describe("retries", () => {
   test("a POST whose connection is refused goes to another instance, and the failed one is avoided until it is back", async () => {
     const port = await closedPort();
