@@ -42,6 +42,25 @@ function closeExpired(): void {
   expiryTimer = undefined;
 }
 
+/** A machine that loses power closes no connections, so the proxy reviews its HTTP connections at this interval. */
+const reviewIntervalMs = 500;
+/** Moving a request opens a connection. The limit keeps a review from blocking the event loop. */
+const maxMovesPerTurn = 50;
+
+const allOpen = new Set<BackendConnection>();
+let reviewTimer: NodeJS.Timeout | undefined;
+
+function reviewConnections(): void {
+  const nowMs = performance.now();
+  let moves = 0;
+  for (const connection of allOpen) if (connection.review(nowMs) && ++moves === maxMovesPerTurn) break;
+  const delayMs = moves === maxMovesPerTurn ? 0 : reviewIntervalMs;
+  reviewTimer = allOpen.size > 0 ? setTimeout(reviewConnections, delayMs).unref() : undefined;
+}
+
+/** The errors of a connection attempt that the backend's machine did not respond to. */
+const silentErrors: ReadonlySet<string | undefined> = new Set(["ETIMEDOUT", "EHOSTUNREACH", "EHOSTDOWN", "ENETUNREACH"]);
+
 /** All HTTP connections read into this buffer. That is cheaper than a stream, which allocates 64 KiB for each read. */
 const readBuffer = Buffer.allocUnsafe(64 * 1024);
 
@@ -68,6 +87,11 @@ export class Backend {
   longLived = 0;
   /** The error of the last connection attempt, if it failed. */
   lastError: string | undefined;
+  /** The number of reads on all connections. A change shows that the backend is alive. */
+  reads = 0;
+  /** The value of `reads` at the start of the last connection attempt, if that attempt got no response. */
+  #readsAtSilence: number | undefined;
+  #nextProbeMs = 0;
   /** The most recently used connection is last. */
   readonly #idle: BackendConnection[] = [];
   #isPooling = true;
@@ -86,6 +110,18 @@ export class Backend {
 
   get idleConnections(): number {
     return this.#idle.length;
+  }
+
+  /** Whether the last connection attempt got no response, and no connection has received data since it began. */
+  get isSilent(): boolean {
+    return this.#readsAtSilence === this.reads;
+  }
+
+  /** Updates `isSilent` with a connection that sends nothing. Does nothing if another probe began within `timeoutMs`. */
+  probe(nowMs: number, timeoutMs: number): void {
+    if (nowMs < this.#nextProbeMs) return;
+    this.#nextProbeMs = nowMs + timeoutMs;
+    const connection = this.connect(timeoutMs, false, () => connection.close());
   }
 
   isAvoided(nowMs: number): boolean {
@@ -116,10 +152,12 @@ export class Backend {
     // While one request finds out whether a failed backend is back, the others keep avoiding it.
     if (this.#avoidMs > 0) this.#avoidUntilMs = performance.now() + timeoutMs;
     const connection = new BackendConnection(this, isTunnel);
+    const { reads } = this;
     const settle = (error: string | undefined): void => {
       clearTimeout(timer);
       connection.user = undefined;
       this.lastError = error;
+      this.#readsAtSilence = silentErrors.has(error) ? reads : undefined;
       this.#avoidMs = error === undefined ? 0 : Math.min(Math.max(this.#avoidMs * 2, minAvoidMs), maxAvoidMs);
       this.#avoidUntilMs = performance.now() + this.#avoidMs;
       if (error !== undefined) connection.close();
@@ -170,6 +208,8 @@ export interface ConnectionUser {
   onBackendDrain(): void;
   /** @param error the error code, or undefined if the server closed the connection cleanly */
   onBackendClosed(error: string | undefined): void;
+  /** Called periodically. Returns whether the request has moved to another backend. */
+  onReview?(nowMs: number): boolean;
 }
 
 type ConnectionState = "request" | "longLived" | "idle" | "closed";
@@ -198,6 +238,8 @@ export class BackendConnection {
     this.backend = backend;
     this.socket = socket;
     this.#moveTo("request");
+    allOpen.add(this);
+    reviewTimer ??= setTimeout(reviewConnections, reviewIntervalMs).unref();
     socket.on("end", this.#onEnd);
     socket.on("drain", () => this.user?.onBackendDrain());
     socket.on("error", (error: NodeJS.ErrnoException) => this.#onLost(error.code ?? error.message));
@@ -207,6 +249,12 @@ export class BackendConnection {
   reuse(): void {
     this.isReused = true;
     this.#moveTo("request");
+  }
+
+  /** @returns whether the connection's request has moved to another backend */
+  review(nowMs: number): boolean {
+    if (this.#state === "idle" && this.backend.isSilent) this.close();
+    return this.user?.onReview?.(nowMs) ?? false;
   }
 
   markLongLived(): void {
@@ -232,10 +280,12 @@ export class BackendConnection {
   close(): void {
     this.user = undefined;
     this.#moveTo("closed");
+    allOpen.delete(this);
     this.socket.destroy();
   }
 
   readonly #onData = (chunk: Buffer): void => {
+    this.backend.reads++;
     if (this.user) this.user.onBackendData(chunk);
     else this.#onLost(undefined); // Data on an idle connection would be mistaken for the next response.
   };

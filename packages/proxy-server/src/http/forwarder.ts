@@ -1,5 +1,5 @@
 /** Sends one request to an instance and streams the response back, with backpressure in both directions. */
-import type { BackendConnection, ConnectionUser } from "../backends/backend.ts";
+import type { Backend, BackendConnection, ConnectionUser } from "../backends/backend.ts";
 import { type DialClient, Dialer } from "../backends/dialer.ts";
 import { type ResponseHandler, type ResponseHead, ResponseParser } from "../backends/response-parser.ts";
 import type { ProxyContext } from "../proxy-context.ts";
@@ -20,6 +20,9 @@ const maxReplayBytes = 64 * 1024;
 
 /** The limit keeps a request that crashes its instance from crashing all of them. */
 const maxResends = 2;
+
+/** The time between the probes for one slow request grows by this factor, so that they cannot fill a small listen backlog. */
+const probeBackoff = 4;
 
 /** Half a year, as in marathon-lb. */
 export const hstsSeconds = 15_768_000;
@@ -53,6 +56,8 @@ export class Forwarder implements DialClient, ConnectionUser, ResponseHandler {
   /** The body that was sent so far. Undefined if the request must not be sent again. */
   #replay: Buffer[] | undefined;
   #resends = 0;
+  /** The period for which the request waits before the next probe, and the backend's `reads` at its start. */
+  #wait: { readonly sinceMs: number; readonly durationMs: number; readonly reads: number } | undefined;
   #body: "unread" | "streaming" | "ended";
   #awaitsContinue: boolean;
   #isCounted = false;
@@ -156,6 +161,26 @@ export class Forwarder implements DialClient, ConnectionUser, ResponseHandler {
     this.#dialer.dial(this.#owner.request.takeSocket ? "tunnel" : "none");
   }
 
+  /**
+   * Moves a request that can be repeated away from an instance that has stopped responding even to new connections. An overloaded
+   * instance can look the same, so a request moves only once, and only if there is another instance.
+   */
+  onReview(nowMs: number): boolean {
+    const connection = this.#connection;
+    if (!connection || !this.#replay || this.#resends > 0) return false;
+    const { backend } = connection;
+    if (!backend.isSilent) {
+      this.#probeIfDue(backend, nowMs);
+      return false;
+    }
+    if (!this.#balancer.hasAlternativeTo(backend, nowMs)) return false;
+    connection.close();
+    if (connection.isReused) this.#dialer.exclude(backend);
+    this.#owner.onProgress();
+    this.onBackendClosed(backend.lastError ?? "ETIMEDOUT");
+    return true;
+  }
+
   onContinue(): void {
     if (this.#awaitsContinue) this.#owner.response.sendContinue();
     this.#awaitsContinue = false;
@@ -193,6 +218,15 @@ export class Forwarder implements DialClient, ConnectionUser, ResponseHandler {
       this.#owner.onProgress();
       this.#connection?.socket.resume();
     });
+  }
+
+  /** Without other traffic, no connection attempt would show that the backend is silent. */
+  #probeIfDue(backend: Backend, nowMs: number): void {
+    const { connectTimeoutMs } = this.#owner.context.limits;
+    const wait = this.#wait;
+    if (wait && nowMs - wait.sinceMs < wait.durationMs) return;
+    this.#wait = { sinceMs: nowMs, durationMs: wait ? wait.durationMs * probeBackoff : connectTimeoutMs, reads: backend.reads };
+    if (wait?.reads === backend.reads && this.#balancer.hasAlternativeTo(backend, nowMs)) backend.probe(nowMs, connectTimeoutMs);
   }
 
   #onRequestData(chunk: Buffer): void {

@@ -110,6 +110,12 @@ export class Balancer {
     );
   }
 
+  /** Whether a request could go to another backend that has not failed recently. */
+  hasAlternativeTo(backend: Backend, nowMs: number): boolean {
+    const excluded = [backend];
+    return this.#current().instances.some((instance) => isUsable(instance, nowMs, excluded));
+  }
+
   #next({ instances, hasEqualWeights }: Rotation): Instance {
     const turn = this.#turn;
     this.#turn = (turn + 1) % 2 ** 30;
