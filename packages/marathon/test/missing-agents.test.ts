@@ -32,3 +32,23 @@ it("does not count an unreachable instance as unconfirmed", () => {
   c.update(taskId, "TASK_UNREACHABLE");
   expect(app().tasksUnconfirmed).toBe(0);
 });
+
+it("names the host of an unreachable instance", () => {
+  const { c, taskId, cause } = withMissingAgent();
+  c.update(taskId, "TASK_UNREACHABLE");
+  expect(cause().text).toBe("1 instance is on the unreachable agent host-0");
+});
+
+it.each([
+  ["TASK_UNREACHABLE", "became unreachable"],
+  ["TASK_GONE_BY_OPERATOR", "was marked gone"],
+] as const)("explains %s as the loss of an agent, and does not advise fixing the app", (state, what) => {
+  const c = cluster();
+  c.http("POST", "/v2/apps", sleepApp("/web", 1));
+  c.advance(10_000);
+  c.update(c.http("GET", "/v2/tasks").json.tasks[0].id, state);
+  c.advance(400_000);
+  const { causes, help } = c.http("GET", "/v2/apps//web/explain").json;
+  expect(causes[0].text).toMatch(new RegExp(`^a task was lost .+ ago, because its agent host-0 ${what}$`));
+  expect(JSON.stringify(help)).not.toContain("fixTasks");
+});

@@ -13,6 +13,7 @@ describe("an agent that misses five pings", () => {
     agent.answersPings = false;
     world.advance(74_000);
     expect(world.state.agents.size).toBe(1);
+    const hostname = world.state.agents.get("m0-S0")?.info.hostname;
     world.advance(17_000);
     expect(world.state.agents.size).toBe(0);
     expect(world.registryKeys).toEqual(["registry/migration", "registry/master", "registry/unreachable/m0-S0"]);
@@ -20,6 +21,7 @@ describe("an agent that misses five pings", () => {
       state: "TASK_UNREACHABLE",
       reason: "REASON_AGENT_REMOVED",
       source: "SOURCE_MASTER",
+      message: `Agent ${hostname} is unreachable: the agent did not respond to 5 pings`,
     });
     expect(framework.events.filter((e) => e.type === "FAILURE")).toHaveLength(1);
     expect(world.state.tasks.get("m0-0000")?.unreachable.get("t1")?.state).toBe("TASK_UNREACHABLE");

@@ -74,6 +74,11 @@ test("a machine that was removed while it was down stops when it returns", optio
   await a.client().removeMachine("b", { force: true, dryRun: true });
   await b.stop();
   expect((await a.client().status()).warnings).toMatchObject([{ code: "machineMissing" }]);
+  cluster.removalPause = { missing: 2, total: 4, text: "2 of 4 agents are missing" };
+  expect((await a.client().status()).warnings).toMatchObject([
+    { code: "machineMissing" },
+    { code: "replacementPaused", text: expect.stringMatching(/^2 of 4 agents .* not replaced.*mesolite cluster remove/) },
+  ]);
   await a.client().removeMachine("b");
   expect([...cluster.goneAgents]).toEqual(["agent-of-b"]);
   expect(await (await b.start()).failed).toMatchObject({ exitStatus: 0 });

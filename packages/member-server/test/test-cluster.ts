@@ -28,6 +28,8 @@ export const admin: Credential = { principal: "admin", secret: "0123456789abcdef
 export class TestCluster {
   /** The agents that the stand-in masters were asked to mark as gone. */
   readonly goneAgents = new Set<string>();
+  /** The pause of removals that the stand-in masters report. */
+  removalPause: object | undefined;
   readonly machines: TestMachine[] = [];
   readonly ports: MachinePorts;
   readonly dir = scratchDir("member");
@@ -178,6 +180,7 @@ class TestMachine {
     response.end(
       JSON.stringify({
         leader: `${ip}:${ports.marathon}`,
+        removal_pause: this.#cluster.removalPause,
         get_master: { master_info: { address: { ip }, port: ports.master } },
         volumes: machines.map(({ options: { name, ip: host } }) => ({
           id: `volume-of-${name}`,
