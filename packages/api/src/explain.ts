@@ -405,8 +405,8 @@ export const causeSchema = union(
       "Some instances are on missing agents, so their state is unknown. The other fields describe one of these agents.",
     ),
     object(
-      { kind: literal("unreachable"), instances, leftMs: leftMs.optional(), text },
-      "Some instances are unreachable. `leftMs` is the time until the first of them is replaced.",
+      { kind: literal("unreachable"), instances, host: host.optional(), leftMs: leftMs.optional(), text },
+      "Some instances are unreachable. `host` is the agent of one of them, and `leftMs` is the time until the first of them is replaced.",
     ),
     object(
       {

@@ -44,7 +44,13 @@ export interface MissingAgentList {
   /** Absent if the master is Apache Mesos or an older release. */
   readonly missing_agents?: readonly { readonly id: string; readonly hostname: string; readonly missing_since: number }[];
   /** Present while `--agent_removal_pause_threshold` keeps the master from marking agents unreachable. */
-  readonly removal_pause?: { readonly missing: number; readonly total: number; readonly text: string };
+  readonly removal_pause?: {
+    readonly missing: number;
+    readonly total: number;
+    /** When the pause ends, in seconds since the epoch. Absent while too many agents are missing. */
+    readonly resumes_at?: number;
+    readonly text: string;
+  };
 }
 
 export interface AgentList {

@@ -53,7 +53,7 @@ it("reports a crash loop with the failure first, then the backoff", () => {
   c.advance(500);
   expect(kinds(c, "/loop")).toEqual(["tasksFail", "backingOff"]);
   const [failure, delay] = explained(c, "/loop").causes;
-  expect(failure).toMatchObject({ state: "TASK_FAILED", text: expect.stringContaining("ended") });
+  expect(failure).toMatchObject({ state: "TASK_FAILED", text: expect.stringContaining("terminated") });
   expect(delay.leftMs).toBeGreaterThan(0);
   expect(delay.text).toMatch(/the next launch is delayed for another .* s/);
 });

@@ -40,13 +40,13 @@ it("names the host of an unreachable instance", () => {
 });
 
 it.each([
-  ["TASK_UNREACHABLE", "became unreachable"],
-  ["TASK_GONE_BY_OPERATOR", "was marked gone"],
-] as const)("explains %s as the loss of an agent, and does not advise fixing the app", (state, what) => {
+  ["TASK_UNREACHABLE", "REASON_AGENT_REMOVED", "became unreachable"],
+  ["TASK_GONE_BY_OPERATOR", "REASON_AGENT_REMOVED_BY_OPERATOR", "was marked gone"],
+] as const)("explains %s as the loss of an agent, and does not advise fixing the app", (state, reason, what) => {
   const c = cluster();
   c.http("POST", "/v2/apps", sleepApp("/web", 1));
   c.advance(10_000);
-  c.update(c.http("GET", "/v2/tasks").json.tasks[0].id, state);
+  c.update(c.http("GET", "/v2/tasks").json.tasks[0].id, state, { reason });
   c.advance(400_000);
   const { causes, help } = c.http("GET", "/v2/apps//web/explain").json;
   expect(causes[0].text).toMatch(new RegExp(`^a task was lost .+ ago, because its agent host-0 ${what}$`));

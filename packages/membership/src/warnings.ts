@@ -22,6 +22,15 @@ export function clusterWarnings(
   return [...quorumWarnings(status), ...versionWarnings(status), ...caWarnings(status, nowMs), ...perMachine];
 }
 
+/** @param pause the leading master's pause of removals, if there is one */
+export function pauseWarnings(
+  pause: { readonly missing: number; readonly total: number; readonly resumes_at?: number; readonly text: string } | undefined,
+): ClusterWarning[] {
+  if (!pause) return [];
+  const paused = `${pause.missing} of ${pause.total} agents are missing, which suggests a network partition, so their instances are not replaced. Check the network. For each machine that is permanently lost, run \`mesolite cluster remove NAME\``;
+  return [{ code: "replacementPaused", text: pause.resumes_at === undefined ? paused : pause.text }];
+}
+
 function quorumWarnings({ quorum, machines, masterLeader, marathonLeader }: Omit<ClusterStatus, "warnings">): ClusterWarning[] {
   if (!quorum.hasQuorum) {
     const remedy = quorum.isManaged

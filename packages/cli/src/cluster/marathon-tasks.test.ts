@@ -21,8 +21,8 @@ test("lists unreachable tasks that a newly elected master does not know", async 
     startedAt: "2025-01-01T00:00:00Z",
   }));
   expect(withMarathon([], await tasksAfterPartition(unreachable))).toMatchObject([
-    { id: "t1", state: "unreachable", hasEnded: false, host: "node-a", sinceMs: Date.parse(timestamp) },
     { id: "t2", state: "unreachable", hasEnded: false, host: "node-a", sinceMs: 0 },
+    { id: "t1", state: "unreachable", hasEnded: false, host: "node-a", sinceMs: Date.parse(timestamp) },
   ]);
   expect(withMarathon([], await tasksAfterPartition([]))).toEqual([]);
 });

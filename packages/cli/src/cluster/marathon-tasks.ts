@@ -24,8 +24,11 @@ export async function marathonTasks(
   const of = { framework: info?.name ?? "marathon", frameworkId: info?.frameworkId ?? "" };
   const tasks = apps.flatMap(({ id: app, instances, healthChecks = [], tasks = [], lastTaskFailure }) => {
     const idle = idleTasks(tasks, instances);
-    const failed = lastTaskFailure ? [{ ...failedTask(lastTaskFailure), idle: idle.get(lastTaskFailure.taskId) }] : [];
-    const others = tasks.filter(({ id }) => id !== lastTaskFailure?.taskId);
+    // A task that became unreachable counts as the last failure, but it has not terminated, and it may have returned since.
+    const live = tasks.find(({ id, state }) => id === lastTaskFailure?.taskId && !hasEnded(plainState(state)));
+    const failure = live && live.state !== "TASK_UNREACHABLE" ? undefined : lastTaskFailure;
+    const failed = failure ? [{ ...failedTask(failure), hasEnded: !live, idle: idle.get(failure.taskId) }] : [];
+    const others = tasks.filter(({ id }) => id !== failure?.taskId);
     const present = others.map((task) => ({ ...presentTask(task, healthChecks.length > 0), idle: idle.get(task.id) }));
     return [...present, ...failed].map((task) => ({ ...of, app, ...task }));
   });
@@ -47,7 +50,7 @@ function idleTasks(tasks: readonly WireTask[], wanted: number): ReadonlyMap<stri
 /**
  * Adds the details that only Marathon has to the master's tasks: health check results, the reasons for kills, and whether an
  * instance has persistent volumes. If the master does not know the last task of an instance with persistent volumes, that task is
- * added too. This happens when the task terminated before the master was elected.
+ * added too. This happens when the task terminated before the master was elected. Unreachable tasks are added for the same reason.
  */
 export function withMarathon(tasks: readonly Task[], marathon: MarathonTasks): Task[] {
   const known = new Map(marathon.tasks.map((task) => [task.id, task]));
@@ -67,7 +70,8 @@ export function withMarathon(tasks: readonly Task[], marathon: MarathonTasks): T
       ...(idle && { idle }),
     };
   });
-  return [...merged, ...[...known.values()].filter(({ idle }) => idle !== undefined)];
+  const isKept = (task: Task): boolean => task.idle !== undefined || (task.state === "unreachable" && !task.hasEnded);
+  return [...merged, ...[...known.values()].filter(isKept)];
 }
 
 /** Filters out the terminated tasks of deleted apps. Tasks of jobs, whose IDs have no `/`, are kept. */
@@ -83,6 +87,7 @@ function presentTask({ id, slaveId = "", host = "", ports = [], ...task }: WireT
   const state = plainState(task.state);
   const { heldBack } = task;
   const common = { id, executorId: id, agentId: slaveId, host, ports, state, hasEnded: hasEnded(state), heldBack };
+  if (state === "unreachable") return { ...common, sinceMs: 0 }; // Marathon does not report since when.
   const sinceMs = Date.parse(task.startedAt ?? task.stagedAt ?? "") || 0;
   const results = task.healthCheckResults ?? [];
   if (!isChecked || hasEnded(state)) return { ...common, sinceMs };

@@ -67,9 +67,9 @@ Offer status on the master for role *
 
   it("quotes the last stderr lines of a failed task", () => {
     const reportWith = (stderr: NonNullable<Explanation["causes"][number]["stderr"]>): string =>
-      appReport({ ...app, agents: [], causes: [{ kind: "tasksFail", text: "its last task ended", stderr }] }, nowMs);
+      appReport({ ...app, agents: [], causes: [{ kind: "tasksFail", text: "the last task failed", stderr }] }, nowMs);
     expect(reportWith({ lines: ["no database", "giving up"] })).toContain(
-      `  - its last task ended
+      `  - the last task failed
     last lines of stderr (run "mesolite logs /big" for the full log):
       no database
       giving up

@@ -1,7 +1,7 @@
 import type { Advice, Amounts, ClusterCapacity, FitChange, RoleSharing, UnmatchedAgent, WithoutText } from "@mesolite/api";
 import { type CauseData, isOfferCause } from "./causes.ts";
 import type { MasterFacts } from "./cluster-facts.ts";
-import { adviceText } from "./messages.ts";
+import { adviceText, agentLossText } from "./messages.ts";
 import { classifyTaskFailure } from "./uncoded-text.ts";
 
 type AdviceData = WithoutText<Advice>;
@@ -24,9 +24,10 @@ export function adviceFor(findings: Findings, capacity?: ClusterCapacity): Advic
 
 function chooseAdvice({ needs, causes, agents }: Findings, capacity: ClusterCapacity | undefined): AdviceData[] {
   const failed = causes.find((cause) => cause.kind === "tasksFail");
-  const fixes: AdviceData[] = failed ? [{ kind: "mend", code: "fixTasks", failure: classifyTaskFailure(failed) }] : [];
+  const isFixable = failed !== undefined && agentLossText(failed) === undefined;
+  const fixes: AdviceData[] = isFixable ? [{ kind: "mend", code: "fixTasks", failure: classifyTaskFailure(failed) }] : [];
   const delay = causes.find((cause) => cause.kind === "backingOff");
-  if (delay) return failed && delay.failures > 1 ? fixes : [{ kind: "wait", code: "launchDelay", leftMs: delay.leftMs }];
+  if (delay) return isFixable && delay.failures > 1 ? fixes : [{ kind: "wait", code: "launchDelay", leftMs: delay.leftMs }];
   const revive = causes.find((cause) => cause.kind === "asksSoon");
   if (revive) return [...fixes, { kind: "wait", code: "reviveInterval", leftMs: revive.leftMs }];
   const quota = causes.find((cause) => cause.kind === "quotaLimit" || cause.kind === "headroom");

@@ -197,7 +197,8 @@ function instanceCauses(state: MarathonState, app: App, nowMs: number): CauseDat
       leftMs: Math.max(0, earliest(starting.map((instance) => overdueAtMs(instance, state.config, nowMs))) - nowMs),
     });
   const lost = instances.filter((instance) => isUnreachable(instance) && !instance.reservation);
-  if (lost.length > 0) causes.push({ kind: "unreachable", instances: lost.length, leftMs: replacedInMs(lost, nowMs) });
+  if (lost.length > 0)
+    causes.push({ kind: "unreachable", instances: lost.length, host: lost[0]?.agent?.host, leftMs: replacedInMs(lost, nowMs) });
   return causes;
 }
 

@@ -77,7 +77,7 @@ function causeText(cause: WithoutText<Cause>, nowMs: number): string {
     case "unconfirmed":
       return unconfirmedText(cause, nowMs);
     case "unreachable":
-      return `${are(cause.instances)} on an unreachable agent${cause.leftMs === undefined ? "" : `: replacement starts in ${spanText(cause.leftMs)} unless the agent reconnects`}`;
+      return `${are(cause.instances)} on ${unreachableAgentText(cause)}${cause.leftMs === undefined ? "" : `: replacement starts in ${spanText(cause.leftMs)} unless the agent reconnects`}`;
     case "waitsForData":
       return dataText(cause);
     case "quotaLimit":
@@ -151,11 +151,24 @@ function secretsText({ missing, closed }: CauseOf<"waitsForSecrets">): string {
   return parts.join("; and ");
 }
 
-function failureText({ runId, atMs, host, state, message }: CauseOf<"tasksFail">, nowMs: number): string {
+/** Returns what happened to the agent if the task was lost with it, and undefined for any other failure. */
+export function agentLossText({ state, reason }: Pick<CauseOf<"tasksFail">, "state" | "reason">): string | undefined {
+  if (state === "TASK_UNREACHABLE") return "became unreachable";
+  return reason === "REASON_AGENT_REMOVED_BY_OPERATOR" ? "was marked gone" : undefined;
+}
+
+function unreachableAgentText({ instances, host }: CauseOf<"unreachable">): string {
+  if (host === undefined) return "an unreachable agent";
+  return instances === 1 ? `the unreachable agent ${host}` : `unreachable agents, including one on ${host}`;
+}
+
+function failureText({ runId, atMs, host, state, reason, message }: CauseOf<"tasksFail">, nowMs: number): string {
   const when = `${spanText(nowMs - atMs)} ago${host === "" ? "" : ` on ${host}`}`;
   if (runId !== undefined) return `the last run, ${runId}, failed ${when}: ${message || "no message"}`;
+  const loss = agentLossText({ state, reason });
+  if (loss) return `a task was lost ${spanText(nowMs - atMs)} ago, because its agent ${host === "" ? "" : `${host} `}${loss}`;
   // Keep only the first paragraph, because Mesos appends pages of kernel statistics after an empty line.
-  return `the last task ended ${when} with ${state}${detail(message.split("\n\n", 1)[0])}`;
+  return `the last task terminated ${when} with ${state}${detail(message.split("\n\n", 1)[0])}`;
 }
 
 function unconfirmedText(

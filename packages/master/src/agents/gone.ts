@@ -46,7 +46,7 @@ function markUnreachableTasksGone(turn: Turn, agentId: string): void {
         completed.push(task); // The task was already reported lost, because its framework is not partition-aware.
         continue;
       }
-      const status = statusOf(turn, task, loss.state, loss.reason, `Agent ${agentId} removed: ${loss.because}`);
+      const status = statusOf(turn, task, loss.state, loss.reason, `Agent removed: ${loss.because}`);
       const ended = stepTask(task, { kind: "statusUpdated", status });
       completed.push(ended);
       publishTaskUpdated(turn, task, status, ended.state);

@@ -30,7 +30,8 @@ export function removeAgent(turn: Turn, agent: AgentRecord, loss: AgentLoss): vo
   turn.allocator.removeAgent(agent.id);
   for (const offer of offersOnAgent(turn, agent.id)) rescindOffer(turn, offer);
   clearAgentInverseOffers(turn, agent.id);
-  for (const task of tasksOnAgent(state, agent.id)) loseTask(turn, task, loss);
+  const message = `Agent ${agent.info.hostname} ${loss.state === "TASK_UNREACHABLE" ? "is unreachable" : "removed"}: ${loss.because}`;
+  for (const task of tasksOnAgent(state, agent.id)) loseTask(turn, task, loss, message);
   for (const executor of executorsOnAgent(state, agent.id)) removeExecutor(turn, executor);
   loseOperations(turn, agent.id, loss.state);
   state.observers.delete(agent.id);
@@ -55,14 +56,14 @@ export function notifyAgentLost(turn: Turn, agentId: string): void {
   }
 }
 
-function loseTask(turn: Turn, task: TaskRecord, loss: AgentLoss): void {
+function loseTask(turn: Turn, task: TaskRecord, loss: AgentLoss, message: string): void {
   // The task is already terminal. Only the acknowledgement was outstanding, and the agent can no longer receive it.
   if (isTerminal(task.state)) return removeTask(turn, task, "completed");
   const framework = turn.state.frameworks.get(task.frameworkId);
   const taskState = framework ? stateFor(framework, loss.state) : loss.state;
   // As in Mesos, TASK_LOST always carries REASON_AGENT_REMOVED, regardless of what caused the removal.
   const reason = taskState === "TASK_LOST" ? "REASON_AGENT_REMOVED" : loss.reason;
-  const base = statusOf(turn, task, taskState, reason, `Agent ${task.agentId} removed: ${loss.because}`);
+  const base = statusOf(turn, task, taskState, reason, message);
   const isUnreachable = loss.state === "TASK_UNREACHABLE";
   const status = isUnreachable ? { ...base, unreachable_time: timeInfo(turn.nowMs) } : base;
   const lost = isUnreachable

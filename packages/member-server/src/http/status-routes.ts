@@ -1,5 +1,5 @@
 import type { ClusterStatus, Machine, MachineReport } from "@mesolite/api";
-import { addressesOf, clusterWarnings, hostAndPort, publicMachine } from "@mesolite/membership";
+import { addressesOf, clusterWarnings, hostAndPort, pauseWarnings, publicMachine } from "@mesolite/membership";
 import { jsonResponse } from "@mesolite/net";
 import { expiryMs } from "../machine/certificates.ts";
 import type { MasterContext } from "../sync/open-master.ts";
@@ -38,7 +38,7 @@ async function clusterStatus(context: MasterContext): Promise<ClusterStatus> {
   const { store, ensemble, keys } = context;
   const { clusterId, name, machines: records } = store.current;
   const signal = AbortSignal.timeout(timeoutMs);
-  const [canRead, observations, local, master, marathon] = await Promise.all([
+  const [canRead, observations, local, master, marathon, missing] = await Promise.all([
     store.read(timeoutMs).then(Boolean, () => false),
     context.machines.survey(records),
     ensemble?.status(),
@@ -49,6 +49,10 @@ async function clusterStatus(context: MasterContext): Promise<ClusterStatus> {
     context
       .marathon(timeoutMs / 2)
       .leader({ signal })
+      .catch(() => undefined),
+    context
+      .master(timeoutMs / 2)
+      .missingAgents({ signal })
       .catch(() => undefined),
   ]);
   const machines = records.map((record) => ({ ...publicMachine(record), report: observations.get(record.id)?.report }));
@@ -68,7 +72,7 @@ async function clusterStatus(context: MasterContext): Promise<ClusterStatus> {
     caExpiresAtMs: expiryMs(keys.ca.certificate),
   };
   const skewsMs = new Map([...observations].map(([id, { skewMs }]) => [id, skewMs]));
-  return { ...status, warnings: clusterWarnings(status, skewsMs, Date.now()) };
+  return { ...status, warnings: [...clusterWarnings(status, skewsMs, Date.now()), ...pauseWarnings(missing?.removal_pause)] };
 }
 
 function addressesOfDaemon({ ip, name, ports }: Machine, daemon: "master" | "marathon"): readonly string[] {

@@ -200,8 +200,8 @@ export const cause = renderer<Cause, "kind">("kind", {
       : pause && `${pause.total} 个节点中有 ${pause.missing} 个无响应，替换已暂停（--agent_removal_pause_threshold），请检查网络`;
     return `${instances} 个实例的状态未确认：节点 ${host} 已有 ${since(sinceMs)}无响应。${paused ?? "若节点仍无响应，主节点会将其标记为失联"}。如果该机器已永久损坏，请运行“mesolite drain ${host} --gone”`;
   },
-  unreachable: ({ instances, leftMs }) =>
-    `${instances} 个实例所在的节点已失联${leftMs === undefined ? "" : `。若节点未恢复，将在 ${span(leftMs)}后开始替换`}`,
+  unreachable: ({ instances, host, leftMs }) =>
+    `${instances} 个实例所在的节点${host === undefined ? "" : `（${host}${instances > 1 ? " 等" : ""}）`}已失联${leftMs === undefined ? "" : `。若节点未恢复，将在 ${span(leftMs)}后开始替换`}`,
   waitsForData,
   quotaLimit: ({ role, lacking }) => `再启动一个任务会超出角色 ${role} 的配额上限（尚缺：${amounts(lacking)}）`,
   headroom: ({ role, lacking }) => `空闲资源需留作其他角色的配额保证，角色 ${role} 无法使用（尚缺：${amounts(lacking)}）`,
