@@ -9,6 +9,8 @@ test(
     const { zookeeper, cluster, a } = await withFakeZooKeeper();
     const mesolite = (...args: string[]) =>
       runProgram("mesolite", [...args, "--dir", a.layout.dir], { env: { XDG_CONFIG_HOME: cluster.dir.path } });
+    expect((await mesolite("join-token", "master", "--expires", "1s")).output).toMatch(/mesolite join \S+ --external-zk\n/);
+    await expect.poll(() => a.client().joinTokens(), { timeout: 10_000 }).toEqual([]);
     const token = (await mesolite("join-token", "agent", "--quiet", "--expires", "1h")).output.trim();
     const b = cluster.machine("b");
     await b.join(token);
@@ -28,6 +30,7 @@ test(
     expect(status.output).toMatch(
       /\na +master +\S+ +ready +- +0\.1\.0\S* +\d{4}-\d\d-\d\d\nb +agent +\S+ +missing .*\n\nWarning: b /,
     );
+    expect(await mesolite("cluster", "remove", "b")).toMatchObject({ status: 1, output: expect.stringContaining("--yes") });
     const removal = await mesolite("cluster", "remove", "b", "--yes");
     expect([status.status, removal.status, removal.output.match(/volume-of-\w/g)]).toEqual([0, 0, ["volume-of-b"]]);
 

@@ -38,6 +38,7 @@ test(
     await rejects(b.join(revoked.token), "joinTokenRevoked");
     await rejects(b.join(token, { role: "master" }), "joinTokenRole");
     await rejects(b.join(token, { name: "A" }), "nameInUse");
+    await expect(b.join(token, { name: "a" })).rejects.toThrow(/Choose another name with --name\. If .* lost for good/);
     await rejects(b.join(token, { ip: a.options.ip }), "ipInUse");
     await rejects(b.join(token, { ip: "0.0.0.0" }), "invalidField");
     await rejects(b.join(changed(token, { addresses: [{ ip: b.options.ip, port: cluster.ports.cluster }] })), "unavailable");
@@ -51,7 +52,9 @@ test(
     await once(skewed.listen(cluster.ports.agent, a.options.ip), "listening");
     await rejects(b.join(changed(token, { addresses: [{ ip: a.options.ip, port: cluster.ports.agent }] })), "clockSkew");
 
-    const key = createPrivateKey(b.read("key"));
+    expect(existsSync(b.layout.key)).toBe(false);
+
+    const key = generateKeyPairSync("rsa", { modulusLength: 2048 }).privateKey;
     const machine = { name: "b", role: "agent", ip: b.options.ip, ports: defaultPorts } as const;
     const request = (nowMs = Date.now()) => joinRequest(orThrow(parseJoinToken(token)), machine, key, nowMs);
     const post = (body: unknown) => a.client().connection.request("POST", "/v2/cluster/machines", { body });
@@ -97,6 +100,7 @@ test(
     const { config } = await b.join(token);
     for (const file of [b.layout.machine, b.layout.clusterKeys]) rmSync(file); // A kill before the last files were written.
     expect((await a.client().addresses()).master).toHaveLength(1);
+    await expect(b.join(changed(token, { secret: "00" }))).rejects.toMatchObject({ code: "invalidJoinToken" });
 
     expect(await b.join(token)).toEqual({ config, isNew: true });
     await (

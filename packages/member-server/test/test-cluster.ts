@@ -31,6 +31,8 @@ export class TestCluster {
   /** The pause of removals that the stand-in masters report. */
   removalPause: object | undefined;
   readonly machines: TestMachine[] = [];
+  /** Returns the stand-ins' response to a request, or undefined for the default response. */
+  override: (request: IncomingMessage, body: { readonly type?: string }) => object | undefined = () => undefined;
   readonly ports: MachinePorts;
   readonly dir = scratchDir("member");
   readonly subnet = `127.${randomInt(1, 255)}.${randomInt(1, 255)}`;
@@ -173,9 +175,11 @@ class TestMachine {
   async #respond(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const { ports, machines, goneAgents } = this.#cluster;
     const { ip } = this.options;
-    type Call = { readonly mark_agent_gone?: { readonly agent_id: { readonly value: string } } };
+    type Call = { readonly type?: string; readonly mark_agent_gone?: { readonly agent_id: { readonly value: string } } };
     const call = request.method === "POST" ? ((await json(request).catch(() => ({}))) as Call) : {};
     if (call.mark_agent_gone) goneAgents.add(call.mark_agent_gone.agent_id.value);
+    const overridden = this.#cluster.override(request, call);
+    if (overridden) return void response.end(JSON.stringify(overridden));
     const names = machines.filter(({ running }) => running.has("agent")).map(({ options }) => options.name);
     response.end(
       JSON.stringify({

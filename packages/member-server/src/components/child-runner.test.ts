@@ -1,10 +1,13 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { silentLog } from "@mesolite/runtime";
 import { expect, onTestFinished, test, vi } from "vitest";
+import { freePorts } from "../../../../tests/support/scratch.ts";
 import { layoutOf } from "../machine/layout.ts";
 import { ChildRunner } from "./child-runner.ts";
 import { claimPidFile, runningPid, writePidFile } from "./pid-file.ts";
@@ -67,6 +70,25 @@ test("a task outlives the agent, even if it holds the agent's output open", asyn
   onTestFinished(() => void process.kill(task, "SIGKILL"));
   await runner.stop("agent");
   expect(readFileSync(`/proc/${task}/stat`, "utf8")).toMatch(/\) [RS] /);
+});
+
+test("an agent is told to kill its tasks only once it listens, and again if it ignores that while it recovers", async () => {
+  const { runner, layout, output } = open();
+  const [port = 0] = await freePorts(1);
+  const go = join(layout.dir, "go");
+  const handler = `trap 'echo signal; [ -n "$seen" ] && exit; seen=1' USR1`;
+  await runner.ensure(
+    "agent",
+    shell(`until [ -e ${go} ]; do sleep 0.02; done; ${handler}; echo up; while :; do sleep 0.02; done`),
+  );
+  const stopped = runner.stopAgentAndTasks({ ip: "127.0.0.1", port });
+  await sleep(100);
+  writeFileSync(go, "");
+  await expect.poll(() => output("agent"), soon).toBe("up\n");
+  const server = createServer((socket) => socket.destroy()).listen(port, "127.0.0.1");
+  onTestFinished(() => void server.close());
+  await stopped;
+  expect(output("agent")).toBe("up\nsignal\nsignal\n");
 });
 
 test("the daemons of a killed predecessor are stopped, but not a process that has reused a PID", async () => {

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { silentLog } from "@mesolite/runtime";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { need } from "../../../../tests/support/needs.ts";
 import { layoutOf } from "../machine/layout.ts";
 import { removeUnits, startMemberUnit } from "../setup/member-unit.ts";
@@ -73,8 +73,10 @@ test("a restart that fails after the unit was written is reported, and repeated 
   const failing = runner();
   await failing.ensure("dns", { ...spec, env: {} });
   expect(failing.status()).toMatchObject([{ isRunning: false, lastError: expect.stringContaining("Job failed") }]);
-  rmSync(join(dir, "restart.err"));
   takeCalls();
+  await failing.ensure("dns", { ...spec, env: {} });
+  expect(takeCalls()).toEqual(["restart mesolite@dns.service"]);
+  rmSync(join(dir, "restart.err"));
   await runner().ensure("dns", { ...spec, env: {} });
   expect(takeCalls()).toContain("restart mesolite@dns.service");
 });
@@ -95,6 +97,18 @@ test("the status comes from systemd, and keeps the last failure after the unit r
   expect(await poll("SubState=running NRestarts=2 Result=success")).toEqual([
     { name: "master", isRunning: true, restarts: 2, lastError },
   ]);
+});
+
+test("the member daemon waits for the machine's file systems, and gets the Java that the operator's PATH has", async () => {
+  const { dir, units, systemd } = host();
+  mkdirSync(join(dir, "jdk/bin"), { recursive: true });
+  writeFileSync(join(dir, "jdk/bin/java"), `#!/bin/sh\necho 'openjdk version "17.0.1"' >&2\n`, { mode: 0o755 });
+  onTestFinished(() => void vi.unstubAllEnvs());
+  vi.stubEnv("JAVA_HOME", "").stubEnv("PATH", `${dir}/jdk/bin:/usr/bin:/bin`);
+  await startMemberUnit(systemd, "/srv/a", { needsJava: true });
+  const unit = readFileSync(join(units, "mesolite.service"), "utf8");
+  expect(unit).toMatch(/^RequiresMountsFor="\/srv\/a" .*"\/srv\/a\/agent"/m);
+  expect(unit).toContain(`Environment="JAVA_HOME=${dir}/jdk"`);
 });
 
 test("leaving stops the member daemon first, and removes all units", async () => {

@@ -1,5 +1,7 @@
 // These tests start no daemon, but the preflight check of a master needs ZooKeeper to be installed.
-import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { once } from "node:events";
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { createServer } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type ClusterState, formatJoinToken } from "@mesolite/membership";
@@ -11,7 +13,11 @@ import { layoutOf } from "../machine/layout.ts";
 import { readWelcome, type SetupRequest, setUpMachine } from "./set-up-machine.ts";
 import { tearDown } from "./tear-down.ts";
 
-const anyPorts = { dns: ["--port=0", "--http_port=0"], proxy: ["--port=0", "--https_port=0", "--admin_port=0"] };
+const anyPorts = {
+  agent: ["--docker_socket=/dev/null"],
+  dns: ["--port=0", "--http_port=0"],
+  proxy: ["--port=0", "--https_port=0", "--admin_port=0"],
+};
 
 function machine() {
   const layout = layoutOf(mkdtempSync(join(tmpdir(), "set-up-")));
@@ -51,6 +57,11 @@ test("a run that would change the machine's identity is refused until the machin
     addresses: [{ ip: "127.0.34.2", port: 8444 }],
   });
   await expect(run({ goal: { command: "join", token, hasExternalZooKeeper: false } })).rejects.toThrow("another cluster");
+  await expect(run({ goal: { command: "init", clusterName: "shop" } })).rejects.toThrow("--cluster-name shop");
+  const restore = () => Promise.reject(new Error("not called"));
+  const restoreOf = (id: string) => run({ goal: { command: "init", restore, restoredClusterId: async () => id } });
+  await expect(restoreOf("another")).rejects.toThrow("the backup is of another cluster");
+  expect(await restoreOf(config.clusterId)).toEqual(config);
   await expect(run({ name: "b" })).rejects.toThrow("--name b");
   await expect(run({ ip: "127.0.34.2" })).rejects.toThrow("--ip 127.0.34.2");
   await expect(run({ flags: { master: ["--port=5050"] } })).rejects.toThrow("--master.port cannot be changed");
@@ -58,4 +69,52 @@ test("a run that would change the machine's identity is refused until the machin
   const kept = await tearDown({ ...common, config, isRemoved: false });
   expect(existsSync(join(kept, "private/cluster-keys.json"))).toBe(true);
   expect((await init()).clusterId).not.toBe(config.clusterId);
+});
+
+test("a run while Docker is down keeps the Docker containerizer, which has running tasks", async (context) => {
+  need(context, "zookeeper");
+  const { layout, run } = machine();
+  const socket = join(layout.dir, "docker.sock");
+  const engine = createServer((_request, response) => response.end("OK"));
+  onTestFinished(() => void engine.close());
+  await once(engine.listen(socket), "listening");
+  const flags = { ...anyPorts, agent: [`--docker_socket=${socket}`] };
+  expect(await run({ name: "a", ip: "127.0.34.1", flags })).toMatchObject({ hasDocker: true });
+  await once(engine.close(), "close");
+  expect(await run()).toMatchObject({ hasDocker: true });
+});
+
+test("a failed join leaves no file behind, and a loopback address is refused for a cluster on other hosts", async () => {
+  const { layout, run } = machine();
+  const joinAt = (ip: string, flags = anyPorts) => {
+    const token = formatJoinToken({
+      role: "agent",
+      id: "1",
+      secret: "2",
+      caSha256: "0".repeat(64),
+      addresses: [{ ip, port: 8444 }],
+    });
+    return run({ goal: { command: "join", token, hasExternalZooKeeper: false }, name: "b", ip: "127.0.34.1", flags });
+  };
+  await expect(joinAt("127.0.34.2")).rejects.toThrow("No master in the join token responds");
+  expect(readdirSync(layout.dir)).toEqual([]);
+  // The port conflict stops the command before it connects to that address, even if the check is missing.
+  await expect(joinAt("192.0.2.1", { ...anyPorts, proxy: ["--port=5051"] })).rejects.toThrow("loopback");
+});
+
+test("leave keeps both copies if the agent has run again since an interrupted leave", async (context) => {
+  need(context, "zookeeper");
+  const { run: _, init, ...common } = machine();
+  const config = await init();
+  const earlier = join(common.layout.dir, `left-a-${config.id.slice(0, 8)}`, "agent");
+  for (const path of [earlier, common.layout.workDir("agent")]) {
+    mkdirSync(path, { recursive: true });
+    writeFileSync(join(path, "file"), path);
+  }
+  await tearDown({ ...common, config, isRemoved: false });
+  expect([earlier, `${earlier}.2`].map((path) => readFileSync(join(path, "file"), "utf8"))).toEqual([
+    earlier,
+    common.layout.workDir("agent"),
+  ]);
+  expect(existsSync(common.layout.workDir("agent"))).toBe(false);
 });
