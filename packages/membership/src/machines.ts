@@ -81,17 +81,18 @@ function addMachine(state: ClusterState, applicant: Applicant, nowMs: number): R
   const checked = checkApplicant(applicant);
   if (!checked.ok) return checked;
   const { name, ip, role } = applicant;
-  const removal = (other: Machine): string => `or remove that machine with \`mesolite cluster remove ${other.name}\``;
+  const removal = (other: Machine): string =>
+    `If ${other.name} is lost for good and this machine replaces it, run \`mesolite cluster remove ${other.name}\` first`;
   const sameName = state.machines.find((other) => other.name.toLowerCase() === name.toLowerCase());
   if (sameName) {
-    const advice = `Choose another name with --name, ${removal(sameName)}`;
+    const advice = `Choose another name with --name. ${removal(sameName)}`;
     return refuse("nameInUse", `The cluster already has a machine named ${sameName.name}, at ${sameName.ip}. ${advice}`);
   }
   const sameIp = state.machines.find((other) => other.ip === ip);
   if (sameIp)
     return refuse(
       "ipInUse",
-      `The machine ${sameIp.name} already has the address ${ip}. Choose another address with --ip, ${removal(sameIp)}`,
+      `The machine ${sameIp.name} already has the address ${ip}. Choose another address with --ip. ${removal(sameIp)}`,
     );
   if (state.machines.length >= machineLimits.machines)
     return refuse("limitReached", `A cluster can have at most ${machineLimits.machines} machines`);

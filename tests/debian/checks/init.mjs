@@ -28,7 +28,7 @@ function disableClassicUnits(t) {
   t.after(async () => {
     if (installedUnits().length > 0) {
       console.log(run("journalctl", "--no-pager", "--lines=150", "--unit=mesolite*"));
-      run("mesolite", "leave", "--force");
+      run("mesolite", "leave", "--force", "--yes");
     }
     rmSync(dir, { recursive: true, force: true });
     run("systemctl", "enable", "--now", ...classicUnits.map((unit) => `${packageDir()}/systemd/${unit}`));
@@ -86,7 +86,7 @@ void test("init installs units that serve an app, an upgrade keeps its task, and
   for (const name of daemons) (name === "zookeeper" ? equal : notEqual)(after[name], before[name], name);
   equal(await servedPid(), task);
 
-  match(run("mesolite", "leave", "--force"), /Its data is kept in/);
+  match(run("mesolite", "leave", "--force", "--yes"), /Its data is kept in/);
   deepEqual(installedUnits(), []);
   for (const pid of [task, ...Object.values(after)]) ok(!existsSync(`/proc/${pid}`), `process ${pid} has exited`);
 });

@@ -1,16 +1,24 @@
-import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { ClientError, clusterApiPath, type ClusterClient } from "@mesolite/client";
 import { type Layout, layoutOf, type MachineConfig, readMachineConfig } from "@mesolite/member-server";
-import { type EvacuationResponse, localClients, Systemd, tearDown, withSetupLock } from "@mesolite/member-server/setup";
+import {
+  type EvacuationResponse,
+  localClients,
+  otherMachines,
+  Systemd,
+  tearDown,
+  volumeDirs,
+  withSetupLock,
+} from "@mesolite/member-server/setup";
 import { machineDirOf, unregisterMachineContext } from "../contexts/machine-context.ts";
 import { planLines, progressLines, reportedApps } from "../drain/evacuation-text.ts";
 import { acrossFailover } from "../drain/failover.ts";
 import { CommandError } from "../report.ts";
-import { confirm, type ConfirmOptions } from "../terminal/confirm.ts";
+import { type ConfirmOptions, requireConfirmation } from "../terminal/confirm.ts";
 import { typedDurationMs } from "../terminal/parse-duration.ts";
 import { print, writeErr } from "../terminal/print.ts";
+import { forceLines, type Outcome, summaryLines, volumeLines } from "./leave-text.ts";
 import { asCommandError } from "./set-up.ts";
 
 export interface LeaveOptions extends ConfirmOptions {
@@ -19,10 +27,22 @@ export interface LeaveOptions extends ConfirmOptions {
   readonly timeout?: string;
 }
 
+interface Machine {
+  readonly layout: Layout;
+  readonly config: MachineConfig;
+}
+
+interface Departure {
+  readonly outcome: Outcome;
+  /** The disks outside the machine's directory that have persistent volumes. */
+  readonly volumeDisks?: readonly string[] | undefined;
+}
+
 const pollIntervalMs = 500;
+const removed: Outcome = { kind: "removed" };
 
 export async function leave(options: LeaveOptions): Promise<void> {
-  const { dir, timeout } = options;
+  const { dir, timeout, force } = options;
   const timeoutMs = timeout === undefined ? undefined : typedDurationMs(timeout);
   if (timeoutMs && !timeoutMs.ok) throw new CommandError(`--timeout: ${timeoutMs.error}`);
   const layout = layoutOf(machineDirOf(dir));
@@ -30,44 +50,108 @@ export async function leave(options: LeaveOptions): Promise<void> {
   const run = async (): Promise<void> => {
     const config = await readMachineConfig(layout);
     if (!config) return;
-    const isRemoved = config.isRemoved === true || (await removeFromCluster(layout, config, options, timeoutMs?.value));
+    const machine = { layout, config };
+    const depart = force ? () => leaveByForce(machine, options) : () => leaveGracefully(machine, options, timeoutMs?.value);
+    const { outcome, volumeDisks = [] }: Departure = config.isRemoved ? { outcome: removed } : await depart();
     const report = (line: string): void => writeErr(`${line}\n`);
-    const kept = await tearDown({ layout, config, systemd: new Systemd(), isRemoved, report });
-    await print(summary(config, kept, isRemoved));
+    const kept = await tearDown({ ...machine, systemd: new Systemd(), isRemoved: outcome.kind === "removed", report });
+    await printLines(summaryLines(config, outcome, kept, [...volumeDirs(join(kept, "agent")), ...volumeDisks]));
   };
   if (isSetUp) await withSetupLock(layout, run).catch(asCommandError);
   else await print(`This machine is in no cluster: ${layout.dir} is not set up\n`);
   unregisterMachineContext(layout.dir);
 }
 
-/** @returns whether the cluster has removed the machine. Without `force`, a failure is thrown instead. */
-async function removeFromCluster(
-  layout: Layout,
-  config: MachineConfig,
-  options: LeaveOptions,
-  timeoutMs = Infinity,
-): Promise<boolean> {
-  const [{ name }, { force }] = [config, options];
-  const clients = await localClients(layout, config);
+async function leaveGracefully(machine: Machine, options: ConfirmOptions, timeoutMs = Infinity): Promise<Departure> {
+  const { layout, config } = machine;
+  const { name } = config;
+  const refuse = (advice: string) => (error: unknown) => {
+    const lines = [`${name} cannot leave the cluster. ${reasonOf(error)}`, `To stop it anyway and kill its tasks, add --force`];
+    throw new CommandError(lines.join("\n") + advice);
+  };
+  const cluster = await checkRemoval(machine).catch(refuse(""));
+  if (!cluster) return { outcome: removed };
+  const send: Send = (method, dryRun) => acrossFailover("the cluster", () => evacuationRequest(cluster, name, method, dryRun));
+  const { evacuation: plan, volumeDisks = [] } = await send("POST", true).catch(refuse(""));
+  const apps = plan ? planLines(plan, { gone: true, force: false }).map((line) => `  ${line}`) : [];
+  const volumes = [...volumeDirs(layout.workDir("agent")), ...volumeDisks];
+  await printLines([
+    ...(apps.length > 0 ? [`Marathon's instances on ${name}:`, ...apps] : []),
+    ...volumeLines(volumes),
+    ...(plan
+      ? []
+      : [`The agent of ${name} is not registered, so its tasks cannot be moved, and it may have volumes on other disks.`]),
+  ]);
+  if (volumes.length > 0 || !plan || plan.apps.some(({ method }) => method === "persistentVolume")) await confirmLeave(options);
+  if (apps.length > 0) await print(`Evacuating ${name}. Ctrl-C stops waiting, and "mesolite undrain ${name}" cancels\n`);
+  await evacuate(send, timeoutMs)
+    .then(() => remove(cluster, config))
+    .catch(refuse(`. To let it run tasks again, run "mesolite undrain ${name}"`));
+  return { outcome: removed, volumeDisks };
+}
+
+async function leaveByForce(machine: Machine, options: ConfirmOptions): Promise<Departure> {
+  const { layout, config } = machine;
+  let expected: Outcome = removed;
+  let cluster: ClusterClient | undefined;
   try {
-    if (!clients) throw new CommandError("Its member daemon has never run");
-    const { cluster } = clients;
-    if (await wasRemoved(cluster, config)) return true;
-    if (!force) {
-      await cluster.removeMachine(name, { force: true, dryRun: true });
-      await evacuate(cluster, name, options, timeoutMs);
-    }
-    const { warnings } = await cluster.removeMachine(name, { force: true });
-    for (const { text } of warnings) writeErr(`Warning: ${text}\n`);
-    return true;
+    cluster = await checkRemoval(machine);
+    if (!cluster) return { outcome: removed };
   } catch (error) {
-    if (!(error instanceof ClientError || error instanceof CommandError)) throw error;
-    if (!force)
-      throw new CommandError(
-        `${name} cannot leave the cluster. ${error.message}\nTo stop it anyway and kill its tasks, add --force`,
-      );
-    writeErr(`Warning: ${name} is not removed from the cluster. ${error.message}\n`);
-    return false;
+    expected = await outcomeWithoutRemoval(machine, reasonOf(error));
+  }
+  const plan = cluster && (await evacuationRequest(cluster, config.name, "POST", true).catch((error) => void reasonOf(error)));
+  const { volumeDisks = [] } = plan ?? {};
+  await printLines([...forceLines(config, expected), ...volumeLines([...volumeDirs(layout.workDir("agent")), ...volumeDisks])]);
+  await confirmLeave(options);
+  if (!cluster) return { outcome: expected };
+  try {
+    await remove(cluster, config);
+    return { outcome: removed, volumeDisks };
+  } catch (error) {
+    const reason = reasonOf(error);
+    writeErr(`Warning: ${config.name} is not removed from the cluster. ${reason}\n`);
+    return { outcome: { kind: "notRemoved", reason }, volumeDisks };
+  }
+}
+
+/** The copy of the state also identifies a last master whose daemons are not running. */
+async function outcomeWithoutRemoval({ layout, config }: Machine, reason: string): Promise<Outcome> {
+  const others = await otherMachines(layout, config);
+  return !others || others.some(({ role, state }) => role === "master" && state === "member")
+    ? { kind: "notRemoved", reason }
+    : { kind: "lastMaster", others: others.map(({ name }) => name) };
+}
+
+function confirmLeave(options: ConfirmOptions): Promise<void> {
+  return requireConfirmation("Leave the cluster?", "Nothing was changed.", options);
+}
+
+/** @throws the error itself if it is a bug */
+function reasonOf(error: unknown): string {
+  if (error instanceof ClientError || error instanceof CommandError) return error.message;
+  throw error;
+}
+
+/**
+ * Checks that the cluster would remove the machine.
+ * @returns undefined if the cluster has already removed it
+ */
+async function checkRemoval({ layout, config }: Machine): Promise<ClusterClient | undefined> {
+  const cluster = (await localClients(layout, config))?.cluster;
+  if (!cluster) throw new CommandError("Its member daemon has never run");
+  if (await wasRemoved(cluster, config)) return undefined;
+  await cluster.removeMachine(config.name, { force: true, dryRun: true });
+  return cluster;
+}
+
+async function remove(cluster: ClusterClient, config: MachineConfig): Promise<void> {
+  try {
+    const { warnings } = await cluster.removeMachine(config.name, { force: true });
+    for (const { text } of warnings) writeErr(`Warning: ${text}\n`);
+  } catch (error) {
+    // The response can be lost although the removal was applied, especially if this machine's daemon has handled the request.
+    if (!(await wasRemoved(cluster, config).catch(() => false))) throw error;
   }
 }
 
@@ -78,51 +162,39 @@ async function wasRemoved({ connection }: ClusterClient, { id }: MachineConfig):
     return false;
   } catch (error) {
     if (!(error instanceof ClientError) || error.status === 0) throw error;
-    return error.code === "machineRemoved" || error.code === "machineNotFound";
+    // This is no proof of a removal, because a master without a quorum may have missed the machine's join.
+    if (error.code === "machineNotFound") throw new CommandError(`${error.server} does not know this machine`);
+    return error.code === "machineRemoved";
   }
 }
 
-/** Waits until Marathon has moved its instances. The removal then kills the tasks of other frameworks. */
-async function evacuate({ connection }: ClusterClient, name: string, options: ConfirmOptions, timeoutMs: number): Promise<void> {
+type Send = (method: "GET" | "POST", dryRun?: true) => Promise<EvacuationResponse>;
+
+async function evacuationRequest(
+  { connection }: ClusterClient,
+  name: string,
+  method: "GET" | "POST",
+  dryRun?: true,
+): Promise<EvacuationResponse> {
   const path = `${clusterApiPath}/machines/${encodeURIComponent(name)}/evacuation`;
-  const send = async (method: "GET" | "POST", dryRun?: true) =>
-    (await acrossFailover("the cluster", () => connection.request<EvacuationResponse>(method, path, { query: { dryRun } }))).body
-      .evacuation;
-  const plan = await send("POST", true);
-  const lines = plan ? planLines(plan, { gone: true, force: false }) : [];
-  if (lines.length > 0) await print(`Marathon's instances on ${name}:\n${lines.map((line) => `  ${line}\n`).join("")}`);
-  if (plan?.apps.some(({ method }) => method === "persistentVolume"))
-    await confirm(
-      "The volumes stay on this machine, but their apps lose access to them. Leave?",
-      "Nothing was changed.",
-      options,
-    );
-  const started = await send("POST");
-  if (lines.length > 0) await print(`Evacuating ${name}. Ctrl-C stops waiting, and "mesolite undrain ${name}" cancels\n`);
+  return (await connection.request<EvacuationResponse>(method, path, { query: { dryRun } })).body;
+}
+
+/** Waits until Marathon has moved its instances. The removal then kills the tasks of other frameworks. */
+async function evacuate(send: Send, timeoutMs: number): Promise<void> {
   const deadlineMs = performance.now() + timeoutMs;
   const printed = new Map<string, string>();
-  for (let evacuation = started; evacuation && evacuation.remaining > 0; evacuation = await send("GET")) {
+  for (let { evacuation } = await send("POST"); evacuation && evacuation.remaining > 0; { evacuation } = await send("GET")) {
     for (const app of reportedApps(evacuation)) {
       const state = `${app.status} ${app.instances}`;
-      if (printed.get(app.appId) !== state) for (const line of progressLines(app, undefined)) await print(`  ${line}\n`);
+      if (printed.get(app.appId) !== state) await printLines(progressLines(app, undefined).map((line) => `  ${line}`));
       printed.set(app.appId, state);
     }
-    if (performance.now() >= deadlineMs)
-      throw new CommandError(
-        `Timed out with instances left on it. Run the command again, or cancel with "mesolite undrain ${name}"`,
-      );
+    if (performance.now() >= deadlineMs) throw new CommandError("It still has instances after --timeout. Run the command again");
     await sleep(pollIntervalMs);
   }
 }
 
-function summary({ name, role }: MachineConfig, kept: string, isRemoved: boolean): string {
-  const volumes = join(kept, "agent", "volumes");
-  return [
-    isRemoved
-      ? `${name} has left the cluster.`
-      : `${name} is stopped. If the cluster still exists, run "mesolite cluster remove ${name}" on a master.`,
-    `Its data is kept in ${kept}${!isRemoved && role === "master" ? ", including the cluster's keys" : ""}. Delete that directory when you no longer need it.`,
-    ...(existsSync(volumes) ? [`Its persistent volumes are in ${volumes}.`] : []),
-    "",
-  ].join("\n");
+function printLines(lines: readonly string[]): Promise<void> {
+  return print(lines.map((line) => `${line}\n`).join(""));
 }

@@ -60,7 +60,7 @@ Examples
     .command("leave")
     .description("Move the tasks off this machine, remove it from its cluster, and stop its daemons")
     .addOption(dirOption())
-    .option("-y, --yes", "do not ask before apps lose access to their persistent volumes (the command asks only in a terminal)")
+    .option("-y, --yes", "do not ask for confirmation (required without a terminal, with --force or persistent volumes)")
     .option("--timeout <time>", "fail if Marathon's instances have not moved within this time; default: wait indefinitely")
     .option(
       "--force",

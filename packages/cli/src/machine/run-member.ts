@@ -1,6 +1,6 @@
 import { rmSync } from "node:fs";
 import { type Layout, startMember } from "@mesolite/member-server";
-import { claimPidFile } from "@mesolite/member-server/setup";
+import { claimPidFile, runningPid } from "@mesolite/member-server/setup";
 import { logUncaughtErrors, openLog, stopInTime } from "@mesolite/service";
 import { ignoreHangup, ignoreOutputErrors } from "../daemon/ignore-terminal-loss.ts";
 import { showProcessName } from "../daemon/program-name.ts";
@@ -32,7 +32,9 @@ export async function runMember(layout: Layout, announce: () => Promise<void>): 
   const member = await startMember({ dir: layout.dir, log });
   announce().catch((error: Error) => log.error(error.message));
   const failure = await Promise.race([signal, member.failed]);
-  if (!failure) log.info("Stopping; tasks keep running");
+  // Of the commands that hold this lock, only `leave` stops the daemon, and it kills the tasks next.
+  const isLeaving = runningPid(layout.pidFile("setup")) !== undefined;
+  if (!failure) log.info(isLeaving ? "Stopping, because this machine is leaving the cluster" : "Stopping; tasks keep running");
   await stopInTime(member.stop(), (line) => log.warn(line), stopTimeoutMs);
   if (failure) log[failure.exitStatus === 0 ? "info" : "error"](failure.message);
   return process.exit(failure?.exitStatus ?? 0);

@@ -1,7 +1,7 @@
 /** Runs `init`, `join` and `member`. */
 import { readFile } from "node:fs/promises";
 import { createInterface } from "node:readline/promises";
-import { ClusterError, layoutOf, readMachineConfig, seedFromBackup } from "@mesolite/member-server";
+import { ClusterError, decodeArchive, layoutOf, readMachineConfig, seedFromBackup } from "@mesolite/member-server";
 import { type SetupRequest, setUpMachine, startMemberUnit, Systemd, waitUntilServing } from "@mesolite/member-server/setup";
 import { passphraseFor } from "../backup/passphrase.ts";
 import { machineDirOf } from "../contexts/machine-context.ts";
@@ -40,7 +40,8 @@ const report = (line: string): void => writeErr(`${line}\n`);
 export function init(options: InitOptions): Promise<void> {
   const { clusterName, zk, restore: file } = options;
   const restore = file === undefined ? undefined : () => readBackup(file, options);
-  return setUp({ command: "init", clusterName, zk, restore }, options);
+  const restoredClusterId = file === undefined ? undefined : () => clusterIdOfBackup(file);
+  return setUp({ command: "init", clusterName, zk, restore, restoredClusterId }, options);
 }
 
 export async function join(typed: string | undefined, options: JoinOptions): Promise<void> {
@@ -72,7 +73,7 @@ async function setUp(goal: SetupRequest["goal"], options: SetupOptions): Promise
     report(`The daemons log to ${layout.logs}`);
     return runMember(layout, async () => announce(layout, config, await waitUntilServing({ layout, config, report })));
   }
-  await startMemberUnit(systemd, layout.dir).catch(asCommandError);
+  await startMemberUnit(systemd, layout.dir, { needsJava: config.zookeeperId !== undefined }).catch(asCommandError);
   await announce(layout, config, await waitUntilServing({ layout, config, report, timeoutMs: startTimeoutMs }));
 }
 
@@ -87,6 +88,15 @@ async function readBackup(file: string, { passphraseFile }: InitOptions) {
     throw new CommandError(`Cannot read the backup ${file}: ${error.message}`);
   });
   return seedFromBackup(archive, await passphraseFor(archive, { passphraseFile }));
+}
+
+/** The command that restored a machine also restarts it with `--foreground`, so the file may have been deleted by now. */
+async function clusterIdOfBackup(file: string): Promise<string | undefined> {
+  try {
+    return (await decodeArchive(await readFile(file))).state.clusterId;
+  } catch {
+    return undefined;
+  }
 }
 
 async function firstLineOfInput(): Promise<string> {

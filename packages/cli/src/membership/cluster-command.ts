@@ -7,7 +7,7 @@ import { clusterRequest } from "./cluster-request.ts";
 import { recoverCluster, type RecoverOptions, removeMachine, type RemoveOptions } from "./removal.ts";
 import { statusText } from "./status-text.ts";
 
-const yesHelp = "do not ask for confirmation (the command asks only when it runs in a terminal)";
+const yesHelp = "do not ask for confirmation (required without a terminal)";
 
 /** Adds `cluster` with its subcommands. */
 export function addClusterCommand(program: Command): void {

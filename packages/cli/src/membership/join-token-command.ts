@@ -2,6 +2,7 @@ import type { MachineRole } from "@mesolite/api";
 import { spanText } from "@mesolite/base";
 import type { Command } from "commander";
 import { addAddresses } from "../cluster/addresses.ts";
+import { bestEffort } from "../cluster/request.ts";
 import { clusterClientOf } from "../contexts/cluster-client.ts";
 import { CommandError, report } from "../report.ts";
 import { columns } from "../terminal/columns.ts";
@@ -55,12 +56,16 @@ async function create(role: MachineRole, { expires, quiet, json }: Options, comm
   if (!lifetime.ok || lifetime.value < 1_000 || lifetime.value > maxLifetimeMs)
     throw new CommandError(`--expires=${expires}: expected a duration between 1s and 365d, such as 30m or 7d`);
   const lifetimeSeconds = Math.round(lifetime.value / 1_000);
-  const created = await clusterRequest(clusterClientOf(command).createJoinToken({ role, lifetimeSeconds }));
+  const client = clusterClientOf(command);
+  const created = await clusterRequest(client.createJoinToken({ role, lifetimeSeconds }));
   if (json) return print(`${JSON.stringify(created)}\n`);
   const [id, token] = [cleanText(created.id), cleanText(created.token)];
   if (quiet) return print(`${token}\n`);
+  // Only in an existing ensemble does the cluster have a path of its own, above the masters' node.
+  const addresses = role === "master" ? await bestEffort(client.addresses()) : undefined;
+  const flag = addresses && !/^zk:\/\/[^/]+\/mesos$/.test(addresses.zookeeper) ? " --external-zk" : "";
   await print(
-    `To add ${role === "master" ? "a master" : "an agent"}, run this command on the new machine:\n\n  sudo mesolite join ${token}\n\n` +
+    `To add ${role === "master" ? "a master" : "an agent"}, run this command on the new machine:\n\n  sudo mesolite join ${token}${flag}\n\n` +
       `The token expires at ${timeText(created.expiresAtMs)}. To revoke it earlier, run "mesolite join-token revoke ${id}".\n`,
   );
 }

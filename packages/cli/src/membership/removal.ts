@@ -9,7 +9,7 @@ import { bestEffort, marathonAt } from "../cluster/request.ts";
 import { trustOnly } from "../contexts/apply-context.ts";
 import { machineDirOf, readMachineContext } from "../contexts/machine-context.ts";
 import { CommandError } from "../report.ts";
-import { confirm, type ConfirmOptions } from "../terminal/confirm.ts";
+import { type ConfirmOptions, requireConfirmation } from "../terminal/confirm.ts";
 import { cleanText, print } from "../terminal/print.ts";
 import { volumeText } from "../volumes/volume.ts";
 import { clusterRequest } from "./cluster-request.ts";
@@ -30,7 +30,7 @@ export async function removeMachine(client: ClusterClient, name: string, options
   const { force } = options;
   const { removed } = await clusterRequest(client.removeMachine(name, { force, dryRun: true }));
   for (const machine of removed) await print(await consequencesText(machine, options.marathon), process.stderr);
-  await confirm(`Remove ${name} permanently?`, unchanged, options);
+  await requireConfirmation(`Remove ${name} permanently?`, unchanged, options);
   const removal = await clusterRequest(client.removeMachine(name, { force }));
   await print(`Removed ${name} from the cluster, and revoked its identity.\n`);
   await printWarnings(removal);
@@ -72,7 +72,7 @@ export async function recoverCluster(options: RecoverOptions): Promise<void> {
     process.stderr,
   );
   await printWarnings(plan);
-  await confirm("Recover the cluster?", unchanged, options);
+  await requireConfirmation("Recover the cluster?", unchanged, options);
   await clusterRequest(client.recover());
   await print(
     `The cluster has a quorum again, with ${config.name} as its only master. Add masters with "mesolite join-token master".\n`,

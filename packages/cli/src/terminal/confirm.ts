@@ -22,6 +22,15 @@ export function confirmDeletion(options: ConfirmOptions): Promise<void> {
 }
 
 /**
+ * Like {@link confirm}, but a script must pass `--yes`. This is for commands that abandon data as a side effect.
+ * @throws CommandError
+ */
+export async function requireConfirmation(question: string, outcome: string, options: ConfirmOptions): Promise<void> {
+  if (!options.yes && !isInteractive()) throw new CommandError(`${outcome} To confirm without a terminal, add --yes`);
+  await confirm(question, outcome, options);
+}
+
+/**
  * Like {@link confirmDeletion}, with another question.
  * @param outcome the message if the operator declines
  */

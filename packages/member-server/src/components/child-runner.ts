@@ -7,9 +7,11 @@ import type { ComponentName, ComponentStatus } from "@mesolite/api";
 import { oneLine } from "@mesolite/base";
 import { AppendedFile, type Log, makeDirectory } from "@mesolite/runtime";
 import type { Layout } from "../machine/layout.ts";
+import type { Address } from "./is-listening.ts";
 import { stopRecorded, stopTimeoutMs, writePidFile } from "./pid-file.ts";
 import type { ProcessSpec } from "./process-spec.ts";
-import { killTasksTimeoutMs, type Runner, type RunnerOptions, serialQueue, stopOrder } from "./runner.ts";
+import { type Runner, type RunnerOptions, serialQueue, stopOrder } from "./runner.ts";
+import { shutDownAgent } from "./shut-down-agent.ts";
 
 const minBackoffMs = 250;
 const maxBackoffMs = 5_000;
@@ -50,10 +52,10 @@ export class ChildRunner implements Runner {
     });
   }
 
-  stopAgentAndTasks(): Promise<void> {
+  stopAgentAndTasks(agent: Address): Promise<void> {
     return this.#enqueue(async () => {
       await this.#stopLeftovers();
-      await this.#children.get("agent")?.stop("SIGUSR1", killTasksTimeoutMs);
+      await this.#children.get("agent")?.stop((pid) => shutDownAgent(pid, agent));
       this.#children.delete("agent");
     });
   }
@@ -118,10 +120,12 @@ class Child {
     return { name: this.#name, isRunning, restarts: this.#restarts, ...(lastError !== undefined && { lastError }) };
   }
 
-  async stop(signal: NodeJS.Signals = "SIGTERM", timeoutMs = stopTimeoutMs): Promise<void> {
+  /** @param prepare runs before SIGTERM is sent, if the process is running. The process is not restarted if it exits meanwhile */
+  async stop(prepare?: (pid: number) => Promise<void>): Promise<void> {
     this.#stopping.abort();
-    this.#process?.kill(signal);
-    const timer = setTimeout(() => this.#process?.kill("SIGKILL"), timeoutMs);
+    if (prepare && this.#process?.pid !== undefined) await prepare(this.#process.pid);
+    this.#process?.kill("SIGTERM");
+    const timer = setTimeout(() => this.#process?.kill("SIGKILL"), stopTimeoutMs);
     await this.#supervised;
     clearTimeout(timer);
     this.#output.close();

@@ -65,7 +65,8 @@ export async function stopRecorded(path: string, timeoutMs = stopTimeoutMs): Pro
   return pid !== undefined;
 }
 
-function identityOf(pid: number): string | undefined {
+/** Returns a text that no other process has, or undefined if the process has exited. */
+export function identityOf(pid: number): string | undefined {
   const stat = readOrEmpty(`/proc/${pid}/stat`);
   // The process name may contain spaces. The state is the first field after it, and the start time is the twentieth.
   const fields = stat.slice(stat.lastIndexOf(")") + 2).split(" ");

@@ -2,6 +2,7 @@ import type { ComponentName, ComponentStatus } from "@mesolite/api";
 import type { Log } from "@mesolite/runtime";
 import type { Layout } from "../machine/layout.ts";
 import type { MachineConfig } from "../machine/machine-config.ts";
+import type { Address } from "./is-listening.ts";
 import type { ProcessSpec } from "./process-spec.ts";
 
 /** Keeps a machine's daemons running. Calls take effect in the order in which they are made. */
@@ -11,7 +12,7 @@ export interface Runner {
   /** Stops the daemon, also if a previous member daemon has started it. Tasks keep running. */
   stop(name: ComponentName): Promise<void>;
   /** Makes the agent unregister and kill its tasks, and then stops it. */
-  stopAgentAndTasks(): Promise<void>;
+  stopAgentAndTasks(agent: Address): Promise<void>;
   /** The daemons that have been started with `ensure` and not stopped. */
   status(): ComponentStatus[];
   /** Stops child processes. systemd units keep running, so that the member daemon can restart alone. */
@@ -23,9 +24,6 @@ export interface RunnerOptions {
   readonly config: Pick<MachineConfig, "supervisor">;
   readonly log: Log;
 }
-
-/** The time that the agent has to kill its tasks. */
-export const killTasksTimeoutMs = 30_000;
 
 /** All daemons, in the order in which they are stopped. The leaders need ZooKeeper to resign. */
 export const stopOrder: readonly ComponentName[] = ["proxy", "dns", "agent", "marathon", "master", "zookeeper"];

@@ -1,12 +1,13 @@
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import type { ComponentName, ComponentStatus } from "@mesolite/api";
 import { makeDirectory } from "@mesolite/runtime";
 import { OutageLog, releasedFile } from "@mesolite/service";
+import type { Address } from "./is-listening.ts";
 import type { ProcessSpec } from "./process-spec.ts";
-import { killTasksTimeoutMs, type Runner, type RunnerOptions, serialQueue } from "./runner.ts";
+import { type Runner, type RunnerOptions, serialQueue } from "./runner.ts";
+import { shutDownAgent } from "./shut-down-agent.ts";
 import { type Systemd, unitOf, unitText } from "./systemd.ts";
 
 const pollIntervalMs = 3_000;
@@ -21,6 +22,8 @@ export class SystemdRunner implements Runner {
   readonly #timer: NodeJS.Timeout;
   /** The fingerprint with which this runner has started each unit. */
   readonly #started = new Map<ComponentName, string>();
+  /** The units that this runner has installed. A unit that keeps failing to start must not reload systemd on every attempt. */
+  readonly #installed = new Map<ComponentName, string>();
   readonly #stopped = new Set<ComponentName>();
   readonly #statuses = new Map<ComponentName, ComponentStatus>();
   #isPolling = false;
@@ -43,11 +46,13 @@ export class SystemdRunner implements Runner {
       if (this.#started.get(name) === fingerprint) return;
       this.#stopped.delete(name);
       const record = this.#recordOf(name);
-      const isCurrent = readOrEmpty(record) === fingerprint && readOrEmpty(this.#systemd.pathOf(unit)) === text;
+      const hasText = readOrEmpty(this.#systemd.pathOf(unit)) === text;
+      const isCurrent = hasText && readOrEmpty(record) === fingerprint;
       try {
-        if (!isCurrent) {
+        if (!isCurrent && !(hasText && this.#installed.get(name) === text)) {
           this.#options.log.info(`Installing and starting ${unit}`);
           await this.#systemd.install(unit, text);
+          this.#installed.set(name, text);
         }
         await this.#systemd.run(isCurrent ? "start" : "restart", unit);
         // Written last, so that the next member daemon repeats an interrupted restart.
@@ -75,15 +80,11 @@ export class SystemdRunner implements Runner {
     });
   }
 
-  async stopAgentAndTasks(): Promise<void> {
+  async stopAgentAndTasks(agent: Address): Promise<void> {
     const unit = unitOf("agent");
-    const mainPid = async (): Promise<string> => (await this.#systemd.show([unit], ["MainPID"])).get(unit)?.get("MainPID") ?? "0";
     await this.#enqueue(async () => {
-      const pid = await mainPid();
-      if (pid === "0") return;
-      await this.#systemd.run("kill", "--kill-who=main", "--signal=SIGUSR1", unit);
-      const deadlineMs = performance.now() + killTasksTimeoutMs;
-      while ((await mainPid()) === pid && performance.now() < deadlineMs) await sleep(250);
+      const pid = Number((await this.#systemd.show([unit], ["MainPID"])).get(unit)?.get("MainPID"));
+      if (pid > 0) await shutDownAgent(pid, agent);
     });
     await this.stop("agent");
   }

@@ -1,8 +1,6 @@
 import { createPublicKey, randomBytes, randomUUID } from "node:crypto";
-import { addFirstMaster, type ClusterState, hostAndPort, mastersOf, zookeeperUrl } from "@mesolite/membership";
+import { addFirstMaster, type ClusterState, mastersOf } from "@mesolite/membership";
 import { assert } from "@mesolite/base";
-import { silentLog } from "@mesolite/runtime";
-import { isZooKeeperError, parseZooKeeperAddress } from "@mesolite/zookeeper";
 import { ClusterError, orThrow } from "../cluster-error.ts";
 import { backdateMs, dayMs, issueCertificate, keySha256, loadOrCreateKey, sha256 } from "../machine/certificates.ts";
 import { derivedPassword } from "../machine/derived-secrets.ts";
@@ -10,9 +8,9 @@ import { layoutOf } from "../machine/layout.ts";
 import type { ClusterKeys } from "../machine/machine-config.ts";
 import { makeMachineDirectories } from "../machine/machine-files.ts";
 import { viewOf } from "../machine/machine-view.ts";
-import { externalSecurity, loginOf } from "../store/zookeeper-access.ts";
-import { peekState } from "../store/zookeeper-state-store.ts";
+import { loginOf } from "../store/zookeeper-access.ts";
 import { checkedMachine, type Enrollment, type EnrollmentOptions, existingConfig, saveAdmission } from "./enrollment.ts";
+import { checkEnsemble, parseEnsemble } from "./existing-ensemble.ts";
 
 const caLifetimeMs = 20 * 365 * dayMs;
 
@@ -43,7 +41,7 @@ export async function createCluster(options: CreateClusterOptions): Promise<Enro
       "invalidField",
       "The cluster name must have at most 64 letters, digits, hyphens, underscores and dots",
     );
-  const external = options.zk === undefined ? undefined : parseExternal(options.zk);
+  const external = options.zk === undefined ? undefined : parseEnsemble(options.zk);
   await makeMachineDirectories(layout);
   const [key, baseKeys] = await Promise.all([loadOrCreateKey(layout), restored?.keys ?? newKeys(clusterName)]);
   const keys = { ...baseKeys, externalZooKeeperLogin: external?.login };
@@ -52,7 +50,7 @@ export async function createCluster(options: CreateClusterOptions): Promise<Enro
   const applicant = { ...chosen, id: randomUUID(), role: "master", keySha256: keySha256(publicKey) } as const;
   const state = orThrow(addFirstMaster(before, applicant, Date.now()));
   const view = viewOf(state, keys);
-  if (external) await checkEnsemble(zookeeperUrl(view, "cluster", loginOf(keys)), state, options);
+  if (external) await checkEnsemble({ ...external, login: loginOf(keys) }, state.clusterId, options.flags);
   const machine = mastersOf(state).find(({ id }) => id === applicant.id);
   assert(machine !== undefined, "the master was added");
   const config = await saveAdmission(layout, options, {
@@ -91,23 +89,4 @@ function emptyState(name: string, adminPassword: string): ClusterState {
     users: [{ name: "admin", role: "admin", groups: [], runAs: [], passwordSha256: sha256(adminPassword) }],
     joinTokens: [],
   };
-}
-
-function parseExternal(zk: string): { readonly url: string; readonly login: string | undefined } {
-  const address = parseZooKeeperAddress(zk);
-  if (!address.ok) throw new ClusterError("invalidField", `--zk: ${address.error}`);
-  const { servers, path, credentials } = address.value;
-  if (path === "/" || path.includes("@"))
-    throw new ClusterError("invalidField", "--zk: expected a path for this cluster, as in zk://host1:2181,host2:2181/mesolite");
-  return { url: `zk://${servers.map(({ host, port }) => hostAndPort(host, port)).join(",")}${path}`, login: credentials };
-}
-
-async function checkEnsemble(url: string, state: ClusterState, { flags }: EnrollmentOptions): Promise<void> {
-  const flag = `--zk=${state.externalZooKeeper}`;
-  const inUse = new ClusterError("conflict", `${flag} is in use by another cluster. Choose another path`);
-  const found = await peekState(url, externalSecurity(flags, silentLog)).catch((error: unknown) => {
-    if (isZooKeeperError(error, "NoAuth")) throw inUse;
-    throw isZooKeeperError(error) ? new ClusterError("unavailable", `${flag}: ${error.message}`) : error;
-  });
-  if (found && found.clusterId !== state.clusterId) throw inUse;
 }

@@ -1,3 +1,5 @@
+import { existsSync } from "node:fs";
+import { rm } from "node:fs/promises";
 import { type ClusterErrorCode, clusterErrorStatuses, type MachineRole } from "@mesolite/api";
 import type { Result } from "@mesolite/base";
 import { ClientError, clusterApiPath, ClusterClient } from "@mesolite/client";
@@ -47,11 +49,21 @@ export async function joinCluster(options: JoinClusterOptions): Promise<Enrollme
   if (existing && (await isStillKnown(layout, existing, token, role))) return { config: existing, isNew: false };
   const machine = { ...checkedMachine(options), role };
   await makeMachineDirectories(layout);
+  // The key is the only way to resume a join that the cluster may have admitted. Otherwise a failure deletes it.
+  let mayBeAdmitted = existsSync(layout.key);
   const key = await loadOrCreateKey(layout);
   const { ca, body } = await askMasters(token, async (url, ca) => {
     const { connection } = new ClusterClient({ url, transport: clusterTransport({ ca }), timeoutMs: requestTimeoutMs });
     const request = joinRequest(token, machine, key, Date.now());
-    return { ca, body: (await connection.request<unknown>("POST", `${clusterApiPath}/machines`, { body: request })).body };
+    try {
+      return { ca, body: (await connection.request<unknown>("POST", `${clusterApiPath}/machines`, { body: request })).body };
+    } catch (error) {
+      mayBeAdmitted ||= !(error instanceof ClientError && (error.isUnsent || (error.status >= 400 && error.status < 500)));
+      throw error;
+    }
+  }).catch(async (error: unknown) => {
+    if (!mayBeAdmitted) await rm(layout.key, { force: true });
+    throw error;
   });
   const { view, state, keys, ...response } = understood(validate(joinResponseSchema, body));
   const master = keys && { keys, state: understood(validateClusterState(state)), isFirst: false };

@@ -10,7 +10,18 @@ import { booleanParameter, type Caller, type Route } from "./route.ts";
 /** The evacuation is absent if the machine has no registered agent. */
 export interface EvacuationResponse {
   readonly evacuation?: Evacuation | undefined;
+  /** The roots of the agent's additional disks that have persistent volumes of any framework. */
+  readonly volumeDisks?: readonly string[] | undefined;
 }
+
+interface ReservedDisk {
+  readonly persistence?: object;
+  readonly source?: Readonly<Partial<Record<"path" | "mount", { readonly root?: string }>>>;
+}
+
+type AgentWithReservations = AgentSummary & {
+  readonly reserved_resources_full?: Readonly<Record<string, readonly { readonly disk?: ReservedDisk }[]>>;
+};
 
 /** The limit of `otherAgents` in Marathon's API. */
 const maxOtherAgents = 1_000;
@@ -49,6 +60,7 @@ async function perform(step: Step, request: HttpRequest, caller: Caller, context
     const agent = agents.find(({ active }) => active) ?? agents.at(-1);
     const response: EvacuationResponse = {
       evacuation: agent && (await step(agent, slaves, context, booleanParameter(request, "dryRun"))),
+      volumeDisks: agent && volumeDisksOf(agent),
     };
     return jsonResponse(response);
   } catch (error) {
@@ -56,4 +68,11 @@ async function perform(step: Step, request: HttpRequest, caller: Caller, context
     if (step === read && error.status === 404) throw new ClusterError("notFound", `The evacuation of ${name} was cancelled`);
     throw new ClusterError(error.isTransient ? "unavailable" : "conflict", `Cannot evacuate ${name}: ${error.message}`);
   }
+}
+
+function volumeDisksOf({ reserved_resources_full: reserved = {} }: AgentWithReservations): string[] {
+  const roots = Object.values(reserved)
+    .flat()
+    .flatMap(({ disk }) => (disk?.persistence && (disk.source?.mount ?? disk.source?.path)?.root) ?? []);
+  return [...new Set(roots)];
 }

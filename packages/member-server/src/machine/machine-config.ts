@@ -8,7 +8,7 @@ export interface MachineConfig extends Pick<Machine, "id" | "name" | "role" | "i
   readonly secret: string;
   /** Whether systemd or the member daemon restarts the other daemons. */
   readonly supervisor: "systemd" | "foreground";
-  /** Whether a Docker Engine responded when `init` or `join` last ran. */
+  /** Whether a Docker Engine has responded in any run of `init` or `join`. */
   readonly hasDocker?: boolean;
   /** The operator's flags for each daemon. They override the flags that Mesolite sets. */
   readonly flags: Readonly<Partial<Record<ComponentName | "member", readonly string[]>>>;

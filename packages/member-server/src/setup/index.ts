@@ -1,10 +1,11 @@
 // The interface for the commands `init`, `join`, `leave` and `member`.
 export { componentSpecs } from "../components/component-specs.ts";
-export { claimPidFile } from "../components/pid-file.ts";
+export { claimPidFile, runningPid } from "../components/pid-file.ts";
 export { Systemd } from "../components/systemd.ts";
 export type { EvacuationResponse } from "../http/evacuation-routes.ts";
 export { certificateSha256 } from "../machine/certificates.ts";
 export { type LocalClients, localClients } from "./local-clients.ts";
+export { otherMachines, volumeDirs } from "./local-data.ts";
 export { startMemberUnit } from "./member-unit.ts";
 export { readWelcome, type SetupRequest, setUpMachine, withSetupLock } from "./set-up-machine.ts";
 export { tearDown } from "./tear-down.ts";

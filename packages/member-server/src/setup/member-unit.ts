@@ -1,15 +1,21 @@
 /** The unit of the member daemon, which `init` and `join` install and `leave` removes. */
 import { existsSync, readFileSync } from "node:fs";
+import { dirname } from "node:path";
 import { mesoliteCommand } from "../components/component-specs.ts";
 import { stopOrder } from "../components/runner.ts";
 import { memberUnit, quoted, type Systemd, unitOf, unitText } from "../components/systemd.ts";
+import { layoutOf } from "../machine/layout.ts";
+import { findJava } from "../zookeeper/find-zookeeper.ts";
 
 /** Installs and enables the unit, and restarts it, so that the daemon reads the new settings and runs the installed package. */
-export async function startMemberUnit(systemd: Systemd, dir: string): Promise<void> {
-  // The daemon must find the same Java as the preflight check.
-  const { JAVA_HOME: javaHome } = process.env;
+export async function startMemberUnit(systemd: Systemd, dir: string, { needsJava = false } = {}): Promise<void> {
+  // The daemon must find the same Java as the preflight check, although systemd gives it another PATH.
+  const java = needsJava ? await findJava() : undefined;
+  const javaHome = java === undefined || java === "/usr/bin/java" ? undefined : dirname(dirname(java));
   const spec = { ...mesoliteCommand("member", "--dir", dir), env: { ...(javaHome && { JAVA_HOME: javaHome }) } };
-  await systemd.install(memberUnit, unitText("member", spec));
+  // A data disk with the option `nofail` can be mounted late. An agent that started before that would find no volumes.
+  const directories = [dir, ...stopOrder.map(layoutOf(dir).workDir)];
+  await systemd.install(memberUnit, unitText("member", spec, directories));
   await systemd.run("enable", "--quiet", memberUnit);
   await systemd.run("restart", memberUnit);
 }
@@ -17,7 +23,7 @@ export async function startMemberUnit(systemd: Systemd, dir: string): Promise<vo
 /** Whether the installed units belong to a machine in another directory. */
 export function runsOtherMachine(systemd: Systemd, dir: string): boolean {
   const path = systemd.pathOf(memberUnit);
-  return existsSync(path) && !readFileSync(path, "utf8").includes(` ${quoted(dir).replaceAll("$", "$$$$")}\n`);
+  return existsSync(path) && !readFileSync(path, "utf8").includes(` "--dir" ${quoted(dir).replaceAll("$", "$$$$")}\n`);
 }
 
 /** Stops and removes all units. Tasks keep running. */

@@ -18,6 +18,8 @@ export interface PreflightOptions extends MachinePlan, Pick<MachineConfig, "supe
   readonly dir: string;
   /** Whether the machine's own daemons are using the ports. */
   readonly isRunning: boolean;
+  /** Whether the agent already has the Docker containerizer. It keeps it, because Docker may only be restarting. */
+  readonly hadDocker: boolean;
   readonly systemd: Systemd;
 }
 
@@ -38,12 +40,14 @@ export async function preflight(options: PreflightOptions): Promise<Findings> {
     options.runsZooKeeper ? checkZooKeeper(options.dir) : undefined,
     engineResponds(socket),
   ]);
-  const noDocker = `No Docker Engine responds at ${socket}, so tasks can run commands but no Docker images. To fix this, install Docker (apt install docker.io) and run this command again`;
+  const noDocker = options.hadDocker
+    ? `No Docker Engine responds at ${socket}, but the agent uses it. Start Docker, or add --containerizers=mesos to the daemon flags`
+    : `No Docker Engine responds at ${socket}, so tasks can run commands but no Docker images. To fix this, install Docker (apt install docker.io) and run this command again`;
   return {
     problems: [...units, ...ports, ...checkClock(Date.now(), buildInfo().timeSeconds * 1000)],
     warnings: [...(hasDocker ? [] : [noDocker]), ...(isRoot() ? [...checkCgroups(), ...checkNetworkTools()] : [withoutRoot])],
     missingZooKeeper,
-    hasDocker,
+    hasDocker: hasDocker || options.hadDocker,
   };
 }
 

@@ -1,24 +1,29 @@
 /** The steps of `init` and `join` up to the start of the member daemon. Each step can be repeated. */
 import { randomBytes } from "node:crypto";
-import { rm } from "node:fs/promises";
+import { existsSync } from "node:fs";
+import { rm, rmdir } from "node:fs/promises";
 import { isIPv4 } from "node:net";
 import { hostname } from "node:os";
+import { dirname } from "node:path";
 import type { MachinePorts } from "@mesolite/api";
 import { ok } from "@mesolite/base";
-import { checkApplicant, defaultPorts, type JoinToken, parseJoinToken } from "@mesolite/membership";
+import { checkApplicant, defaultPorts, type JoinToken, parseJoinToken, validateMachineView } from "@mesolite/membership";
 import { silentLog, StartError } from "@mesolite/runtime";
 import type { RestoredCluster } from "../backup/seed.ts";
 import { orThrow } from "../cluster-error.ts";
 import { stopLeftoverChildren } from "../components/child-runner.ts";
+import { isLoopback } from "../components/component-specs.ts";
 import { claimPidFile, runningPid } from "../components/pid-file.ts";
 import type { Systemd } from "../components/systemd.ts";
 import { createCluster } from "../enrollment/create-cluster.ts";
+import { parseEnsemble } from "../enrollment/existing-ensemble.ts";
 import { joinCluster } from "../enrollment/join-cluster.ts";
 import { certificateSha256 } from "../machine/certificates.ts";
 import type { Layout } from "../machine/layout.ts";
 import type { MachineConfig } from "../machine/machine-config.ts";
 import {
   makeMachineDirectories,
+  readClusterKeys,
   readJsonFile,
   readMachineConfig,
   readTextIfExists,
@@ -39,6 +44,8 @@ export interface InitGoal {
   readonly zk?: string | undefined;
   /** Reads and verifies a backup. It is not called if the machine is already set up. */
   readonly restore?: (() => Promise<RestoredCluster>) | undefined;
+  /** Returns the cluster ID in that backup, which needs no passphrase, or undefined if the backup is unreadable. */
+  readonly restoredClusterId?: (() => Promise<string | undefined>) | undefined;
 }
 
 export interface JoinGoal {
@@ -75,7 +82,8 @@ export async function setUpMachine(request: SetupRequest): Promise<MachineConfig
   const token = goal.command === "join" && goal.token !== undefined ? orThrow(parseJoinToken(goal.token)) : undefined;
   if (request.supervisor === "systemd" && process.getuid?.() !== 0)
     throw new StartError(`${goal.command} installs systemd units, which needs root. Use sudo, or add --foreground --dir DIR`);
-  return withSetupLock(layout, async () => {
+  const isNewDirectory = !existsSync(layout.dir);
+  const change = async (): Promise<MachineConfig> => {
     const before = await readMachineConfig(layout);
     if (before) await checkRerun(request, before, token);
     else if (goal.command === "join" && !token)
@@ -94,7 +102,17 @@ export async function setUpMachine(request: SetupRequest): Promise<MachineConfig
     }
     const config = { ...required(layout.machine, await readMachineConfig(layout)), flags: machine.flags, hasDocker };
     await writeMachineConfig(layout, config);
+    // The cluster runs its own ZooKeeper after all, so the check that --external-zk has skipped is needed.
+    if (!before && goal.command === "join" && goal.hasExternalZooKeeper && config.zookeeperId !== undefined)
+      await checkMachine(request, machine, config);
     return config;
+  };
+  return withSetupLock(layout, change).catch(async (error: unknown) => {
+    const created = [dirname(layout.machine), dirname(layout.credential), layout.logs, layout.run];
+    // Removing a directory that has files fails.
+    if (!existsSync(layout.machine))
+      for (const path of [...created, ...(isNewDirectory ? [layout.dir] : [])]) await rmdir(path).catch(() => {});
+    throw error;
   });
 }
 
@@ -136,11 +154,31 @@ async function checkRerun(request: SetupRequest, before: MachineConfig, token: J
   if (request.name !== undefined && request.name !== before.name) refuse(`so it cannot have --name ${request.name}`);
   if (request.ip !== undefined && request.ip !== before.ip) refuse(`so it cannot have --ip ${request.ip}`);
   if (supervisor !== before.supervisor) refuse(supervisor === "systemd" ? "with --foreground" : "without --foreground");
-  if (goal.command === "init" && goal.zk !== undefined && before.zookeeperId !== undefined) refuse("without --zk");
+  const difference = goal.command === "init" ? await clusterDifference(goal, layout) : undefined;
+  if (difference !== undefined) refuse(difference);
   const running = supervisor === "foreground" ? runningPid(layout.pidFile("member")) : undefined;
   if (running !== undefined) throw new StartError(`The machine in ${layout.dir} is already running (process ${running})`);
-  if (goal.command === "init" && goal.restore && !(await readWelcome(layout)))
+  if (goal.command === "init" && goal.restore && !isFinishingRestore(await readWelcome(layout)))
     request.report("Warning: --restore is ignored, because this machine is already set up. See `mesolite restore --help`");
+}
+
+function isFinishingRestore(welcome: Welcome | undefined): boolean {
+  return welcome !== undefined && welcome.adminPassword === undefined;
+}
+
+/** Returns the way in which the machine's cluster is not the one that `init` was asked to create. */
+async function clusterDifference(goal: InitGoal, layout: Layout): Promise<string | undefined> {
+  const view = required(layout.view, await readJsonFile(layout.view, validateMachineView));
+  if (((await goal.restoredClusterId?.()) ?? view.clusterId) !== view.clusterId) return "and the backup is of another cluster";
+  // A restored cluster has the name in the backup.
+  if (goal.clusterName !== undefined && goal.clusterName !== view.name && !goal.restore)
+    return `so it cannot have --cluster-name ${goal.clusterName}`;
+  if (goal.zk === undefined) return undefined;
+  if (view.externalZooKeeper === undefined) return "without --zk";
+  const { url, login } = parseEnsemble(goal.zk);
+  if (url !== view.externalZooKeeper) return `with --zk=${view.externalZooKeeper}`;
+  const isSameLogin = login === undefined || login === (await readClusterKeys(layout))?.externalZooKeeperLogin;
+  return isSameLogin ? undefined : "with another USER:PASSWORD in --zk";
 }
 
 async function planMachine(
@@ -163,20 +201,23 @@ async function planMachine(
   const ip = request.ip ?? (await defaultAddress(token?.addresses[0]?.ip));
   if (!isIPv4(ip) || ip === "0.0.0.0")
     throw new StartError(`--ip ${ip}: expected an IPv4 address of this machine, such as 10.0.0.5`);
+  if (token && isLoopback(ip) && !token.addresses.some((master) => isLoopback(master.ip)))
+    throw new StartError(`--ip ${ip} is a loopback address, which the cluster's other machines cannot reach`);
   const name = request.name ?? hostname();
   const checked = checkApplicant({ name, ports });
   if (!checked.ok) throw new StartError(`${checked.error.message}. See --name in \`mesolite ${request.goal.command} --help\``);
   return { name, role: token?.role ?? "master", ip, ports, flags };
 }
 
-/** Runs the preflight checks, and installs ZooKeeper if nothing else is wrong. @returns whether a Docker Engine responds */
+/** Runs the preflight checks, and installs ZooKeeper if nothing else is wrong. @returns whether the agent uses Docker */
 async function checkMachine(request: SetupRequest, machine: PlannedMachine, before: MachineConfig | undefined): Promise<boolean> {
   const { goal, layout, supervisor, systemd, report } = request;
   if (supervisor === "foreground") await stopLeftoverChildren(layout, { ...silentLog, info: report });
   const isExternal = goal.command === "init" ? goal.zk !== undefined : goal.hasExternalZooKeeper;
   const runsZooKeeper = before ? before.zookeeperId !== undefined : machine.role === "master" && !isExternal;
   const isRunning = before?.supervisor === "systemd";
-  const findings = await preflight({ ...machine, dir: layout.dir, supervisor, systemd, runsZooKeeper, isRunning });
+  const hadDocker = before?.hasDocker === true;
+  const findings = await preflight({ ...machine, dir: layout.dir, supervisor, systemd, runsZooKeeper, isRunning, hadDocker });
   for (const warning of findings.warnings) report(`Warning: ${warning}`);
   const problems = [...findings.problems];
   const missing = findings.missingZooKeeper;
@@ -185,7 +226,7 @@ async function checkMachine(request: SetupRequest, machine: PlannedMachine, befo
   } else if (missing !== undefined) {
     const external =
       goal.command === "init" ? "--zk to use an existing ensemble" : "--external-zk if the cluster uses an existing ensemble";
-    problems.push(`${missing}. Add --install-zookeeper to install it, or ${external}`);
+    problems.push(`${missing}. Add --install-zookeeper to install it${before ? "" : `, or ${external}`}`);
   }
   if (problems.length === 0) return findings.hasDocker;
   const list = problems.map((problem) => `  - ${problem}\n`).join("");

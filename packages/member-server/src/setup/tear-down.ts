@@ -1,6 +1,6 @@
 /** The local part of `mesolite leave`. Each step can be repeated. */
 import { execFile } from "node:child_process";
-import { existsSync, readdirSync, renameSync, rmdirSync, rmSync, symlinkSync } from "node:fs";
+import { existsSync, lstatSync, readdirSync, renameSync, rmdirSync, rmSync, symlinkSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
@@ -90,7 +90,10 @@ function moveData(layout: Layout, config: MachineConfig, isRemoved: boolean): st
 
 /** A mount point cannot be renamed, so its content moves to a subdirectory, to which `target` then links. */
 function moveAside(path: string, target: string): void {
-  if (existsSync(target)) return;
+  const earlier = lstatSync(target, { throwIfNoEntry: false });
+  if (earlier?.isSymbolicLink()) return;
+  // A daemon has run since an interrupted `leave`. Its files must not stay behind for the next cluster.
+  if (earlier) return moveAside(path, `${target}.2`);
   try {
     renameSync(path, target);
   } catch (error) {

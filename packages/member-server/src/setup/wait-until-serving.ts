@@ -1,14 +1,13 @@
-import { once } from "node:events";
-import { connect } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ComponentStatus } from "@mesolite/api";
 import { oneLine } from "@mesolite/base";
 import { ClientError } from "@mesolite/client";
 import { StartError } from "@mesolite/runtime";
+import { isListening } from "../components/is-listening.ts";
 import type { Layout } from "../machine/layout.ts";
 import type { MachineConfig } from "../machine/machine-config.ts";
 import { type LocalClients, localClients } from "./local-clients.ts";
-import { type Listener, listenersOf } from "./ports.ts";
+import { listenersOf } from "./ports.ts";
 
 export interface WaitOptions {
   readonly layout: Layout;
@@ -80,17 +79,5 @@ async function pendingStep(
       error.service
     ];
     return `${server} (${oneLine(error.message, 200)})`;
-  }
-}
-
-async function isListening({ ip, port }: Listener): Promise<boolean> {
-  const socket = connect({ host: ip === "0.0.0.0" ? "127.0.0.1" : ip, port });
-  try {
-    await once(socket, "connect", { signal: AbortSignal.timeout(5_000) });
-    return true;
-  } catch {
-    return false;
-  } finally {
-    socket.on("error", () => {}).destroy();
   }
 }

@@ -76,10 +76,11 @@ export class Daemons {
    * @param leaveEnsemble resolves when ZooKeeper may be stopped
    */
   stopAll(leaveEnsemble: () => Promise<void>): Promise<void> {
+    const { ip, ports } = this.#identity.config;
     return this.#enqueue(async () => {
       for (const name of stopOrder) {
         if (name === "zookeeper") await leaveEnsemble();
-        await (name === "agent" ? this.#runner.stopAgentAndTasks() : this.#runner.stop(name));
+        await (name === "agent" ? this.#runner.stopAgentAndTasks({ ip, port: ports.agent }) : this.#runner.stop(name));
       }
     });
   }

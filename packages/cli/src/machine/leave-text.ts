@@ -1,0 +1,59 @@
+/** The output of `mesolite leave`. */
+import type { MachineConfig } from "@mesolite/member-server";
+
+export type Outcome =
+  | { readonly kind: "removed" }
+  /** The machine is the last master. `others` are the names of the machines that remain without one. */
+  | { readonly kind: "lastMaster"; readonly others: readonly string[] }
+  | { readonly kind: "notRemoved"; readonly reason: string };
+
+const maxListed = 20;
+
+function limited(items: readonly string[]): readonly string[] {
+  return items.length > maxListed ? [...items.slice(0, maxListed), `and ${items.length - maxListed} more`] : items;
+}
+
+function pathList(heading: string, paths: readonly string[]): readonly string[] {
+  return paths.length === 0 ? [] : [heading, ...limited(paths).map((path) => `  ${path}`)];
+}
+
+export function volumeLines(volumes: readonly string[]): readonly string[] {
+  return pathList("The cluster loses these persistent volumes. Their files stay on this machine:", volumes);
+}
+
+/** Describes the effect of `--force`, before the confirmation. */
+export function forceLines({ name, role, zookeeperId }: MachineConfig, expected: Outcome): readonly string[] {
+  const tasks = `The tasks on ${name} are killed.`;
+  if (expected.kind === "removed") return [tasks];
+  if (expected.kind === "notRemoved") {
+    const quorum = role === "master" && zookeeperId !== undefined ? " Without its ZooKeeper server, the quorum may be lost." : "";
+    return [`${name} cannot be removed from the cluster. ${expected.reason}`, tasks + quorum];
+  }
+  const others = limited(expected.others).join(", ");
+  return [
+    `${name} is the last master, so the cluster stops with it. ${tasks}`,
+    ...(others === "" ? [] : [`These machines keep running their tasks without a master: ${others}.`]),
+  ];
+}
+
+export function summaryLines(
+  config: MachineConfig,
+  outcome: Outcome,
+  kept: string,
+  volumes: readonly string[],
+): readonly string[] {
+  const keys = outcome.kind !== "removed" && config.role === "master" ? ", including the cluster's keys" : "";
+  return [
+    outcomeText(config, outcome),
+    `Its data is kept in ${kept}${keys}. Delete that directory when you no longer need it.`,
+    ...pathList("Its persistent volumes are in:", volumes),
+  ];
+}
+
+function outcomeText({ name }: MachineConfig, outcome: Outcome): string {
+  if (outcome.kind === "removed") return `${name} has left the cluster.`;
+  if (outcome.kind === "notRemoved")
+    return `${name} is stopped. If the cluster still lists it, run "mesolite cluster remove ${name}" on a master.`;
+  const advice = ' Run "mesolite leave --force" on the other machines, or give them a master with "mesolite init --restore".';
+  return `${name} is stopped, and the cluster has no master left.${outcome.others.length > 0 ? advice : ""}`;
+}
