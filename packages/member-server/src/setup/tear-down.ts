@@ -45,7 +45,10 @@ export async function tearDown({ layout, config, systemd, isRemoved, report }: T
     const { agent, dns } = componentSpecs({ layout, config });
     const warn = (what: string) => (error: Error) => report(`Warning: cannot ${what}: ${error.message}`);
     await Promise.all([
-      runToEnd(agent, "--recover=cleanup").catch(warn("stop the remaining tasks")),
+      runToEnd(agent, "--recover=cleanup")
+        // The machine may be leaving because it has lost its address.
+        .catch(() => runToEnd(agent, "--recover=cleanup", { MESOS_IP: "127.0.0.1", MESOS_PORT: "0" }))
+        .catch(warn("stop the remaining tasks")),
       process.getuid?.() === 0 && runToEnd(dns, "--cleanup").catch(warn("remove the routes of the virtual IPs")),
     ]);
   }
@@ -53,9 +56,9 @@ export async function tearDown({ layout, config, systemd, isRemoved, report }: T
   return moveData(layout, config, isRemoved);
 }
 
-async function runToEnd({ command, args, env }: ProcessSpec, flag: string): Promise<void> {
+async function runToEnd({ command, args, env }: ProcessSpec, flag: string, overrides: ProcessSpec["env"] = {}): Promise<void> {
   const name = flag.replace(/=.*/, "=");
-  const options = { env: { ...inheritedVariables(), ...env }, timeout: cleanupTimeoutMs, maxBuffer: 16 * 2 ** 20 };
+  const options = { env: { ...inheritedVariables(), ...env, ...overrides }, timeout: cleanupTimeoutMs, maxBuffer: 16 * 2 ** 20 };
   await promisify(execFile)(command, [...args.filter((word) => !word.startsWith(name)), flag], options).catch(
     ({ stderr, message }: Error & { stderr?: string }) => {
       throw new Error(oneLine(stderr?.trim().split("\n").at(-1) || message, 500));
