@@ -42,6 +42,14 @@ import { removeSandbox } from "./work-dir/remove-sandbox.ts";
 import { withSpaceReclamation } from "./work-dir/reclaim-space.ts";
 
 const messageNames: ReadonlySet<string> = new Set(agentInboundNames);
+/** The messages of executor drivers, and the one that a scheduler driver may send directly. */
+const frameworkMessageNames: ReadonlySet<string> = new Set<(typeof agentInboundNames)[number]>([
+  "mesos.internal.RegisterExecutorMessage",
+  "mesos.internal.ReregisterExecutorMessage",
+  "mesos.internal.StatusUpdateMessage",
+  "mesos.internal.ExecutorToFrameworkMessage",
+  "mesos.internal.FrameworkToExecutorMessage",
+]);
 const processId = "slave(1)";
 const pong = { name: "mesos.internal.PongSlaveMessage", body: { disk_full: true } } as const;
 
@@ -136,6 +144,7 @@ async function start(options: AgentOptions, server: ServerContext): Promise<Omit
     listener,
     isProcess: (id) => id === processId,
     messageNames,
+    isFromFramework: ({ to, name }) => to === processId && frameworkMessageNames.has(name),
     onMessage,
     isAuthenticationProcess: isAuthenticationClient,
     onAuthenticationMessage: (message) => {

@@ -1,5 +1,13 @@
 import { isAuthenticationSession, type Viewer, viewersOf } from "@mesolite/http-api";
-import { type ApiContext, Master, type MasterMessage, masterMessageNames, messageReceived, probeSender } from "@mesolite/master";
+import {
+  agentMessageNames,
+  type ApiContext,
+  Master,
+  type MasterMessage,
+  masterMessageNames,
+  messageReceived,
+  probeSender,
+} from "@mesolite/master";
 import { attachedFiles, clusterUrl, type LibprocessNode, readMasterInfo, staticFiles } from "@mesolite/net";
 import { mesosVersion, nodeEnv } from "@mesolite/runtime";
 import {
@@ -27,6 +35,7 @@ import { MasterTerm } from "./master-term.ts";
 import { type TaskLocation, Terminals } from "./terminals/terminals.ts";
 
 const messageNames: ReadonlySet<string> = new Set(masterMessageNames);
+const ofAgents: ReadonlySet<string> = new Set(agentMessageNames);
 /** The empty state from which a standby master serves requests. */
 const emptyMaster = new Master();
 const emptyMetrics = { gauges: new Map(), timersMs: new Map() };
@@ -125,6 +134,7 @@ async function start(options: MasterOptions, server: ServerContext): Promise<Pic
     listener,
     isProcess: (id) => id === "master" || id === probeSender || id.startsWith("slave-observer("),
     messageNames,
+    isFromFramework: ({ name }) => !ofAgents.has(name),
     onMessage: (from, message, to) => void term()?.runner.dispatch(messageReceived(from, message, to)),
     isAuthenticationProcess: isAuthenticationSession,
     onAuthenticationMessage: (message) => term()?.onAuthenticationMessage(message),

@@ -16,8 +16,8 @@ export type MasterMessage =
   | { readonly name: "mesos.internal.PongSlaveMessage"; readonly body: internal.PongSlaveMessage }
   | DriverMessage;
 
-/** The names of {@link MasterMessage}, for the code that decodes the master's messages. */
-export const masterMessageNames: readonly MasterMessage["name"][] = [
+/** The messages that only agents send. */
+export const agentMessageNames: readonly MasterMessage["name"][] = [
   "mesos.internal.RegisterSlaveMessage",
   "mesos.internal.ReregisterSlaveMessage",
   "mesos.internal.UnregisterSlaveMessage",
@@ -27,8 +27,10 @@ export const masterMessageNames: readonly MasterMessage["name"][] = [
   "mesos.internal.ExitedExecutorMessage",
   "mesos.internal.ExecutorToFrameworkMessage",
   "mesos.internal.PongSlaveMessage",
-  ...driverMessageNames,
 ];
+
+/** The names of {@link MasterMessage}, for the code that decodes the master's messages. */
+export const masterMessageNames: readonly MasterMessage["name"][] = [...agentMessageNames, ...driverMessageNames];
 
 /** The libprocess ID from which the master sends probes, and at which it receives their replies. */
 export const probeSender = "agent-probe";

@@ -1,14 +1,24 @@
 import type { IncomingMessage as HttpMessage, Server as HttpServer, ServerResponse } from "node:http";
 import { createServer, type Server, type Socket } from "node:net";
-import { type IncomingMessage, MessageParser, defaultParserLimits, formatUpid, parseUpid, sniffConnection } from "@mesolite/wire";
+import { oneLine } from "@mesolite/base";
+import {
+  defaultParserLimits,
+  formatUpid,
+  type IncomingMessage,
+  MessageParser,
+  parseUpid,
+  sniffConnection,
+  type Upid,
+} from "@mesolite/wire";
 import { collectBody } from "../http/collect-body.ts";
 import { toOriginForm } from "../http/incoming-request.ts";
 import { createKeepAliveServer } from "../http/keep-alive.ts";
 import { SilentConnections } from "../http/silent-connections.ts";
 import { writeResponse } from "../http/write-response.ts";
 import { type Acceptor, openAcceptor } from "../tls/acceptor.ts";
+import { certifiedPeer } from "../tls/peer-certificate.ts";
 import { clusterTls } from "../tls/tls.ts";
-import type { LibprocessNodeOptions } from "./node-options.ts";
+import type { LibprocessMessage, LibprocessNodeOptions } from "./node-options.ts";
 
 /**
  * The time that a connection has to complete its headers after it sends its first byte. A connection that sends nothing is a
@@ -26,6 +36,7 @@ export class Inbound {
   readonly #httpSockets = new Set<Socket>();
   readonly #silent = new SilentConnections((line) => this.#options.onNote?.(line, "idle connections"));
   #acceptor: Acceptor | undefined;
+  #verifiesSenders = false;
 
   constructor(options: LibprocessNodeOptions) {
     this.#options = options;
@@ -49,6 +60,7 @@ export class Inbound {
 
   async listen(): Promise<void> {
     const { host, port, tls = clusterTls(), onNote } = this.#options;
+    this.#verifiesSenders = tls.settings.verifiesSenders;
     this.#acceptor = await openAcceptor({
       tls,
       enter: (socket) => this.#accept(socket),
@@ -136,11 +148,27 @@ export class Inbound {
   }
 
   #deliver({ from, to, name, body, wantsReply }: IncomingMessage, socket: Socket): void {
+    const message = { from: formatUpid(from), to, name, body };
+    // Closing the connection makes a real daemon reconnect, with a certificate that may have been renewed in the meantime.
+    if (this.#isForged(from, message, socket)) return void socket.destroy();
     const known = this.#options.knows?.(to) ?? true;
     // libprocess peers discard replies, so none are sent to them.
     if (wantsReply) socket.write(`HTTP/1.1 ${known ? "202 Accepted" : "404 Not Found"}\r\nContent-Length: 0\r\n\r\n`);
     this.received++;
-    if (known) this.#options.onMessage({ from: formatUpid(from), to, name, body });
+    if (known) this.#options.onMessage(message);
+  }
+
+  /** The sender's pid is only a header, which any client can set. A client certificate proves the address in it. */
+  #isForged({ id, host }: Upid, message: LibprocessMessage, socket: Socket): boolean {
+    if (!this.#verifiesSenders) return false;
+    const { ips, isAgentMachine } = certifiedPeer(socket);
+    const isMaster = id === "master";
+    if (ips.includes(host) && !(isMaster && isAgentMachine)) return false;
+    if (!isMaster && this.#options.isFromFramework?.(message)) return false;
+    const peer = socket.remoteAddress ?? "an unknown address";
+    const problem = `it has no valid client certificate for the sender ${oneLine(message.from, 100)} (LIBPROCESS_SSL_VERIFY_SENDERS)`;
+    this.#options.onNote?.(`Rejected a message from ${peer}: ${problem}`, peer);
+    return true;
   }
 
   async #handleMessage(request: HttpMessage, response: ServerResponse): Promise<void> {
@@ -159,8 +187,13 @@ export class Inbound {
       return finish(400);
     }
     if (!(this.#options.knows?.(to) ?? true)) return finish(404);
+    const message = { from: formatUpid(from), to, name: path[2] as string, body };
+    if (this.#isForged(from, message, request.socket)) {
+      response.shouldKeepAlive = false;
+      return finish(403);
+    }
     this.received++;
-    this.#options.onMessage({ from: formatUpid(from), to, name: path[2] as string, body });
+    this.#options.onMessage(message);
     finish(202);
   }
 }

@@ -26,6 +26,11 @@ export interface LibprocessNodeOptions {
   readonly listener: RequestListener;
   /** Checks each message that arrives as an ordinary HTTP request, and rejects it by returning a response. See `originGuard`. */
   readonly guard?: ((request: IncomingMessage) => HttpResponse | undefined) | undefined;
+  /**
+   * With LIBPROCESS_SSL_VERIFY_SENDERS, returns whether a message is accepted without a client certificate, because it comes from
+   * a scheduler or an executor. By default, no message is.
+   */
+  readonly isFromFramework?: (message: LibprocessMessage) => boolean;
   readonly onMessage: (message: LibprocessMessage) => void;
   /**
    * Called when the peer of a linked pid closes or resets the connection, or is unreachable. The caller decides whether to link

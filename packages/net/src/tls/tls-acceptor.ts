@@ -52,10 +52,10 @@ export class TlsAcceptor {
     this.#limits = options.limits ?? defaultLimits;
     this.#material = material;
     this.#used = material.current;
-    const { requiresCertificates } = options.tls.settings;
+    const { requiresCertificates, verifiesSenders } = options.tls.settings;
     this.#server = createServer({
       ...this.#used.options,
-      requestCert: requiresCertificates,
+      requestCert: requiresCertificates || verifiesSenders,
       rejectUnauthorized: requiresCertificates,
     });
     this.#server.on("secureConnection", (socket) => void this.#onHandshake(socket));

@@ -24,6 +24,8 @@ export interface TlsSettings {
   readonly verifiesServers: boolean;
   /** Whether clients must present a certificate. */
   readonly requiresCertificates: boolean;
+  /** Whether a libprocess message from a master or an agent needs a client certificate for the sender's IP address. */
+  readonly verifiesSenders: boolean;
   /** The maximum number of intermediate certificates in a peer's chain. */
   readonly verifyDepth: number;
   /** Whether IP addresses in certificates are accepted. */
@@ -101,6 +103,7 @@ export function tlsSettings(env: Environment): Result<TlsSettings> {
     // As in Mesos, requiring client certificates implies verifying servers, even if VERIFY_SERVER_CERT is false.
     verifiesServers: verifiesServers || requiresCertificates || flag("REQUIRE_CERT", false),
     requiresCertificates,
+    verifiesSenders: isEnabled && flag("VERIFY_SENDERS", false),
     verifyDepth: Number(depth),
     verifiesAddresses: flag("VERIFY_IPADD", !isEnabled),
     nameScheme: nameScheme === "legacy" ? "legacy" : "openssl",

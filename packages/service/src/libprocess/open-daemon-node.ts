@@ -18,6 +18,8 @@ export interface LibprocessHandlers<Message> {
   readonly isProcess: (id: string) => boolean;
   /** The messages that the core handles. Others are logged and dropped. */
   readonly messageNames: ReadonlySet<string>;
+  /** Whether schedulers or executors send this message. They have no client certificates. */
+  readonly isFromFramework: (message: LibprocessMessage) => boolean;
   /** @param to the libprocess ID of the recipient */
   readonly onMessage: (from: string, message: Message, to: string) => void;
   readonly isAuthenticationProcess: (id: string) => boolean;
@@ -39,6 +41,7 @@ export function openDaemonNode<Message extends NamedMessage>(
     listener: handlers.listener,
     guard: guardOrigin && originGuard(guardOrigin),
     knows: (id) => handlers.isProcess(id) || handlers.isAuthenticationProcess(id),
+    isFromFramework: handlers.isFromFramework,
     onMessage: (message) => {
       const { from, to, name, body } = message;
       if (handlers.isAuthenticationProcess(to)) return handlers.onAuthenticationMessage(message);

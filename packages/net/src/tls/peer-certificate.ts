@@ -1,0 +1,28 @@
+/** The identity that a peer's certificate proves. */
+import type { Socket } from "node:net";
+import type { TLSSocket } from "node:tls";
+
+/** The organizational unit in the certificates of the agent machines of a cluster from `mesolite init`. */
+export const agentUnit = "mesolite-agents";
+
+export interface CertifiedPeer {
+  readonly ips: readonly string[];
+  readonly isAgentMachine: boolean;
+}
+
+/** Reading a certificate is too slow to repeat for every message. */
+const peers = new WeakMap<Socket, CertifiedPeer>();
+
+/** A peer without a certificate from a trusted CA has no addresses. */
+export function certifiedPeer(socket: Socket): CertifiedPeer {
+  let peer = peers.get(socket);
+  if (peer === undefined) {
+    const secure = socket as Partial<TLSSocket>;
+    const certificate = secure.authorized ? secure.getPeerCertificate?.() : undefined;
+    // Node.js escapes the commas within a name, so splitting is safe.
+    const ips = certificate?.subjectaltname?.split(", ").flatMap((name) => /^IP Address:(.+)$/.exec(name)?.[1] ?? []) ?? [];
+    peer = { ips, isAgentMachine: certificate?.subject?.OU === agentUnit };
+    peers.set(socket, peer);
+  }
+  return peer;
+}
