@@ -1,5 +1,5 @@
 /** `app_policies` in the ACL file restricts what the apps, pods and jobs of a group may use on an agent. */
-import { type AclRule, type Acls, type AppPolicy, coversApp, coversPrincipal, decide } from "./decide.ts";
+import { type AclRule, type Acls, allMachines, type AppPolicy, coversApp, coversPrincipal, decide } from "./decide.ts";
 
 /** Returns the first policy that covers an ID, and its 1-based position in the file. An ID without a policy is unrestricted. */
 export function appPolicyOf(
@@ -34,8 +34,8 @@ interface Analysis {
 }
 
 /**
- * Caches the analysis of each ACL file. Clients poll `/v2/info`, which needs the result, and the time to compute it is
- * quadratic in the number of teams. Marathon fills the cache when it reads the file.
+ * Caches the analysis of each ACL file. Clients poll `/v2/info`, which needs the result, and computing it takes milliseconds
+ * with many teams. Marathon fills the cache when it reads the file.
  */
 const cache = new WeakMap<Acls, Analysis>();
 
@@ -65,10 +65,10 @@ function findLimitedGroups(acls: Acls): readonly string[] {
       covered.push(pattern);
       coveredBy.set(entry, covered);
     }
+  const [createRulesOf, updateRulesOf] = [indexByPrincipal(create_apps), indexByPrincipal(update_apps)];
   const found = new Set<string>();
   for (const principal of new Set([...namesIn("principals"), undefined])) {
-    const own = ({ principals }: AclRule): boolean => coversPrincipal(principals, principal);
-    const ownAcls = { ...acls, rules: { create_apps: create_apps.filter(own), update_apps: update_apps.filter(own) } };
+    const ownAcls = { ...acls, rules: { create_apps: createRulesOf(principal), update_apps: updateRulesOf(principal) } };
     // Without a rule for all objects, only the patterns that the principal's rules cover can be allowed.
     const objects = [...ownAcls.rules.create_apps, ...ownAcls.rules.update_apps].map((rule) => rule.objects);
     const isOpen = acls.permissive || objects.includes("ANY");
@@ -79,6 +79,21 @@ function findLimitedGroups(acls: Acls): readonly string[] {
     if (allowed.length < patterns.length) for (const pattern of allowed) found.add(pattern);
   }
   return [...found].sort();
+}
+
+/** Returns a function that returns the rules for a principal, in file order. */
+function indexByPrincipal(rules: readonly AclRule[]): (principal: string | undefined) => readonly AclRule[] {
+  const named = new Map<string | undefined, number[]>();
+  const shared: number[] = [];
+  for (const [index, { principals }] of rules.entries()) {
+    if (typeof principals === "string" || principals.includes(allMachines)) shared.push(index);
+    else for (const name of principals) named.set(name, [...(named.get(name) ?? []), index]);
+  }
+  return (principal) =>
+    [...(named.get(principal) ?? []), ...shared]
+      .sort((a, b) => a - b)
+      .flatMap((index) => rules[index] ?? [])
+      .filter(({ principals }) => coversPrincipal(principals, principal));
 }
 
 /** Returns the entries of an `apps` list that cover an ID or pattern: `/a/b`, `/%` and `/a/%` for `/a/b`. */

@@ -1,5 +1,5 @@
-import { aclActionNames } from "./acl-actions.ts";
-import { type AclEntity, type Acls, allMachines, coversPrincipal } from "./decide.ts";
+import { type AclAction, aclActionNames } from "./acl-actions.ts";
+import { type AclRule, type Acls, allMachines, coversPrincipal } from "./decide.ts";
 
 type Principal = string | undefined;
 
@@ -12,26 +12,30 @@ export function changedPermissions(before: Acls, after: Acls): (principal: Princ
 
 interface IndexedRule {
   readonly position: number;
-  readonly principals: AclEntity;
-  /** The effect of the rule. It omits the names of the principals, because adding one does not affect the others. */
-  readonly text: string;
+  readonly action: AclAction;
+  readonly rule: AclRule;
 }
 
-/** Indexes the rules by principal, because a daemon can have connections from thousands of principals. */
+/**
+ * Returns a function that describes the effect of a principal's rules. The description omits the names of the principals, because
+ * adding one does not affect the others. The rules are indexed, because a daemon can have connections from thousands of principals.
+ */
 function rulesByPrincipal({ rules }: Acls): (principal: Principal) => string {
   const named = new Map<Principal, IndexedRule[]>();
   const shared: IndexedRule[] = [];
   let position = 0;
   for (const action of aclActionNames) {
-    for (const { principals, objects } of rules[action] ?? []) {
-      const rule = { position: position++, principals, text: JSON.stringify([action, principals === "NONE", objects]) };
-      if (typeof principals === "string" || principals.includes(allMachines)) shared.push(rule);
-      else for (const name of principals) named.set(name, [...(named.get(name) ?? []), rule]);
+    for (const rule of rules[action] ?? []) {
+      const indexed = { position: position++, action, rule };
+      const { principals } = rule;
+      if (typeof principals === "string" || principals.includes(allMachines)) shared.push(indexed);
+      else for (const name of principals) (named.get(name) ?? named.set(name, []).get(name))?.push(indexed);
     }
   }
   return (principal) =>
-    [...(named.get(principal) ?? []), ...shared.filter(({ principals }) => coversPrincipal(principals, principal))]
-      .sort((a, b) => a.position - b.position)
-      .map(({ text }) => text)
-      .join();
+    JSON.stringify(
+      [...(named.get(principal) ?? []), ...shared.filter(({ rule }) => coversPrincipal(rule.principals, principal))]
+        .sort((a, b) => a.position - b.position)
+        .map(({ action, rule }) => [action, rule.principals === "NONE", rule.objects]),
+    );
 }
