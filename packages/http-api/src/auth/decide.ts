@@ -23,6 +23,8 @@ export interface Acls {
  * described in docs/operations/authorization.md.
  */
 export interface AppPolicy {
+  /** Replaces the policy's position and rule in error messages. */
+  readonly name?: string;
   readonly apps: readonly string[];
   readonly unrestricted?: boolean;
   readonly users?: readonly string[];

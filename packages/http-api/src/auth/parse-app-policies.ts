@@ -55,12 +55,12 @@ export function parseAppPolicies(listed: unknown): Result<readonly AppPolicy[]> 
 function policyProblem(policy: unknown): string | undefined {
   if (!isRecord(policy)) return 'expected an object, such as {"apps":["/eng/%"],"users":["eng"]}';
   const problem =
-    unknownMemberIn(policy, [...Object.keys(lists), ...switches]) ??
+    unknownMemberIn(policy, [...Object.keys(lists), ...switches, "name"]) ??
     Object.entries(policy)
       .map(([name, value]) => memberProblem(name, value))
       .find((found) => found !== undefined);
   if (problem !== undefined) return problem;
-  const { apps, unrestricted, ...limits } = policy as Partial<AppPolicy>;
+  const { name: _, apps, unrestricted, ...limits } = policy as Partial<AppPolicy>;
   if (!apps?.length) return '"apps" must list at least one id, such as "/eng/%"';
   if (!unrestricted) return limits.users?.length ? undefined : '"users" must list at least one user, or "%" for any';
   const [limit] = Object.keys(limits);
@@ -68,6 +68,7 @@ function policyProblem(policy: unknown): string | undefined {
 }
 
 function memberProblem(name: string, value: unknown): string | undefined {
+  if (name === "name") return typeof value === "string" && value !== "" ? undefined : '"name" must be a string that is not empty';
   const check = lists[name];
   if (!check) return typeof value === "boolean" ? undefined : `"${name}" must be true or false`;
   if (!isStringArray(value)) return `"${name}" must be a list of strings`;

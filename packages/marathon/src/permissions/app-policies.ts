@@ -21,15 +21,20 @@ export function forbiddenByPolicy(
 ): Forbidden | undefined {
   const found = after && appPolicyOf(acls, after.id);
   if (!found || found.policy.unrestricted) return undefined;
-  const { policy, number } = found;
+  const { policy } = found;
   const denied = hostAccessOf(after).find((access) => !isAllowed(policy, access));
   if (!denied || (before && runsSameCode(before, after))) return undefined;
   const { rule, field, value } = denied;
   const allowed = entriesOf(policy, rule);
   const is = value === "" ? "is not set" : `is ${JSON.stringify(oneLine(value, 200))}`;
   const limit = allowed.length > 0 ? `allows only: ${allowed.join(", ")}` : "does not allow it";
-  const message = `'${after.id}' is not allowed: ${fieldName(field)} ${is}, but "${rule}" of policy ${number} in app_policies ${limit}`;
+  const message = `'${after.id}' is not allowed: ${fieldName(field)} ${is}, but ${ruleText(found, rule)} ${limit}`;
   return { kind: "forbidden", message };
+}
+
+/** Names the rule of a policy in an error message. */
+export function ruleText({ policy, number }: { readonly policy: AppPolicy; readonly number: number }, rule: string): string {
+  return policy.name ?? `"${rule}" of policy ${number} in app_policies`;
 }
 
 /**

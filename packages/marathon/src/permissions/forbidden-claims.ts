@@ -5,6 +5,7 @@ import type { Forbidden } from "../refusal.ts";
 import type { App } from "../runspec/app/app.ts";
 import { claimsOf } from "../runspec/service/claims.ts";
 import { serviceDefinitionOf } from "../runspec/service/service-definition.ts";
+import { ruleText } from "./app-policies.ts";
 
 /**
  * Rejects a new claim that the policy does not allow. An app keeps the claims that it had before the rule existed. An absent rule
@@ -20,7 +21,7 @@ export function forbiddenClaim(
   const { hosts, listen_ports, virtual_ips } = found.policy;
   const denial = (subject: string, rule: string, allowed: readonly string[]): Forbidden => {
     const limit = allowed.length > 0 ? `allows only: ${allowed.join(", ")}` : "does not allow it";
-    const message = `'${after.id}' is not allowed: ${subject}, but "${rule}" of policy ${found.number} in app_policies ${limit}`;
+    const message = `'${after.id}' is not allowed: ${subject}, but ${ruleText(found, rule)} ${limit}`;
     return { kind: "forbidden", message };
   };
   for (const [key, { value, field }] of claimsOf(after)) {
