@@ -36,7 +36,10 @@ export async function master(...argv: readonly string[]): Promise<Daemon> {
   return startMaster(await masterOptions(argv));
 }
 
-/** @param dir a directory that no other agent uses */
+/**
+ * @param dir a directory that no other agent uses
+ * @param argv if it has `--ip`, it must also have `--port`
+ */
 export function agentOptions(
   dir: string,
   of: Daemon | string,
@@ -51,8 +54,9 @@ export function agentOptions(
     "--no-systemd_enable_support",
     "--registration_backoff_factor=1ms",
   ];
+  const address = argv.some((flag) => flag.startsWith("--ip=")) ? ["--no-hostname_lookup"] : here;
   return agentOptionsFromFlags(
-    given(parseStoutFlags({ ...rest, specs: agentFlags, argv: [...here, ...defaults, ...argv] })),
+    given(parseStoutFlags({ ...rest, specs: agentFlags, argv: [...address, ...defaults, ...argv] })),
     log,
   );
 }

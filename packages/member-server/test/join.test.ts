@@ -102,13 +102,14 @@ test(
     expect((await a.client().addresses()).master).toHaveLength(1);
     await expect(b.join(changed(token, { secret: "00" }))).rejects.toMatchObject({ code: "invalidJoinToken" });
 
-    expect(await b.join(token)).toEqual({ config, isNew: true });
+    const resumed = await b.join(token);
+    expect(resumed).toEqual({ config: { ...config, joinedAtMs: expect.any(Number) }, isNew: true });
     await (
       await b.start()
     ).ready;
     await eventually("the first master lists the second", () => a.read("marathons").includes(b.options.ip), 5_000);
     await a.client().revokeJoinToken(orThrow(parseJoinToken(token)).id);
-    expect(await b.join(token)).toEqual({ config, isNew: false });
+    expect(await b.join(token)).toEqual({ ...resumed, isNew: false });
     await expect(b.join(changed(token, { caSha256: "0".repeat(64) }))).rejects.toMatchObject({ code: "conflict" });
     expect(await createCluster(a.options)).toMatchObject({ isNew: false });
   },

@@ -108,7 +108,7 @@ test("machines boot from their copies without ZooKeeper, and renew expired certi
   await a.start();
   expect(await a.client().status()).toMatchObject({ quorum: { hasQuorum: false } });
   expect(a.running).toContain("master");
-  const report = await eventually("the agent serves a valid certificate", () => b.client().machine(), 10_000);
+  const report = await eventually("the agent serves a valid certificate", () => b.client(b.credential).machine(), 10_000);
   expect(report.certificateExpiresAtMs).toBeGreaterThan(Date.now() + 89 * dayMs);
   expect(expiryMs(b.read("keystore"))).toBe(report.certificateExpiresAtMs);
   await zookeeper.listen();

@@ -11,7 +11,8 @@ test("users are added, reset and removed, and every machine follows", { timeout:
   const soon = { timeout: 5_000 };
   const ann = await a.client().addUser({ name: "ann", role: "deployer", groups: ["/shop"] });
   await expect.poll(() => b.read("acls"), soon).toContain('"/shop/%"');
-  expect(b.read("httpCredentials")).toContain('"ann"');
+  expect(b.read("agentCredentials")).toContain('"ann"');
+  expect(b.read("view") + b.read("agentCredentials")).not.toMatch(/sha256/i);
   expect(a.read("state") + a.read("masterCredentials") + a.auditLog).not.toContain(ann.password);
   expect((await a.client().users())[1]).toEqual({ name: "ann", role: "deployer", groups: ["/shop"], runAs: ["nobody"] });
   await rejects(a.client().addUser({ name: "ann", role: "viewer" }), "alreadyExists");
@@ -30,5 +31,5 @@ test("users are added, reset and removed, and every machine follows", { timeout:
 
   await a.client().removeUser("ann");
   await rejects(a.client(loginOf(renewed)).whoami(), "unauthenticated");
-  await expect.poll(() => b.read("httpCredentials") + b.read("acls"), soon).not.toContain('"ann"');
+  await expect.poll(() => b.read("agentCredentials") + b.read("acls"), soon).not.toContain('"ann"');
 });

@@ -19,12 +19,12 @@ function user(name: string, role: UserRecord["role"], groups: string[] = [], run
   return { name, role, groups, runAs, passwordSha256: hash("1") };
 }
 
-const view: Pick<MachineView, "users" | "masters" | "serviceHashes"> = {
+const view: Pick<MachineView, "masters"> & Parameters<typeof renderHttpCredentials>[0] = {
   users: [
     user("admin", "admin"),
     user("vera", "viewer"),
-    user("ann", "deployer", ["/shop"], ["shop"]),
-    user("bob", "deployer", ["/shop/api", "/shop-2"], ["api"]),
+    user("ann", "deployer", ["/shop"], ["shop", "web"]),
+    user("bob", "deployer", ["/shop/api", "/shop-2"], ["api", "web"]),
   ],
   masters: [{ id: "1", name: "a", role: "master", ip: "10.0.0.1", ports: defaultPorts, state: "member", joinedAtMs: 0 }],
   serviceHashes: { marathon: hash("2"), "root@a": hash("3") },
@@ -72,14 +72,14 @@ test("a deployer is limited to its groups and its Unix users", () => {
   expect(["shop", "api"].map((name) => may("ann", "access_sandboxes", name))).toEqual([true, false]);
 });
 
-test("every ID that a deployer can change has a policy with the Unix users of its deployers", () => {
+test("every ID that a deployer can change has a policy with only that deployer's Unix users", () => {
   expect(groupsWithoutPolicy(acls)).toEqual([]);
   const usersOf = (id: string): readonly string[] | undefined => appPolicyOf(acls, id)?.policy.users;
   expect(["/shop", "/shop/web", "/shop/api/v1", "/shop-2/web", "/infra/db"].map(usersOf)).toEqual([
-    ["shop"],
-    ["shop"],
-    ["api", "shop"],
-    ["api"],
+    ["shop", "web"],
+    ["shop", "web"],
+    ["web"],
+    ["api", "web"],
     undefined,
   ]);
 });

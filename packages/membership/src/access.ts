@@ -1,7 +1,8 @@
 /** Converts the cluster's users and roles to the ACL and credentials files of its daemons. */
-import type { User } from "@mesolite/api";
+import type { Machine, User } from "@mesolite/api";
 import { type AclAction, aclActionNames, aclActions, type AclEntity, type AppPolicy } from "@mesolite/http-api";
-import { machinePrincipal, type MachineView, marathonPrincipal, rootPrincipal } from "./cluster-state.ts";
+import { machinePrincipal, type MachineView, marathonPrincipal, rootPrincipal, type UserRecord } from "./cluster-state.ts";
+import { maxClockSkewMs } from "./machines.ts";
 
 /** The objects on which each action is allowed. */
 type Permissions = { readonly [A in AclAction]?: AclEntity };
@@ -59,7 +60,6 @@ const viewerPermissions: Permissions = {
 function deployerPermissions({ groups, runAs }: User): Permissions {
   const apps = groups.flatMap(patternsOf);
   return {
-    ...clusterOverview,
     view_apps: apps,
     create_apps: apps,
     update_apps: apps,
@@ -80,19 +80,21 @@ function patternsOf(group: string): readonly string[] {
 }
 
 /**
- * Returns one policy for each group that has a deployer. It allows the Unix users of all deployers that can change the group. The
- * first matching policy applies, so subgroups come before their parents.
+ * Returns one policy for each group that has a deployer. It allows only the Unix users that all deployers of the group and of its
+ * ancestors have, because any other user would give one of them access to another team's tasks. The first matching policy
+ * applies, so subgroups come before their parents.
  */
-function appPolicies(deployers: readonly User[]): readonly AppPolicy[] {
-  const usersByGroup = new Map<string, readonly string[]>();
-  for (const { groups, runAs } of deployers)
-    for (const group of groups) usersByGroup.set(group, [...(usersByGroup.get(group) ?? []), ...runAs]);
-  return [...usersByGroup.keys()]
+export function appPolicies(users: readonly User[]): readonly AppPolicy[] {
+  const byGroup = new Map<string, (readonly string[])[]>();
+  for (const { groups, runAs } of users) for (const group of groups) byGroup.set(group, [...(byGroup.get(group) ?? []), runAs]);
+  return [...byGroup.keys()]
     .sort()
     .reverse()
     .map((group) => {
       const withAncestors = group.split("/").map((_, index, segments) => segments.slice(0, index + 1).join("/"));
-      return { apps: patternsOf(group), users: [...new Set(withAncestors.flatMap((id) => usersByGroup.get(id) ?? []))].sort() };
+      const lists = withAncestors.flatMap((id) => byGroup.get(id) ?? []);
+      const shared = lists.reduce((common, list) => common.filter((user) => list.includes(user)));
+      return { name: `the role deployer in the group ${group}`, apps: patternsOf(group), users: shared.toSorted() };
     });
 }
 
@@ -105,6 +107,8 @@ export function renderAcls({ users, masters }: Pick<MachineView, "users" | "mast
     [[marathonPrincipal], marathonPermissions],
     [[machinePrincipal("%")], machinePermissions],
     [namesWith("viewer"), viewerPermissions],
+    // One rule for all deployers keeps the file, which every daemon parses after each change, a third smaller.
+    [namesWith("deployer"), clusterOverview],
     ...deployers.map((deployer) => [[deployer.name], deployerPermissions(deployer)] as const),
   ];
   const rulesOf = (action: AclAction): readonly object[] =>
@@ -117,14 +121,33 @@ export function renderAcls({ users, masters }: Pick<MachineView, "users" | "mast
   return `${JSON.stringify({ permissive: false, app_policies: appPolicies(deployers), ...rules })}\n`;
 }
 
-type Accounts = Pick<MachineView, "users" | "serviceHashes">;
+interface Accounts {
+  readonly users: readonly UserRecord[];
+  /** The password hashes of Marathon and of the masters' local administrators. */
+  readonly serviceHashes: ByPrincipal;
+}
 
 /** Values by principal. */
 type ByPrincipal = Readonly<Record<string, string>>;
 
 /**
- * Returns the credentials file of the agent and Marathon, which contains only hashes.
- * @param machineHashes on a master machine, the password hashes of all machines, whose DNS servers and proxies call Marathon
+ * Returns the credentials file of a machine's agent, which accepts only the agent passwords for its address.
+ * @param machineKey the public key of the agent's own machine
+ */
+export function renderAgentCredentials(
+  { users, serviceKeys }: Pick<MachineView, "users" | "serviceKeys">,
+  machineKey: ByPrincipal,
+  { ip, joinedAtMs }: Pick<Machine, "ip" | "joinedAtMs">,
+): string {
+  const scope = { ip, not_before: Math.floor((joinedAtMs - maxClockSkewMs) / 1_000) };
+  const keys = [...users.map(({ name, publicKey }) => [name, publicKey]), ...Object.entries({ ...serviceKeys, ...machineKey })];
+  const credentials = keys.flatMap(([principal, key]) => (key === undefined ? [] : [{ principal, public_key: key, ...scope }]));
+  return `${JSON.stringify({ credentials }, undefined, 2)}\n`;
+}
+
+/**
+ * Returns the credentials file of Marathon, which contains only hashes.
+ * @param machineHashes the password hashes of all machines, whose DNS servers and proxies call Marathon
  */
 export function renderHttpCredentials(view: Accounts, machineHashes: ByPrincipal = {}): string {
   return renderCredentials({ ...hashesOf(view), ...machineHashes }, {});

@@ -39,10 +39,15 @@ export interface MachineRecord extends Machine {
   readonly keySha256: string;
 }
 
-export interface UserRecord extends User {
+/** The values that verify a password. Neither is enough to authenticate. */
+export interface PasswordVerifiers {
   /** Passwords are generated with 128 random bits or more, so a fast hash is enough. In hexadecimal. */
   readonly passwordSha256: string;
+  /** Verifies the user's agent passwords. Without it, agents reject the user. */
+  readonly publicKey?: string | undefined;
 }
+
+export interface UserRecord extends User, PasswordVerifiers {}
 
 export interface JoinTokenRecord extends JoinTokenInfo {
   readonly secretSha256: string;
@@ -51,11 +56,12 @@ export interface JoinTokenRecord extends JoinTokenInfo {
 }
 
 /** The part of the state that every machine keeps on disk, and from which it writes its daemons' configuration files. */
-export interface MachineView extends Pick<ClusterState, "revision" | "clusterId" | "name" | "externalZooKeeper" | "users"> {
+export interface MachineView extends Pick<ClusterState, "revision" | "clusterId" | "name" | "externalZooKeeper"> {
+  readonly users: readonly Omit<UserRecord, "passwordSha256">[];
   /** All master machines, including those that are still joining. */
   readonly masters: readonly Machine[];
-  /** The password hashes of Marathon and of the masters' local administrators, by principal. Agents accept these too. */
-  readonly serviceHashes: Readonly<Record<string, string>>;
+  /** The public keys of Marathon and of the masters' local administrators, by principal. */
+  readonly serviceKeys: Readonly<Record<string, string>>;
 }
 
 /** The principal with which a machine's member daemon, agent, DNS server and proxy authenticate. */

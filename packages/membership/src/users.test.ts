@@ -27,7 +27,7 @@ function accepted(result: Result<ClusterState, Refusal>): ClusterState {
 const deployer = (more: Partial<UserRequest>): UserRequest => ({ name: "ann", role: "deployer", groups: ["/shop"], ...more });
 
 test("a deployer gets absolute groups, and the Unix user nobody by default", () => {
-  const { users } = accepted(addUser(initial, deployer({ groups: ["shop/", "/shop", "/a/b"] }), "hash"));
+  const { users } = accepted(addUser(initial, deployer({ groups: ["shop/", "/shop", "/a/b"] }), { passwordSha256: "hash" }));
   expect(users[1]).toEqual({
     name: "ann",
     role: "deployer",
@@ -55,27 +55,45 @@ test.each<[Partial<UserRequest>, string]>([
   [{ runAs: ["1001"] }, "not a valid Unix user"],
   [{ role: "viewer" }, "Only a deployer"],
 ])("rejects a user with %j", (more, message) => {
-  expect(addUser(initial, deployer(more), "hash")).toMatchObject({ error: { message: expect.stringContaining(message) } });
+  expect(addUser(initial, deployer(more), { passwordSha256: "hash" })).toMatchObject({
+    error: { message: expect.stringContaining(message) },
+  });
 });
 
 test("the last administrator cannot be removed", () => {
   expect(removeUser(initial, "admin")).toMatchObject({ error: { code: "conflict" } });
-  const two = accepted(addUser(initial, { name: "olga", role: "admin" }, "hash"));
+  const two = accepted(addUser(initial, { name: "olga", role: "admin" }, { passwordSha256: "hash" }));
   expect(accepted(removeUser(two, "admin")).users.map(({ name }) => name)).toEqual(["olga"]);
   expect(removeUser(two, "eve")).toMatchObject({ error: { code: "notFound" } });
 });
 
 test("a new password replaces only that of its user", () => {
-  const two = accepted(addUser(initial, deployer({}), "first"));
-  expect(accepted(setPassword(two, "ann", "second")).users.map((user) => user.passwordSha256)).toEqual(["old", "second"]);
-  expect(setPassword(two, "eve", "second")).toMatchObject({ error: { code: "notFound" } });
+  const two = accepted(addUser(initial, deployer({}), { passwordSha256: "first" }));
+  expect(accepted(setPassword(two, "ann", { passwordSha256: "second" })).users.map((user) => user.passwordSha256)).toEqual([
+    "old",
+    "second",
+  ]);
+  expect(setPassword(two, "eve", { passwordSha256: "second" })).toMatchObject({ error: { code: "notFound" } });
 });
 
 test("the ACLs of a cluster with the maximum number of users are valid", () => {
   let state = initial;
   for (let i = 1; i < userLimits.users; i++)
-    state = accepted(addUser(state, deployer({ name: `u${i}`, groups: [`/a${i}`, `/teams/b${i}`] }), "hash"));
-  expect(addUser(state, { name: "vera", role: "viewer" }, "hash")).toMatchObject({ error: { code: "limitReached" } });
+    state = accepted(addUser(state, deployer({ name: `u${i}`, groups: [`/a${i}`, `/teams/b${i}`] }), { passwordSha256: "hash" }));
+  expect(addUser(state, { name: "vera", role: "viewer" }, { passwordSha256: "hash" })).toMatchObject({
+    error: { code: "limitReached" },
+  });
   const acls = parseAcls(renderAcls({ users: state.users, masters: [] }));
   expect(acls.ok && groupsWithoutPolicy(acls.value)).toEqual([]);
+});
+
+test("deployers whose groups overlap need a Unix user in common", () => {
+  const add = (state: ClusterState, name: string, group: string, ...runAs: string[]) =>
+    addUser(state, deployer({ name, groups: [group], runAs }), { passwordSha256: "hash" });
+  const state = accepted(add(initial, "ann", "/shop/api", "api"));
+  for (const group of ["/shop", "/shop/api", "/shop/api/v1"])
+    expect(add(state, "bob", group, "shop")).toMatchObject({
+      error: { code: "conflict", message: expect.stringContaining("ann has api") },
+    });
+  expect([add(state, "bob", "/shop", "shop", "api").ok, add(state, "bob", "/shop/api-2", "shop").ok]).toEqual([true, true]);
 });

@@ -1,7 +1,8 @@
 /** The changes to the cluster's user accounts. */
 import type { User, UserRequest } from "@mesolite/api";
 import { ok, oneLine, type Result } from "@mesolite/base";
-import { type ClusterState, marathonPrincipal, rootPrincipal, type UserRecord } from "./cluster-state.ts";
+import { appPolicies } from "./access.ts";
+import { type ClusterState, marathonPrincipal, type PasswordVerifiers, rootPrincipal, type UserRecord } from "./cluster-state.ts";
 import { type Refusal, refuse } from "./refusal.ts";
 
 /** Every daemon parses the ACLs of all users in one step after each change. These limits keep that step short. */
@@ -15,17 +16,19 @@ export function userOf({ name, role, groups, runAs }: UserRecord): User {
   return { name, role, groups, runAs };
 }
 
-export function addUser(state: ClusterState, request: UserRequest, passwordSha256: string): Result<ClusterState, Refusal> {
+export function addUser(state: ClusterState, request: UserRequest, password: PasswordVerifiers): Result<ClusterState, Refusal> {
   const user = withDefaults(request);
   const problem = nameProblem(user.name) ?? scopeProblem(user);
   if (problem !== undefined) return refuse("invalidField", problem);
   if (state.users.some(({ name }) => name === user.name))
     return refuse("alreadyExists", `The user ${user.name} already exists. To change its role, remove it and add it again`);
-  const users = [...state.users, { ...user, passwordSha256 }];
+  const users = [...state.users, { ...user, ...password }];
   if (users.length > userLimits.users)
     return refuse("limitReached", `A cluster can have at most ${userLimits.users} users. Remove one first`);
   if (users.flatMap(({ groups }) => groups).length > userLimits.groupsInTotal)
     return refuse("limitReached", `All deployers together can have at most ${userLimits.groupsInTotal} groups`);
+  const unusable = appPolicies(users).find((policy) => policy.users?.length === 0)?.apps[0];
+  if (unusable !== undefined) return refuse("conflict", noSharedUserText(unusable, state.users));
   return ok({ ...state, users });
 }
 
@@ -38,9 +41,19 @@ export function removeUser(state: ClusterState, name: string): Result<ClusterSta
   return ok({ ...state, users });
 }
 
-export function setPassword(state: ClusterState, name: string, passwordSha256: string): Result<ClusterState, Refusal> {
+export function setPassword(
+  state: ClusterState,
+  name: string,
+  { passwordSha256, publicKey }: PasswordVerifiers,
+): Result<ClusterState, Refusal> {
   if (!state.users.some((user) => user.name === name)) return unknownUser(name);
-  return ok({ ...state, users: state.users.map((user) => (user.name === name ? { ...user, passwordSha256 } : user)) });
+  return ok({ ...state, users: state.users.map((user) => (user.name === name ? { ...user, passwordSha256, publicKey } : user)) });
+}
+
+function noSharedUserText(group: string, users: readonly User[]): string {
+  const others = users.filter(({ groups }) => groups.some((own) => `${group}/`.startsWith(`${own}/`)));
+  const listed = oneLine(others.map(({ name, runAs }) => `${name} has ${runAs.join(",")}`).join("; "), 300);
+  return `All deployers that can change ${group} need a Unix user in common (${listed}). Add that user to --run-as`;
 }
 
 function unknownUser(name: string): Result<never, Refusal> {

@@ -8,18 +8,19 @@ import { err, ok, type Result, unreachable } from "@mesolite/base";
 import type { ClusterState, MachineView } from "./cluster-state.ts";
 
 const sha256 = string(undefined, { pattern: /^[\da-f]{64}$/ });
+const publicKey = string(undefined, { pattern: /^[\w-]{43}$/ });
 
 const commonFields = {
   revision: integer().min(0),
   clusterId: string().min(1),
   name: string().min(1),
   externalZooKeeper: string(undefined, { pattern: /^zk:\/\/[^@]+$/ }).optional(),
-  users: array(userSchema.extend({ passwordSha256: sha256 })),
 };
 
 const stateSchema = object({
   format: literal(1),
   ...commonFields,
+  users: array(userSchema.extend({ passwordSha256: sha256, publicKey: publicKey.optional() })),
   nextZooKeeperId: integer().min(1),
   machines: array(machineSchema.extend({ keySha256: sha256 })),
   removedIds: array(string()),
@@ -28,7 +29,12 @@ const stateSchema = object({
   joinTokens: array(joinTokenSchema.extend({ secretSha256: sha256, isRevoked: boolean().optional() })),
 });
 
-const viewSchema = object({ ...commonFields, masters: array(machineSchema).min(1), serviceHashes: record(sha256) });
+const viewSchema = object({
+  ...commonFields,
+  users: array(userSchema.extend({ publicKey: publicKey.optional() })),
+  masters: array(machineSchema).min(1),
+  serviceKeys: record(publicKey),
+});
 
 /** Checks the structure and the invariants of a stored cluster state. */
 export function validateClusterState(value: unknown): Result<ClusterState> {

@@ -45,3 +45,13 @@ export { isTlsProblem, TlsProblem } from "./tls/tls-problem.ts";
 export { FromFiles } from "./tls/from-files.ts";
 export * from "./tokens/token-keys.ts";
 export * from "./tokens/token-signer.ts";
+export { agentUnit } from "./tls/peer-certificate.ts";
+export {
+  agentAuthorization,
+  agentPassword,
+  clusterPassword,
+  hasGeneratedPassword,
+  isClusterPassword,
+  publicKeyOf,
+  verifyAgentPassword,
+} from "./tokens/cluster-password.ts";

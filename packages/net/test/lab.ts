@@ -14,7 +14,7 @@ export interface Lab {
   /** Returns the environment of a process that has a certificate for these hosts and trusts the test CA. */
   readonly env: (
     hosts: readonly string[],
-    options?: { readonly days?: number; readonly signer?: KeyPair },
+    options?: { readonly days?: number; readonly signer?: KeyPair; readonly unit?: string },
   ) => Record<string, string>;
   readonly write: (name: string, text: string | Uint8Array) => string;
 }
@@ -34,10 +34,11 @@ export function openLab(): Lab {
     folder,
     authority,
     write,
-    env: (hosts, { days = 5, signer = authority } = {}) => {
+    env: (hosts, { days = 5, signer = authority, unit } = {}) => {
       const end = new Date(Date.now() + days * dayMs);
       const pair = makeCertificate(signer, {
         name: hosts[0] ?? "nobody",
+        unit,
         hosts,
         from: new Date(end.getTime() - 7 * dayMs),
         until: end,

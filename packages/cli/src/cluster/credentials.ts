@@ -2,6 +2,7 @@
  * Credentials for the servers of a cluster. They are stored in URLs, so that each server can have its own. `displayUrl` removes
  * them for display.
  */
+import { agentPassword, isClusterPassword } from "@mesolite/net";
 
 export interface Login {
   /** Empty if the secret is a token, which identifies the principal itself. */
@@ -28,12 +29,16 @@ export function withLogin(url: string, login: Login | undefined): string {
 }
 
 /**
- * Returns an agent's URL with the scheme and credentials of the master's URL.
+ * Returns an agent's URL with the scheme and credentials of the master's URL. The password of a cluster from `mesolite init` is
+ * replaced by one that only this agent accepts.
  * @param address `host:port`
  */
 export function agentUrl(master: string, address: string): string {
   const [, scheme = "http://", login = ""] = /^(https?:\/\/)([^/@]*@)?/.exec(master) ?? [];
-  return `${scheme}${login}${address}`;
+  const own = splitLogin(master).login;
+  if (!own || !isClusterPassword(own.secret)) return `${scheme}${login}${address}`;
+  const url = scheme + address;
+  return URL.canParse(url) ? withLogin(url, { ...own, secret: agentPassword(own.secret, new URL(url).hostname) }) : url;
 }
 
 /**

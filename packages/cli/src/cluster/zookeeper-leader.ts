@@ -1,6 +1,6 @@
 /** Finds the leader of a zk:// address for `--master` and `--marathon`. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { clusterTls, fetchText, readMasterInfo } from "@mesolite/net";
+import { clusterTls, fetchText, isClusterPassword, readMasterInfo } from "@mesolite/net";
 import { CommandError } from "../report.ts";
 import { type Login, withLogin } from "./credentials.ts";
 import type { ServerGroupOptions } from "./server-group.ts";
@@ -19,7 +19,7 @@ export async function serversInZooKeeper(kind: Kind, address: string, login: Log
   const discover = async (): Promise<readonly string[] | undefined> => {
     const leader = await readLeader(kind, address);
     if (leader === undefined) return undefined;
-    const url = await urlOf(kind, leader);
+    const url = await urlOf(kind, leader, isClusterPassword(login?.secret ?? ""));
     return url === undefined ? [] : [withLogin(url, login)];
   };
   const deadlineMs = performance.now() + staleTimeoutMs;
@@ -56,14 +56,15 @@ function addressOf(kind: Kind, data: Uint8Array): string | undefined {
 
 /**
  * ZooKeeper does not record the scheme, so a plain request without credentials finds it out.
+ * @param requiresTls ignores the result, which an attacker on the network can forge
  * @returns undefined if the server does not respond
  */
-async function urlOf(kind: Kind, address: string): Promise<string | undefined> {
+async function urlOf(kind: Kind, address: string, requiresTls: boolean): Promise<string | undefined> {
   const path = kind === "master" ? "/health" : "/ping";
   const isTls = await fetchText(`http://${address}${path}`, { deadlineMs: probeTimeoutMs, maxRedirects: 0 }).then(
     ({ status }) => status === 400,
     ({ code = "" }: NodeJS.ErrnoException) => (/^(ECONNRESET|HPE_)/.test(code) ? true : undefined),
   );
   if (isTls === undefined) return undefined;
-  return `${isTls || (kind === "master" && clusterTls().settings.isEnabled) ? "https" : "http"}://${address}`;
+  return `${isTls || requiresTls || (kind === "master" && clusterTls().settings.isEnabled) ? "https" : "http"}://${address}`;
 }

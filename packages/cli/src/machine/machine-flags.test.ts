@@ -52,7 +52,15 @@ test.each(services)("every setting of $name is a valid flag, and the operator's 
   writeFileSync(layout.marathons, "https://10.0.0.5:8443");
   const flags = machineFlags("init", ["--attributes=rack:a", "--agent_ping_timeout=9secs"]);
   const identity = { id: "0123456789", name: "a", role: "master", ip: "127.0.0.71", ports: defaultPorts } as const;
-  const config: MachineConfig = { ...identity, format: 1, clusterId: "c", secret: "s", supervisor: "foreground", flags };
+  const config: MachineConfig = {
+    ...identity,
+    format: 1,
+    joinedAtMs: 0,
+    clusterId: "c",
+    secret: "s",
+    supervisor: "foreground",
+    flags,
+  };
   const { args, env } = componentSpecs({ layout, config })[service.name];
   const names = Object.keys(env).flatMap((name) => /^(?:MESOS|MARATHON)_(.*)/.exec(name)?.[1]?.toLowerCase() ?? []);
   expect(names.filter((name) => !service.flags.some((spec) => spec.name === name))).toEqual([]);

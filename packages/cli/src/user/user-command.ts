@@ -2,7 +2,7 @@ import { type Command, Option } from "commander";
 import { addAddresses } from "../cluster/addresses.ts";
 import { report } from "../report.ts";
 import { exitOnBrokenPipe } from "../terminal/print.ts";
-import { addUser, listUsers, removeUser, resetPassword } from "./users.ts";
+import { addUser, listUsers, printAgentPassword, removeUser, resetPassword } from "./users.ts";
 
 const rolesHelp = `
 Roles
@@ -27,7 +27,7 @@ const collect = (value: string, previous: readonly string[] = []): readonly stri
 export function addUserCommand(program: Command): void {
   const user = program
     .command("user")
-    .usage("[list] | add NAME --role ROLE | remove NAME | reset [NAME]")
+    .usage("[list] | add NAME --role ROLE | remove NAME | reset [NAME] | agent-password IP")
     .description("Manage the user accounts of a cluster from mesolite init. Changes apply without a restart");
   const subcommand = (
     name: string,
@@ -56,4 +56,9 @@ export function addUserCommand(program: Command): void {
     .addHelpText("after", rolesHelp);
   subcommand("remove <name>", "remove a user, and close its open streams and terminals", removeUser);
   subcommand("reset [name]", "replace a user's password with a generated one; without a name, your own", resetPassword);
+  subcommand(
+    "agent-password <ip>",
+    "print your password for the agent at an IP address, for curl or Prometheus",
+    printAgentPassword,
+  );
 }

@@ -1,7 +1,10 @@
+import { isIPv4 } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { NewUser, User } from "@mesolite/api";
+import { agentPassword, isClusterPassword } from "@mesolite/net";
 import type { Command } from "commander";
 import { targetOf } from "../cluster/addresses.ts";
+import { splitLogin } from "../cluster/credentials.ts";
 import { clusterClientOf } from "../contexts/cluster-client.ts";
 import { updateContextFile, withContext } from "../contexts/context-file.ts";
 import { clusterRequest } from "../membership/cluster-request.ts";
@@ -59,6 +62,20 @@ export async function resetPassword(command: Command): Promise<void> {
   await sleep(reloadMs);
 }
 
+/** Contacts no server, because the result is derived from the caller's own password. */
+export async function printAgentPassword(command: Command): Promise<void> {
+  const [ip = ""] = command.args;
+  if (!isIPv4(ip))
+    throw new CommandError(`"${ip}" is not an IPv4 address. "mesolite cluster status" shows each machine's address`);
+  const { login } = splitLogin(targetOf(command).clusterApi);
+  if (!login || !isClusterPassword(login.secret))
+    throw new CommandError(
+      'Agent passwords are derived from the password of a cluster from "mesolite init". Run "mesolite login URL" first',
+    );
+  const password = agentPassword(login.secret, ip);
+  await printResult(command, { principal: login.principal, password }, `${password}\n`);
+}
+
 /** Keeps the current context working if it belongs to this user. */
 function storePassword(command: Command, { name: principal, password }: NewUser): void {
   const { selected } = targetOf(command);
@@ -77,11 +94,18 @@ function passwordText({ password }: NewUser): string {
 function policyText({ name, groups, runAs }: User, others: readonly User[]): string {
   const sharing = others.filter((other) => other.runAs.some((unixUser) => runAs.includes(unixUser)));
   const unrelated = sharing.filter((other) => other.groups.some((group) => !groups.includes(group)));
+  const overlaps = (a: string): boolean => groups.some((b) => `${a}/`.startsWith(`${b}/`) || `${b}/`.startsWith(`${a}/`));
+  const neighbours = others
+    .filter((other) => other.groups.some(overlaps) && other.runAs.toSorted().join() !== runAs.toSorted().join())
+    .map((other) => other.name);
   const lines = [
     "",
     `Apps, pods and jobs in ${groups.join(", ")} must now set "user", as in "user": "${runAs[0]}", and cannot use host paths or`,
     "privileged containers. This also applies to changes by administrators. Running tasks are not affected.",
     `${name} can use logs and exec on every task that runs as ${runAs.join(" or ")}, in any group.`,
+    ...(neighbours.length > 0
+      ? [`Where a group is shared with ${neighbours.join(", ")}, only the Unix users that all its deployers have are allowed.`]
+      : []),
     ...(unrelated.length > 0
       ? [`These deployers of other groups have the same Unix user: ${unrelated.map((other) => other.name).join(", ")}.`]
       : []),

@@ -5,7 +5,7 @@ import { type HttpReply, textReply } from "../http-reply.ts";
 import type { Realm } from "../table.ts";
 import { constantTimeEqual } from "./constant-time-equal.ts";
 import { parseBasicLogin } from "./basic-login.ts";
-import type { Credentials } from "./credentials.ts";
+import type { AgentKey, Credentials } from "./credentials.ts";
 import { areExecutorClaims, type ExecutorIdentity } from "./executor-token.ts";
 import { parseToken } from "./json-web-token.ts";
 
@@ -33,17 +33,27 @@ export interface Secrets {
   readonly accepts: (principal: string, secret: Uint8Array) => boolean;
 }
 
-/** @param sha256 returns a hash in lowercase hexadecimal. Without it, hashed credentials match no password */
-export function secretsOf(credentials: Credentials, sha256?: (secret: Uint8Array) => string): Secrets {
+/**
+ * @param sha256 returns a hash in lowercase hexadecimal. Without it, hashed credentials match no password
+ * @param verify checks an agent password. Without it, public keys match no password
+ */
+export function secretsOf(
+  credentials: Credentials,
+  sha256?: (secret: Uint8Array) => string,
+  verify?: (secret: Uint8Array, key: AgentKey) => boolean,
+): Secrets {
   const known = new Map(
-    [...credentials].map(([principal, secret]) => {
+    [...credentials].flatMap(([principal, secret]) => {
       const isHashed = typeof secret !== "string";
-      return [principal, { isHashed, bytes: encodeUtf8(isHashed ? secret.sha256 : secret) }];
+      if (isHashed && "publicKey" in secret) return [];
+      return [[principal, { isHashed, bytes: encodeUtf8(isHashed ? secret.sha256 : secret) }] as const];
     }),
   );
   const hasHashes = [...known.values()].some(({ isHashed }) => isHashed);
   return {
     accepts(principal, secret) {
+      const key = credentials.get(principal);
+      if (typeof key === "object" && "publicKey" in key) return verify?.(secret, key) === true;
       // The work is the same for an unknown principal, so that the response time does not reveal which principals exist.
       const hash = hasHashes && sha256 ? encodeUtf8(sha256(secret)) : undefined;
       const expected = known.get(principal);

@@ -11,17 +11,26 @@ export interface HashedSecret {
   readonly sha256: string;
 }
 
+/** Verifies the password that a principal of a cluster from `mesolite init` sends to the agent at `ip`. */
+export interface AgentKey {
+  /** An Ed25519 key in base64url. */
+  readonly publicKey: string;
+  readonly ip: string;
+  /** Older passwords are rejected, because a previous machine with the same address may have received them. */
+  readonly notBeforeSeconds: number;
+}
+
 /** Secrets by principal. */
-export type Credentials = ReadonlyMap<string, string | HashedSecret>;
+export type Credentials = ReadonlyMap<string, Entry["secret"]>;
 
 interface Entry {
   readonly principal: string;
-  readonly secret: string | HashedSecret;
+  readonly secret: string | HashedSecret | AgentKey;
 }
 
 /**
  * Parses a credentials file: `{"credentials": [{"principal": …, "secret": …}]}`, or one `PRINCIPAL SECRET` line per principal.
- * A JSON entry may have `secret_sha256` instead of `secret`.
+ * A JSON entry may have `secret_sha256`, or `public_key`, `ip` and `not_before`, instead of `secret`.
  * @returns the credentials, or an error message that never contains a secret
  */
 export function parseCredentials(text: string): Result<Credentials> {
@@ -68,10 +77,20 @@ function credentialsOfJson(text: string): Result<readonly Entry[]> {
 
 function secretOf(entry: unknown): Result<Entry["secret"]> {
   const [secret, hash] = [memberOf(entry, "secret"), memberOf(entry, "secret_sha256")];
+  if (secret === undefined && hash === undefined && memberOf(entry, "public_key") !== undefined) return agentKeyOf(entry);
   if (hash === undefined) return typeof secret === "string" ? ok(secret) : err('has no string field "secret"');
   if (secret !== undefined) return err('has both "secret" and "secret_sha256"');
   const isHash = typeof hash === "string" && /^[0-9a-f]{64}$/i.test(hash);
   return isHash ? ok({ sha256: hash.toLowerCase() }) : err('has an invalid "secret_sha256": expected 64 hexadecimal digits');
+}
+
+function agentKeyOf(entry: unknown): Result<AgentKey> {
+  const [publicKey, ip] = [memberOf(entry, "public_key"), memberOf(entry, "ip")];
+  if (typeof publicKey !== "string" || !/^[\w-]{43}$/.test(publicKey))
+    return err('has an invalid "public_key": expected an Ed25519 key in base64url');
+  const notBeforeSeconds = memberOf(entry, "not_before");
+  if (typeof ip === "string" && typeof notBeforeSeconds === "number") return ok({ publicKey, ip, notBeforeSeconds });
+  return err('has a "public_key", and therefore needs the string "ip" and the number "not_before"');
 }
 
 function memberOf(value: unknown, name: string): unknown {

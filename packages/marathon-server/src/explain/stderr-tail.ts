@@ -1,7 +1,7 @@
 import type { Stderr } from "@mesolite/api";
 import { oneLine } from "@mesolite/base";
 import { sandboxOfTask, type WithoutProblem } from "@mesolite/marathon";
-import { fetchText, clusterUrl } from "@mesolite/net";
+import { agentAuthorization, clusterUrl, fetchText } from "@mesolite/net";
 
 const maxLines = 5;
 const maxLineChars = 300;
@@ -31,7 +31,7 @@ export async function readStderrTail(
       const response = await fetchText(`${clusterUrl(address)}/files/read?${query}`, {
         deadlineMs: timeoutMs,
         maxBytes: maxResponseBytes,
-        authorization,
+        authorization: agentAuthorization(authorization, clusterUrl(address)),
       });
       if (response.status === 404) return undefined;
       if (response.status !== 200) throw new Error(`HTTP status ${response.status}`);

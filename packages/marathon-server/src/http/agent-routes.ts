@@ -1,6 +1,14 @@
 import { agentFilesProxy, UnknownAgentError } from "@mesolite/service";
 import { forbiddenFile, type MarathonState, canViewStatistics, type Caller } from "@mesolite/marathon";
-import { clusterUrl, fetchText, type Handler, HttpError, type HttpRequest, jsonResponse } from "@mesolite/net";
+import {
+  agentAuthorization,
+  clusterUrl,
+  fetchText,
+  type Handler,
+  HttpError,
+  type HttpRequest,
+  jsonResponse,
+} from "@mesolite/net";
 import { errorResponse } from "./error-response.ts";
 
 export interface AgentRouteParts {
@@ -26,8 +34,10 @@ export function agentHandlers({ state, caller, agentAddress, own }: AgentRoutePa
       if (!state().config.acls) return proxy(request);
       const address = await agentAddress(request.params["agentId"] ?? "");
       if (address === undefined) throw new UnknownAgentError(request.params["agentId"] ?? "");
-      const { authorization } = own ?? request.headers;
-      const { status, text } = await fetchText(`${clusterUrl(address)}/monitor/statistics`, { authorization });
+      const url = `${clusterUrl(address)}/monitor/statistics`;
+      const { status, text } = await fetchText(url, {
+        authorization: agentAuthorization((own ?? request.headers).authorization, url),
+      });
       if (status !== 200) throw new HttpError(502, `The agent at ${address} responded with ${status}: ${text.slice(0, 200)}`);
       const sees = canViewStatistics(state(), caller(request));
       const all = JSON.parse(text) as readonly { readonly framework_id: string; readonly executor_id: string }[];

@@ -1,10 +1,11 @@
 import { randomUUID } from "node:crypto";
 import { pipeline } from "node:stream/promises";
 import {
-  type HttpResponse,
+  agentAuthorization,
   clusterUrl,
   HttpError,
   type HttpRequest,
+  type HttpResponse,
   openRemoteSession,
   type RemoteSession,
   type SessionProblem,
@@ -53,8 +54,8 @@ export class Terminals {
   }
 
   async #serve(location: TaskLocation, { query, response, headers }: HttpRequest): Promise<typeof taken> {
-    const id = randomUUID();
-    const opened = await openRemoteSession(clusterUrl(location.address), id, location.container, {
+    const url = clusterUrl(location.address);
+    const opened = await openRemoteSession(url, randomUUID(), location.container, {
       // Use bash if it is available, and sh otherwise.
       command: {
         shell: false,
@@ -66,10 +67,12 @@ export class Terminals {
         },
       },
       terminal: sizeIn(query) ?? { columns: 80, rows: 24 },
-      authorization: headers.authorization,
+      authorization: agentAuthorization(headers.authorization, url),
     });
     if (!opened.ok) throw httpErrorOf(location, opened.error);
     const session = opened.value;
+    // This ID is the permission to type. It must differ from the session's container ID, which the agent shows to viewers.
+    const id = randomUUID();
     this.#open.set(id, session);
     response.once("close", () => session.close());
     if (response.destroyed) session.close();

@@ -118,7 +118,12 @@ async function planOf(current: Snapshot, backup: Backup, caller: string): Promis
 /** Existing users keep their passwords, because a password may have been reset after it leaked. */
 function restoredUsers(current: readonly UserRecord[], backup: readonly UserRecord[], caller: string): UserRecord[] {
   const now = byName(current);
-  const users = byName(backup.map((user) => ({ ...user, passwordSha256: (now.get(user.name) ?? user).passwordSha256 })));
+  const users = byName(
+    backup.map((user) => {
+      const { passwordSha256, publicKey } = now.get(user.name) ?? user;
+      return { ...user, passwordSha256, publicKey };
+    }),
+  );
   const own = now.get(caller);
   return [...(own ? users.set(caller, own) : users).values()];
 }

@@ -31,7 +31,10 @@ export function componentSpecs(machine: Machine): ComponentSpecs {
   const zookeeper: Settings = { zk_ssl_ca_file: view.externalZooKeeper === undefined ? layout.ca : undefined };
   const spec = (name: ServiceComponent, settings: Settings): ProcessSpec => ({
     ...mesoliteCommand(name, ...argumentsOf(name, config)),
-    env: { ...tlsVariables(layout), ...asVariables(name === "marathon" ? "MARATHON" : "MESOS", settings) },
+    env: {
+      ...tlsVariables(layout, name === "master" || name === "agent"),
+      ...asVariables(name === "marathon" ? "MARATHON" : "MESOS", settings),
+    },
   });
   return {
     master: spec("master", { ...masterSettings(machine), ...zookeeper, cluster: view.name }),
@@ -77,7 +80,7 @@ function asVariables(prefix: string, settings: Settings): Record<string, string>
   );
 }
 
-function tlsVariables(layout: Layout): Record<string, string> {
+function tlsVariables(layout: Layout, verifiesSenders: boolean): Record<string, string> {
   return asVariables("LIBPROCESS_SSL", {
     enabled: true,
     cert_file: layout.certificate,
@@ -85,6 +88,7 @@ function tlsVariables(layout: Layout): Record<string, string> {
     ca_file: layout.ca,
     verify_server_cert: true,
     verify_ipadd: true,
+    verify_senders: verifiesSenders || undefined,
     hostname_validation_scheme: "openssl",
   });
 }
@@ -147,7 +151,7 @@ function agentSettings(machine: Machine): Settings {
     ...mesosSettings("agent", machine),
     master: `file://${layout.zk}`,
     credential: layout.credential,
-    http_credentials: layout.httpCredentials,
+    http_credentials: layout.agentCredentials,
     jwt_secret_key: layout.executorKey,
     authenticate_http_executors: true,
     containerizers: config.hasDocker ? "mesos,docker" : "mesos",

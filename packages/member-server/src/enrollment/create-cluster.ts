@@ -1,13 +1,15 @@
 import { createPublicKey, randomBytes, randomUUID } from "node:crypto";
 import { addFirstMaster, type ClusterState, mastersOf } from "@mesolite/membership";
 import { assert } from "@mesolite/base";
+import { clusterPassword } from "@mesolite/net";
 import { ClusterError, orThrow } from "../cluster-error.ts";
-import { backdateMs, dayMs, issueCertificate, keySha256, loadOrCreateKey, sha256 } from "../machine/certificates.ts";
+import { backdateMs, dayMs, issueCertificate, keySha256, loadOrCreateKey } from "../machine/certificates.ts";
 import { derivedPassword } from "../machine/derived-secrets.ts";
 import { layoutOf } from "../machine/layout.ts";
 import type { ClusterKeys } from "../machine/machine-config.ts";
 import { makeMachineDirectories } from "../machine/machine-files.ts";
 import { viewOf } from "../machine/machine-view.ts";
+import { verifiersOf } from "../machine/passwords.ts";
 import { loginOf } from "../store/zookeeper-access.ts";
 import { checkedMachine, type Enrollment, type EnrollmentOptions, existingConfig, saveAdmission } from "./enrollment.ts";
 import { checkEnsemble, parseEnsemble } from "./existing-ensemble.ts";
@@ -31,7 +33,7 @@ export interface CreateClusterOptions extends EnrollmentOptions {
  * @throws ClusterError or StartError
  */
 export async function createCluster(options: CreateClusterOptions): Promise<Enrollment & { readonly adminPassword?: string }> {
-  const { restored, clusterName = "mesolite", adminPassword = randomBytes(16).toString("hex") } = options;
+  const { restored, clusterName = "mesolite", adminPassword = clusterPassword() } = options;
   const layout = layoutOf(options.dir);
   const existing = await existingConfig(layout);
   if (existing) return { config: existing, isNew: false };
@@ -86,7 +88,7 @@ function emptyState(name: string, adminPassword: string): ClusterState {
     nextZooKeeperId: 1,
     machines: [],
     removedIds: [],
-    users: [{ name: "admin", role: "admin", groups: [], runAs: [], passwordSha256: sha256(adminPassword) }],
+    users: [{ name: "admin", role: "admin", groups: [], runAs: [], ...verifiersOf(adminPassword) }],
     joinTokens: [],
   };
 }

@@ -75,7 +75,7 @@ export async function saveAdmission(layout: Layout, options: EnrollmentOptions, 
     [layout.seed, master?.isFirst ? master.state : undefined],
   ] as const;
   for (const [path, content] of masterFiles) await (content ? writeJson(path, content) : rm(path, { force: true }));
-  const { id, name, role, ip, ports, zookeeperId } = machine;
+  const { id, name, role, ip, ports, zookeeperId, joinedAtMs } = machine;
   const { supervisor, flags, hasDocker } = options;
   const settings = { supervisor, flags, hasDocker };
   const config: MachineConfig = {
@@ -86,6 +86,7 @@ export async function saveAdmission(layout: Layout, options: EnrollmentOptions, 
     ip,
     ports,
     zookeeperId,
+    joinedAtMs,
     clusterId: view.clusterId,
     secret,
     ...settings,

@@ -1,6 +1,6 @@
 import { timingSafeEqual } from "node:crypto";
 import type { Secrets } from "@mesolite/http-api";
-import { machinePrincipal, marathonPrincipal } from "@mesolite/membership";
+import { machinePrincipal, marathonPrincipal, rootPrincipal } from "@mesolite/membership";
 import { sha256 } from "../machine/certificates.ts";
 import { derivedPassword } from "../machine/derived-secrets.ts";
 import type { Identity } from "../machine/identity.ts";
@@ -30,12 +30,14 @@ export class Callers implements Secrets {
 
   #find(principal: string): (Pick<Caller, "role"> & Partial<Caller> & { readonly hash: string }) | undefined {
     const { config, keys } = this.#identity;
-    const { users, serviceHashes } = this.#replica.view;
-    const serviceHash = Object.hasOwn(serviceHashes, principal) ? serviceHashes[principal] : undefined;
-    if (serviceHash !== undefined) return { role: principal === marathonPrincipal ? "machine" : "admin", hash: serviceHash };
     if (principal === machinePrincipal(config.name)) return { role: "machine", hash: sha256(config.secret) };
-    const machine = keys && this.#replica.state.machines.find(({ name }) => machinePrincipal(name) === principal);
-    if (keys && machine) return { role: "machine", hash: sha256(derivedPassword(keys, `machine/${machine.id}`)) };
+    if (!keys) return undefined; // No other password may be sent to an agent machine.
+    const { machines, users } = this.#replica.state;
+    if (principal === marathonPrincipal) return { role: "machine", hash: sha256(derivedPassword(keys, "marathon")) };
+    const master = this.#replica.view.masters.find(({ name }) => rootPrincipal(name) === principal);
+    if (master) return { role: "admin", hash: sha256(derivedPassword(keys, `root/${master.id}`)) };
+    const machine = machines.find(({ name }) => machinePrincipal(name) === principal);
+    if (machine) return { role: "machine", hash: sha256(derivedPassword(keys, `machine/${machine.id}`)) };
     const user = users.find(({ name }) => name === principal);
     return user && { role: user.role, groups: user.groups, hash: user.passwordSha256 };
   }

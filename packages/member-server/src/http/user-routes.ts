@@ -1,13 +1,10 @@
-import { randomBytes } from "node:crypto";
 import { type NewUser, userRequestSchema } from "@mesolite/api";
 import { must } from "@mesolite/base";
 import { addUser, type ClusterState, removeUser, setPassword, userOf } from "@mesolite/membership";
-import { type HttpResponse, jsonResponse } from "@mesolite/net";
+import { clusterPassword, type HttpResponse, jsonResponse } from "@mesolite/net";
 import { ClusterError } from "../cluster-error.ts";
-import { sha256 } from "../machine/certificates.ts";
+import { verifiersOf } from "../machine/passwords.ts";
 import { readJsonBody, type Route } from "./route.ts";
-
-const newPassword = (): string => randomBytes(16).toString("hex");
 
 function passwordResponse(status: number, { users }: ClusterState, name: string, password: string): HttpResponse {
   const user = must(
@@ -30,8 +27,8 @@ export const userRoutes: readonly Route[] = [
     access: "admin",
     async handle(request, caller, { store, log }) {
       const user = await readJsonBody(request, userRequestSchema);
-      const password = newPassword();
-      const state = await store.change((current) => addUser(current, user, sha256(password)));
+      const password = clusterPassword();
+      const state = await store.change((current) => addUser(current, user, verifiersOf(password)));
       log.info(`${caller.principal} added the user ${user.name} with the role ${user.role}`);
       return passwordResponse(201, state, user.name, password);
     },
@@ -53,8 +50,8 @@ export const userRoutes: readonly Route[] = [
     async handle({ params: { name = "" } }, caller, { store, log }) {
       if (caller.role !== "admin" && caller.principal !== name)
         throw new ClusterError("forbidden", "Only an administrator can reset the password of another user");
-      const password = newPassword();
-      const state = await store.change((current) => setPassword(current, name, sha256(password)));
+      const password = clusterPassword();
+      const state = await store.change((current) => setPassword(current, name, verifiersOf(password)));
       log.info(`${caller.principal} reset the password of the user ${name}`);
       return passwordResponse(200, state, name, password);
     },

@@ -2,6 +2,7 @@
 import { createHash, createPrivateKey, createPublicKey, generateKeyPair, type KeyObject, X509Certificate } from "node:crypto";
 import { promisify } from "node:util";
 import type { Machine } from "@mesolite/api";
+import { agentUnit } from "@mesolite/net";
 import { ClusterError } from "../cluster-error.ts";
 import type { Layout } from "./layout.ts";
 import type { ClusterKeys } from "./machine-config.ts";
@@ -63,9 +64,9 @@ export async function issueCertificate(
 ): Promise<string> {
   const { signCertificate } = await import("@mesolite/net/make-certificates");
   return signCertificate(ca, {
-    name,
-    unit: role === "master" ? masterUnit : "agents",
-    hosts: [ip, name],
+    // An agent machine chooses its own name, which could be the name by which clients reach the masters. Clients fall back to the
+    // common name, so the name is omitted there too.
+    ...(role === "master" ? { name, unit: masterUnit, hosts: [ip, name] } : { name: ip, unit: agentUnit, hosts: [ip] }),
     publicKey,
     from: new Date(nowMs - backdateMs),
     until: new Date(nowMs + lifetimeMs),

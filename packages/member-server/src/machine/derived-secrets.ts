@@ -1,4 +1,5 @@
 import { createHmac } from "node:crypto";
+import { clusterPassword } from "@mesolite/net";
 import type { ClusterKeys } from "./machine-config.ts";
 
 type Purpose = "marathon" | "zookeeper" | "zookeeper-admin" | "secrets" | "backups" | `machine/${string}` | `root/${string}`;
@@ -8,6 +9,8 @@ export function derivedKey({ rootKey }: Pick<ClusterKeys, "rootKey">, purpose: P
   return createHmac("sha256", Buffer.from(rootKey, "base64")).update(purpose).digest();
 }
 
+/** The password of a principal is a cluster password, which clients never send to an agent. */
 export function derivedPassword(keys: Pick<ClusterKeys, "rootKey">, purpose: Purpose): string {
-  return derivedKey(keys, purpose).toString("hex");
+  const key = derivedKey(keys, purpose);
+  return /^(marathon$|machine\/|root\/)/.test(purpose) ? clusterPassword(key) : key.toString("hex");
 }

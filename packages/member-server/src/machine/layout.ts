@@ -44,6 +44,7 @@ export function layoutOf(dir: string) {
     masterCredentials: config("master-credentials.json"),
     /** The hashed credentials that the agent and Marathon accept. */
     httpCredentials: config("http-credentials.json"),
+    agentCredentials: config("agent-credentials.json"),
     acls: config("acls.json"),
     /** The masters' zk:// address without a password, for the agent and the DNS server. */
     zk: config("zk"),

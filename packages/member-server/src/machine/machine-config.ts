@@ -1,7 +1,7 @@
 import type { ComponentName, Machine } from "@mesolite/api";
 
 /** The settings of this machine. */
-export interface MachineConfig extends Pick<Machine, "id" | "name" | "role" | "ip" | "ports" | "zookeeperId"> {
+export interface MachineConfig extends Pick<Machine, "id" | "name" | "role" | "ip" | "ports" | "zookeeperId" | "joinedAtMs"> {
   readonly format: 1;
   readonly clusterId: string;
   /** The password of the machine's principal. */

@@ -11,7 +11,7 @@ import { makeDirectory, StartError } from "@mesolite/runtime";
 import type { Layout } from "./layout.ts";
 import type { ClusterKeys, MachineConfig } from "./machine-config.ts";
 
-const { id, name, role, ip, ports, zookeeperId } = machineSchema.fields;
+const { id, name, role, ip, ports, zookeeperId, joinedAtMs } = machineSchema.fields;
 const configSchema = object({
   format: literal(1),
   id,
@@ -20,6 +20,7 @@ const configSchema = object({
   ip,
   ports,
   zookeeperId,
+  joinedAtMs,
   clusterId: string(),
   secret: string(),
   supervisor: enumOf(["systemd", "foreground"]),

@@ -1,5 +1,4 @@
 /** The steps of `init` and `join` up to the start of the member daemon. Each step can be repeated. */
-import { randomBytes } from "node:crypto";
 import { existsSync } from "node:fs";
 import { rm, rmdir } from "node:fs/promises";
 import { isIPv4 } from "node:net";
@@ -8,6 +7,7 @@ import { dirname } from "node:path";
 import type { MachinePorts } from "@mesolite/api";
 import { ok } from "@mesolite/base";
 import { checkApplicant, defaultPorts, type JoinToken, parseJoinToken, validateMachineView } from "@mesolite/membership";
+import { clusterPassword } from "@mesolite/net";
 import { silentLog, StartError } from "@mesolite/runtime";
 import type { RestoredCluster } from "../backup/seed.ts";
 import { orThrow } from "../cluster-error.ts";
@@ -243,7 +243,7 @@ async function create(
 ): Promise<void> {
   await makeMachineDirectories(layout);
   // The cluster stores only a hash, so the password is saved first and stays on disk until the operator has seen it.
-  const adminPassword = (await readWelcome(layout))?.adminPassword ?? randomBytes(18).toString("hex");
+  const adminPassword = (await readWelcome(layout))?.adminPassword ?? clusterPassword();
   const welcome: Welcome = restored ? {} : { adminPassword };
   await writeJson(layout.welcome, welcome);
   await restored?.saveStores(layout);

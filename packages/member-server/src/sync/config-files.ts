@@ -7,14 +7,17 @@ import {
   machinePrincipal,
   marathonPrincipal,
   renderAcls,
+  renderAgentCredentials,
   renderHttpCredentials,
   renderMasterCredentials,
   zookeeperUrl,
 } from "@mesolite/membership";
+import { publicKeyOf } from "@mesolite/net";
 import { sha256 } from "../machine/certificates.ts";
 import { derivedKey, derivedPassword } from "../machine/derived-secrets.ts";
 import { type Identity, machineCredential, rootCredential } from "../machine/identity.ts";
 import { writeIfChanged, writeJson } from "../machine/machine-files.ts";
+import { serviceVerifiers } from "../machine/passwords.ts";
 import type { Replica } from "../store/replica.ts";
 import { loginOf } from "../store/zookeeper-access.ts";
 
@@ -34,15 +37,16 @@ export async function writeConfigFiles({ layout, config, ca, keys }: Identity, r
       secrets[machinePrincipal(name)] = secret;
       hashes[machinePrincipal(name)] = sha256(secret);
     }
-    await writeIfChanged(layout.masterCredentials, renderMasterCredentials(view, secrets));
-    await writeIfChanged(layout.httpCredentials, renderHttpCredentials(view, hashes));
+    const accounts = { users: replica.state.users, serviceHashes: serviceVerifiers(replica.state, keys, sha256) };
+    await writeIfChanged(layout.masterCredentials, renderMasterCredentials(accounts, secrets));
+    await writeIfChanged(layout.httpCredentials, renderHttpCredentials(accounts, hashes));
     await writeIfChanged(layout.zkOfMaster, zookeeperUrl(view, "mesos", loginOf(keys)));
     await writeIfChanged(layout.zkOfMarathon, zookeeperUrl(view, "marathon", loginOf(keys)));
     await writeIfChanged(layout.marathonSecret, derivedPassword(keys, "marathon"));
     await writeIfChanged(layout.secretKey, derivedKey(keys, "secrets"));
-  } else {
-    await writeIfChanged(layout.httpCredentials, renderHttpCredentials(view, { [own.principal]: sha256(own.secret) }));
   }
+  const ownKey = { [own.principal]: publicKeyOf(own.secret) };
+  await writeIfChanged(layout.agentCredentials, renderAgentCredentials(view, ownKey, config));
   await writeIfChanged(layout.acls, renderAcls(view));
   await writeIfChanged(layout.credential, `${own.principal} ${own.secret}\n`);
   await writeIfChanged(layout.zk, addresses.zookeeper);

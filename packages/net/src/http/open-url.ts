@@ -1,4 +1,5 @@
 import { type IncomingHttpHeaders, type IncomingMessage, request } from "node:http";
+import { hasClusterPassword } from "../tokens/cluster-password.ts";
 
 /** A request times out after this long without data. */
 const defaultSilenceMs = 10_000;
@@ -91,6 +92,8 @@ async function send(
   { json, method = json === undefined ? "GET" : "POST", silenceMs = defaultSilenceMs, signal, headers }: OpenUrlOptions,
 ): Promise<IncomingMessage> {
   const type = json === undefined ? {} : { "Content-Type": "application/json" };
+  // A client's list of masters may be stale, and an agent machine may have taken over one of the addresses.
+  const isForMasters = hasClusterPassword(headers?.["Authorization"] ?? authorization.Authorization);
   const options = {
     method,
     hostname: url.hostname.replace(/^\[|\]$/g, ""),
@@ -99,7 +102,7 @@ async function send(
     headers: { Accept: "application/json", ...type, ...authorization, ...headers },
     ...(signal && { signal }),
     ...(url.protocol === "https:"
-      ? (await import("../tls/client-connections.ts")).nodeConnection(url, silenceMs, signal)
+      ? (await import("../tls/client-connections.ts")).nodeConnection(url, silenceMs, signal, undefined, isForMasters)
       : { agent: false }), // No keep-alive: the server could close a pooled connection just as the next request is sent.
   };
   return new Promise((resolve, reject) => {

@@ -5,14 +5,20 @@ import { connectTo } from "./connect-to.ts";
 import type { Tls } from "./tls.ts";
 
 /** Returns request options that make `node:http` work for `https://` URLs too. */
-export function nodeConnection(url: URL, timeoutMs: number, signal?: AbortSignal, tls?: Tls): RequestOptions {
+export function nodeConnection(
+  url: URL,
+  timeoutMs: number,
+  signal?: AbortSignal,
+  tls?: Tls,
+  rejectsAgentMachines = false,
+): RequestOptions {
   // No keep-alive: the server could close a pooled connection just as the next request is sent.
   if (url.protocol !== "https:") return { agent: false };
   return {
     defaultPort: 443,
     createConnection: (_options, done) => {
       const cancel = connectTo(
-        { ...hostAndPortOf(url), isSecure: true, timeoutMs },
+        { ...hostAndPortOf(url), isSecure: true, timeoutMs, rejectsAgentMachines },
         (error, socket) => {
           signal?.removeEventListener("abort", stop);
           done(error, socket as NonNullable<typeof socket>);

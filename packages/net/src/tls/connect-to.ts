@@ -1,4 +1,5 @@
 import { connect, type Socket } from "node:net";
+import { certifiedPeer } from "./peer-certificate.ts";
 import { clusterTls, type Tls } from "./tls.ts";
 import { TlsProblem } from "./tls-problem.ts";
 
@@ -10,6 +11,8 @@ export interface Destination {
   readonly isSecure: boolean;
   /** The timeout for connecting, including the TLS handshake. */
   readonly timeoutMs: number;
+  /** Whether to reject a server that has the certificate of an agent machine. */
+  readonly rejectsAgentMachines?: boolean | undefined;
 }
 
 /** Called once. This is the signature that undici and `node:http` expect. */
@@ -61,6 +64,10 @@ async function reach(to: Destination, open: () => Promise<Socket>, tls: Tls): Pr
   if (!to.isSecure) return plain;
   const { secured } = await import("./secured.ts"); // Imported lazily, because most programs never need Node's TLS module.
   const secure = await secured(plain, to.host, tls);
+  if (secure && to.rejectsAgentMachines && certifiedPeer(secure).isAgentMachine) {
+    secure.destroy();
+    throw new TlsProblem(`${to.host} is an agent machine, so the password was not sent. Use the address of a master machine`);
+  }
   if (secure) return secure;
   if (tls.settings.supportsDowngrade) return open();
   throw new TlsProblem("the peer does not use TLS, or closed the connection during the handshake");

@@ -6,8 +6,10 @@ import { openLab, tlsOf } from "../../test/lab.ts";
 import { fetchText } from "../http/open-url.ts";
 import { listenHttp } from "../http/listen-http.ts";
 import { openLibprocessNode } from "../libprocess/libprocess-node.ts";
+import { agentPassword, clusterPassword } from "../tokens/cluster-password.ts";
 import { connectTo } from "./connect-to.ts";
 import { openAcceptor } from "./acceptor.ts";
+import { agentUnit } from "./peer-certificate.ts";
 import { Tls, tlsFrom, useClusterTls } from "./tls.ts";
 import { makeCa } from "./make-certificates.ts";
 
@@ -23,6 +25,7 @@ async function node(tls: Tls | undefined) {
     port: 0,
     tls,
     listener: (request, response) => void response.end(`asked ${request.url}`),
+    isFromFramework: ({ name }) => name === "ofFramework",
     onMessage: ({ from, name }) => messages.push(`${name} from ${from}`),
     onLinkBroken: (pid) => messages.push(`broken ${pid}`),
     onNote: (line) => notes.push(line),
@@ -132,6 +135,62 @@ test("a server that requires client certificates accepts clients that have one, 
   unknown?.one.send("a", server.pid("x"), "unknown", new Uint8Array());
   await vi.waitFor(() => expect(unknown?.notes[0]).toMatch(/cannot connect to .*requires a client certificate/));
   expect(messages.map((text) => text.split(" ")[0])).toEqual(["known"]);
+});
+
+test("with VERIFY_SENDERS, only a framework's message is accepted without a certificate for the sender's address", async () => {
+  const lab = openLab();
+  const { node: server, messages, notes } = await node(tlsOf(lab.env(here), { LIBPROCESS_SSL_VERIFY_SENDERS: "1" }));
+  const validity = { from: new Date(Date.now() - 60_000), until: new Date(Date.now() + 3_600_000), keyType: "ec" } as const;
+  const senders = {
+    certified: tlsOf(lab.env(here)),
+    agentMachine: tlsOf(lab.env(here, { unit: agentUnit })),
+    otherHost: tlsOf(lab.env(["127.0.0.2"])),
+    otherCa: tlsOf(lab.env(here, { signer: makeCa({ name: "other", ...validity }) })),
+    expired: tlsOf(lab.env(here, { days: -1 })),
+    anonymous: tlsFrom({ LIBPROCESS_SSL_ENABLED: "1" }),
+  };
+  const accepted: string[] = [];
+  for (const [sender, tls] of Object.entries(senders)) {
+    useTls(tls);
+    for (const [id, name] of [
+      ["master", "command"],
+      ["master", "ofFramework"],
+      ["slave(1)", "report"],
+      ["executor", "ofFramework"],
+    ]) {
+      const headers = { "Libprocess-From": `${id}@127.0.0.1:1` };
+      const { status } = await fetchText(`https://${server.address}/x/${name}`, { json: "", headers });
+      if (status !== 403) accepted.push(`${sender} ${id}`);
+    }
+  }
+  expect(accepted.filter((line) => !line.endsWith("executor"))).toEqual([
+    "certified master",
+    "certified master",
+    "certified slave(1)",
+    "agentMachine slave(1)",
+  ]);
+  expect(messages).toHaveLength(4 + Object.keys(senders).length);
+
+  // The libprocess library's own connections have a separate parser.
+  messages.length = notes.length = 0;
+  (await node(senders.anonymous)).node.send("master", server.pid("x"), "forged", new Uint8Array());
+  (await node(senders.certified)).node.send("master", server.pid("x"), "real", new Uint8Array());
+  await vi.waitFor(
+    () => expect([messages.length, notes.join()]).toEqual([1, expect.stringContaining("no valid client certificate")]),
+    10_000,
+  );
+  expect(messages[0]).toMatch(/^real /);
+});
+
+test("a cluster password is not sent to a server with the certificate of an agent machine", async () => {
+  const lab = openLab();
+  const [master, agent] = [await node(tlsOf(lab.env(here))), await node(tlsOf(lab.env(here, { unit: agentUnit })))];
+  useTls(tlsOf(lab.env(here)));
+  const password = clusterPassword();
+  const get = ({ node: { address } }: typeof agent, secret: string) => fetchText(`https://ann:${secret}@${address}/`);
+  await expect(get(agent, password)).rejects.toThrow("is an agent machine");
+  expect((await get(master, password)).status).toBe(200);
+  expect((await get(agent, agentPassword(password, "127.0.0.1"))).status).toBe(200);
 });
 
 test("reloads certificates when their files change", async () => {

@@ -5,7 +5,7 @@ import type { TLSSocket } from "node:tls";
 /** The organizational unit in the certificates of the agent machines of a cluster from `mesolite init`. */
 export const agentUnit = "mesolite-agents";
 
-export interface CertifiedPeer {
+interface CertifiedPeer {
   readonly ips: readonly string[];
   readonly isAgentMachine: boolean;
 }

@@ -1,7 +1,7 @@
 import type { IncomingMessage } from "node:http";
 import { oneLine } from "@mesolite/base";
 import { admit, type ExecutorIdentity, LoginThrottle, type AuthConfig, type Realm, type Refused } from "@mesolite/http-api";
-import { type HttpResponse, clientAddress, textResponse } from "@mesolite/net";
+import { clientAddress, hasGeneratedPassword, type HttpResponse, textResponse } from "@mesolite/net";
 import type { Log } from "@mesolite/runtime";
 import type { AuditLog } from "../audit/audit-log.ts";
 import { toResponse } from "../http/table-responses.ts";
@@ -65,6 +65,8 @@ export class HttpAuthenticator {
     if (!("principal" in admission)) return anonymous;
     const { principal, by } = admission;
     if (by === "token" || this.#guesses.isQuiet) return { principal }; // The common case: no check for password guessing is needed.
+    // Otherwise a task could lock out the daemons of its machine, whose address it shares.
+    if (hasGeneratedPassword(request.headers.authorization)) return { principal };
     const address = clientAddress(request);
     // The lockout also applies to the correct password, because otherwise it would not slow down guessing.
     const pauseMs = this.#guesses.pauseMs(address, principal, this.#nowMs());

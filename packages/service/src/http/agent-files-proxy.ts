@@ -1,5 +1,14 @@
 import { pipeline } from "node:stream";
-import { clusterUrl, type Handler, HttpError, type HttpRequest, taken, undiciConnection, responseSignal } from "@mesolite/net";
+import {
+  agentAuthorization,
+  clusterUrl,
+  type Handler,
+  HttpError,
+  type HttpRequest,
+  responseSignal,
+  taken,
+  undiciConnection,
+} from "@mesolite/net";
 import type { Dispatcher } from "undici";
 
 /** The agent endpoints that may be proxied: files and container statistics. */
@@ -14,6 +23,9 @@ const forwardedHeaders = [
   "www-authenticate",
   "retry-after",
 ] as const;
+
+/** The agent chooses the content type. A page from an agent must not run scripts with the login of this daemon's web UI. */
+const inertContent = { "Content-Security-Policy": "default-src 'none'; sandbox", "X-Content-Type-Options": "nosniff" };
 
 /** Thrown when a request names an agent that the master does not know. */
 export class UnknownAgentError extends HttpError {
@@ -40,7 +52,7 @@ const defaultTimeouts: AgentTimeouts = { headersMs: 10_000, bodyMs: 60_000 };
 /**
  * Proxies `/agents/:agentId/files/:operation` and `/agents/:agentId/monitor/:operation` to the agent, so that a browser needs no
  * route to the agents. Only these read-only endpoints are allowed. The agent does the authorization: the proxy forwards the
- * client's credentials to the agent, and the agent's authentication challenge to the browser.
+ * client's credentials to the agent (see `agentAuthorization`), and the agent's authentication challenge to the browser.
  *
  * Responses are streamed with backpressure, because a file may be larger than this daemon's memory. A client disconnect cancels
  * the request to the agent.
@@ -95,7 +107,7 @@ async function requestFromAgent(
   return request(url, {
     dispatcher: (dispatcher ??= new Agent({ connect: undiciConnection(connectTimeoutMs) })),
     method: method === "HEAD" ? "HEAD" : "GET",
-    headers: { "accept-encoding": headers["accept-encoding"], authorization },
+    headers: { "accept-encoding": headers["accept-encoding"], authorization: agentAuthorization(authorization, url) },
     headersTimeout: headersMs,
     bodyTimeout: bodyMs,
     signal,
@@ -106,7 +118,7 @@ async function requestFromAgent(
 function forwardResponse({ statusCode, headers, body }: Dispatcher.ResponseData, { response }: HttpRequest): void {
   const present = forwardedHeaders.flatMap((name) => (headers[name] === undefined ? [] : [[name, headers[name]] as const]));
   try {
-    response.writeHead(statusCode, Object.fromEntries(present));
+    response.writeHead(statusCode, { ...Object.fromEntries(present), ...inertContent });
   } catch (error) {
     body.on("error", () => {}).destroy();
     throw error;
