@@ -4,8 +4,9 @@ import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { backUp } from "../../cli/src/backup/backup.ts";
 import { restore } from "../../cli/src/backup/restore.ts";
+import { decodeArchive } from "../src/backup/archive.ts";
 import { RestoreSession } from "../src/backup/restore-session.ts";
-import { listBackups } from "../src/backup/saved-backups.ts";
+import { listBackups, readSavedBackup, saveBackup } from "../src/backup/saved-backups.ts";
 import { scheduleBackups } from "../src/backup/schedule-backups.ts";
 import { applySeed, seedFromBackup } from "../src/backup/seed.ts";
 import { backupCluster, keys, user } from "./backup-cluster.ts";
@@ -160,4 +161,27 @@ test("a scheduled backup rebuilds the cluster on an empty ZooKeeper, also if the
   await rebuilt.start(1);
   expect(await settings(rebuilt)).toEqual(await settings(lost));
   expect(await rebuilt.frameworkId()).toBe(await lost.frameworkId());
+});
+
+function snapshotWith({ store }: Cluster, hour: number, apps: number) {
+  const marathon = new Map(Array.from({ length: apps }, (_, i) => [`apps/app-${i}`, Buffer.from("{}")]));
+  return { createdAtMs: hour * 3_600_000, state: store.current, marathon, master: new Map() };
+}
+
+test("the last backup before most apps were deleted outlives the retention of scheduled backups", async () => {
+  const cluster = await backupCluster();
+  for (const [hour, apps] of [4, 3, 0].entries())
+    await saveBackup(cluster.context, snapshotWith(cluster, hour, apps), "scheduled", { recent: 1, days: 0 });
+  const names = (await listBackups(cluster.context.layout)).map(({ name }) => name);
+  expect(names).toEqual(["scheduled-19700101T020000.000Z.backup", "before-deletion-19700101T010000.000Z.backup"]);
+  expect((await decodeArchive(await readSavedBackup(cluster.context, names[1] ?? ""))).marathon.size).toBe(3);
+});
+
+test("a scheduled backup does not take the last free space of the disk, and keeps the previous backup", async () => {
+  const cluster = await backupCluster();
+  const save = (hour: number, reservedBytes: number): Promise<string> =>
+    saveBackup(cluster.context, snapshotWith(cluster, hour, 1), "scheduled", { recent: 1, days: 0, reservedBytes });
+  const name = await save(0, 0);
+  await expect(save(1, Number.MAX_SAFE_INTEGER)).rejects.toThrow("the disk has only");
+  expect(readdirSync(cluster.context.layout.backups)).toEqual([name]);
 });

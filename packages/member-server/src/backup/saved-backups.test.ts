@@ -12,6 +12,11 @@ test("the most recent backups and the last one of each day are kept, and days wi
   expect(expiredHours(7, 0)).toEqual([22]);
 });
 
+test("backups from a clock that was ahead do not displace the current ones", () => {
+  const backups = [1e9, 1e9 - 1, 1e9 - 2, 3, 2, 1].map((hour) => ({ createdAtMs: hour * hourMs }));
+  expect(expired(backups, { recent: 2, days: 0 }).map(({ createdAtMs }) => createdAtMs / hourMs)).toEqual([1e9 - 2, 1]);
+});
+
 test("the flags set the schedule, and cannot make it delete the newest backup", () => {
   expect(parseBackupFlags(["--backup_interval=30mins", "--backup_keep_days=0"])).toEqual({
     ok: true,
