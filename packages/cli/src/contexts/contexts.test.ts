@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { chmodSync, chownSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import type { RequestListener } from "node:http";
 import { createServer } from "node:https";
 import type { AddressInfo } from "node:net";
@@ -197,6 +197,42 @@ test("a flag or variable with another address disables the context and its crede
   expect(await run("addresses", "--context", "prod")).toBe(
     "Warning: MESOLITE_MASTER is set, so --context is ignored\nhttp://127.0.0.1:8080 http://c:5050",
   );
+});
+
+test("an empty address variable counts as unset", async () => {
+  save("prod", prod);
+  vi.stubEnv("MESOLITE_MARATHON", "");
+  vi.stubEnv("MESOLITE_MASTER", "");
+  expect([await run("addresses"), await run("addresses", "--context", "local")]).toEqual([
+    "https://ann:s@a:8443 https://ann:s@a:5050",
+    local,
+  ]);
+});
+
+test("login without a URL sends the password to the context of MESOLITE_CONTEXT, not to the current one", async () => {
+  const [staging, other] = [await mockCluster(), await mockCluster()];
+  save("staging", { marathon: [staging.url], master: [], ca: ca.certificate });
+  save("other", { marathon: [other.url], master: [], ca: ca.certificate });
+  vi.stubEnv("MESOLITE_CONTEXT", "staging");
+  await logIn("s3cret");
+  expect(other.passwords).toEqual([]);
+  expect(readContextFile().contexts.get("staging")).toMatchObject({ secret: "s3cret" });
+});
+
+test("a file with passwords that other users can read is reported once", async () => {
+  save("prod", prod);
+  chmodSync(contextFilePath() ?? "", 0o644);
+  expect((await run("context", "list")).match(/other users can read.*chmod 600/g)).toHaveLength(1);
+});
+
+test("the file belongs to the owner of the home directory, also after a command with sudo", () => {
+  const uid = process.getuid?.() || 12_345;
+  chownSync(dir, uid, statSync(dir).gid);
+  const path = contextFilePath() ?? "";
+  for (const name of ["first", "second"]) {
+    save(name, prod);
+    expect([statSync(path).uid, statSync(dirname(path)).uid]).toEqual([uid, uid]);
+  }
 });
 
 test("the built-in context local leads back to the cluster of up", async () => {
