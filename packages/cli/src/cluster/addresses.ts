@@ -21,6 +21,8 @@ export interface TypedLogin {
   readonly token?: string | undefined;
 }
 
+const defaultAddresses: Addresses = { marathon: "127.0.0.1:8080", master: "127.0.0.1:5050" };
+
 /** Adds `--marathon`, `--master`, `--context`, `--dir` and the authentication options to a command that contacts a cluster. */
 export function addAddresses(command: Command): Command {
   return command
@@ -29,7 +31,7 @@ export function addAddresses(command: Command): Command {
         "--marathon <url>",
         "URL of Marathon, a comma-separated list, or zk://…; a URL may include credentials, as in http://NAME:PASSWORD@HOST:PORT",
       )
-        .default("127.0.0.1:8080", '"http://127.0.0.1:8080"')
+        .default(defaultAddresses.marathon, '"http://127.0.0.1:8080"')
         .env("MESOLITE_MARATHON")
         .argParser(plain),
     )
@@ -38,7 +40,7 @@ export function addAddresses(command: Command): Command {
         "--master <url>",
         "URL of the Mesos master, a comma-separated list, or zk://…. If you set only --marathon, the default is the master that Marathon uses",
       )
-        .default("127.0.0.1:5050", '"http://127.0.0.1:5050"')
+        .default(defaultAddresses.master, '"http://127.0.0.1:5050"')
         .env("MESOLITE_MASTER")
         .argParser(plain),
     )
@@ -89,6 +91,10 @@ async function resolveAddresses(action: Command): Promise<void> {
   const valueOf = (kind: keyof Addresses): string => action.getOptionValue(kind) as string;
   const set = (kind: keyof Addresses, url: string): void =>
     void action.setOptionValueWithSource(kind, url, action.getOptionValueSource(kind));
+  // An empty variable counts as unset, as in `MESOLITE_MARATHON= mesolite ps`.
+  for (const kind of kinds)
+    if (action.getOptionValueSource(kind) === "env" && valueOf(kind) === "")
+      action.setOptionValueWithSource(kind, defaultAddresses[kind], "default");
   const given = kinds.filter((kind) => action.getOptionValueSource(kind) !== "default");
   const { context, dir } = action.opts<ContextOptions>();
   const selected = selectContextOrNone(

@@ -1,7 +1,18 @@
 /** The user's contexts.json. All access is synchronous, so that a command that exits cannot interrupt an update. */
-import { mkdirSync, readFileSync, realpathSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
+import {
+  existsSync,
+  lchownSync,
+  mkdirSync,
+  readFileSync,
+  realpathSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
 import { dirname, isAbsolute, join } from "node:path";
 import { CommandError } from "../report.ts";
+import { writeErr } from "../terminal/print.ts";
 import { contextProblem, isObject, type StoredContext } from "./context.ts";
 
 export interface ContextFile {
@@ -34,7 +45,20 @@ export function readContextFile(): ContextFile {
     if (code === "ENOENT" || code === "ENOTDIR" || (code === "EACCES" && !isVisible(path))) return { contexts: new Map() };
     throw new CommandError(`Cannot read the contexts in ${path}: ${message}`);
   }
-  return parse(text, path);
+  const file = parse(text, path);
+  warnIfReadable(path, file);
+  return file;
+}
+
+/** A command reads the file several times, but warns only once. */
+let warnedPath: string | undefined;
+
+function warnIfReadable(path: string, { contexts }: ContextFile): void {
+  const hasCredentials = [...contexts.values()].some((context) => "secret" in context || "token" in context);
+  if (!hasCredentials || warnedPath === path || process.platform === "win32") return;
+  if (((statSync(path, { throwIfNoEntry: false })?.mode ?? 0) & 0o004) === 0) return;
+  warnedPath = path;
+  writeErr(`Warning: other users can read the passwords in ${path}. Run: chmod 600 ${path}\n`);
 }
 
 function isVisible(path: string): boolean {
@@ -74,7 +98,7 @@ export function updateContextFile(change: (file: ContextFile) => ContextFile): v
   const path = contextFilePath();
   if (path === undefined) throw new CommandError("Cannot save the context: set HOME or XDG_CONFIG_HOME");
   try {
-    mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
+    makeDirectory(dirname(path));
     withLock(`${path}.lock`, () => {
       const { current, contexts } = change(readContextFile());
       const text = JSON.stringify({ format, current, contexts: Object.fromEntries(contexts) }, undefined, 2);
@@ -86,11 +110,30 @@ export function updateContextFile(change: (file: ContextFile) => ContextFile): v
   }
 }
 
+function makeDirectory(path: string): void {
+  if (existsSync(path)) return;
+  makeDirectory(dirname(path));
+  // Another command may have created the directory in the meantime, which is no error with `recursive`.
+  if (mkdirSync(path, { recursive: true, mode: 0o700 }) !== undefined) inheritOwner(path);
+}
+
+/** With `sudo -E`, root writes to the user's home directory. A file that belonged to root would fail the user's later commands. */
+function inheritOwner(path: string): void {
+  if (process.geteuid?.() !== 0) return;
+  const { uid, gid } = statSync(dirname(path));
+  try {
+    if (uid !== 0) lchownSync(path, uid, gid);
+  } catch {
+    // Some file systems, such as NFS with root squashing, do not allow it.
+  }
+}
+
 function replace(path: string, text: string): void {
   const temporary = `${path}.${process.pid}.tmp`;
   try {
     rmSync(temporary, { force: true });
     writeFileSync(temporary, text, { mode: 0o600, flag: "wx", flush: true });
+    inheritOwner(temporary);
     renameSync(temporary, path);
   } finally {
     rmSync(temporary, { force: true });

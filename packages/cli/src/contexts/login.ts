@@ -30,15 +30,17 @@ const reachTimeoutMs = 3_000;
 
 /**
  * Verifies a cluster and the user's credentials, and saves both as the current context.
- * @param address Marathon's URLs. The default is the addresses of the context that is named, or else of the current one
+ * @param address Marathon's URLs. The default is the addresses of the context that is named, or else of the one in use
  * @throws CommandError
  */
 export async function logIn(address: string | undefined, options: LoginOptions): Promise<void> {
   if (options.name !== undefined) checkName(options.name);
   const file = readContextFile();
-  const urls = address === undefined ? savedUrls(file, options.name) : parseUrls(address, "URL");
+  const savedName = address === undefined ? (options.name ?? (process.env["MESOLITE_CONTEXT"] || file.current)) : undefined;
+  const urls = address === undefined ? savedUrls(file, savedName) : parseUrls(address, "URL");
   const masters = options.master === undefined ? undefined : parseUrls(options.master, "--master", urls[0]);
-  const [knownName, known] = findContext(file, (context) => urlsOf(context, "cluster").some((url) => urls.includes(url))) ?? [];
+  const hasUrl = (context: Context): boolean => urlsOf(context, "cluster").some((url) => urls.includes(url));
+  const [knownName, known] = findContext(file, hasUrl, savedName) ?? [];
   const url = urls.length === 1 ? urls[0]! : ((await firstListening(urls)) ?? urls[0]!);
   const isSecure = url.startsWith("https:");
   if (!isSecure && (options.caFile ?? options.caHash) !== undefined)
@@ -85,15 +87,19 @@ function checkName(name: string): void {
     throw new CommandError(`--name: expected up to 64 letters, digits, dots, hyphens and underscores, got "${name}"`);
 }
 
-/** Searches the contexts from `login`, starting with the current one. */
-function findContext(file: ContextFile, isWanted: (context: Context) => boolean): readonly [string, Context] | undefined {
+/** Searches the contexts from `login`, starting with the preferred one. */
+function findContext(
+  file: ContextFile,
+  isWanted: (context: Context) => boolean,
+  preferred = file.current,
+): readonly [string, Context] | undefined {
   const found = [...file.contexts].filter(
     (entry): entry is [string, Context] => !("machineDir" in entry[1]) && isWanted(entry[1]),
   );
-  return found.find(([name]) => name === file.current) ?? found[0];
+  return found.find(([name]) => name === preferred) ?? found[0];
 }
 
-function savedUrls({ contexts, current }: ContextFile, name = current): readonly string[] {
+function savedUrls({ contexts }: ContextFile, name: string | undefined): readonly string[] {
   const context = contexts.get(name ?? "");
   if (context && !("machineDir" in context)) return urlsOf(context, "marathon");
   throw new CommandError("The URL of Marathon is missing, as in: mesolite login https://HOST:8443");
