@@ -23,6 +23,8 @@ const connectTimeoutMs = 10_000;
 const maxWatches = 5_000_000;
 /** The number of values to decode before other work gets a turn, which takes a few milliseconds. */
 const valuesPerSlice = 1_000;
+/** The number of nodes to read or to look up in one step, so that no step takes longer in a larger store. */
+const nodesPerSlice = 5_000;
 
 /**
  * Reads a store as it was between two commits, while its leader keeps writing. It changes nothing, and includes every commit that
@@ -34,7 +36,7 @@ export async function readZkSnapshot(options: ZkSnapshotOptions): Promise<Readon
   if (!address.ok) throw new StoreError("io", address.error);
   const root = address.value.path;
   // The snapshot has its own session, because closing the session is what removes the watches.
-  const client = new ZooKeeper({ ...address.value, path: "/" }, { ...options.security, maxWatches });
+  const client = new ZooKeeper({ ...address.value, path: "/" }, { ...options.security, maxWatches, reportsLostWatches: false });
   const mirror = new StoreMirror(client, root);
   try {
     await client.connected(connectTimeoutMs);
@@ -82,13 +84,18 @@ class StoreMirror {
           `cannot copy ${this.#root}: it has changed without a pause for ${timeoutMs / 1000} s`,
         );
       const reads = [
-        ...[...this.#staleChildren].map((path) => () => this.#readChildren(path)),
-        ...[...this.#staleData].map((path) => () => this.#readData(path)),
+        ...take(this.#staleChildren, nodesPerSlice).map((path) => () => this.#readChildren(path)),
+        ...take(this.#staleData, nodesPerSlice).map((path) => () => this.#readData(path)),
       ];
-      this.#staleChildren.clear();
-      this.#staleData.clear();
-      const affected = await pooled(reads, this.#client, (read) => read());
-      for (const path of new Set(affected)) if (path !== undefined) this.#findUnread(path);
+      let visited = 0;
+      for (const path of new Set(await pooled(reads, this.#client, (read) => read()))) {
+        if (path === undefined) continue;
+        this.#findUnread(path);
+        visited += this.#children.get(path)?.length ?? 0;
+        if (visited < nodesPerSlice) continue;
+        visited = 0;
+        await setImmediate();
+      }
     }
   }
 
@@ -151,6 +158,16 @@ class StoreMirror {
     if (!data) throw new StoreError("corrupt", `the ZooKeeper node ${path} is missing`);
     return data;
   }
+}
+
+/** Removes and returns the oldest paths. */
+function take(paths: Set<string>, maxCount: number): string[] {
+  const taken: string[] = [];
+  for (const path of paths) {
+    paths.delete(path);
+    if (taken.push(path) === maxCount) break;
+  }
+  return taken;
 }
 
 async function ifExists<T>(read: () => Promise<T>): Promise<T | undefined> {

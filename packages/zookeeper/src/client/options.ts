@@ -23,6 +23,11 @@ export interface ZooKeeperOptions {
   readonly maxInFlight?: number;
   /** Default 100,000. */
   readonly maxWatches?: number;
+  /**
+   * Whether watchers are called with "lost" when the session ends. With tens of thousands of watches, these calls block the event
+   * loop. Default true.
+   */
+  readonly reportsLostWatches?: boolean;
   /** Set this to the servers' jute.maxbuffer if that differs from the default of 1,048,575. */
   readonly maxRequestBytes?: number;
   /**
@@ -99,6 +104,7 @@ export function withDefaults(options: ZooKeeperOptions) {
     maxQueuedBytes: options.maxQueuedBytes ?? 64 * 1024 * 1024,
     maxInFlight: options.maxInFlight ?? 1000,
     maxWatches: options.maxWatches ?? 100_000,
+    reportsLostWatches: options.reportsLostWatches,
     maxRequestBytes: options.maxRequestBytes ?? serverFrameLimitBytes,
     maxReplyBytes: options.maxReplyBytes ?? 4 * 1024 * 1024,
     sasl: options.sasl,

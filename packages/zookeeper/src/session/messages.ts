@@ -81,6 +81,8 @@ export interface SessionConfig {
   /** The maximum number of requests in flight. */
   readonly maxInFlight: number;
   readonly maxWatches: number;
+  /** If false, the end of the session fires no watch. */
+  readonly reportsLostWatches?: boolean | undefined;
   readonly maxRequestBytes: number;
   /** Responds to the SASL challenge at the start of each connection. If absent, SASL is not used. */
   readonly sasl?: ((challenge: string) => Result<SaslAnswer>) | undefined;

@@ -395,6 +395,7 @@ export class Session {
     this.#link = { kind: "ended", code, why };
     if (hadSession && !this.#atRisk && code !== "Closed") this.#effects.push({ kind: "reportRisk" });
     this.#changeState(state);
+    if (this.#config.reportsLostWatches === false) return;
     for (const { path, ids } of this.#watches.takeAll()) {
       this.#effects.push({ kind: "fireWatches", ids, event: { kind: "lost", path } });
     }
