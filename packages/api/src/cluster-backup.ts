@@ -10,7 +10,7 @@ export const backupRequestSchema = object({
 
 const savedBackupSchema = object({
   name: string("The file name."),
-  kind: enumOf(["scheduled", "before-restore"], "The reason for the backup."),
+  kind: enumOf(["scheduled", "before-restore", "before-deletion"], "The reason for the backup."),
   createdAtMs: integer("The time of the backup, in milliseconds since the epoch."),
   bytes: integer("The size of the file."),
 });
@@ -35,6 +35,9 @@ const restoreReportSchema = object({
   createdAtMs: integer("The time of the backup, in milliseconds since the epoch."),
   changes: array(restoreChangeSchema, "The differences between the cluster and the backup."),
   notes: array(string(), "Consequences that the changes do not show."),
+  planId: string(
+    "Identifies the changes. A restore with this value as the parameter `planId` is rejected if its changes differ.",
+  ),
   previousState: object(
     { machine: string("The master machine that has the file."), name: string("The file name.") },
     "The backup that was saved before the restore. Absent for a dry run, and if nothing changed.",

@@ -32,9 +32,17 @@ export type { OldDefaults } from "./takeover/old-app.ts";
 export type { ImportWarning } from "./takeover/import-warning.ts";
 export { oldFrameworkId, type Takeover, takeOver } from "./takeover/take-over.ts";
 export { isInUse, storeOfTakeover } from "./takeover/store-of-takeover.ts";
-export { BackupReader, backupLines, isBackedUp } from "./backup/backup-lines.ts";
+export { BackupReader, backupText, isBackedUp } from "./backup/backup-lines.ts";
+export { withCurrentTasks } from "./backup/with-current-tasks.ts";
 export { restoredStore } from "./backup/restored-store.ts";
-export { pendingBackupIn, pathOfUri, readPendingBackup, stagedBackupId, stagedBackupsNode } from "./backup/pending-backup.ts";
+export {
+  maxRestoreBytes,
+  pendingBackupIn,
+  pathOfUri,
+  readPendingBackup,
+  stagedBackupId,
+  stagedBackupsNode,
+} from "./backup/pending-backup.ts";
 export { storeKeys } from "./store-keys.ts";
 export { sandboxOfTask } from "./model/task-id.ts";
 export { ServiceTable } from "./services/service-table.ts";

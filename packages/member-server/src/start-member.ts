@@ -71,7 +71,7 @@ async function open({ dir, log, ...options }: MemberOptions, cleanup: Cleanup): 
   const zookeeperFlags = parseZooKeeperFlags(config.flags.zookeeper ?? []);
   const backupSettings = parseBackupFlags(config.flags.member ?? []);
   if (!backupSettings.ok) throw new StartError(`${program}: ${backupSettings.error}`);
-  const backups = master && scheduleBackups(master, backupSettings.value);
+  const backups = master && scheduleBackups(master, backupSettings.value, () => sync.isReady);
   cleanup.add(() => backups?.close());
 
   const release = releaseInfo();

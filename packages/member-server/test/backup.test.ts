@@ -1,15 +1,19 @@
 // Tests the commands `backup` and `restore`, scheduled backups and the seed of `init --restore`, with a real master and Marathons.
 import { existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import type { RestoreReport } from "@mesolite/api";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { backUp } from "../../cli/src/backup/backup.ts";
 import { restore } from "../../cli/src/backup/restore.ts";
 import { decodeArchive } from "../src/backup/archive.ts";
+import { checkMastersLost } from "../src/backup/check-masters-lost.ts";
 import { RestoreSession } from "../src/backup/restore-session.ts";
 import { listBackups, readSavedBackup, saveBackup } from "../src/backup/saved-backups.ts";
 import { scheduleBackups } from "../src/backup/schedule-backups.ts";
 import { applySeed, seedFromBackup } from "../src/backup/seed.ts";
+import { readClusterKeys, required } from "../src/machine/machine-files.ts";
 import { backupCluster, keys, user } from "./backup-cluster.ts";
+import { withFakeZooKeeper } from "./test-cluster.ts";
 
 type Cluster = Awaited<ReturnType<typeof backupCluster>>;
 const passphrase = "correct horse";
@@ -103,6 +107,14 @@ test("a restore shows its changes, survives a failure in the middle, and can be 
   const other = await RestoreSession.open(context);
   await expect(restore(client, file, { yes: true })).rejects.toThrow("Another restore is in progress");
   await other.close();
+  await expect(other.checkLock()).rejects.toThrow("was lost");
+  const post = (query: Record<string, string | boolean>) =>
+    client.connection.request<RestoreReport>("POST", "/v2/cluster/restore", { body: readFileSync(file, "base64"), query });
+  const { planId } = (await post({ dryRun: true })).body;
+  await send(cluster, "POST", "/v2/apps", { id: "/unlisted", cmd: "serve", instances: 0 });
+  await expect(post({ planId })).rejects.toThrow("The cluster has changed since");
+  await send(cluster, "DELETE", "/v2/apps/unlisted?force=true");
+  expect((await post({ dryRun: true })).body.planId).toBe(planId);
   expect(await settings(cluster)).toEqual(changed);
 
   const masterUrl = urls.master;
@@ -133,9 +145,13 @@ test("a scheduled backup rebuilds the cluster on an empty ZooKeeper, also if the
   const { layout } = lost.context;
   // A file in place of the directory makes the backups fail.
   writeFileSync(layout.backups, "");
-  const scheduled = scheduleBackups(lost.context, { intervalMs: 200, recent: 1, days: 0 });
+  // The machine is ready at the second check, so the third one reports the failure.
+  const warningCounts: number[] = [];
+  const isReady = (): boolean => warningCounts.push(scheduled.warnings().length) === 2;
+  const scheduled = scheduleBackups(lost.context, { intervalMs: 200, recent: 1, days: 0 }, isReady);
   onTestFinished(() => scheduled.close());
   await vi.waitFor(() => expect(scheduled.warnings()).toMatchObject([{ code: "backupFailed" }]));
+  expect(warningCounts).toEqual([0, 0]);
   rmSync(layout.backups);
   await vi.waitFor(() => expect(scheduled.warnings()).toEqual([]));
   scheduled.close();
@@ -182,6 +198,14 @@ test("a scheduled backup does not take the last free space of the disk, and keep
   const save = (hour: number, reservedBytes: number): Promise<string> =>
     saveBackup(cluster.context, snapshotWith(cluster, hour, 1), "scheduled", { recent: 1, days: 0, reservedBytes });
   const name = await save(0, 0);
-  await expect(save(1, Number.MAX_SAFE_INTEGER)).rejects.toThrow("the disk has only");
+  await expect(save(1, Number.MAX_SAFE_INTEGER)).rejects.toThrow("the disk has less than");
   expect(readdirSync(cluster.context.layout.backups)).toEqual([name]);
+});
+
+test("init --restore is rejected while a master of the backup is running", async () => {
+  const { a } = await withFakeZooKeeper();
+  const restored = { keys: required("keys", await readClusterKeys(a.layout)), lostMasters: a.state.machines };
+  await expect(checkMastersLost(restored)).rejects.toThrow(`still has a running master: a at ${a.options.ip}`);
+  await a.stop();
+  await expect(checkMastersLost(restored)).resolves.toBeUndefined();
 });

@@ -1,14 +1,13 @@
-import { readFile, stat } from "node:fs/promises";
 import { buffer } from "node:stream/consumers";
 import type { RestoreReport } from "@mesolite/api";
 import { ClientError, clusterApiPath, type ClusterClient } from "@mesolite/client";
-import { decodeArchive, maxArchiveBytes } from "@mesolite/member-server";
 import { CommandError } from "../report.ts";
 import { isInteractive } from "../terminal/ask.ts";
 import { columns } from "../terminal/columns.ts";
 import { confirm } from "../terminal/confirm.ts";
 import { print } from "../terminal/print.ts";
 import { timeText } from "./backup.ts";
+import { readArchive } from "./read-archive.ts";
 
 export interface RestoreOptions {
   readonly from?: string;
@@ -18,8 +17,8 @@ export interface RestoreOptions {
 
 export async function restore(client: ClusterClient, file: string | undefined, options: RestoreOptions): Promise<void> {
   const body = (await loadArchive(client, file, options.from)).toString("base64");
-  const send = async (dryRun: boolean): Promise<RestoreReport> => {
-    const request = { body, query: { dryRun }, isReadOnly: dryRun };
+  const send = async (dryRun: boolean, planId?: string): Promise<RestoreReport> => {
+    const request = { body, query: { dryRun, planId }, isReadOnly: dryRun };
     return (await client.connection.request<RestoreReport>("POST", `${clusterApiPath}/restore`, request)).body;
   };
   const preview = await send(true);
@@ -27,7 +26,8 @@ export async function restore(client: ClusterClient, file: string | undefined, o
   if (options.dryRun || preview.changes.length === 0) return;
   if (!options.yes && !isInteractive()) throw new CommandError("Nothing was changed. To restore without a terminal, add --yes");
   await confirm("Restore this backup?", "Nothing was changed.", options);
-  const { previousState } = await send(false).catch((error: unknown) => {
+  // The operator has confirmed only the listed changes, and the cluster may have changed while the question was open.
+  const { previousState } = await send(false, options.yes ? undefined : preview.planId).catch((error: unknown) => {
     if (!(error instanceof ClientError) || error.status !== 0 || error.isUnsent) throw error;
     throw new CommandError(`${error.message}. The restore may be incomplete. Run the command again to check and to finish it`);
   });
@@ -42,14 +42,7 @@ async function loadArchive({ connection }: ClusterClient, file: string | undefin
     return buffer((await connection.open("GET", `${clusterApiPath}/backups/${encodeURIComponent(name)}`)).body);
   if (file === undefined || name !== undefined)
     throw new CommandError("Specify either FILE or --from NAME. See mesolite restore --help");
-  try {
-    if ((await stat(file)).size > maxArchiveBytes) throw new Error("The file is too large to be a backup");
-    const archive = await readFile(file);
-    await decodeArchive(archive);
-    return archive;
-  } catch (error) {
-    throw new CommandError(`${file}: ${(error as Error).message}. Nothing was changed`);
-  }
+  return readArchive(file);
 }
 
 function previewText({ createdAtMs, changes, notes }: RestoreReport): string {

@@ -1,9 +1,16 @@
 /** Runs `init`, `join` and `member`. */
-import { readFile } from "node:fs/promises";
 import { createInterface } from "node:readline/promises";
-import { ClusterError, decodeArchive, layoutOf, readMachineConfig, seedFromBackup } from "@mesolite/member-server";
+import {
+  checkMastersLost,
+  ClusterError,
+  decodeArchive,
+  layoutOf,
+  readMachineConfig,
+  seedFromBackup,
+} from "@mesolite/member-server";
 import { type SetupRequest, setUpMachine, startMemberUnit, Systemd, waitUntilServing } from "@mesolite/member-server/setup";
 import { passphraseFor } from "../backup/passphrase.ts";
+import { readArchive } from "../backup/read-archive.ts";
 import { machineDirOf } from "../contexts/machine-context.ts";
 import { CommandError } from "../report.ts";
 import { writeErr, writeOut } from "../terminal/print.ts";
@@ -84,16 +91,16 @@ export function asCommandError(error: unknown): never {
 }
 
 async function readBackup(file: string, { passphraseFile }: InitOptions) {
-  const archive = await readFile(file).catch((error: Error) => {
-    throw new CommandError(`Cannot read the backup ${file}: ${error.message}`);
-  });
-  return seedFromBackup(archive, await passphraseFor(archive, { passphraseFile }));
+  const archive = await readArchive(file);
+  const restored = await seedFromBackup(archive, await passphraseFor(archive, { passphraseFile }));
+  await checkMastersLost(restored);
+  return restored;
 }
 
 /** The command that restored a machine also restarts it with `--foreground`, so the file may have been deleted by now. */
 async function clusterIdOfBackup(file: string): Promise<string | undefined> {
   try {
-    return (await decodeArchive(await readFile(file))).state.clusterId;
+    return (await decodeArchive(await readArchive(file))).state.clusterId;
   } catch {
     return undefined;
   }

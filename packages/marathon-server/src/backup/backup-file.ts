@@ -1,27 +1,18 @@
 import { createReadStream } from "node:fs";
 import { open, rename, rm, stat } from "node:fs/promises";
-import { createInterface } from "node:readline";
+import { dirname } from "node:path";
 import { buffer } from "node:stream/consumers";
 import { pipeline } from "node:stream/promises";
 import { createGunzip, createGzip } from "node:zlib";
-import { BackupReader, backupLines } from "@mesolite/marathon";
-
-/** Write in chunks of this length, so that other work can run in between. */
-const pieceLength = 1 << 20;
+import { nodeDisk } from "@mesolite/coordination";
+import { BackupReader, backupText, maxRestoreBytes } from "@mesolite/marathon";
 
 /** Atomically writes a store's contents to a file that only this user can read. */
 export async function writeBackup(path: string, contents: ReadonlyMap<string, Uint8Array>): Promise<void> {
   const temporaryPath = `${path}.new`;
   const file = await open(temporaryPath, "w", 0o600);
   try {
-    let piece = "";
-    for (const line of backupLines(contents)) {
-      piece += `${line}\n`;
-      if (piece.length < pieceLength) continue;
-      await file.writeFile(piece);
-      piece = "";
-    }
-    await file.writeFile(piece);
+    for (const chunk of backupText(contents)) await file.writeFile(chunk);
     await file.sync();
   } catch (error) {
     await rm(temporaryPath, { force: true });
@@ -30,19 +21,34 @@ export async function writeBackup(path: string, contents: ReadonlyMap<string, Ui
     await file.close();
   }
   await rename(temporaryPath, path);
+  await nodeDisk().syncDir(dirname(path));
 }
 
 /** Reads and compresses a backup file. @throws the system error if the file cannot be read */
 export async function compressBackup(path: string): Promise<Uint8Array> {
   // A named pipe or a device would never end.
   if (!(await stat(path)).isFile()) throw new Error("it is not a regular file");
-  return pipeline(createReadStream(path), createGzip({ level: 1 }), buffer);
+  return pipeline(createReadStream(path), createGzip({ level: 1 }), limited, buffer);
+}
+
+async function* limited(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+  let bytes = 0;
+  for await (const chunk of chunks) {
+    bytes += chunk.length;
+    checkRestoreSize(bytes);
+    yield chunk;
+  }
+}
+
+/** @throws if a compressed backup of this size cannot be passed to the next leader */
+export function checkRestoreSize(bytes: number): void {
+  if (bytes > maxRestoreBytes) throw new Error(`it is larger than ${maxRestoreBytes} bytes after compression`);
 }
 
 /** Parses the result of {@link compressBackup}. @throws if it is not a complete backup */
 export async function parseBackup(compressed: Uint8Array): Promise<ReadonlyMap<string, Uint8Array>> {
   const reader = new BackupReader();
-  for await (const line of createInterface({ input: createGunzip().end(compressed), crlfDelay: Infinity })) reader.take(line);
+  for await (const chunk of createGunzip().end(compressed).setEncoding("utf8")) if (!reader.take(chunk as string)) break;
   const contents = reader.end();
   if (!contents.ok) throw new Error(contents.error);
   return contents.value;

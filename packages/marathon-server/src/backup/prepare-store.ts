@@ -1,6 +1,7 @@
 import type { BackupOutcome, BackupResult } from "@mesolite/api";
+import { sameBytes } from "@mesolite/base";
 import { type Put, type Store, StoreError } from "@mesolite/coordination";
-import { pendingBackupIn, restoredStore, stagedBackupId, storeKeys } from "@mesolite/marathon";
+import { pendingBackupIn, restoredStore, stagedBackupId, storeKeys, withCurrentTasks } from "@mesolite/marathon";
 import type { Log } from "@mesolite/runtime";
 import { compressBackup, parseBackup, writeBackup } from "./backup-file.ts";
 
@@ -84,12 +85,15 @@ async function planRestore(
   backup: BackupResult | undefined,
   log: Log,
 ): Promise<{ readonly result: BackupResult; readonly puts?: readonly Put[] }> {
-  const location = stagedBackupId(source) === undefined ? `file://${source}` : source;
+  const isStaged = stagedBackupId(source) !== undefined;
+  const location = isStaged ? source : `file://${source}`;
   try {
     if (backup?.succeeded === false) throw new Error("the current state could not be backed up first");
     // A leader of an older release stores only the path.
     const contents = await parseBackup(found.get(storeKeys.pendingRestore) ?? (await compressBackup(source)));
-    return { result: { location, succeeded: true }, puts: replacing(found, restoredStore(found, contents, Date.now())) };
+    // `mesolite restore` leaves unaffected tasks running. Only the next leader can merge them, because nothing changes any more.
+    const wanted = isStaged ? withCurrentTasks(found, contents) : contents;
+    return { result: { location, succeeded: true }, puts: replacing(found, restoredStore(found, wanted, Date.now())) };
   } catch (error) {
     log.error(`Failed to restore the state from ${source}; the state is unchanged: ${(error as Error).message}`);
     return { result: { location, succeeded: false, error: (error as Error).message } };
@@ -111,7 +115,11 @@ async function commitIfSpace(store: Store, puts: readonly Put[], log: Log): Prom
 
 function replacing(found: Contents, restored: Contents): Put[] {
   const gone = [...found.keys()].filter((key) => !restored.has(key)).map((key): Put => ({ key, value: undefined }));
-  return [...gone, ...[...restored].map(([key, value]): Put => ({ key, value }))];
+  const changed = [...restored].filter(([key, value]) => {
+    const before = found.get(key);
+    return !before || !sameBytes(before, value);
+  });
+  return [...gone, ...changed.map(([key, value]): Put => ({ key, value }))];
 }
 
 function applied(found: Contents, puts: readonly Put[]): Contents {

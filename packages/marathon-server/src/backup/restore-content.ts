@@ -10,10 +10,7 @@ import {
 import type { HttpResponse } from "@mesolite/net";
 import type { ReadNodes } from "@mesolite/service";
 import { errorResponse } from "../http/error-response.ts";
-import { compressBackup, parseBackup } from "./backup-file.ts";
-
-/** The size limit of a compressed backup, which must fit into one value of the store (64 MiB). */
-const maxContentBytes = 60 * 2 ** 20;
+import { checkRestoreSize, compressBackup, parseBackup } from "./backup-file.ts";
 
 interface RestoreParts {
   readonly state: () => MarathonState;
@@ -41,7 +38,7 @@ export async function withRestoreContent(
   try {
     const id = stagedBackupId(restore);
     const restoreContent = await (id === undefined ? compressBackup(restore) : readStaged(id, parts.readNodes));
-    if (restoreContent.length > maxContentBytes) throw new Error(`it is larger than ${maxContentBytes} bytes after compression`);
+    checkRestoreSize(restoreContent.length);
     await parseBackup(restoreContent);
     return ok({ ...event, restoreContent });
   } catch (error) {

@@ -15,6 +15,9 @@ export interface PendingBackup {
  */
 export const stagedBackupsNode = "staged-backups";
 
+/** The size limit of a compressed backup to restore, which must fit into one value of the store (64 MiB). */
+export const maxRestoreBytes = 60 * 2 ** 20;
+
 /** Returns the ID of a backup that is staged in ZooKeeper, or undefined for any other location. */
 export function stagedBackupId(location: string): string | undefined {
   return /^zk:([0-9a-f]{1,64})$/.exec(location)?.[1];

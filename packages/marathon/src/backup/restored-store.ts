@@ -1,28 +1,36 @@
-import { decodeUtf8, encodeUtf8 } from "@mesolite/wire";
+import { encodeUtf8 } from "@mesolite/wire";
 import type { AcmeHost } from "../model/acme-records.ts";
 import type { Instance } from "../model/instance.ts";
-import { volumesExcept } from "../model/reservation.ts";
+import { hasVolume, volumesExcept } from "../model/reservation.ts";
 import type { EvacuationRecord } from "../state/evacuation-state.ts";
 import { retainedOf, type RetainedVolumes, type VolumeDeletion } from "../state/volume-state.ts";
 import { storeKeys } from "../store-keys.ts";
-
-type Contents = ReadonlyMap<string, Uint8Array>;
+import { type Contents, isSameStore, keysWith, read, records } from "./stored-records.ts";
 
 /**
  * Returns the contents of the store after a backup is restored over it. A restore rolls back the definitions, but it cannot roll
- * back the agents' disks. Volumes that the backup does not know are therefore recorded as retained. Pending volume deletions are
- * kept, unless an instance in the backup owns those volumes.
+ * back the agents' disks. Volumes that the backup does not know are therefore recorded as retained. A volume deletion is kept
+ * only if it is still pending, and if the backup does not have an instance that uses those volumes.
  */
 export function restoredStore(current: Contents, backup: Contents, nowMs: number): Contents {
   const result = new Map(backup);
   const put = (key: string, record: unknown): void => void result.set(key, encodeUtf8(JSON.stringify(record)));
-  // Without its framework ID, Marathon would register as a new framework and leave the current tasks running.
+  // Without its framework ID, Marathon would register as a new framework and leave the current tasks running. The ID in a store
+  // changes only after the master has removed the framework, so an older ID from the same store is no longer valid.
   const frameworkId = current.get(storeKeys.frameworkId);
-  if (frameworkId && !backup.has(storeKeys.frameworkId)) result.set(storeKeys.frameworkId, frameworkId);
+  if (frameworkId && (!backup.has(storeKeys.frameworkId) || isSameStore(current, backup)))
+    result.set(storeKeys.frameworkId, frameworkId);
   const isOwned = (instanceId: string): boolean =>
     read<Instance>(backup, storeKeys.instance(instanceId))?.reservation !== undefined;
+  // An earlier restore may have cancelled a deletion in the backup, and its volumes may have been in use since.
+  for (const key of keysWith(backup, storeKeys.volumeDeletion(""))) result.delete(key);
   for (const deletion of records<VolumeDeletion>(current, storeKeys.volumeDeletion(""))) {
-    if (isOwned(deletion.instanceId)) continue;
+    if (isOwned(deletion.instanceId)) {
+      const earlier = read<VolumeDeletion>(backup, storeKeys.volumeDeletion(deletion.instanceId));
+      const volumes = deletion.volumes.filter((volume) => hasVolume(earlier?.volumes ?? [], volume));
+      if (volumes.length > 0) put(storeKeys.volumeDeletion(deletion.instanceId), { ...deletion, volumes });
+      continue;
+    }
     put(storeKeys.volumeDeletion(deletion.instanceId), deletion);
     result.delete(storeKeys.retainedVolumes(deletion.instanceId));
   }
@@ -42,22 +50,8 @@ export function restoredStore(current: Contents, backup: Contents, nowMs: number
     if ((record.certificate?.expiresAtMs ?? 0) > (restored?.expiresAtMs ?? 0)) put(storeKeys.acmeHost(record.host), record);
   }
   // An evacuation belongs to maintenance that is in progress. One from the backup would empty an agent that is back in service.
-  for (const key of backup.keys()) if (key.startsWith(storeKeys.evacuation(""))) result.delete(key);
+  for (const key of keysWith(backup, storeKeys.evacuation(""))) result.delete(key);
   for (const record of records<EvacuationRecord>(current, storeKeys.evacuation("")))
     put(storeKeys.evacuation(record.agentId), record);
   return result;
-}
-
-/** Skips a record that cannot be parsed, because a restore is also used to repair a damaged store. */
-function read<T>(store: Contents, key: string): T | undefined {
-  const value = store.get(key);
-  try {
-    return (value && (JSON.parse(decodeUtf8(value)) as T | null)) ?? undefined;
-  } catch {
-    return undefined;
-  }
-}
-
-function records<T>(store: Contents, prefix: string): readonly T[] {
-  return [...store.keys()].flatMap((key) => (key.startsWith(prefix) ? (read<T>(store, key) ?? []) : []));
 }

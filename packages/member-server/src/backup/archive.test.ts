@@ -23,7 +23,7 @@ function record(section: number, key: string, valueBytes: number): Buffer {
 }
 
 test.each([
-  ["a block has too many records", () => archiveOf([Buffer.alloc(8 * 2 ** 20, record(1, "key", 0))])],
+  ["it has too many records", () => archiveOf([Buffer.alloc(8 * 2 ** 20, record(1, "key", 0))])],
   ["a block is too small", () => archiveOf([record(1, "a", 0), record(1, "b", 0)])],
   ["its header is too large", () => archiveOf([], "k".repeat(100_000))],
   ["its cluster state is too large", () => archiveOf([record(0, "state", 3 * 2 ** 20)])],

@@ -12,9 +12,11 @@ import { createHash } from "node:crypto";
 import { setImmediate } from "node:timers/promises";
 import { promisify } from "node:util";
 import { gunzip, gzip } from "node:zlib";
-import { integer, object, string } from "@mesolite/api/schema";
+import { type Infer, integer, object, string } from "@mesolite/api/schema";
+import { storeKeys } from "@mesolite/marathon";
 import { type ClusterState, validate, validateClusterState } from "@mesolite/membership";
 import { BackupError } from "./backup-error.ts";
+import { forEachPaced } from "./for-each-paced.ts";
 
 export type Contents = ReadonlyMap<string, Uint8Array>;
 
@@ -36,18 +38,31 @@ const maxContentBytes = 2 ** 30;
 const blockBytes = 256 * 1024;
 /** A block exceeds `blockBytes` by at most one value of a store. */
 const maxBlockBytes = 65 * 2 ** 20;
+/** Each record costs time and heap, however small it is. A real block has at most a few thousand. */
+const maxRecords = 2_000_000;
+const maxBlockRecords = blockBytes / 8;
+/** The header has a few kilobytes, and the cluster state at most 1 MB. Both are parsed in one piece. */
+export const maxHeaderBytes = 2 ** 16;
+const maxStateBytes = 2 ** 21;
 
 export const archivePrefix = "mesolite-backup ";
 const firstLine = Buffer.from(`${archivePrefix}1\n`);
 const sizeBytes = 6;
 const hashBytes = 32;
+const framesAt = firstLine.length + sizeBytes;
 const stateKey = "state";
-const headerSchema = object({ createdAtMs: integer(), encryptedKeys: string(), passphrase: string() });
+const headerSchema = object({
+  createdAtMs: integer(),
+  encryptedKeys: string(),
+  passphrase: string(),
+  definitions: integer().optional(),
+});
 
 /** @throws BackupError if the archive would be too large to restore */
 export async function encodeArchive(backup: Backup): Promise<Buffer> {
   const { createdAtMs, encryptedKeys } = backup;
-  const header = { createdAtMs, encryptedKeys, passphrase: backup.hasRecoveryPassphrase ? "recovery" : "operator" };
+  const passphrase = backup.hasRecoveryPassphrase ? "recovery" : "operator";
+  const header = { createdAtMs, encryptedKeys, passphrase, definitions: await countDefinitions(backup.marathon) };
   const size = Buffer.alloc(sizeBytes);
   const pieces = [firstLine, size, ...framed(Buffer.from(JSON.stringify(header)))];
   const sections = [new Map([[stateKey, Buffer.from(JSON.stringify(backup.state))]]), backup.marathon, backup.master];
@@ -57,10 +72,11 @@ export async function encodeArchive(backup: Backup): Promise<Buffer> {
     pieces.push(...framed(await promisify(gzip)(block)));
   }
   const total = pieces.reduce((sum, piece) => sum + piece.length, hashBytes);
-  if (total > maxArchiveBytes || contentBytes > maxContentBytes)
+  const records = sections.reduce((sum, section) => sum + section.size, 0);
+  if (total > maxArchiveBytes || contentBytes > maxContentBytes || records > maxRecords)
     throw new BackupError(
       "limitReached",
-      "The cluster's state exceeds the limit for a backup: 1 GiB, or 128 MiB after compression",
+      "The cluster's state exceeds the limit for a backup: 2 million records, 1 GiB, or 128 MiB after compression",
     );
   size.writeUIntBE(total, 0, sizeBytes);
   return Buffer.concat([...pieces, await hashOf(pieces)]);
@@ -70,31 +86,65 @@ export async function encodeArchive(backup: Backup): Promise<Buffer> {
 export async function decodeArchive(bytes: Uint8Array): Promise<Backup> {
   const frames = await verifiedFrames(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length));
   try {
-    const header = validate(headerSchema, JSON.parse(frames.frame().toString()));
-    if (!header.ok) throw new Error(header.error);
-    const sections = [new Map<string, Buffer>(), new Map<string, Buffer>(), new Map<string, Buffer>()] as const;
-    for (let contentBytes = 0; !frames.isAtEnd;) {
-      const block = await promisify(gunzip)(frames.frame(), { maxOutputLength: maxBlockBytes });
-      contentBytes += block.length;
-      if (contentBytes > maxContentBytes) throw new Error("it is larger than 1 GiB after decompression");
-      for (const records = new Reader(block); !records.isAtEnd;) {
-        const section = sections[records.take(1).readUInt8()];
-        if (!section) throw new Error("it has an unknown section");
-        section.set(records.frame().toString(), records.frame());
-      }
-    }
-    const [cluster, marathon, master] = sections;
-    const state = validateClusterState(JSON.parse(cluster.get(stateKey)?.toString() ?? "null"));
+    const { createdAtMs, encryptedKeys, passphrase } = readHeader(frames);
+    const [cluster, marathon, master] = await readSections(frames);
+    const stateBytes = cluster.get(stateKey);
+    if (stateBytes && stateBytes.length > maxStateBytes) throw new Error("its cluster state is too large");
+    const state = validateClusterState(JSON.parse(stateBytes?.toString() ?? "null"));
     if (!state.ok) throw new Error(state.error);
-    const { createdAtMs, encryptedKeys, passphrase } = header.value;
     return { createdAtMs, state: state.value, marathon, master, encryptedKeys, hasRecoveryPassphrase: passphrase === "recovery" };
   } catch (error) {
     throw invalid(`The backup is invalid: ${(error as Error).message}`);
   }
 }
 
+/** Returns the number of apps, pods, jobs and secrets in Marathon's store. */
+export async function countDefinitions(marathon: Contents): Promise<number> {
+  const prefixes = [storeKeys.app("/"), storeKeys.job(""), storeKeys.secret("")];
+  let count = 0;
+  await forEachPaced(marathon.keys(), (key) => void (prefixes.some((prefix) => key.startsWith(prefix)) && count++));
+  return count;
+}
+
+/** Returns the result of {@link countDefinitions} from the start of an archive, or undefined if the header does not have it. */
+export function recordedDefinitions(start: Buffer): number | undefined {
+  try {
+    return readHeader(new Reader(start.subarray(framesAt))).definitions;
+  } catch {
+    return undefined;
+  }
+}
+
+function readHeader(frames: Reader): Infer<typeof headerSchema> {
+  const frame = frames.frame();
+  if (frame.length > maxHeaderBytes) throw new Error("its header is too large");
+  const header = validate(headerSchema, JSON.parse(frame.toString()));
+  if (!header.ok) throw new Error(header.error);
+  return header.value;
+}
+
+type Section = Map<string, Buffer>;
+
+async function readSections(frames: Reader): Promise<readonly [Section, Section, Section]> {
+  const sections: readonly [Section, Section, Section] = [new Map(), new Map(), new Map()];
+  let [contentBytes, count] = [0, 0];
+  while (!frames.isAtEnd) {
+    const block = await promisify(gunzip)(frames.frame(), { maxOutputLength: maxBlockBytes, chunkSize: blockBytes });
+    contentBytes += block.length;
+    if (block.length < blockBytes && !frames.isAtEnd) throw new Error("a block is too small");
+    if (contentBytes > maxContentBytes) throw new Error("it is larger than 1 GiB after decompression");
+    const limit = Math.min(count + maxBlockRecords, maxRecords);
+    for (const records = new Reader(block); !records.isAtEnd;) {
+      if (++count > limit) throw new Error("it has too many records");
+      const section = sections[records.take(1).readUInt8()];
+      if (!section) throw new Error("it has an unknown section");
+      section.set(records.frame().toString(), records.frame());
+    }
+  }
+  return sections;
+}
+
 async function verifiedFrames(archive: Buffer): Promise<Reader> {
-  const framesAt = firstLine.length + sizeBytes;
   const start = archive.subarray(0, firstLine.length);
   if (!start.equals(firstLine.subarray(0, start.length))) {
     const format = new RegExp(`^${archivePrefix}(\\d+)\n`).exec(archive.toString("latin1", 0, 32))?.[1];

@@ -52,9 +52,10 @@ export const backupRoutes: readonly Route[] = [
     path: "/restore",
     access: "admin",
     handle(request, { principal }, context) {
-      const perform = booleanParameter(request, "dryRun") ? previewRestore : restore;
+      const perform: typeof restore = booleanParameter(request, "dryRun") ? previewRestore : restore;
+      const planId = request.query.get("planId") ?? undefined;
       return limited(context, async () =>
-        jsonResponse(await perform(context, await decodeArchive(await readArchive(request)), principal)),
+        jsonResponse(await perform(context, await decodeArchive(await readArchive(request)), principal, planId)),
       );
     },
   },

@@ -6,8 +6,8 @@ import { createGzip } from "node:zlib";
 import type { Leader } from "@mesolite/api";
 import { ClientError, type MarathonClient } from "@mesolite/client";
 import { ZkSessions } from "@mesolite/coordination";
-import { backupLines, stagedBackupsNode } from "@mesolite/marathon";
-import { isZooKeeperError } from "@mesolite/zookeeper";
+import { backupText, maxRestoreBytes, stagedBackupsNode } from "@mesolite/marathon";
+import { isZooKeeperError, type ZooKeeper } from "@mesolite/zookeeper";
 import type { MemberContext } from "../member-context.ts";
 import type { Contents } from "./archive.ts";
 import { BackupError } from "./backup-error.ts";
@@ -25,12 +25,15 @@ const pollIntervalMs = 250;
 export class RestoreSession {
   readonly #context: MemberContext;
   readonly #sessions: ZkSessions;
+  /** The client of the session that holds the lock. `#sessions` would replace it after an expiry. */
+  readonly #client: ZooKeeper;
   readonly #parent: string;
 
   private constructor(context: MemberContext) {
     const { marathon: address, security } = context.zookeeper();
     this.#context = context;
     this.#sessions = new ZkSessions({ address, security, log: (line) => context.log.warn(line) });
+    this.#client = this.#sessions.client;
     this.#parent = `${this.#sessions.path}/${stagedBackupsNode}`;
   }
 
@@ -38,7 +41,7 @@ export class RestoreSession {
   static async open(context: MemberContext): Promise<RestoreSession> {
     const session = new RestoreSession(context);
     try {
-      await session.#sessions.client.ensurePath(session.#parent, { acl: session.#sessions.storeAcl });
+      await session.#client.ensurePath(session.#parent, { acl: session.#sessions.storeAcl });
       await session.#create("lock", new Uint8Array());
       return session;
     } catch (error) {
@@ -53,10 +56,21 @@ export class RestoreSession {
     return this.#sessions.close();
   }
 
+  /** @throws an error if the lock is lost, in which case another restore may be in progress */
+  async checkLock(): Promise<void> {
+    await this.#client.getData(`${this.#parent}/lock`).catch((error: Error) => {
+      throw new Error(`the lock of this restore in ZooKeeper was lost (${error.message})`);
+    });
+  }
+
   /** Resolves when a Marathon leads with the restored state. @throws an error with the reason */
   async restoreMarathon(contents: Contents): Promise<void> {
     const id = randomBytes(16).toString("hex");
-    const compressed = await pipeline(textOf(contents), createGzip({ level: 1 }), buffer);
+    const compressed = await pipeline(backupText(contents), createGzip(), buffer);
+    if (compressed.length > maxRestoreBytes)
+      throw new Error(
+        `it is larger than ${maxRestoreBytes / 2 ** 20} MiB after compression, so only \`mesolite init --restore\` can restore it`,
+      );
     for (let i = 0; i * partBytes < compressed.length; i++)
       await this.#create(`${id}-${i}`, compressed.subarray(i * partBytes, (i + 1) * partBytes));
     const marathon = this.#context.marathon(60_000);
@@ -74,7 +88,7 @@ export class RestoreSession {
   }
 
   async #create(name: string, data: Uint8Array): Promise<void> {
-    await this.#sessions.client.create(`${this.#parent}/${name}`, data, { mode: "ephemeral", acl: this.#sessions.storeAcl });
+    await this.#client.create(`${this.#parent}/${name}`, data, { mode: "ephemeral", acl: this.#sessions.storeAcl });
   }
 }
 
@@ -96,16 +110,4 @@ async function requestRestore(marathon: MarathonClient, location: string): Promi
     }
     await sleep(attempt * pollIntervalMs);
   }
-}
-
-/** Joins the lines into chunks. The compression of each chunk lets other work run. */
-function* textOf(contents: Contents): Generator<string> {
-  let chunk = "";
-  for (const line of backupLines(contents)) {
-    chunk += `${line}\n`;
-    if (chunk.length < 2 ** 17) continue;
-    yield chunk;
-    chunk = "";
-  }
-  yield chunk;
 }

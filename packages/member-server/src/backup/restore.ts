@@ -1,4 +1,5 @@
 /** `mesolite restore`: returns a running cluster to the state of a backup. The machines and their agents stay as they are. */
+import { createHash } from "node:crypto";
 import type { RestoreChange, RestoreReport } from "@mesolite/api";
 import { ok } from "@mesolite/base";
 import type { Json } from "@mesolite/client";
@@ -7,11 +8,12 @@ import { master } from "@mesolite/wire";
 import type { MemberContext } from "../member-context.ts";
 import type { Backup } from "./archive.ts";
 import { BackupError } from "./backup-error.ts";
-import { marathonChanges, withCurrentTasks } from "./marathon-plan.ts";
+import { forEachPaced } from "./for-each-paced.ts";
+import { marathonChanges } from "./marathon-plan.ts";
 import { compare, type MasterPlan, masterPlan } from "./master-plan.ts";
 import { RestoreSession } from "./restore-session.ts";
 import { saveBackup } from "./saved-backups.ts";
-import { readStore, type Snapshot, takeSnapshot } from "./stores.ts";
+import { type Snapshot, takeSnapshot } from "./stores.ts";
 
 const safetyRetention = { recent: 10, days: 0 };
 
@@ -31,15 +33,21 @@ export async function previewRestore(context: MemberContext, backup: Backup, cal
 /**
  * Saves a backup of the current state, and then restores Marathon, the master's settings and the users. Each part is skipped if it
  * equals the backup, so repeating a restore that failed finishes it.
+ * @param planId the ID from the dry run that the operator has confirmed
  * @throws BackupError
  */
-export async function restore(context: MemberContext, backup: Backup, caller: string): Promise<RestoreReport> {
+export async function restore(context: MemberContext, backup: Backup, caller: string, planId?: string): Promise<RestoreReport> {
   checkCluster(context, backup);
   const session = await RestoreSession.open(context);
   try {
     const current = await takeSnapshot(context);
     const plan = await planOf(current, backup, caller);
     if (plan.report.changes.length === 0) return plan.report;
+    if (planId !== undefined && planId !== plan.report.planId)
+      throw new BackupError(
+        "conflict",
+        "The cluster has changed since the changes were listed. Nothing was changed. Run the command again",
+      );
     const name = await saveBackup(context, current, "before-restore", safetyRetention).catch((error: unknown) => {
       const problem = `Cannot save a backup of the current state on ${context.config.name}: ${(error as Error).message}`;
       throw new BackupError("restoreFailed", `${problem}. Nothing was changed`);
@@ -66,6 +74,7 @@ async function apply(context: MemberContext, session: RestoreSession, { backup, 
   const step = async (part: string, changes: readonly RestoreChange[], work: () => Promise<unknown>): Promise<void> => {
     if (changes.length === 0) return;
     try {
+      await session.checkLock();
       await work();
       restored.push(part);
     } catch (error) {
@@ -78,10 +87,7 @@ async function apply(context: MemberContext, session: RestoreSession, { backup, 
       throw new BackupError("restoreFailed", message);
     }
   };
-  await step("Marathon's state", plan.marathon, async () => {
-    // Read the store again, because tasks may have changed while the backup of the current state was saved.
-    await session.restoreMarathon(await withCurrentTasks(await readStore(context.zookeeper(), "marathon"), backup.marathon));
-  });
+  await step("Marathon's state", plan.marathon, () => session.restoreMarathon(backup.marathon));
   await step("the master's settings", plan.master.changes, async () => {
     for (const call of plan.master.calls)
       await context.master().call(JSON.parse(master.Call.toJsonText(call)) as Json<master.Call>);
@@ -110,9 +116,16 @@ async function planOf(current: Snapshot, backup: Backup, caller: string): Promis
     notes.push("No persistent volume is destroyed. Volumes that lose their instance are retained; see `mesolite volumes`");
   if (users.some(({ action }) => action === "create")) notes.push("Users that are created again get their old passwords back");
   if (userChanges(backup.state.users).length > users.length) notes.push(`Your own account, ${caller}, stays as it is`);
-  const byId = marathon.toSorted((a, b) => (`${a.kind} ${a.id}` < `${b.kind} ${b.id}` ? -1 : 1));
-  const report = { createdAtMs: backup.createdAtMs, changes: [...byId, ...settings.changes, ...users], notes };
+  const changes = [...marathon, ...settings.changes, ...users];
+  const report = { createdAtMs: backup.createdAtMs, changes, notes, planId: await planIdOf(changes) };
   return { marathon, master: settings, users, report };
+}
+
+/** The details are left out, so that an app that is being scaled does not invalidate a confirmation. */
+async function planIdOf(changes: readonly RestoreChange[]): Promise<string> {
+  const hash = createHash("sha256");
+  await forEachPaced(changes, ({ action, kind, id }) => void hash.update(`${action} ${kind} ${id}\n`));
+  return hash.digest("hex");
 }
 
 /** Existing users keep their passwords, because a password may have been reset after it leaked. */

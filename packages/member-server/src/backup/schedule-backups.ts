@@ -14,9 +14,18 @@ export interface BackupSchedule {
 
 /** How often the schedule is checked. This is also the delay of the first backup, and of the retry after a failure. */
 const checkIntervalMs = 60_000;
+/** ZooKeeper usually shares the disk, and stops when the disk is full. */
+const reservedBytes = 256 * 2 ** 20;
 
-/** Saves backups in this machine's directory. The newest file determines when the next one is due, so restarts do not matter. */
-export function scheduleBackups(context: MemberContext, { intervalMs, ...retention }: BackupSettings): BackupSchedule {
+/**
+ * Saves backups in this machine's directory. The newest file determines when the next one is due, so restarts do not matter.
+ * @param isReady whether the machine has started its daemons. Failures are expected until one check after that
+ */
+export function scheduleBackups(
+  context: MemberContext,
+  { intervalMs, ...retention }: BackupSettings,
+  isReady: () => boolean,
+): BackupSchedule {
   const { layout, log } = context;
   const stopped = new AbortController();
   let failure: string | undefined;
@@ -26,16 +35,21 @@ export function scheduleBackups(context: MemberContext, { intervalMs, ...retenti
     const isRecent = (createdAtMs: number): boolean => createdAtMs <= nowMs && nowMs - createdAtMs < intervalMs;
     if ((await listBackups(layout)).some(({ kind, createdAtMs }) => kind === "scheduled" && isRecent(createdAtMs))) return;
     const snapshot = await takeSnapshot(context);
-    if (!stopped.signal.aborted) log.info(`Saved the backup ${await saveBackup(context, snapshot, "scheduled", retention)}`);
+    if (stopped.signal.aborted) return;
+    log.info(`Saved the backup ${await saveBackup(context, snapshot, "scheduled", { ...retention, reservedBytes })}`);
   }
 
   async function run(): Promise<void> {
     const delayMs = Math.max(100, Math.min(intervalMs, checkIntervalMs));
+    let wasReady = false;
     while (await sleep(delayMs, true, { signal: stopped.signal, ref: false }).catch(() => false)) {
+      const isStarting = !wasReady;
+      wasReady ||= isReady();
       try {
         await backUpIfDue();
         failure = undefined;
       } catch (error) {
+        if (isStarting) continue;
         const text = `The scheduled backup to ${layout.backups} failed, and is being retried: ${(error as Error).message}`;
         if (text !== failure) log.warn(text);
         failure = text;

@@ -12,8 +12,9 @@ import { makeMachineDirectories, writeFileAtomically } from "../machine/machine-
 import type { ZooKeeperAccess } from "../member-context.ts";
 import { type Backup, decodeArchive } from "./archive.ts";
 import { decryptKeys } from "./encrypted-keys.ts";
+import { forEachPaced } from "./for-each-paced.ts";
 import { ifMissing } from "./saved-backups.ts";
-import { forEachPaced, readStore, recordOf, storeAddress, type StoreName } from "./stores.ts";
+import { readStore, recordOf, storeAddress, type StoreName } from "./stores.ts";
 
 export interface RestoredCluster {
   readonly keys: ClusterKeys;

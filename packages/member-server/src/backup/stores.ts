@@ -1,10 +1,10 @@
 /** Access to the stores of Marathon and the master, which are in ZooKeeper. */
-import { setImmediate } from "node:timers/promises";
 import { readZkSnapshot } from "@mesolite/coordination";
 import { isBackedUp } from "@mesolite/marathon";
 import type { MemberContext, ZooKeeperAccess } from "../member-context.ts";
 import type { Backup, Contents } from "./archive.ts";
 import { BackupError } from "./backup-error.ts";
+import { forEachPaced } from "./for-each-paced.ts";
 
 /** A backup without the keys. */
 export type Snapshot = Pick<Backup, "createdAtMs" | "state" | "marathon" | "master">;
@@ -37,17 +37,6 @@ export async function takeSnapshot(context: MemberContext): Promise<Snapshot> {
   const master = await read("master");
   if (master.size === 0) throw new BackupError("unavailable", "No master has been elected yet. Retry later");
   return { createdAtMs, marathon, master, state: await context.store.read() };
-}
-
-/** Visits the items, and lets other work run every 5 ms. */
-export async function forEachPaced<T>(items: Iterable<T>, visit: (item: T) => void): Promise<void> {
-  let sinceMs = performance.now();
-  for (const item of items) {
-    visit(item);
-    if (performance.now() - sinceMs < 5) continue;
-    await setImmediate();
-    sinceMs = performance.now();
-  }
 }
 
 /** Parses a record of Marathon's store. Returns undefined if it is damaged, because a restore also repairs a damaged store. */
