@@ -23,8 +23,11 @@ const connectTimeoutMs = 10_000;
 const maxWatches = 5_000_000;
 /** The number of values to decode before other work gets a turn, which takes a few milliseconds. */
 const valuesPerSlice = 1_000;
-/** The number of nodes to read or to look up in one step, so that no step takes longer in a larger store. */
-const nodesPerSlice = 5_000;
+/** The limits of one round of requests. Their responses can arrive together, and are then handled without a break. */
+const nodesPerRound = 200;
+const childListsPerRound = 32;
+/** The number of child names to look up before other work gets a turn. */
+const namesPerSlice = 5_000;
 
 /**
  * Reads a store as it was between two commits, while its leader keeps writing. It changes nothing, and includes every commit that
@@ -84,18 +87,20 @@ class StoreMirror {
           `cannot copy ${this.#root}: it has changed without a pause for ${timeoutMs / 1000} s`,
         );
       const reads = [
-        ...take(this.#staleChildren, nodesPerSlice).map((path) => () => this.#readChildren(path)),
-        ...take(this.#staleData, nodesPerSlice).map((path) => () => this.#readData(path)),
+        ...take(this.#staleChildren, childListsPerRound).map((path) => () => this.#readChildren(path)),
+        ...take(this.#staleData, nodesPerRound).map((path) => () => this.#readData(path)),
       ];
       let visited = 0;
       for (const path of new Set(await pooled(reads, this.#client, (read) => read()))) {
         if (path === undefined) continue;
         this.#findUnread(path);
         visited += this.#children.get(path)?.length ?? 0;
-        if (visited < nodesPerSlice) continue;
+        if (visited < namesPerSlice) continue;
         visited = 0;
         await setImmediate();
       }
+      // Node.js keeps reading a socket for as long as it has data, so requests that are sent from here could extend the same turn.
+      if (this.#staleData.size >= nodesPerRound) await setImmediate();
     }
   }
 
