@@ -318,3 +318,28 @@ test("a cancelled connection leaves no socket open", async () => {
   await gone;
   expect(done).not.toHaveBeenCalled();
 });
+
+test("a client that disconnects during the handshake is closed immediately, and is not logged", async () => {
+  const notes: string[] = [];
+  const entered: Socket[] = [];
+  const tls = tlsOf(openLab().env(here));
+  const acceptor = await openAcceptor({
+    tls,
+    enter: (socket) => entered.push(socket),
+    note: (line) => notes.push(line),
+    limits: { handshakeMs: 3_000, waiting: 3 },
+  });
+  const server = createServer({ allowHalfOpen: true }, (socket) => acceptor.accept(socket)).listen(0, "127.0.0.1");
+  await new Promise((resolve) => server.once("listening", resolve));
+  onTestFinished(() => void server.close());
+  const { port } = server.address() as { port: number };
+  const partialHello = Buffer.from([0x16, 3, 1]);
+  await new Promise((resolve) => connect(port, "127.0.0.1").on("close", resolve).resume().end(partialHello));
+  expect(notes).toEqual([]);
+
+  // After the handshake, a client may still close its side and then read the response.
+  const cancel = connectTo({ host: "127.0.0.1", port, isSecure: true, timeoutMs: 5_000 }, () => {}, tls);
+  await vi.waitFor(() => expect(entered.map(({ allowHalfOpen }) => allowHalfOpen)).toEqual([true]), 5_000);
+  entered[0]?.destroy();
+  cancel();
+});
