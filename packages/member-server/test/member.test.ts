@@ -1,5 +1,6 @@
 import { createPublicKey } from "node:crypto";
 import { existsSync, rmSync, writeFileSync } from "node:fs";
+import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
 import { ClusterClient } from "@mesolite/client";
 import { silentLog } from "@mesolite/runtime";
@@ -120,7 +121,7 @@ test("an agent that knows no running master learns of a restored one, and ignore
   const [b, c] = [await cluster.add("b", "agent", a), await cluster.add("c", "agent", a)];
   const transport = clusterTransport({ ca: b.read("ca"), allowsAgents: true, localAddress: c.options.ip });
   const hint = { body: { ip: c.options.ip, port: cluster.ports.cluster } };
-  await rejects(new ClusterClient({ url: b.url, transport }).connection.request("POST", "/v2/cluster/hint", hint), "badRequest");
+  const sendHint = () => new ClusterClient({ url: b.url, transport }).connection.request("POST", "/v2/cluster/hint", hint);
 
   await eventually(
     "the copy has all members",
@@ -128,6 +129,8 @@ test("an agent that knows no running master learns of a restored one, and ignore
     5_000,
   );
   await a.stop();
+  const isVerified = (error: { code?: string }) => error.code === "badRequest";
+  await eventually("the false hint fails its verification", () => sendHint().then(() => false, isVerified), 10_000);
   const [lost, ...machines] = a.state.machines;
   const state = { ...a.state, machines, removedIds: [lost!.id], revision: Date.now() };
   const d = await cluster.init("d", { zk, restored: { state, keys: JSON.parse(a.read("clusterKeys")) as ClusterKeys } });
@@ -138,4 +141,51 @@ test("an agent that knows no running master learns of a restored one, and ignore
     ["c", true],
     ["d", true],
   ]);
+});
+
+test("an agent stays with its running masters when a backup is restored on a spare machine", options, async () => {
+  const { cluster, zk, a } = await withFakeZooKeeper();
+  const b = await cluster.add("b", "agent", a);
+  const [lost, ...machines] = a.state.machines;
+  const state = { ...a.state, machines, removedIds: [lost!.id], revision: Date.now() };
+  const keys = JSON.parse(a.read("clusterKeys")) as ClusterKeys;
+  const spare = await cluster.init("spare", { zk: `${zk}-spare`, restored: { state, keys } });
+  const transport = clusterTransport({ ca: b.read("ca"), allowsAgents: true, localAddress: spare.options.ip });
+  const hint = { body: { ip: spare.options.ip, port: cluster.ports.cluster } };
+  const { connection } = new ClusterClient({ url: b.url, transport });
+  // The machine accepts one hint at a time from an address, and the spare master sends its own.
+  const sendHint = () => connection.request("POST", "/v2/cluster/hint", hint).catch((error: unknown) => error);
+  await expect.poll(sendHint, { timeout: 3_000 }).toMatchObject({ code: "conflict" });
+  expect(b.read("marathons")).toBe(`https://${a.options.ip}:${cluster.ports.marathon}`);
+});
+
+test("a master that the cluster has forgotten cannot become the leader, and keeps its tasks", options, async () => {
+  const { cluster, zk, a } = await withFakeZooKeeper();
+  const backup = a.state;
+  const b = await cluster.add("b", "master", a);
+  await Promise.all([a.stop(), b.stop()]);
+  const state = { ...backup, machines: [], removedIds: backup.machines.map(({ id }) => id), revision: Date.now() };
+  const c = await cluster.init("c", { zk, restored: { state, keys: JSON.parse(a.read("clusterKeys")) as ClusterKeys } });
+  await b.start();
+  await expect.poll(() => [...b.running].sort(), { timeout: 5_000 }).toEqual(["agent", "dns", "proxy"]);
+  expect(b.hasKilledTasks).toBe(false);
+
+  await b.stop();
+  await b.join(await c.token("master"));
+  await (
+    await b.start()
+  ).ready;
+  expect(b.running).toContain("master");
+});
+
+test("a master that crashed after it had stored its own removal stops when it starts again", options, async () => {
+  const { zookeeper, cluster, a } = await withFakeZooKeeper();
+  const b = await cluster.add("b", "master", a);
+  await b.stop();
+  await a.client().removeMachine("b");
+  await a.stop();
+  await zookeeper.stop();
+  writeFileSync(b.layout.state, a.read("state"));
+  const member = await b.start();
+  expect(await Promise.race([member.failed, sleep(5_000, "still running", { ref: false })])).toMatchObject({ exitStatus: 0 });
 });

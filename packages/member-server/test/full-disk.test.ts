@@ -1,0 +1,40 @@
+import { createPublicKey } from "node:crypto";
+import { writeFileSync } from "node:fs";
+import type * as files from "node:fs/promises";
+import { expect, test, vi } from "vitest";
+import { eventually } from "../../../tests/support/eventually.ts";
+import { dayMs, issueCertificate } from "../src/machine/certificates.ts";
+import type { ClusterKeys } from "../src/machine/machine-config.ts";
+import { withFakeZooKeeper } from "./test-cluster.ts";
+
+const disk = vi.hoisted(() => ({ isFull: false }));
+
+vi.mock("node:fs/promises", async (importOriginal) => {
+  const original = await importOriginal<typeof files>();
+  const open: typeof original.open = (path, ...rest) =>
+    disk.isFull && String(path).endsWith(".draft")
+      ? Promise.reject(Object.assign(new Error("ENOSPC: no space left on device"), { code: "ENOSPC" }))
+      : original.open(path, ...rest);
+  return { ...original, open };
+});
+
+test("a master starts on a full disk, and updates its files when there is space again", { timeout: 30_000 }, async () => {
+  const { a } = await withFakeZooKeeper();
+  await a.stop();
+  const keys = JSON.parse(a.read("clusterKeys")) as ClusterKeys;
+  const machine = { ...a.options, role: "master" } as const;
+  const due = await issueCertificate(keys, machine, createPublicKey(a.read("key")), Date.now() - 50 * dayMs);
+  writeFileSync(a.layout.certificate, due);
+  const acls = a.read("acls");
+  writeFileSync(a.layout.acls, `${acls}\n`);
+
+  disk.isFull = true;
+  await (
+    await a.start()
+  ).ready;
+  expect(await a.client().status()).toMatchObject({ quorum: { hasQuorum: true } });
+  expect(a.read("certificate")).toBe(due);
+
+  disk.isFull = false;
+  await eventually("the files are up to date", () => a.read("acls") === acls && a.read("certificate") !== due, 15_000);
+});
