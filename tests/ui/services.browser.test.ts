@@ -1,4 +1,5 @@
 /** Tests Marathon's web UI in a real browser against a real cluster. */
+import { setTimeout as sleep } from "node:timers/promises";
 import type { Locator, Page } from "playwright-core";
 import { expect, test } from "vitest";
 import { eventually } from "../support/eventually.ts";
@@ -72,6 +73,13 @@ test("follows the tutorial: create with the form, plan, deploy, scale, read the 
   await page.getByRole("button", { name: "Actions for /shop/web" }).click();
   await page.getByRole("menuitem", { name: "Destroy" }).click();
   await page.getByRole("dialog").getByText("3 instances stop").waitFor();
+  // The response is delayed, so that the events of the deletion arrive first.
+  await page.route("**/v2/apps/**", async (route) => {
+    if (route.request().method() !== "DELETE") return route.fallback();
+    const response = await route.fetch();
+    await sleep(1_000);
+    await route.fulfill({ response });
+  });
   await page.getByRole("dialog").getByRole("button", { name: "Destroy" }).click();
   await page.getByText("There are no applications yet").waitFor();
   expect(errors).toEqual([]);
