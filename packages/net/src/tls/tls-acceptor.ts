@@ -131,13 +131,20 @@ export class TlsAcceptor {
       this.#used = current;
       this.#server.setSecureContext(current.options);
     }
+    // The TLS socket copies this setting. If it could stay half open, a client that disconnects during the handshake would go
+    // unnoticed until the timeout.
+    const { allowHalfOpen } = socket;
+    socket.allowHalfOpen = false;
     this.#server.emit("connection", socket);
+    socket.allowHalfOpen = allowHalfOpen;
   }
 
   async #onHandshake(socket: TLSSocket): Promise<void> {
     const { tls, enter } = this.#options;
     socket.on("error", () => {});
-    this.#forget(nameOf(socket));
+    const peer = nameOf(socket);
+    socket.allowHalfOpen = this.#waiting.get(peer)?.socket.allowHalfOpen ?? false;
+    this.#forget(peer);
     const { requiresCertificates, nameScheme } = tls.settings;
     if (!requiresCertificates || nameScheme !== "legacy") return enter(socket);
     const problem = await peerProblem(socket, undefined, tls.settings);
