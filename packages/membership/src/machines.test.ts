@@ -20,7 +20,7 @@ import {
   removeMachine,
 } from "./machines.ts";
 import type { Refusal } from "./refusal.ts";
-import { validateClusterState } from "./validate.ts";
+import { validateClusterState, validateClusterStateInSteps } from "./validate.ts";
 
 type Change = Result<ClusterState, Refusal>;
 
@@ -129,6 +129,13 @@ test("the validator names the damaged field, and keeps unknown fields", () => {
   expect(problem({ ...first, machines: [machine, machine] })).toBe("a machine ID occurs twice");
   expect(problem({ ...first, machines: [] })).toBe("there is no master");
   expect(validateClusterState({ ...first, later: 1 })).toMatchObject({ value: { later: 1 } });
+});
+
+test("a large state is validated in steps, and an error still names the machine", () => {
+  const machines = Array.from({ length: 1_500 }, (_, i) => ({ ...first.machines[0], ...(i === 1_499 && { ip: 1 }) }));
+  expect([...validateClusterStateInSteps(first)]).toHaveLength(0);
+  expect([...validateClusterStateInSteps({ ...first, machines })]).toHaveLength(15);
+  expect(validateClusterState({ ...first, machines })).toMatchObject({ error: "machines[1499].ip must be a string" });
 });
 
 test("no sequence of changes breaks an invariant, reuses a ZooKeeper ID, or lets an agent token add a master", () => {

@@ -3,7 +3,7 @@
  * not erase the fields that a newer one has written.
  */
 import { type AnySchema, type Infer, joinTokenSchema, machineSchema, userSchema } from "@mesolite/api";
-import { array, boolean, integer, literal, object, record, string } from "@mesolite/api/schema";
+import { array, boolean, integer, literal, object, record, string, unknown } from "@mesolite/api/schema";
 import { err, ok, type Result, unreachable } from "@mesolite/base";
 import type { ClusterState, MachineView } from "./cluster-state.ts";
 
@@ -17,12 +17,17 @@ const commonFields = {
   externalZooKeeper: string(undefined, { pattern: /^zk:\/\/[^@]+$/ }).optional(),
 };
 
+const machineRecordSchema = machineSchema.extend({ keySha256: sha256 });
+/** Checking this many machines takes a few milliseconds, even before the code is optimized. */
+const machinesPerStep = 100;
+
+/** The machines are checked separately. */
 const stateSchema = object({
   format: literal(1),
   ...commonFields,
   users: array(userSchema.extend({ passwordSha256: sha256, publicKey: publicKey.optional() })),
   nextZooKeeperId: integer().min(1),
-  machines: array(machineSchema.extend({ keySha256: sha256 })),
+  machines: array(unknown()),
   removedIds: array(string()),
   goneAgentIds: array(string()).optional(),
   lostAgentIds: array(string()).optional(),
@@ -38,7 +43,21 @@ const viewSchema = object({
 
 /** Checks the structure and the invariants of a stored cluster state. */
 export function validateClusterState(value: unknown): Result<ClusterState> {
-  const problem = problemOf(stateSchema, value) ?? brokenInvariant(value as ClusterState);
+  const steps = validateClusterStateInSteps(value);
+  for (let step = steps.next(); ; step = steps.next()) if (step.done) return step.value;
+}
+
+/** Like {@link validateClusterState}, but pauses between the steps of a large state, so that a daemon can do other work. */
+export function* validateClusterStateInSteps(value: unknown): Generator<void, Result<ClusterState>> {
+  const outline = validate(stateSchema, value);
+  if (!outline.ok) return outline;
+  const { machines } = outline.value;
+  for (const [index, machine] of machines.entries()) {
+    if (index % machinesPerStep === 0 && machines.length > machinesPerStep) yield;
+    const problem = check(machineRecordSchema, machine);
+    if (problem !== undefined) return err(`machines[${index}]${problem}`);
+  }
+  const problem = brokenInvariant(value as ClusterState);
   return problem === undefined ? ok(value as ClusterState) : err(problem);
 }
 

@@ -9,11 +9,12 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { array, object, string, unknown } from "@mesolite/api/schema";
 import { assert, parseJsonText, type Result } from "@mesolite/base";
 import type { ZkSecurity } from "@mesolite/coordination";
-import { type ClusterState, type Refusal, validate, validateClusterState } from "@mesolite/membership";
+import { type ClusterState, type Refusal, validate } from "@mesolite/membership";
 import { creatorAcl, isZooKeeperError, parseZooKeeperAddress, readAcl, ZooKeeper } from "@mesolite/zookeeper";
 import { ClusterError, orThrow } from "../cluster-error.ts";
 import type { StateStore } from "../member-context.ts";
 import type { Replica } from "./replica.ts";
+import { validateWithoutBlocking } from "./validate-without-blocking.ts";
 
 const sessionTimeoutMs = 6_000;
 const defaultTimeoutMs = 8_000;
@@ -89,7 +90,7 @@ export class ZooKeeperStateStore implements StateStore {
       const changed = orThrow(change(stored.state));
       if (changed === stored.state) return changed;
       const state = { ...changed, revision: Math.max(changed.revision, stored.state.revision + 1) };
-      const data = encode({ state, changeIds: [...stored.changeIds, changeId].slice(-maxChangeIds) });
+      const data = await encode({ state, changeIds: [...stored.changeIds, changeId].slice(-maxChangeIds) });
       await session.client.setData(session.path, data, stored.version, left());
       this.#options.replica.adoptState(state);
       return state;
@@ -157,7 +158,7 @@ export class ZooKeeperStateStore implements StateStore {
     const stat = await this.#stat(session, left);
     if (!stat) {
       await client.ensurePath(path.slice(0, path.lastIndexOf("/")) || "/", { acl: [...creatorAcl, ...readAcl], ...left() });
-      await client.create(path, encode({ state: known, changeIds: [] }), { acl: creatorAcl, ...left() });
+      await client.create(path, await encode({ state: known, changeIds: [] }), { acl: creatorAcl, ...left() });
       return this.#load(session, left);
     }
     const stored = session.stored?.mzxid === stat.mzxid ? session.stored : await readDocument(client, path, left());
@@ -165,7 +166,7 @@ export class ZooKeeperStateStore implements StateStore {
     if (stored.state.clusterId !== known.clusterId)
       throw new ClusterError("conflict", `The ZooKeeper node ${path} belongs to another cluster, ${stored.state.name}`);
     if (stored.state.revision < known.revision) {
-      await client.setData(path, encode({ state: known, changeIds: stored.changeIds }), stored.version, left());
+      await client.setData(path, await encode({ state: known, changeIds: stored.changeIds }), stored.version, left());
       return this.#load(session, left);
     }
     replica.adoptState(stored.state);
@@ -218,14 +219,14 @@ async function readDocument(client: ZooKeeper, path: string, options: ReturnType
   const parsed = parseJsonText(new TextDecoder().decode(data));
   const document = parsed.ok ? validate(documentSchema, parsed.value) : parsed;
   if (!document.ok) throw invalid(document.error);
-  const state = validateClusterState(document.value.state);
+  const state = await validateWithoutBlocking(document.value.state);
   if (!state.ok) throw invalid(state.error);
   return { state: state.value, changeIds: document.value.changeIds, version: stat.version, mzxid: stat.mzxid };
 }
 
 /** Rejects a document that the masters could not read back. */
-function encode(document: Document): Uint8Array {
-  const checked = validateClusterState(document.state);
+async function encode(document: Document): Promise<Uint8Array> {
+  const checked = await validateWithoutBlocking(document.state);
   if (!checked.ok) throw new ClusterError("conflict", `The change would make the cluster state invalid: ${checked.error}`);
   const data = Buffer.from(JSON.stringify(document));
   if (data.length > maxDocumentBytes)
