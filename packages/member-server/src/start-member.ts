@@ -1,4 +1,4 @@
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { MachineReport } from "@mesolite/api";
 import { hostAndPort, machineUrl, protocolVersion } from "@mesolite/membership";
@@ -9,7 +9,7 @@ import { parseBackupFlags } from "./backup/backup-flags.ts";
 import { backupRoutes } from "./backup/backup-routes.ts";
 import { scheduleBackups } from "./backup/schedule-backups.ts";
 import { openRunner } from "./components/open-runner.ts";
-import type { Runner } from "./components/runner.ts";
+import { type Runner, serialQueue } from "./components/runner.ts";
 import { Callers } from "./http/callers.ts";
 import { ClusterApi } from "./http/cluster-api.ts";
 import { evacuationRoutes } from "./http/evacuation-routes.ts";
@@ -65,7 +65,10 @@ async function open({ dir, log, ...options }: MemberOptions, cleanup: Cleanup): 
   const runner = options.runner ?? openRunner({ layout, config, log });
   cleanup.add(() => runner.close());
   const daemons = new Daemons(identity, replica, runner, master?.ensemble);
-  await daemons.writeFiles();
+  await daemons.writeFiles().catch((error: unknown) => {
+    // On a full disk, the daemons start with their previous files, of which the context is written last. A loop retries.
+    if (!existsSync(layout.context)) throw error;
+  });
   const sync = new Synchronizer({ replica, daemons, link, certificate, master, log });
 
   const zookeeperFlags = parseZooKeeperFlags(config.flags.zookeeper ?? []);
@@ -89,13 +92,14 @@ async function open({ dir, log, ...options }: MemberOptions, cleanup: Cleanup): 
   const audit = new AuditLog(program, join(layout.logs, "member-audit.log"), (line) => log.error(line));
   cleanup.add(() => audit.close());
   const api = new ClusterApi(config.ip, new Callers(identity, replica), audit, log);
-  api.add(localRoutes, { replica, link, report, hinters: new Set<string>() });
+  api.add(localRoutes, { replica, link, report, isAgent: !master, hinters: new Set<string>() });
   if (master) {
     api.add(machineRoutes, {
       ...master,
       authenticate: (request) => api.authenticate(request),
       stopping: sync.signal,
       polls: new Map(),
+      enqueue: serialQueue(),
     });
     api.add(removalRoutes, { ...master, daemons });
     api.add([...statusRoutes, ...joinTokenRoutes, ...evacuationRoutes, ...userRoutes, ...backupRoutes], master);

@@ -14,6 +14,7 @@ const maxConcurrentHints = 8;
 export interface LocalContext {
   readonly replica: Replica;
   readonly link: MasterLink;
+  readonly isAgent: boolean;
   /** The senders whose hints are being verified. */
   readonly hinters: Set<string>;
   report(): Promise<MachineReport>;
@@ -30,12 +31,15 @@ export const localRoutes: readonly Route<LocalContext>[] = [
     method: "POST",
     path: "/hint",
     access: "public",
-    async handle(request, _caller, { replica, link, hinters }) {
+    async handle(request, _caller, { replica, link, isAgent, hinters }) {
       const { ip, port } = await readJsonBody(request, hintSchema, 1_000);
       // Otherwise any client could make this machine connect to a third host.
       if (ip !== request.raw.socket.remoteAddress)
         throw new ClusterError("forbidden", "A hint must come from the address that it names");
       if (memberMasters(replica.view).some((master) => master.ip === ip && master.ports.cluster === port)) return { status: 204 };
+      // A backup that is restored as a test has the cluster's keys. Following that master would cost the machine its newer tasks.
+      if (isAgent && !link.hasLostMasters)
+        throw new ClusterError("conflict", "This machine accepts a new master only after it has lost its current masters");
       if (hinters.has(ip) || hinters.size >= maxConcurrentHints)
         throw new ClusterError("tooManyRequests", "Other hints are being verified");
       hinters.add(ip);

@@ -1,5 +1,6 @@
 /** The routes with which machines join, follow the cluster state and renew their certificates. */
 import { randomUUID, verify } from "node:crypto";
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { unknown } from "@mesolite/api/schema";
 import { assert } from "@mesolite/base";
 import {
@@ -39,6 +40,8 @@ export interface MachineRoutesContext extends MasterContext {
   readonly stopping: AbortSignal;
   /** The waiting long poll of each machine. A new one ends the previous one, which limits their number. */
   readonly polls: Map<string, AbortController>;
+  /** Runs steps one after another. */
+  readonly enqueue: (step: () => Promise<void>) => Promise<void>;
 }
 
 export const machineRoutes: readonly Route<MachineRoutesContext>[] = [
@@ -168,4 +171,6 @@ async function waitForChange(id: string, { response }: HttpRequest, context: Mac
   await replica.nextChange(store.hasQuorum && !stopping.aborted ? longPollMs : 1_000, poll.signal);
   stopping.removeEventListener("abort", end);
   if (polls.get(id) === poll) polls.delete(id);
+  // A change ends the polls of all machines. Sending all responses in one turn would block the event loop.
+  await context.enqueue(() => nextTurn());
 }

@@ -24,7 +24,7 @@ export class Replica {
     this.#identity = identity;
     this.#view = view;
     this.#state = state;
-    this.#isRemoved = identity.config.isRemoved === true;
+    this.#isRemoved = identity.config.isRemoved === true || state?.removedIds.includes(identity.config.id) === true;
   }
 
   /** @throws StartError if the copy on disk is missing or damaged */
@@ -47,6 +47,14 @@ export class Replica {
 
   get isRemoved(): boolean {
     return this.#isRemoved;
+  }
+
+  /**
+   * Whether the cluster neither lists this master nor has removed it. Its join has timed out, or it joined after the state from
+   * which the cluster was restored or recovered.
+   */
+  get isForgottenMaster(): boolean {
+    return this.#state !== undefined && !this.#isRemoved && !this.#view.masters.some(({ id }) => id === this.#identity.config.id);
   }
 
   /** Whether the cluster lists this machine as a member. */

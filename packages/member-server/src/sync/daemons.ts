@@ -50,9 +50,14 @@ export class Daemons {
       const { layout, keys } = this.#identity;
       const failures: unknown[] = [];
       const fail = (error: unknown): void => void failures.push(error);
-      await this.#ensureZooKeeper().catch(fail);
+      // No machine knows the addresses of a forgotten master, so it must not become the leader. Its tasks keep running.
+      const { isForgottenMaster } = this.#replica;
+      if (isForgottenMaster) {
+        fail(new Error("the cluster does not know this master. Run `mesolite join` again, with a new token"));
+        await this.#stopMasterDaemons().catch(fail);
+      } else await this.#ensureZooKeeper().catch(fail);
       const specs = (this.#specs ??= componentSpecs(this.#identity));
-      const names = [...(keys ? (["master", "marathon"] as const) : []), "dns", "proxy", "agent"] as const;
+      const names = [...(keys && !isForgottenMaster ? (["master", "marathon"] as const) : []), "dns", "proxy", "agent"] as const;
       // The master and Marathon must not see ZooKeeper before it has the content of a restored cluster.
       if (!existsSync(layout.seed)) for (const name of names) await this.#runner.ensure(name, specs[name]).catch(fail);
       if (failures.length > 0) throw failures[0];
@@ -65,7 +70,7 @@ export class Daemons {
    */
   withZooKeeperStopped(work: () => Promise<void>): Promise<void> {
     return this.#enqueue(async () => {
-      for (const name of ["marathon", "master", "zookeeper"] as const) await this.#runner.stop(name);
+      await this.#stopMasterDaemons();
       await work();
       await this.#ensureZooKeeper();
     });
@@ -83,6 +88,10 @@ export class Daemons {
         await (name === "agent" ? this.#runner.stopAgentAndTasks({ ip, port: ports.agent }) : this.#runner.stop(name));
       }
     });
+  }
+
+  async #stopMasterDaemons(): Promise<void> {
+    for (const name of ["marathon", "master", "zookeeper"] as const) await this.#runner.stop(name);
   }
 
   async #ensureZooKeeper(): Promise<void> {

@@ -1,4 +1,5 @@
 import { createPublicKey, X509Certificate } from "node:crypto";
+import { existsSync } from "node:fs";
 import { StartError } from "@mesolite/runtime";
 import { expiryMs, issueCertificate, needsRenewal, publicPem } from "../machine/certificates.ts";
 import type { Identity } from "../machine/identity.ts";
@@ -23,9 +24,14 @@ export class MachineCertificate {
     if (identity.keys) await import("@mesolite/net/make-certificates");
     const path = identity.layout.certificate;
     const stored = (await readTextIfExists(path)) ?? "";
-    // An agent starts with an old certificate, because it must not depend on a master.
-    if (certificate.#isOwn(stored) && !(identity.keys && needsRenewal(stored, Date.now()))) await certificate.#install(stored);
-    else
+    if (certificate.#isOwn(stored)) {
+      certificate.#pem = stored;
+      await certificate.#install(stored).catch((error: unknown) => {
+        if (!existsSync(identity.layout.keystore)) throw error;
+      });
+      // An agent starts with an old certificate, because it must not depend on a master. So does a master whose disk is full.
+      if (identity.keys) await certificate.renewIfDue().catch(() => {});
+    } else
       await certificate.#renew().catch((error: Error) => {
         throw new StartError(`${path} is missing or invalid, and cannot be renewed: ${error.message}`);
       });
@@ -37,23 +43,26 @@ export class MachineCertificate {
   }
 
   /** @returns whether the certificate was renewed */
-  async renewIfDue(): Promise<boolean> {
+  async renewIfDue(signal?: AbortSignal): Promise<boolean> {
     if (!needsRenewal(this.#pem, Date.now())) return false;
-    await this.#renew();
+    await this.#renew(signal);
     return true;
   }
 
-  async #renew(): Promise<void> {
+  async #renew(signal?: AbortSignal): Promise<void> {
     const { keys, config, key } = this.#identity;
-    const pem = keys ? await issueCertificate(keys, config, createPublicKey(key)) : await this.#link.certify(publicPem(key));
+    const pem = keys
+      ? await issueCertificate(keys, config, createPublicKey(key))
+      : await this.#link.certify(publicPem(key), signal);
     if (!this.#isOwn(pem)) throw new Error("the master returned a certificate for another key");
     await this.#install(pem);
   }
 
   async #install(pem: string): Promise<void> {
     const { layout, key } = this.#identity;
-    await writeIfChanged(layout.certificate, pem);
+    // The certificate comes last. If a write fails, the renewal is therefore still due after a restart.
     await writeIfChanged(layout.keystore, pem + String(key.export({ type: "pkcs8", format: "pem" })));
+    await writeIfChanged(layout.certificate, pem);
     this.#pem = pem;
   }
 

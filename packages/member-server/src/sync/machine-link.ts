@@ -24,6 +24,8 @@ export class MachineLink {
   readonly #transport: Transport;
   /** The IDs of the machines that know of this master. */
   readonly #informed = new Set<string>();
+  /** The IDs of the machines that failed to respond when they were last asked. */
+  readonly #silent = new Set<string>();
 
   constructor(context: MemberContext) {
     const { keys, config } = context;
@@ -36,9 +38,15 @@ export class MachineLink {
   async survey(machines: readonly Machine[]): Promise<ReadonlyMap<string, Observation>> {
     const observations = new Map<string, Observation>();
     const deadlineMs = performance.now() + surveyTimeoutMs;
-    await forEachLimited(machines, maxConcurrentRequests, async (machine) => {
-      const observation = performance.now() < deadlineMs ? await this.#observe(machine).catch(() => undefined) : undefined;
-      if (observation) observations.set(machine.id, observation);
+    // The timeouts of many dead machines can use up the time, so those come last. The status of the quorum depends on the masters.
+    const rank = ({ id, role }: Machine): number => (role === "master" ? 0 : this.#silent.has(id) ? 2 : 1);
+    const ordered = machines.toSorted((a, b) => rank(a) - rank(b));
+    await forEachLimited(ordered, maxConcurrentRequests, async (machine) => {
+      if (performance.now() >= deadlineMs) return;
+      const observation = await this.#observe(machine).catch(() => undefined);
+      if (!observation) return void this.#silent.add(machine.id);
+      this.#silent.delete(machine.id);
+      observations.set(machine.id, observation);
     });
     return observations;
   }
@@ -52,7 +60,7 @@ export class MachineLink {
     const { config, store } = this.#context;
     const others = store.current.machines.filter(({ id }) => id !== config.id);
     const ids = new Set(others.map(({ id }) => id));
-    for (const id of this.#informed) if (!ids.has(id)) this.#informed.delete(id);
+    for (const known of [this.#informed, this.#silent]) for (const id of known) if (!ids.has(id)) known.delete(id);
     const body = { ip: config.ip, port: config.ports.cluster };
     const uninformed = others.filter(({ id, state }) => state === "member" && !this.#informed.has(id));
     await forEachLimited(uninformed, maxConcurrentRequests, async (machine) => {

@@ -1,12 +1,13 @@
 import { randomInt } from "node:crypto";
 import { Agent } from "node:https";
 import { ClientError, clusterApiPath, ClusterClient, type Connection, type Transport } from "@mesolite/client";
-import { machineUrl, memberMasters, validate, validateClusterState, validateMachineView } from "@mesolite/membership";
+import { machineUrl, memberMasters, validate, validateMachineView } from "@mesolite/membership";
 import type { Result } from "@mesolite/base";
 import { longPollMs, viewResponseSchema } from "../enrollment/protocol.ts";
 import { clusterTransport } from "../machine/cluster-transport.ts";
 import { type Identity, machineCredential } from "../machine/identity.ts";
 import type { Replica } from "../store/replica.ts";
+import { validateWithoutBlocking } from "../store/validate-without-blocking.ts";
 
 const requestTimeoutMs = 5_000;
 /** A change waits up to 8 s for ZooKeeper. */
@@ -21,7 +22,10 @@ export class MasterLink {
   readonly #transport: Transport;
   /** Selects the master that an agent polls. The random start spreads the agents over the masters. */
   #turn = randomInt(1_000);
-  #hasPolled = false;
+  /** Whether the last poll got a response. Otherwise the next one does not wait, so that a dead master costs less time. */
+  #isConnected = false;
+  /** The number of consecutive polls that failed, or found no quorum. */
+  #misses = 0;
 
   constructor(identity: Identity, replica: Replica) {
     this.#identity = identity;
@@ -29,15 +33,23 @@ export class MasterLink {
     this.#transport = clusterTransport({ ca: identity.ca, agent: this.#agent, maxResponseBytes });
   }
 
+  /** Whether this agent machine has polled each of its masters in vain since it last saw a quorum. */
+  get hasLostMasters(): boolean {
+    return this.#misses >= this.#urls().length;
+  }
+
   /** Waits for a change at one master. After a failure, or if that master has no quorum, the next call tries another master. */
   async poll(signal: AbortSignal): Promise<void> {
     const urls = this.#urls();
     try {
-      const hasQuorum = await this.fetchView(urls[this.#turn % urls.length] ?? "", this.#hasPolled, signal);
+      const hasQuorum = await this.fetchView(urls[this.#turn % urls.length] ?? "", this.#isConnected, signal);
       if (!hasQuorum) this.#turn++;
-      this.#hasPolled = true;
+      this.#misses = hasQuorum ? 0 : this.#misses + 1;
+      this.#isConnected = true;
     } catch (error) {
       this.#turn++;
+      this.#misses++;
+      this.#isConnected = false;
       throw error;
     }
   }
@@ -61,7 +73,7 @@ export class MasterLink {
     try {
       const body = await connection.get<unknown>(`${clusterApiPath}/view`, { query, signal });
       const { view, state, isMember, hasQuorum } = valid(validate(viewResponseSchema, body));
-      if (state !== undefined) replica.adoptState(valid(validateClusterState(state)));
+      if (state !== undefined) replica.adoptState(valid(await validateWithoutBlocking(state)));
       else if (view !== undefined) replica.adoptView(valid(validateMachineView(view)));
       replica.confirmMembership(isMember);
       return hasQuorum;
@@ -77,8 +89,8 @@ export class MasterLink {
     this.#replica.confirmMembership(true);
   }
 
-  async certify(publicKey: string): Promise<string> {
-    return (await this.#post<{ readonly certificate: string }>("/certificate", { publicKey })).certificate;
+  async certify(publicKey: string, signal?: AbortSignal): Promise<string> {
+    return (await this.#post<{ readonly certificate: string }>("/certificate", { publicKey }, signal)).certificate;
   }
 
   close(): void {

@@ -8,8 +8,10 @@ import { ClientError } from "@mesolite/client";
 import { dropStaleJoins, markMember } from "@mesolite/membership";
 import type { Log } from "@mesolite/runtime";
 import { applySeed } from "../backup/seed.ts";
+import type { StateStore } from "../member-context.ts";
 import type { Replica } from "../store/replica.ts";
 import { drainLostAgents, markAgentsGone, refreshAgentIds } from "./agent-records.ts";
+import type { ManagedZooKeeper } from "../zookeeper/managed-zookeeper.ts";
 import type { Daemons } from "./daemons.ts";
 import { Loops } from "./loops.ts";
 import type { MachineCertificate } from "./machine-certificate.ts";
@@ -61,8 +63,12 @@ export class Synchronizer {
     const loops = this.#loops;
     replica.onChange(loops.start("write the configuration files", 2_000, () => daemons.writeFiles()));
     replica.onChange(loops.start("start the daemons", this.#interval(2_000), () => daemons.ensure()));
-    loops.start("renew the machine's certificate", this.#interval(60_000, 5_000), async () => {
-      if (await certificate.renewIfDue()) log.info("Renewed the machine's certificate");
+    // With a wrong clock, a new certificate is due again immediately.
+    let hasRenewed = false;
+    const renewalIntervalMs = (): number => (hasRenewed ? 60_000 : 5_000);
+    loops.start("renew the machine's certificate", renewalIntervalMs, async (signal) => {
+      hasRenewed = await certificate.renewIfDue(signal);
+      if (hasRenewed) log.info("Renewed the machine's certificate");
     });
     if (master) this.#startMaster(master);
     else this.#startAgent();
@@ -110,15 +116,15 @@ export class Synchronizer {
       if (dropStaleJoins(state, Date.now()) !== state) await store.change((latest) => ok(dropStaleJoins(latest, Date.now())));
     });
     const updateMembership = loops.start("update this master's membership", this.#interval(3_000), async () => {
-      if (!store.hasQuorum) return;
+      if (!store.hasQuorum || replica.isForgottenMaster) return;
       if (!replica.isMember) {
         // A server becomes a voter only after it has copied the data and the machine has joined. A join that is interrupted before
         // that point therefore cannot cost the ensemble its quorum.
         if (!daemons.areRunning || (await ensemble?.status())?.state === "down") return;
         await store.change((state) => markMember(state, config.id));
       }
-      const isReconciled = (await ensemble?.reconcile(() => store.read())) ?? true;
-      if (isReconciled && daemons.areRunning) this.#becomeReady();
+      if (ensemble) await keepVoting(ensemble, store);
+      if (daemons.areRunning) this.#becomeReady();
     });
     replica.onChange(updateMembership);
     loops.start("check the other masters", 5_000, (signal) => link.checkPeers(signal));
@@ -145,8 +151,8 @@ export class Synchronizer {
     });
   }
 
-  #interval(readyMs: number, startingMs = startingIntervalMs): () => number {
-    return () => (this.#isReady ? readyMs : startingMs);
+  #interval(readyMs: number): () => number {
+    return () => (this.#isReady ? readyMs : startingIntervalMs);
   }
 
   #becomeReady(): void {
@@ -155,6 +161,15 @@ export class Synchronizer {
     this.#options.log.info(`This machine is a member of the cluster ${this.#options.replica.view.name}`);
     this.#resolveReady();
   }
+}
+
+/** Updates the voters. It throws while the ensemble tolerates fewer failures than the list of masters suggests. */
+async function keepVoting(ensemble: ManagedZooKeeper, store: StateStore): Promise<void> {
+  const isReconciled = await ensemble.reconcile(() => store.read());
+  const { state } = await ensemble.status();
+  if (state === "down") throw new Error("its ZooKeeper server is not in the quorum. Check the log of ZooKeeper, and its ports");
+  if (state === "observer" || !isReconciled)
+    throw new Error("the voters of ZooKeeper differ from the masters. Check the log of the member daemon");
 }
 
 /** Completes `init`, once ZooKeeper has the cluster state. */
