@@ -134,5 +134,8 @@ test("shows the machines to everybody, and lets an administrator manage join tok
   await row("机器", "cedar").getByText("无响应").waitFor();
   problems.push(...(await checkAppearance(page, "managed-cluster-viewer", row("机器", "cedar"))));
   expect(await page.getByRole("table").count()).toBe(1);
+  await page.goto(`${cluster.marathonUrl}/ui/#/jobs`);
+  await page.locator('a[href$="/jobs/create"]').waitFor({ state: "attached" });
+  await page.locator('a[href$="/jobs/create"]').waitFor({ state: "hidden" });
   expect([...problems, ...errors]).toEqual([]);
 });

@@ -1,10 +1,10 @@
 import { NumberInput } from "@mantine/core";
 import { useQuery, useQueryClient } from "@tanstack/react-query";
-import { type ReactNode, useState } from "react";
-import { appQuery, podQuery } from "./api.ts";
+import { type ReactNode, useEffect, useState } from "react";
 import type { App } from "./app.ts";
 import { destruction, previousInstanceCount, restart, scaling } from "./change.ts";
 import { ChangeDialog } from "./change-dialog.tsx";
+import { releaseApp, suspendApp } from "./destroyed-app.ts";
 import { AppRollbackDialog } from "./rollouts/rollback-dialogs.tsx";
 import { messages } from "./messages.ts";
 
@@ -86,12 +86,8 @@ function ScaleTo({ app, close, title, first }: Props & { title: string; first: n
 
 function Destroy({ app, close, onDestroyed }: Props & { onDestroyed: (() => void) | undefined }): ReactNode {
   const queries = useQueryClient();
-  const done = (): void => {
-    onDestroyed?.();
-    // Refetching the deleted app would only return 404.
-    queries.removeQueries(appQuery(app.id));
-    queries.removeQueries(podQuery(app.id));
-  };
+  // On the app's page, the dialog stays open until the page closes. The delay lets the page unsubscribe from its queries first.
+  useEffect(() => () => queueMicrotask(() => releaseApp(queries)), [queries]);
   return (
     <ChangeDialog
       title={messages.destroyTitle(app.id)}
@@ -99,7 +95,8 @@ function Destroy({ app, close, onDestroyed }: Props & { onDestroyed: (() => void
       isDanger
       change={destruction(app)}
       close={close}
-      done={done}
+      prepare={() => suspendApp(queries, app.id)}
+      done={onDestroyed}
     >
       <p>{messages.destroyPlan}</p>
     </ChangeDialog>

@@ -28,7 +28,7 @@ export const AppMenu = withStill<Props>(
 
 function dotsOf(app: App, open?: () => void): ReactElement {
   return (
-    <button type="button" className="dots" aria-label={messages.actionsOf(app.id)} aria-haspopup="menu" onClick={open}>
+    <button type="button" className="dots writes" aria-label={messages.actionsOf(app.id)} aria-haspopup="menu" onClick={open}>
       •••
     </button>
   );

@@ -57,7 +57,7 @@ function Head({ appId, app, queued, atMs }: HeadProps): ReactNode {
   const isDeploying = app !== undefined && app.deployments.length > 0;
   // During a deployment, a narrow screen shows the Promote and Roll back buttons instead of Scale and Edit. Scale and Edit remain
   // available in the menu.
-  const secondary = isDeploying ? "opt" : "";
+  const secondary = isDeploying ? "opt writes" : "writes";
   const state = app && appState(app, queued, atMs);
   return (
     <>
@@ -77,7 +77,7 @@ function Head({ appId, app, queued, atMs }: HeadProps): ReactNode {
               </Button>
             )}
             {app.instances > 0 && (
-              <Button className="opt" onClick={() => setDialog("restart")}>
+              <Button className="opt writes" onClick={() => setDialog("restart")}>
                 {messages.restart}
               </Button>
             )}

@@ -47,7 +47,7 @@ export function AppsLayout({ search, change, typed, type, found, isAny, error, a
         >
           {messages.groupTree}
         </button>
-        <PlainLink className="btn main" to="/create">
+        <PlainLink className="btn main writes" to="/create">
           {messages.create}
         </PlainLink>
       </div>
@@ -91,7 +91,7 @@ export function FirstApp(): ReactNode {
   return (
     <>
       <p>{messages.noAppYet}</p>
-      <PlainLink className="btn main" to="/create">
+      <PlainLink className="btn main writes" to="/create">
         {messages.createFirst}
       </PlainLink>
     </>

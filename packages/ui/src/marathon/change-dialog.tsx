@@ -18,30 +18,31 @@ interface Props {
   /** Shown above the steps of the plan. */
   readonly summary?: (plan: Plan) => ReactNode;
   readonly close: () => void;
-  readonly done?: () => void;
+  /** Called before the change is sent. */
+  readonly prepare?: () => Promise<void>;
+  /** Called when the change has succeeded. The default is `close`. */
+  readonly done?: (() => void) | undefined;
   readonly children?: ReactNode;
 }
 
 /** A dialog that shows Marathon's plan for a change, with a button to apply it. */
-export function ChangeDialog({ title, confirm, isDanger = false, change, summary, close, done, children }: Props): ReactNode {
-  const { data: plan, error } = usePlan(change);
+export function ChangeDialog(props: Props): ReactNode {
+  const { title, confirm, isDanger = false, change, summary, close, prepare, done = close, children } = props;
   // Wait for the plan before allowing confirmation, because only the plan shows which data a deletion destroys and which apps a
   // rollback changes.
   const needsPlan = isDanger || summary !== undefined;
-  const act = useAction(
-    async (force) => change && send(change, force ? "force" : undefined),
-    () => {
-      close();
-      done?.();
-    },
-  );
+  const act = useAction(async (force) => {
+    await prepare?.();
+    return change && send(change, force ? "force" : undefined);
+  }, done);
+  const { data: plan, error } = usePlan(change, act.isSuccess);
   return (
     <PlanDialog
       title={title}
       confirm={confirm}
       isDanger={isDanger}
       isDisabled={needsPlan && !plan}
-      isPending={act.isPending}
+      isPending={act.isPending || act.isSuccess}
       error={act.error}
       run={() => change && act.run(needsForce(change, plan))}
       close={close}

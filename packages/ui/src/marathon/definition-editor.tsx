@@ -77,7 +77,7 @@ export function DefinitionEditor({ heading, first, title, isNew, changeOf, hint,
             {messages.startOver}
           </Button>
         )}
-        <Button look="main" type="submit" disabled={!parsed.ok || (isSame && !isNew)}>
+        <Button className="writes" look="main" type="submit" disabled={!parsed.ok || (isSame && !isNew)}>
           {messages.seePlan}
         </Button>
       </div>

@@ -73,10 +73,12 @@ function DeploymentCard({ deployment }: { deployment: Deployment }): ReactNode {
           {messages.stepOf(currentStep, totalSteps)} · <Ago atMs={Date.parse(version)} />
         </span>
         <div className="buttons">
-          <Button look="quiet" onClick={() => setDialog("stop")}>
+          <Button className="writes" look="quiet" onClick={() => setDialog("stop")}>
             {messages.stopDeployment}
           </Button>
-          <Button onClick={() => setDialog("rollBack")}>{messages.rollBack}</Button>
+          <Button className="writes" onClick={() => setDialog("rollBack")}>
+            {messages.rollBack}
+          </Button>
           {pausedApps.length > 1 && <PromoteButton deploymentId={id} appIds={pausedApps} />}
         </div>
       </div>

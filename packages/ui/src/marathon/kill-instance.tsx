@@ -24,6 +24,7 @@ export function KillInstance({ app, instance, isSmall = false }: Props): ReactNo
   return (
     <>
       <Button
+        className="writes"
         isSmall={isSmall}
         look={isSmall ? "quiet" : undefined}
         aria-label={messages.killOf(name)}

@@ -1,6 +1,7 @@
 import { type QueryClient, useQueryClient } from "@tanstack/react-query";
 import { useEffect, useSyncExternalStore } from "react";
 import { marathon } from "./client.ts";
+import { isRefetchable } from "./destroyed-app.ts";
 import { type MarathonEvent, eventOf, readEvent, withEarlier } from "./marathon-event.ts";
 
 /** The state of Marathon's event stream in this tab: whether it is open, and the most recent events. */
@@ -155,6 +156,8 @@ function listen(onEvent: (event: MarathonEvent | undefined) => void, onOpen: (is
  */
 const coalesceMs = 250;
 const delayFactor = 4;
+/** Marathon's events do not change these queries. A request for the status of the cluster contacts every machine. */
+const unaffected: ReadonlySet<unknown> = new Set(["usage", "check", "cluster"]);
 
 /**
  * Refetches all displayed data, but waits for the previous refetch to complete first. Starting a refetch aborts the requests in
@@ -168,7 +171,7 @@ function coalesced(queries: QueryClient): { refetch: () => void; stop: () => voi
   const run = async (): Promise<void> => {
     isWanted = false;
     const startedMs = performance.now();
-    await queries.invalidateQueries({ predicate: ({ queryKey: [what] }) => what !== "usage" && what !== "check" });
+    await queries.invalidateQueries({ predicate: (query) => !unaffected.has(query.queryKey[0]) && isRefetchable(query) });
     delayMs = Math.max(coalesceMs, delayFactor * (performance.now() - startedMs));
     timer = undefined;
     if (isWanted) refetch();

@@ -19,6 +19,7 @@ import { type AppState, appStates } from "./app-state.ts";
 import { AppsPage } from "./apps-page.tsx";
 import { deployments } from "./deployments.ts";
 import { useBrokenSince, useLiveEvents } from "./live.ts";
+import { useReadOnly } from "./use-read-only.ts";
 import { type VolumeState, volumeStates } from "./volumes/volume.ts";
 import { messages } from "./messages.ts";
 
@@ -166,13 +167,15 @@ function Shell(): ReactNode {
   useLiveEvents();
   const brokenSinceMs = useBrokenSince();
   const { data } = useQuery(info);
+  const hasClusterApi = data?.marathon_config["cluster_api"] === true;
+  useReadOnly(hasClusterApi);
   const counts = { applications: useQuery(apps).data?.length, deployments: useQuery(deployments).data?.length };
   return (
     <Frame
       side="services"
       otherUrl={data && ((data.marathon_config["mesos_leader_ui_url"] as string | undefined) ?? null)}
       counts={counts}
-      hasClusterApi={data?.marathon_config["cluster_api"] === true}
+      hasClusterApi={hasClusterApi}
       isLive={brokenSinceMs === undefined}
       foot={data?.leader !== undefined && <LeaderName address={data.leader} />}
     >

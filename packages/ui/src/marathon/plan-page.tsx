@@ -67,7 +67,13 @@ function Prepared({ draft }: { draft: Draft }): ReactNode {
           <Button look="quiet" onClick={() => history.back()}>
             {messages.backToEdit}
           </Button>
-          <Button look="main" isPending={deploy.isPending} disabled={!plan} onClick={() => deploy.run(isForced)}>
+          <Button
+            className="writes"
+            look="main"
+            isPending={deploy.isPending}
+            disabled={!plan}
+            onClick={() => deploy.run(isForced)}
+          >
             {messages.deploy}
           </Button>
         </div>

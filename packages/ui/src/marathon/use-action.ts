@@ -1,9 +1,11 @@
 import { useMutation, useQueryClient } from "@tanstack/react-query";
 import { statusOf } from "../shared/http.ts";
+import { isRefetchable } from "./destroyed-app.ts";
 
 export interface Action {
   readonly error: Error | null;
   readonly isPending: boolean;
+  readonly isSuccess: boolean;
   /**
    * True if the last attempt conflicted with a deployment of the same app. `run(true)` cancels that deployment and applies the
    * change.
@@ -15,12 +17,12 @@ export interface Action {
 /** Sends a change to Marathon, and refetches all displayed data when it succeeds. */
 export function useAction(send: (force: boolean) => Promise<unknown>, done?: () => Promise<void> | void): Action {
   const queries = useQueryClient();
-  const { error, isPending, mutate } = useMutation({
+  const { error, isPending, isSuccess, mutate } = useMutation({
     mutationFn: send,
     onSuccess: async () => {
       await done?.();
-      await queries.invalidateQueries();
+      await queries.invalidateQueries({ predicate: isRefetchable });
     },
   });
-  return { error, isPending, isLocked: statusOf(error) === 409, run: mutate };
+  return { error, isPending, isSuccess, isLocked: statusOf(error) === 409, run: mutate };
 }

@@ -70,7 +70,7 @@ function Comparison({ app, target: { version, health } }: { app: App; target: St
       <div className="bar">
         <h2>{messages.backTo(new Date(version).toLocaleString())}</h2>
         <span className="push" />
-        <Button look="main" disabled={!then} onClick={rollBack}>
+        <Button className="writes" look="main" disabled={!then} onClick={rollBack}>
           {messages.planRollBack}
         </Button>
       </div>

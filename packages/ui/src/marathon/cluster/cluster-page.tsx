@@ -6,18 +6,19 @@ import { DataTable } from "../../shared/data-table.tsx";
 import { Problem } from "../../shared/problem.tsx";
 import { StateLabel } from "../../shared/state-label.tsx";
 import type { CellColumn } from "../../shared/table-layout.tsx";
+import { whoami } from "../use-read-only.ts";
 import { Backups } from "./backups.tsx";
 import { JoinTokens } from "./join-tokens.tsx";
 import { machineState, type Member } from "./machine-state.ts";
 import { messages } from "./messages.ts";
-import { status, whoami } from "./queries.ts";
+import { listPollMs, status } from "./queries.ts";
 import { Expiry } from "./section.tsx";
 import { Users } from "./users.tsx";
 
 /** The machines of a cluster from `mesolite init`. Administrators also see join tokens, users and backups. */
 export function ClusterPage(): ReactNode {
   const { data, error, dataUpdatedAt } = useQuery(status);
-  const caller = useQuery(whoami).data;
+  const caller = useQuery({ ...whoami, refetchInterval: listPollMs }).data;
   return (
     <>
       <div className="bar">

@@ -8,18 +8,12 @@ export const cluster = new ClusterClient(clientOptions(".."));
 
 /** The cluster API has no events, so everything is polled. */
 const statusPollMs = 5_000;
-const listPollMs = 15_000;
+export const listPollMs = 15_000;
 
 export const status = queryOptions({
   queryKey: ["cluster", "status"],
   queryFn: ({ signal }) => cluster.status({ signal }),
   refetchInterval: statusPollMs,
-});
-
-export const whoami = queryOptions({
-  queryKey: ["cluster", "whoami"],
-  queryFn: ({ signal }) => cluster.whoami({ signal }),
-  refetchInterval: listPollMs,
 });
 
 export const joinTokens = queryOptions({

@@ -73,7 +73,7 @@ function Reasons({ app, why, queued }: Props & { readonly why: Explanation }): R
 function LaunchNow({ app }: { app: App }): ReactNode {
   const reset = useAction(() => resetDelay(app.id));
   return (
-    <Button isSmall isPending={reset.isPending} onClick={() => reset.run(false)}>
+    <Button className="writes" isSmall isPending={reset.isPending} onClick={() => reset.run(false)}>
       {messages.launchNow}
     </Button>
   );
@@ -105,7 +105,7 @@ function Fix({ app, advice }: { app: App; advice: ChangeAdvice }): ReactNode {
           </>
         )}
       </span>
-      <Button look="main" onClick={plan}>
+      <Button className="writes" look="main" onClick={plan}>
         {messages.previewChange}
       </Button>
     </div>

@@ -78,15 +78,19 @@ export function EvacuationPage(): ReactNode {
         <h1>{messages.title(host)}</h1>
         {data && <Phase isStarted={isStarted} isFinished={isFinished} />}
         <span className="push" />
-        <Button isPending={cancel.isPending} onClick={() => cancel.run(false)}>
+        <Button className="writes" isPending={cancel.isPending} onClick={() => cancel.run(false)}>
           {messages.cancel}
         </Button>
         {data && !isStarted && (
-          <Button look="main" isPending={start.isPending} onClick={() => start.run(false)}>
+          <Button className="writes" look="main" isPending={start.isPending} onClick={() => start.run(false)}>
             {messages.start(remaining)}
           </Button>
         )}
-        {isStarted && !isFinished && !evacuation?.force && <Button onClick={() => setIsForcing(true)}>{messages.force}</Button>}
+        {isStarted && !isFinished && !evacuation?.force && (
+          <Button className="writes" onClick={() => setIsForcing(true)}>
+            {messages.force}
+          </Button>
+        )}
         {isFinished && finishUrl !== undefined && (
           <a className="btn main" href={finishUrl}>
             {messages.finish}

@@ -72,13 +72,13 @@ function Head({ jobId, job }: { jobId: string; job: Job | undefined }): ReactNod
         <span className="push" />
         {job && (
           <>
-            <Button look="quiet" onClick={() => setDeleting(true)}>
+            <Button className="writes" look="quiet" onClick={() => setDeleting(true)}>
               {messages.deleteJob}
             </Button>
-            <Link className="btn" to="/jobs/$jobId" params={{ jobId }} search={{ tab: "configuration" }}>
+            <Link className="btn writes" to="/jobs/$jobId" params={{ jobId }} search={{ tab: "configuration" }}>
               {messages.edit}
             </Link>
-            <Button look="main" isPending={run.isPending} onClick={() => run.run(false)}>
+            <Button className="writes" look="main" isPending={run.isPending} onClick={() => run.run(false)}>
               {messages.runNow}
             </Button>
           </>

@@ -56,7 +56,7 @@ export function JobRuns({ job }: { job: Job }): ReactNode {
 
 function StopButton({ stop }: { stop: Action }): ReactNode {
   return (
-    <Button isSmall isPending={stop.isPending} onClick={() => stop.run(false)}>
+    <Button className="writes" isSmall isPending={stop.isPending} onClick={() => stop.run(false)}>
       {messages.stopRun}
     </Button>
   );

@@ -21,7 +21,7 @@ export function JobsPage(): ReactNode {
       <div className="bar">
         <h1>{messages.jobs}</h1>
         <span className="push" />
-        <Link className="btn main" to="/jobs/create">
+        <Link className="btn main writes" to="/jobs/create">
           {messages.createJob}
         </Link>
       </div>

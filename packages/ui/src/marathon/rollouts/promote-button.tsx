@@ -25,6 +25,7 @@ export function PromoteButton({ deploymentId, appIds, isSmall = false }: Props):
   return (
     <>
       <Button
+        className="writes"
         look="main"
         isSmall={isSmall}
         aria-label={only && rolloutMessages.promoteApp(only)}

@@ -17,7 +17,9 @@ export function RolloutActions({ app, onRollBack }: { app: App; onRollBack: () =
   return (
     <>
       {paused && <PromoteButton deploymentId={paused.id} appIds={[app.id]} />}
-      <Button onClick={onRollBack}>{messages.rollBack}</Button>
+      <Button className="writes" onClick={onRollBack}>
+        {messages.rollBack}
+      </Button>
     </>
   );
 }

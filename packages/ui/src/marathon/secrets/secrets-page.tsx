@@ -29,7 +29,7 @@ export function SecretsPage(): ReactNode {
       <div className="bar">
         <h1>{messages.secrets}</h1>
         <span className="push" />
-        <Link className="btn main" to="/secrets" search={{ set: "" }}>
+        <Link className="btn main writes" to="/secrets" search={{ set: "" }}>
           {messages.setOne}
         </Link>
       </div>
@@ -90,14 +90,20 @@ function columns(remove: (secret: Secret) => void): CellColumn<Secret>[] {
       cell: (secret) => (
         <>
           <PlainLink
-            className="btn quiet small"
+            className="btn quiet small writes"
             to="/secrets"
             search={{ set: secret.name }}
             label={messages.replaceOf(secret.name)}
           >
             {messages.replaceValue}
           </PlainLink>
-          <Button isSmall look="quiet" aria-label={messages.removeOf(secret.name)} onClick={() => remove(secret)}>
+          <Button
+            className="writes"
+            isSmall
+            look="quiet"
+            aria-label={messages.removeOf(secret.name)}
+            onClick={() => remove(secret)}
+          >
             {messages.remove}
           </Button>
         </>

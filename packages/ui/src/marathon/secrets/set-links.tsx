@@ -8,7 +8,7 @@ export function SetLinks({ missing, closed }: Extract<Cause, { kind: "waitsForSe
   return (
     <div className="buttons">
       {[...missing, ...closed].map((name) => (
-        <PlainLink key={name} className="btn small" to="/secrets" search={{ set: name }}>
+        <PlainLink key={name} className="btn small writes" to="/secrets" search={{ set: name }}>
           {messages.setSecret(name)}
         </PlainLink>
       ))}

@@ -73,7 +73,13 @@ export function volumeColumns(appIds: ReadonlySet<string>, onDelete: (volume: Vo
       cell: (volume) =>
         volume.state !== "in-use" &&
         volume.state !== "deleting" && (
-          <Button isSmall look="quiet" aria-label={volumeMessages.deleteLabel(shortId(volume))} onClick={() => onDelete(volume)}>
+          <Button
+            className="writes"
+            isSmall
+            look="quiet"
+            aria-label={volumeMessages.deleteLabel(shortId(volume))}
+            onClick={() => onDelete(volume)}
+          >
             {volumeMessages.delete}
           </Button>
         ),
