@@ -1,22 +1,22 @@
 import { createPublicKey } from "node:crypto";
 import { writeFileSync } from "node:fs";
-import type * as files from "node:fs/promises";
-import { expect, test, vi } from "vitest";
+import { type FileHandle, open } from "node:fs/promises";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { eventually } from "../../../tests/support/eventually.ts";
 import { dayMs, issueCertificate } from "../src/machine/certificates.ts";
 import type { ClusterKeys } from "../src/machine/machine-config.ts";
 import { withFakeZooKeeper } from "./test-cluster.ts";
 
-const disk = vi.hoisted(() => ({ isFull: false }));
-
-vi.mock("node:fs/promises", async (importOriginal) => {
-  const original = await importOriginal<typeof files>();
-  const open: typeof original.open = (path, ...rest) =>
-    disk.isFull && String(path).endsWith(".draft")
-      ? Promise.reject(Object.assign(new Error("ENOSPC: no space left on device"), { code: "ENOSPC" }))
-      : original.open(path, ...rest);
-  return { ...original, open };
-});
+/** Makes `FileHandle.writeFile` fail. @returns a function that undoes this */
+async function fillDisk(): Promise<() => void> {
+  const file = await open(new URL(import.meta.url));
+  await file.close();
+  const error = Object.assign(new Error("ENOSPC: no space left on device"), { code: "ENOSPC" });
+  const spy = vi.spyOn(Object.getPrototypeOf(file) as FileHandle, "writeFile").mockRejectedValue(error);
+  const restore = (): void => spy.mockRestore();
+  onTestFinished(restore);
+  return restore;
+}
 
 test("a master starts on a full disk, and updates its files when there is space again", { timeout: 30_000 }, async () => {
   const { a } = await withFakeZooKeeper();
@@ -28,13 +28,13 @@ test("a master starts on a full disk, and updates its files when there is space 
   const acls = a.read("acls");
   writeFileSync(a.layout.acls, `${acls}\n`);
 
-  disk.isFull = true;
+  const freeDisk = await fillDisk();
   await (
     await a.start()
   ).ready;
   expect(await a.client().status()).toMatchObject({ quorum: { hasQuorum: true } });
   expect(a.read("certificate")).toBe(due);
 
-  disk.isFull = false;
+  freeDisk();
   await eventually("the files are up to date", () => a.read("acls") === acls && a.read("certificate") !== due, 15_000);
 });
