@@ -153,9 +153,7 @@ test("an agent stays with its running masters when a backup is restored on a spa
   const transport = clusterTransport({ ca: b.read("ca"), allowsAgents: true, localAddress: spare.options.ip });
   const hint = { body: { ip: spare.options.ip, port: cluster.ports.cluster } };
   const { connection } = new ClusterClient({ url: b.url, transport });
-  // The machine accepts one hint at a time from an address, and the spare master sends its own.
-  const sendHint = () => connection.request("POST", "/v2/cluster/hint", hint).catch((error: unknown) => error);
-  await expect.poll(sendHint, { timeout: 3_000 }).toMatchObject({ code: "conflict" });
+  await rejects(connection.request("POST", "/v2/cluster/hint", hint), "conflict");
   expect(b.read("marathons")).toBe(`https://${a.options.ip}:${cluster.ports.marathon}`);
 });
 
@@ -167,7 +165,7 @@ test("a master that the cluster has forgotten cannot become the leader, and keep
   const state = { ...backup, machines: [], removedIds: backup.machines.map(({ id }) => id), revision: Date.now() };
   const c = await cluster.init("c", { zk, restored: { state, keys: JSON.parse(a.read("clusterKeys")) as ClusterKeys } });
   await b.start();
-  await expect.poll(() => [...b.running].sort(), { timeout: 5_000 }).toEqual(["agent", "dns", "proxy"]);
+  await expect.poll(() => [...b.running].sort()).toEqual(["agent", "dns", "proxy"]);
   expect(b.hasKilledTasks).toBe(false);
 
   await b.stop();
