@@ -6,7 +6,8 @@ import { derivedPassword } from "../machine/derived-secrets.ts";
 import type { MemberContext } from "../member-context.ts";
 import { forEachLimited } from "./loops.ts";
 
-const reportTimeoutMs = 3_000;
+/** A master waits up to 3 s for its ZooKeeper server. If that server hangs, the machine must not count as missing. */
+const reportTimeoutMs = 4_500;
 const hintTimeoutMs = 8_000;
 /** Machines that could not be asked within this time count as missing. */
 const surveyTimeoutMs = 20_000;
