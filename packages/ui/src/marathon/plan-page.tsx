@@ -30,7 +30,8 @@ export function PlanPage(): ReactNode {
 }
 
 function Prepared({ draft }: { draft: Draft }): ReactNode {
-  const { data: plan, error, isFetching } = usePlan(draft.change);
+  const [isDeployed, setDeployed] = useState(false);
+  const { data: plan, error, isFetching } = usePlan(draft.change, isDeployed);
   // The plan as the user reviewed it. It is kept separately because `plan` is refetched continuously.
   const [read, setRead] = useState<Plan>();
   if (!read && plan && !isFetching) setRead(plan);
@@ -48,6 +49,7 @@ function Prepared({ draft }: { draft: Draft }): ReactNode {
       await send(draft.change, force ? "force" : undefined);
     },
     async () => {
+      setDeployed(true); // The page may stay open for a moment after the navigation.
       dropDraft();
       const [app] = plan?.apps ?? [];
       // Refresh the app list, which the detail page uses to recognize the id as a pod.

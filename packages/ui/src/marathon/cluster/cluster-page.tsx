@@ -22,7 +22,7 @@ export function ClusterPage(): ReactNode {
   return (
     <>
       <div className="bar">
-        <h1>{messages.cluster}</h1>
+        <h1>{messages.machines}</h1>
         <span className="muted">{data?.name}</span>
       </div>
       <Problem error={error} what={messages.requestFailed} />
@@ -30,7 +30,7 @@ export function ClusterPage(): ReactNode {
         <MaybeStale isOld={error !== null} sinceMs={dataUpdatedAt}>
           {data.warnings.map(({ text }) => (
             <Banner key={text} isBad={!data.quorum.hasQuorum}>
-              {text}
+              <span>{withCode(text)}</span>
             </Banner>
           ))}
           <Summary status={data} nowMs={dataUpdatedAt} />
@@ -51,6 +51,19 @@ export function ClusterPage(): ReactNode {
         </>
       )}
     </>
+  );
+}
+
+/** The warnings have commands in backticks. */
+function withCode(text: string): ReactNode {
+  return text.split("`").map((part, i) =>
+    i % 2 === 0 ? (
+      part
+    ) : (
+      <code key={i} className="mono">
+        {part}
+      </code>
+    ),
   );
 }
 
