@@ -1,6 +1,5 @@
 import { createPublicKey } from "node:crypto";
 import { existsSync, rmSync, writeFileSync } from "node:fs";
-import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
 import { ClusterClient } from "@mesolite/client";
 import { silentLog } from "@mesolite/runtime";
@@ -181,9 +180,9 @@ test("a master that crashed after it had stored its own removal stops when it st
   const b = await cluster.add("b", "master", a);
   await b.stop();
   await a.client().removeMachine("b");
+  await eventually("the copy has the removal", () => a.state.removedIds.length === 1, 10_000);
   await a.stop();
   await zookeeper.stop();
   writeFileSync(b.layout.state, a.read("state"));
-  const member = await b.start();
-  expect(await Promise.race([member.failed, sleep(5_000, "still running", { ref: false })])).toMatchObject({ exitStatus: 0 });
+  expect(await (await b.start()).failed).toMatchObject({ exitStatus: 0 });
 });
