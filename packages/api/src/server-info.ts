@@ -65,7 +65,7 @@ export const infoSchema = object(
     frameworkId: string("The Mesos framework ID. Absent until Marathon has registered.").optional(),
     marathon_config: record(
       unknown(),
-      "The values of Marathon's main command-line flags. Empty if the caller may not view the configuration.",
+      "The values of Marathon's main command-line flags. A caller who may not view the configuration gets at most two of them.",
     ),
     zookeeper_config: record(
       unknown(),

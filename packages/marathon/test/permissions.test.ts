@@ -2,6 +2,7 @@
 import { parseAcls } from "@mesolite/http-api";
 import { describe, expect, it } from "vitest";
 import { routes } from "../src/api/routes.ts";
+import { defaultConfig } from "../src/index.ts";
 import { forbiddenFile, canViewStatistics } from "../src/permissions/agent-files.ts";
 import { cluster } from "./cluster.ts";
 import { type FakeCluster, sleepApp } from "./fake-cluster.ts";
@@ -75,6 +76,15 @@ describe("a user who may view some apps", () => {
     expect(as(c, "ann", "GET", "/v2/info").json).toMatchObject({ frameworkId, marathon_config: {}, http_config: {} });
     expect(as(c, "ann", "GET", "/v2/info").json.marathon_config).toEqual({});
     expect(as(c, undefined, "GET", "/v2/apps").json).toEqual({ apps: [] });
+  });
+
+  it("still gets the settings for the navigation of the web UI if there is a cluster API", () => {
+    const navigation = { cluster_api: true, mesos_leader_ui_url: "https://m1:5050/" };
+    const c = cluster(1, {
+      acls: clusterWithAcls().marathon.state.config.acls,
+      info: { ...defaultConfig.info, marathon: navigation },
+    });
+    expect(as(c, "ann", "GET", "/v2/info").json.marathon_config).toEqual(navigation);
   });
 
   it("sees only the parts of deployments, the queue and events that concern those apps", () => {

@@ -57,12 +57,18 @@ export const getInfo: Read = (state, _params, request) => {
     elected: true,
     leader: config.leaderHostPort,
     frameworkId: state.frameworkId,
-    marathon_config: isShown ? marathonConfig(state) : {},
+    marathon_config: isShown ? marathonConfig(state) : navigationConfig(state),
     zookeeper_config: isShown ? zookeeperConfig(state) : {},
     http_config: isShown ? config.info.http : {},
     groupsWithoutPolicy: unlimited.length > 0 ? unlimited : undefined,
   });
 };
+
+/** The settings from which the web UI builds its navigation. The cluster API shows the masters' addresses to every user anyway. */
+function navigationConfig(state: MarathonState): Record<string, unknown> {
+  const { cluster_api, mesos_leader_ui_url } = marathonConfig(state);
+  return cluster_api === true ? { cluster_api, mesos_leader_ui_url } : {};
+}
 
 /** The Metronome release whose API is implemented under `/v1/jobs`. */
 const metronomeVersion = "0.6.48";
