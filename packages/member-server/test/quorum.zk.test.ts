@@ -17,7 +17,8 @@ test("masters join, leave and recover without an unplanned loss of the quorum", 
   await expect(b.client().removeMachine("a", { force: true })).rejects.toMatchObject({ code: "quorumAtRisk" });
   await expect(b.client(b.credential).recover()).rejects.toMatchObject({ code: "hasQuorum" });
   expect(await b.client().removeMachine("c")).toMatchObject({ warnings: [] });
-  expect((await status()).warnings).toMatchObject([{ code: "twoMasters" }]);
+  // The stand-in masters have no state, so a slow run also has warnings about backups.
+  expect((await status()).warnings.filter(({ code }) => code !== "backupFailed")).toMatchObject([{ code: "twoMasters" }]);
 
   // The first master handles its own removal. Its server must keep running until the other one no longer needs its vote.
   expect(await a.client(a.credential).removeMachine("a", { force: true })).toMatchObject({ warnings: [] });
