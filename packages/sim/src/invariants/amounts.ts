@@ -8,16 +8,16 @@ export type Amounts = Readonly<Record<Scalar, number>>;
 /** Revocable resources are not counted; see `checkRevocableOffers`. */
 export function amounts(resources: Resources): Amounts {
   const sums = { cpus: 0, mem: 0, disk: 0, gpus: 0 };
-  for (const { name, scalar, revocable } of resources)
-    if (scalar && !revocable && isScalar(name)) sums[name] += thousandths(scalar.value);
+  for (const { name, scalar, revocable } of resources) {
+    if (!scalar || revocable) continue;
+    // This runs after almost every event, and `sums[name]` is much slower than these comparisons.
+    if (name === "cpus") sums.cpus += thousandths(scalar.value);
+    else if (name === "mem") sums.mem += thousandths(scalar.value);
+    else if (name === "disk") sums.disk += thousandths(scalar.value);
+    else if (name === "gpus") sums.gpus += thousandths(scalar.value);
+  }
   return sums;
 }
-
-function isScalar(name: string): name is Scalar {
-  return name in scalarNames;
-}
-
-const scalarNames: Readonly<Record<string, true>> = Object.fromEntries(scalars.map((name) => [name, true]));
 
 export function thousandths(value: number): number {
   return Math.round(value * 1000);
@@ -26,13 +26,23 @@ export function thousandths(value: number): number {
 /** Returns the port ranges of all entries, without merging duplicates. */
 export function portsOf(resources: Resources): readonly Range[] {
   const all: Range[] = [];
-  for (const { name, ranges } of resources) if (name === "ports" && ranges?.range) all.push(...ranges.range);
+  for (const resource of resources)
+    if (resource.name === "ports") for (const range of resource.ranges?.range ?? []) all.push(range);
   return all;
 }
 
 /** Formats ports without duplicates: `[31000-31009, 31500-31500]`. */
 export function portsText(ports: readonly Range[]): string {
   return formatRanges(coalesce(ports));
+}
+
+/** Returns whether two lists contain the same ports, ignoring order and duplicates. */
+export function isSamePorts(one: readonly Range[], other: readonly Range[]): boolean {
+  return isSameRanges(one, other) || isSameRanges(coalesce(one), coalesce(other));
+}
+
+function isSameRanges(one: readonly Range[], other: readonly Range[]): boolean {
+  return one.length === other.length && one.every(({ begin, end }, i) => begin === other[i]?.begin && end === other[i].end);
 }
 
 /** Returns the first port that occurs twice. */

@@ -23,12 +23,15 @@ interface Span {
   untilMs: number | undefined;
   /** For a task that its agent reported after a failover, the time of its first status. */
   readonly recoveredFromMs: number | undefined;
+  /** The last step of the term after which the master held it. */
+  lastStep: number;
 }
 
 interface Term {
   readonly spans: Span[];
   /** By task definition or executor record. */
-  open: Map<object, Span>;
+  readonly open: Map<object, Span>;
+  steps: number;
   awaitedAgents: ReadonlySet<string>;
   steppedAtMs: number;
   /** The time of the last step whose writes are known to be durable. */
@@ -72,39 +75,33 @@ export class RecordedUsage {
   }
 
   masterStepped(state: MasterState, nowMs: number): void {
-    const term: Term = this.#terms.get(state) ?? {
-      spans: [],
-      open: new Map(),
-      awaitedAgents: new Set(),
-      steppedAtMs: 0,
-      durableAtMs: 0,
-    };
-    this.#terms.set(state, term);
-    const open = new Map<object, Span>();
-    const hold = (key: object, kind: string, holder: Holder, firstStatusMs?: number): void => {
-      let span = term.open.get(key);
-      if (!span) {
-        const isRecovered = term.awaitedAgents.has(holder.agentId);
-        const lifetime = this.#lifetimeOf(kind, holder, nowMs);
-        lifetime.wasRecovered ||= isRecovered;
-        const recoveredFromMs = isRecovered ? firstStatusMs : undefined;
-        term.spans.push((span = { lifetime, cpus: cpusOf(holder), fromMs: nowMs, untilMs: undefined, recoveredFromMs }));
-      }
-      open.set(key, span);
-    };
+    let term = this.#terms.get(state);
+    if (!term) {
+      term = { spans: [], open: new Map(), steps: 0, awaitedAgents: new Set(), steppedAtMs: 0, durableAtMs: 0 };
+      this.#terms.set(state, term);
+    }
+    const { open } = term;
+    const step = ++term.steps;
     for (const { active } of state.tasks.values())
       for (const task of active.values()) {
-        if (!isTerminal(task.state)) hold(task.definition, "task", task, (task.statuses[0]?.timestamp ?? Infinity) * 1000);
-        else if (term.awaitedAgents.has(task.agentId)) this.#lifetimeOf("task", task, nowMs).wasRecovered = true;
+        if (!isTerminal(task.state)) {
+          const firstStatusMs = (task.statuses[0]?.timestamp ?? Infinity) * 1000;
+          const span = open.get(task.definition) ?? this.#openSpan(term, task.definition, "task", task, nowMs, firstStatusMs);
+          span.lastStep = step;
+        } else if (term.awaitedAgents.has(task.agentId)) this.#lifetimeOf("task", task, nowMs).wasRecovered = true;
       }
     for (const byFramework of state.executors.values())
-      for (const byId of byFramework.values()) for (const executor of byId.values()) hold(executor, "executor", executor);
-    for (const [key, span] of term.open) {
+      for (const byId of byFramework.values())
+        for (const executor of byId.values()) {
+          const span = open.get(executor) ?? this.#openSpan(term, executor, "executor", executor, nowMs);
+          span.lastStep = step;
+        }
+    for (const [key, span] of open) {
       span.lifetime.untilMs = nowMs;
-      if (!open.has(key)) span.untilMs = nowMs;
+      if (span.lastStep === step) continue;
+      span.untilMs = nowMs;
+      open.delete(key);
     }
-    for (const { lifetime } of open.values()) lifetime.untilMs = nowMs;
-    term.open = open;
     term.steppedAtMs = nowMs;
     if (term.awaitedAgents.size !== state.recoveredAgents.size) term.awaitedAgents = new Set(state.recoveredAgents.keys());
   }
@@ -136,6 +133,17 @@ export class RecordedUsage {
       if (recorded.of(id) < certain.of(id) - tolerance.of(id))
         throw new Violation("usage", `the ledger has ${text(recorded)} for framework ${id}, but must have ${text(certain)}`);
     }
+  }
+
+  #openSpan(term: Term, key: object, kind: string, holder: Holder, nowMs: number, firstStatusMs?: number): Span {
+    const isRecovered = term.awaitedAgents.has(holder.agentId);
+    const lifetime = this.#lifetimeOf(kind, holder, nowMs);
+    lifetime.wasRecovered ||= isRecovered;
+    const recoveredFromMs = isRecovered ? firstStatusMs : undefined;
+    const span = { lifetime, cpus: cpusOf(holder), fromMs: nowMs, untilMs: undefined, recoveredFromMs, lastStep: term.steps };
+    term.spans.push(span);
+    term.open.set(key, span);
+    return span;
   }
 
   #certainUsage(leading: Term | undefined, nowMs: number): Sums {

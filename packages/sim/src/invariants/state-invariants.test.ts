@@ -70,6 +70,35 @@ describe("resources of an agent: forged states", () => {
     expect(() => checkResources(forged({}), free(3000))).toThrow(/2000 are allocated and 3000 free/);
   });
 
+  test.each([
+    ["total", { total: [cpus(5)] }, /has 5000 cpus/],
+    ["used", { used: [cpus(2, "r")] }, /used on a: 2000 cpus counted, 1000 held/],
+    ["offered", { offered: [cpus(2, "r")] }, /offered on a: 2000 cpus counted, 1000 held/],
+  ])("detects a wrong list of %s resources after a check has passed", (_, change, message) => {
+    const state = forged({});
+    const freeOn = free(2000);
+    checkResources(state, freeOn);
+    for (const [id, agent] of state.agents) state.agents.set(id, { ...agent, ...change });
+    expect(() => checkResources(state, freeOn)).toThrow(message);
+  });
+
+  test.each([
+    ["offers", /offered on a: 1000 cpus counted, 0 held/],
+    ["tasks", /used on a: 1000 cpus counted, 0 held/],
+  ] as const)("detects %s that disappear after a check has passed", (holders, message) => {
+    const state = forged({});
+    const freeOn = free(2000);
+    checkResources(state, freeOn);
+    state[holders].clear();
+    expect(() => checkResources(state, freeOn)).toThrow(message);
+  });
+
+  test("detects wrong free resources after a check has passed", () => {
+    const state = forged({});
+    checkResources(state, free(2000));
+    expect(() => checkResources(state, free(2000, cpus(1)))).toThrow(/3000 are allocated and 2000 free/);
+  });
+
   test("detects task resources that are not counted", () => {
     expect(() => checkResources(forged({ taskHolds: 2 }), free(2000))).toThrow(/used on a: 1000 cpus counted, 2000 held/);
   });

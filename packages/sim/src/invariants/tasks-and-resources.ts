@@ -5,7 +5,7 @@ import { isTerminal, type Resource, type TaskState, type TaskStatus } from "@mes
 import { isExecutor } from "../containers/executor-container.ts";
 import type { RunningTask } from "../containers/scripted-host.ts";
 import { Violation } from "../violation.ts";
-import { type Amounts, amounts, portsOf, portsText, scalars, sharedPort, thousandths } from "./amounts.ts";
+import { type Amounts, amounts, isSamePorts, portsOf, portsText, scalars, sharedPort, thousandths } from "./amounts.ts";
 
 const executorMemMiB = 32;
 
@@ -40,9 +40,12 @@ export function checkResources(
     else offeredOn.set(agentId, [resources]);
   }
   const spared = new Set<string>();
+  let checked = checkedByMaster.get(state);
+  if (!checked) checkedByMaster.set(state, (checked = new Map()));
   for (const agent of state.agents.values()) {
     try {
-      checkAgent(state, agent, offeredOn.get(agent.id) ?? [], freeOn(agent.id));
+      const { id } = agent;
+      checked.set(id, checkAgent(state, agent, offeredOn.get(id) ?? [], freeOn(id), checked.get(id)));
     } catch (error) {
       if (!isSpared(agent.id)) throw error;
       spared.add(agent.id);
@@ -51,41 +54,47 @@ export function checkResources(
   return spared;
 }
 
-function checkAgent(
-  state: ResourcesView,
-  { id, total, used, offered }: AgentRecord,
-  inOffers: readonly Resources[],
-  free: Free,
-): void {
-  ifNew(offered, inOffers, () => expectEqual(`offered on ${id}`, offered, inOffers.flat()));
-  const inTasks = tasksOn(state, id);
-  ifNew(used, inTasks, () => expectEqual(`used on ${id}`, used, inTasks.flat()));
-  const given = [used, offered, free.others];
-  const sums = ifNew(total, given, () => {
-    checkPorts(id, portsOf(total), portsOf(given.flat()));
-    return { total: amounts(total), held: amounts(given.flat()) };
-  });
-  checkScalars(id, sums.total, sums.held, free.scalars);
+/** The resource lists of an agent that last passed the check, and their sums. */
+interface Checked extends Pick<AgentRecord, "total" | "used" | "offered"> {
+  readonly inOffers: readonly Resources[];
+  readonly inTasks: readonly Resources[];
+  readonly others: Resources;
+  readonly sums: { readonly total: Amounts; readonly held: Amounts };
 }
-
-interface Checked {
-  readonly parts: readonly Resources[];
-  readonly result: unknown;
-}
-
-const checked = new WeakMap<Resources, Checked>();
 
 /**
- * Memoizes a check by the identity of its inputs. Daemons never mutate resource lists, and each event replaces only a few of
- * them.
- * @returns the result of `check` for these lists
+ * The last successful check by master state and agent ID. Daemons never mutate resource lists, and each event replaces only a few
+ * of them, so a comparison is repeated only if one of its lists was replaced.
  */
-function ifNew<Result>(whole: Resources, parts: readonly Resources[], check: () => Result): Result {
-  const before = checked.get(whole);
-  if (before && isSame(before.parts, parts)) return before.result as Result;
-  const result = check();
-  checked.set(whole, { parts, result });
-  return result;
+const checkedByMaster = new WeakMap<ResourcesView, Map<string, Checked>>();
+
+function checkAgent(
+  state: ResourcesView,
+  agent: AgentRecord,
+  inOffers: readonly Resources[],
+  { others, scalars: free }: Free,
+  before: Checked | undefined,
+): Checked {
+  const { id, total, used, offered } = agent;
+  if (before?.offered !== offered || !isSame(before.inOffers, inOffers)) expectEqual("offered", id, offered, joined(inOffers));
+  const inTasks = tasksOn(state, id);
+  if (before?.used !== used || !isSame(before.inTasks, inTasks)) expectEqual("used", id, used, joined(inTasks));
+  const isUnchanged = before?.total === total && before.used === used && before.offered === offered && before.others === others;
+  const sums = isUnchanged ? before.sums : checkedSums(id, total, joined([used, offered, others]));
+  checkScalars(id, sums.total, sums.held, free);
+  return { total, used, offered, others, inOffers, inTasks, sums };
+}
+
+function checkedSums(agentId: string, total: Resources, held: Resources): Checked["sums"] {
+  checkPorts(agentId, portsOf(total), portsOf(held));
+  return { total: amounts(total), held: amounts(held) };
+}
+
+/** Concatenates the lists. This loop is several times faster than `Array.prototype.flat`. */
+function joined(lists: readonly Resources[]): Resources {
+  const all: Resource[] = [];
+  for (const list of lists) for (const resource of list) all.push(resource);
+  return all;
 }
 
 function isSame(before: readonly Resources[], now: readonly Resources[]): boolean {
@@ -108,7 +117,7 @@ function checkPorts(agentId: string, total: readonly Range[], found: readonly Ra
   const twice = sharedPort(found);
   if (twice !== undefined)
     throw new Violation("resources", `port ${twice} of ${agentId} is allocated twice, or both allocated and free`);
-  if (portsText(total) !== portsText(found))
+  if (!isSamePorts(total, found))
     throw new Violation("resources", `${agentId} has ports ${portsText(total)}; allocated or free ports are ${portsText(found)}`);
 }
 
@@ -172,14 +181,15 @@ function usedTwice(what: string, one: string, other: string): Violation {
   return new Violation("resources", `${what} is used twice: by ${one} and by ${other}`);
 }
 
-function expectEqual(what: string, counted: Resources, held: Resources): void {
+function expectEqual(what: string, agentId: string, counted: Resources, held: Resources): void {
   const [a, b] = [amounts(counted), amounts(held)];
   for (const name of scalars) {
     if (a[name] !== b[name])
-      throw new Violation("resources", `${what}: ${a[name]} ${name} counted, ${b[name]} held (thousandths)`);
+      throw new Violation("resources", `${what} on ${agentId}: ${a[name]} ${name} counted, ${b[name]} held (thousandths)`);
   }
-  const [c, d] = [portsText(portsOf(counted)), portsText(portsOf(held))];
-  if (c !== d) throw new Violation("resources", `${what}: ports ${c} counted, ${d} held`);
+  const [c, d] = [portsOf(counted), portsOf(held)];
+  if (!isSamePorts(c, d))
+    throw new Violation("resources", `${what} on ${agentId}: ports ${portsText(c)} counted, ${portsText(d)} held`);
 }
 
 const goneStates: ReadonlySet<TaskState> = new Set<TaskState>([
