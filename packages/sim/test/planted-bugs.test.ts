@@ -13,6 +13,11 @@ interface PlantedBug {
 const directory = new URL("../planted/", import.meta.url);
 const bugs = JSON.parse(readFileSync(new URL("planted-bugs.json", directory), "utf8")) as readonly PlantedBug[];
 const maxSeeds = 200;
+/**
+ * Most bugs are found in the first seed, so a process exits before expensive optimizations pay off. It uses less CPU time without
+ * inlining and without parallel garbage collection. The heap size is the same as in scripts/sim.mjs.
+ */
+const nodeFlags = ["--max-semi-space-size=32", "--no-turbo-inlining", "--single-threaded-gc"];
 
 test.each(bugs)("$name: the text to replace occurs exactly once in $file", ({ file, find }) => {
   const source = readFileSync(new URL(`../../../${file}`, directory), "utf8");
@@ -25,8 +30,7 @@ test.concurrent.each(bugs.map(({ name }, index) => [name, index] as const))(
   { tags: ["slow"] },
   async (_, index) => {
     const script = fileURLToPath(new URL("find-planted.mjs", directory));
-    const heapFlag = "--max-semi-space-size=32"; // As in scripts/sim.mjs.
-    const { stdout } = await promisify(execFile)(process.execPath, [heapFlag, script, String(index), String(maxSeeds)]);
+    const { stdout } = await promisify(execFile)(process.execPath, [...nodeFlags, script, String(index), String(maxSeeds)]);
     expect(stdout).toMatch(/^seed \d+: /);
   },
 );

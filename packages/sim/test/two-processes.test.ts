@@ -7,9 +7,12 @@ import { runSeed } from "@mesolite/sim";
 const { cells, ...report } = runSeed(Number(process.argv[1]));
 console.log(JSON.stringify(report));`;
 
+/** These flags reduce the CPU time of a process that runs only one seed; see planted-bugs.test.ts. */
+const shortRunFlags = ["--max-semi-space-size=32", "--no-turbo-inlining", "--single-threaded-gc"];
+
 /** Runs a seed in a child process and returns its report. This uses the built packages; `npm test` builds them first. */
 async function reportOf(seed: number, flags: readonly string[], env: NodeJS.ProcessEnv = {}): Promise<string> {
-  const args = [...flags, "--input-type=module", "-e", program, String(seed)];
+  const args = [...shortRunFlags, ...flags, "--input-type=module", "-e", program, String(seed)];
   const { stdout } = await promisify(execFile)(process.execPath, args, {
     cwd: import.meta.dirname,
     env: { ...process.env, ...env },
