@@ -102,6 +102,8 @@ export default defineConfig({
           include: simulations,
           // Each file can use all cores, so files run one at a time, with one concurrent test per core.
           fileParallelism: false,
+          // The files share one process, so that the simulator is loaded and optimized only once.
+          isolate: false,
           maxConcurrency: availableParallelism(),
           execArgv: ["--max-semi-space-size=32"], // Simulations allocate quickly, and spend less time in garbage collection this way.
           testTimeout: 2_400_000,

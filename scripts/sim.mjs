@@ -12,8 +12,8 @@ import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import { checkNode, ensureBuilt, ensureInstalled, fail } from "./prepare.mjs";
 
-/** The number of seeds that a worker receives at a time. */
-const seedsPerMessage = 10;
+/** The number of seeds that a worker receives at a time. A small number lets all workers finish at about the same time. */
+const seedsPerMessage = 2;
 /** The number of failures that are reported in full. For later ones, only the line with the seed and the violation is printed. */
 const maxReported = 10;
 /** Almost everything that a step allocates is short-lived, so a larger young generation saves a sixth of the time. */
