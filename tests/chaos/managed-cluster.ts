@@ -2,6 +2,7 @@
 import { mkdirSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import type { ClusterStatus } from "@mesolite/api";
+import { failoverSettings } from "../../packages/member-server/src/components/failover-settings.ts";
 import { logFilesOf, openTestMachines, parseInitOutput, type TestMachine } from "../managed/test-machines.ts";
 import type { ChaosCluster, LoadAccess, Member } from "./cluster.ts";
 import type { Role } from "./history.ts";
@@ -29,7 +30,7 @@ export async function addManagedCluster(directory: string, run: string): Promise
     members,
     loadHost: load.host,
     directory,
-    sessionMs: 10_000,
+    sessionMs: failoverSettings.marathon.zk_session_timeout,
     sharesHosts: true,
     addresses: (role) => masters.map(({ ip }) => `${ip}:${portOf[role]}`),
     start: async () => {

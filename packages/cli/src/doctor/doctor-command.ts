@@ -8,6 +8,7 @@ import { print } from "../terminal/print.ts";
 import { CommandError, report } from "../report.ts";
 import { appPolicyWarning } from "./app-policies.ts";
 import { serverGroupOf } from "../cluster/server-group.ts";
+import { checkForgedMessages } from "./forged-messages.ts";
 import { checkManagedCluster } from "./managed-cluster.ts";
 import { missingAclsWarning } from "./missing-acls.ts";
 import { type Checked, diagnose, type Findings } from "./unauthenticated-access.ts";
@@ -98,7 +99,9 @@ async function agentsOf(master: string): Promise<readonly Checked[]> {
   const results = await queryAgents(agents, async ({ pid = "" }) => {
     const url = agentUrl(master, pid.replace(/^.*@/, ""));
     const flags = await bestEffort(agentAt(url, agentTimeoutMs).flags());
-    return flags && { flags, isReadable: isReadable(url), risks: await checkDowngrade(url) };
+    if (!flags) return undefined;
+    const risks = await Promise.all([checkDowngrade(url), checkForgedMessages(url)]);
+    return { flags, isReadable: isReadable(url), risks: risks.flat() };
   });
   return agents.map(({ hostname }, i) => ({ kind: "agent", name: `agent ${hostname}`, flags: undefined, ...results[i] }));
 }
