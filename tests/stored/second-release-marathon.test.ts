@@ -11,7 +11,7 @@ const read = (name: string): string => readFileSync(new URL(`second-release/${na
 
 function open(): FakeCluster {
   const reader = new BackupReader();
-  for (const line of read("marathon.backup").split("\n")) reader.take(line);
+  reader.take(read("marathon.backup"));
   const contents = reader.end();
   if (!contents.ok) throw new Error(contents.error);
   const { nowMs, tasks, reservations } = JSON.parse(read("agents.json"));
