@@ -19,8 +19,10 @@ export function updateRemovalPause(turn: Turn): boolean {
   const { removalPause: pause } = state;
   const threshold = state.flags.agentRemovalPauseThreshold;
   if (threshold === undefined) return false;
-  if (state.removals.size === 0) return endPause(turn);
+  if (state.removals.size === 0 && !pause) return false;
   const counts = countAgents(state);
+  // An agent that responds to pings again has no scheduled removal, but it needs the pause until it has reregistered.
+  if (counts.missing === 0) return endPause(turn);
   // The tolerance keeps a share that equals the threshold from exceeding it through rounding.
   if (counts.missing > 1 && counts.missing / counts.total > threshold + 1e-9) {
     state.removalPause = counts;

@@ -18,7 +18,8 @@ export function declareUnreachable(turn: Turn, agentId: string, removal: Removal
   const isImmediate = flags.agentRemovalIntervalMs === undefined && flags.agentRemovalPauseThreshold === undefined;
   if (isImmediate) return complete(turn, agentId, removal);
   removals.set(agentId, removal);
-  if (removals.size === 1) wakeForNext(turn);
+  // During a pause, the next review is already scheduled.
+  if (removals.size === 1 && !turn.state.removalPause) wakeForNext(turn);
 }
 
 /**
@@ -45,7 +46,7 @@ export function removeNext(turn: Turn): void {
   state.removals.delete(agentId);
   state.nextRemovalAtMs = nowMs + (state.flags.agentRemovalIntervalMs ?? 0);
   complete(turn, agentId, removal);
-  if (state.removals.size > 0) wakeForNext(turn);
+  if (state.removals.size > 0 || isPaused) wakeForNext(turn);
 }
 
 function wakeForNext(turn: Turn): void {
