@@ -9,6 +9,10 @@ let cluster: Cluster;
 
 beforeAll(async () => {
   cluster = await startCluster(["--agents", "2", "--resources", "cpus:4;mem:1024", "--preemptible_roles=batch"]);
+  await eventually(
+    "both agents",
+    async () => (await json<{ slaves: unknown[] }>(`${cluster.masterUrl}/slaves`)).slaves.length === 2,
+  );
 });
 
 afterAll(() => cluster[Symbol.asyncDispose]());

@@ -76,14 +76,11 @@ function begin(changes: ChangeState, turn: Turn, event: ApiRequestEvent | Overdu
   advance(changes, turn);
 }
 
-/** An agent list of this age is fresh enough to reject a request. */
-const maxAgentListAgeMs = 1_000;
 /** How long a request waits for the master's agent list. After that, it is decided with the agents that Marathon knows. */
 const agentListTimeoutMs = 3_000;
 
-function mayAwaitAgents(changes: ChangeState, { state, nowMs }: Turn, event: ApiRequestEvent): boolean {
-  const isStale = nowMs - state.agents.listedAtMs > maxAgentListAgeMs;
-  return isStale && state.isSubscribed && !changes.resumed.has(event) && changes.awaitingAgents.length < maxWaiting;
+function mayAwaitAgents(changes: ChangeState, { state }: Turn, event: ApiRequestEvent): boolean {
+  return state.isSubscribed && !changes.resumed.has(event) && changes.awaitingAgents.length < maxWaiting;
 }
 
 /** Defers a request until the master has listed its agents. Other requests do not wait for it. */

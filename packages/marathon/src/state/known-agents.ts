@@ -15,15 +15,13 @@ export interface KnownAgents {
   readonly byId: Map<string, KnownAgent>;
   /** Changes whenever `byId` changes. */
   revision: number;
-  /** When the master last returned its agent list. */
-  listedAtMs: number;
 }
 
 /** Limits the agents that offers add if the master's list is unavailable. It is five times the largest tested cluster. */
 const maxKnownAgents = 50_000;
 
 export function newKnownAgents(): KnownAgents {
-  return { byId: new Map(), revision: 0, listedAtMs: -Infinity };
+  return { byId: new Map(), revision: 0 };
 }
 
 export function addKnownAgent(agents: KnownAgents, agent: AgentInfo): void {
@@ -36,9 +34,8 @@ export function removeKnownAgent(agents: KnownAgents, agentId: string): void {
   if (agents.byId.delete(agentId)) agents.revision++;
 }
 
-export function replaceKnownAgents(agents: KnownAgents, listed: readonly KnownAgent[], nowMs: number): void {
+export function replaceKnownAgents(agents: KnownAgents, listed: readonly KnownAgent[]): void {
   agents.byId.clear();
   for (const { agent, total } of listed) agents.byId.set(agent.agentId, { agent, total });
   agents.revision++;
-  agents.listedAtMs = nowMs;
 }

@@ -43,7 +43,7 @@ export function pollReservations(turn: Turn): void {
 export function onReservationsListed(turn: Turn, agents: readonly AgentReservations[] | undefined): void {
   if (!agents) return requestPendingCleanups(turn);
   const { spread, subscribedRoles } = turn.state;
-  replaceKnownAgents(turn.state.agents, agents, turn.nowMs);
+  replaceKnownAgents(turn.state.agents, agents);
   const activeIds = agents.flatMap(({ agent, isActive }) => (isActive ? agent.agentId : []));
   recordActiveAgents(spread, activeIds, subscribedRoles);
   const { cleanups, releasedSincePoll } = turn.state.volumes;
