@@ -203,6 +203,26 @@ test("tears down the framework on a second interrupt or if the task does not sto
   expect(stubborn.err).toEqual([expect.stringContaining("did not stop in time")]);
 });
 
+test("an interrupt while the master is disconnected kills the task after reconnecting", async () => {
+  const { master, err, exitCode, interrupt } = await launched();
+  master.disconnect();
+  await vi.waitFor(() => expect(err).toHaveLength(1), { interval: 1 });
+  interrupt();
+  await master.waitForCall("KILL");
+  update(master, "TASK_KILLED");
+  expect(await exitCode).toBe(1);
+});
+
+test("warns that the task may still be running if no master responds after an interrupt", async () => {
+  const json = JSON.stringify({ name: "hi", task_id: { value: "hi" }, kill_policy: { grace_period: { nanoseconds: 1 } } });
+  const { master, err, exitCode, interrupt } = await launched([`--task=${json}`], { times: { killMs: 5 } });
+  await master.close();
+  await vi.waitFor(() => expect(err).toHaveLength(1));
+  interrupt();
+  expect(await exitCode).toBe(130);
+  expect(err.at(-1)).toBe("Task 'hi' of framework framework-1 may still be running, because no master could be asked to kill it");
+});
+
 test("exits immediately on an interrupt before the launch", async () => {
   const { master, exitCode, interrupt } = await run(hi);
   await master.waitForCall("SUBSCRIBE");
