@@ -58,6 +58,7 @@ test("the records of a task survive a master failover", { timeout: 120_000 }, as
   }
   await agent.waitForOutput("Registered again", 30_000);
   expect(await dig(name)).toBe("127.0.0.1");
+  await expect.poll(() => framework.output().match(/Subscribed with ID/g)?.length, { timeout: 30_000 }).toBeGreaterThan(1);
   await framework.stop();
   await poll(name).toBe("");
 });

@@ -69,6 +69,7 @@ class Execution {
   #killAfterRuns = false;
   #isKillWanted = false;
   #isInterrupted = false;
+  #hasTerminated = false;
   #hasExited = false;
 
   constructor(options: ExecuteOptions, io: ExecuteIo, times: ExecuteTimes) {
@@ -105,7 +106,12 @@ class Execution {
 
   /** Tears down the framework and its task, with a timeout so that an unresponsive master cannot block the exit. */
   async #teardown(): Promise<void> {
-    if (this.#scheduler.masterUrl === undefined) return this.#scheduler.stop();
+    if (this.#scheduler.masterUrl === undefined) {
+      const task = `Task '${this.#options.task.task_id.value}' of framework ${this.#scheduler.frameworkId}`;
+      if (this.#isInterrupted && !this.#hasTerminated)
+        this.#io.err(`${task} may still be running, because no master could be asked to kill it`);
+      return this.#scheduler.stop();
+    }
     let timeout: NodeJS.Timeout | undefined;
     const timedOut = new Promise<void>((resolve) => (timeout = setTimeout(resolve, this.#times.teardownMs)));
     await Promise.race([this.#scheduler.teardown(), timedOut]);
@@ -197,7 +203,8 @@ class Execution {
     if (status.task_id.value !== task.task_id.value) return;
     for (const line of statusLines(status)) this.#io.out(line);
     // TASK_UNKNOWN means that the launch was lost.
-    if (isTerminal(status.state) || status.state === "TASK_UNKNOWN") return this.#exit(status.state === "TASK_FINISHED" ? 0 : 1);
+    this.#hasTerminated = isTerminal(status.state) || status.state === "TASK_UNKNOWN";
+    if (this.#hasTerminated) return this.#exit(status.state === "TASK_FINISHED" ? 0 : 1);
     if (status.state !== "TASK_RUNNING" || killAfterMs === undefined || this.#killAfterRuns) return;
     this.#killAfterRuns = true;
     this.#after(killAfterMs, () => this.#kill());
@@ -213,12 +220,16 @@ class Execution {
   }
 
   #interrupted(exitCode: number): void {
-    if (!this.#agentId || this.#isInterrupted || this.#scheduler.masterUrl === undefined) return this.#exit(exitCode);
+    if (!this.#agentId || this.#isInterrupted) return this.#exit(exitCode);
     this.#isInterrupted = true;
-    this.#kill();
+    // After a failover, the new master keeps the task of a framework that never resubscribes, so the kill must not be skipped.
+    this.#isKillWanted = true;
+    if (this.#scheduler.masterUrl !== undefined) this.#kill();
+    else this.#io.err("Waiting for a master, to kill the task. Interrupt again to exit without killing it");
     const graceMs = (this.#options.task.kill_policy?.grace_period?.nanoseconds ?? agentGraceMs * 1e6) / 1e6;
     this.#after(graceMs + this.#times.killMs, () => {
-      this.#io.err("The task did not stop in time; tearing down the framework and its task");
+      if (this.#scheduler.masterUrl !== undefined)
+        this.#io.err("The task did not stop in time; tearing down the framework and its task");
       this.#exit(exitCode);
     });
   }
