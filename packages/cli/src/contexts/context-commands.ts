@@ -52,6 +52,7 @@ export function addContextCommands(program: Command): void {
     .description("Show the addresses, user and CA hash of a context; default: the one in use")
     .option("--dir <path>", "show the context of the machine that init or join set up in this directory")
     .option("--json", "print JSON")
+    .option("--ca", "print only the certificate of the cluster's CA, for clients such as curl")
     .action((name: string | undefined, options: ShowOptions) => report(async () => show(name, options)));
   context.command("remove <name>").aliases(["rm", "delete"]).description("Delete a context").action(reported(remove));
 }
@@ -97,13 +98,18 @@ function use(name: string): void {
 }
 
 interface ShowOptions {
+  readonly ca?: boolean;
   readonly dir?: string;
   readonly json?: true;
 }
 
-function show(wanted: string | undefined, { dir, json }: ShowOptions): void {
+function show(wanted: string | undefined, { dir, json, ca }: ShowOptions): void {
   const selected = selectContext({ context: wanted ?? (dir === undefined ? nameInUse() : undefined), dir });
   const { name = localName, context = localContext, machineDir } = selected ?? {};
+  if (ca) {
+    if (context.ca === undefined) throw new CommandError(`The context "${name}" has no CA of its own`);
+    return writeOut(context.ca);
+  }
   const { marathon, master, cluster, zookeeper, loginUrl, principal } = context;
   const hash = context.ca === undefined ? undefined : hashOrProblem(context.ca);
   if (json) {

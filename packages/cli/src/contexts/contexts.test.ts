@@ -130,6 +130,7 @@ function machine(name: string, context: Context): string {
 test("login saves a private file, later commands need no options, and logout deletes the password", async () => {
   const { url } = await mockCluster();
   expect(await logIn("s3cret", url, "--ca-hash", hash)).toContain('as ann (admin). The current context is now "prod"');
+  expect(await run("context", "show", "--ca")).toBe(ca.certificate);
   const path = contextFilePath() ?? "";
   expect(statSync(path).mode & 0o777).toBe(0o600);
   expect(readdirSync(dirname(path))).toEqual(["contexts.json"]);

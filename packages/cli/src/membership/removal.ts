@@ -39,7 +39,7 @@ export async function removeMachine(client: ClusterClient, name: string, options
 async function consequencesText({ name, role, ip, agentId }: Machine, marathon: string): Promise<string> {
   const all = await bestEffort(marathonAt(marathon).volumes.list());
   const volumes = all?.filter((volume) => volume.agentId === agentId || volume.host === ip) ?? [];
-  const lines = [`Removing the ${role} machine ${name} (${ip}). Its agent is marked as gone, so its tasks cannot return.`];
+  const lines = [`This removes the ${role} machine ${name} (${ip}). Its agent is marked as gone, so its tasks cannot return.`];
   if (!all) lines.push("Marathon does not respond, so the persistent volumes on this machine cannot be listed.");
   if (volumes.length > 0) lines.push("The cluster loses these persistent volumes. Their files stay on the machine's disk:");
   const volumeLines = volumes.map((volume) => `  ${cleanText(volume.appId)}: ${volumeText(volume)}`);

@@ -129,6 +129,11 @@ test("an operator token grants the same access as the password, can replace it, 
     expect([realm, authorization, admit(all, realm, authorization)]).toEqual([realm, authorization, expected]);
 });
 
+test("only an agent asks for an agent password", () => {
+  expect(challengesOf("agent")("readonly").body).toContain("mesolite user agent-password");
+  expect(challengesOf("master")("readonly").body).not.toContain("agent-password");
+});
+
 test("explains why a token was rejected, and makes a browser prompt again", () => {
   const refusal = challengesOf("master", true);
   expect(refusal("readonly").body).toMatch(

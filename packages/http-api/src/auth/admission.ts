@@ -137,13 +137,16 @@ const dummySecret = encodeUtf8("the secret of nobody");
  * @param takesTokens whether operator tokens are accepted
  */
 export function challengesOf(program: "master" | "agent", takesTokens = false): AuthConfig["refusal"] {
-  const message = `This ${program} requires authentication: send a principal and secret, as in \`curl -u PRINCIPAL:SECRET\`${takesTokens ? tokenHint : ""}\n`;
+  const message = `This ${program} requires authentication: send a principal and secret, as in \`curl -u PRINCIPAL:SECRET\`${takesTokens ? tokenHint : ""}${program === "agent" ? agentPasswordHint : ""}\n`;
   return (realm, refused) => {
     const name = `mesos-${program}-${realm}`;
     const isForExecutors = executorRealms.has(realm) || (!takesTokens && refused?.problem !== undefined);
     return isForExecutors ? executorChallenge(name, refused?.problem) : challenge(name, message, refused);
   };
 }
+
+const agentPasswordHint =
+  ". In a cluster from `mesolite init`, send the output of `mesolite user agent-password IP`, and never your own password";
 
 /** Appended to the 401 message when operator tokens are accepted. */
 export const tokenHint = ", or a token, as in `Authorization: Bearer TOKEN`";
