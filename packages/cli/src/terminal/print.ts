@@ -3,11 +3,10 @@
  * control characters are escaped. Byte arrays, which hold file contents or process output, are written unchanged.
  */
 import { once } from "node:events";
-import type { Writable } from "node:stream";
 import { escapeControls, oneLine } from "@mesolite/base/one-line";
 
 /** Writes, and waits while the stream's buffer is full, because a log may not fit in memory. */
-export async function print(content: string | Uint8Array, to: Writable = process.stdout): Promise<void> {
+export async function print(content: string | Uint8Array, to: NodeJS.WritableStream = process.stdout): Promise<void> {
   if (!to.write(typeof content === "string" ? escapeControls(content) : content)) await once(to, "drain");
 }
 
