@@ -51,6 +51,12 @@ export interface WatchOptions extends CallOptions {
   readonly idleTimeoutMs?: number | undefined;
 }
 
+interface UsageOptions extends CallOptions {
+  readonly appId?: string | undefined;
+  /** Also lists each task. */
+  readonly tasks?: boolean | undefined;
+}
+
 type JobEmbed = "activeRuns" | "history" | "historySummary";
 
 /** A job with the parts that were requested with `embed`. */
@@ -350,6 +356,16 @@ export class MarathonClient {
     const deploymentId = headers["marathon-deployment-id"] ?? (body as Partial<api.DeploymentResult> | undefined)?.deploymentId;
     const warnings = [...(headers["warning"] ?? "").matchAll(/299 - "((?:[^"\\]|\\.)*)"/g)];
     return { status, body, deploymentId, warnings: warnings.map(([, text = ""]) => text.replace(/\\(.)/g, "$1")) };
+  }
+
+  /** The current resource usage of all apps, or of one app, pod or group. Marathon queries the agents of their tasks. */
+  resourceUsage({ appId, tasks, signal }: UsageOptions = {}): Promise<api.AppsUsage> {
+    return this.connection.get("/v2/usage", { signal, query: { appId, tasks } });
+  }
+
+  /** The resource usage of an app or pod in the last 24 hours. */
+  usageHistory(appId: string, options?: CallOptions): Promise<api.UsageHistory> {
+    return this.connection.get("/v2/usage/history", { ...options, query: { appId } });
   }
 
   #get<T>(path: string, { embed, signal }: EmbedOptions = {}): Promise<T> {

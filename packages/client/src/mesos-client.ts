@@ -1,5 +1,5 @@
 /** Clients for the HTTP APIs of the Mesos master and agents. */
-import type { OfferExplanation, UsageQuery, UsageReport } from "@mesolite/api";
+import type { ClusterUsage, OfferExplanation, UsageQuery, UsageReport } from "@mesolite/api";
 import type { agent, master } from "@mesolite/wire";
 import { type CallOptions, type ClientOptions, Connection } from "./connection.ts";
 import { reconnecting, recordEvents, type StreamItem, type StreamOptions } from "./event-stream.ts";
@@ -125,6 +125,11 @@ export class MasterClient extends MesosClient<master.Call, master.Response> {
   /** Reports the CPU, memory and GPU hours of roles or frameworks in a period. */
   usage({ groupBy, since, until, role, limit, step }: UsageQuery = {}, options?: CallOptions): Promise<UsageReport> {
     return this.connection.get("/usage", { ...options, query: { since, until, role, group_by: groupBy, limit, step } });
+  }
+
+  /** The current resource usage of each agent. The master queries all agents, so poll at most every few seconds. */
+  resourceUsage(options?: CallOptions): Promise<ClusterUsage> {
+    return this.connection.get("/monitor/usage", options);
   }
 
   /**
