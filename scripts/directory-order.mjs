@@ -90,6 +90,7 @@ export const directoryOrder = {
     "matching/",
     // Event handlers.
     "outbox/",
+    "history/",
     "endpoints/",
     "probes/",
     "instances/",

@@ -1,6 +1,7 @@
 /** Apps with their runtime state, and their versions. */
 import { appDefinitionSchema } from "./app-definition.ts";
 import { timestamp } from "./definition-parts.ts";
+import { restartsSchema, rolloutSchema } from "./history.ts";
 import { array, boolean, enumOf, type Infer, integer, number, object, string } from "./schema.ts";
 import { readinessCheckResults, taskFailureSchema, taskSchema } from "./tasks.ts";
 
@@ -57,6 +58,8 @@ export const appStatusSchema = object({
   tasksUnconfirmed: integer(
     "The number of tasks on missing agents. They also count in their last known state. Mesolite only.",
   ).optional(),
+  restarts: restartsSchema.optional(),
+  rollout: rolloutSchema.optional(),
   deployments: deploymentRefs.optional(),
   readinessCheckResults: readinessCheckResults.optional(),
   lastTaskFailure: taskFailureSchema.optional(),

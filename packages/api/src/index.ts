@@ -22,6 +22,7 @@ export { defaultDrainSeconds, defaultProxyGroup, type Exposure } from "./expose.
 export * from "./pod-definition.ts";
 export * from "./job-definition.ts";
 
+export * from "./app-state.ts";
 export * from "./apps.ts";
 export * from "./certificates.ts";
 export * from "./cluster.ts";
@@ -32,6 +33,7 @@ export * from "./events.ts";
 export * from "./explain.ts";
 export type { Amounts, HiddenRole } from "./explain-fields.ts";
 export * from "./groups.ts";
+export * from "./history.ts";
 export * from "./jobs.ts";
 export * from "./offer-explanation.ts";
 export * from "./plan.ts";

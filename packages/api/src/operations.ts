@@ -1,5 +1,6 @@
 /** The route table: every route that Marathon serves. The keys are the operation IDs of the OpenAPI document. */
 import { appDefinitionSchema, appFields, appUpdateSchema } from "./app-definition.ts";
+import { appStateEmbeds } from "./app-state.ts";
 import {
   appListSchema,
   appResponseSchema,
@@ -16,6 +17,7 @@ import { evacuationListSchema, evacuationRequestSchema, evacuationSchema } from 
 import { callbackListSchema, eventSchema, eventSchemas } from "./events.ts";
 import { appExplanationSchema } from "./explain.ts";
 import { applyResultSchema, definitionsSchema, groupPatchSchema, groupSchema, groupUpdateSchema } from "./groups.ts";
+import { defaultHistoryLimit, historyKinds, historySchema, maxHistoryLimit } from "./history.ts";
 import { jobFields, scheduleFields } from "./job-definition.ts";
 import { jobEmbeds, jobQueueItemSchema, jobRunSchema, jobSchema, scheduleSchema } from "./jobs.ts";
 import { dryRun, embed, type Errors, force, type Operation, optionalText, type Response } from "./operation.ts";
@@ -79,9 +81,8 @@ function changeErrors(...notFound: readonly ErrorCode[]): Errors {
 }
 
 function appEmbeds(prefix: string): readonly string[] {
-  return ["tasks", "counts", "deployments", "readiness", "lastTaskFailure", "failures", "taskStats", "unreachable"].map(
-    (name) => prefix + name,
-  );
+  const ofMarathon = ["tasks", "counts", "deployments", "readiness", "lastTaskFailure", "failures", "taskStats"];
+  return [...ofMarathon, ...appStateEmbeds].map((name) => prefix + name);
 }
 
 const change = { force, dryRun };
@@ -379,12 +380,14 @@ const core = {
     method: "GET",
     path: "/v2/pods/::status",
     summary: "Get the status of all pods",
+    query: { embed: embed(appStateEmbeds) },
     responses: { 200: returns(array(podStatusSchema, "The pods with their instances.")) },
   },
   getPodStatus: {
     method: "GET",
     path: "/v2/pods/{podId}::status",
     summary: "Get the status of a pod",
+    query: { embed: embed(appStateEmbeds) },
     responses: { 200: returns(podStatusSchema) },
     errors: { 404: ["podNotFound"] },
   },
@@ -697,6 +700,20 @@ const core = {
     responses: { 200: returns(serviceWatcherListSchema) },
   },
 
+  getHistory: {
+    method: "GET",
+    path: "/v2/history",
+    summary: "List the stored events and task failures of apps and pods",
+    query: {
+      app: optionalText("Only the entries of this app, pod or group."),
+      kind: array(enumOf(historyKinds), "Only the entries of these kinds.").optional(),
+      since: optionalText("Only the entries at or after this ISO 8601 time."),
+      after: integer("Returns the entries that follow the entry with this ID, instead of the newest entries.").optional(),
+      limit: integer("The maximum number of entries.").min(1).max(maxHistoryLimit).default(defaultHistoryLimit),
+    },
+    responses: { 200: returns(historySchema) },
+    errors: { 404: ["appNotFound"], 422: ["invalidParameter"] },
+  },
   listVolumes: {
     method: "GET",
     path: "/v2/volumes",

@@ -1,5 +1,6 @@
 /** The runtime state of pods. */
 import { timestamp, unreachableStrategy } from "./definition-parts.ts";
+import { restartsSchema, rolloutSchema } from "./history.ts";
 import { containerResources, podDefinitionSchema } from "./pod-definition.ts";
 import { agentAttribute } from "./queue.ts";
 import { array, boolean, enumOf, type Infer, integer, object, string } from "./schema.ts";
@@ -104,6 +105,8 @@ export const podStatusSchema = object(
     statusSince,
     instances: array(instanceStatus, "The instances."),
     terminationHistory: array(terminatedInstance, "The most recent failure, if any."),
+    restarts: restartsSchema.optional(),
+    rollout: rolloutSchema.optional(),
     lastUpdated,
     lastChanged,
   },

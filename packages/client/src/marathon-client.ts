@@ -41,6 +41,17 @@ export interface EventOptions<Type extends api.EventType> extends StreamOptions 
   readonly types?: readonly Type[] | undefined;
 }
 
+export interface HistoryOptions extends CallOptions {
+  /** An app, a pod or a group. The request fails with the code `appNotFound` if it neither exists nor has a history. */
+  readonly app?: string | undefined;
+  readonly kind?: readonly api.HistoryKind[] | undefined;
+  /** An ISO 8601 time. */
+  readonly since?: string | undefined;
+  /** The ID of an entry. The response has the entries that follow it, instead of the newest entries. */
+  readonly after?: number | undefined;
+  readonly limit?: number | undefined;
+}
+
 export interface WatchOptions extends CallOptions {
   /**
    * Registers the caller as a watcher, which must send reports and can delay the stop of an instance. `id` must be unique, and
@@ -119,8 +130,8 @@ export class MarathonClient {
   readonly pods = {
     list: (options?: CallOptions): Promise<readonly api.PodDefinition[]> => this.#get("/v2/pods", options),
     get: (id: string, options?: CallOptions): Promise<api.PodDefinition> => this.#get(podPath(id), options),
-    statuses: (options?: CallOptions): Promise<readonly api.PodStatus[]> => this.#get("/v2/pods/::status", options),
-    status: (id: string, options?: CallOptions): Promise<api.PodStatus> => this.#get(`${podPath(id)}::status`, options),
+    statuses: (options?: EmbedOptions): Promise<readonly api.PodStatus[]> => this.#get("/v2/pods/::status", options),
+    status: (id: string, options?: EmbedOptions): Promise<api.PodStatus> => this.#get(`${podPath(id)}::status`, options),
     create: (pod: api.PodInput, options?: ChangeOptions): Promise<WriteResult<api.PodDefinition>> =>
       this.write("POST", "/v2/pods", { ...options, body: pod }),
     put: (id: string, pod: api.PodInput | api.PodDefinition, options?: ChangeOptions): Promise<WriteResult<api.PodDefinition>> =>
@@ -291,6 +302,11 @@ export class MarathonClient {
     rollBack: (kind: "apps" | "pods", id: string, { version, ...options }: RollbackOptions = {}): Promise<api.Plan> =>
       this.#dryRun("POST", `/v2/${kind}${encodeId(id)}/rollback`, { ...options, query: { version }, body: {} }),
   };
+
+  /** The stored events and task failures of apps and pods, oldest first. Unlike `recentEvents`, they survive a failover. */
+  history({ signal, ...query }: HistoryOptions = {}): Promise<api.History> {
+    return this.connection.get("/v2/history", { signal, query });
+  }
 
   /** The most recent events, oldest first. */
   recentEvents(options?: CallOptions): Promise<readonly api.ApiEvent[]> {

@@ -14,6 +14,7 @@ import { podOf } from "./runspec/pod/pod.ts";
 import { savedPod } from "./runspec/pod/read-pod.ts";
 import { emptyRoot, type GroupNode, newRoot, type RootChange } from "./runspec/root.ts";
 import { timestampOf } from "./runspec/timestamp.ts";
+import { AppHistories } from "./state/app-histories.ts";
 import { newCertificateState } from "./state/certificate-state.ts";
 import { DeploymentIndex } from "./state/deployment-index.ts";
 import { activeEvacuations } from "./state/evacuation-state.ts";
@@ -83,6 +84,9 @@ export function recoverState(
     evacuations: activeEvacuations(all(storeKeys.evacuation("")), instances),
     queue: new Map(),
     coverage: new Map(),
+    history: new AppHistories(all(storeKeys.historyEntry("")), all(storeKeys.restarts("/")), (id) =>
+      store.has(storeKeys.app(id)),
+    ),
     failures: new Map(all<TaskFailure>("failures/").map((failure) => [failure.appId, failure])),
     callbackUrls: new Set(read(storeKeys.callbackUrls) as readonly string[] | undefined),
     failureReasons: new Map(),

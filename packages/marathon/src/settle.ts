@@ -3,6 +3,7 @@ import { keepStableScale } from "./deployments/actions.ts";
 import { advance, deploymentBusyWith } from "./deployments/run-deployments.ts";
 import { advanceEvacuations, scaleAndRelocate } from "./evacuation/run-evacuations.ts";
 import { updateCoverage, keepOnePerAgent, retireOnUnmatchedAgents } from "./every-agent/update-coverage.ts";
+import { recordNotes } from "./history/deployment-history.ts";
 import { settleRuns } from "./jobs/settle-runs.ts";
 import { processOffers } from "./launch-queue/process-offers.ts";
 import { refreshQueue } from "./launch-queue/refresh-queue.ts";
@@ -40,6 +41,7 @@ function settleApps(turn: Turn): void {
     settleRuns(turn);
     const touched = turn.takeTouched();
     for (const appId of touched) {
+      recordNotes(turn, appId);
       updateCoverage(turn, appId);
       preferRetained(turn, appId);
     }

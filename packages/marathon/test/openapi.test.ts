@@ -78,6 +78,12 @@ it("every route of the core returns a success that matches the document", () => 
   get(`/v2/groups/versions/${version}`, `/v2/groups/g/versions/${version}`);
   change("POST", "/v2/apply", [resident("/db"), pod]);
   change("DELETE", "/v2/groups/h");
+  get(
+    "/v2/history",
+    "/v2/history?app=/g/a",
+    "/v2/apps?embed=restarts&embed=rollout",
+    "/v2/pods/p::status?embed=restarts&embed=rollout",
+  );
   change("DELETE", "/v2/pods/p");
 
   const { deploymentId } = change("PUT", "/v2/apps/huge", sleepApp("/huge", 1, { cpus: 100 }));

@@ -1,4 +1,6 @@
-import type { App as AppJson, AppStatus, ReadinessCheckResult } from "@mesolite/api";
+import type { App as AppJson, AppStatus, ReadinessCheckResult, Rollout } from "@mesolite/api";
+import { restartsOf } from "../history/restarts.ts";
+import { isBusyWith } from "../model/deployment.ts";
 import { appToJson } from "../runspec/app/app-json.ts";
 import type { App } from "../runspec/app/app.ts";
 import { shownApp } from "../state/coverage.ts";
@@ -7,7 +9,16 @@ import { unconfirmedSinceMs } from "../state/missing-agents.ts";
 import { tasksOf } from "./task-json.ts";
 import { countTasks, taskStats } from "./task-stats.ts";
 
-export type AppEmbed = "tasks" | "counts" | "deployments" | "readiness" | "lastTaskFailure" | "taskStats" | "unreachable";
+export type AppEmbed =
+  | "tasks"
+  | "counts"
+  | "deployments"
+  | "readiness"
+  | "lastTaskFailure"
+  | "taskStats"
+  | "unreachable"
+  | "restarts"
+  | "rollout";
 
 const names: Readonly<Record<string, readonly AppEmbed[]>> = {
   tasks: ["tasks", "deployments"],
@@ -18,6 +29,8 @@ const names: Readonly<Record<string, readonly AppEmbed[]>> = {
   failures: ["lastTaskFailure", "tasks", "deployments"],
   taskStats: ["taskStats"],
   unreachable: ["unreachable"],
+  restarts: ["restarts"],
+  rollout: ["rollout"],
 };
 
 /** Parses the values of `?embed=`. Each name must start with one of `prefixes`, such as "apps.". Unknown values are ignored. */
@@ -81,12 +94,21 @@ function embedded(state: MarathonState, app: App, embed: ReadonlySet<AppEmbed>, 
     fields.tasksUnreachable = state.instances.tallyOf(app.id).unreachable;
     fields.tasksUnconfirmed = countUnconfirmed(state, app.id);
   }
+  if (embed.has("restarts")) fields.restarts = restartsOf(state, app, nowMs);
+  if (embed.has("rollout")) fields.rollout = rolloutOf(state, app.id);
   if (embed.has("deployments")) fields.deployments = deploymentsOf(state, app.id);
   if (embed.has("readiness")) fields.readinessCheckResults = readinessResults(state, app.id);
   if (embed.has("lastTaskFailure")) fields.lastTaskFailure = state.failures.get(app.id);
   if (embed.has("tasks")) fields.tasks = tasksOf(state, app.id);
   if (embed.has("taskStats")) Object.assign(fields, statsFields(state, app, nowMs));
   return fields;
+}
+
+export function rolloutOf({ deployments }: MarathonState, appId: string): Rollout {
+  const deployment = deployments.ofApp(appId).find((one) => isBusyWith(one, appId));
+  if (!deployment) return "none";
+  if (deployment.paused.has(appId)) return "paused";
+  return deployment.open.has(appId) ? "active" : "blocked";
 }
 
 function countUnconfirmed({ missing, instances }: MarathonState, appId: string): number {

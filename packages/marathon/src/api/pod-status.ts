@@ -1,5 +1,6 @@
 /** The runtime state of a pod, as returned by GET /v2/pods/{id}::status. States, conditions and messages match Marathon's. */
 import type { ContainerStatus, ContainerTermination, PodContainer, PodInstanceStatus, PodStatus } from "@mesolite/api";
+import { restartsOf } from "../history/restarts.ts";
 import { isTerminal, taskStateOf } from "../model/condition.ts";
 import { type ContainerRun, type Instance, isScheduled, type Task } from "../model/instance.ts";
 import { instanceIdOfTask } from "../model/task-id.ts";
@@ -10,11 +11,12 @@ import { podOf, type Pod } from "../runspec/pod/pod.ts";
 import { timestampOf } from "../runspec/timestamp.ts";
 import type { MarathonState, TaskFailure } from "../state/marathon-state.ts";
 import { definitionOf } from "../state/spec-of.ts";
+import { rolloutOf } from "./app-info.ts";
 import { localVolumes, unconfirmedSince } from "./task-json.ts";
 
 type InstanceState = PodInstanceStatus["status"];
 
-export function podStatus(state: MarathonState, app: PodAsApp, nowMs: number): PodStatus {
+export function podStatus(state: MarathonState, app: PodAsApp, nowMs: number, embed: readonly string[] = []): PodStatus {
   const instances = state.instances.ofApp(app.id);
   const stable = instances.filter((instance) => stateOf(instance).state === "STABLE").length;
   const sinceMs = instances.reduce((last, instance) => Math.max(last, instance.sinceMs), 0) || Date.parse(app.version);
@@ -26,6 +28,8 @@ export function podStatus(state: MarathonState, app: PodAsApp, nowMs: number): P
     statusSince,
     instances: instances.map((instance) => instanceStatus(state, app, instance, nowMs)),
     terminationHistory: terminations(state.failures.get(app.id)),
+    restarts: embed.includes("restarts") ? restartsOf(state, app, nowMs) : undefined,
+    rollout: embed.includes("rollout") ? rolloutOf(state, app.id) : undefined,
     lastUpdated: timestampOf(nowMs),
     lastChanged: statusSince,
   };

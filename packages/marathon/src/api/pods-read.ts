@@ -34,13 +34,14 @@ export const getPod: Read = ({ root }, [path = ""]) => {
 };
 
 export const listPodStatuses: Read = (state, _params, request, nowMs) => {
-  return { status: 200, body: arrayPieces(visiblePods(state, request), (pod) => JSON.stringify(podStatus(state, pod, nowMs))) };
+  const write = (pod: PodAsApp): string => JSON.stringify(podStatus(state, pod, nowMs, request.query["embed"]));
+  return { status: 200, body: arrayPieces(visiblePods(state, request), write) };
 };
 
-export const getPodStatus: Read = (state, [path = ""], _request, nowMs) => {
+export const getPodStatus: Read = (state, [path = ""], { query }, nowMs) => {
   const id = absoluteId(path);
   const pod = podAt(state.root, id);
-  return pod ? json(podStatus(state, pod, nowMs)) : refusalResponse({ kind: "podNotFound", id });
+  return pod ? json(podStatus(state, pod, nowMs, query["embed"])) : refusalResponse({ kind: "podNotFound", id });
 };
 
 /**

@@ -1,4 +1,5 @@
 import { instanceIdsSchema, type PodInstance } from "@mesolite/api";
+import { recordKills } from "../history/record-history.ts";
 import { err, ok, type Result } from "@mesolite/base";
 import { synchronousEdit, nextVersion, updateRoot } from "../deployments/update-root.ts";
 import type { ApiRequestEvent } from "../messages.ts";
@@ -123,6 +124,7 @@ function killAll(
     return err({ kind: "notFound", code: "instanceNotFound", message: `Pod '${podId}' has no instance '${missing}'` });
   const instances = ids.flatMap((id) => state.instances.get(id) ?? []);
   const shown = instances.map(instanceJson);
+  recordKills(turn, instances);
   for (const instance of instances) killInstance(turn, instance, flag(request.query, "wipe"));
   return ok(shown);
 }

@@ -15,6 +15,7 @@ import { addCallback, listCallbacks, removeCallback } from "./event-subscription
 import { explainApp, explainJob } from "./explain.ts";
 import { getGroup, getGroupVersion, listGroupApps, listGroupVersions } from "./groups-read.ts";
 import { createGroup, deleteGroup, patchGroup, putGroup } from "./groups-write.ts";
+import { getHistory } from "./history.ts";
 import { deleteLeader, getInfo, getLeader, getMetronomeInfo, listPlugins, ping } from "./info.ts";
 import { getJob, getRun, getSchedule, listJobs, listRuns, listSchedules, listWaitingRuns } from "./jobs-read.ts";
 import {
@@ -175,6 +176,7 @@ const handlers: Readonly<Record<CoreOperationId, Handler>> = {
   listServices: { read: listServices },
   getService: readApp(getService),
   listServiceWatchers: { read: listServiceWatchers },
+  getHistory: { read: getHistory },
   listVolumes: { read: listVolumes },
   deleteVolume,
   listEvacuations: { read: listEvacuations },

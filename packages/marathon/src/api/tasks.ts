@@ -1,4 +1,5 @@
 import { type KilledTask, taskIdsSchema, type TaskList } from "@mesolite/api";
+import { recordKills } from "../history/record-history.ts";
 import { requestKill } from "../instances/kill-service.ts";
 import { decommission } from "../instances/update-instance.ts";
 import type { ApiResponse, ApiRequestEvent } from "../messages.ts";
@@ -124,6 +125,7 @@ function isWanted(instance: Instance): boolean {
 
 function killNow(turn: Turn, withTask: readonly Instance[], wipe: boolean): ApiResponse {
   const tasks = withTask.flatMap((instance) => taskJson(turn.state, instance) ?? []);
+  recordKills(turn, withTask);
   for (const instance of withTask) killInstance(turn, instance, wipe);
   return json<TaskList>({ tasks });
 }

@@ -1,3 +1,4 @@
+import { recordHistory } from "../history/record-history.ts";
 import { type Deployment, type DeploymentPlan, isPaused } from "../model/deployment.ts";
 import { storeKeys } from "../store-keys.ts";
 import { log, type Turn } from "../turn.ts";
@@ -34,6 +35,7 @@ export function promote(turn: Turn, deployment: Deployment, appIds: readonly str
   turn.persist(storeKeys.deployment(plan.id), plan);
   for (const id of ids) {
     log(turn, "info", `Promoted the canaries of ${id} in deployment ${plan.id}`);
+    recordHistory(turn, id, { code: "promoted", deploymentId: plan.id });
     recordPause(turn, next, id, false);
     turn.touchedApps.add(id);
   }

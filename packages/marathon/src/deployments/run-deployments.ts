@@ -1,3 +1,4 @@
+import { noteChange, noteStopped, recordRolledOut } from "../history/deployment-history.ts";
 import { removeLaunchRecords } from "../launch-queue/remove-from-queue.ts";
 import { affectedApps, atStep, isBusyWith, isPaused, type Deployment, type DeploymentPlan } from "../model/deployment.ts";
 import { isNew } from "../model/instance.ts";
@@ -23,6 +24,7 @@ export function startDeployment(turn: Turn, deployment: Deployment, encoded: Uin
   turn.persist(storeKeys.deployment(plan.id), encoded);
   logChange(turn, plan, "starts");
   publishStep(turn, "deployment_info", deployment);
+  noteChange(turn, plan);
   const affected = affectedApps(plan);
   for (const appId of affected) turn.touchedApps.add(appId);
   if (affected.length > appsPerSlice) turn.leaveAppsUnsettled();
@@ -37,6 +39,7 @@ export function resumeDeployments(turn: Turn): void {
   for (const deployment of [...turn.state.deployments.values()]) {
     const { plan } = deployment;
     for (const appId of affectedApps(plan)) turn.touchedApps.add(appId);
+    noteChange(turn, plan);
     checkReadinessOfRunning(turn, plan, msOfTimestamp(plan.version));
     watchDeadline(turn, plan);
     if (deployment.open.size === 0) advance(turn, deployment, []);
@@ -72,6 +75,7 @@ export function cancelDeployment(turn: Turn, deployment: Deployment, reason: Can
     "warn",
     `Deployment ${deployment.plan.id} of ${namesOf(deployment.plan)} stopped before completion: ${reason.message}`,
   );
+  noteStopped(turn, deployment.plan, reason.code);
   publishFailed(turn, deployment.plan, reason);
 }
 
@@ -82,6 +86,8 @@ export function cancelDeployment(turn: Turn, deployment: Deployment, reason: Can
 export function detachApps(turn: Turn, deployment: Deployment, reason: CancelReason, successor: DeploymentPlan): void {
   const others = new Set(affectedApps(deployment.plan).filter((id) => !successor.change.apps[id]));
   if (others.size === 0) return cancelDeployment(turn, deployment, reason, successor);
+  const detached = affectedApps(deployment.plan).filter((id) => !others.has(id));
+  noteStopped(turn, deployment.plan, reason.code, detached);
   const rest = deploymentOfApps(deployment, others);
   const { deployments } = turn.state;
   deployments.delete(rest.plan.id);
@@ -148,6 +154,7 @@ function advanceStep(turn: Turn, deployment: Deployment, touched: readonly strin
     if (!action) continue;
     const progress = advanceAction(turn, plan, action);
     if (progress === "done") open.delete(appId);
+    if (!isBusyWith(deployment, appId)) recordRolledOut(turn, plan, appId);
     recordPause(turn, deployment, appId, progress === "paused");
   }
   watchPause(turn, deployment, wasPaused);

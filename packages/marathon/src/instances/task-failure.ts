@@ -1,3 +1,4 @@
+import { recordHistory, taskFacts } from "../history/record-history.ts";
 import type { Instance } from "../model/instance.ts";
 import { isRunSpecId } from "../runspec/job/run-spec.ts";
 import { podAt } from "../runspec/kinds.ts";
@@ -6,7 +7,7 @@ import { specOf } from "../state/spec-of.ts";
 import { storeKeys } from "../store-keys.ts";
 import { log, type Turn } from "../turn.ts";
 
-/** Logs a task failure and stores it as the app's `lastTaskFailure`. */
+/** Logs a task failure and stores it in the app's history and as its `lastTaskFailure`. */
 export function recordTaskFailure(
   turn: Turn,
   instance: Instance,
@@ -34,11 +35,15 @@ export function recordTaskFailure(
   turn.state.failures.set(instance.appId, failure);
   turn.state.failureReasons.set(instance.appId, reason);
   turn.persist(storeKeys.failure(instance.appId), failure);
+  const facts = { ...taskFacts(instance), agentId: failure.slaveId, state, reason, detail: message };
+  recordHistory(turn, instance.appId, { code: "taskFailed", ...facts });
 }
 
-export function recordPreemption(turn: Turn, { id, appId, task, agent }: Instance, message: string): void {
+export function recordPreemption(turn: Turn, instance: Instance, message: string): void {
+  const { id, appId, task, agent } = instance;
   const [taskId, host] = [task?.id ?? "", agent?.host ?? ""];
   log(turn, "info", `Task ${taskId} on ${host} was preempted: ${message || "no message"}`);
+  recordHistory(turn, appId, { code: "preempted", ...taskFacts(instance), detail: message });
   if (specOf(turn.state, appId)) turn.state.preemptions.set(appId, { instanceId: id, taskId, host, message, atMs: turn.nowMs });
 }
 

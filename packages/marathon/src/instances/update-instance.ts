@@ -3,6 +3,7 @@
  * queue consistent.
  */
 import { forgetEndpoint, trackEndpoint } from "../endpoints/endpoint-records.ts";
+import { recordHealth } from "../history/record-history.ts";
 import { isTerminal } from "../model/condition.ts";
 import { hasLiveTask, isUnreachable, type Instance } from "../model/instance.ts";
 import { publishHealthChanged, publishInstanceChanged } from "../outbox/instance-events.ts";
@@ -25,7 +26,10 @@ export function putInstance(turn: Turn, next: Instance): void {
     turn.persist(storeKeys.instance(next.id), storedForm(next));
     publishInstanceChanged(turn, next);
   }
-  if (before && before.healthy !== next.healthy && next.healthy !== undefined) publishHealthChanged(turn, next);
+  if (before && before.healthy !== next.healthy && next.healthy !== undefined) {
+    publishHealthChanged(turn, next);
+    recordHealth(turn, before, next);
+  }
   if (isTerminal(next.condition)) killFinished(turn, next.id);
   if (next.condition === "Running" && before?.condition !== "Running") {
     watchHealth(turn, next);

@@ -3,6 +3,8 @@ import { encodeBase64, type TaskStatus } from "@mesolite/wire";
 import { reportUnhealthyKill } from "../health/apply-health.ts";
 import { failureCause, publishAlive } from "../health/check-result.ts";
 import { withMesosHealth } from "../health/mesos-health.ts";
+import { recordHistory, taskFacts } from "../history/record-history.ts";
+import { recordRestart } from "../history/restarts.ts";
 import { requestKill } from "../instances/kill-service.ts";
 import { recordPreemption, recordTaskFailure } from "../instances/task-failure.ts";
 import { expungeInstance, putInstance } from "../instances/update-instance.ts";
@@ -14,6 +16,7 @@ import { withOnly, withTask } from "../model/containers.ts";
 import { hasLiveTask, type Instance, isUnreachable, type Task } from "../model/instance.ts";
 import { appIdOfTask, incarnationOf, instanceIdOfTask } from "../model/task-id.ts";
 import { publishStatusUpdate, publishUnknownTerminated } from "../outbox/instance-events.ts";
+import { delayLeftMs } from "../scaling/launch-backoff.ts";
 import { forgetAgent } from "../state/coverage.ts";
 import { isKillRequested, isBeingKilled } from "../state/kill-state.ts";
 import { log, type Turn } from "../turn.ts";
@@ -115,6 +118,7 @@ function settle(turn: Turn, before: Instance, next: Instance, status: TaskStatus
     if (isDrained(status)) resetDelay(turn, next.appId);
     // A kill is intentional and does not count as a failure.
     else if (before.condition !== next.condition && next.condition !== "Killed") addDelay(turn, next);
+    recordTermination(turn, next, status);
     // With `onEveryAgent`, the agent's next offer creates a new instance.
     if (hasLostReservation(next, status) || turn.state.coverage.has(next.appId))
       return expungeInstance(turn, publishing(turn, removed));
@@ -126,6 +130,21 @@ function settle(turn: Turn, before: Instance, next: Instance, status: TaskStatus
   putInstance(turn, isMissed ? { ...next, condition: "UnreachableInactive" } : next);
   // If the instance was stopped while it was unreachable, kill its task now that it is reachable again.
   if (next.goal === "Stopped" && hasLiveTask(next) && !isUnreachable(next)) requestKill(turn, next.id);
+}
+
+/** Counts a restart if an instance that should be running has terminated by itself or was killed as unhealthy. */
+function recordTermination(turn: Turn, instance: Instance, status: TaskStatus): void {
+  const { appId, condition, goal, healthy } = instance;
+  const app = turn.state.root.apps.get(appId);
+  if (!app || goal !== "Running" || isPreemption(status)) return;
+  const facts = { ...taskFacts(instance), taskId: status.task_id.value };
+  if (isDrained(status)) return recordHistory(turn, appId, { code: "moved", ...facts, detail: "the agent is being drained" });
+  if (condition === "Killed" && healthy !== false) return;
+  // An exit with status 0 is not a `lastTaskFailure`, but it causes a restart like any other exit.
+  if (condition === "Finished")
+    recordHistory(turn, appId, { code: "taskFailed", ...facts, state: "TASK_FINISHED", detail: status.message });
+  const isLost = condition === "Gone" || condition === "Dropped" || condition === "Unknown";
+  recordRestart(turn, instance, !isLost, delayLeftMs(turn.state.queue.get(appId), app, turn.nowMs));
 }
 
 function isAwaited({ unreachableStrategy: strategy }: Instance): boolean {
