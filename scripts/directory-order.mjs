@@ -100,6 +100,7 @@ export const directoryOrder = {
     "versions/",
     "services/",
     "every-agent/",
+    "autoscale/",
     "launch-queue/",
     "jobs/",
     "deployments/",

@@ -1,5 +1,6 @@
 /** Every field of an app, in the order in which Marathon returns them. No default is applied at parse time, because updates may be partial. */
 import { maxBeforeKillSeconds } from "@mesolite/base";
+import { autoscaleSchema } from "./autoscale.ts";
 import {
   acceptedRolesDescription,
   anyCase,
@@ -272,10 +273,13 @@ export const appFields = object(
     id: text(
       "The unique ID, such as `/shop/web`. Slashes separate groups. Segments consist of lowercase letters, digits, hyphens and dots.",
     ).computedDefault("the ID in the URL. If the URL contains no ID, this field is required"),
-    instances: natural("The number of instances to run. Omit this field if `onEveryAgent` is set.").lateDefault(1),
+    instances: natural(
+      "The number of instances to run. Omit this field if `onEveryAgent` is set. With `autoscale`, a definition sets only the initial number, and responses have the current one.",
+    ).lateDefault(1),
     onEveryAgent: boolean(
       "Runs one instance on every agent that matches `constraints`, including agents that join later. Mesolite only.",
     ).optional("`false`"),
+    autoscale: autoscaleSchema.optional(),
     cpus: number("CPUs per instance. Fractions are allowed.").min(0.001).lateDefault(1),
     mem: number("Memory per instance, in MiB.").min(0).lateDefault(128),
     disk: number("Sandbox disk space per instance, in MiB.").min(0).lateDefault(0),

@@ -169,6 +169,15 @@ const eventFields = {
     },
     "A scheduled job run was skipped.",
   ),
+  app_autoscaled: object(
+    {
+      appId,
+      from: integer("The previous number of instances."),
+      to: integer("The new number of instances."),
+      message: string("The decision and its numbers, in English."),
+    },
+    "The autoscaler changed the number of instances of an app or pod. Sent only to subscribers that request it by name.",
+  ),
   missing_agents_changed: object(
     { missing: integer("The number of missing agents.") },
     "The set of missing agents changed. Sent only to subscribers that request it by name.",

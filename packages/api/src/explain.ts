@@ -3,6 +3,7 @@
  * field `kind` (or in `reason` or `code`, where noted). The field `text` describes the diagnosis in English, and the other fields
  * hold its parameters.
  */
+import { autoscaleStatusSchema } from "./autoscale.ts";
 import { evacuationMethod, evacuationStatus } from "./evacuations.ts";
 import { amountsSchema, textSchema as text } from "./explain-fields.ts";
 import { agentOffersSchema, agentSizeSchema, revocableCpusFields, roleOffersSchema } from "./offer-explanation.ts";
@@ -702,6 +703,9 @@ export const appExplanationSchema = object(
     ).optional(),
     addresses: array(serviceAddressSchema, "The addresses of the app. Absent if there are none.").optional(),
     trafficProblems: array(serviceProblemSchema, "Why the app receives no traffic. Absent if there is no problem.").optional(),
+    autoscale: autoscaleStatusSchema
+      .describe("The last autoscaling decision. Present only if the app sets `autoscale`.")
+      .optional(),
     lastTaskFailure: taskFailureSchema.optional(),
     master: union(
       [roleOffersSchema, masterProblemSchema],

@@ -24,6 +24,7 @@ export * from "./job-definition.ts";
 
 export * from "./app-state.ts";
 export * from "./apps.ts";
+export * from "./autoscale.ts";
 export * from "./certificates.ts";
 export * from "./cluster.ts";
 export * from "./cluster-backup.ts";

@@ -1,4 +1,5 @@
 /** Every field of a pod. Pods have no partial updates, so most defaults are applied at parse time. */
+import { autoscaleSchema } from "./autoscale.ts";
 import {
   acceptedRolesDescription,
   anyCase,
@@ -246,6 +247,7 @@ export const podFields = object(
       },
       "How many instances run.",
     ).lateDefault({ kind: "fixed", instances: 1 }),
+    autoscale: autoscaleSchema.optional(),
     scheduling: scheduling.computedDefault("each field has its own default"),
     executorResources: executorResources.computedDefault("each field has its own default"),
     role: text(

@@ -2,7 +2,20 @@
  * Services: how each app and pod is reached, and which of its instances may receive traffic. Marathon derives them from the
  * definitions and the instances. DNS servers and proxies follow them through a stream (ADR 25).
  */
-import { array, boolean, enumOf, type Infer, type Input, integer, literal, number, object, string, union } from "./schema.ts";
+import {
+  array,
+  boolean,
+  enumOf,
+  type Infer,
+  type Input,
+  integer,
+  literal,
+  number,
+  object,
+  record,
+  string,
+  union,
+} from "./schema.ts";
 
 /** The DNS domain of services. The app `/shop/db` is `db.shop.mesolite.internal`. */
 export const serviceDomain = "mesolite.internal";
@@ -21,6 +34,8 @@ export const watchProtocol = {
   reportTimeoutMs: 15_000,
   /** The maximum length of `busyEndpoints`. It keeps the time to process one report at a few milliseconds. */
   maxBusyEndpoints: 10_000,
+  /** The maximum number of `requestRates` in a report. Marathon treats the rates of further services as missing. */
+  maxRequestRates: 2_000,
 } as const;
 
 const portIndex = integer("The index in the service's `ports`.");
@@ -113,6 +128,9 @@ const serviceFields = {
   ports: array(servicePort, "The ports, in the order of the definition."),
   routes: array(route, "The HTTP routes."),
   listeners: array(listener, "The dedicated ports on the proxies."),
+  countsRequests: boolean(
+    "Whether the proxies report the request rate of this service, because it is autoscaled by it.",
+  ).optional(),
 };
 
 export const serviceDefinitionSchema = object(serviceFields, "How an app or pod is reached.").named("ServiceDefinition");
@@ -184,6 +202,10 @@ export const watchReportSchema = object(
   {
     revision: integer("The last update that the watcher has applied."),
     busyEndpoints: array(string(), "The IDs of `draining` endpoints that still have traffic from this watcher."),
+    requestRates: record(
+      number(),
+      "The recent HTTP requests per second of services with `countsRequests`, by service ID. Only proxies send this field, about every five seconds.",
+    ).optional(),
   },
   "A report from a DNS server or proxy. Marathon stops a draining instance when no report lists it as busy.",
 ).named("WatchReport");

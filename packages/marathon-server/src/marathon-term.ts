@@ -47,6 +47,7 @@ import { EvacuationWatch } from "./mesos/evacuation-watch.ts";
 import { getAgent } from "./mesos/get-agent.ts";
 import { listReservations } from "./mesos/list-reservations.ts";
 import { MissingAgentsWatch } from "./mesos/missing-agents-watch.ts";
+import { UsageCollector } from "./mesos/usage-collector.ts";
 import { ServiceFeed } from "./services/service-feed.ts";
 
 /**
@@ -84,6 +85,7 @@ export class MarathonTerm implements Term {
   readonly #certificates: CertificateManager;
   readonly #evacuations: EvacuationWatch;
   readonly #missingAgents: MissingAgentsWatch;
+  readonly #usageCollector: UsageCollector;
   readonly #runner: CoreRunner<MarathonEvent>;
   readonly #parts: MarathonTermParts;
   readonly #masters: ReturnType<typeof watchMasters> | undefined;
@@ -144,6 +146,14 @@ export class MarathonTerm implements Term {
       authorization,
       feed: (event) => this.#feed(event),
     });
+    const agentAddress = async (agentId: string): Promise<string | undefined> =>
+      (await getAgent(this.#client.masterUrl, agentId, authorization))?.pid.split("@")[1];
+    this.#usageCollector = new UsageCollector({
+      agentAddress,
+      authorization,
+      frameworkId: () => this.#core.state.frameworkId,
+      feed: (event) => this.#feed(event),
+    });
     this.listener = marathonHttp({
       options: { ...options, core: parts.config },
       state: () => this.#core.state,
@@ -156,7 +166,7 @@ export class MarathonTerm implements Term {
       events: this.#events,
       services: this.#services,
       page: staticFiles({ root: options.pagesDir, index: "marathon.html", headers: pageHeaders }),
-      agentAddress: async (agentId) => (await getAgent(this.#client.masterUrl, agentId, authorization))?.pid.split("@")[1],
+      agentAddress,
       authorization,
       authenticator: parts.authenticator,
       certificates: this.#certificates,
@@ -201,6 +211,7 @@ export class MarathonTerm implements Term {
     this.#certificates.stop();
     this.#evacuations.stop();
     this.#missingAgents.stop();
+    this.#usageCollector.stop();
     this.#client.close();
     this.#outage.clear();
     this.#events.closeAll();
@@ -258,6 +269,7 @@ export class MarathonTerm implements Term {
         servicesSynced: () => this.#services.markSynced(),
         probe: (probe) => void this.#probe(probe),
         listReservations: () => void this.#listReservations(),
+        measureUsage: ({ agentIds }) => this.#usageCollector.measure(agentIds),
         abdicate: onAbdicated,
         exit: ({ message, code }) => onExit(message, code),
       },

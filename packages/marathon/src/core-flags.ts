@@ -1,8 +1,15 @@
 // Flags of `marathon` that set one field of `MarathonConfig` each. `marathon --help` loads this module, so it must import no other
 // code of the core.
-import { flag } from "@mesolite/base/flags";
+import { flag, inRange } from "@mesolite/base/flags";
 
 export const marathonCoreFlags = {
+  autoscaleIntervalMs: flag(
+    "autoscale_interval",
+    "int",
+    "15000",
+    "Interval in milliseconds at which Marathon measures and scales the apps that set autoscale",
+    { meaning: inRange(1000, 3_600_000, "between 1000 and 3600000") },
+  ),
   reconcilesOnConnect: flag(
     "reconcile_on_connect",
     "toggle",

@@ -1,6 +1,9 @@
 import { must, unreachable, type Core } from "@mesolite/base";
 import { type ChangeState, newChangeState } from "./api/change-state.ts";
 import { continueChange, performWrite, resumeAfterAgentList, rollBackOverdue } from "./api/perform-change.ts";
+import { recordUsage } from "./autoscale/instance-usage.ts";
+import { recordRequestRates } from "./autoscale/request-rates.ts";
+import { makeAutoscaleDecisions, startAutoscaleRound, updateAutoscaler } from "./autoscale/run-autoscalers.ts";
 import { withAcls } from "./config.ts";
 import { onPauseEnded } from "./deployments/promote.ts";
 import { resumeDeployments } from "./deployments/run-deployments.ts";
@@ -91,6 +94,8 @@ function handle(turn: Turn, event: MarathonEvent, changes: ChangeState): void {
         removalPause: event.removalPause,
       };
       return turn.publish("missing_agents_changed", { missing: event.agents.length });
+    case "usageMeasured":
+      return recordUsage(turn, event);
     case "clockSet":
       return onClockSet(turn, event.aheadMs);
     case "aclsChanged":
@@ -110,6 +115,7 @@ function handle(turn: Turn, event: MarathonEvent, changes: ChangeState): void {
     case "watchClosed":
       return onWatchClosed(turn, event.watcherId);
     case "watchReported":
+      recordRequestRates(turn, event.watcherId, event.report);
       return onWatchReported(turn, event.watcherId, event.report);
     case "timer":
       return onTimer(turn, event.timer, changes);
@@ -147,6 +153,7 @@ function onStarted(turn: Turn, recovered: ReadonlyMap<string, Uint8Array>): void
   for (const key of recovered.keys()) if (key.startsWith(storeKeys.legacyReleases)) turn.persist(key, undefined);
   logUndecryptableSecrets(turn);
   resumeDeployments(turn);
+  for (const { id, autoscale } of state.root.apps.values()) if (autoscale) updateAutoscaler(turn, id);
   for (const active of state.jobs.runs.all()) {
     turn.touchedApps.add(active.spec.id);
     setStartDeadline(turn, active);
@@ -221,6 +228,10 @@ function onTimer(turn: Turn, timer: MarathonTimer, changes: ChangeState): void {
       return; // Nothing to do here, because queued offers are matched after every event.
     case "launchTokens":
       return refreshLaunchTokens(turn);
+    case "autoscaleRound":
+      return startAutoscaleRound(turn);
+    case "autoscaleDecisions":
+      return makeAutoscaleDecisions(turn, changes.inProgress !== undefined);
     case "cronTick":
       return onCronTimer(turn);
     case "runStartDue":

@@ -30,6 +30,7 @@ export type MarathonEvent =
       readonly agents: readonly { readonly id: string; readonly sinceMs: number }[];
       readonly removalPause?: RemovalPause | undefined;
     }
+  | UsageMeasuredEvent
   | { readonly kind: "probeFinished"; readonly probeId: string; readonly result: ProbeResult }
   /**
    * The wall clock is `aheadMs` ahead of the core's monotonic clock, because the system time was changed or the machine was
@@ -52,6 +53,25 @@ export type MarathonEvent =
 
 /** A watcher chooses its ID when it starts, and keeps it across reconnects and failovers. */
 export type IdentifiedWatcher = ServiceWatcher & { readonly id: string };
+
+/** The result of `measureUsage` for one agent. If the request failed, `samples` is empty and `error` has the reason. */
+export interface UsageMeasuredEvent {
+  readonly kind: "usageMeasured";
+  readonly agentId: string;
+  readonly samples: readonly ContainerSample[];
+  readonly error?: string | undefined;
+}
+
+/** The usage of one of Marathon's containers. A value that the agent did not measure is undefined. */
+export interface ContainerSample {
+  /** For an app, this is the task ID. */
+  readonly executorId: string;
+  /** The time on the agent's clock. */
+  readonly sampledAtMs: number;
+  /** The CPU time since the container started. */
+  readonly cpuSeconds: number | undefined;
+  readonly memMiB: number | undefined;
+}
 
 /** An agent that is registered with the master, and the reservations that any Marathon has made on it. */
 export interface AgentReservations {
@@ -131,6 +151,9 @@ export type MarathonTimer =
   /** The master has not returned its agent list to the requests that wait for it. */
   | { readonly kind: "agentListOverdue" }
   | { readonly kind: "launchTokens" }
+  /** Requests the measurements for the next autoscaling decisions. */
+  | { readonly kind: "autoscaleRound" }
+  | { readonly kind: "autoscaleDecisions" }
   /** Job schedules may be due. */
   | { readonly kind: "cronTick" }
   /** A job run has reached its start deadline. */
@@ -159,6 +182,8 @@ export type MarathonEffect =
   | { readonly kind: "servicesSynced" }
   /** Requests the reservations on all agents from the master. The driver responds with `reservationsListed`. */
   | { readonly kind: "listReservations" }
+  /** Requests the usage of Marathon's containers from agents. The driver responds with one `usageMeasured` for each agent. */
+  | { readonly kind: "measureUsage"; readonly agentIds: readonly string[] }
   /** Gives up leadership after DELETE /v2/leader. The driver stops this core once the replies are written. */
   | { readonly kind: "abdicate" }
   /** A fatal error. `code` is one of Apache Marathon's exit codes. */

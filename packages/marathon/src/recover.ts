@@ -15,6 +15,7 @@ import { savedPod } from "./runspec/pod/read-pod.ts";
 import { emptyRoot, type GroupNode, newRoot, type RootChange } from "./runspec/root.ts";
 import { timestampOf } from "./runspec/timestamp.ts";
 import { AppHistories } from "./state/app-histories.ts";
+import { newAutoscaleState } from "./state/autoscale-state.ts";
 import { newCertificateState } from "./state/certificate-state.ts";
 import { DeploymentIndex } from "./state/deployment-index.ts";
 import { activeEvacuations } from "./state/evacuation-state.ts";
@@ -87,6 +88,7 @@ export function recoverState(
     history: new AppHistories(all(storeKeys.historyEntry("")), all(storeKeys.restarts("/")), (id) =>
       store.has(storeKeys.app(id)),
     ),
+    autoscale: newAutoscaleState(all(storeKeys.lastAutoscaling("/"))),
     failures: new Map(all<TaskFailure>("failures/").map((failure) => [failure.appId, failure])),
     callbackUrls: new Set(read(storeKeys.callbackUrls) as readonly string[] | undefined),
     failureReasons: new Map(),

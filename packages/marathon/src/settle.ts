@@ -1,4 +1,5 @@
 import { assert } from "@mesolite/base";
+import { updateAutoscaler } from "./autoscale/run-autoscalers.ts";
 import { keepStableScale } from "./deployments/actions.ts";
 import { advance, deploymentBusyWith } from "./deployments/run-deployments.ts";
 import { advanceEvacuations, scaleAndRelocate } from "./evacuation/run-evacuations.ts";
@@ -43,6 +44,7 @@ function settleApps(turn: Turn): void {
     for (const appId of touched) {
       recordNotes(turn, appId);
       updateCoverage(turn, appId);
+      updateAutoscaler(turn, appId);
       preferRetained(turn, appId);
     }
     advanceDeployments(turn, touched);

@@ -33,6 +33,7 @@ export const storeKeys = {
   legacyReleases: "releases/",
   deployment: (id: string): string => `deployments/${id}`,
   evacuation: (agentId: string): string => `evacuations/${agentId}`,
+  lastAutoscaling: (appId: string): string => `last-autoscaling${appId}`,
   failure: (appId: string): string => `failures${appId}`,
   historyEntry: (id: number | ""): string => `history/${id}`,
   restarts: (appId: string): string => `restarts${appId}`,

@@ -17,6 +17,7 @@ import type {
   ReplyEffect,
   SecretSeal,
   ServiceUpdate,
+  UsageMeasuredEvent,
 } from "../src/index.ts";
 import { defaultConfig, eventJson, handleApi, Marathon, runToCompletion, withSecretValues } from "../src/index.ts";
 import { FakeReservations } from "./fake-reservations.ts";
@@ -103,6 +104,8 @@ export class FakeCluster {
   /** Whether a KILL terminates the task immediately. */
   obeysKills = true;
   probe: (probe: ProbeEffect) => ProbeResult | undefined = () => ({ kind: "http", status: 200 });
+  /** Responds to `measureUsage` for one agent. Undefined means that the agent does not respond. */
+  measure: (agentId: string) => Pick<UsageMeasuredEvent, "samples" | "error"> | undefined = () => undefined;
   /** Called after every event, so that tests can check invariants continuously. */
   afterEach: () => void = () => {};
   onServices: (update: ServiceUpdate | "synced") => void = () => {};
@@ -426,6 +429,12 @@ export class FakeCluster {
       }
       case "listReservations":
         this.#inbox.push({ kind: "reservationsListed", agents: this.listsReservations ? this.#listReservations() : undefined });
+        return;
+      case "measureUsage":
+        for (const agentId of effect.agentIds) {
+          const result = this.measure(agentId);
+          if (result) this.#inbox.push({ kind: "usageMeasured", agentId, ...result });
+        }
         return;
       case "updateServices":
         return this.onServices(effect.update);

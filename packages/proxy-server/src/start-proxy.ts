@@ -12,6 +12,7 @@ import type { ProxyFlags } from "./flags.ts";
 import { Frontend } from "./frontend.ts";
 import { AccessLog } from "./monitoring/access-log.ts";
 import { adminListener } from "./monitoring/admin-server.ts";
+import { RequestRates } from "./monitoring/request-rates.ts";
 import { RouteMetrics } from "./monitoring/route-metrics.ts";
 import type { Limits, ProxyContext } from "./proxy-context.ts";
 import { reasons } from "./reasons.ts";
@@ -40,6 +41,7 @@ export function startProxy(flags: ProxyFlags, log: Log, moreExtensions: readonly
     const marathon = marathonClientFromFlags(flags, server.tls, { program: "proxy", log });
     const accessLog = openAccessLog(flags, log);
     const metrics = new RouteMetrics(flags.max_route_metrics);
+    const requestRates = new RequestRates();
     const extensions = [...moreExtensions];
     let follower: ServiceFollower | undefined;
 
@@ -64,6 +66,7 @@ export function startProxy(flags: ProxyFlags, log: Log, moreExtensions: readonly
       record(traffic) {
         const durationMs = performance.now() - traffic.startMs;
         metrics.add(traffic, durationMs);
+        requestRates.add(traffic);
         accessLog?.add(traffic, durationMs);
         if (traffic.reason) logFailure(server, traffic);
       },
@@ -121,8 +124,10 @@ export function startProxy(flags: ProxyFlags, log: Log, moreExtensions: readonly
       cacheFile: flags.work_dir === undefined ? undefined : join(flags.work_dir, "services.jsonl"),
       onChange(id, service) {
         routes.update(id, service);
+        requestRates.update(id, service);
         for (const extension of extensions) extension.onServiceChange?.(id);
       },
+      takeRequestRates: () => requestRates.take(),
       isBusy: ({ id }, endpoint) =>
         extensions.some((extension) => extension.isBusy?.(id, endpoint)) || routes.isBusy(id, endpoint),
     });

@@ -19,6 +19,7 @@ import { OverbookedAgents } from "./invariants/overbooked-agents.ts";
 import { OverdueDeployments } from "./invariants/overdue-deployments.ts";
 import { RegistryWrites } from "./invariants/registry-writes.ts";
 import { PausedRemovals } from "./invariants/removal-pause.ts";
+import { SafeAutoscaling } from "./invariants/safe-autoscaling.ts";
 import { checkRevocableOffers } from "./invariants/revocable-resources.ts";
 import { checkRoleLimits } from "./invariants/role-limits.ts";
 import { AutomaticRollbacks, PausedCanaries } from "./invariants/rollout-invariants.ts";
@@ -39,6 +40,7 @@ const nothing: Resources = [];
 export class InvariantWatch {
   readonly history = new UpdateHistory();
   readonly stored = new StoredUpdates();
+  readonly autoscaling = new SafeAutoscaling();
   readonly operations = new OperationHistory();
   readonly #offerIds = new Map<MasterNode, ReadonlySet<string>>();
   readonly #removed = new Map<MasterNode, ReadonlySet<string>>();

@@ -20,13 +20,15 @@ export interface SeedReport {
   readonly operations: Readonly<MarathonOperator["counts"] & MasterOperator["counts"]>;
   /** The number of Marathon tasks that were running at the end. */
   readonly running: number;
+  /** How often the autoscaler scaled up and down. */
+  readonly autoscalings: { readonly up: number; readonly down: number };
   /** The state and event pairs that were reached, as `machine: state x event`. */
   readonly cells: readonly string[];
   /** A hash of all messages and faults with their times. Identical runs have the same hash. */
   readonly traceHash: number;
 }
 
-type Variant = Pick<Shape, "onDrivers" | "requiresAuthentication">;
+type Variant = Pick<Shape, "onDrivers" | "requiresAuthentication" | "autoscales">;
 
 const faultPhaseMs = 15 * 60_000;
 /**
@@ -60,6 +62,7 @@ export function runSeed(seed: number, variant: Variant = {}): SeedReport {
     world.heal();
     world.run(60_000);
     world.clients.canaries?.stop();
+    world.clients.autoscale?.settle();
     const upToDate = world.clients.operators.marathon.settle();
     world.clients.operators.master.settle();
     world.clients.machines?.settle();
@@ -90,6 +93,7 @@ export function runSeed(seed: number, variant: Variant = {}): SeedReport {
     faults,
     operations: { ...world.clients.operators.marathon.counts, ...world.clients.operators.master.counts },
     running: world.marathonTasks().length,
+    autoscalings: world.watch.autoscaling.scalings,
     cells: [...world.coverage.cells],
     traceHash: world.trace.hash,
   };

@@ -51,6 +51,8 @@ export interface Shape {
   readonly frameworks: number;
   /** Whether the batch frameworks use the legacy driver instead of the v1 API. */
   readonly onDrivers?: boolean;
+  /** Adds an autoscaled app with a changing load. */
+  readonly autoscales?: boolean;
   /** Agents must authenticate. */
   readonly requiresAuthentication?: boolean;
   /** A single master runs standalone with a local disk. Several masters elect a leader and keep their state in the ensemble. */
@@ -168,7 +170,12 @@ export class World {
     for (const framework of this.frameworks) this.#followLeader(framework, framework.name);
     if (this.keeper) this.#followLeader(this.keeper, this.keeper.name);
     for (const marathon of this.marathons) this.#followLeader(marathon, `${marathon.process.name} as a framework`);
-    this.clients = drawClients(seed, this, { rulesRandom, hasRules, podsRandom: hasPods ? podsRandom : undefined });
+    this.clients = drawClients(seed, this, {
+      rulesRandom,
+      hasRules,
+      podsRandom: hasPods ? podsRandom : undefined,
+      autoscales: shape.autoscales ?? false,
+    });
     const { serviceWatchers, operators } = this.clients;
     this.tenants = preempts ? new Tenants(queue, sharingRandom, this.schedulers, operators.master) : undefined;
     for (const tenant of this.tenants?.frameworks ?? []) this.#followLeader(tenant, tenant.name);
@@ -377,6 +384,7 @@ export class World {
       group,
       isListening: (host, port) => this.#isListening(host, port),
       listReservations: () => reservationsAt(this.leadingMaster?.master?.state),
+      measureUsage: (state, agentId) => this.clients.autoscale?.measure(state, agentId),
       backups: this.backups,
       config: this.#marathonConfig,
       note: (text) => this.trace.note(text),
@@ -387,6 +395,7 @@ export class World {
         this.watch.marathonStepped(node, node.marathon.state, { event, nowMs: this.queue.nowMs }, this.clients.operators);
         if (node === this.leadingMarathon) {
           this.watch.leaderStepped(node.marathon.state, event);
+          if (this.clients.autoscale) this.watch.autoscaling.stepped(node.marathon.state, event, this.queue.nowMs);
           this.endpoints?.stepped(node.marathon.state, event, this.queue.nowMs);
         }
         this.clients.jobs?.runs.checkStepped(node.marathon.state);

@@ -12,7 +12,7 @@ import { affectedBy, listDeployments, unfinishedIn } from "./deployments.ts";
  * The fields of an app or pod that this module uses. With `onEveryAgent`, `instances` counts the matching agents, including those
  * without free capacity.
  */
-interface App extends Pick<api.App, "id" | "instances" | "onEveryAgent"> {
+interface App extends Pick<api.App, "id" | "instances" | "onEveryAgent" | "autoscale"> {
   readonly isPod?: true;
   readonly version?: string | undefined;
   readonly tasks?: readonly Pick<api.Task, "version" | "state" | "host" | "ports">[] | undefined;
@@ -69,7 +69,7 @@ export async function waitForApps(
     const outdated = isFullyRunning(app) ? await outdatedText(marathon, app) : undefined;
     if (outdated !== undefined) await print(`${app.id}: ${outdated}\n`);
     if (!isFullyRunning(app)) await print(`${(await reasonOf(marathon, app.id)).text}\n`);
-    if (outdated !== undefined || (!isFullyRunning(app) && !(app.onEveryAgent && runningOf(app).length > 0))) failed.push(app.id);
+    if (outdated !== undefined || (!isFullyRunning(app) && !runsEnough(app))) failed.push(app.id);
   }
   return failed;
 }
@@ -99,6 +99,11 @@ function isFullyRunning(app: App): boolean {
   return runningOf(app).length >= app.instances;
 }
 
+/** Whether an app counts as deployed although it lacks instances that Marathon itself has added to its target. */
+function runsEnough(app: App): boolean {
+  return runningOf(app).length >= (app.onEveryAgent ? 1 : (app.autoscale?.minInstances ?? Infinity));
+}
+
 function canariesRun(app: string): string {
   return `the canaries are running. Run "mesolite promote ${app}" to replace the remaining instances, or "mesolite rollback ${app}" to roll back`;
 }
@@ -126,7 +131,7 @@ function asApp({ id, spec, instances }: api.PodStatus): App {
     host: agentHostname,
     ports: containers.flatMap(({ endpoints }) => endpoints.flatMap(({ allocatedHostPort }) => allocatedHostPort ?? [])),
   }));
-  return { id, isPod: true, instances: spec.scaling?.instances ?? 1, tasks };
+  return { id, isPod: true, instances: spec.scaling?.instances ?? 1, autoscale: spec.autoscale, tasks };
 }
 
 function runningOf({ tasks = [] }: App): NonNullable<App["tasks"]> {

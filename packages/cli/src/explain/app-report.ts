@@ -1,4 +1,4 @@
-import type { Cause, Explanation, RoleOffers, UnmatchedAgent } from "@mesolite/api";
+import type { AutoscaleDecision, Cause, Explanation, RoleOffers, UnmatchedAgent } from "@mesolite/api";
 import { spanText } from "@mesolite/base/span-text";
 import { shortId } from "../cluster/task.ts";
 import { bullet, details, joined, maxAgents, more } from "./layout.ts";
@@ -10,8 +10,8 @@ export function appReport(explanation: Explanation, nowMs: number): string {
   const master = explanation.waitsForOffers === false ? undefined : explanation.master;
   const head = explanation.headline ?? `${appId}: ${countText(explanation)}${waiting(explanation, nowMs)}`;
   const reasons = causes.filter(({ kind }) => kind !== "nothingToLaunch");
-  const traffic = trafficLines(explanation);
-  if (reasons.length === 0) return joined([head, ...(running === wanted ? [] : bullet("no problem was found")), ...traffic]);
+  const status = [...autoscaleLines(explanation, nowMs), ...trafficLines(explanation)];
+  if (reasons.length === 0) return joined([head, ...(running === wanted ? [] : bullet("no problem was found")), ...status]);
   const role = master !== undefined && "role" in master ? master : undefined;
   const lines = [head, "", "Causes", ...reasons.flatMap((cause) => [...bullet(cause.text), ...stderrLines(cause, appId)])];
   if (sharing?.facts.length) lines.push("", ...sharingLines(sharing));
@@ -23,7 +23,7 @@ export function appReport(explanation: Explanation, nowMs: number): string {
   if (rest !== undefined) lines.push("", `Offer status on the master for role ${rest.role}`, ...roleLines(rest));
   if (master !== undefined && "problem" in master)
     lines.push("", "The master's offer status is unavailable", ...bullet(master.problem));
-  return joined([...lines, ...traffic]);
+  return joined([...lines, ...status]);
 }
 
 /**
@@ -35,6 +35,18 @@ function suggestionsOf({ help = [], sharing }: Explanation): string[] {
   const preemption = remedies.filter(({ kind }) => kind === "enablePreemption" || kind === "raiseGuarantee");
   const advice = help.filter(({ code }) => !remedies.some(({ kind }) => kind === code));
   return [...preemption, ...advice, ...remedies.filter((remedy) => !preemption.includes(remedy))].map(({ text }) => text);
+}
+
+function autoscaleLines({ autoscale, wanted }: Explanation, nowMs: number): string[] {
+  if (!autoscale) return [];
+  const { settings, decision, lastScaling } = autoscale;
+  const line = (label: string, { atMs, text }: AutoscaleDecision): string => `${label}, ${spanText(nowMs - atMs)} ago: ${text}`;
+  const pending = wanted === 0 ? "paused while the app is scaled to 0 instances" : "waiting for the next decision";
+  const lines = [
+    decision ? line("last decision", decision) : pending,
+    ...(lastScaling && lastScaling.atMs !== decision?.atMs ? [line("last change", lastScaling)] : []),
+  ];
+  return ["", `Autoscaling between ${settings.minInstances} and ${settings.maxInstances} instances`, ...lines.flatMap(bullet)];
 }
 
 function trafficLines({ addresses = [], trafficProblems = [] }: Explanation): string[] {

@@ -64,7 +64,7 @@ export async function reportWatch({ services }: WatchRouteParts, request: HttpRe
   const text = new TextDecoder().decode(await request.readBody(maxReportBytes));
   const report = reportOf(text);
   if (!report) {
-    const expected = `a whole number \`revision\` and at most ${watchProtocol.maxBusyEndpoints} strings in \`busyEndpoints\``;
+    const expected = `a whole number \`revision\` and at most ${watchProtocol.maxBusyEndpoints} strings in \`busyEndpoints\`, and optionally at most ${watchProtocol.maxRequestRates} non-negative numbers in \`requestRates\``;
     return errorResponse(422, "invalidField", `Invalid report: expected a JSON object with ${expected}`);
   }
   const outcome = services.report(request.params["watchId"] ?? "", caller.principal, report);
@@ -85,13 +85,23 @@ export async function reportWatch({ services }: WatchRouteParts, request: HttpRe
 function reportOf(text: string): WatchReport | undefined {
   // Reject a body with millions of values before the parser allocates them. Endpoint IDs contain none of these characters.
   const separators = /[[{,]/g;
-  for (let count = 0; separators.test(text); count++) if (count > watchProtocol.maxBusyEndpoints + 100) return undefined;
+  const maxValues = watchProtocol.maxBusyEndpoints + watchProtocol.maxRequestRates + 100;
+  for (let count = 0; separators.test(text); count++) if (count > maxValues) return undefined;
   try {
-    const { revision, busyEndpoints } = JSON.parse(text) as Record<string, unknown>;
+    const { revision, busyEndpoints, requestRates } = JSON.parse(text) as Record<string, unknown>;
     if (typeof revision !== "number" || !Number.isSafeInteger(revision) || revision < 0) return undefined;
     if (!Array.isArray(busyEndpoints) || busyEndpoints.length > watchProtocol.maxBusyEndpoints) return undefined;
-    return busyEndpoints.every((id) => typeof id === "string") ? { revision, busyEndpoints } : undefined;
+    if (!busyEndpoints.every((id) => typeof id === "string")) return undefined;
+    if (requestRates === undefined) return { revision, busyEndpoints };
+    return areRates(requestRates) ? { revision, busyEndpoints, requestRates } : undefined;
   } catch {
     return undefined;
   }
+}
+
+function areRates(value: unknown): value is Record<string, number> {
+  if (typeof value !== "object" || value === null || Array.isArray(value)) return false;
+  const rates: unknown[] = Object.values(value);
+  const isRate = (rate: unknown): boolean => typeof rate === "number" && rate >= 0 && rate <= Number.MAX_SAFE_INTEGER;
+  return rates.length <= watchProtocol.maxRequestRates && rates.every(isRate);
 }

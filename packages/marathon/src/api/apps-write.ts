@@ -23,7 +23,7 @@ import { violation } from "../runspec/failure.ts";
 import { appAt, podAt } from "../runspec/kinds.ts";
 import { absoluteId } from "../runspec/path-id.ts";
 import { readApps } from "../runspec/read-group.ts";
-import { putApp, type Root } from "../runspec/root.ts";
+import { putApp, putScaled, type Root } from "../runspec/root.ts";
 import { readVersion } from "../runspec/timestamp.ts";
 import type { Sliced } from "../slices.ts";
 import { shownApp } from "../state/coverage.ts";
@@ -64,10 +64,17 @@ function newAppInfo({ id }: DeploymentPlan): AppStatus {
   return { tasksStaged: 0, tasksRunning: 0, tasksHealthy: 0, tasksUnhealthy: 0, deployments: [{ id }], tasks: [] };
 }
 
-export function put(apps: readonly App[]): Edit {
+/** @param scaledManually the IDs of the apps whose instance count applies even if they have `autoscale` */
+export function put(apps: readonly App[], scaledManually: readonly string[] = []): Edit {
   return synchronousEdit((draft) => {
     for (const app of apps) putApp(draft, app);
+    for (const id of scaledManually) draft.scaledManually.add(id);
   });
+}
+
+/** An update that contains `autoscale` is a definition, in which `instances` is only the initial count. */
+function scalesManually({ instances, autoscale }: RawApp): boolean {
+  return instances !== undefined && autoscale === undefined;
 }
 
 export function announceApp(turn: Turn, request: ApiRequestEvent, app: App): void {
@@ -98,7 +105,8 @@ function changeApp(mayCreate: boolean): Change {
     const partial = flag(request.query, "partialUpdate", true);
     const app = resolveApp(now, { ...raw.value, id }, { mayCreate, partial });
     if (!app.ok) return refused(app.error);
-    const update = updateRoot(now, put([app.value]), { by: request, force: flag(request.query, "force") });
+    const edit = put([app.value], scalesManually(raw.value) ? [id] : []);
+    const update = updateRoot(now, edit, { by: request, force: flag(request.query, "force") });
     return yield* prepareWithResponse(update, (plan, turn) => {
       const stored = turn.state.root.apps.get(id);
       if (stored) announceApp(turn, request, stored);
@@ -117,6 +125,7 @@ function changeApps(mayCreate: boolean): Change {
     if (!raws.ok) return refused(raws.error);
     const partial = flag(request.query, "partialUpdate", true);
     const apps: App[] = [];
+    const scaledManually: string[] = [];
     for (const raw of raws.value) {
       if (raw.id === undefined)
         return refused({ kind: "unprocessable", code: "invalidField", message: "App Update must have app id set" });
@@ -127,9 +136,12 @@ function changeApps(mayCreate: boolean): Change {
       const app = checked.ok ? resolveApp(now, checked.value, { mayCreate, partial }) : checked;
       if (!app.ok) return refused(app.error);
       apps.push(app.value);
+      if (scalesManually(raw)) scaledManually.push(id);
       yield 1;
     }
-    return yield* prepareWithResponse(updateRoot(now, put(apps), { by: request, force: flag(request.query, "force") }));
+    return yield* prepareWithResponse(
+      updateRoot(now, put(apps, scaledManually), { by: request, force: flag(request.query, "force") }),
+    );
   };
 }
 
@@ -217,13 +229,8 @@ export function scaleDown(
   const edit = synchronousEdit((draft) => {
     for (const [appId, ids] of toKill) {
       const app = draft.apps.whole.get(appId);
-      if (app) putApp(draft, scaled(app, Math.max(0, app.instances - ids.length), draft.version));
+      if (app) putScaled(draft, app, Math.max(0, app.instances - ids.length));
     }
   });
   return updateRoot(now, edit, { ...options, toKill: Object.fromEntries(toKill) });
-}
-
-/** Returns a copy of the app with a different instance count. */
-export function scaled(app: App, instances: number, version: string): App {
-  return { ...app, instances, version, versionInfo: { ...app.versionInfo, lastScalingAt: version } };
 }

@@ -1,10 +1,11 @@
 import { groupPatchSchema } from "@mesolite/api";
 import { err, ok, type Result } from "@mesolite/base";
+import { withinLimits } from "../runspec/app/autoscale-settings.ts";
 import { violation } from "../runspec/failure.ts";
 import { type RawGroup, readGroup } from "../runspec/read-group.ts";
 import { absoluteId, checkId, isWithin, parentId } from "../runspec/path-id.ts";
 import { readJson } from "../runspec/read-json.ts";
-import { appsWithin, putApp, removeGroups, rootOf, type Root, type RootDraft } from "../runspec/root.ts";
+import { appsWithin, putApp, putScaled, removeGroups, rootOf, type Root, type RootDraft } from "../runspec/root.ts";
 import { readVersion } from "../runspec/timestamp.ts";
 import { type ReadApp, updateGroup } from "../runspec/update-group.ts";
 import { validateRawGroup } from "../runspec/validate-raw-group.ts";
@@ -15,7 +16,6 @@ import type { Sliced } from "../slices.ts";
 import type { ReadContext } from "../turn.ts";
 import { withoutInstances } from "../every-agent/requested-instances.ts";
 import { deploymentStarted, flag } from "./responses.ts";
-import { scaled } from "./apps-write.ts";
 import { prepareWithResponse, refused } from "./change-responses.ts";
 import type { Change } from "./request.ts";
 
@@ -102,7 +102,8 @@ function* restore({ state }: ReadContext, draft: RootDraft, id: string, text: st
 function* scaleGroup(draft: RootDraft, id: string, factor: number): Sliced<Result<void, Refusal>> {
   for (const app of appsWithin(rootOf(draft), id)) {
     if (app.onEveryAgent) continue; // The app's instance count depends on the agents, so it cannot be scaled.
-    putApp(draft, scaled(app, Math.ceil(app.instances * factor), draft.version));
+    const instances = Math.ceil(app.instances * factor);
+    putScaled(draft, app, app.autoscale && instances > 0 ? withinLimits(app.autoscale, instances) : instances);
     yield 0.1;
   }
   return ok(undefined);

@@ -6,6 +6,9 @@ import type { ApiRequestEvent } from "../messages.ts";
 import type { Instance } from "../model/instance.ts";
 import type { Refusal } from "../refusal.ts";
 import { forbidden } from "../permissions/permissions.ts";
+import type { App } from "../runspec/app/app.ts";
+import { isSameConfig } from "../runspec/app/same-config.ts";
+import { isSame } from "../runspec/fields.ts";
 import { type PodAsApp, podAt } from "../runspec/kinds.ts";
 import { absoluteId } from "../runspec/path-id.ts";
 import { podAsApp } from "../runspec/pod/pod-as-app.ts";
@@ -48,11 +51,21 @@ export const putPod: Change = function* (now, [path = ""], request) {
   if (refusal) return refused(refusal);
   if (existing && !existing.pod) return refused(idIsTaken(existing));
   const event = existing ? "pod_updated_event" : "pod_created_event";
-  const update = updateRoot(now, put([pod.value]), { by: request, force: flag(request.query, "force") });
+  const edit = put([pod.value], existing && scalesManually(existing, pod.value, request.body) ? [id] : []);
+  const update = updateRoot(now, edit, { by: request, force: flag(request.query, "force") });
   return yield* prepareWithResponse(update, (plan, turn) => {
     return json(podJson(announcePod(turn, request, event, pod.value)), 200, deploymentHeader(plan));
   });
 };
+
+/**
+ * Pods have no partial updates, so a client scales a pod by sending back the definition that it has read. Its `version`
+ * distinguishes such a request from a definition file, whose count must not override the autoscaler.
+ */
+function scalesManually(existing: App, sent: App, body: unknown): boolean {
+  const { version } = body as { readonly version?: unknown };
+  return version === existing.version && isSame(existing.autoscale, sent.autoscale) && isSameConfig(existing, sent);
+}
 
 export function podIn(
   now: ReadContext,

@@ -8,12 +8,17 @@ import { type Contents, isSameStore, isUnchanged, keysWith, read, records } from
  * Marathon would otherwise kill their tasks that started after the backup, and repeat job runs that have finished since.
  */
 export function withCurrentTasks(current: Contents, backup: Contents): Contents {
-  const owners = new Set(keysWith(backup, storeKeys.app("/")).filter((key) => isUnchanged(current, backup, key)));
+  const owners = new Set(
+    keysWith(backup, storeKeys.app("/")).filter(
+      (key) => isUnchanged(current, backup, key) || isOnlyAutoscaled(current, backup, key),
+    ),
+  );
   // The instances of an app that is being deployed make sense only together with that deployment.
   for (const store of [current, backup])
     for (const plan of records<{ change?: { apps?: object } }>(store, storeKeys.deployment("")))
       for (const id of Object.keys(plan.change?.apps ?? {})) owners.delete(storeKeys.app(id));
   const result = new Map(backup);
+  for (const key of owners) result.set(key, current.get(key)!); // An autoscaled app keeps its current instance count.
   for (const key of keysWith(backup, storeKeys.job(""))) {
     // The runs of a deleted job have stopped. Those of a job that was lost with its store may still be running.
     if (current.has(key) || isSameStore(current, backup)) owners.add(key);
@@ -26,6 +31,12 @@ export function withCurrentTasks(current: Contents, backup: Contents): Contents 
     else result.delete(key);
   }
   return result;
+}
+
+/** The autoscaler is the only writer that changes an app without changing its version. */
+function isOnlyAutoscaled(current: Contents, backup: Contents, key: string): boolean {
+  const now = read<{ autoscale?: object; version?: string }>(current, key);
+  return now?.autoscale !== undefined && now.version === read<{ version?: string }>(backup, key)?.version;
 }
 
 /** A schedule that only the backup has keeps its mark from the backup, because a schedule without a mark never becomes due. */

@@ -55,7 +55,7 @@ export function keepStableScale(turn: Turn, appId: string): void {
   // After a failover, a deployment starts again from its first step, so the update of this app may in fact have begun already. Do
   // nothing if the app has instances of the new definition.
   if (turn.state.instances.countWhere(appId, (instance) => isNew(app, instance)) > 0) return;
-  fillWithStable(turn, app, held.stable, Math.min(app.instances, held.stable.instances));
+  fillWithStable(turn, app, held.stable, app.autoscale ? app.instances : Math.min(app.instances, held.stable.instances));
 }
 
 /**

@@ -1,6 +1,7 @@
 /** Chooses the definition that a rollback returns to. */
 import type { DeploymentPlan } from "../model/deployment.ts";
 import type { App } from "../runspec/app/app.ts";
+import { withAutoscaledCount } from "../runspec/app/autoscale-settings.ts";
 import { hasSameLiveSettings, isSameConfig } from "../runspec/app/same-config.ts";
 import type { ReadContext } from "../turn.ts";
 import { healthOf, healthyVersionsOf, isRunningWell } from "../versions/version-health.ts";
@@ -60,7 +61,7 @@ export function previousWorking({ state }: ReadContext, app: App, version: strin
   const stored = [...(state.versions.get(app.id)?.values() ?? [])].sort((a, b) => (a.version < b.version ? 1 : -1));
   const candidates = [...healthyVersionsOf(state, app.id), ...stored.filter((one) => healthOf(state, one) === "unknown")];
   const target = candidates.find(
-    (one) => one.version < app.version && (!hasSameLiveSettings(one, app) || !isSameConfig(one, app)),
+    (one) => one.version < app.version && (!hasSameLiveSettings(withAutoscaledCount(one, app), app) || !isSameConfig(one, app)),
   );
   const { lastScalingAt, lastConfigChangeAt } = app.versionInfo;
   const keepsScale = healthOf(state, app) === "never" && lastScalingAt > lastConfigChangeAt;

@@ -8,6 +8,7 @@ import { forbiddenChange } from "../permissions/forbidden-change.ts";
 import { accessOf } from "../permissions/permissions.ts";
 import { servicePortsOf } from "../runspec/app/app-ports.ts";
 import type { App } from "../runspec/app/app.ts";
+import { withAutoscaledCount } from "../runspec/app/autoscale-settings.ts";
 import { inCurrentFormat } from "../runspec/app/read-app.ts";
 import { hasSameLiveSettings, isSameConfig } from "../runspec/app/same-config.ts";
 import { assignServicePorts, type PortsInUse } from "../runspec/app/service-ports.ts";
@@ -115,6 +116,7 @@ function* prepare(now: ReadContext, edit: Edit, options: UpdateOptions): Sliced<
   const edited = yield* edit(draft);
   if (!edited.ok) return edited;
   const named = newApps(draft).map(({ id }) => id);
+  yield* keepAutoscaledCounts(draft);
   const ports = yield* assignPorts(state, draft);
   yield* setVersions(before, draft);
   yield* deriveClaims(draft);
@@ -231,6 +233,14 @@ function checkLimits(turn: Turn, conflicting: readonly Deployment[], force: bool
 /** Returns the apps that were written to the draft, even if they equal their current definition. */
 function newApps({ apps }: RootDraft): readonly App[] {
   return Object.values(apps.changes()).flatMap(({ after }) => after ?? []);
+}
+
+function* keepAutoscaledCounts(draft: RootDraft): Sliced<void> {
+  for (const app of newApps(draft)) {
+    if (!app.autoscale || draft.scaledManually.has(app.id)) continue;
+    draft.apps.set(app.id, withAutoscaledCount(app, draft.before.apps.get(app.id)));
+    yield 0.1;
+  }
 }
 
 /** Fills the cache of claims in slices, because the tally of the draft reads the claims of all changed apps in one step. */

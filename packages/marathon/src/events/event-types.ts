@@ -43,7 +43,7 @@ const jobEventTypes = [
 ] as const;
 
 /** The events that Apache Marathon does not have. Only subscribers that request them by name receive them. */
-export const optInEventTypes = [...jobEventTypes, "missing_agents_changed"] as const;
+export const optInEventTypes = [...jobEventTypes, "missing_agents_changed", "app_autoscaled"] as const;
 
 export type MarathonEventType = (typeof eventTypes | typeof optInEventTypes)[number];
 export type JobEventType = (typeof jobEventTypes)[number];

@@ -1,5 +1,6 @@
 import type { Amounts, Explanation, Patch } from "@mesolite/api";
 import type { Offer } from "@mesolite/wire";
+import { autoscaleStatusOf } from "../autoscale/run-autoscalers.ts";
 import { lastOffersFunnel, rejectFunnel } from "../launch-queue/reject-summary.ts";
 import { fittingPatch } from "../matching/fitting-patch.ts";
 import type { MatchContext } from "../matching/match-offer.ts";
@@ -63,6 +64,7 @@ export function diagnoseApp(state: MarathonState, app: App, nowMs: number, mayVi
     causes: [...definitionCauses(state, app), ...causes.map((cause) => visiblePart(cause, mayView))],
     addresses: traffic?.addresses.length ? traffic.addresses : undefined,
     trafficProblems: traffic?.problems.length ? traffic.problems : undefined,
+    autoscale: autoscaleStatusOf(state, app),
     lastTaskFailure: state.failures.get(app.id),
     processedOffers: stats?.processed ?? 0,
     sinceLaunchAttempt: rejectFunnel(stats?.processed ?? 0, stats?.declined ?? new Map()),

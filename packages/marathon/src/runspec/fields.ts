@@ -32,7 +32,15 @@ export function withNewFields<T extends Table>(table: T, stored: Infer<T> & obje
 }
 
 /** The fields that can change without restarting the running tasks. */
-const keepsTasks: ReadonlySet<string> = new Set(["instances", "scaling", "expose", "drainSeconds", "version", "versionInfo"]);
+const keepsTasks: ReadonlySet<string> = new Set([
+  "instances",
+  "scaling",
+  "autoscale",
+  "expose",
+  "drainSeconds",
+  "version",
+  "versionInfo",
+]);
 
 /**
  * Whether two definitions run the same tasks, so that a change between them needs only scaling, not a restart. An absent field

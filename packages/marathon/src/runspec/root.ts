@@ -30,6 +30,8 @@ export interface RootDraft {
   readonly groups: EditedMap<GroupNode>;
   /** The `enforceRole` value of newly created top-level groups. */
   readonly enforceRoleOfNewGroups: boolean;
+  /** The apps that a client scales explicitly. Any other app with `autoscale` keeps its current instance count. */
+  readonly scaledManually: Set<string>;
 }
 
 /** The maps `apps` and `groups` must not be modified afterwards. */
@@ -43,7 +45,7 @@ export function emptyRoot(version: string): Root {
 
 export function draftOf(root: Root, version: string, enforceRoleOfNewGroups: boolean): RootDraft {
   const [apps, groups] = [new EditedMap(root.apps), new EditedMap(root.groups)];
-  return { before: root, version, apps, groups, enforceRoleOfNewGroups };
+  return { before: root, version, apps, groups, enforceRoleOfNewGroups, scaledManually: new Set() };
 }
 
 /** Converts a draft to a root. The draft must not be modified afterwards. */
@@ -74,6 +76,13 @@ export function ensureGroup(draft: RootDraft, id: string): GroupNode {
 export function putApp(draft: RootDraft, app: App): void {
   ensureGroup(draft, parentId(app.id));
   draft.apps.set(app.id, app);
+}
+
+/** Changes the instance count of an app at a client's request. */
+export function putScaled(draft: RootDraft, app: App, instances: number): void {
+  const { version } = draft;
+  putApp(draft, { ...app, instances, version, versionInfo: { ...app.versionInfo, lastScalingAt: version } });
+  draft.scaledManually.add(app.id);
 }
 
 /** Removes groups with their subgroups and apps, in a single pass. The root group is only emptied. */

@@ -6,6 +6,7 @@ import type { StoredSecret } from "../model/stored-secret.ts";
 import type { App } from "../runspec/app/app.ts";
 import type { Root, RootChange } from "../runspec/root.ts";
 import type { AppHistories } from "./app-histories.ts";
+import type { AutoscaleState } from "./autoscale-state.ts";
 import type { CertificateState } from "./certificate-state.ts";
 import type { Coverage } from "./coverage.ts";
 import type { DeploymentIndex } from "./deployment-index.ts";
@@ -60,6 +61,7 @@ export interface MarathonState {
   /** One entry for each app with `onEveryAgent`. */
   readonly coverage: Map<string, Coverage>;
   readonly history: AppHistories;
+  readonly autoscale: AutoscaleState;
   readonly failures: Map<string, TaskFailure>;
   /**
    * The status reason for each entry of `failures`. Reasons are kept in a separate map and are not stored, because clients reject

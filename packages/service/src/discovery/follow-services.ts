@@ -1,6 +1,6 @@
 import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
-import { type ServiceEndpoint, type ServiceWatcher, watchProtocol } from "@mesolite/api";
+import { type ServiceEndpoint, type ServiceWatcher, watchProtocol, type WatchReport } from "@mesolite/api";
 import { ClientError, type MarathonClient } from "@mesolite/client";
 import type { Log } from "@mesolite/runtime";
 import { OutageLog } from "../logging/outage-log.ts";
@@ -30,6 +30,8 @@ export interface FollowOptions {
   onChange(id: string, service: FollowedService | undefined): void | Promise<void>;
   /** Polled for each draining endpoint until it returns false. The first call follows the completion of `onChange`. */
   isBusy(service: FollowedService, endpoint: ServiceEndpoint): boolean;
+  /** Returns the request rates for the next report. Only proxies have them. */
+  readonly takeRequestRates?: () => WatchReport["requestRates"];
 }
 
 export interface ServiceFollower {
@@ -166,7 +168,7 @@ class Follower implements ServiceFollower {
       if (event.type === "subscribed") {
         frameworkId = event.frameworkId;
         const progress = () => ({ revision: appliedRevision, busyEndpoints: this.#busyEndpoints() });
-        reporter ??= new WatchReporter(marathon, event.watchId, connection, progress);
+        reporter ??= new WatchReporter(marathon, event.watchId, connection, progress, this.#options.takeRequestRates);
         continue;
       }
       if (event.type === "update") {

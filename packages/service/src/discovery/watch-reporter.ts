@@ -10,17 +10,26 @@ export class WatchReporter {
   readonly #send: (report: WatchReport) => Promise<void>;
   readonly #connection: AbortController;
   readonly #progress: () => WatchReport;
+  readonly #takeRequestRates: (() => WatchReport["requestRates"]) | undefined;
   #isDue = false;
   #wake: (() => void) | undefined;
 
   /**
    * @param connection stops the reporter; the reporter aborts it if Marathon rejects a report
    * @param progress returns the current report
+   * @param takeRequestRates called once for each report that is sent
    */
-  constructor(marathon: MarathonClient, watchId: string, connection: AbortController, progress: () => WatchReport) {
+  constructor(
+    marathon: MarathonClient,
+    watchId: string,
+    connection: AbortController,
+    progress: () => WatchReport,
+    takeRequestRates?: () => WatchReport["requestRates"],
+  ) {
     this.#send = (report) => marathon.reportWatch(watchId, report, { signal: connection.signal });
     this.#connection = connection;
     this.#progress = progress;
+    this.#takeRequestRates = takeRequestRates;
     connection.signal.addEventListener("abort", () => this.#wake?.());
     this.#run().catch((error: unknown) => connection.abort(error));
   }
@@ -47,7 +56,9 @@ export class WatchReporter {
       this.#isDue = false;
       try {
         // A truncated list would release busy endpoints. A report of revision 0 releases nothing.
-        await this.#send(busyCount > watchProtocol.maxBusyEndpoints ? { revision: 0, busyEndpoints: [] } : report);
+        const progress = busyCount > watchProtocol.maxBusyEndpoints ? { revision: 0, busyEndpoints: [] } : report;
+        const requestRates = this.#takeRequestRates?.();
+        await this.#send(requestRates ? { ...progress, requestRates } : progress);
         [sentAtMs, sentBusyCount] = [performance.now(), busyCount];
         if (busyCount > 0) await this.#pause(busyPollIntervalMs);
       } catch (error) {

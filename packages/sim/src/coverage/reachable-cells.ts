@@ -211,6 +211,11 @@ export const machines: Readonly<Record<string, Machine>> = {
         "the simulation has no ACL changes, certificates, clock changes, event streams or readiness checks",
       ),
       rule("ScaleApplication|RestartApplication|StopApplication", "missingAgentsListed", "Marathon only displays this list"),
+      rule(
+        "ScaleApplication|RestartApplication|StopApplication",
+        "autoscaleDecisions autoscaleRound usageMeasured",
+        "only the variant `autoscales` has an autoscaled app",
+      ),
     ],
   },
 };

@@ -9,6 +9,7 @@ import {
   type MarathonConfig,
   type MarathonEffect,
   type MarathonEvent,
+  type MarathonState,
   type ProbeEffect,
   type ProbeResult,
   withSecretValues,
@@ -33,6 +34,11 @@ export interface MarathonNodeParts {
   readonly isListening: (host: string, port: number) => boolean;
   /** Returns the leading master's current reservations, or undefined if there is no leader. */
   readonly listReservations: () => readonly AgentReservations[] | undefined;
+  /** Returns an agent's response to a request for its usage, and when the response arrives. */
+  readonly measureUsage: (
+    state: MarathonState,
+    agentId: string,
+  ) => { readonly event: MarathonEvent; readonly delayMs: number } | undefined;
   readonly backups: MarathonBackups;
   readonly note: (text: string) => void;
   /** Called after Marathon has handled an event. */
@@ -299,6 +305,8 @@ export class MarathonNode implements SchedulerClient {
         return this.#abdicate();
       case "listReservations":
         return this.#listReservations();
+      case "measureUsage":
+        return this.#measureUsage(effect.agentIds);
       case "updateServices":
         return this.#services.update(effect.update);
       case "servicesSynced":
@@ -333,6 +341,13 @@ export class MarathonNode implements SchedulerClient {
       if (this.incarnation() === incarnation)
         this.process.deliverAfter(1 + random.int(200), { kind: "reservationsListed", agents });
     });
+  }
+
+  #measureUsage(agentIds: readonly string[]): void {
+    for (const agentId of agentIds) {
+      const response = this.marathon && this.#parts.measureUsage(this.marathon.state, agentId);
+      if (response) this.process.deliverAfter(response.delayMs, response.event);
+    }
   }
 
   #publish(event: BusEvent): void {

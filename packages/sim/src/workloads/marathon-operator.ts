@@ -530,7 +530,12 @@ export class MarathonOperator {
 /** Returns the full app definitions, which are the part of Marathon's state that operators change. */
 export function contentsOf({ root }: Pick<MarathonState, "root">): Contents {
   // Ignore a pod's own version and scaling fields. Marathon reads these values from the app that represents the pod.
+  // Also ignore the instance count of an autoscaled app, which changes without a request.
   const text = (app: App): string =>
-    JSON.stringify({ ...app, pod: app.pod && { ...app.pod, version: undefined, scaling: undefined } });
+    JSON.stringify({
+      ...app,
+      instances: app.autoscale ? undefined : app.instances,
+      pod: app.pod && { ...app.pod, version: undefined, scaling: undefined },
+    });
   return new Map([...root.apps.values()].map((app) => [app.id, text(app)]));
 }

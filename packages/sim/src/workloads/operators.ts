@@ -5,6 +5,7 @@ import type { MarathonBackups } from "../nodes/marathon-backups.ts";
 import type { MarathonNode } from "../nodes/marathon-node.ts";
 import type { MasterNode } from "../nodes/master-node.ts";
 import type { EventQueue } from "../platform/event-queue.ts";
+import { AutoscaleOperator } from "./autoscale-operator.ts";
 import { BatchOperator } from "./batch-operator.ts";
 import { CanaryOperator } from "./canary-operator.ts";
 import { EvacuationOperator } from "./evacuation-operator.ts";
@@ -31,6 +32,7 @@ export interface Clients {
   readonly machines: MachineOperator | undefined;
   readonly evacuations: EvacuationOperator | undefined;
   readonly canaries: CanaryOperator | undefined;
+  readonly autoscale: AutoscaleOperator | undefined;
   readonly jobs: JobOperator | undefined;
   readonly batch: BatchOperator | undefined;
   readonly secrets: SecretOperator | undefined;
@@ -60,10 +62,11 @@ interface Chances {
   readonly hasRules: boolean;
   /** Undefined if the cluster has no pods. */
   readonly podsRandom: Random | undefined;
+  readonly autoscales: boolean;
 }
 
 /** Draws the operators of a simulated cluster. Each has its own random sequence, so adding one does not affect the others. */
-export function drawClients(seed: number, cluster: Cluster, { rulesRandom, hasRules, podsRandom }: Chances): Clients {
+export function drawClients(seed: number, cluster: Cluster, { rulesRandom, hasRules, podsRandom, autoscales }: Chances): Clients {
   const { queue, random, masters, agents, frameworks, marathons, backups } = cluster;
   const leader = (): MarathonNode => cluster.leadingMarathon ?? random.pick(marathons);
   const whitelister = rulesRandom.chance(0.2) ? new WhitelistOperator(queue, rulesRandom, masters, agents) : undefined;
@@ -107,6 +110,9 @@ export function drawClients(seed: number, cluster: Cluster, { rulesRandom, hasRu
       : undefined,
     canaries: canariesRandom.chance(0.1)
       ? new CanaryOperator(queue, canariesRandom, () => cluster.leadingMarathon, operators.marathon)
+      : undefined,
+    autoscale: autoscales
+      ? new AutoscaleOperator(queue, new Random(seed ^ 0x0a5ca1e), () => cluster.leadingMarathon, operators.marathon)
       : undefined,
     jobs: hasJobs ? new JobOperator(queue, jobsRandom, leader) : undefined,
     // Only clusters with jobs, because the others restore backups, which bring finished runs back.

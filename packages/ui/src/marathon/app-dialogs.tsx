@@ -3,6 +3,7 @@ import { useQuery, useQueryClient } from "@tanstack/react-query";
 import { type ReactNode, useEffect, useState } from "react";
 import type { App } from "./app.ts";
 import { destruction, previousInstanceCount, restart, scaling } from "./change.ts";
+import { autoscaleMessages } from "./autoscale/messages.ts";
 import { ChangeDialog } from "./change-dialog.tsx";
 import { releaseApp, suspendApp } from "./destroyed-app.ts";
 import { AppRollbackDialog } from "./rollouts/rollback-dialogs.tsx";
@@ -73,6 +74,7 @@ function ScaleTo({ app, close, title, first }: Props & { title: string; first: n
     >
       <NumberInput
         label={messages.instancesTitle}
+        description={app.autoscale && autoscaleMessages.manualScaling(app.autoscale.minInstances, app.autoscale.maxInstances)}
         min={0}
         allowDecimal={false}
         value={typed}

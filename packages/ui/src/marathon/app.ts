@@ -30,6 +30,7 @@ type OptionalField =
   | "requirePorts"
   | "instanceNumbers"
   | "onEveryAgent"
+  | "autoscale"
   | "spread"
   | "upgradeStrategy"
   | "version"

@@ -45,7 +45,7 @@ const jobTypes = [
   "job_run_failed",
   "job_run_skipped",
 ];
-const wanted = [...types, ...jobTypes, "missing_agents_changed"];
+const wanted = [...types, ...jobTypes, "missing_agents_changed", "app_autoscaled"];
 /** The event list omits these events, because another, more readable event or the state of the app carries the same information. */
 const silent = new Set([
   "instance_changed_event",
@@ -58,6 +58,7 @@ const silent = new Set([
   "deployment_step_success",
   "job_run_updated",
   "missing_agents_changed",
+  "app_autoscaled",
 ]);
 /**
  * The maximum number of events to keep, which is enough to fill several screens. It bounds the memory of a tab that stays open

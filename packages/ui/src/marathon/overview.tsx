@@ -1,6 +1,7 @@
 import { type ReactNode, Suspense, lazy } from "react";
 import type { QueueItem } from "./api.ts";
 import type { App } from "./app.ts";
+import { AutoscalePanel } from "./autoscale/autoscale-panel.tsx";
 import { Facts } from "./facts.tsx";
 import { Instances, listName } from "./instances.tsx";
 import { WhyPanel, useWhy } from "./diagnosis/diagnosis-panel.tsx";
@@ -28,6 +29,7 @@ export function Overview({ app, queued }: { app: App; queued: QueueItem | undefi
         </section>
       )}
       <Addresses appId={app.id} />
+      <AutoscalePanel app={app} />
       <h2 className="apart">{listName(app)}</h2>
       <Instances app={app} queued={queued} maxRows={6} />
       <Suspense>

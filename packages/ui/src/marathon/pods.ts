@@ -22,6 +22,7 @@ export function podAsApp(pod: PodStatus, deployments: readonly Deployment[]): Ap
     ]),
     healthChecks: spec.containers.some(({ healthCheck }) => healthCheck) ? [{}] : [],
     ...(spec.scheduling?.upgrade && { upgradeStrategy: spec.scheduling.upgrade }),
+    ...(spec.autoscale && { autoscale: spec.autoscale }),
     version: spec.version,
     versionInfo: { lastScalingAt: spec.version, lastConfigChangeAt: spec.version },
     tasksStaged: count("STAGING"),

@@ -13,14 +13,14 @@ export function isSameConfig(a: App, b: App): boolean {
   return a.pod === b.pod && runsSameTasks(appFields, appWithoutLiveSettings(a), appWithoutLiveSettings(b));
 }
 
-/** Compares the settings that `isSameConfig` ignores: the instance count and the traffic settings. */
+/** Compares the settings that `isSameConfig` ignores: the instance count, autoscaling and the traffic settings. */
 export function hasSameLiveSettings(a: App, b: App): boolean {
   return isSame(liveSettingsOf(a), liveSettingsOf(b));
 }
 
 function liveSettingsOf(app: App): readonly unknown[] {
   const clusterPorts = portsOf(app).map(({ clusterPort }) => clusterPort);
-  return [app.instances, app.expose, app.drainSeconds, app.upgradeStrategy.canary?.weight, clusterPorts];
+  return [app.instances, app.autoscale, app.expose, app.drainSeconds, app.upgradeStrategy.canary?.weight, clusterPorts];
 }
 
 /** Removes the nested settings. `runsSameTasks` ignores those at the top level. */

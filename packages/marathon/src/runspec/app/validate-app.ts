@@ -1,4 +1,5 @@
 import type { App } from "./app.ts";
+import { validateAutoscale } from "./autoscale-settings.ts";
 import { violation, type Violation } from "../failure.ts";
 import { isSingleInstance } from "./normalise-app.ts";
 import { checkAppId, checkId, segmentsOf } from "../path-id.ts";
@@ -38,6 +39,7 @@ export function validateApp(app: App, rules: ValidationRules): readonly Violatio
     ...validateLimits(app, rules),
     ...validateAppSecrets(app),
     ...validateEveryAgent(app),
+    ...validateAutoscale(app),
     ...validateService(app),
   ];
 }

@@ -16,6 +16,7 @@ export function podAsApp(pod: Pod, versionInfo: VersionInfo): App {
   return {
     id,
     instances: pod.scaling.instances,
+    autoscale: pod.autoscale,
     ...sumOf(containers),
     backoffSeconds: backoff.backoff,
     backoffFactor: backoff.backoffFactor,

@@ -1,5 +1,6 @@
 import type { Endpoint, PodContainer, PodVolume } from "@mesolite/api";
 import type { App } from "../app/app.ts";
+import { validateAutoscale } from "../app/autoscale-settings.ts";
 import { type ValidationRules, validateIds, validateLimits, validateRoles } from "../app/validate-app.ts";
 import { validateNetworks } from "../app/validate-ports.ts";
 import { hasRepeats } from "../app/validate-raw.ts";
@@ -25,6 +26,7 @@ export function validatePod(app: App, pod: Pod, rules: ValidationRules): readonl
     ...validateRoles(app, rules),
     ...validateResident(app),
     ...validateLimits(app, rules),
+    ...validateAutoscale(app),
   ];
   return [
     ...withPodPaths(shared),

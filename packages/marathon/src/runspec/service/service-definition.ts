@@ -69,6 +69,7 @@ function derive(app: App): DerivedService {
     ports: appPorts.map((port) => servicePortOf(port, labelIssues)),
     routes: values.filter((value) => "host" in value),
     listeners: values.filter((value) => "port" in value),
+    ...(app.autoscale?.requestsPerSecond !== undefined && { countsRequests: true }),
   };
   // Lists of issues are truncated, so those that stop traffic come first.
   const stopsTraffic = ({ reason }: LabelIssue): number => Number(reason === "restrictsPort" || reason === "restrictsListener");
