@@ -1,4 +1,5 @@
 /** Descriptions of all metrics. tests/docs/reference.test.ts compares these tables with what running daemons publish, in both directions. */
+import { taskMetrics } from "@mesolite/agent";
 import { blocks, code, codeBlock, table } from "./markdown.ts";
 
 /** The name is a pattern: see name-patterns.ts. */
@@ -344,6 +345,12 @@ export function metricsPage(): string {
     "## Agent",
     "The endpoints are `/metrics/snapshot` and `/metrics/prometheus`.",
     metricTables(agentMetrics),
+    "### Task resource usage",
+    "These metrics are only in `/metrics/prometheus`. They have the labels `task_id` and `framework_id`, and `app_id` if Marathon launched the task. A value that the agent [cannot measure](../operations/monitoring.md#task-metrics) has no series.",
+    table(
+      ["Metric", "Type", "Description"],
+      taskMetrics.map(({ name, help }) => [code(name), name.endsWith("_total") ? "counter" : "gauge", help]),
+    ),
     "## Marathon",
     "The endpoints are `/metrics`, which has the sections `gauges` and `counters`, and `/metrics/prometheus`.",
     metricTables(marathonMetrics),

@@ -156,6 +156,9 @@ test("every route of the server returns documented responses", async () => {
   await send(404, "GET", `${files}/none`);
   expect(await send(404, "GET", "/agents/none/files/browse?path=/")).toContain('"code":"agentNotFound"');
   await send(200, "GET", `/agents/${task.slaveId}/monitor/statistics`);
+  await send(200, "GET", "/v2/usage?tasks=true");
+  await send(200, "GET", "/v2/usage/history?appId=/a");
+  await send(200, "GET", "/metrics/targets");
 
   for (const target of ["/", "/ui", "/help"]) await send(302, "GET", target);
   await send(200, "GET", "/ui/marathon.html");

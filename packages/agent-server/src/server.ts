@@ -8,6 +8,7 @@ import {
   countTasks,
   expiredSandboxes,
   isAtMaster,
+  measuredTasks,
 } from "@mesolite/agent";
 import { type Containerizer, NestedContainers } from "@mesolite/containers";
 import { AuthenticationClient, isAuthenticationClient } from "@mesolite/http-api";
@@ -35,6 +36,7 @@ import { openExecutorSocket } from "./executors/executor-socket.ts";
 import { DiskReporter } from "./work-dir/disk-usage.ts";
 import { electedMaster, fixedMaster } from "./master-detection/master-finder.ts";
 import { isIdentityRemoved, writeIdentityLink } from "./work-dir/identity-link.ts";
+import { UsageSampler } from "./usage/usage-sampler.ts";
 import { arrangeVolumes } from "./volumes/arrange-volumes.ts";
 import { restrictVolumes } from "./volumes/restrict-volumes.ts";
 import { openContainerizer } from "./containers/open-containerizer.ts";
@@ -107,6 +109,16 @@ async function start(options: AgentOptions, server: ServerContext): Promise<Omit
   server.onStop(() => finder.stop());
   const flagTexts = isolation === undefined ? options.flagTexts : new Map(options.flagTexts).set("isolation", isolation);
   const streams = new EventStreams(executor.Event);
+  const sampler = new UsageSampler({
+    dir: `${config.workDir}/usage`,
+    containerizer,
+    tasks: () => (core.state.phase === "recovering" ? undefined : measuredTasks(core.state)),
+    // The containerizers stamp their measurements with this clock.
+    nowMs: Date.now,
+    isDiskFull: () => store.space.shortage() !== undefined,
+    warn: (message) => log.warn(message),
+  });
+  server.onStop(() => sampler.stop());
   const listener = agentHttp({
     audit: server.audit,
     authenticator: server.authenticator(options.auth, { credentials: options.httpCredentials, acls: options.acls }),
@@ -118,6 +130,7 @@ async function start(options: AgentOptions, server: ServerContext): Promise<Omit
     newId: () => env.newId(),
     masterHostname: () => finder.hostname(),
     fetches,
+    sampler,
     executors: { streams, dispatch: (event) => runner?.dispatch(event) ?? false, feed },
   });
   server.onStop(() => streams.closeAll());

@@ -1,6 +1,14 @@
 import { notFound, seesEverything } from "@mesolite/http-api";
 import type { ContainerUsage } from "@mesolite/base";
-import { type ApiResult, type ApiContext, handleRoute, findRoute } from "../src/api/index.ts";
+import {
+  type ApiResult,
+  type ApiContext,
+  handleRoute,
+  findRoute,
+  measuredTasks,
+  takeSample,
+  UsageStore,
+} from "../src/api/index.ts";
 import type { ApiRequest, HttpBody, HttpReply } from "@mesolite/http-api";
 import type { World } from "./world.ts";
 
@@ -56,6 +64,13 @@ export function contextOf(world: World, more: Partial<ApiContext> = {}): ApiCont
 export function handleRequest(request: ApiRequest, context: ApiContext, usage?: ContainerUsage): ApiResult {
   const route = findRoute(request.path);
   const answer = route === undefined ? notFound() : handleRoute(route, request, context);
+  if (answer.kind === "sample") {
+    const tasks = measuredTasks(context.state);
+    const usages = new Map(usage && tasks.map(({ containerId }) => [containerId, usage]));
+    const [sample, store] = [takeSample(undefined, tasks, usages, context.nowMs), new UsageStore()];
+    store.record(sample, 1);
+    return answer.finish(sample, store);
+  }
   if (answer.kind !== "usage") return answer;
   return answer.finish(new Map(answer.containerIds.flatMap((id) => (usage === undefined ? [] : [[id, usage]]))));
 }

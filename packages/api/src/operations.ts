@@ -25,6 +25,7 @@ import { planSchema } from "./plan.ts";
 import { podDefinitionSchema, podFields } from "./pod-definition.ts";
 import { instanceIdsSchema, podInstanceSchema, podStatusSchema } from "./pods.ts";
 import { queueSchema } from "./queue.ts";
+import { appsUsageSchema, scrapeTargetsSchema, usageHistorySchema } from "./resource-usage.ts";
 import { type AnySchema, array, boolean, enumOf, integer, literal, object, record, string, union, unknown } from "./schema.ts";
 import { secretListSchema, secretSchema, secretValueSchema } from "./secrets.ts";
 import {
@@ -1105,6 +1106,34 @@ const server = {
     summary: "Get the resource usage of an agent's tasks through Marathon",
     responses: { 200: returns(array(record(unknown()), "The response of the agent's `/monitor/statistics`.")) },
     errors: { 404: ["agentNotFound"] },
+  },
+  getUsage: {
+    method: "GET",
+    path: "/v2/usage",
+    summary: "Get the current resource usage of apps and their tasks",
+    query: {
+      appId: optionalText("Only this app or pod, or the members of this group."),
+      tasks: boolean("Also lists each task.").default(false),
+    },
+    responses: { 200: returns(appsUsageSchema) },
+  },
+  getUsageHistory: {
+    method: "GET",
+    path: "/v2/usage/history",
+    summary: "Get the resource usage of an app in the last 24 hours",
+    query: { appId: string("The ID of the app or pod.") },
+    responses: { 200: returns(usageHistorySchema) },
+  },
+  listScrapeTargets: {
+    method: "GET",
+    path: "/metrics/targets",
+    summary: "List all daemons for the HTTP service discovery of Prometheus",
+    query: {
+      daemon: optionalText(
+        "A comma-separated list of `master`, `agent`, `marathon`, `dns` and `proxy`. The default is all of them, or the first three if the request has credentials.",
+      ),
+    },
+    responses: { 200: returns(scrapeTargetsSchema) },
   },
   getAgentFilesForUi: {
     method: "GET",

@@ -79,6 +79,9 @@ export const appsUsageSchema = object(
 ).named("AppsUsage");
 export type AppsUsage = Infer<typeof appsUsageSchema>;
 
+/** The length of the intervals of the history. */
+export const usageStepMs = 5 * 60_000;
+
 const pointSchema = object({
   atMs: integer("The start of the interval, in milliseconds since the epoch."),
   allocated: amounts.describe("The average of the allocated CPUs and memory."),
@@ -100,13 +103,16 @@ export type UsageHistory = Infer<typeof usageHistorySchema>;
 export const scrapeTargetsSchema = array(
   object({
     targets: array(string(), "The `host:port` to scrape."),
-    labels: object({
-      daemon: string("`master`, `agent`, `marathon`, `dns` or `proxy`."),
-      instance: string("The `host:port` of the daemon."),
-      agent_id: string("The ID of an agent.").optional(),
-      __scheme__: string("`http` or `https`."),
-      __metrics_path__: string("The path of the metrics."),
-    }),
+    labels: object(
+      {
+        daemon: string("`master`, `agent`, `marathon`, `dns` or `proxy`."),
+        instance: string("The `host:port` of the daemon."),
+        agent_id: string("The ID of an agent.").optional(),
+        __scheme__: string("`http` or `https`."),
+        __metrics_path__: string("The path of the metrics."),
+      },
+      "The labels of the target.",
+    ),
   }),
   "Targets in the format of Prometheus's HTTP service discovery.",
 );

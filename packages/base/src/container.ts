@@ -307,6 +307,10 @@ export interface ContainerUsage {
   readonly cpusUserSecs?: number;
   readonly cpusSystemSecs?: number;
   readonly cpusLimit?: number;
+  /** The counters of the hard CPU limit: its enforcement periods, those in which the container was throttled, and for how long. */
+  readonly cpusPeriods?: number;
+  readonly cpusThrottledPeriods?: number;
+  readonly cpusThrottledSecs?: number;
   readonly memRssBytes?: number;
   readonly memTotalBytes?: number;
   readonly memLimitBytes?: number;

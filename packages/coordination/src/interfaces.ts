@@ -61,6 +61,10 @@ export interface Membership {
   /**
    * Calls `onChange` once initially, and then after every change until `stop` is called. The argument is the leader's data, or
    * undefined if there is no leader.
+   * @param onCandidates receives the data of all candidates after every change, if the backend can list them
    */
-  watchLeader(onChange: (data: Uint8Array | undefined) => void): Promise<{ stop(): void }>;
+  watchLeader(
+    onChange: (data: Uint8Array | undefined) => void,
+    onCandidates?: (data: readonly Uint8Array[]) => void,
+  ): Promise<{ stop(): void }>;
 }

@@ -1,9 +1,7 @@
 import { type FilesResult, forbidden, type HttpReply } from "./http-reply.ts";
 import type { Viewer } from "./auth/viewer.ts";
-import { textBody } from "./chunks.ts";
 import { toggleLogging } from "./logging-toggle.ts";
 import { type BuildInfo, flagsObject, type SystemStats, systemJson, versionJson } from "./process-views.ts";
-import { prometheusReply } from "./prometheus.ts";
 import { jsonView, read, route, type RouteHandler, type WriteText } from "./table.ts";
 
 /** The context that the routes common to all daemons need. */
@@ -22,14 +20,15 @@ export interface CommonContext {
 const open = { realm: "none" } as const;
 
 /** The process-level routes that every daemon serves. */
-export function commonRoutes<Context extends CommonContext>(metricsJson: WriteText<Context>, metricsText: WriteText<Context>) {
+export function commonRoutes<Context extends CommonContext, PrometheusResult>(
+  metricsJson: WriteText<Context>,
+  prometheus: RouteHandler<Context, PrometheusResult>,
+) {
   return {
     "/version": read("Returns the version and build information.", ({ build }: Context) => versionJson(build), open),
     "/metrics/snapshot": read("Returns all metrics as one JSON object.", metricsJson),
     // A Mesolite extension. Apache Mesos needs a separate exporter for this.
-    "/metrics/prometheus": route("Returns all metrics in the Prometheus text format.", ({ query }, context: Context) =>
-      prometheusReply(textBody(metricsText(context, query))),
-    ),
+    "/metrics/prometheus": route("Returns all metrics in the Prometheus text format.", prometheus),
     "/system/stats.json": read(
       "Returns this machine's load, CPU count and memory.",
       ({ system }: Context) => systemJson(system),

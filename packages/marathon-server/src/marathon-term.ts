@@ -65,6 +65,8 @@ export interface MarathonTermParts extends TermStart {
   readonly audit: AuditLog | undefined;
   readonly diskShortage: () => string | undefined;
   readonly readNodes: ReadNodes | undefined;
+  /** Returns the `host:port` of each Marathon that takes part in the election. */
+  readonly marathons: () => readonly string[];
   /** Called after DELETE /v2/leader. */
   readonly onAbdicated: () => void;
   /** Called when the core requires this process to exit. */
@@ -163,6 +165,7 @@ export class MarathonTerm implements Term {
       pending: this.#pending,
       diskShortage: parts.diskShortage,
       readNodes: parts.readNodes,
+      marathons: parts.marathons,
       events: this.#events,
       services: this.#services,
       page: staticFiles({ root: options.pagesDir, index: "marathon.html", headers: pageHeaders }),

@@ -46,6 +46,7 @@ async function start(options: MarathonOptions, server: ServerContext): Promise<P
           audit: server.audit,
           diskShortage: () => coordinator.space?.shortage(),
           readNodes: coordinator.readNodes,
+          marathons: () => leadership.candidates.map((data) => new TextDecoder().decode(data)),
           onAbdicated: () => leadership.abdicate(),
           onExit: server.exit,
         }),

@@ -29,6 +29,7 @@ import {
 import { MasterInfo } from "@mesolite/wire";
 import { leaderRegionError } from "./fault-domain.ts";
 import { masterHttp } from "./http/master-http.ts";
+import { MonitoringRoutes } from "./http/monitoring-routes.ts";
 import type { MasterOptions } from "./master-options.ts";
 import { masterPaths } from "./coordination-paths.ts";
 import { MasterTerm } from "./master-term.ts";
@@ -119,6 +120,11 @@ async function start(options: MasterOptions, server: ServerContext): Promise<Pic
     term,
     files,
     agentFiles: agentFilesProxy((agentId) => agentAddress(core(), agentId)),
+    monitoring: new MonitoringRoutes({
+      agents: () => [...core().state.agents].map(([id, { pid }]) => ({ id, address: hostPortOf(pid) })),
+      self: () => hostPortOf(node.pid("master")),
+      masters: () => leadership.candidates.flatMap((data) => readMasterInfo(data)?.pid ?? []).map(hostPortOf),
+    }),
     terminals,
     page: staticFiles({ root: options.pagesDir, index: "master.html", headers: pageHeaders }),
     setLoggingLevel: (level, durationMs) => logging.set(level, durationMs),

@@ -50,6 +50,7 @@ export {
   agentAuthorization,
   agentPassword,
   clusterPassword,
+  hasClusterPassword,
   hasGeneratedPassword,
   isClusterPassword,
   publicKeyOf,

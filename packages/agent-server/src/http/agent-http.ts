@@ -56,6 +56,7 @@ import { agent as agentApi, encodeRecord, encodeUtf8, executor } from "@mesolite
 import type { AgentOptions } from "../agent-options.ts";
 import { receiveInput } from "./container-streams.ts";
 import { measure } from "../containers/container-usage.ts";
+import type { UsageSampler } from "../usage/usage-sampler.ts";
 import { performContainerCall } from "./perform-container-call.ts";
 
 export interface AgentHttpParts {
@@ -71,6 +72,7 @@ export interface AgentHttpParts {
   readonly masterHostname: () => string | undefined;
   readonly fetches: () => FetchStatistics;
   readonly executors: ExecutorGateway;
+  readonly sampler: UsageSampler;
 }
 
 /** Passes executor calls to the core and holds the event streams to executors. */
@@ -216,6 +218,8 @@ async function perform(
       return subscribe(parts, request, result);
     case "usage":
       return toResponse(result.finish(await measure(parts.containerizer, result.containerIds)));
+    case "sample":
+      return toResponse(result.finish(await parts.sampler.current(), parts.sampler.store));
     case "setLoggingLevel":
       logging.set(result.level, result.durationMs);
       return { status: 200 };

@@ -1,6 +1,8 @@
 import type { ContentFormat, FilesResult, HttpReply, SetLoggingLevelResult } from "@mesolite/http-api";
 import type { ContainerUsage } from "@mesolite/base";
 import type { AgentEvent, ExecutorSubscribed } from "../state/event.ts";
+import type { UsageSample } from "./monitoring/usage-sample.ts";
+import type { UsageStore } from "./monitoring/usage-store.ts";
 import type { ContainerCallResult } from "./operator/containers/container-call-result.ts";
 
 /**
@@ -11,6 +13,12 @@ export interface UsageResult {
   readonly kind: "usage";
   readonly containerIds: readonly string[];
   readonly finish: (usages: ReadonlyMap<string, ContainerUsage>) => HttpReply;
+}
+
+/** Asks the agent server to pass a recent sample of all tasks, and the history, to `finish`, which builds the response. */
+export interface SampleResult {
+  readonly kind: "sample";
+  readonly finish: (sample: UsageSample, store: UsageStore) => HttpReply;
 }
 
 /** A valid call of a subscribed executor. The response is 202, or 503 if the core's queue is full. */
@@ -35,6 +43,7 @@ export type ApiResult =
   | HttpReply
   | ContainerCallResult
   | UsageResult
+  | SampleResult
   | FilesResult
   | SetLoggingLevelResult
   | ExecutorCallResult

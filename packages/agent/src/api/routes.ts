@@ -5,7 +5,6 @@ import {
   type FoundRoute,
   nearestRoute,
   notImplemented,
-  prometheusText,
   quote,
   read,
   type Route,
@@ -18,6 +17,7 @@ import type { ApiResult } from "./api-result.ts";
 import type { ApiContext } from "./context.ts";
 import { executorApi } from "./executor-api.ts";
 import { agentMetrics } from "./metrics.ts";
+import { currentUsageView, prometheusView, usageHistoryView } from "./monitoring/monitoring-views.ts";
 import { operatorApi } from "./operator/operator-api.ts";
 import { stateParts } from "./views/state-view.ts";
 import { containersView, statisticsView } from "./views/usage-views.ts";
@@ -41,6 +41,9 @@ const agentRows: Rows = {
     recovered,
   ),
   "/monitor/statistics": route("The resource usage of each running executor.", statisticsView, recovered),
+  // These two endpoints are not in Mesos.
+  "/monitor/usage": route("The used and allocated resources of each task and of the agent.", currentUsageView, recovered),
+  "/monitor/history": route("The resource usage of the last 24 hours; ?app_id= selects an app.", usageHistoryView, recovered),
   // Mesolite does not track the progress of launches and removals, so this list is always empty.
   "/containerizer/debug": read("Pending container launches and removals.", () => '{"pending":[]}'),
   "/api/v1": route('The operator API: POST a call such as {"type":"GET_CONTAINERS"}.', operatorApi, {
@@ -58,7 +61,7 @@ const agentRows: Rows = {
   ),
 };
 
-const common = commonRoutes(metricsJson, metricsText);
+const common = commonRoutes(metricsJson, prometheusView);
 const processRows: Rows = {
   ...common,
   "/files/browse": { ...common["/files/browse"], about: "Lists the files of the sandbox directory given by ?path=." },
@@ -74,8 +77,4 @@ export function findRoute(path: string): FoundRoute<ApiContext, ApiResult> | und
 
 function metricsJson(context: ApiContext): string {
   return `{${[...agentMetrics(context)].map(([name, value]) => `${quote(name)}:${jsonDouble(value)}`).join(",")}}`;
-}
-
-function metricsText(context: ApiContext): string {
-  return prometheusText([...agentMetrics(context)].map(([name, value]) => [`mesos_${name}`, value] as const));
 }

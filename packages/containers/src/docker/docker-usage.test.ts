@@ -9,3 +9,10 @@ test("converts the engine's block I/O statistics to the format of process contai
     "transfers",
   );
 });
+
+test("reports CPU throttling only for a container with a hard limit", () => {
+  const usage = (periods: number) =>
+    usageFrom({ cpu_stats: { throttling_data: { periods, throttled_periods: 2, throttled_time: 5e8 } } });
+  expect(usage(10)).toMatchObject({ cpusPeriods: 10, cpusThrottledPeriods: 2, cpusThrottledSecs: 0.5 });
+  expect(usage(0)).not.toHaveProperty("cpusThrottledSecs");
+});

@@ -4,7 +4,14 @@ import { transfersV1 } from "../isolators/blkio/transfers.ts";
 
 /** The fields of `GET /containers/{id}/stats` that are used here. Times are in nanoseconds. */
 export interface StatsResponse {
-  readonly cpu_stats?: { readonly cpu_usage?: { readonly usage_in_usermode?: number; readonly usage_in_kernelmode?: number } };
+  readonly cpu_stats?: {
+    readonly cpu_usage?: { readonly usage_in_usermode?: number; readonly usage_in_kernelmode?: number };
+    readonly throttling_data?: {
+      readonly periods?: number;
+      readonly throttled_periods?: number;
+      readonly throttled_time?: number;
+    };
+  };
   readonly memory_stats?: { readonly usage?: number; readonly limit?: number; readonly stats?: Readonly<Record<string, number>> };
   readonly blkio_stats?: Readonly<Record<"io_serviced_recursive" | "io_service_bytes_recursive", readonly Transfer[] | null>>;
   readonly pids_stats?: { readonly current?: number };
@@ -20,12 +27,21 @@ interface Transfer {
 
 export function usageFrom(stats: StatsResponse): Usage {
   const cpu = stats.cpu_stats?.cpu_usage;
+  const throttling = stats.cpu_stats?.throttling_data;
   const memory = stats.memory_stats;
   const networks = Object.values(stats.networks ?? {});
   const secs = (nanoseconds: number | undefined) => (nanoseconds === undefined ? undefined : nanoseconds / 1e9);
   return {
     cpusUserSecs: secs(cpu?.usage_in_usermode),
     cpusSystemSecs: secs(cpu?.usage_in_kernelmode),
+    // The engine reports zero periods for a container without a hard limit.
+    ...(throttling?.periods
+      ? {
+          cpusPeriods: throttling.periods,
+          cpusThrottledPeriods: throttling.throttled_periods,
+          cpusThrottledSecs: secs(throttling.throttled_time),
+        }
+      : {}),
     memRssBytes: memory?.stats?.["total_rss"] ?? memory?.stats?.["anon"], // The key is `total_rss` in cgroup v1 and `anon` in v2.
     memTotalBytes: memory?.usage,
     memLimitBytes: memory?.limit,

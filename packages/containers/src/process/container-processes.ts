@@ -25,6 +25,19 @@ function sharedTable(): Promise<readonly ProcessEntry[]> {
   return pendingTable;
 }
 
+const tableReuseMs = 1_000;
+let recent: { readonly table: readonly ProcessEntry[]; readonly atMs: number } | undefined;
+
+/**
+ * Like `sharedTable`, but reuses a recent scan that contains a child of the process, so that measuring 1,000 containers
+ * scans /proc once. The result may lack new processes, so use it only for statistics.
+ */
+export async function recentTable(pid: number): Promise<readonly ProcessEntry[]> {
+  const isUsable = recent && performance.now() - recent.atMs < tableReuseMs && recent.table.some(({ parent }) => parent === pid);
+  if (!recent || !isUsable) recent = { table: await sharedTable(), atMs: performance.now() };
+  return recent.table;
+}
+
 /**
  * Sends a signal to a command. `pid` is the agent's `/bin/sh` process that started the command, such as a container's supervisor.
  * If the command has a terminal, the `script` program sits between that shell and the command.
@@ -49,7 +62,11 @@ export async function signalCommand(
 }
 
 /** Returns the container's pids, except the supervisor's. */
-export async function membersOf(container: ContainerIdentity, cgroups: Cgroups | undefined): Promise<readonly number[]> {
+export async function membersOf(
+  container: ContainerIdentity,
+  cgroups: Cgroups | undefined,
+  readTable: typeof recentTable = sharedTable,
+): Promise<readonly number[]> {
   const inCgroup = cgroups?.pids(container.containerId);
   if (inCgroup) return inCgroup.filter((pid) => pid !== container.pid);
   if (container.pid <= 0) return []; // Session 0 contains the kernel threads.
@@ -57,7 +74,7 @@ export async function membersOf(container: ContainerIdentity, cgroups: Cgroups |
   // id has processes. If an unrelated process now has this pid, all of the container's processes must have exited.
   const leader = readProcess(container.pid);
   if (leader && leader.state !== "Z" && !isSupervisor(container)) return [];
-  const table = await sharedTable();
+  const table = await readTable(container.pid);
   return processTree(table, container.pid).filter((pid) => pid !== container.pid);
 }
 

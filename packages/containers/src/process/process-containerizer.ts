@@ -40,7 +40,15 @@ import { contextIn, probeByCommand, probeByNetwork } from "./command-inside.ts";
 import { ContainerFiles } from "./container-files.ts";
 import { changeDeviceAccess } from "./change-device-access.ts";
 import { ContainerTree, outerFirst } from "./container-tree.ts";
-import { isSupervisor, killMembers, mayHaveSession, membersOf, signalCommand, signalMembers } from "./container-processes.ts";
+import {
+  isSupervisor,
+  killMembers,
+  mayHaveSession,
+  membersOf,
+  recentTable,
+  signalCommand,
+  signalMembers,
+} from "./container-processes.ts";
 import { unrunnable } from "./launch-script.ts";
 import { withGrantedGroups } from "./grant-access.ts";
 import { findProgram } from "./system-program.ts";
@@ -407,7 +415,7 @@ export class ProcessContainerizer implements Containerizer {
   }
 
   async #pidsIn(container: ProcessContainer): Promise<readonly number[]> {
-    const pids = [...(await membersOf(container, this.#options.cgroups))];
+    const pids = [...(await membersOf(container, this.#options.cgroups, recentTable))];
     for (const one of container.nested ?? []) pids.push(...(await this.#pidsIn(one)));
     return pids;
   }

@@ -22,6 +22,8 @@ import {
 } from "@mesolite/net";
 import { decodePath, type HttpAuthenticator, type PendingReplies, type ReadNodes } from "@mesolite/service";
 import { reportWatch, type WatchRouteParts, watchServices } from "../services/watch-routes.ts";
+import { listScrapeTargets } from "../usage/scrape-target-route.ts";
+import { UsageRoutes } from "../usage/usage-routes.ts";
 import { agentHandlers } from "./agent-routes.ts";
 import { artifactHandlers } from "../artifacts/artifact-routes.ts";
 import { ArtifactStore } from "../artifacts/artifact-store.ts";
@@ -55,6 +57,8 @@ export interface MarathonHttpParts extends CertificateRouteParts, WatchRoutePart
   readonly page: Handler;
   /** Resolves to the agent's `host:port`, as the master reports it. */
   readonly agentAddress: (agentId: string) => Promise<string | undefined>;
+  /** Returns the `host:port` of each Marathon that takes part in the election. */
+  readonly marathons: () => readonly string[];
   /** The `Authorization` header for the master and agents. */
   readonly authorization?: string | undefined;
   readonly authenticator: HttpAuthenticator;
@@ -111,6 +115,8 @@ export function marathonHttp(parts: MarathonHttpParts): RequestListener {
   // callers. Passwords for Marathon must never reach an agent.
   const own = authorization === undefined && options.credentials === undefined ? undefined : { authorization };
   const { files, statistics } = agentHandlers({ state: parts.state, caller, agentAddress: parts.agentAddress, own });
+  const forwarded = ({ headers }: HttpRequest): string | undefined => (own ?? headers).authorization;
+  const usage = new UsageRoutes({ state: parts.state, nowMs: parts.nowMs, caller, authorization: forwarded });
   const handlers: Readonly<Record<ServerOperationId, Handler>> = {
     streamEvents: withEvents((request, sees) => subscribe(parts, request, sees)),
     listRecentEvents: withEvents((_, sees) => ({
@@ -131,6 +137,15 @@ export function marathonHttp(parts: MarathonHttpParts): RequestListener {
     deleteArtifact: artifacts.remove,
     getAgentFiles: files,
     getAgentStatistics: statistics,
+    getUsage: (request) => usage.current(request),
+    getUsageHistory: (request) => usage.history(request),
+    listScrapeTargets: (request) =>
+      listScrapeTargets(request, {
+        state: parts.state(),
+        caller: caller(request),
+        authorization: forwarded(request),
+        marathons: parts.marathons(),
+      }),
     getAgentFilesForUi: files,
     redirectRoot: redirectTo("/ui/"),
     redirectUi: redirectTo("/ui/"),

@@ -46,6 +46,7 @@ import {
 } from "@mesolite/service";
 import { master } from "@mesolite/wire";
 import type { MasterTerm } from "../master-term.ts";
+import type { MonitoringRoutes } from "./monitoring-routes.ts";
 import type { Terminals } from "../terminals/terminals.ts";
 
 export interface MasterHttpParts {
@@ -58,6 +59,7 @@ export interface MasterHttpParts {
   readonly agentFiles: Handler;
   /** The terminal sessions that users open in tasks from the web UI. */
   readonly terminals: Terminals;
+  readonly monitoring: MonitoringRoutes;
   readonly page: Handler;
   /** Returns a proxy that forwards web UI requests to the leader. Undefined if this master leads or there is no leader. */
   readonly leader: () => RequestListener | undefined;
@@ -80,7 +82,7 @@ interface PageRoute {
   readonly refusal?: (request: HttpRequest, context: ApiContext) => string | undefined;
 }
 
-/** Routes that only the web UI uses. They are not in the core's routing table. */
+/** The routes that are forwarded to agents, mostly for the web UI. They are not in the core's routing table. */
 export const pageRoutes: readonly PageRoute[] = [
   {
     realm: "readonly",
@@ -100,6 +102,13 @@ export const pageRoutes: readonly PageRoute[] = [
     path: "/agents/:agentId/monitor/:operation",
     handler: ({ agentFiles }) => agentFiles,
     refusal: (_, context) => statisticsRefusal(context),
+  },
+  {
+    realm: "readonly",
+    method: "GET",
+    path: "/agents/:agentId/metrics/prometheus",
+    handler: ({ agentFiles }) => agentFiles,
+    refusal: (_, { viewer }) => viewer.refusal("get_endpoints", "/metrics/snapshot") ?? viewer.refusalOfAll("view_containers"),
   },
   {
     realm: "readwrite",
@@ -187,6 +196,10 @@ function perform(
       return subscribe(parts, request, result);
     case "subscribeToEvents":
       return subscribeToEvents(parts, request, result.format, principal);
+    case "agentsUsage":
+      return parts.monitoring.usage(request);
+    case "scrapeTargets":
+      return parts.monitoring.targets(request);
     case "setLoggingLevel":
       parts.setLoggingLevel(result.level, result.durationMs);
       return { status: 200 };

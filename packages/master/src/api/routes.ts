@@ -5,11 +5,13 @@ import {
   type FoundRoute,
   jsonView,
   nearestRoute,
+  prometheusReply,
   read,
   type Route,
   route,
   type RouteHandler,
   routeTable,
+  textBody,
 } from "@mesolite/http-api";
 import { maintenance, quota, WeightInfo } from "@mesolite/wire";
 import type { ApiResult } from "../views/api-result.ts";
@@ -72,7 +74,12 @@ const masterRows: Rows = {
     leading,
   ),
   "/roles": read("Lists roles with their weights, frameworks and resources.", rolesParts, leading),
-  // These three endpoints are not in Mesos.
+  // These four endpoints are not in Mesos.
+  "/monitor/usage": route(
+    "Queries all agents for the resources that their tasks use now.",
+    { GET: (): ApiResult => ({ kind: "agentsUsage" }) },
+    leading,
+  ),
   "/usage": route(
     "Reports CPU, memory and GPU hours; select with ?since=, ?until= and ?role=, and list frameworks with ?group_by=framework.",
     { GET: usageView },
@@ -138,7 +145,13 @@ const masterRows: Rows = {
 };
 
 const processRows: Rows = {
-  ...commonRoutes(metricsParts, prometheusParts),
+  ...commonRoutes(metricsParts, (_, context: ApiContext) => prometheusReply(textBody(prometheusParts(context)))),
+  // Not in Mesos.
+  "/metrics/targets": route(
+    "Lists the masters and agents for the HTTP service discovery of Prometheus.",
+    { GET: (): ApiResult => ({ kind: "scrapeTargets" }) },
+    leading,
+  ),
   "/registrar(1)/registry": read("Returns the registry, which is the state that survives a master failover.", registryParts),
 };
 

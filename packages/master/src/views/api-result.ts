@@ -39,8 +39,14 @@ export interface SubscribeToEventsResult {
   readonly format: EventFormat;
 }
 
+/** Respond with data from outside the core: the usage that the agents measure, or the addresses of all masters and agents. */
+interface MonitoringResult {
+  readonly kind: "agentsUsage" | "scrapeTargets";
+}
+
 export type ApiResult =
   | HttpReply
+  | MonitoringResult
   | DispatchResult
   | DispatchAllResult
   | SubscribeResult

@@ -81,6 +81,9 @@ async function perform(
     case "listFiles":
     case "readFile":
       throw new HttpError(501, "A test cluster has no log and no files");
+    case "agentsUsage":
+    case "scrapeTargets":
+      throw new HttpError(501, "The agents of a test cluster have no HTTP endpoints");
   }
 }
 

@@ -9,7 +9,8 @@ import type { Reloading } from "./reloading.ts";
 export type EndpointRule = (path: string, principal: string | undefined) => HttpResponse | undefined;
 
 /**
- * Enforces the `get_endpoints` ACLs for every alias of an endpoint. The Prometheus endpoint shares the ACL of /metrics/snapshot.
+ * Enforces the `get_endpoints` ACLs for every alias of an endpoint. The Prometheus endpoint shares the ACL of /metrics/snapshot,
+ * and the endpoints below /monitor share the ACL of /monitor/statistics.
  */
 export function endpointRule(
   acls: Reloading<Acls | undefined> | undefined,
@@ -18,6 +19,7 @@ export function endpointRule(
   if (acls === undefined) return undefined;
   const named = new Map(aclPaths.map((path) => [routes.get(path), path]));
   named.set(routes.get("/metrics/prometheus"), "/metrics/snapshot");
+  for (const path of ["/monitor/usage", "/monitor/history"]) named.set(routes.get(path), "/monitor/statistics");
   named.delete(undefined);
   return (path, principal) => {
     const object = named.get(nearestRoute(routes, path)?.route);

@@ -53,6 +53,7 @@ export class Leadership<T extends Term> {
   #watch: { stop(): void } | undefined;
   /** Serializes leadership changes, because a term must not begin before the previous one has ended. */
   #queue: Promise<void> = Promise.resolve();
+  #candidates: readonly Uint8Array[] = [];
   #attempt = 0;
   #stopped = false;
 
@@ -65,9 +66,14 @@ export class Leadership<T extends Term> {
     return this.#current?.term;
   }
 
+  /** The data of all candidates. Empty if the coordination backend cannot list them. */
+  get candidates(): readonly Uint8Array[] {
+    return this.#candidates;
+  }
+
   async start(): Promise<void> {
     const { coordinator, onLeader } = this.#parts;
-    this.#watch = await coordinator.membership.watchLeader(onLeader);
+    this.#watch = await coordinator.membership.watchLeader(onLeader, (candidates) => (this.#candidates = candidates));
     await this.#contend();
     await this.#queue;
   }

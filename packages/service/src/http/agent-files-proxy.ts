@@ -11,8 +11,16 @@ import {
 } from "@mesolite/net";
 import type { Dispatcher } from "undici";
 
-/** The agent endpoints that may be proxied: files and container statistics. */
-const endpoints = new Set(["files/browse", "files/read", "files/download", "monitor/statistics"]);
+/** The agent endpoints that may be proxied: files, resource usage and metrics. */
+const endpoints = new Set([
+  "files/browse",
+  "files/read",
+  "files/download",
+  "monitor/statistics",
+  "monitor/usage",
+  "monitor/history",
+  "metrics/prometheus",
+]);
 const forwardedHeaders = [
   "content-type",
   "content-length",

@@ -1,5 +1,5 @@
 /** Gives a container its share of the CPUs, and a CFS quota if it has a hard limit. */
-import { type ContainerResources, ok } from "@mesolite/base";
+import { type ContainerResources, type ContainerUsage, ok } from "@mesolite/base";
 import { type Cgroups, parseCounters } from "../../cgroup/cgroups.ts";
 import type { Limits } from "../../launch-plan.ts";
 import type { Isolator } from "../isolator.ts";
@@ -19,7 +19,8 @@ export function cpuIsolator(cgroups: Cgroups | undefined, enableCfs: boolean): I
       const limits = cpus === 0 ? {} : hardCpuLimit(container, enableCfs);
       if (!cgroups.exists(containerId)) return limits;
       const timesOf = cgroups.version === 2 ? timesV2 : timesV1;
-      return { ...limits, ...timesOf(cgroups, containerId), ...cgroups.count(containerId) };
+      const throttling = limits.cpusLimit === undefined ? {} : throttlingOf(cgroups, containerId);
+      return { ...limits, ...timesOf(cgroups, containerId), ...throttling, ...cgroups.count(containerId) };
     },
   };
 }
@@ -42,6 +43,15 @@ function timesV1(cgroups: Cgroups, id: string): Times {
 function timesV2(cgroups: Cgroups, id: string): Times {
   const cpu = parseCounters(cgroups.read(id, "cpu", "cpu.stat"));
   return { cpusUserSecs: over(cpu.get("user_usec"), 1e6), cpusSystemSecs: over(cpu.get("system_usec"), 1e6) };
+}
+
+function throttlingOf(cgroups: Cgroups, id: string): Omit<ContainerUsage, "timestampMs"> {
+  const cpu = parseCounters(cgroups.read(id, "cpu", "cpu.stat"));
+  return {
+    cpusPeriods: cpu.get("nr_periods"),
+    cpusThrottledPeriods: cpu.get("nr_throttled"),
+    cpusThrottledSecs: cgroups.version === 2 ? over(cpu.get("throttled_usec"), 1e6) : over(cpu.get("throttled_time"), 1e9),
+  };
 }
 
 interface Times {
