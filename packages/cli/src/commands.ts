@@ -28,6 +28,7 @@ export const commands: Readonly<Record<string, () => Promise<(program: Command) 
   remove: async () => (await import("./change/change-command.ts")).addChangeCommands,
   ps: async () => (await import("./ps/ps-command.ts")).addPsCommand,
   services: async () => (await import("./services/services-command.ts")).addServicesCommand,
+  top: async () => (await import("./top/top-command.ts")).addTopCommand,
   usage: async () => (await import("./usage/usage-command.ts")).addUsageCommand,
   logs: async () => (await import("./logs/logs-command.ts")).addLogsCommand,
   exec: async () => (await import("./exec/exec-command.ts")).addExecCommand,

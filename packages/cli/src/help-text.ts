@@ -58,6 +58,8 @@ Monitoring and troubleshooting
   exec TASK -- COMMAND
                       run a command in a task's container; for a shell: exec -it web -- sh
   explain NAME        show why an app is not running or a framework gets no offers, and how to fix it
+  top [apps|tasks|agents]
+                      show the CPU and memory in use, beside what is allocated
   usage               show the CPU, memory and GPU hours of each role or framework in a period
 
 Machines of a cluster from init

@@ -18,7 +18,6 @@ const hints: Readonly<Record<string, string>> = {
   status: 'use "ps" to list running tasks, or "explain NAME" to see why an app is not running',
   describe: 'use "explain NAME" to see why an app is not running',
   why: 'use "explain NAME" to see why an app is not running',
-  top: 'use "ps" to list running tasks',
   shell: `use "exec -it TASK -- sh" to open a shell in a task's container`,
   ssh: `use "exec -it TASK -- sh" to open a shell in a task's container`,
 };
