@@ -49,7 +49,7 @@ test("every page that source files and scripts mention exists", () => {
 function packedFiles(): ReadonlySet<string> {
   const copy = mkdtempSync(join(tmpdir(), "mesolite-pack-"));
   try {
-    for (const path of [...pages, "docs", "bin", "examples", "systemd"])
+    for (const path of [...pages, "docs", "bin", "examples", "monitoring", "systemd"])
       cpSync(join(repository, path), join(copy, path), { recursive: true });
     const { name, version, files } = JSON.parse(readFileSync(join(repository, "package.json"), "utf8"));
     writeFileSync(join(copy, "package.json"), JSON.stringify({ name, version, files }));

@@ -55,6 +55,10 @@ const missing = {
     ["curl", "jq"].every((name) => spawnSync(name, ["--version"]).status === 0) ? undefined : "needs curl and jq",
   dig: () => (spawnSync("dig", ["-v"]).status === 0 ? undefined : "needs dig (package bind9-dnsutils)"),
   pebble: () => (existsSync("/usr/bin/pebble") ? undefined : "needs the ACME test server Pebble (package pebble)"),
+  prometheus: () =>
+    ["prometheus", "promtool"].every((name) => spawnSync(name, ["--version"]).status === 0)
+      ? undefined
+      : "needs Prometheus and promtool (package prometheus)",
   python3: () => (spawnSync("python3", ["--version"]).status === 0 ? undefined : "needs python3"),
 } satisfies Record<string, () => string | undefined>;
 
