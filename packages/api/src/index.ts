@@ -23,6 +23,7 @@ export * from "./pod-definition.ts";
 export * from "./job-definition.ts";
 
 export * from "./app-state.ts";
+export * from "./app-summary.ts";
 export * from "./apps.ts";
 export * from "./autoscale.ts";
 export * from "./certificates.ts";

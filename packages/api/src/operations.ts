@@ -1,6 +1,7 @@
 /** The route table: every route that Marathon serves. The keys are the operation IDs of the OpenAPI document. */
 import { appDefinitionSchema, appFields, appUpdateSchema } from "./app-definition.ts";
 import { appStateEmbeds } from "./app-state.ts";
+import { appSummaryListSchema } from "./app-summary.ts";
 import {
   appListSchema,
   appResponseSchema,
@@ -233,6 +234,13 @@ const core = {
     },
     responses: { 200: returns(appListSchema) },
     errors: { 422: ["invalidParameter"] },
+  },
+  listAppSummaries: {
+    method: "GET",
+    path: "/v2/apps::summary",
+    summary: "List the state of apps and pods, with the main reason for it",
+    query: { app: optionalText("Only this app or pod, or the members of this group.") },
+    responses: { 200: returns(appSummaryListSchema) },
   },
   createApp: {
     method: "POST",

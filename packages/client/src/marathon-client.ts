@@ -101,6 +101,9 @@ export class MarathonClient {
 
   readonly apps = {
     list: async (options?: EmbedOptions): Promise<readonly api.App[]> => (await this.#get<api.AppList>("/v2/apps", options)).apps,
+    /** Lists the state of apps and pods. `app` limits the list to an app, a pod or a group. */
+    summaries: async ({ app, signal }: CallOptions & { readonly app?: string } = {}): Promise<readonly api.AppSummary[]> =>
+      (await this.connection.get<api.AppSummaryList>("/v2/apps::summary", { signal, query: { app } })).apps,
     get: async (id: string, options?: EmbedOptions): Promise<api.App> =>
       (await this.#get<api.AppResponse>(appPath(id), options)).app,
     /** Fails with the code `alreadyExists` if the ID is taken. */

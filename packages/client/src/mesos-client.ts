@@ -53,6 +53,11 @@ export interface MissingAgentList {
   };
 }
 
+export interface UnreachableAgentList {
+  /** The time is in seconds since the epoch. The list is absent if the master is Apache Mesos or an older release. */
+  readonly unreachable_agents?: readonly { readonly id: string; readonly unreachable_since: number }[];
+}
+
 export interface AgentList {
   readonly slaves: readonly AgentSummary[];
   /** Agents in the registry that have not reregistered since the master was elected. */
@@ -109,6 +114,10 @@ export class MasterClient extends MesosClient<master.Call, master.Response> {
 
   missingAgents(options?: CallOptions): Promise<MissingAgentList> {
     return this.connection.get("/slaves", { ...options, query: { view: "missing" } });
+  }
+
+  unreachableAgents(options?: CallOptions): Promise<UnreachableAgentList> {
+    return this.connection.get("/slaves", { ...options, query: { view: "unreachable" } });
   }
 
   /** Explains why a framework, or the frameworks of a role, receive no offers, or for whom a task was preempted. */

@@ -93,6 +93,7 @@ it("every route of the core returns a success that matches the document", () => 
   change("DELETE", `/v2/deployments/${deploymentId}`);
 
   send("PUT", "/v2/apps/db", { expose: { host: "db.example.com" } });
+  get("/v2/apps::summary");
   get("/v2/services", "/v2/services/db", "/v2/services::watchers");
   send("PUT", "/v2/apps/db", { instances: 0 });
   change("DELETE", `/v2/volumes/${send("GET", "/v2/volumes").volumes[0].id}`);

@@ -6,7 +6,7 @@ import type { FakeAgent } from "./kit/fake-agent.ts";
 import { World } from "./kit/world.ts";
 
 interface Missing {
-  readonly missing_agents: readonly { readonly hostname: string }[];
+  readonly missing_agents: readonly { readonly id: string; readonly hostname: string }[];
   readonly removal_pause?: { readonly missing: number; readonly total: number; readonly text: string };
 }
 
@@ -46,6 +46,19 @@ describe("probes", () => {
     agent.answersPings = true;
     world.advance(8_000);
     expect(missingHosts(world)).toEqual([]);
+  });
+
+  test("an agent moves from the missing view to the unreachable view", () => {
+    const world = new World();
+    const [agent] = agentsOf(world, 4);
+    const unreachable = (): unknown => get(world, "/slaves?view=unreachable");
+    silence([agent!]);
+    world.advance(12_000);
+    const [missing] = report(world).missing_agents;
+    expect(unreachable()).toEqual({ unreachable_agents: [] });
+    world.advance(120_000);
+    expect(missingHosts(world)).toEqual([]);
+    expect(unreachable()).toEqual({ unreachable_agents: [{ id: missing?.id, unreachable_since: expect.any(Number) }] });
   });
 
   test("report a disconnected agent until it reregisters", () => {

@@ -80,7 +80,7 @@ function unclosedJson(app: App): string {
 }
 
 /** Avoids closures and copies, because a list request calls this for thousands of apps. */
-function embedded(state: MarathonState, app: App, embed: ReadonlySet<AppEmbed>, nowMs: number): AppStatus {
+export function embedded(state: MarathonState, app: App, embed: ReadonlySet<AppEmbed>, nowMs: number): AppStatus {
   const fields: { -readonly [K in keyof AppStatus]: AppStatus[K] } = {};
   if (embed.has("counts")) {
     const counts = countTasks(state, app);

@@ -5,6 +5,7 @@ import { jobPath } from "../runspec/job/run-spec.ts";
 import { absoluteId } from "../runspec/path-id.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { json, refusalResponse } from "./responses.ts";
+import { listAppSummaries } from "./app-summaries.ts";
 import { applyDefinitions } from "./apply.ts";
 import { getApp, getAppVersion, listApps, listAppTasks, listAppVersions } from "./apps-read.ts";
 import { createApp, deleteApp, patchApps, patchOneApp, putApps, putOneApp, restartApp, restartPod } from "./apps-write.ts";
@@ -117,6 +118,7 @@ const handlers: Readonly<Record<CoreOperationId, Handler>> = {
   },
   getAppSchema: { read: () => json(toJsonSchema(appFields, "request")) },
   listApps: { read: listApps },
+  listAppSummaries: { read: listAppSummaries },
   createApp: { change: createApp },
   putApps: { change: putApps },
   patchApps: { change: patchApps },

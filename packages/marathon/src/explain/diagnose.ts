@@ -87,7 +87,7 @@ function definitionCauses({ unknownFields, root }: MarathonState, { id, dependen
   ];
 }
 
-function visiblePart(cause: CauseData, mayView: (appId: string) => boolean): CauseData {
+export function visiblePart(cause: CauseData, mayView: (appId: string) => boolean): CauseData {
   if (cause.kind !== "waitsForDeployment") return cause;
   const blockers = cause.blockers.filter(({ appId }) => mayView(appId));
   return blockers.length === cause.blockers.length ? cause : { ...cause, blockers, hasHiddenBlockers: true };
@@ -136,7 +136,7 @@ export function agentMismatchOf(
  * Removes mismatches that only follow from another mismatch. For example, the agent's resources may all be reserved for roles that
  * the app does not accept. The resource shortages that result from this are omitted.
  */
-function causesAmong(mismatches: readonly Mismatch[]): readonly Mismatch[] {
+export function causesAmong(mismatches: readonly Mismatch[]): readonly Mismatch[] {
   return mismatches.some(isForeignRoles) ? mismatches.filter((mismatch) => !isShortage(mismatch)) : mismatches;
 }
 

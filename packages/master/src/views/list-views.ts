@@ -9,10 +9,11 @@ type Query = ReadonlyMap<string, string>;
 
 /**
  * GET /slaves: agents with their full resources and totals. `?slave_id=` selects one, and `?view=reservations` omits most fields.
- * `?view=missing` returns only the missing agents.
+ * `?view=missing` and `?view=unreachable` return only the agents in that state.
  */
 export function slavesParts(context: ApiContext, query: Query): Generator<string, void, undefined> {
   if (query.get("view") === "missing") return missingParts(context);
+  if (query.get("view") === "unreachable") return unreachableParts(context);
   const wanted = query.get("slave_id");
   const picked = <T extends { readonly id: string }>(records: Iterable<T>): T[] =>
     [...records].filter((record) => wanted === undefined || record.id === wanted);
@@ -47,6 +48,17 @@ function missingParts({ state, nowMs }: ApiContext): Generator<string, void, und
     yield '{"missing_agents":';
     yield* arrayParts(missing, ({ id, hostname, sinceMs }) => JSON.stringify({ id, hostname, missing_since: sinceMs / 1_000 }));
     yield paused ? `,"removal_pause":${JSON.stringify(paused)}}` : "}";
+  })();
+}
+
+function unreachableParts({ state }: ApiContext): Generator<string, void, undefined> {
+  const agents = [...state.unreachableAgents.values()];
+  return (function* () {
+    yield '{"unreachable_agents":';
+    yield* arrayParts(agents, ({ id, unreachableSinceMs }) =>
+      JSON.stringify({ id, unreachable_since: unreachableSinceMs / 1_000 }),
+    );
+    yield "}";
   })();
 }
 

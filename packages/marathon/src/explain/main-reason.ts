@@ -1,0 +1,62 @@
+import type { AppState } from "@mesolite/api";
+import { oneLine } from "@mesolite/base";
+import type { Mismatch } from "../model/mismatch.ts";
+import type { CanView } from "../permissions/permissions.ts";
+import type { App } from "../runspec/app/app.ts";
+import type { MarathonState } from "../state/marathon-state.ts";
+import { type CauseData, causesOf } from "./causes.ts";
+import { causesAmong, visiblePart } from "./diagnose.ts";
+import { mismatchText, renderCause } from "./messages.ts";
+
+type Kind = CauseData["kind"];
+
+/** The causes that explain each state best, in order of preference. */
+const preferredKinds: Readonly<Partial<Record<AppState, readonly Kind[]>>> = {
+  crashing: ["tasksFail", "backingOff"],
+  delayed: ["tasksFail", "backingOff"],
+  unhealthy: ["unhealthy"],
+  unreachable: ["unreachable", "waitsForData"],
+  waiting: [
+    "notConnected",
+    "waitsForSecrets",
+    "waitsForData",
+    "offersDoNotFit",
+    "noOffers",
+    "noAgentMatches",
+    "agentsWithoutInstance",
+    "waitsForDeployment",
+  ],
+  deploying: ["waitsForPromotion", "healthUnknown", "notReady", "starting", "notSteady"],
+};
+
+/**
+ * Returns one line that explains an app's state. Unlike a full explanation, it needs nothing from the master or the agents, so a
+ * list can have one for each app.
+ */
+export function mainReason(
+  state: MarathonState,
+  app: App,
+  current: AppState,
+  nowMs: number,
+  canView: CanView,
+): string | undefined {
+  if (current === "running" || current === "suspended") return undefined;
+  const causes = causesOf(state, app, nowMs).filter(({ kind }) => kind !== "nothingToLaunch");
+  const [cause = causes[0]] = (preferredKinds[current] ?? []).flatMap((kind) => causes.filter((one) => one.kind === kind));
+  if (cause === undefined) return undefined;
+  const closest = cause.kind === "offersDoNotFit" ? closestOffer(state, app) : [];
+  if (closest.length > 0) return oneLine(`no offer fits: ${closest.map(mismatchText).join("; ")}`);
+  if (cause.kind === "tasksFail" && cause.message !== "")
+    return oneLine(`the last task failed: ${cause.message.split("\n\n", 1)[0]}`);
+  return oneLine(renderCause(visiblePart(cause, canView), nowMs).text);
+}
+
+/** Returns the mismatches of the recent offer that has the fewest. */
+function closestOffer({ queue }: MarathonState, app: App): readonly Mismatch[] {
+  let closest: readonly Mismatch[] = [];
+  for (const offer of queue.get(app.id)?.stats.lastOffers.values() ?? []) {
+    const mismatches = causesAmong(offer.mismatches);
+    if (closest.length === 0 || mismatches.length < closest.length) closest = mismatches;
+  }
+  return closest;
+}
