@@ -53,6 +53,9 @@ const missing = {
   systemdAnalyze: () => (spawnSync("systemd-analyze", ["--version"]).status === 0 ? undefined : "needs systemd-analyze"),
   curlAndJq: () =>
     ["curl", "jq"].every((name) => spawnSync(name, ["--version"]).status === 0) ? undefined : "needs curl and jq",
+  script: () => (spawnSync("script", ["--version"]).status === 0 ? undefined : "needs script (package bsdutils)"),
+  zsh: () => (spawnSync("zsh", ["--version"]).status === 0 ? undefined : "needs zsh (package zsh)"),
+  fish: () => (spawnSync("fish", ["--version"]).status === 0 ? undefined : "needs fish (package fish)"),
   dig: () => (spawnSync("dig", ["-v"]).status === 0 ? undefined : "needs dig (package bind9-dnsutils)"),
   pebble: () => (existsSync("/usr/bin/pebble") ? undefined : "needs the ACME test server Pebble (package pebble)"),
   prometheus: () =>

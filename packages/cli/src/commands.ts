@@ -26,6 +26,10 @@ export const commands: Readonly<Record<string, () => Promise<(program: Command) 
   scale: async () => (await import("./change/change-command.ts")).addChangeCommands,
   restart: async () => (await import("./change/change-command.ts")).addChangeCommands,
   remove: async () => (await import("./change/change-command.ts")).addChangeCommands,
+  apps: async () => (await import("./apps/apps-command.ts")).addAppsCommand,
+  get: async () => (await import("./get/get-command.ts")).addGetCommand,
+  deployments: async () => (await import("./deployments/deployments-command.ts")).addDeploymentsCommand,
+  agents: async () => (await import("./agents/agents-command.ts")).addAgentsCommand,
   ps: async () => (await import("./ps/ps-command.ts")).addPsCommand,
   services: async () => (await import("./services/services-command.ts")).addServicesCommand,
   top: async () => (await import("./top/top-command.ts")).addTopCommand,
@@ -44,6 +48,7 @@ export const commands: Readonly<Record<string, () => Promise<(program: Command) 
   can: async () => (await import("./can/can-command.ts")).addCanCommand,
   "spark-driver": async () => (await import("./spark-driver/spark-driver-command.ts")).addSparkDriverCommand,
   import: async () => (await import("./import/import-command.ts")).addImportCommand,
+  completion: async () => (await import("./completion/completion-command.ts")).addCompletionCommand,
   replay: async () => (await import("./replay/replay-command.ts")).addReplayCommand,
 };
 
@@ -55,6 +60,8 @@ export const aliases: Readonly<Record<string, string>> = {
   contexts: "context",
   volume: "volumes",
   service: "services",
+  app: "apps",
+  deployment: "deployments",
 };
 
 /** Returns the `mesolite` program with the given command loaded. @param name a key of `commands` */

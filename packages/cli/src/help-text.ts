@@ -26,6 +26,9 @@ Contexts
   context             list the clusters that you can use; "context use NAME" selects one
 
 Apps
+  apps [APP]          list apps and pods with their state and the reason for it, or show one in detail
+  get APP             print the definition of an app, pod, group or job in the form that apply accepts
+  deployments [APP]   list the deployments in progress, and what they are waiting for
   apply FILE          create or update apps from a JSON or YAML file or directory, and wait until they are running
   plan FILE           preview an apply: changes, steps, placement, and instances that would not fit
   diff FILE           show the differences between definition files and the apps in Marathon
@@ -53,6 +56,7 @@ Jobs (create them with apply)
 
 Monitoring and troubleshooting
   ps [NAME]           list tasks with their host, age and last exit reason
+  agents [AGENT]      list agents with their state and allocated resources, or show one with its tasks
   services [APP]      show the addresses of apps, which instances receive traffic, and why an app receives none
   logs APP|JOB|TASK   print task logs; -f follows them across restarts
   exec TASK -- COMMAND
@@ -92,6 +96,9 @@ Mesos frameworks
   example NAME [DIR]  write an example, such as spark, mpi or cassandra, to a directory; without NAME, list them
   spark-driver        print the path of the driver JAR that replaces libmesos for Spark and other JVM frameworks
 
+Shell
+  completion SHELL    print a script that completes commands and app names in bash, zsh or fish
+
 Mesolite development
   replay DIR          replay a master's recording
 
@@ -108,5 +115,6 @@ Both options accept a comma-separated list or a zk:// address. Without them, com
 This does not apply to the daemons, up, down, init, join, leave, can, token, certs, import, example, spark-driver and replay. For https:// addresses,
 set MESOLITE_CA_FILE to trust a certificate authority in addition to those of the system.
 
+Every listing accepts --json, and --watch to keep it up to date.
 Run "mesolite COMMAND --help" for the options of a command, and "mesolite --version" for the version.
 `;

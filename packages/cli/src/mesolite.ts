@@ -15,6 +15,8 @@ if (name === "--version" || name === "-V") {
   process.stdout.write(`mesolite 0.1.0 (speaks Mesos ${mesosVersion})\n`);
 } else if (name === "help" || name === "--help" || name === "-h") {
   process.stdout.write(manual);
+} else if (name === "__complete") {
+  await (await import("./completion/print-completions.ts")).printCompletions(args);
 } else if (Object.hasOwn(commands, aliases[name] ?? name)) {
   await run(aliases[name] ?? name);
 } else {

@@ -3,8 +3,10 @@ import type * as api from "@mesolite/api";
 import { spanText } from "@mesolite/base";
 import { bestEffort, marathonAt, optional } from "../cluster/request.ts";
 import { print, writeErr } from "../terminal/print.ts";
+import { withProgress } from "../terminal/progress.ts";
 import { stderrLines } from "../explain/app-report.ts";
 import { CommandError } from "../report.ts";
+import { progressText } from "../deployments/deployment-text.ts";
 import type { Route } from "./route-of.ts";
 import { affectedBy, listDeployments, unfinishedIn } from "./deployments.ts";
 
@@ -33,6 +35,17 @@ export async function waitForApps(
   { isOurs }: Pick<Route, "isOurs">,
   limitMs = Infinity,
 ): Promise<readonly string[]> {
+  const outcome = await withProgress("Deploying", (show) => waitForDeployment(marathon, deploymentId, isOurs, limitMs, show));
+  return outcome === "paused" ? [] : printApps(marathon, isOurs);
+}
+
+async function waitForDeployment(
+  marathon: string,
+  deploymentId: string | undefined,
+  isOurs: Route["isOurs"],
+  limitMs: number,
+  showProgress: (text: string) => void,
+): Promise<"finished" | "paused"> {
   const untilMs = performance.now() + limitMs;
   const reported = new Map<string, string>();
   let reportedAtMs = performance.now();
@@ -44,9 +57,10 @@ export async function waitForApps(
     const own = deployments.find((one) => !isManuallyPaused(one));
     if (!own && deployments.length > 0) {
       for (const app of deployments.flatMap(unfinishedIn)) await print(`${app}: ${canariesRun(app)}\n`);
-      return [];
+      return "paused";
     }
-    if (!own) break;
+    if (!own) return "finished";
+    showProgress(progressText(own));
     const isTimedOut = performance.now() > untilMs;
     if (isTimedOut || performance.now() - reportedAtMs > progressIntervalMs) {
       for (const app of unfinishedIn(own)) {
@@ -59,6 +73,10 @@ export async function waitForApps(
     if (isTimedOut) throw new CommandError(timeoutText(own, limitMs));
     await sleep(pollMs);
   }
+}
+
+/** Prints where the apps run. @returns those that are not fully running as defined */
+async function printApps(marathon: string, isOurs: Route["isOurs"]): Promise<readonly string[]> {
   const client = marathonAt(marathon);
   const found = await optional(client.apps.list({ embed: ["apps.tasks"] }));
   const pods = await optional(client.pods.statuses());

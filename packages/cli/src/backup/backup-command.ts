@@ -3,8 +3,9 @@ import { addAddresses } from "../cluster/addresses.ts";
 import { clusterClientOf } from "../contexts/cluster-client.ts";
 import { clusterRequest } from "../membership/cluster-request.ts";
 import { CommandError, report } from "../report.ts";
+import { addListingOptions, type ListingOptions, showListing } from "../terminal/listing.ts";
 import { exitOnBrokenPipe } from "../terminal/print.ts";
-import { backUp, type BackupOptions, listBackups, showPassphrase } from "./backup.ts";
+import { backUp, type BackupOptions, backupListing, showPassphrase } from "./backup.ts";
 import { restore, type RestoreOptions } from "./restore.ts";
 
 /** A restore sends no response until Marathon's next leader has the state. */
@@ -30,7 +31,9 @@ cluster whose masters are all lost, use "mesolite init --restore FILE" instead.
 /** Adds `backup` and `restore`. */
 export function addBackupCommands(program: Command): void {
   const others = ["from", "force", "passphraseFile"];
-  addAddresses(program.command("backup [file]").description("Download a backup of a cluster from mesolite init"))
+  addListingOptions(
+    addAddresses(program.command("backup [file]").description("Download a backup of a cluster from mesolite init")),
+  )
     .option("--passphrase-file <file>", "read the passphrase from this file")
     .option("--force", "replace the file if it exists")
     .option("--from <name>", "download a backup that a master has saved, instead of the current state")
@@ -39,12 +42,15 @@ export function addBackupCommands(program: Command): void {
       new Option("--show-passphrase", "print the recovery passphrase, which opens the files on the masters").conflicts(others),
     )
     .addHelpText("after", backupHelp)
-    .action((file: string | undefined, options: BackupOptions, command: Command) =>
+    .action((file: string | undefined, options: BackupOptions & ListingOptions, command: Command) =>
       run(() => {
         const client = clusterClientOf(command, timeoutMs);
-        const read = options.list ? listBackups : options.showPassphrase && showPassphrase;
-        if (read && file === undefined) return read(clusterClientOf(command));
-        if (!read && file !== undefined) return backUp(client, file, options);
+        const { list, json, watch } = options;
+        if (!list && (json || watch)) throw new CommandError(`--${json ? "json" : "watch"} applies only to --list`);
+        if (list && file === undefined)
+          return showListing(options, () => clusterRequest(backupListing(clusterClientOf(command), json === true)));
+        if (options.showPassphrase && file === undefined) return showPassphrase(clusterClientOf(command));
+        if (!list && !options.showPassphrase && file !== undefined) return backUp(client, file, options);
         throw new CommandError("Specify one of FILE, --list and --show-passphrase. See mesolite backup --help");
       }),
     );

@@ -6,7 +6,7 @@ import type { BackupList } from "@mesolite/api";
 import { clusterApiPath, type ClusterClient } from "@mesolite/client";
 import { decodeArchive, decryptKeys } from "@mesolite/member-server";
 import { CommandError } from "../report.ts";
-import { columns } from "../terminal/columns.ts";
+import { type Listing, table } from "../terminal/listing.ts";
 import { print } from "../terminal/print.ts";
 import { newPassphrase, type PassphraseOptions } from "./passphrase.ts";
 
@@ -42,13 +42,16 @@ export async function backUp({ connection }: ClusterClient, file: string, option
   }
 }
 
-export async function listBackups({ connection }: ClusterClient): Promise<void> {
-  const { machine, directory, backups } = await connection.get<BackupList>(`${clusterApiPath}/backups`);
-  if (backups.length === 0) return print(`The master ${machine} has no backups in ${directory} yet.\n`);
+export async function backupListing({ connection }: ClusterClient, json: boolean): Promise<Listing> {
+  const list = await connection.get<BackupList>(`${clusterApiPath}/backups`);
+  const { machine, directory, backups } = list;
   const rows = backups.map(({ name, createdAtMs, bytes }) => [name, timeText(createdAtMs), sizeText(bytes)]);
-  await print(columns([["NAME", "TIME", "SIZE"], ...rows]));
   const hint = 'To use a copy of one after all masters are lost, you need the output of "mesolite backup --show-passphrase".';
-  await print(`\nThe files are in ${directory} on the master ${machine}.\n${hint}\n`, process.stderr);
+  return {
+    json: list,
+    text: () => table(["NAME", "TIME", "SIZE"], rows) || `The master ${machine} has no backups in ${directory} yet.\n`,
+    warnings: json || rows.length === 0 ? [] : [`The files are in ${directory} on the master ${machine}.`, hint],
+  };
 }
 
 export async function showPassphrase({ connection }: ClusterClient): Promise<void> {

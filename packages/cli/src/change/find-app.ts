@@ -15,6 +15,12 @@ export function idOf(name: string): string {
   return id;
 }
 
+/** Returns the ID that a listing is limited to, and a test for the IDs at or below it. Without a name, that is the root group. */
+export function scopeOf(name = "/"): { readonly id: string; readonly contains: (other: string) => boolean } {
+  const id = `/${name.replace(/^\/+|\/+$/g, "")}`;
+  return { id, contains: (other) => id === "/" || other === id || other.startsWith(`${id}/`) };
+}
+
 /** Looks up an app, a pod or a group by name. */
 export async function find(name: string, marathon: string): Promise<Found | undefined> {
   const id = idOf(name);
@@ -30,7 +36,7 @@ export async function find(name: string, marathon: string): Promise<Found | unde
 /** @throws CommandError if the name is not an app or pod */
 export async function findApp(name: string, marathon: string): Promise<FoundApp> {
   const found = await find(name, marathon);
-  if (!found) throw new CommandError(`App ${name} not found. Run "mesolite ps" to list running apps`);
+  if (!found) throw new CommandError(`App ${name} not found. Run "mesolite apps" to list the apps`);
   if (found.kind === "groups") throw new CommandError(`${found.id} is a group. Specify one of its apps`);
   return found;
 }

@@ -7,6 +7,7 @@ import { oneLine } from "@mesolite/base";
 import { AgentClient, ClientError, codeOfResponse, MarathonClient, MasterClient } from "@mesolite/client";
 import { nodeTransport } from "@mesolite/client/node";
 import { layoutOf } from "@mesolite/member-server/layout";
+import { displayUrl } from "@mesolite/net";
 import { machineDirOf } from "../contexts/machine-context.ts";
 import { CommandError } from "../report.ts";
 import { problemText } from "./error-text.ts";
@@ -45,6 +46,13 @@ export async function optional<T>(request: Promise<T>): Promise<T | undefined> {
   const outcome = await attempt(request);
   if (outcome.kind === "failed") throw new CommandError(outcome.message);
   return outcome.kind === "found" ? outcome.value : undefined;
+}
+
+/** Waits for a read of a route that every Marathon has. @throws CommandError */
+export async function fromMarathon<T>(marathon: string, request: Promise<T>): Promise<T> {
+  const value = await optional(request);
+  if (value !== undefined) return value;
+  throw new CommandError(`${displayUrl(marathon)} is not Marathon. Set the address with --marathon http://HOST:PORT`);
 }
 
 /** Waits for a read that only adds detail. Returns undefined if it fails for any reason. */

@@ -1,6 +1,7 @@
 import { type Command, Option } from "commander";
 import { CommandError, report } from "../report.ts";
 import { columns } from "../terminal/columns.ts";
+import { addListingOptions, type Listing, type ListingOptions, showListing } from "../terminal/listing.ts";
 import { writeOut } from "../terminal/print.ts";
 import { type Context, isBuiltIn, localContext, localName, machineName } from "./context.ts";
 import { readContextFile, updateContextFile, withContext, withoutContext } from "./context-file.ts";
@@ -45,7 +46,13 @@ export function addContextCommands(program: Command): void {
     .argument("[name]", "default: the current context")
     .action(reported(logOut));
   const context = program.command("context").description("List and select clusters").addHelpText("after", contextHelp);
-  context.command("list", { isDefault: true }).alias("ls").description("List the contexts").action(reported(list));
+  addListingOptions(context.command("list", { isDefault: true }).alias("ls").description("List the contexts")).action(
+    (options: ListingOptions) =>
+      report(() => {
+        warnOfOverrides();
+        return showListing(options, async () => contextListing());
+      }),
+  );
   context.command("use <name>").description("Make a context the current one").action(reported(use));
   context
     .command("show [name]")
@@ -71,21 +78,27 @@ function userOf({ principal, token }: Context): string {
   return token === undefined ? (principal ?? "-") : "(token)";
 }
 
-function list(): void {
+function contextListing(): Listing {
   const inUse = nameInUse();
   const hasMachine = inUse === machineName || findMachineContext(machineDirOf()) !== undefined;
   const names = [...readContextFile().contexts.keys(), ...(hasMachine ? [machineName] : []), localName];
-  const rows = names.map((name) => [name === inUse ? "*" : "", name, ...summaryOf(name)]);
-  writeOut(columns([["", "NAME", "USER", "MARATHON"], ...rows]));
-  warnOfOverrides();
+  const contexts = names.map((name) => ({ name, isCurrent: name === inUse, ...summaryOf(name) }));
+  const rows = contexts.map(({ name, isCurrent, user = "-", marathon, problem }) => [
+    isCurrent ? "*" : "",
+    name,
+    user,
+    problem ?? marathon.join(","),
+  ]);
+  return { json: contexts, text: () => columns([["", "NAME", "USER", "MARATHON"], ...rows]) };
 }
 
-function summaryOf(name: string): readonly string[] {
+function summaryOf(name: string): { readonly user?: string; readonly marathon: readonly string[]; readonly problem?: string } {
   try {
     const context = selectContext({ context: name })?.context ?? localContext;
-    return [userOf(context), context.marathon.join(",")];
+    const user = userOf(context);
+    return { ...(user !== "-" && { user }), marathon: context.marathon };
   } catch (error) {
-    if (error instanceof CommandError) return ["-", error.message];
+    if (error instanceof CommandError) return { marathon: [], problem: error.message };
     throw error;
   }
 }

@@ -10,6 +10,8 @@ export interface ListedAgent extends Agent {
   readonly isRecovered?: true;
 }
 
+type AgentNames = Pick<Agent, "id" | "port" | "attributes"> & { readonly hostname?: string | undefined };
+
 /** Maximum number of agents listed in an error message. */
 const maxNamed = 10;
 
@@ -47,7 +49,7 @@ export async function agentsOf(url: string, id?: string): Promise<readonly Liste
 }
 
 /** The agents of a cluster from `mesolite init` have the name of their machine as the attribute `machine`. */
-function matchesName({ id, hostname, port, attributes }: Agent, name: string): boolean {
+export function matchesName({ id, hostname, port, attributes }: AgentNames, name: string): boolean {
   const names = [id, hostname, `${hostname}:${port ?? 5051}`, attributes?.["machine"]];
   return names.includes(name) || (/^S\d+$/.test(name) && id.endsWith(`-${name}`));
 }

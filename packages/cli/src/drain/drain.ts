@@ -6,6 +6,7 @@ import type { Addresses } from "../cluster/addresses.ts";
 import { clusterTasks } from "../cluster/cluster-tasks.ts";
 import type { Task } from "../cluster/task.ts";
 import { print } from "../terminal/print.ts";
+import { withProgress } from "../terminal/progress.ts";
 import { typedDurationMs } from "../terminal/parse-duration.ts";
 import { CommandError } from "../report.ts";
 import { findAgent, getAgent, operate } from "./agents.ts";
@@ -66,7 +67,7 @@ export async function drain(name: string, options: DrainOptions): Promise<void> 
   const within = grace === undefined ? "" : ` within ${grace}`;
   await print(`Draining ${agent.hostname}: stopping its tasks${within}; no new tasks will start there\n`);
   const isStillKnown = async (): Promise<boolean> => (await acrossFailover("the master", () => operate(url, call))) === undefined;
-  await untilDrained(agent, addresses, isStillKnown, lost);
+  await withProgress(`Draining ${agent.hostname}`, () => untilDrained(agent, addresses, isStillKnown, lost));
   if (lost?.isGone) return print(lostText);
   await print(
     gone
@@ -94,7 +95,7 @@ export async function undrain(name: string, addresses: Addresses): Promise<void>
   }
   if (agent.drain_info?.state === "DRAINING") {
     await print(`${agent.hostname} is still draining, and a drain cannot be cancelled. Waiting for it to finish\n`);
-    await untilDrained(agent, addresses, () => Promise.resolve(true));
+    await withProgress(`Draining ${agent.hostname}`, () => untilDrained(agent, addresses, () => Promise.resolve(true)));
   }
   const problem = await operate(url, { type: "REACTIVATE_AGENT", reactivate_agent: { agent_id: { value: agent.id } } });
   if (problem !== undefined) throw new CommandError(`Cannot reactivate ${agent.hostname}: ${problem}`);

@@ -7,6 +7,7 @@ import type { Addresses } from "../cluster/addresses.ts";
 import { attempt, bestEffort, marathonAt, optional, required } from "../cluster/request.ts";
 import { CommandError } from "../report.ts";
 import { print } from "../terminal/print.ts";
+import { withProgress } from "../terminal/progress.ts";
 import { agentsOf, getAgent, operate } from "./agents.ts";
 import { planLines, progressLines, reportedApps } from "./evacuation-text.ts";
 import { acrossFailover } from "./failover.ts";
@@ -57,7 +58,7 @@ export async function evacuate(agent: Agent, name: string, addresses: Addresses,
   const problem = await acrossFailover("the master", () => operate(addresses.master, deactivate));
   if (problem !== undefined) return withoutReplacements(`Cannot deactivate ${hostname}: ${problem}`);
   if (lines.length > 0) await print(`Evacuating ${hostname}. Ctrl-C stops waiting, and "mesolite undrain ${name}" cancels\n`);
-  await untilEvacuated(marathon, agent, addresses, request, options);
+  await withProgress(`Evacuating ${hostname}`, (show) => untilEvacuated(marathon, agent, addresses, request, options, show));
   return true;
 }
 
@@ -104,6 +105,7 @@ async function untilEvacuated(
   addresses: Addresses,
   request: EvacuationRequest,
   { timeoutMs = Infinity, force, lost }: EvacuateOptions,
+  showProgress: (text: string) => void,
 ): Promise<void> {
   const { id, hostname } = agent;
   const put = (body: EvacuationRequest): Promise<unknown> =>
@@ -123,6 +125,7 @@ async function untilEvacuated(
       if ((await acrossFailover("the master", () => getAgent(addresses.master, id)))?.drain_info) return;
       throw new CommandError(`${hostname} is no longer draining: another client reactivated it or cancelled the evacuation`);
     }
+    showProgress(`Evacuating ${hostname}: ${evacuation.remaining} left`);
     for (const app of reportedApps(evacuation)) {
       const state = `${app.status} ${app.instances}`;
       if (printed.get(app.appId) === state) continue;

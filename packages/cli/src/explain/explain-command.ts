@@ -1,10 +1,19 @@
 import type { Command } from "commander";
 import { type Addresses, addAddresses } from "../cluster/addresses.ts";
 import { exitOnBrokenPipe, print } from "../terminal/print.ts";
-import { report } from "../report.ts";
+import { CommandError, report } from "../report.ts";
 import { appReport } from "./app-report.ts";
+import { hasProblem } from "./has-problem.ts";
 import { findExplanation } from "./find-explanation.ts";
 import { frameworksReport } from "./role-report.ts";
+
+interface Options extends Addresses {
+  readonly json?: true;
+  readonly exitCode?: true;
+}
+
+/** Differs from 1, so that a script can distinguish a diagnosis from a failure to get one. */
+const problemExitStatus = 2;
 
 export function addExplainCommand(program: Command): void {
   const command = program
@@ -13,14 +22,18 @@ export function addExplainCommand(program: Command): void {
     .description("Diagnose why an app or job is not running or a framework receives no offers, and suggest fixes");
   addAddresses(command)
     .option("--json", "print the full explanation as JSON")
-    .action((name: string, options: Addresses & { readonly json?: true }) => {
+    .option("--exit-code", "exit with status 2 if the app, pod or job has a problem, and with 0 if it has none; 1 means an error")
+    .action((name: string, options: Options) => {
       exitOnBrokenPipe();
       return report(() => explain(name, options));
     });
 }
 
-async function explain(name: string, { json, ...addresses }: Addresses & { readonly json?: true }): Promise<void> {
+async function explain(name: string, { json, exitCode, ...addresses }: Options): Promise<void> {
   const found = await findExplanation(name, addresses);
+  if (exitCode && found.kind !== "app")
+    throw new CommandError(`--exit-code applies only to apps, pods and jobs, and ${name} is a framework, a role or a task`);
+  if (exitCode && found.kind === "app" && hasProblem(found.explanation)) process.exitCode = problemExitStatus;
   await print(json === true ? `${JSON.stringify(found.explanation, null, 2)}\n` : textOf(found));
 }
 

@@ -20,9 +20,7 @@ export async function findExplanation(name: string, { marathon, master }: Addres
   if (job.kind === "found") return { kind: "app", explanation: job.value };
   if (name.startsWith("/")) {
     if (app.kind === "failed") throw new CommandError(app.message);
-    throw new CommandError(
-      `Marathon at ${shown(marathon)} has no app ${name}. The apps are listed at ${shown(marathon)}/v2/apps`,
-    );
+    throw new CommandError(`Marathon at ${shown(marathon)} has no app ${name}. Run "mesolite apps" to list the apps`);
   }
   // The remaining lookups need only the master. An error from Marathon, or an ACL denial, is reported only if no lookup finds the
   // name.

@@ -1,10 +1,11 @@
 import type { Command } from "commander";
 import { type Addresses, addAddresses } from "../cluster/addresses.ts";
+import { addListingOptions, type Listing, type ListingOptions, showListing } from "../terminal/listing.ts";
 import { exitOnBrokenPipe, print, writeErr } from "../terminal/print.ts";
 import { CommandError, report } from "../report.ts";
 import { jobReport, jobTable, scheduleText } from "./job-table.ts";
 import { marathonAt } from "../cluster/request.ts";
-import { findJob, type Job, jobRequest, listJobs } from "./jobs-api.ts";
+import { findJob, jobRequest, listJobs } from "./jobs-api.ts";
 import { runJob } from "./run-job.ts";
 
 interface ScheduleOptions {
@@ -22,9 +23,10 @@ export function addJobCommand(program: Command): void {
     .description("List, run, stop and schedule jobs. A job is a task that runs to completion, on demand or on a schedule")
     .addHelpText("after", '\nUse "mesolite apply FILE" to create or update a job, and "mesolite logs JOB" to see its output.\n');
 
-  command(job, "show [job]", "list all jobs, or show one job with its runs", { isDefault: true })
-    .option("--json", "print the result as JSON")
-    .action((id: string | undefined, options: Addresses & { readonly json?: true }) => act(() => show(id, options)));
+  addListingOptions(command(job, "show [job]", "list all jobs, or show one job with its runs", { isDefault: true })).action(
+    (id: string | undefined, options: Addresses & ListingOptions) =>
+      report(() => showListing(options, () => jobListing(id, options))),
+  );
   command(job, "run <job>", "run a job now and wait for it to finish; the exit status is 1 if the run fails")
     .option("--no-wait", "exit as soon as the run has started")
     .action((id: string, options: Addresses & { readonly wait: boolean }) => act(() => runJob(id, options)));
@@ -50,13 +52,17 @@ function act(run: () => Promise<void>): Promise<void> {
   return report(run);
 }
 
-async function show(id: string | undefined, { json, ...addresses }: Addresses & { readonly json?: true }): Promise<void> {
-  const found = id === undefined ? await listJobs(addresses) : await findJob(addresses, id);
-  if (json) return print(`${JSON.stringify(found, null, 2)}\n`);
-  const width = process.stdout.isTTY ? process.stdout.columns : undefined;
-  if (!Array.isArray(found)) return print(jobReport(found as Job, Date.now(), width));
-  if (found.length > 0) return print(jobTable(found as Job[], Date.now(), width));
-  writeErr('There are no jobs. Create one with "mesolite apply FILE"\n');
+async function jobListing(id: string | undefined, addresses: Addresses): Promise<Listing> {
+  if (id !== undefined) {
+    const job = await findJob(addresses, id);
+    return { json: job, text: (width) => jobReport(job, Date.now(), width) };
+  }
+  const jobs = await listJobs(addresses);
+  return {
+    json: jobs,
+    text: (width) => (jobs.length > 0 ? jobTable(jobs, Date.now(), width) : ""),
+    empty: 'There are no jobs. Create one with "mesolite apply FILE"',
+  };
 }
 
 async function stop(id: string, run: string | undefined, addresses: Addresses): Promise<void> {

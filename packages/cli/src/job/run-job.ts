@@ -4,6 +4,7 @@ import { spanText } from "@mesolite/base/span-text";
 import type { Addresses } from "../cluster/addresses.ts";
 import { bestEffort, marathonAt } from "../cluster/request.ts";
 import { print, writeErr } from "../terminal/print.ts";
+import { withProgress } from "../terminal/progress.ts";
 import { stderrLines } from "../explain/app-report.ts";
 import { CommandError } from "../report.ts";
 import { findJob, jobRequest } from "./jobs-api.ts";
@@ -21,13 +22,16 @@ const explainIntervalMs = 10_000;
 export async function runJob(id: string, { wait, ...addresses }: Addresses & { readonly wait: boolean }): Promise<void> {
   const { body: run } = await jobRequest(marathonAt(addresses.marathon).jobs.startRun(id));
   await print(`Started run ${run.id} of ${id}\n`);
-  if (!wait) return;
+  if (wait) await withProgress("Waiting for the run to finish", () => waitForRun(id, run.id, addresses));
+}
+
+async function waitForRun(id: string, runId: string, addresses: Addresses): Promise<void> {
   let reportedKind = "";
   let explainAtMs = performance.now() + firstExplainMs;
   for (;;) {
     await sleep(pollMs);
     const { history } = await findJob(addresses, id);
-    const isThisRun = (one: FinishedJobRun): boolean => one.id === run.id;
+    const isThisRun = (one: FinishedJobRun): boolean => one.id === runId;
     const done = history.successfulFinishedRuns.find(isThisRun);
     if (done)
       return print(

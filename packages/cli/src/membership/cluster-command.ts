@@ -2,7 +2,8 @@ import type { Command } from "commander";
 import { addAddresses } from "../cluster/addresses.ts";
 import { clusterClientOf } from "../contexts/cluster-client.ts";
 import { report } from "../report.ts";
-import { exitOnBrokenPipe, print } from "../terminal/print.ts";
+import { addListingOptions, type ListingOptions, showListing } from "../terminal/listing.ts";
+import { exitOnBrokenPipe } from "../terminal/print.ts";
 import { clusterRequest } from "./cluster-request.ts";
 import { recoverCluster, type RecoverOptions, removeMachine, type RemoveOptions } from "./removal.ts";
 import { statusText } from "./status-text.ts";
@@ -16,15 +17,16 @@ export function addClusterCommand(program: Command): void {
     .usage("[status] | remove NAME | recover")
     .description("Show and repair a cluster from mesolite init")
     .hook("preSubcommand", exitOnBrokenPipe);
-  addAddresses(cluster.command("status", { isDefault: true }))
+  addListingOptions(addAddresses(cluster.command("status", { isDefault: true })))
     .description("show the machines, leaders, quorum, versions and certificate expiry; exits with 1 if there is no quorum")
-    .option("--json", "print the status as JSON")
-    .action(({ json }: { readonly json?: true }, command: Command) =>
-      report(async () => {
-        const status = await clusterRequest(clusterClientOf(command).status());
-        await print(json ? `${JSON.stringify(status)}\n` : statusText(status));
-        if (!status.quorum.hasQuorum) process.exitCode = 1;
-      }),
+    .action((options: ListingOptions, command: Command) =>
+      report(() =>
+        showListing(options, async () => {
+          const status = await clusterRequest(clusterClientOf(command).status());
+          if (!status.quorum.hasQuorum) process.exitCode = 1;
+          return { json: status, isCompact: true, text: () => statusText(status) };
+        }),
+      ),
     );
   addAddresses(cluster.command("remove <name>").alias("rm"))
     .description("remove a dead machine, revoke its identity, and mark its agent as gone")

@@ -5,7 +5,7 @@ import { addAddresses } from "../cluster/addresses.ts";
 import { bestEffort } from "../cluster/request.ts";
 import { clusterClientOf } from "../contexts/cluster-client.ts";
 import { CommandError, report } from "../report.ts";
-import { columns } from "../terminal/columns.ts";
+import { addListingOptions, type Listing, type ListingOptions, showListing, table } from "../terminal/listing.ts";
 import { typedDurationMs } from "../terminal/parse-duration.ts";
 import { cleanText, exitOnBrokenPipe, print } from "../terminal/print.ts";
 import { clusterRequest } from "./cluster-request.ts";
@@ -42,10 +42,9 @@ Examples
       .option("-q, --quiet", "print only the token")
       .option("--json", "print the token with its ID and expiry time as JSON")
       .action((options: Options, command: Command) => report(() => create(role, options, command)));
-  addAddresses(joinToken.command("list"))
+  addListingOptions(addAddresses(joinToken.command("list")))
     .description("list the valid tokens, without their secrets")
-    .option("--json", "print the list as JSON")
-    .action((options: Options, command: Command) => report(() => list(options, command)));
+    .action((options: ListingOptions, command: Command) => report(() => showListing(options, () => tokenListing(command))));
   addAddresses(joinToken.command("revoke <id>"))
     .description("revoke a token, given by its ID or in full; machines that have joined with it stay")
     .action((id: string, _options: Options, command: Command) => report(() => revoke(id, command)));
@@ -70,14 +69,20 @@ async function create(role: MachineRole, { expires, quiet, json }: Options, comm
   );
 }
 
-async function list({ json }: Options, command: Command): Promise<void> {
+async function tokenListing(command: Command): Promise<Listing> {
   const tokens = await clusterRequest(clusterClientOf(command).joinTokens());
-  if (json) return print(`${JSON.stringify(tokens)}\n`);
-  if (tokens.length === 0) return print("There are no valid join tokens.\n", process.stderr);
-  const rows = tokens.map(({ id, role, expiresAtMs, createdBy }) =>
-    [id, role, `${timeText(expiresAtMs)} (in ${spanText(expiresAtMs - Date.now())})`, createdBy].map(cleanText),
-  );
-  await print(columns([["ID", "ROLE", "EXPIRES", "CREATED BY"], ...rows]));
+  const rows = tokens.map(({ id, role, expiresAtMs, createdBy }) => [
+    id,
+    role,
+    `${timeText(expiresAtMs)} (in ${spanText(expiresAtMs - Date.now())})`,
+    createdBy,
+  ]);
+  return {
+    json: tokens,
+    isCompact: true,
+    text: () => table(["ID", "ROLE", "EXPIRES", "CREATED BY"], rows),
+    empty: "There are no valid join tokens.",
+  };
 }
 
 async function revoke(typed: string, command: Command): Promise<void> {

@@ -4,14 +4,13 @@ import { standaloneContainers } from "../cluster/standalone-containers.ts";
 import { clusterTasks } from "../cluster/cluster-tasks.ts";
 import { marathonTasks, ofPresentApps, withMarathon } from "../cluster/marathon-tasks.ts";
 import { bestEffort, masterAt } from "../cluster/request.ts";
-import { exitOnBrokenPipe, print, writeErr } from "../terminal/print.ts";
+import { addListingOptions, type Listing, type ListingOptions, showListing } from "../terminal/listing.ts";
 import { report } from "../report.ts";
 import { missingWarning, withUnconfirmed } from "./missing-agents.ts";
 import { rowsOf, taskTable } from "./task-table.ts";
 
-interface Options extends Addresses {
+interface Options extends Addresses, ListingOptions {
   readonly all?: true;
-  readonly json?: true;
   readonly standalone?: true;
 }
 
@@ -22,8 +21,7 @@ export function addPsCommand(program: Command): void {
     .description("List running tasks; for each app that failed recently, also list its last task")
     .option("-a, --all", "include terminated tasks that the master still has a record of");
   command.option("--standalone", "include standalone containers, which belong to no task; this queries every agent");
-  addAddresses(command)
-    .option("--json", "print the list as JSON")
+  addListingOptions(addAddresses(command))
     .addHelpText(
       "after",
       `
@@ -32,39 +30,32 @@ LAST EXIT shows why a task terminated. For a running task, it shows why the prev
 GPU shows the indexes of a task's GPUs on its host, and appears only if a task has any.
 Pass the value of TASK to "mesolite logs".`,
     )
-    .action((name: string | undefined, options: Options) => {
-      exitOnBrokenPipe();
-      return report(() => ps(name, options));
-    });
+    .action((name: string | undefined, options: Options) => report(() => showListing(options, () => taskListing(name, options))));
 }
 
-async function ps(name: string | undefined, { json, all, standalone, ...addresses }: Options): Promise<void> {
+async function taskListing(name: string | undefined, { all, standalone, ...addresses }: Options): Promise<Listing> {
   const [{ tasks: known, problem, hidden }, marathon, missing = {}, containers] = await Promise.all([
     clusterTasks(addresses),
     marathonTasks(addresses, 2_000),
     bestEffort(masterAt(addresses.master, 2_000).missingAgents()),
     standalone && standaloneContainers(addresses),
   ]);
-  if (containers && containers.silent.length > 0) writeErr(`These agents did not respond: ${containers.silent.join(", ")}\n`);
-  if (problem !== undefined) writeErr(`${problem}\nShowing only Marathon's tasks.\n`);
-  if (hidden !== undefined) writeErr(`${hidden}\n`);
   const isChosen = name !== undefined || all === true;
   const merged = withUnconfirmed(marathon === undefined ? known : withMarathon(known, marathon), marathon?.tasks ?? [], missing);
   const tasks = marathon === undefined || isChosen ? merged : ofPresentApps(merged, marathon);
   const nowMs = Date.now();
-  const warning = missingWarning(missing, nowMs);
-  if (warning !== "") writeErr(warning);
   const rows = rowsOf([...tasks, ...(containers?.tasks ?? [])], { name, all }, nowMs);
-  if (json === true)
-    return print(
-      `${JSON.stringify(
-        rows.map(({ task, before }) => ({ ...task, before })),
-        null,
-        2,
-      )}\n`,
-    );
-  if (rows.length > 0) return print(taskTable(rows, nowMs, process.stdout.isTTY ? process.stdout.columns : undefined));
-  if (hidden === undefined) writeErr(`${nothing(name, all, tasks.length)}\n`);
+  return {
+    json: rows.map(({ task, before }) => ({ ...task, before })),
+    text: (width) => (rows.length > 0 ? taskTable(rows, nowMs, width) : ""),
+    empty: hidden === undefined ? nothing(name, all, tasks.length) : undefined,
+    warnings: [
+      containers?.silent.length ? `These agents did not respond: ${containers.silent.join(", ")}` : undefined,
+      problem && `${problem}\nShowing only Marathon's tasks.`,
+      hidden,
+      missingWarning(missing, nowMs),
+    ],
+  };
 }
 
 function nothing(name: string | undefined, all: boolean | undefined, known: number): string {

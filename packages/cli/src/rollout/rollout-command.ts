@@ -1,6 +1,7 @@
 import type { Command } from "commander";
 import { addWaitOptions } from "../apply/wait-options.ts";
 import { addAddresses } from "../cluster/addresses.ts";
+import { addListingOptions } from "../terminal/listing.ts";
 import { exitOnBrokenPipe } from "../terminal/print.ts";
 import { report } from "../report.ts";
 import { listVersions, promote, rollBack } from "./rollout.ts";
@@ -18,8 +19,7 @@ export function addRolloutCommands(program: Command): void {
   addWaitOptions(
     add("rollback", "Roll back one app or pod to its last healthy version, without changing other apps", rollBack),
   ).option("--to <version>", 'return to this version instead; "mesolite versions APP" lists them');
-  add("versions", "List the stored versions of an app or pod, and whether each was ever healthy", listVersions).option(
-    "--json",
-    "print the list as JSON",
+  addListingOptions(
+    add("versions", "List the stored versions of an app or pod, and whether each was ever healthy", listVersions),
   );
 }

@@ -3,6 +3,7 @@ import { affectedBy, listDeployments } from "../apply/deployments.ts";
 import type { Addresses } from "../cluster/addresses.ts";
 import { change, marathonAt, MissingRouteError, optional } from "../cluster/request.ts";
 import { columns } from "../terminal/columns.ts";
+import { type ListingOptions, showListing } from "../terminal/listing.ts";
 import { print } from "../terminal/print.ts";
 import { follow, type Options, startDeployment } from "../change/deploy-change.ts";
 import { findApp, idOf } from "../change/find-app.ts";
@@ -43,14 +44,20 @@ export async function rollBack(name: string, options: Options & { readonly to?: 
 const healthTexts: Readonly<Record<VersionRecord["health"], string>> = { healthy: "yes", never: "never", unknown: "unknown" };
 
 /** Prints the stored versions of an app or pod, newest first. */
-export async function listVersions(name: string, { marathon, json }: Addresses & { readonly json?: true }): Promise<void> {
-  const { kind, id } = await findApp(name, marathon);
-  const { history } = (await optional(marathonAt(marathon)[kind].versions(id, { embed: ["history"] }))) ?? {};
-  if (!history)
-    throw new CommandError(
-      "This server does not record which versions were healthy. It is Apache Marathon or an older Mesolite.",
-    );
-  if (json) return print(`${JSON.stringify(history)}\n`);
+export async function listVersions(name: string, options: Addresses & ListingOptions): Promise<void> {
+  const { kind, id } = await findApp(name, options.marathon);
+  await showListing(options, async () => {
+    const list = await optional(marathonAt(options.marathon)[kind].versions(id, { embed: ["history"] }));
+    const history = list?.history;
+    if (!history)
+      throw new CommandError(
+        "This server does not record which versions were healthy. It is Apache Marathon or an older Mesolite.",
+      );
+    return { json: history, isCompact: true, text: () => versionTable(history) };
+  });
+}
+
+function versionTable(history: readonly VersionRecord[]): string {
   const hasPrincipals = history.some(({ principal }) => principal !== undefined);
   const rows = history.map(({ version, isCurrent, health, instances, lastConfigChangeAt, principal = "-" }) => [
     version,
@@ -61,7 +68,7 @@ export async function listVersions(name: string, { marathon, json }: Addresses &
       .flat()
       .join("; "),
   ]);
-  await print(columns([["VERSION", "WAS HEALTHY", "INSTANCES", ...(hasPrincipals ? ["CHANGED BY"] : []), "NOTE"], ...rows]));
+  return columns([["VERSION", "WAS HEALTHY", "INSTANCES", ...(hasPrincipals ? ["CHANGED BY"] : []), "NOTE"], ...rows]);
 }
 
 async function deploymentOf(marathon: string, id: string): Promise<Deployment | undefined> {

@@ -1,5 +1,6 @@
 import type { Command } from "commander";
 import { type Addresses, addAddresses } from "../cluster/addresses.ts";
+import { addListingOptions, type ListingOptions } from "../terminal/listing.ts";
 import { exitOnBrokenPipe } from "../terminal/print.ts";
 import { report } from "../report.ts";
 import { listSecrets, removeSecret, setSecret } from "./secrets.ts";
@@ -11,8 +12,8 @@ export function addSecretCommand(program: Command): void {
     .usage("[list] | set NAME [FILE] | remove NAME")
     .description("Manage the passwords and keys that Marathon stores for apps, pods and jobs. Values cannot be read back");
 
-  command(secret, "list", "list all secrets and the apps and jobs that use them", { isDefault: true }).action(
-    (addresses: Addresses) => act(() => listSecrets(addresses)),
+  addListingOptions(command(secret, "list", "list all secrets and the apps and jobs that use them", { isDefault: true })).action(
+    (options: Addresses & ListingOptions) => report(() => listSecrets(options)),
   );
   command(secret, "set <name> [file]", "set a secret from a prompt, standard input or a file")
     .addHelpText(

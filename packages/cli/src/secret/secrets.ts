@@ -3,20 +3,22 @@ import { displayUrl } from "@mesolite/net";
 import { problemText } from "../cluster/error-text.ts";
 import type { Addresses } from "../cluster/addresses.ts";
 import { bestEffort, marathonAt, required } from "../cluster/request.ts";
-import { columns } from "../terminal/columns.ts";
-import { print, writeErr } from "../terminal/print.ts";
+import { type ListingOptions, showListing, table } from "../terminal/listing.ts";
+import { print } from "../terminal/print.ts";
 import { readValue } from "./read-value.ts";
 
-export async function listSecrets(addresses: Addresses): Promise<void> {
-  const secrets = await secretRequest(marathonAt(addresses.marathon).secrets.list());
-  if (secrets.length === 0) {
-    writeErr('There are no secrets. Create one with "mesolite secret set NAME"\n');
-    return;
-  }
-  const rows = secrets.map(({ name, changedAt, apps, jobs, problem }) => {
-    return [name, changedAt.slice(0, 16).replace("T", " "), problem ?? ([...apps, ...jobs].join(", ") || "-")];
+export function listSecrets(options: Addresses & ListingOptions): Promise<void> {
+  return showListing(options, async () => {
+    const secrets = await secretRequest(marathonAt(options.marathon).secrets.list());
+    const rows = secrets.map(({ name, changedAt, apps, jobs, problem }) => {
+      return [name, changedAt.slice(0, 16).replace("T", " "), problem ?? ([...apps, ...jobs].join(", ") || "-")];
+    });
+    return {
+      json: secrets,
+      text: (width) => table(["SECRET", "SET (UTC)", "USED BY"], rows, width),
+      empty: 'There are no secrets. Create one with "mesolite secret set NAME"',
+    };
   });
-  await print(columns([["SECRET", "SET (UTC)", "USED BY"], ...rows], process.stdout.isTTY ? process.stdout.columns : undefined));
 }
 
 export async function setSecret(name: string, file: string | undefined, addresses: Addresses): Promise<void> {

@@ -1,15 +1,13 @@
 import type { Command } from "commander";
 import { addAddresses } from "../cluster/addresses.ts";
 import { report } from "../report.ts";
-import { exitOnBrokenPipe } from "../terminal/print.ts";
+import { addListingOptions } from "../terminal/listing.ts";
 import { showServices } from "./services.ts";
 
 export function addServicesCommand(program: Command): void {
-  addAddresses(program.command("services"))
+  addListingOptions(addAddresses(program.command("services")))
     .argument("[id]", "an app or pod to show with its instances, or a group to list")
     .description("Show the addresses of apps and pods, which instances receive traffic, and why a service receives none")
-    .option("--json", "print the services as a JSON array")
-    .hook("preAction", exitOnBrokenPipe)
     .addHelpText(
       "after",
       `

@@ -19,8 +19,8 @@ export interface Listing {
   text(width: number): string;
   /** Printed on stderr instead of an empty text, for example "There are no apps." */
   readonly empty?: string | undefined;
-  /** Printed on stderr, also with `--json`. */
-  readonly warnings?: readonly string[] | undefined;
+  /** Printed on stderr, also with `--json`. Empty entries are skipped. */
+  readonly warnings?: readonly (string | undefined)[] | undefined;
   /** Whether to print the JSON on one line instead of indenting it. */
   readonly isCompact?: boolean;
 }
@@ -49,6 +49,16 @@ export function addListingOptions(command: Command): Command {
 /** Formats a table whose cells may contain any text from the cluster. Returns "" if there are no rows. */
 export function table(header: readonly string[], rows: readonly (readonly string[])[], width = 0): string {
   return rows.length === 0 ? "" : columns([header, ...rows.map((row) => row.map(cleanText))], width);
+}
+
+/** Formats the fields of one object, one on each line. Fields without a value are omitted. */
+export function fieldLines(fields: Readonly<Record<string, string | undefined>>): string {
+  return columns(Object.entries(fields).flatMap(([label, value]) => (value ? [[`${label}:`, cleanText(value)]] : [])));
+}
+
+/** Joins texts with blank lines, and skips the empty ones. */
+export function sections(...texts: readonly string[]): string {
+  return texts.filter((text) => text !== "").join("\n");
 }
 
 /**

@@ -5,18 +5,35 @@
 import { once } from "node:events";
 import { escapeControls, oneLine } from "@mesolite/base/one-line";
 
+/** The terminal on which a status line is visible. */
+let statusTerminal: NodeJS.WritableStream | undefined;
+
+/** Shows a line that the next output of any kind erases. @param line must be clean, and shorter than the terminal's width */
+export function showStatusLine(line: string, terminal: NodeJS.WritableStream): void {
+  terminal.write(`\r${line}\u001b[K`);
+  statusTerminal = terminal;
+}
+
+export function eraseStatusLine(): void {
+  statusTerminal?.write("\r\u001b[K");
+  statusTerminal = undefined;
+}
+
 /** Writes, and waits while the stream's buffer is full, because a log may not fit in memory. */
 export async function print(content: string | Uint8Array, to: NodeJS.WritableStream = process.stdout): Promise<void> {
+  eraseStatusLine();
   if (!to.write(typeof content === "string" ? escapeControls(content) : content)) await once(to, "drain");
 }
 
 /** Writes a short text to stdout. */
 export function writeOut(text: string, ...written: [] | [(error?: Error | null) => void]): void {
+  eraseStatusLine();
   process.stdout.write(escapeControls(text), ...written);
 }
 
 /** Writes a short text to stderr. */
 export function writeErr(text: string): void {
+  eraseStatusLine();
   process.stderr.write(escapeControls(text));
 }
 

@@ -3,12 +3,11 @@ import { type Command, Option } from "commander";
 import { type Addresses, addAddresses } from "../cluster/addresses.ts";
 import { masterAt, required } from "../cluster/request.ts";
 import { report } from "../report.ts";
-import { exitOnBrokenPipe, print } from "../terminal/print.ts";
+import { addListingOptions, type Listing, type ListingOptions, showListing } from "../terminal/listing.ts";
 import { usageCsv, usageText } from "./usage-report.ts";
 
-interface Options extends Addresses, Pick<UsageQuery, "since" | "until" | "role"> {
+interface Options extends Addresses, ListingOptions, Pick<UsageQuery, "since" | "until" | "role"> {
   readonly by: "role" | "framework";
-  readonly json?: true;
   readonly csv?: true;
 }
 
@@ -20,10 +19,8 @@ export function addUsageCommand(program: Command): void {
     .option("--until <time>", "end of the period, which is excluded (default: now)")
     .addOption(new Option("--by <group>", "what each row sums").choices(["role", "framework"]).default("role"))
     .option("--role <role>", "show only this role and its subroles");
-  addAddresses(command)
-    .option("--json", "print the report as JSON")
+  addListingOptions(addAddresses(command))
     .addOption(new Option("--csv", "print the rows as CSV, without a total").conflicts("json"))
-    .hook("preAction", exitOnBrokenPipe)
     .addHelpText(
       "after",
       `
@@ -35,15 +32,14 @@ Examples:
   mesolite usage --since 24h --by framework
   mesolite usage --since 2026-11-01 --until 2026-12-01 --csv`,
     )
-    .action((options: Options) => report(() => showUsage(options)));
+    .action((options: Options) => report(() => showListing(options, () => usageListing(options))));
 }
 
-async function showUsage({ master, since, until, role, by, json, csv }: Options): Promise<void> {
+async function usageListing({ master, since, until, role, by, csv }: Options): Promise<Listing> {
   const usage = await required(masterAt(master).usage({ since, until, role, groupBy: by }), ({ status, body, url }) => {
     if (status === 404) return "This master does not record usage: it is Apache Mesos, or an older release of Mesolite";
     if (status === 400) return body.replace(/^Invalid '(\w+)'/, "Invalid --$1");
     return `${url} returned ${status}: ${body.slice(0, 300)}`;
   });
-  if (json) return print(`${JSON.stringify(usage, null, 2)}\n`);
-  await print(csv ? usageCsv(usage, by) : usageText(usage, by));
+  return { json: usage, text: () => (csv ? usageCsv(usage, by) : usageText(usage, by)) };
 }

@@ -1,6 +1,7 @@
 import { type Command, Option } from "commander";
 import { addAddresses } from "../cluster/addresses.ts";
 import { report } from "../report.ts";
+import { addListingOptions } from "../terminal/listing.ts";
 import { exitOnBrokenPipe } from "../terminal/print.ts";
 import { addUser, listUsers, printAgentPassword, removeUser, resetPassword } from "./users.ts";
 
@@ -29,20 +30,17 @@ export function addUserCommand(program: Command): void {
     .command("user")
     .usage("[list] | add NAME --role ROLE | remove NAME | reset [NAME] | agent-password IP")
     .description("Manage the user accounts of a cluster from mesolite init. Changes apply without a restart");
-  const subcommand = (
-    name: string,
-    description: string,
-    run: (command: Command) => Promise<void>,
-    isDefault = false,
-  ): Command => {
-    const command = addAddresses(user.command(name, { isDefault }).description(description));
+  const subcommand = (name: string, description: string, run: (command: Command) => Promise<void>): Command => {
+    const command = addAddresses(user.command(name).description(description));
     return command.option("--json", "print the result as JSON").action(() => {
       exitOnBrokenPipe();
       return report(() => run(command));
     });
   };
 
-  subcommand("list", "list all users with their roles", listUsers, true);
+  addListingOptions(addAddresses(user.command("list", { isDefault: true })))
+    .description("list all users with their roles")
+    .action((_options: unknown, command: Command) => report(() => listUsers(command)));
   subcommand("add <name>", "add a user, and print its generated password", addUser)
     .addOption(
       new Option("--role <role>", "the user's role; with --group, the default is deployer").choices([

@@ -10,6 +10,7 @@ import { updateContextFile, withContext } from "../contexts/context-file.ts";
 import { clusterRequest } from "../membership/cluster-request.ts";
 import { CommandError } from "../report.ts";
 import { columns } from "../terminal/columns.ts";
+import { showListing } from "../terminal/listing.ts";
 import { print, writeErr } from "../terminal/print.ts";
 
 interface UserOptions {
@@ -26,10 +27,12 @@ function printResult(command: Command, result: unknown, text: string): Promise<v
   return print(command.opts<UserOptions>().json ? `${JSON.stringify(result)}\n` : text);
 }
 
-export async function listUsers(command: Command): Promise<void> {
-  const users = await clusterRequest(clusterClientOf(command).users());
-  const rows = users.map(({ name, role, groups, runAs }) => [name, role, groups.join(",") || "-", runAs.join(",") || "-"]);
-  await printResult(command, users, columns([["NAME", "ROLE", "GROUPS", "RUN AS"], ...rows]));
+export function listUsers(command: Command): Promise<void> {
+  return showListing(command.opts(), async () => {
+    const users = await clusterRequest(clusterClientOf(command).users());
+    const rows = users.map(({ name, role, groups, runAs }) => [name, role, groups.join(",") || "-", runAs.join(",") || "-"]);
+    return { json: users, isCompact: true, text: () => columns([["NAME", "ROLE", "GROUPS", "RUN AS"], ...rows]) };
+  });
 }
 
 export async function addUser(command: Command): Promise<void> {

@@ -1,6 +1,7 @@
 import type { Command } from "commander";
 import { addAddresses } from "../cluster/addresses.ts";
 import { addYesOption } from "../terminal/confirm.ts";
+import { addListingOptions } from "../terminal/listing.ts";
 import { exitOnBrokenPipe } from "../terminal/print.ts";
 import { report } from "../report.ts";
 import { deleteVolumes, listVolumes } from "./volumes.ts";
@@ -22,9 +23,8 @@ States:
   deleting    it is destroyed as soon as its agent offers it
   missing     Marathon has a record of it, but its agent does not have it`,
     );
-  addAddresses(volumes.command("list [app]", { isDefault: true }))
+  addListingOptions(addAddresses(volumes.command("list [app]", { isDefault: true })))
     .description("list all volumes, or those of one app, pod or group")
-    .option("--json", "print the list as JSON")
     .action((app: string | undefined, options: Parameters<typeof listVolumes>[1]) => report(() => listVolumes(app, options)));
   addAddresses(addYesOption(volumes.command("delete <id...>").aliases(["remove", "rm"])))
     .description("destroy volumes and their data; a unique ID prefix is enough")

@@ -1,9 +1,10 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Addresses } from "../cluster/addresses.ts";
 import { change, marathonAt, optional } from "../cluster/request.ts";
-import { columns } from "../terminal/columns.ts";
 import { confirmDeletion, type ConfirmOptions } from "../terminal/confirm.ts";
-import { cleanText, print } from "../terminal/print.ts";
+import { type ListingOptions, showListing, table } from "../terminal/listing.ts";
+import { print } from "../terminal/print.ts";
+import { withProgress } from "../terminal/progress.ts";
 import { CommandError } from "../report.ts";
 import { sizeText, type Volume, volumeText } from "./volume.ts";
 
@@ -19,16 +20,17 @@ async function requireVolumes(marathon: string, scope?: string): Promise<readonl
   return volumes;
 }
 
-export async function listVolumes(
-  scope: string | undefined,
-  { marathon, json }: Addresses & { readonly json?: true },
-): Promise<void> {
-  const volumes = await requireVolumes(marathon, scope);
-  if (json) return print(`${JSON.stringify(volumes)}\n`);
-  if (volumes.length === 0)
-    return print(`There are no persistent volumes${scope === undefined ? "" : ` of ${scope}`}.\n`, process.stderr);
-  const rows = volumes.map((one) => [one.id, one.appId, one.containerPath, one.host, sizeText(one), one.state].map(cleanText));
-  await print(columns([["VOLUME", "OWNER", "PATH", "AGENT", "SIZE", "STATE"], ...rows]));
+export function listVolumes(scope: string | undefined, options: Addresses & ListingOptions): Promise<void> {
+  return showListing(options, async () => {
+    const volumes = await requireVolumes(options.marathon, scope);
+    const rows = volumes.map((one) => [one.id, one.appId, one.containerPath, one.host, sizeText(one), one.state]);
+    return {
+      json: volumes,
+      isCompact: true,
+      text: () => table(["VOLUME", "OWNER", "PATH", "AGENT", "SIZE", "STATE"], rows),
+      empty: `There are no persistent volumes${scope === undefined ? "" : ` of ${scope}`}.`,
+    };
+  });
 }
 
 /** How long the command waits for the volumes to be destroyed. An agent that is connected needs a few seconds. */
@@ -54,10 +56,12 @@ export async function deleteVolumes(
   const untilMs = performance.now() + (options.wait ? waitMs : 0);
   let pending = await requireVolumes(marathon);
   const isPending = ({ id }: Volume): boolean => pending.some((one) => one.id === id);
-  while (volumes.some(isPending) && performance.now() < untilMs) {
-    await sleep(pollIntervalMs);
-    pending = await requireVolumes(marathon);
-  }
+  await withProgress("Waiting for the agents to delete the data", async () => {
+    while (volumes.some(isPending) && performance.now() < untilMs) {
+      await sleep(pollIntervalMs);
+      pending = await requireVolumes(marathon);
+    }
+  });
   for (const volume of volumes)
     await print(`Volume ${volume.id} ${isPending(volume) ? `will be deleted when ${volume.host} offers it` : "is deleted"}\n`);
 }

@@ -1,0 +1,17 @@
+import type { Cause, Explanation } from "@mesolite/api";
+
+/** The causes that describe an idle app or job. A job is idle until its next run is due. */
+const normalCauses: ReadonlySet<Cause["kind"]> = new Set([
+  "nothingToLaunch",
+  "notDue",
+  "noSchedule",
+  "waitsForJobs",
+  "disabled",
+  "over",
+]);
+
+/** Whether an app or job is not running as defined, has failed recently, or cannot receive its traffic. */
+export function hasProblem({ jobId, running, wanted, causes, trafficProblems = [] }: Explanation): boolean {
+  if (jobId === undefined && running !== wanted) return true;
+  return trafficProblems.length > 0 || causes.some(({ kind }) => !normalCauses.has(kind));
+}
