@@ -15,6 +15,7 @@ export const names = [
   "zookeeper",
   "registry",
   "marathon",
+  "listings",
   "dns",
   "proxy",
   "rollout",

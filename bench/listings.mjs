@@ -1,0 +1,119 @@
+// The listings of the CLI with 10,000 single-instance apps, a real master and Marathon, and 1,000 simulated agents. 100 of the apps
+// fit on no agent, and each has its own deployment.
+//
+// Each case has two lines. The first is the run time of the command. `, CPU` is the CPU time of the command plus that of the master
+// and Marathon while it runs, which depends less on the load of the machine.
+// Floor: a Node process that fetches Marathon's /ping.
+//
+//   node bench/listings.mjs [CASE...] [--full]
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { root } from "../scripts/prepare.mjs";
+import { startTaskAgents } from "./daemon/task-agents.mjs";
+import { firstRound, line, runDirectly, sized } from "./measure.mjs";
+import { eventually, freePorts, getJson, startProgram } from "./real-cluster.mjs";
+
+const [appCount, stuckCount, agentCount] = [sized(10_000), sized(100), sized(1_000)];
+
+/** The arguments of each case, and the minimum number of lines that it must print. */
+const cases = {
+  apps: [["apps"], appCount],
+  "apps --json": [["apps", "--json"], appCount],
+  "apps APP": [["apps", "/group-0/app-0"], 5],
+  agents: [["agents"], agentCount],
+  "agents AGENT": [["agents", "S0"], 5],
+  deployments: [["deployments"], stuckCount],
+  ps: [["ps"], appCount - stuckCount],
+  services: [["services"], appCount],
+  completion: [["__complete", "restart", "/"], appCount],
+};
+
+export async function* run({ full = false, words = [] } = {}) {
+  const directory = mkdtempSync(join(tmpdir(), "mesolite-listings-"));
+  const [masterPort, port] = await freePorts(2);
+  const [master, marathon] = [`127.0.0.1:${masterPort}`, `http://127.0.0.1:${port}`];
+  const daemons = [
+    startProgram("mesos-master", [
+      "--ip=127.0.0.1",
+      "--no-hostname_lookup",
+      `--port=${masterPort}`,
+      `--work_dir=${directory}/master`,
+    ]),
+    startProgram("marathon", [
+      `--master=${master}`,
+      "--http_address=127.0.0.1",
+      `--http_port=${port}`,
+      `--data_dir=${directory}/marathon`,
+      "--hostname=127.0.0.1",
+      "--max_instances_per_offer=10",
+      "--launch_tokens=100000",
+      "--max_running_deployments=1000",
+    ]),
+  ];
+  let agents;
+  try {
+    await eventually(async () => (await getJson(`${marathon}/v2/info`)).frameworkId, daemons);
+    agents = await startTaskAgents({ master, agents: agentCount });
+    await createApps(marathon, daemons);
+    const env = { PATH: process.env.PATH, XDG_CONFIG_HOME: directory, MESOLITE_MASTER: master, MESOLITE_MARATHON: marathon };
+    const rounds = sized(full ? 9 : 3, 1);
+    for (const [name, [args, minLines]] of Object.entries(cases)) {
+      if (words.length > 0 && !words.includes(name)) continue;
+      const [ours, floors] = [[], []];
+      for (let round = firstRound; round < rounds; round++) {
+        const figure = await timed([join(root, "bin/mesolite"), ...args], env, daemons, minLines);
+        const floor = await timed(["-e", `http.get("${marathon}/ping", (response) => response.resume())`], env, daemons, 0);
+        if (round < 0) continue;
+        ours.push(figure);
+        floors.push(floor);
+      }
+      for (const [suffix, key] of Object.entries({ "": "elapsedMs", ", CPU": "cpuMs" })) {
+        const [figures, bases] = [ours, floors].map((list) => list.map((one) => one[key]));
+        yield line({ name: name + suffix, unit: "ms", rounds, mark: 1_000, figures, floors: bases });
+      }
+    }
+  } finally {
+    for (const daemon of daemons.toReversed()) await daemon.stop();
+    agents?.stop();
+    rmSync(directory, { recursive: true, force: true });
+  }
+}
+
+async function createApps(marathon, daemons) {
+  const appOf = (i, cpus) => ({ id: `/group-${i % 100}/app-${i}`, cmd: "sleep 1000", cpus, mem: 1, portDefinitions: [] });
+  const fitting = appCount - stuckCount;
+  await getJson(`${marathon}/v2/apply`, [Array.from({ length: fitting }, (_, i) => appOf(i, 0.01))]);
+  const isDone = async () => (await getJson(`${marathon}/v2/apps::summary`)).apps.every(({ state }) => state === "running");
+  await eventually(isDone, daemons, 600_000, 1_000);
+  for (let i = fitting; i < appCount; i++) await getJson(`${marathon}/v2/apps`, appOf(i, 9_999));
+  const hasOffers = async () =>
+    (await getJson(`${marathon}/v2/queue`)).queue.every(
+      ({ processedOffersSummary }) => processedOffersSummary.unusedOffersCount >= agentCount,
+    );
+  await eventually(hasOffers, daemons, 120_000, 500);
+}
+
+/** Runs Node with these arguments, and checks its exit status and the amount of its output. */
+async function timed(args, env, daemons, minLines) {
+  const cpuMs = () => daemons.reduce((sum, { pid }) => sum + statMs(pid, 11), statMs(process.pid, 13));
+  const [startMs, startCpuMs] = [performance.now(), cpuMs()];
+  const child = spawn(process.execPath, args, { env, stdio: ["ignore", "pipe", "inherit"] });
+  const chunks = [];
+  child.stdout.on("data", (chunk) => chunks.push(chunk));
+  const [status] = await once(child, "close");
+  const result = { elapsedMs: performance.now() - startMs, cpuMs: cpuMs() - startCpuMs };
+  const lines = Buffer.concat(chunks).toString().split("\n").length - 1;
+  if (status !== 0 || lines < minLines) throw new Error(`${args.join(" ")} exited with ${status} after ${lines} lines`);
+  return result;
+}
+
+/** Returns the user and system time in /proc/PID/stat. @param index 11 for the process itself, 13 for its exited children */
+function statMs(pid, index) {
+  const fields = readFileSync(`/proc/${pid}/stat`, "utf8").split(") ").at(-1).split(" ");
+  return 10 * (Number(fields[index]) + Number(fields[index + 1]));
+}
+
+await runDirectly("listings", import.meta.url, run);
