@@ -125,7 +125,7 @@ function waitsFor(state: MarathonState, app: App, deployment: Deployment): Cause
   if (paused.has(app.id)) return [{ kind: "waitsForPromotion", deploymentId: plan.id, appId: app.id, promotesItself }];
   const isLater = !open.has(app.id) && isBusyWith(deployment, app.id);
   if (!isLater) return [];
-  const blockers = [...open.values()].slice(0, maxBlockers).map(({ app: appId, action }): Blocker => {
+  const blockers = firstOf(open.values(), maxBlockers).map(({ app: appId, action }): Blocker => {
     const blocker = state.root.apps.get(appId);
     const instances = state.instances.ofApp(appId);
     return {
@@ -142,6 +142,13 @@ function waitsFor(state: MarathonState, app: App, deployment: Deployment): Cause
   return [
     { kind: "waitsForDeployment", deploymentId: plan.id, step: stepIndex + 1, totalSteps: plan.steps.length, blockers: first },
   ];
+}
+
+/** Does not copy the remaining items, because a list of apps needs the blockers once for each of thousands of apps. */
+function firstOf<T>(items: Iterable<T>, count: number): T[] {
+  const first: T[] = [];
+  for (const item of items) if (first.push(item) === count) break;
+  return first;
 }
 
 /** A dependency on a group counts as a dependency on everything in it. */
