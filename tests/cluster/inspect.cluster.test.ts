@@ -101,6 +101,7 @@ test("apply accepts the output of get for apps, pods, groups and jobs, and chang
         ...idle,
         container: { docker: { image: "nginx", network: "BRIDGE", portMappings: [{ containerPort: 80 }] } },
       },
+      { id: "scaled", ...idle, autoscale: { maxInstances: 3, cpuPercent: 50 } },
       { id: "portless", ...idle, portDefinitions: [], dependencies: ["checked"], uris: ["http://127.0.0.1/a.tgz"] },
       {
         id: "data",
