@@ -1,5 +1,6 @@
 // The listings of the CLI with 10,000 single-instance apps, a real master and Marathon, and 1,000 simulated agents. 100 of the apps
-// fit on no agent, and each has its own deployment.
+// fit on no agent, and each has its own deployment. The cases that end in `, no agents` run before any agent has registered, so all
+// other apps are waiting in one deployment.
 //
 // Each case has two lines. The first is the run time of the command. `, CPU` is the CPU time of the command plus that of the master
 // and Marathon while it runs, which depends less on the load of the machine.
@@ -19,7 +20,11 @@ import { eventually, freePorts, getJson, startProgram } from "./real-cluster.mjs
 const [appCount, stuckCount, agentCount] = [sized(10_000), sized(100), sized(1_000)];
 
 /** The arguments of each case, and the minimum number of lines that it must print. */
-const cases = {
+const waitingCases = {
+  "apps, no agents": [["apps"], appCount - stuckCount],
+  "deployments, no agents": [["deployments"], 2],
+};
+const runningCases = {
   apps: [["apps"], appCount],
   "apps --json": [["apps", "--json"], appCount],
   "apps APP": [["apps", "/group-0/app-0"], 5],
@@ -56,25 +61,15 @@ export async function* run({ full = false, words = [] } = {}) {
   let agents;
   try {
     await eventually(async () => (await getJson(`${marathon}/v2/info`)).frameworkId, daemons);
-    agents = await startTaskAgents({ master, agents: agentCount });
-    await createApps(marathon, daemons);
     const env = { PATH: process.env.PATH, XDG_CONFIG_HOME: directory, MESOLITE_MASTER: master, MESOLITE_MARATHON: marathon };
-    const rounds = sized(full ? 9 : 3, 1);
-    for (const [name, [args, minLines]] of Object.entries(cases)) {
-      if (words.length > 0 && !words.includes(name)) continue;
-      const [ours, floors] = [[], []];
-      for (let round = firstRound; round < rounds; round++) {
-        const figure = await timed([join(root, "bin/mesolite"), ...args], env, daemons, minLines);
-        const floor = await timed(["-e", `http.get("${marathon}/ping", (response) => response.resume())`], env, daemons, 0);
-        if (round < 0) continue;
-        ours.push(figure);
-        floors.push(floor);
-      }
-      for (const [suffix, key] of Object.entries({ "": "elapsedMs", ", CPU": "cpuMs" })) {
-        const [figures, bases] = [ours, floors].map((list) => list.map((one) => one[key]));
-        yield line({ name: name + suffix, unit: "ms", rounds, mark: 1_000, figures, floors: bases });
-      }
-    }
+    const setup = { env, daemons, words, rounds: sized(full ? 9 : 3, 1) };
+    await getJson(`${marathon}/v2/apply`, [Array.from({ length: appCount - stuckCount }, (_, i) => appOf(i, 0.01))]);
+    yield* measure(waitingCases, setup);
+    agents = await startTaskAgents({ master, agents: agentCount });
+    const isRunning = async () => (await getJson(`${marathon}/v2/apps::summary`)).apps.every(({ state }) => state === "running");
+    await eventually(isRunning, daemons, 600_000, 1_000);
+    await createStuckApps(marathon, daemons);
+    yield* measure(runningCases, setup);
   } finally {
     for (const daemon of daemons.toReversed()) await daemon.stop();
     agents?.stop();
@@ -82,16 +77,34 @@ export async function* run({ full = false, words = [] } = {}) {
   }
 }
 
-async function createApps(marathon, daemons) {
-  const appOf = (i, cpus) => ({ id: `/group-${i % 100}/app-${i}`, cmd: "sleep 1000", cpus, mem: 1, portDefinitions: [] });
-  const fitting = appCount - stuckCount;
-  await getJson(`${marathon}/v2/apply`, [Array.from({ length: fitting }, (_, i) => appOf(i, 0.01))]);
-  const isDone = async () => (await getJson(`${marathon}/v2/apps::summary`)).apps.every(({ state }) => state === "running");
-  await eventually(isDone, daemons, 600_000, 1_000);
-  for (let i = fitting; i < appCount; i++) await getJson(`${marathon}/v2/apps`, appOf(i, 9_999));
+async function* measure(cases, { env, daemons, words, rounds }) {
+  const ping = `http.get("${env.MESOLITE_MARATHON}/ping", (response) => response.resume())`;
+  for (const [name, [args, minLines]] of Object.entries(cases)) {
+    if (words.length > 0 && !words.includes(name)) continue;
+    const [ours, floors] = [[], []];
+    for (let round = firstRound; round < rounds; round++) {
+      const figure = await timed([join(root, "bin/mesolite"), ...args], env, daemons, minLines);
+      const floor = await timed(["-e", ping], env, daemons, 0);
+      if (round < 0) continue;
+      ours.push(figure);
+      floors.push(floor);
+    }
+    for (const [suffix, key] of Object.entries({ "": "elapsedMs", ", CPU": "cpuMs" })) {
+      const [figures, bases] = [ours, floors].map((list) => list.map((one) => one[key]));
+      yield line({ name: name + suffix, unit: "ms", rounds, mark: 1_000, figures, floors: bases });
+    }
+  }
+}
+
+function appOf(i, cpus) {
+  return { id: `/group-${i % 100}/app-${i}`, cmd: "sleep 1000", cpus, mem: 1, portDefinitions: [] };
+}
+
+async function createStuckApps(marathon, daemons) {
+  for (let i = appCount - stuckCount; i < appCount; i++) await getJson(`${marathon}/v2/apps`, appOf(i, 9_999));
   const hasOffers = async () =>
     (await getJson(`${marathon}/v2/queue`)).queue.every(
-      ({ processedOffersSummary }) => processedOffersSummary.unusedOffersCount >= agentCount,
+      ({ processedOffersSummary }) => processedOffersSummary.unusedOffersCount > 0,
     );
   await eventually(hasOffers, daemons, 120_000, 500);
 }
