@@ -21,6 +21,7 @@ import { messages } from "./messages.ts";
 
 const AppDialogs = lazy(async () => ({ default: (await import("./app-dialogs.tsx")).AppDialogs }));
 const AppLogs = lazy(async () => ({ default: (await import("./app-logs.tsx")).AppLogs }));
+const AppUsage = lazy(async () => ({ default: (await import("./app-usage.tsx")).AppUsage }));
 const EditApp = lazy(async () => ({ default: (await import("./edit-app.tsx")).EditApp }));
 const route = getRouteApi("/apps/$appId");
 
@@ -123,6 +124,7 @@ function Part({ app, queued }: { app: App; queued: QueueItem | undefined }): Rea
     { key: "overview", text: messages.overview },
     { key: "instances", text: listName(app), count: app.tasks?.length ?? 0 },
     { key: "logs", text: messages.logs },
+    { key: "metrics", text: messages.metricsTab },
     { key: "configuration", text: messages.configuration },
     { key: "versions", text: messages.versions, ...(known ? { count: known.length } : {}) },
     { key: "events", text: messages.events },
@@ -134,6 +136,7 @@ function Part({ app, queued }: { app: App; queued: QueueItem | undefined }): Rea
         {tab === "overview" && <Overview app={app} queued={queued} />}
         {tab === "instances" && <Instances app={app} queued={queued} />}
         {tab === "logs" && <AppLogs app={app} isWhole />}
+        {tab === "metrics" && <AppUsage appId={app.id} />}
         {tab === "configuration" && <EditApp key={app.id} app={app} />}
         {tab === "versions" && <Versions app={app} />}
         {tab === "events" && <AppEvents appId={app.id} />}

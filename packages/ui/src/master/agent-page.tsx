@@ -22,6 +22,7 @@ import { agentState, hostOf } from "./states.ts";
 import { TaskTable } from "./task-table.tsx";
 import { messages } from "./messages.ts";
 
+const AgentHistory = lazy(async () => ({ default: (await import("./agent-history.tsx")).AgentHistory }));
 const UsageCharts = lazy(async () => ({ default: (await import("./usage-charts.tsx")).UsageCharts }));
 
 /** The page of one agent, with its resources, tasks, reservations and log. */
@@ -101,6 +102,7 @@ function Overview({ agent, cluster }: { agent: Agent; cluster: Cluster }): React
       </div>
       <Suspense>
         <UsageCharts agent={agent} />
+        <AgentHistory agentId={agent.id} />
       </Suspense>
     </>
   );

@@ -1,0 +1,9 @@
+import type { ReactNode } from "react";
+import { UsageHistoryCharts } from "../shared/usage-history/usage-history.tsx";
+import { master } from "./client.ts";
+
+/** Charts the usage of all tasks on an agent in the last 24 hours. */
+export function AgentHistory({ agentId }: { agentId: string }): ReactNode {
+  const path = `/agents/${encodeURIComponent(agentId)}/monitor/history`;
+  return <UsageHistoryCharts id={agentId} load={(signal) => master.connection.get(path, { signal })} />;
+}
