@@ -24,9 +24,10 @@ export interface TestMachine extends Machine {
   json<T>(command: string): Promise<T>;
   /**
    * Runs `mesolite WORDS` in the foreground, where WORDS start with `init` or `join`. It first stops the previous such command.
+   * @param daemonFlags additional flags after `--`
    * @returns the output, once the machine is ready
    */
-  setUp(words: string): Promise<string>;
+  setUp(words: string, daemonFlags?: string): Promise<string>;
   /** Returns the output of the last `setUp`, which continues with the member daemon's log. */
   memberOutput(): string;
 }
@@ -105,11 +106,13 @@ function testMachine(machine: Machine, root: string, cgroup: string): TestMachin
     if (status !== 0) throw new Error(`A command on ${machine.name} exited with status ${status}:\n${lines}\n${output}`);
     return output;
   };
-  const setUp = async (words: string): Promise<string> => {
+  const setUp = async (words: string, daemonFlags = ""): Promise<string> => {
     await foreground?.stop();
     // The machines share the host's cgroup hierarchies and CPUs.
     const flags = `--agent.cgroups_root=${cgroup} --agent.resources='cpus:8;mem:8192;disk:8192'`;
-    const program = machine.start(`exec mesolite ${words} --foreground --dir ${dir} --ip ${machine.ip} -- ${flags}`);
+    const program = machine.start(
+      `exec mesolite ${words} --foreground --dir ${dir} --ip ${machine.ip} -- ${flags} ${daemonFlags}`,
+    );
     foreground = program;
     const describe = (): string => `mesolite ${words} on ${machine.name}; its output:\n${program.output()}`;
     const isReady = (): boolean => program.output().includes("is ready in the cluster");

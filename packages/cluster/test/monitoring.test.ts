@@ -3,8 +3,10 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { AppsUsage, ClusterUsage, ScrapeTarget, UsageHistory } from "@mesolite/api";
+import { startMarathon } from "@mesolite/marathon-server";
 import type { Daemon } from "@mesolite/service";
-import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import { FakeZooKeeper } from "@mesolite/zookeeper/testing";
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import { runProgram } from "../../../tests/support/program.ts";
 import { freePorts } from "../../../tests/support/scratch.ts";
 import * as start from "./start.ts";
@@ -165,4 +167,28 @@ test("a stopped agent is reported as unavailable, and keeps its history", async 
   const restored = await vi.waitFor(() => get<UsageHistory>(`${second.url}/monitor/history?app_id=/blog/db`));
   expect(restored.points[0]?.atMs).toBe(points[0]?.atMs);
   await expect.poll(() => usage("?appId=/shop/web")).toMatchObject({ apps: [{ taskCount: 2 }], unavailable: [] });
+});
+
+test("service discovery lists standbys, and follows a failover", async () => {
+  const zookeeper = await FakeZooKeeper.start();
+  const running = new Set<Daemon>();
+  onTestFinished(async () => {
+    for (const daemon of [...running].toReversed()) await daemon.stop();
+    await zookeeper.stop();
+  });
+  const zk = `zk://${zookeeper.connectString}`;
+  const addMarathon = (name: string): Promise<Daemon> =>
+    startMarathon(start.marathonOptions(join(dir, name), `${zk}/mesos`, ["--zk", `${zk}/marathon`]));
+  for (const _ of [1, 2]) running.add(await start.master(`--zk=${zk}/mesos`));
+  for (const name of ["leader", "standby"]) running.add(await addMarathon(name));
+  const [leadingMaster, , leadingMarathon, standby] = running;
+  const listed = async (): Promise<string[]> =>
+    (await get<ScrapeTarget[]>(`${standby?.url}/metrics/targets`)).map(({ targets }) => `http://${targets[0]}`).toSorted();
+  const urls = (): string[] => [...running].map(({ url }) => url).toSorted();
+  await expect.poll(listed).toEqual(urls());
+  for (const leader of [leadingMaster!, leadingMarathon!]) {
+    running.delete(leader);
+    await leader.stop();
+  }
+  await expect.poll(listed).toEqual(urls());
 });
