@@ -1,5 +1,5 @@
 /** Descriptions of all metrics. tests/docs/reference.test.ts compares these tables with what running daemons publish, in both directions. */
-import { taskMetrics } from "@mesolite/agent";
+import { taskMetrics } from "../../packages/agent/src/api/index.ts";
 import { blocks, code, codeBlock, table } from "./markdown.ts";
 
 /** The name is a pattern: see name-patterns.ts. */
