@@ -20,6 +20,12 @@ import {
 /** The DNS domain of services. The app `/shop/db` is `db.shop.mesolite.internal`. */
 export const serviceDomain = "mesolite.internal";
 
+/**
+ * The label of an app that was converted from a Compose service. Its containers resolve the other apps of their group by their bare
+ * names, get no `HOST` and `PORT` variables from Marathon, and need no shell for a simple health check.
+ */
+export const composeServiceLabel = "MESOLITE_COMPOSE_SERVICE";
+
 /** The DNS domain of the virtual IPs that `VIP_n` labels name, as in DC/OS. */
 export const vipDomain = "l4lb.thisdcos.directory";
 

@@ -28,6 +28,13 @@ describe("the names of services", () => {
     expect([dns.resolve(name), dns.resolve(`0.${name}`)]).toEqual([[], ["10.0.0.2"]]);
   });
 
+  it("accepts an underscore in place of a hyphen, as in the names of Compose services", () => {
+    const dns = testCatalog().load();
+    dns.setService(fakeService("/shop/my-db", { endpoints: [endpoint("a", 1)] }));
+    const names = ["my-db", "my_db", "my_other"].map((label) => `${label}.shop.mesolite.internal`);
+    expect(names.map((each) => dns.resolve(each))).toEqual([["10.0.0.1"], ["10.0.0.1"], "NXDOMAIN"]);
+  });
+
   it("returns SRV records with weights, and targets that resolve", () => {
     const dns = testCatalog().load();
     dns.setService(

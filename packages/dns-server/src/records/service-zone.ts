@@ -80,7 +80,8 @@ export class ServiceZone implements Zone {
   }
 
   lookup(name: string): Lookup {
-    const owner = this.#owner(name);
+    // An app ID has no underscores, so the Compose service `my_db` is the app `my-db`. A leading underscore marks an SRV name.
+    const owner = this.#owner(name) ?? this.#owner(name.replace(/(?<=[^.])_/g, "-"));
     if (owner) return this.#ofService(owner);
     const [, instance, tasks, portName, protocol, serviceName = ""] = prefixPattern.exec(name) ?? [];
     const named = this.#owner(serviceName);

@@ -1,9 +1,11 @@
+import { composeServiceLabel, serviceDomain } from "@mesolite/api";
 import type { ContainerInfo, ContainerInfo_DockerInfo, Image, NetworkInfo, Secret, Volume as WireVolume } from "@mesolite/wire";
 import type { App, Container, DockerImage, Volume } from "../runspec/app/app.ts";
 import { isHostNetworking } from "../runspec/app/normalise-networks.ts";
 import { wireLinuxInfo } from "../runspec/linux-info.ts";
 import { wireExternal } from "../runspec/app/external-volumes.ts";
 import { isLocalVolume } from "../runspec/app/resident.ts";
+import { hostnameOf, parentId } from "../runspec/path-id.ts";
 import { secretName } from "../runspec/secret-uses.ts";
 import { secretReference } from "../secrets/secret-values.ts";
 import type { TaskPlacement } from "./environment.ts";
@@ -58,9 +60,18 @@ function dockerInfo(app: App, container: Container, ports: readonly BoundPort[],
     network: dockerNetwork(app),
     port_mappings: ports,
     privileged: docker?.privileged ?? false,
-    parameters: [...(docker?.parameters ?? []), { key: "label", value: `MESOS_TASK_ID=${taskId}` }],
+    parameters: [...searchDomain(app), ...(docker?.parameters ?? []), { key: "label", value: `MESOS_TASK_ID=${taskId}` }],
     force_pull_image: docker?.forcePullImage ?? false,
   };
+}
+
+/**
+ * Lets a Compose service resolve the other apps of its group by their bare names. The definition does not contain this parameter,
+ * because the app policy of a deployer allows no Docker parameters.
+ */
+function searchDomain({ id, labels }: App): readonly { readonly key: string; readonly value: string }[] {
+  if (labels[composeServiceLabel] === undefined) return [];
+  return [{ key: "dns-search", value: [hostnameOf(parentId(id)), serviceDomain].filter((part) => part !== "").join(".") }];
 }
 
 function dockerNetwork(app: App): ContainerInfo_DockerInfo["network"] {

@@ -1,3 +1,4 @@
+import { composeServiceLabel } from "@mesolite/api";
 import type { CheckInfo, HealthCheck as WireHealthCheck } from "@mesolite/wire";
 import type { App, AppCheck, HealthCheck } from "../runspec/app/app.ts";
 import { portsOf } from "../runspec/app/app-ports.ts";
@@ -15,12 +16,36 @@ export function mesosHealthCheck(app: App, place: TaskPlacement): WireHealthChec
     consecutive_failures: check.maxConsecutiveFailures,
     grace_period_seconds: check.gracePeriodSeconds,
   };
-  if (check.protocol === "COMMAND")
-    return { ...timing, type: "COMMAND", command: { shell: true, value: check.command?.value ?? "" } };
+  if (check.protocol === "COMMAND") {
+    const value = check.command?.value ?? "";
+    const argv = app.labels[composeServiceLabel] === undefined ? undefined : literalArguments(value);
+    return {
+      ...timing,
+      type: "COMMAND",
+      command: argv ? { shell: false, value: argv[0], arguments: argv } : { shell: true, value },
+    };
+  }
   const port = portInContainer(app, check, place);
   if (check.protocol === "MESOS_TCP") return { ...timing, type: "TCP", tcp: { port, protocol: check.ipProtocol } };
   const scheme = check.protocol === "MESOS_HTTPS" ? "https" : "http";
   return { ...timing, type: "HTTP", http: { scheme, port, path: check.path ?? "/", protocol: check.ipProtocol } };
+}
+
+/**
+ * Returns the words of `exec PROGRAM ARGUMENT…` if a shell would only remove their quotes. The `CMD` check of a Compose service has
+ * this form, and must also work in an image without a shell.
+ */
+function literalArguments(command: string): string[] | undefined {
+  if (!command.startsWith("exec ")) return undefined;
+  const text = command.slice("exec".length);
+  const words = [""];
+  let length = 0;
+  for (const [piece, quoted] of text.matchAll(/ |[\w@%+=:,./-]+|'([^']*)'|\\'/gy)) {
+    length += piece.length;
+    if (piece === " " && /^ ?$/.test(text.charAt(length))) return undefined; // Only quotes can make an empty word.
+    words.push(piece === " " ? "" : words.pop() + (quoted ?? piece.replace("\\", "")));
+  }
+  return length === text.length ? words.slice(1) : undefined;
 }
 
 /** The executor runs checks inside the container's network, so it uses the container port. */

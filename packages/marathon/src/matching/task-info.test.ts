@@ -67,6 +67,33 @@ describe("taskInfo", () => {
     expect(build({ cmd: "run", fetch: [{ uri }] }).info.command?.uris?.[0]?.value).toBe(url);
   });
 
+  it("gives a Compose service the search domain of its group, and neither HOST nor PORT", () => {
+    const container = { docker: { image: "web" }, portMappings: [{ containerPort: 80, hostPort: 0 }] };
+    const plain = { id: "/team/shop/web", networks: [{ mode: "container/bridge" }], container };
+    const service = { ...plain, labels: { MESOLITE_COMPOSE_SERVICE: "web" } };
+    const search = { key: "dns-search", value: "shop.team.mesolite.internal" };
+    expect(build(service).info.container?.docker?.parameters).toContainEqual(search);
+    expect(build(plain).info.container?.docker?.parameters).not.toContainEqual(search);
+    const variables = (json: Record<string, unknown>) => ["HOST", "PORT", "PORT0"].filter((name) => name in build(json).env);
+    expect([variables(plain), variables(service)]).toEqual([["HOST", "PORT", "PORT0"], ["PORT0"]]);
+    expect(build({ ...service, env: { PORT: "80" } }).env["PORT"]).toBe("80");
+  });
+
+  it.each<[string, string[] | undefined]>([
+    [`exec /probe --url=a:1 'it'\\''s $A' ''`, ["/probe", "--url=a:1", "it's $A", ""]],
+    ["exec /probe $PORT", undefined],
+    ["exec /probe  a", undefined],
+    ["exec /probe 'a", undefined],
+    ["exit 0", undefined],
+  ])("runs the health check %s of a Compose service with the arguments %j, or else in a shell", (value, argv) => {
+    const app = { cmd: "run", healthChecks: [{ protocol: "COMMAND", command: { value } }] };
+    const inShell = { shell: true, value };
+    expect(build(app).info.health_check?.command).toEqual(inShell);
+    expect(build({ ...app, labels: { MESOLITE_COMPOSE_SERVICE: "web" } }).info.health_check?.command).toEqual(
+      argv ? { shell: false, value: argv[0], arguments: argv } : inShell,
+    );
+  });
+
   it("builds a shell command on the host network", () => {
     const { info, env, hostPorts } = build({
       cmd: "run",
