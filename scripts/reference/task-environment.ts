@@ -25,7 +25,7 @@ export const marathonVariables: readonly Variable[] = [
     "MARATHON_APP_ENFORCE_GROUP_ROLE",
     "`TRUE` or `FALSE`: whether the top-level group enforces its role. Not set for apps and pods in the root group.",
   ],
-  ["HOST", "Host name of the agent."],
+  ["HOST", "Host name of the agent. [Compose services](../guides/compose.md) get neither `HOST` nor `PORT`."],
 ];
 
 export const appVariables: readonly Variable[] = [

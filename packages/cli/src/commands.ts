@@ -17,6 +17,7 @@ export const commands: Readonly<Record<string, () => Promise<(program: Command) 
   apply: async () => (await import("./apply/apply-command.ts")).addApplyCommand,
   plan: async () => (await import("./plan/plan-command.ts")).addPlanCommand,
   diff: async () => (await import("./diff/diff-command.ts")).addDiffCommand,
+  convert: async () => (await import("./convert/convert-command.ts")).addConvertCommand,
   job: async () => (await import("./job/job-command.ts")).addJobCommand,
   secret: async () => (await import("./secret/secret-command.ts")).addSecretCommand,
   promote: async () => (await import("./rollout/rollout-command.ts")).addRolloutCommands,

@@ -32,6 +32,7 @@ Apps
   apply FILE          create or update apps from a JSON or YAML file or directory, and wait until they are running
   plan FILE           preview an apply: changes, steps, placement, and instances that would not fit
   diff FILE           show the differences between definition files and the apps in Marathon
+  convert FILE        print the definitions for a Compose file; apply, plan and diff also read such files directly
   rollback APP        roll back an app to its last healthy version, or to --to VERSION
   versions APP        list the versions of an app, and whether each was ever healthy
   scale APP COUNT     change the number of instances
@@ -112,7 +113,7 @@ Examples
 Commands connect to the master at --master (or MESOLITE_MASTER; default http://127.0.0.1:5050) and to Marathon at --marathon
 (or MESOLITE_MARATHON; default http://127.0.0.1:8080). If only Marathon is specified, they use the master that Marathon uses.
 Both options accept a comma-separated list or a zk:// address. Without them, commands use the current context, if there is one.
-This does not apply to the daemons, up, down, init, join, leave, can, token, certs, import, example, spark-driver and replay. For https:// addresses,
+This does not apply to the daemons, up, down, init, join, leave, can, token, certs, import, convert, example, spark-driver and replay. For https:// addresses,
 set MESOLITE_CA_FILE to trust a certificate authority in addition to those of the system.
 
 Every listing accepts --json, and --watch to keep it up to date.

@@ -16,8 +16,8 @@ export function addApplyCommand(program: Command): void {
     .addHelpText(
       "after",
       `
-Files use the format of POST /v2/apps, /v2/pods, /v2/groups and /v1/jobs. If an app does not start, the reason is printed.
-Ctrl-C stops waiting, but does not cancel the deployment.`,
+Files use the format of POST /v2/apps, /v2/pods, /v2/groups and /v1/jobs, or the Compose format.
+If an app does not start, the reason is printed. Ctrl-C stops waiting, but does not cancel the deployment.`,
     )
     .action((files: readonly string[], options: WaitOptions & Addresses & { readonly file?: readonly string[] }) => {
       exitOnBrokenPipe();

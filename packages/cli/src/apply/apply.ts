@@ -2,6 +2,7 @@ import type { ApplyResult, DeploymentResult, Job } from "@mesolite/api";
 import { spanText } from "@mesolite/base/span-text";
 import type { Addresses } from "../cluster/addresses.ts";
 import { lockedText } from "../cluster/request.ts";
+import { storeSecrets } from "../compose/deploy-project.ts";
 import { print } from "../terminal/print.ts";
 import { supportsDryRuns, dryRunOf } from "../plan/dry-run.ts";
 import { planReport } from "../plan/plan-report.ts";
@@ -34,9 +35,13 @@ export async function apply(files: readonly string[], options: WaitOptions & Add
   const { wait, force, marathon } = options;
   const definitions = jobsInOrder(await readDefinitions(files));
   const isPlanned = await supportsDryRuns(marathon);
+  const compose = definitions.find(({ project }) => project);
+  if (compose && !isPlanned)
+    throw new CommandError(`${compose.file}: Apache Marathon cannot run a Compose project. Use Mesolite's Marathon`);
   const requests: readonly Omit<PlannedRequest, "forecast">[] = isPlanned
     ? await printPlans(definitions, marathon, force === true)
     : definitions.map((definition) => ({ definition }));
+  for (const { file, project } of definitions) if (project) await storeSecrets(file, project, marathon);
   const started = new Map<Definition, readonly Started[]>();
   for (const { definition, parts = [definition] } of requests) {
     const response = (await send(definition, marathon, { force, isPlanned })) as Accepted;

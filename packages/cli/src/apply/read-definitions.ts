@@ -2,8 +2,11 @@
 import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { readTextFile } from "@mesolite/runtime";
+import type { ConvertedProject } from "../compose/convert-compose.ts";
+import type { ComposeFile } from "../compose/load-project.ts";
 import { CommandError } from "../report.ts";
 import { checkJson } from "./check-json.ts";
+import { formatOf, unsupportedFormatText } from "./file-format.ts";
 import { kindOf, type Route, routeOf } from "./route-of.ts";
 
 /** An app, a pod, a group, a job or a list of apps. */
@@ -14,18 +17,34 @@ export interface Definition {
   readonly text: string;
   /** Undefined if the text has no ID or is not valid JSON. Marathon then reports the error. */
   readonly route: Route | undefined;
+  /** Present if the definition is the group of a Compose project. */
+  readonly project?: ConvertedProject;
 }
 
 /** Help text for the file argument of commands that take definitions. */
 export const filesHelp =
-  "JSON or YAML files that define apps, pods, groups or jobs, or directories of such files; - reads standard input";
+  "JSON or YAML files that define apps, pods, groups or jobs, Compose files, or directories of such files; - reads standard input";
 
 /** @throws CommandError if there are no definitions or one cannot be read. Nothing has been sent at that point. */
 export async function readDefinitions(names: readonly string[]): Promise<readonly Definition[]> {
   if (names.length === 0)
     throw new CommandError("Specify a file or directory that defines apps, pods, groups or jobs, or - to read standard input.");
   const definitions: Definition[] = [];
-  for (const file of names.flatMap(filesOf)) definitions.push(...(await definitionsIn(file)));
+  const composeFiles: ComposeFile[] = [];
+  for (const file of names.flatMap(filesOf)) {
+    const text = textOf(file);
+    if (text.trim() === "") throw new CommandError(`${file} is empty`);
+    const json = /^\s*[[{]/.test(text) ? parsed(text) : undefined;
+    const format = await formatOf(file, text, json);
+    if (format === "definition") definitions.push(...(await definitionsIn(file, text, json)));
+    else if (format === "compose") composeFiles.push({ file, text });
+    else throw new CommandError(unsupportedFormatText(file, format));
+  }
+  if (composeFiles.length > 0) {
+    const { readCompose } = await import("../compose/read-compose.ts");
+    for (const { file, project } of readCompose(composeFiles, names))
+      definitions.push({ ...definitionOf(file, project.group), project });
+  }
   return definitions;
 }
 
@@ -52,13 +71,11 @@ function isDirectoryPath(path: string): boolean {
   return statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
 }
 
-async function definitionsIn(file: string): Promise<readonly Definition[]> {
-  const text = textOf(file);
-  if (text.trim() === "") throw new CommandError(`${file} is empty`);
+/** @param value the parsed text, or undefined if the text is not JSON */
+async function definitionsIn(file: string, text: string, value: unknown): Promise<readonly Definition[]> {
   // Treat the text as JSON if it starts with a bracket or a brace. All JSON that Marathon accepts starts that way, and YAML
   // rarely does.
   if (/^\s*[[{]/.test(text)) {
-    const value = parsed(text);
     if (value !== undefined) checkJson(file, text);
     const isYamlInFlowStyle = value === undefined && /\.ya?ml$/i.test(file);
     if (!isYamlInFlowStyle)

@@ -2,6 +2,7 @@ import type { Plan } from "@mesolite/api";
 import { jobProblems } from "../apply/jobs-in-order.ts";
 import type { Definition } from "../apply/read-definitions.ts";
 import { MissingRouteError } from "../cluster/request.ts";
+import { requireOwnGroup, withAppIds } from "../compose/deploy-project.ts";
 import { CommandError } from "../report.ts";
 import { dryRunOf } from "./dry-run.ts";
 
@@ -24,6 +25,7 @@ export interface PlannedRequests {
  * are valid individually may conflict with or depend on each other. Each job is a separate request.
  */
 export async function dryRunAll(definitions: readonly Definition[], marathon: string): Promise<PlannedRequests> {
+  for (const { file, project } of definitions) if (project) await requireOwnGroup(file, project, marathon);
   const results = new Map<Definition, Plan | CommandError>();
   // Send a separate dry run for each definition, so that errors and warnings can be reported with its file name.
   for (const definition of definitions) results.set(definition, await attempt(dryRunOf(definition, marathon)));
@@ -43,7 +45,8 @@ export async function dryRunAll(definitions: readonly Definition[], marathon: st
   const requests: PlannedRequest[] = [];
   const refusals = [...(await jobProblems(definitions, marathon))];
   for (const [definition, result] of results) {
-    if (result instanceof CommandError) refusals.push(result.message);
+    if (result instanceof CommandError)
+      refusals.push(definition.project ? withAppIds(result.message, definition.project) : result.message);
     // Send the combined request before any jobs, so that no job has been saved yet if that request is rejected.
     else if (definition === combined) requests.unshift({ definition, parts, forecast: result });
     else requests.push({ definition, forecast: result });

@@ -1,0 +1,239 @@
+/** Converts a Compose project to the definition of a group. The result depends only on the input, which includes the file reader. */
+import { composeServiceLabel } from "@mesolite/api";
+import { type ComposeInput, idSegmentOf, loadProject, type Project } from "./load-project.ts";
+import { booleanOf, entriesOf, field, ignoredText, jsonOf, optionalField, secondsOf, textOf } from "./node-values.ts";
+import type { Node } from "./parse-tree.ts";
+import { type Problem, Problems } from "./problems.ts";
+import { mentionedHosts, type References } from "./references.ts";
+import {
+  checkRestart,
+  commandOf,
+  dependenciesOf,
+  environmentOf,
+  forcesPull,
+  healthCheckOf,
+  imageOf,
+  isOnHostNetwork,
+  labelsOf,
+  scaleOf,
+} from "./service-fields.ts";
+import { parametersOfKeys } from "./service-keys.ts";
+import { type ProjectSecret, type ServiceMounts, serviceMountsOf } from "./service-mounts.ts";
+import { type ServicePorts, servicePortsOf } from "./service-ports.ts";
+
+type Fields = Readonly<Record<string, unknown>>;
+
+export interface ConvertedProject {
+  readonly group: { readonly id: string; readonly apps: readonly Fields[] };
+  readonly secrets: readonly ProjectSecret[];
+}
+
+export interface Conversion {
+  /** Undefined if any problem is an error. */
+  readonly project: ConvertedProject | undefined;
+  readonly problems: readonly Problem[];
+}
+
+/** A service whose ports are not known yet, because they depend on the other services. */
+interface Draft {
+  readonly name: string;
+  readonly node: Node;
+  readonly image: string;
+  readonly isOnHost: boolean;
+  readonly app: Fields;
+  readonly mounts: ServiceMounts | undefined;
+  readonly dependencies: readonly string[];
+  readonly hosts: ReadonlyMap<string, readonly number[]>;
+}
+
+/** Changes with the content of an app's configs, so that `apply` restarts the app when one of them has changed. */
+const configsLabel = "MESOLITE_COMPOSE_CONFIGS";
+
+export function convertCompose(input: ComposeInput): Conversion {
+  const problems = new Problems();
+  const project = problems.attempt(() => {
+    const loaded = loadProject(input, problems);
+    return loaded && convertProject(loaded);
+  });
+  return { project: problems.hasErrors ? undefined : project, problems: problems.sorted() };
+}
+
+function convertProject(project: Project): ConvertedProject {
+  const { id, root, services, problems } = project;
+  checkTopLevel(project);
+  const drafts = [...services].flatMap(([name, node]) => problems.attempt(() => draftOf(name, node, project)) ?? []);
+  checkNames(drafts, problems);
+  checkSharedVolumes(drafts, problems);
+  const apps = drafts.map((draft) => problems.attempt(() => appOf(draft, drafts, problems)) ?? {});
+  const secrets = new Map<string, ProjectSecret>();
+  for (const { node, mounts } of drafts) {
+    for (const secret of mounts?.stored ?? []) {
+      if (Buffer.compare(secret.value, secrets.get(secret.name)?.value ?? secret.value) !== 0)
+        problems.error(node, `two different files would be stored as the secret ${secret.name}; rename one of them`);
+      secrets.set(secret.name, secret);
+    }
+  }
+  const group = { ...extensionOf(root, ["apps", "pods", "groups"], problems), id, apps };
+  // The round trip removes the fields that are undefined.
+  return { group: JSON.parse(JSON.stringify(group)) as typeof group, secrets: [...secrets.values()] };
+}
+
+function checkTopLevel({ root, services, problems }: Project): void {
+  if (!field(root, "services") && !field(root, "include"))
+    return problems.error(root, '"services" is missing. In a file of the Compose format 1, indent the services under that key');
+  for (const [key, node] of entriesOf(root)) {
+    if (key === "networks" || key === "models") problems.warn(node, ignoredText);
+    else if (key === "include") problems.error(node, "not supported; copy the services of the included files into this file");
+    else if (!["version", "name", "services", "volumes", "secrets", "configs", "x-mesolite"].includes(key))
+      problems.error(node, "not a top-level key of a Compose file; check its spelling and indentation");
+  }
+  // An empty group would remove all apps of the project.
+  if (services.size === 0 && !field(root, "include"))
+    problems.error(
+      field(root, "services") ?? root,
+      "no service is active; define one, or select a profile with COMPOSE_PROFILES",
+    );
+}
+
+function draftOf(name: string, node: Node, project: Project): Draft {
+  const { problems } = project;
+  const ofKeys = parametersOfKeys(node, problems);
+  const read = <T>(convert: (service: Node, problems: Problems) => T): T | undefined =>
+    problems.attempt(() => convert(node, problems));
+  const flag = (key: string): true | undefined => read(() => optionalField(node, key, booleanOf)) || undefined;
+  read(checkRestart);
+  const image = read(imageOf) ?? "";
+  const { entrypoint, args = [] } = read(commandOf) ?? {};
+  const env = read(() => environmentOf(node, project)) ?? new Map<string, string>();
+  const mounts = read(() => serviceMountsOf(node, project));
+  const dependencies = read(() => dependenciesOf(node, project)) ?? [];
+  const check = read(healthCheckOf);
+  const isOnHost = read(isOnHostNetwork) ?? false;
+  const parameters = [
+    ...(entrypoint === undefined ? [] : [["entrypoint", entrypoint]]),
+    ...ofKeys,
+    ...(mounts?.parameters ?? []),
+  ];
+  const docker = {
+    image,
+    forcePullImage: read(forcesPull) || undefined,
+    privileged: flag("privileged"),
+    parameters: unlessEmpty(parameters.map(([key, value]) => ({ key, value }))),
+  };
+  const app = {
+    id: `${project.id}/${idSegmentOf(name)}`,
+    ...read(scaleOf),
+    args: unlessEmpty(args),
+    env: unlessEmpty(Object.fromEntries(env)),
+    secrets: unlessEmpty(mounts?.secrets ?? {}),
+    networks: [{ mode: isOnHost ? "host" : "container/bridge" }],
+    container: { type: "DOCKER", docker, volumes: unlessEmpty(mounts?.volumes ?? []) },
+    healthChecks: check && [check],
+    dependencies: unlessEmpty(dependencies.map((other) => `${project.id}/${idSegmentOf(other)}`)),
+    taskKillGracePeriodSeconds: read(() => optionalField(node, "stop_grace_period", secondsOf)) ?? 10,
+    tty: flag("tty"),
+    labels: { ...read(labelsOf), [composeServiceLabel]: name, [configsLabel]: mounts?.configDigest },
+  };
+  const hosts = new Map(mentionedHosts({ env, texts: [...args, check?.command.value ?? "", ...(mounts?.configTexts ?? [])] }));
+  // A health check that connects to its own container reveals a port of the service.
+  const checked = mentionedHosts({ env: new Map(), texts: [check?.command.value ?? ""] });
+  const own = [hosts.get(name.toLowerCase()), checked.get("localhost"), checked.get("127.0.0.1")].flatMap((ports) => ports ?? []);
+  return { name, node, image, isOnHost, app, mounts, dependencies, hosts: hosts.set(name.toLowerCase(), own) };
+}
+
+function appOf(draft: Draft, drafts: readonly Draft[], problems: Problems): Fields {
+  const { node, image, app, isOnHost } = draft;
+  const ports = isOnHost ? undefined : problems.attempt(() => servicePortsOf(node, image, referencesTo(draft, drafts), problems));
+  const published = field(node, "ports");
+  if (isOnHost && published) problems.warn(published, "ignored, because the service uses the network of its agent");
+  return merged(merged(app, isOnHost ? hostNetworkFields : bridgeFields(ports)), extensionOf(node, ["id"], problems));
+}
+
+/** The ports of such a service are fixed, so an agent can run only one instance, also during an update. */
+const hostNetworkFields: Fields = {
+  portDefinitions: [],
+  constraints: [["hostname", "UNIQUE"]],
+  upgradeStrategy: { minimumHealthCapacity: 0, maximumOverCapacity: 0 },
+};
+
+function bridgeFields(ports: ServicePorts | undefined): Fields {
+  return { container: { portMappings: ports?.portMappings }, expose: unlessEmpty(ports?.expose ?? []) };
+}
+
+function referencesTo(draft: Draft, drafts: readonly Draft[]): References {
+  const host = draft.name.toLowerCase();
+  return {
+    ports: drafts.flatMap(({ hosts }) => hosts.get(host) ?? []),
+    isUsed: drafts.some((other) => other !== draft && (other.hosts.has(host) || other.dependencies.includes(draft.name))),
+  };
+}
+
+/** Reports the names that have no app ID, and the uses of a name that only Compose resolves. */
+function checkNames(drafts: readonly Draft[], problems: Problems): void {
+  const names = new Map<string, string>();
+  for (const { name, node } of drafts) {
+    const segment = idSegmentOf(name);
+    if (["", "restart", "tasks", "versions"].includes(segment))
+      problems.error(node, "this name cannot be an app ID; rename the service");
+    else if (names.has(segment)) problems.error(node, `has the same app ID as "${names.get(segment)}"; rename one of them`);
+    names.set(segment, name);
+  }
+  for (const { name, node } of drafts) {
+    for (const alias of problems.attempt(() => aliasesOf(node)) ?? []) {
+      const host = textOf(alias).toLowerCase();
+      // A name with a dot may also exist in the public DNS.
+      const user =
+        names.has(idSegmentOf(host)) || host.includes(".")
+          ? undefined
+          : drafts.find((other) => other.name !== name && other.hosts.has(host));
+      if (user) problems.error(alias, `"${user.name}" connects to ${host}, but only service names resolve; use "${name}" there`);
+    }
+  }
+}
+
+function aliasesOf(service: Node): Node[] {
+  const networks = field(service, "networks");
+  const lists = entriesOf(networks?.kind === "map" ? networks : undefined).map(([, network]) => field(network, "aliases"));
+  const aliases = lists.flatMap((list) => (list?.kind === "list" ? list.items : []));
+  return [field(service, "container_name"), field(service, "hostname"), ...aliases].filter(
+    (node): node is Node => node?.kind === "scalar",
+  );
+}
+
+function checkSharedVolumes(drafts: readonly Draft[], problems: Problems): void {
+  const owners = new Map<string, string>();
+  for (const { name, app, mounts } of drafts) {
+    for (const [volume, mount] of mounts?.persistent ?? []) {
+      const owner = owners.get(volume);
+      if (owner === undefined) owners.set(volume, name);
+      else
+        problems.error(
+          mount,
+          `"${owner}" also mounts ${volume}, but services cannot share a local volume; use a volume driver or a pod`,
+        );
+      if (Number(app["instances"]) > 1) problems.warn(mount, `each replica gets its own volume ${volume}`);
+    }
+  }
+}
+
+/** Returns the fields in the `x-mesolite` key of a node. Marathon validates them. */
+function extensionOf(node: Node, reserved: readonly string[], problems: Problems): Fields {
+  const entries = entriesOf(field(node, "x-mesolite"));
+  for (const [key, value] of entries)
+    if (reserved.includes(key)) problems.error(value, "cannot be set here, because the services determine it");
+  return Object.fromEntries(entries.map(([key, value]) => [key, jsonOf(value)]));
+}
+
+/** Merges mappings by key. Any other value replaces the earlier one. */
+function merged(base: Fields, override: Fields): Fields {
+  const isMapping = (value: unknown): value is Fields => typeof value === "object" && value !== null && !Array.isArray(value);
+  const entries = Object.entries(override).map(([key, value]): [string, unknown] => {
+    const earlier = base[key];
+    return [key, isMapping(earlier) && isMapping(value) ? merged(earlier, value) : value];
+  });
+  return { ...base, ...Object.fromEntries(entries) };
+}
+
+function unlessEmpty<T extends object>(collection: T): T | undefined {
+  return Object.keys(collection).length === 0 ? undefined : collection;
+}

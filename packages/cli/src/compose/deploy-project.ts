@@ -1,0 +1,44 @@
+/** The steps that `apply` and `plan` take for a Compose project, in addition to those for its group. */
+import { composeServiceLabel, type Group } from "@mesolite/api";
+import { change, marathonAt, optional } from "../cluster/request.ts";
+import { CommandError } from "../report.ts";
+import { print } from "../terminal/print.ts";
+import type { ConvertedProject } from "./convert-compose.ts";
+
+/**
+ * Rejects a project that would replace other apps, pods or subgroups. The name of a project often comes from its directory,
+ * so it can match an unrelated group by accident.
+ * @throws CommandError
+ */
+export async function requireOwnGroup(file: string, { group }: ConvertedProject, marathon: string): Promise<void> {
+  const existing = await optional(marathonAt(marathon).groups.get(group.id));
+  if (!existing) return;
+  const services = new Set(existing.apps?.flatMap(({ id, labels }) => (labels[composeServiceLabel] === undefined ? [] : id)));
+  const [first, ...more] = memberIds(existing).filter((id) => !services.has(id));
+  if (first === undefined) return;
+  const others = more.length === 0 ? `${first}, which is` : `${first} and ${more.length} more, which are`;
+  throw new CommandError(
+    `${file}: the project would replace or remove ${others} not from this Compose project. Set another "name" in the file, or move the apps out of the group ${group.id}`,
+  );
+}
+
+function memberIds({ apps = [], pods = [], groups = [] }: Group): string[] {
+  return [...[...apps, ...pods].map(({ id }) => id), ...groups.flatMap(memberIds)];
+}
+
+/** Stores the secrets and configs that come from files and variables. @throws CommandError */
+export async function storeSecrets(file: string, { secrets }: ConvertedProject, marathon: string): Promise<void> {
+  for (const { name, value } of secrets) {
+    const request = marathonAt(marathon).secrets.set(name, { base64: Buffer.from(value).toString("base64") });
+    await change(`${file}: secret ${name}`, request);
+    await print(`Secret ${name} stored\n`);
+  }
+}
+
+/** Replaces the positions of apps in an error message of Marathon, such as `/apps(1)/mem`, with their IDs. */
+export function withAppIds(message: string, { group }: ConvertedProject): string {
+  return message.replace(/^( *)\/apps\((\d+)\)\/?/gm, (path, indent: string, index: string) => {
+    const id = group.apps[Number(index)]?.["id"];
+    return typeof id === "string" ? `${indent}${id}: /` : path;
+  });
+}

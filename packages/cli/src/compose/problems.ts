@@ -1,0 +1,65 @@
+/** The errors and warnings of a conversion. They are collected, so that one run reports everything that must be changed. */
+
+/** The position of a value in a Compose file or an env file. */
+export interface Position {
+  readonly file: string;
+  readonly line: number;
+  /** The keys that lead to the value, such as `services.web.ports`. Empty if there are none. */
+  readonly path: string;
+}
+
+export interface Problem extends Position {
+  readonly severity: "error" | "warning";
+  readonly message: string;
+}
+
+/** Ends the conversion of one value. `Problems.attempt` records it. */
+export class InvalidValue extends Error {
+  readonly position: Position;
+
+  constructor(position: Position, message: string) {
+    super(message);
+    this.position = position;
+  }
+}
+
+export class Problems {
+  /** The key omits the path, so a value that several services share through an anchor or `extends` is reported once. */
+  readonly #found = new Map<string, Problem>();
+
+  warn(position: Position, message: string): void {
+    this.#add("warning", position, message);
+  }
+
+  error(position: Position, message: string): void {
+    this.#add("error", position, message);
+  }
+
+  /** Returns the result of `convert`, or records its error and returns undefined. */
+  attempt<T>(convert: () => T): T | undefined {
+    try {
+      return convert();
+    } catch (error) {
+      if (!(error instanceof InvalidValue)) throw error;
+      this.error(error.position, error.message);
+      return undefined;
+    }
+  }
+
+  get hasErrors(): boolean {
+    return [...this.#found.values()].some(({ severity }) => severity === "error");
+  }
+
+  sorted(): readonly Problem[] {
+    return [...this.#found.values()].toSorted((a, b) => (a.file === b.file ? a.line - b.line : a.file < b.file ? -1 : 1));
+  }
+
+  #add(severity: Problem["severity"], { file, line, path }: Position, message: string): void {
+    const key = JSON.stringify([file, line, path.split(".").at(-1), message]);
+    if (!this.#found.has(key)) this.#found.set(key, { severity, file, line, path, message });
+  }
+}
+
+export function problemLine({ severity, file, line, path, message }: Problem): string {
+  return `${file}, line ${line}: ${severity}: ${path === "" ? "" : `${path}: `}${message}`;
+}

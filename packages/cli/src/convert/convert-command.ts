@@ -1,0 +1,40 @@
+import type { Command } from "commander";
+import { stringify } from "yaml";
+import { readDefinitions } from "../apply/read-definitions.ts";
+import { CommandError, report } from "../report.ts";
+import { exitOnBrokenPipe, print, writeErr } from "../terminal/print.ts";
+
+export function addConvertCommand(program: Command): void {
+  program
+    .command("convert")
+    .argument("[file...]", "a Compose file, followed by its override files; - reads standard input")
+    .description("Print the definitions that apply creates from a Compose file")
+    .option("-f, --file <file...>", "same as the positional argument")
+    .option("--json", "print JSON instead of YAML")
+    .addHelpText(
+      "after",
+      `
+This command does not contact a cluster. Each unsupported key is reported with its line on standard error.
+
+Examples
+  mesolite convert compose.yaml
+  mesolite convert compose.yaml compose.prod.yaml > shop.yaml`,
+    )
+    .action((files: readonly string[], options: { readonly file?: readonly string[]; readonly json?: true }) => {
+      exitOnBrokenPipe();
+      return report(() => convert([...files, ...(options.file ?? [])], options.json === true));
+    });
+}
+
+async function convert(files: readonly string[], isJson: boolean): Promise<void> {
+  if (files.length === 0) throw new CommandError('Specify a Compose file, as in "mesolite convert compose.yaml".');
+  const projects = (await readDefinitions(files)).map(({ file, project }) => {
+    if (!project) throw new CommandError(`${file} is not a Compose file: it has no top-level key "services"`);
+    return project;
+  });
+  for (const { name } of projects.flatMap(({ secrets }) => secrets))
+    writeErr(`The output does not contain the value of the secret ${name}. Store it with "mesolite secret set ${name}"\n`);
+  const groups = projects.map(({ group }) => group);
+  if (isJson) await print(`${JSON.stringify(groups.length === 1 ? groups[0] : groups, undefined, 2)}\n`);
+  else await print(groups.map((group) => stringify(group, { lineWidth: 0 })).join("---\n"));
+}

@@ -1,0 +1,24 @@
+import { ok } from "@mesolite/base";
+import { convertCompose, type ConvertedProject } from "../src/compose/convert-compose.ts";
+import { problemLine } from "../src/compose/problems.ts";
+
+export interface Surroundings {
+  /** The content of other files, by path. */
+  readonly files?: Readonly<Record<string, string>>;
+  readonly environment?: Readonly<Record<string, string>>;
+  readonly override?: string;
+}
+
+/** Converts the file /home/shop/compose.yaml. */
+export function converted(
+  text: string,
+  { files = {}, environment = {}, override }: Surroundings = {},
+): { project: ConvertedProject | undefined; problems: string[] } {
+  const { project, problems } = convertCompose({
+    files: [{ file: "compose.yaml", text }, ...(override === undefined ? [] : [{ file: "prod.yaml", text: override }])],
+    workingDirectory: "/home/shop",
+    environment,
+    readFile: (path) => (files[path] === undefined ? undefined : ok(Buffer.from(files[path]))),
+  });
+  return { project, problems: problems.map(problemLine) };
+}
