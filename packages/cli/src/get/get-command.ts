@@ -49,6 +49,6 @@ async function storedVersion(name: string, version: string, marathon: string): P
   const { apps, pods } = marathonAt(marathon);
   return required(
     kind === "apps" ? apps.version(id, version).then(appDefinitionOf) : pods.version(id, version).then(podDefinitionOf),
-    ({ body }) => `${problemText(body)}. Run "mesolite versions ${id}" to list the versions`,
+    ({ body }) => `${problemText(body).replace(/\.$/, "")}. Run "mesolite versions ${id}" to list the versions`,
   );
 }
