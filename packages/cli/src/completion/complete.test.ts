@@ -31,6 +31,7 @@ test.for([
   ["scale @ /shop/web ", ""],
   ["scale @ --timeout 5m /shop/w", "/shop/web"],
   ["rm @ ", "/shop/web /shop/db /shop report"],
+  ["top @ ", "apps tasks agents /shop/web /shop/db /shop"],
   ["job run @ ", "report"],
   ["drain @ ", "a:5051 a:5052 b"],
   ["exec @ /shop/web -- -", ""],

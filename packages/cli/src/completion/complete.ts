@@ -32,6 +32,7 @@ export const kindsByCommand: Readonly<Record<string, readonly NameKind[]>> = {
   logs: ["app", "job"],
   explain: ["app", "job"],
   exec: ["app"],
+  top: ["view", "app", "group"],
   "secret set": ["secret"],
   "secret remove": ["secret"],
   logout: ["context"],

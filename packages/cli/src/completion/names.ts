@@ -4,7 +4,7 @@ import { bestEffort, marathonAt, masterAt } from "../cluster/request.ts";
 import { readContextFile } from "../contexts/context-file.ts";
 import { localName } from "../contexts/context.ts";
 
-export type NameKind = "app" | "group" | "job" | "agent" | "secret" | "context";
+export type NameKind = "app" | "group" | "job" | "agent" | "secret" | "context" | "view";
 
 /** The shell is blocked while it waits for the names. */
 const timeoutMs = 2_000;
@@ -15,6 +15,10 @@ const timeoutMs = 2_000;
  */
 export async function namesOf(kinds: readonly NameKind[], options: ReadonlyMap<string, string>): Promise<readonly string[]> {
   if (kinds.includes("context")) return [...readContextFile().contexts.keys(), localName];
+  if (kinds.includes("view")) {
+    const others = kinds.filter((kind) => kind !== "view");
+    return [...(await import("../top/top-command.ts")).views, ...(await namesOf(others, options))];
+  }
   const addresses = await addressesOf(options);
   if (addresses === undefined) return [];
   if (kinds.includes("agent")) return agentNames(addresses.master);

@@ -6,7 +6,7 @@ import { CommandError, report } from "../report.ts";
 import { addListingOptions, type Listing, type ListingOptions, showListing } from "../terminal/listing.ts";
 import { agentsListing, appsListing, type SortKey, tasksListing } from "./top-listings.ts";
 
-const views: readonly string[] = ["apps", "tasks", "agents"];
+export const views: readonly string[] = ["apps", "tasks", "agents"];
 
 interface Options extends Addresses, ListingOptions {
   readonly sort: SortKey;
