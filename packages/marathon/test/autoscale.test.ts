@@ -268,6 +268,36 @@ describe("changes by clients", () => {
     expect(commands(c)).toEqual(["v1", "v1", "v1"]);
   });
 
+  it("keep the count that was reached during an update when its deadline rolls it back", () => {
+    const release = (cmd: string, more = {}) => web({}, { cmd, upgradeStrategy: { deadlineSeconds: 200 }, ...more });
+    const { c, load } = withLoad(release("v1"), 90);
+    apply(c, release("v2", { constraints: [["hostname", "LIKE", "nowhere"]] }));
+    load.cpuPercent = 190;
+    c.advance(60_000);
+    expect(count(c)).toBe(4);
+    c.restart();
+    c.advance(240_000);
+    expect(commands(c)).toEqual(["v1", "v1", "v1", "v1"]);
+    expect(c.http("GET", "/v2/deployments").json).toEqual([]);
+  });
+
+  it.each([
+    ["its update", web({}, { cmd: "v2", dependencies: ["/db"] })],
+    ["a change of its limits", web({ maxInstances: 9 }, { cmd: "v1", dependencies: ["/db"] })],
+  ])("do not stop the scaling of an app while %s waits for a dependency", (_, changed) => {
+    const { c, load } = withLoad(sleepApp("/db", 0), 90);
+    apply(c, web({}, { cmd: "v1", dependencies: ["/db"] }));
+    c.advance(90_000);
+    const db = sleepApp("/db", 1, { constraints: [["hostname", "LIKE", "nowhere"]] });
+    expect(c.http("POST", "/v2/apply", [db, changed]).status).toBe(200);
+    load.cpuPercent = 190;
+    c.advance(60_000);
+    expect(commands(c)).toEqual(["v1", "v1", "v1", "v1"]);
+    load.cpuPercent = 10;
+    c.advance(180_000);
+    expect([count(c), commands(c)]).toEqual([1, ["v1"]]);
+  });
+
   it("scale only the old version while a canary waits, also after a failover", () => {
     const release = (cmd: string) => web({ minInstances: 2 }, { cmd, upgradeStrategy: { canary: { instances: 1 } } });
     const { c, load } = withLoad(release("v1"));
