@@ -51,11 +51,26 @@ export function advanceAction(turn: Turn, plan: DeploymentPlan, action: Deployme
 export function keepStableScale(turn: Turn, appId: string): void {
   const app = turn.state.root.apps.get(appId);
   const held = heldUpdateOf(turn.state, appId);
-  if (!app || held?.canaries !== 0 || turn.state.deployments.ofApp(appId).some(({ open }) => open.has(appId))) return;
+  if (!app || turn.state.deployments.ofApp(appId).some(({ open }) => open.has(appId))) return;
+  if (app.autoscale) followAutoscaler(turn, app, held?.stable);
+  if (held?.canaries !== 0) return;
   // After a failover, a deployment starts again from its first step, so the update of this app may in fact have begun already. Do
   // nothing if the app has instances of the new definition.
   if (turn.state.instances.countWhere(appId, (instance) => isNew(app, instance)) > 0) return;
   fillWithStable(turn, app, held.stable, app.autoscale ? app.instances : Math.min(app.instances, held.stable.instances));
+}
+
+/**
+ * Applies the autoscaler's count to an app whose deployment is still at an earlier step. An app that has not started yet, or that
+ * runs a mix of definitions, waits for its step. `keepStableScale` adds the instances of the stable definition.
+ */
+function followAutoscaler(turn: Turn, app: App, stable: App | undefined): void {
+  const { instances, deployments } = turn.state;
+  const { counted } = instances.tallyOf(app.id);
+  const fresh = instances.countWhere(app.id, (instance) => counts(instance) && isNew(app, instance));
+  const toKill = new Set(deployments.ofApp(app.id).flatMap(({ plan }) => plan.toKill[app.id] ?? []));
+  if (fresh > 0 && fresh === counted && !stable) scaleTo(turn, app, app.instances, toKill);
+  else if (fresh === 0 && stable && counted > app.instances) scaleTo(turn, stable, app.instances, toKill);
 }
 
 /**
