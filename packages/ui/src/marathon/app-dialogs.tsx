@@ -59,7 +59,14 @@ function Resume({ app, close }: Props): ReactNode {
     gcTime: 0,
   });
   if (data === undefined) return null;
-  return <ScaleTo app={app} close={close} title={messages.resumeTitle(app.id)} first={data} />;
+  return (
+    <ScaleTo
+      app={app}
+      close={close}
+      title={messages.resumeTitle(app.id)}
+      first={Math.max(data, app.autoscale?.minInstances ?? 1)}
+    />
+  );
 }
 
 function ScaleTo({ app, close, title, first }: Props & { title: string; first: number }): ReactNode {

@@ -1,10 +1,10 @@
 import { useQuery } from "@tanstack/react-query";
-import type { ReactNode } from "react";
+import { type ReactNode, useState } from "react";
 import { versionOf } from "./api.ts";
 import type { App } from "./app.ts";
 import { replacement } from "./change.ts";
 import { DefinitionEditor } from "./definition-editor.tsx";
-import { type Draft, appForm } from "./form-fields.ts";
+import { type Draft, appForm, at, set } from "./form-fields.ts";
 import { podForm } from "./pod-fields.ts";
 import { messages } from "./messages.ts";
 
@@ -15,10 +15,12 @@ export function EditApp({ app }: { app: App }): ReactNode {
     enabled: app.version !== undefined,
     placeholderData: (before) => before, // Keeps the user's input when another client changes the app.
   });
+  // The count from when the page was opened, so that an autoscaling decision is not reported as a conflicting change.
+  const [instances] = useState(app.instances);
   if (!data) return null;
   return (
     <DefinitionEditor
-      first={writable(data)}
+      first={withCount(writable(data), app.pod ? "/scaling/instances" : "/instances", instances)}
       title={app.id}
       isNew={false}
       form={app.pod ? podForm : appForm}
@@ -26,6 +28,11 @@ export function EditApp({ app }: { app: App }): ReactNode {
       hint={messages.editHint}
     />
   );
+}
+
+/** A stored version has the count that it was deployed with. Disabling autoscaling must not return to that count. */
+function withCount(definition: Draft, path: string, instances: number): Draft {
+  return definition["autoscale"] && at(definition, path) !== 0 && instances > 0 ? set(definition, path, instances) : definition;
 }
 
 /** Removes the fields that Marathon sets. */

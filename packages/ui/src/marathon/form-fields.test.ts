@@ -28,6 +28,8 @@ test.each<[string, string, Draft, Draft]>([
   ],
   ["onEveryAgent", "set", { id: "/x", instances: 1 }, { id: "/x", onEveryAgent: true }],
   ["onEveryAgent", "", { id: "/x", onEveryAgent: true }, { id: "/x" }],
+  ["autoscale", "set", { instances: 2 }, { instances: 2, autoscale: { minInstances: 2, maxInstances: 8, cpuPercent: 70 } }],
+  ["autoscale", "", { instances: 3, autoscale: { maxInstances: 8 } }, { instances: 3 }],
   ["spread", "@zone, hostname", {}, { spread: ["@zone", "hostname"] }],
   ["spread", " ", { id: "/x", spread: ["rack"] }, { id: "/x" }],
   ["healthPath", "/ok", {}, { healthChecks: [{ protocol: "HTTP", path: "/ok", portIndex: 0 }] }],
@@ -77,6 +79,12 @@ test("shows a schema error next to its field", () => {
     ]),
     others: ["/fetch(0)/uri: empty"],
   });
+});
+
+test("shows an error of an autoscaling setting next to that setting", () => {
+  const details = ["/autoscale", "/autoscale/maxInstances"].map((path) => ({ path, errors: ["invalid"] }));
+  const errors = errorsByField(fieldsOf(appForm.partsOf({ autoscale: {} })), details);
+  expect([...errors.fields.keys()]).toEqual(["/autoscale", "/autoscale/maxInstances"]);
 });
 
 test("editing the form keeps the fields for load balancing", () => {

@@ -1,3 +1,5 @@
+import { autoscaleMessages } from "./autoscale/messages.ts";
+
 /** The JSON of an app while the user edits it. Any field may be invalid or missing. */
 export type Draft = Readonly<Record<string, unknown>>;
 
@@ -265,13 +267,47 @@ export interface Form {
   readonly add?: { readonly text: string; readonly to: (app: Draft) => Draft };
 }
 
+/** Adds or removes `autoscale`. The other fields of `autoscale` appear once it is set. */
+export const autoscale: FormField = {
+  key: "autoscale",
+  kind: "flag",
+  path: "/autoscale",
+  read: (app) => (at(app, "/autoscale") ? "set" : ""),
+  write: (app, typed) => {
+    if (typed === "") return set(app, "/autoscale", undefined);
+    // The minimum is the present count, so that enabling autoscaling does not remove instances by surprise.
+    const minInstances = Number(at(app, "/instances") ?? at(app, "/scaling/instances")) || 1;
+    return set(app, "/autoscale", at(app, "/autoscale") ?? { minInstances, maxInstances: 4 * minInstances, cpuPercent: 70 });
+  },
+};
+
+const autoscaleFields = [
+  "minInstances",
+  "maxInstances",
+  "cpuPercent",
+  "memPercent",
+  "requestsPerSecond",
+  "tolerancePercent",
+  "scaleDownDelaySeconds",
+].map((name) => number(name, `/autoscale/${name}`));
+
+/** Returns the main part of a form, followed by the autoscaling settings if the definition has any. */
+export function withAutoscalePart(main: FormPart, app: Draft): readonly FormPart[] {
+  if (!at(app, "/autoscale")) return [main];
+  const amounts = main.amounts.map((field) => (field.key === "instances" ? { ...field, key: "initialInstances" } : field));
+  return [
+    { ...main, amounts },
+    { title: autoscaleMessages.title, basics: [], amounts: autoscaleFields, rest: [] },
+  ];
+}
+
 const appFields: FormPart = {
   basics: [text("id", "/id"), text("cmd", "/cmd"), image, containerPorts],
   amounts: [number("cpus"), number("mem"), number("disk"), number("gpus"), number("instances")],
-  rest: [onEveryAgent, environment(), map("labels"), constraints(), spread, healthPath],
+  rest: [onEveryAgent, environment(), map("labels"), constraints(), spread, healthPath, autoscale],
 };
 
-export const appForm: Form = { partsOf: () => [appFields] };
+export const appForm: Form = { partsOf: (app) => withAutoscalePart(appFields, app) };
 
 export function fieldsOf(parts: readonly FormPart[]): readonly FormField[] {
   return parts.flatMap(({ basics, amounts, rest }) => [...basics, ...amounts, ...rest]);
@@ -286,7 +322,7 @@ export function errorsByField(
   const others: string[] = [];
   for (const { path, errors } of details) {
     const plain = path.replace(/\((\d+)\)/g, "/$1");
-    const field = fields.find((candidate) => plain === candidate.path || plain.startsWith(`${candidate.path}/`));
+    const field = fields.find((one) => plain === one.path) ?? fields.find((one) => plain.startsWith(`${one.path}/`));
     const message = errors.join("; ");
     if (field) found.set(field.path, [found.get(field.path), message].filter(Boolean).join("; "));
     else others.push(`${path}: ${message}`);

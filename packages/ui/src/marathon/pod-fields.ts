@@ -4,6 +4,7 @@ import {
   type FormField,
   type FormPart,
   at,
+  autoscale,
   constraints,
   environment,
   listAt,
@@ -11,12 +12,16 @@ import {
   number,
   set,
   text,
+  withAutoscalePart,
 } from "./form-fields.ts";
 import { messages } from "./messages.ts";
 
 /** The form of a pod, analogous to that of an app. It has one part for the pod and one for each container. */
 export const podForm: Form = {
-  partsOf: (pod) => [podPart, ...containersOf(pod).map((container, i, all) => containerPart(container, i, all.length))],
+  partsOf: (pod) => [
+    ...withAutoscalePart(podPart, pod),
+    ...containersOf(pod).map((container, i, all) => containerPart(container, i, all.length)),
+  ],
   add: { text: messages.addContainer, to: (pod) => ({ ...pod, containers: [...containersOf(pod), newContainer(pod)] }) },
 };
 
@@ -45,7 +50,7 @@ const instances: FormField = {
 const podPart: FormPart = {
   basics: [text("id", "/id")],
   amounts: [instances],
-  rest: [map("labels"), constraints("/scheduling/placement/constraints", partsOfConstraint, packedConstraint)],
+  rest: [map("labels"), constraints("/scheduling/placement/constraints", partsOfConstraint, packedConstraint), autoscale],
 };
 
 function partsOfConstraint({ fieldName, operator, value }: Draft): string[] {

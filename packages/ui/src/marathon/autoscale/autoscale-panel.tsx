@@ -40,7 +40,8 @@ function Decision({ label, decision }: { label: string; decision: AutoscaleDecis
       </p>
       {metrics.map((metric) => (
         <p key={metric.name}>
-          <b>{messages.metrics[metric.name]}</b> {metricText(metric)} <span className="muted">{gapText(metric)}</span>
+          <b>{messages.metrics[metric.name]}</b> {metricText(metric)}
+          {gapText(metric) && <span className="muted"> · {gapText(metric)}</span>}
         </p>
       ))}
     </div>
