@@ -115,6 +115,7 @@ describe("a program that cannot start prints a one-line error and cleans up", ()
     ],
     ["a non-local address", "mesos-master", ["--ip=192.0.2.1", "--port=0", work], /--ip/],
     ["an unknown Marathon flag", "marathon", [...marathon, "--framwork_name", "x"], /framwork_name.*framework_name/s],
+    ["an autoscaling interval of 0", "marathon", [...marathon, "--autoscale_interval", "0"], /autoscale_interval.*1000/],
     ["a data_dir that is a file", "marathon", [...marathon.slice(0, -1), `${scratch.path}/file/x`], /--data_dir=.*file/],
   ])("%s", async (_name, program, args, expectedError) => {
     const { status, output } = await runProgram(program, args, { timeoutMs: 15_000 });

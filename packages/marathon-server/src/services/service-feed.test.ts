@@ -83,6 +83,9 @@ test("invalid reports are rejected and never reach the core", async () => {
     report(2),
     report(1, [1]),
     report(1, Array(10_001).fill("")),
+    ...[null, [1], { "/a": -1 }, { "/a": "1" }].map((requestRates) =>
+      JSON.stringify({ revision: 1, busyEndpoints: [], requestRates }),
+    ),
   ];
   for (const body of bodies) expect(await post(body)).toBe(422);
   expect(await post(report(1), { from: "another principal" })).toBe(404);
