@@ -17,6 +17,7 @@ export * from "./log-index.ts";
 export * from "./nearest-names.ts";
 export * from "./one-line.ts";
 export * from "./out-of-space.ts";
+export * from "./parse-time.ts";
 export * from "./program-beside.ts";
 export * from "./random.ts";
 export * from "./redact-urls.ts";

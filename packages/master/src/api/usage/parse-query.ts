@@ -1,4 +1,4 @@
-import { err, ok, oneLine, parseDurationMs, type Result } from "@mesolite/base";
+import { err, ok, oneLine, parseTimeMs, type Result } from "@mesolite/base";
 import { validateRole } from "@mesolite/resources";
 import { dayMs, hourMs } from "../../usage/buckets.ts";
 
@@ -10,18 +10,6 @@ export interface ParsedUsageQuery {
   readonly limit: number;
   readonly stepMs: number | undefined;
 }
-
-const shortUnits: ReadonlyMap<string, string> = new Map([
-  ["s", "secs"],
-  ["m", "mins"],
-  ["min", "mins"],
-  ["h", "hrs"],
-  ["d", "days"],
-  ["w", "weeks"],
-]);
-
-/** The sign of the offset may be a space, which is what an unescaped `+` in a query becomes. */
-const timePattern = /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d(?::\d\d(?:\.\d{1,9})?)?)(Z|[-+ ]\d\d:\d\d)?)?$/;
 
 /** Parses the query of GET /usage. The error names the invalid parameter. */
 export function parseUsageQuery(query: ReadonlyMap<string, string>, nowMs: number): Result<ParsedUsageQuery> {
@@ -42,17 +30,4 @@ export function parseUsageQuery(query: ReadonlyMap<string, string>, nowMs: numbe
   if (step !== undefined && step !== "hour" && step !== "day") return invalid("step", "hour or day");
   const stepMs = step && (step === "hour" ? hourMs : dayMs);
   return ok({ sinceMs, untilMs, role, isByFramework: groupBy === "framework", limit: Number(limit ?? Infinity), stepMs });
-}
-
-/** A time without an offset is in UTC. A time before 1970 becomes 0. Returns undefined for invalid text. */
-function parseTimeMs(text: string, nowMs: number): number | undefined {
-  if (text === "now") return nowMs;
-  if (text.length > 40) return undefined;
-  const duration = parseDurationMs(text.replace(/[a-z]+$/, (unit) => shortUnits.get(unit) ?? unit));
-  if (duration.ok) return duration.value < 0 ? undefined : Math.max(0, Math.round(nowMs - duration.value));
-  const [, date, time = "00:00", offset = "Z"] = timePattern.exec(text) ?? [];
-  const timeMs = Date.parse(`${date}T${time}${offset.replace(" ", "+")}`);
-  if (date === undefined || Number.isNaN(timeMs)) return undefined;
-  // Date.parse accepts February 31 as a day in March.
-  return new Date(Date.parse(date)).toISOString().startsWith(date) ? Math.max(0, timeMs) : undefined;
 }
