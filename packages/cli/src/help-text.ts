@@ -60,6 +60,8 @@ Monitoring and troubleshooting
   agents [AGENT]      list agents with their state and allocated resources, or show one with its tasks
   services [APP]      show the addresses of apps, which instances receive traffic, and why an app receives none
   logs APP|JOB|TASK   print task logs; -f follows them across restarts
+  history APP         show the restart count of an app, and its changes, deployments and task failures
+  events [APP|GROUP]  list the changes, deployments and task failures of all apps; --watch follows them
   exec TASK -- COMMAND
                       run a command in a task's container; for a shell: exec -it web -- sh
   explain NAME        show why an app is not running or a framework gets no offers, and how to fix it
