@@ -4,12 +4,27 @@ import { Chips } from "../shared/chips.tsx";
 import { SearchBox } from "../shared/search-box.tsx";
 import { EventList } from "./event-list.tsx";
 import { eventKind, eventText } from "./event-text.ts";
+import { type EventsSource, SourceChips } from "./history/source-chips.tsx";
+import { StoredHistory } from "./history/stored-history.tsx";
 import { type EventKind, eventKinds } from "./marathon-event.ts";
 import { useEvents } from "./live.ts";
 import { messages } from "./messages.ts";
 
-/** Lists the recent events that Marathon retains, and new events as they arrive. */
 export function EventsPage(): ReactNode {
+  const [source, setSource] = useState<EventsSource>("stored");
+  return (
+    <>
+      <div className="bar">
+        <h1>{messages.events}</h1>
+        <SourceChips value={source} choose={setSource} />
+      </div>
+      {source === "stored" ? <StoredHistory /> : <LiveEvents />}
+    </>
+  );
+}
+
+/** Lists the recent events that the leader retains, and new events as they arrive. */
+function LiveEvents(): ReactNode {
   const latest = useEvents();
   const [paused, setPaused] = useState<typeof latest>();
   const [kind, setKind] = useState<EventKind | "all">("all");
@@ -21,7 +36,6 @@ export function EventsPage(): ReactNode {
   return (
     <>
       <div className="bar">
-        <h1>{messages.events}</h1>
         <span className="muted opt">{messages.eventsSince}</span>
         <SearchBox className="push" label={messages.searchEvents} value={typed} change={setTyped} />
         <Button aria-pressed={paused !== undefined} onClick={() => setPaused(paused ? undefined : latest)}>
