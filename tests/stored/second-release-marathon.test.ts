@@ -3,21 +3,25 @@
  * resident /g/dropped while its agent was away. /paused has a canary, /promoted was just promoted, and /twice has finished an update.
  */
 import { readFileSync } from "node:fs";
-import { BackupReader } from "@mesolite/marathon";
+import { BackupReader, backupText } from "@mesolite/marathon";
 import { expect, test } from "vitest";
 import { agents, FakeCluster } from "../../packages/marathon/test/fake-cluster.ts";
 
 const read = (name: string): string => readFileSync(new URL(`second-release/${name}`, import.meta.url), "utf8");
 
-function open(): FakeCluster {
+function storeOf(backup: string): ReadonlyMap<string, Uint8Array> {
   const reader = new BackupReader();
-  reader.take(read("marathon.backup"));
+  reader.take(backup);
   const contents = reader.end();
   if (!contents.ok) throw new Error(contents.error);
+  return contents.value;
+}
+
+function open(): FakeCluster {
   const { nowMs, tasks, reservations } = JSON.parse(read("agents.json"));
   const cluster = new FakeCluster(agents(2));
   cluster.nowMs = nowMs + 1000;
-  for (const [key, value] of contents.value) cluster.store.set(key, value);
+  for (const [key, value] of storeOf(read("marathon.backup"))) cluster.store.set(key, value);
   for (const { id } of cluster.agents) cluster.reservations.missed(id, reservations[id]);
   for (const { info, agentId } of tasks)
     cluster.tasks.set(info.task_id.value, {
@@ -95,4 +99,18 @@ test("stored versions have no principal, and a new version has one", () => {
   expect(cluster.http("PATCH", "/v2/apps/twice", { instances: 3 }).status).toBe(200);
   cluster.restart();
   expect(history().map(({ principal }) => principal)).toEqual(["ann", undefined, undefined]);
+});
+
+test("a store without a history opens with no restarts, and new entries are part of its next backup", () => {
+  const cluster = open();
+  const history = (of: FakeCluster): unknown => of.http("GET", "/v2/history?app=/twice").json;
+  expect(history(cluster)).toEqual({ entries: [], hasMore: false, restarts: { count: 0, isCrashing: false } });
+  const taskId = cluster.running("/twice")[0]!.info.task_id.value;
+  cluster.update(taskId, "TASK_FAILED");
+  const before = history(cluster);
+  expect(before).toMatchObject({ entries: [{ code: "taskFailed", taskId }], restarts: { count: 1 } });
+  const restored = new FakeCluster(agents(0));
+  restored.nowMs = cluster.nowMs;
+  for (const [key, value] of storeOf([...backupText(cluster.store)].join(""))) restored.store.set(key, value);
+  expect(history(restored.start())).toEqual(before);
 });
