@@ -5,6 +5,7 @@ export * from "./state/marathon-state.ts";
 export { withSecretValues } from "./secrets/secret-values.ts";
 export type { SecretSeal, StoredSecret } from "./model/stored-secret.ts";
 export type * from "./model/acme-records.ts";
+export { maxEntriesPerKind } from "./state/app-histories.ts";
 export { certificateId } from "./state/certificate-state.ts";
 export { servedDefinitionOf } from "./runspec/service/claims.ts";
 export { forbiddenCertificateKeys, secretPath } from "./permissions/permissions.ts";

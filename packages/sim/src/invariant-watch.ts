@@ -17,6 +17,7 @@ import { checkExclusiveGpus, checkGpuAssignments } from "./invariants/exclusive-
 import { checkOverCapacity, liveTaskIds, taskIds } from "./invariants/over-capacity.ts";
 import { OverbookedAgents } from "./invariants/overbooked-agents.ts";
 import { OverdueDeployments } from "./invariants/overdue-deployments.ts";
+import { RecordedHistory } from "./invariants/recorded-history.ts";
 import { RegistryWrites } from "./invariants/registry-writes.ts";
 import { PausedRemovals } from "./invariants/removal-pause.ts";
 import { SafeAutoscaling } from "./invariants/safe-autoscaling.ts";
@@ -48,6 +49,7 @@ export class InvariantWatch {
   readonly #marathonTaskIds = new Map<MarathonNode, ReadonlySet<string>>();
   #ends = new AcknowledgedTerminalUpdates();
   #deployments = new AnnouncedDeployments();
+  #appHistory = new RecordedHistory();
   readonly #canaries = new PausedCanaries();
   readonly #rollbacks = new AutomaticRollbacks();
   readonly #evacuations = new SafeEvacuations();
@@ -131,6 +133,7 @@ export class InvariantWatch {
       operators.marathon.recovered(state);
       this.#ends.checkRecovered(liveTaskIds(state));
       this.#deployments.checkRecovered(event.recovered);
+      this.#appHistory.checkRecovered(state);
     } else checkOverCapacity(state, this.#marathonTaskIds.get(node) ?? new Set());
     checkOnePerAgent(state);
     checkExclusiveClaims(state);
@@ -161,6 +164,7 @@ export class InvariantWatch {
   restored(): void {
     this.#ends = new AcknowledgedTerminalUpdates();
     this.#deployments = new AnnouncedDeployments();
+    this.#appHistory = new RecordedHistory();
     this.#canaries.restored();
     this.history.mayBeReused(this.#launchedTaskIds);
   }
@@ -171,7 +175,8 @@ export class InvariantWatch {
   }
 
   /** Called when Marathon acknowledges a status update. */
-  acknowledged(taskId: TaskID, uuid: Uint8Array): void {
+  acknowledged({ marathon }: MarathonNode, taskId: TaskID, uuid: Uint8Array): void {
+    if (marathon) this.#appHistory.acknowledged(marathon.state, taskId.value);
     const state = this.history.endOf(uuid);
     if (state !== undefined && !this.history.isReusable(taskId.value)) this.#ends.acknowledged(taskId.value, state);
   }

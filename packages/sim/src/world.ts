@@ -411,7 +411,7 @@ export class World {
       acts: ({ contender }) => contender?.checkLeads(),
       deploying: (node, id) => this.watch.deploying(node, id),
       jobEventPublished: (event) => this.clients.jobs?.runs.eventReceived(event),
-      acknowledged: ({ task_id, uuid }) => this.watch.acknowledged(task_id, uuid),
+      acknowledged: (node, { task_id, uuid }) => this.watch.acknowledged(node, task_id, uuid),
     });
   }
 

@@ -45,7 +45,7 @@ export interface MarathonNodeParts {
   readonly observe: (node: MarathonNode, event: MarathonEvent) => void;
   readonly before: (event: MarathonEvent, node: MarathonNode) => void;
   /** Called when an acknowledgement of an update is sent. */
-  readonly acknowledged: (acknowledge: scheduler.Call_Acknowledge) => void;
+  readonly acknowledged: (node: MarathonNode, acknowledge: scheduler.Call_Acknowledge) => void;
   /** Called when Marathon announces a step of a deployment to event subscribers. */
   readonly deploying: (node: MarathonNode, deploymentId: string) => void;
   /** Called when a deployment has missed its deadline and was rolled back. */
@@ -291,7 +291,7 @@ export class MarathonNode implements SchedulerClient {
       }
       case "callScheduler":
         note(`${this.process.name} -> ${describe(effect.call)}`);
-        if (effect.call.acknowledge) this.#parts.acknowledged(effect.call.acknowledge);
+        if (effect.call.acknowledge) this.#parts.acknowledged(this, effect.call.acknowledge);
         return streams.call(this, this.marathon ? withSecretValues(this.marathon.state, effect.call, openSimSeal) : effect.call);
       case "probe":
         return this.#probe(effect);
