@@ -14,6 +14,7 @@ export * from "./id-problem.ts";
 export * from "./json-text.ts";
 export * from "./kept-bytes.ts";
 export * from "./log-index.ts";
+export * from "./log-times.ts";
 export * from "./nearest-names.ts";
 export * from "./one-line.ts";
 export * from "./out-of-space.ts";

@@ -179,9 +179,9 @@ export class DockerOutput implements OutputSource {
     return (await inspect(this.#engine, this.#source.container, this.#connection.signal))?.State;
   }
 
-  #write({ stream, bytes }: OutputFrame): void {
+  #write({ stream, bytes, timeMs }: OutputFrame): void {
     this.#receivedBytes += bytes.length;
-    this.#files[stream].write(bytes);
+    this.#files[stream].write(bytes, timeMs);
   }
 }
 

@@ -95,7 +95,7 @@ async function copyLog({ engine, source, gap, live, write, signal }: GapToFill):
         recentBytes += bytes.length;
       }
     }
-    for (const stream of logStreams) write({ stream, bytes: joined(older, stream) });
+    for (const stream of logStreams) for (const frame of joinedByTime(older, stream)) write(frame);
     if (recentBytes > maxOverlapBytes) break;
   }
   if (!live) return;
@@ -108,6 +108,17 @@ function secondsOf(timeMs: number): string {
 
 function joined(frames: readonly OutputFrame[], stream: LogStream): Buffer {
   return Buffer.concat(frames.filter((frame) => frame.stream === stream).map(({ bytes }) => bytes));
+}
+
+/** Joins the entries of each millisecond, because a write for each line would be too slow for a large gap. */
+function joinedByTime(entries: readonly LogEntry[], stream: LogStream): readonly LogEntry[] {
+  const runs: { readonly timeMs: number; readonly parts: Buffer[] }[] = [];
+  for (const { timeMs, bytes } of entries.filter((entry) => entry.stream === stream)) {
+    const last = runs.at(-1);
+    if (last?.timeMs === timeMs) last.parts.push(bytes);
+    else runs.push({ timeMs, parts: [bytes] });
+  }
+  return runs.map(({ timeMs, parts }) => ({ stream, timeMs, bytes: Buffer.concat(parts) }));
 }
 
 /** Returns the part of `logged` that precedes the start of `live`. */

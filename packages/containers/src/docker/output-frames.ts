@@ -5,6 +5,8 @@
 export interface OutputFrame {
   readonly stream: "stdout" | "stderr";
   readonly bytes: Buffer;
+  /** When the container wrote the bytes. Only output from the engine's log has a time. */
+  readonly timeMs?: number;
 }
 
 /**

@@ -2,7 +2,7 @@ import * as fs from "node:fs";
 import { tmpdir } from "node:os";
 import fc from "fast-check";
 import { expect, onTestFinished, test } from "vitest";
-import { parseLogIndex } from "@mesolite/base";
+import { decodeLogTimes, parseLogIndex } from "@mesolite/base";
 import { keptOutput } from "../../test/task-output.ts";
 import { RotatingFile } from "./rotating-file.ts";
 
@@ -79,7 +79,7 @@ test.each([
 ])("%s links in the sandbox are replaced, and their target is not written", (_name, link) => {
   const { root, sandboxDir, path, write } = newSandbox();
   fs.writeFileSync(`${root}/outside`, "untouched");
-  for (const name of ["stdout", "stdout.1", "stdout.2", ".stdout.next", ".stdout.index", ".stdout.index.next"])
+  for (const name of ["stdout", "stdout.1", "stdout.2", ".stdout.next", ".stdout.index", ".stdout.index.next", ".stdout.times"])
     link(`${root}/outside`, path(name));
   write("a".repeat(25));
   expect([fs.readFileSync(`${root}/outside`, "utf8"), keptOutput(sandboxDir)]).toEqual(["untouched", "a".repeat(25)]);
@@ -97,4 +97,38 @@ test("nothing is written through a link that has replaced the sandbox, and the l
   fs.renameSync(`${root}/moved`, sandboxDir);
   write("kept");
   expect(keptOutput(sandboxDir)).toBe("mesolite: 7 bytes of output were dropped here (the sandbox directory was replaced)\nkept");
+});
+
+test("the times of the writes are recorded next to the log, with offsets that continue across rotations and restarts", () => {
+  const { sandboxDir, file, path } = newSandbox();
+  expect(fs.readdirSync(sandboxDir)).toEqual([]);
+  file.write(Buffer.from("one\n"), 1000);
+  file.write(Buffer.from("two\n"), 1000);
+  file.write(Buffer.from("three\n"), 2000);
+  file.close();
+  fs.appendFileSync(path(".stdout.times"), "torn");
+  file.write(Buffer.from("four\n"), 1_800_000_000_000);
+  expect(keptOutput(sandboxDir)).toBe("one\ntwo\nthree\nfour\n");
+  expect(decodeLogTimes(fs.readFileSync(path(".stdout.times")))).toEqual([
+    { offset: 0, timeMs: 1000 },
+    { offset: 8, timeMs: 2000 },
+    { offset: 14, timeMs: 1_800_000_000_000 },
+  ]);
+});
+
+test("only the newest times are kept, in two files of limited size", () => {
+  const { file, path } = newSandbox(0);
+  for (let timeMs = 0; timeMs < 700; timeMs++) file.write(Buffer.from("a"), timeMs);
+  const files = [".stdout.times.1", ".stdout.times"].map((name) => fs.readFileSync(path(name)));
+  expect(files.map(({ length }) => length <= 4096)).toEqual([true, true]);
+  expect(decodeLogTimes(Buffer.concat(files))).toEqual(
+    Array.from({ length: 359 }, (_, index) => ({ offset: 341 + index, timeMs: 341 + index })),
+  );
+});
+
+test("output is written even if its times cannot be", () => {
+  const { drops, path, read, write } = newSandbox();
+  fs.mkdirSync(path(".stdout.times"));
+  write("kept\n");
+  expect([read("stdout"), drops]).toEqual(["kept\n", []]);
 });

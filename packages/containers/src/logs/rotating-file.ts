@@ -1,29 +1,12 @@
-/**
- * One stream of a task's output on disk: `stdout`, `stdout.1` and so on, and their index (log-index.ts in base).
- *
- * The writer may run as root while the sandbox belongs to the task. It therefore works relative to an open descriptor of the
- * sandbox, never follows symlinks, and appends only to regular files with a single hard link.
- */
-import {
-  closeSync,
-  constants,
-  fchownSync,
-  fstatSync,
-  linkSync,
-  lstatSync,
-  openSync,
-  readSync,
-  renameSync,
-  type Stats,
-  unlinkSync,
-  writeFileSync,
-  writeSync,
-} from "node:fs";
+/** One stream of a task's output on disk: `stdout`, `stdout.1` and so on, their index (log-index.ts in base), and their times. */
+import { closeSync, constants, fstatSync, linkSync, lstatSync, readSync, renameSync, writeFileSync, writeSync } from "node:fs";
 import { logFileName, type LogIndexEntry, logIndexName, type LogStream, maxLogIndexBytes, parseLogIndex } from "@mesolite/base";
 import type { RotationLimits } from "./log-rotation.ts";
+import { createFile, inSandbox, openRegular, removeIfPresent } from "./sandbox-files.ts";
+import { TimesFile } from "./times-file.ts";
 import type { LogTarget } from "./writer-protocol.ts";
 
-const { O_APPEND, O_CREAT, O_DIRECTORY, O_EXCL, O_NOFOLLOW, O_NONBLOCK, O_RDONLY, O_RDWR } = constants;
+const { O_APPEND, O_RDONLY, O_RDWR } = constants;
 const newline = 0x0a;
 
 export class RotatingFile {
@@ -31,6 +14,7 @@ export class RotatingFile {
   readonly #stream: LogStream;
   readonly #limits: RotationLimits;
   readonly #onDrop: (reason: string) => void;
+  readonly #times: TimesFile;
   /** Undefined until the first write, and after an error. */
   #fd: number | undefined;
   /** The index entries, newest first. While `#fd` is open, the first entry describes that file. */
@@ -45,11 +29,15 @@ export class RotatingFile {
     this.#stream = stream;
     this.#limits = limits;
     this.#onDrop = onDrop;
+    this.#times = new TimesFile(target, stream, limits);
   }
 
-  /** Never throws: bytes that cannot be written are dropped and counted. */
-  write(bytes: Buffer): void {
-    const written = this.reportDropped() ? this.#append(bytes) : 0;
+  /**
+   * Never throws: bytes that cannot be written are dropped and counted.
+   * @param timeMs when the task wrote the bytes
+   */
+  write(bytes: Buffer, timeMs = Date.now()): void {
+    const written = this.reportDropped() ? this.#append(bytes, timeMs) : 0;
     if (written === bytes.length) return;
     if (this.#droppedBytes === 0) this.#onDrop(this.#lastError);
     this.#droppedBytes += bytes.length - written;
@@ -64,13 +52,18 @@ export class RotatingFile {
   reportDropped(): boolean {
     if (this.#droppedBytes === 0) return true;
     const note = this.#noteOf(`${this.#droppedBytes} bytes of output were dropped here (${this.#lastError})`);
-    if (this.#append(note) < note.length) return false;
+    if (this.#append(note, Date.now()) < note.length) return false;
     this.#droppedBytes = 0;
     return true;
   }
 
   /** A later write opens the file again. */
   close(): void {
+    this.#closeLog();
+    this.#times.close();
+  }
+
+  #closeLog(): void {
     const fd = this.#fd;
     this.#fd = undefined;
     if (fd !== undefined) closeSync(fd);
@@ -88,14 +81,15 @@ export class RotatingFile {
   }
 
   /** Returns the number of bytes that were written. */
-  #append(bytes: Buffer): number {
+  #append(bytes: Buffer, timeMs: number): number {
     let written = 0;
     try {
       while (written < bytes.length) {
         const { fd, size } = this.#current();
+        if (written === 0) this.#times.add({ offset: (this.#index[0]?.offset ?? 0) + size, timeMs });
         const end = written + this.#fittingBytes(bytes.subarray(written), fd, size);
         while (written < end) written += writeSync(fd, bytes, written, end - written);
-        if (written < bytes.length) this.#inSandbox((directory) => this.#rotate(directory, fstatSync(fd).size));
+        if (written < bytes.length) inSandbox(this.#target, (directory) => this.#rotate(directory, fstatSync(fd).size));
       }
     } catch (error) {
       // Strip the system call and the path, which Node appends after a comma.
@@ -120,9 +114,9 @@ export class RotatingFile {
 
   /** The size is read every time, because the agent and the task may also append to the file or truncate it. */
   #current(): { readonly fd: number; readonly size: number } {
-    const fd = this.#fd ?? this.#inSandbox((directory) => this.#open(directory));
+    const fd = this.#fd ?? inSandbox(this.#target, (directory) => this.#open(directory));
     const { size, nlink } = fstatSync(fd);
-    return nlink > 0 ? { fd, size } : { fd: this.#inSandbox((directory) => this.#rotate(directory, size)), size: 0 };
+    return nlink > 0 ? { fd, size } : { fd: inSandbox(this.#target, (directory) => this.#rotate(directory, size)), size: 0 };
   }
 
   #open(directory: string): number {
@@ -156,8 +150,8 @@ export class RotatingFile {
     const pathAt = (position: number): string => `${directory}/${logFileName(this.#stream, position)}`;
     const nextPath = `${directory}/.${this.#stream}.next`;
     const previous = this.#index[0];
-    this.close();
-    const fd = (this.#fd = this.#create(nextPath));
+    this.#closeLog();
+    const fd = (this.#fd = createFile(nextPath, this.#target));
     const next = { inode: fstatSync(fd).ino, offset: previous ? previous.offset + size : 0 };
     this.#index = [next, ...this.#index.slice(0, rotatedFiles + 1)];
     if (previous) this.#writeIndex(`${directory}/${logIndexName(this.#stream)}`);
@@ -173,7 +167,7 @@ export class RotatingFile {
   }
 
   #writeIndex(path: string): void {
-    const fd = this.#create(`${path}.next`);
+    const fd = createFile(`${path}.next`, this.#target);
     try {
       writeFileSync(fd, JSON.stringify(this.#index));
     } finally {
@@ -181,39 +175,6 @@ export class RotatingFile {
     }
     renameSync(`${path}.next`, path);
   }
-
-  #create(path: string): number {
-    removeIfPresent(path);
-    const fd = openSync(path, O_RDWR | O_APPEND | O_CREAT | O_EXCL, 0o644);
-    const { owner } = this.#target;
-    try {
-      if (owner) fchownSync(fd, owner.uid, owner.gid);
-      return fd;
-    } catch (error) {
-      closeSync(fd);
-      throw error;
-    }
-  }
-
-  #inSandbox<T>(work: (directory: string) => T): T {
-    const fd = openSync(this.#target.sandboxDir, O_RDONLY | O_DIRECTORY);
-    try {
-      if (fstatSync(fd).ino !== this.#target.sandboxInode) throw new Error("the sandbox directory was replaced");
-      return work(`/proc/self/fd/${fd}`);
-    } finally {
-      closeSync(fd);
-    }
-  }
-}
-
-/** Returns undefined unless the path is a regular file with a single hard link. Opening a device could have side effects. */
-function openRegular(path: string, flags: number): number | undefined {
-  const isRegular = (stats: Stats | undefined): boolean => stats?.isFile() === true && stats.nlink === 1;
-  if (!isRegular(lstatSync(path, { throwIfNoEntry: false }))) return undefined;
-  const fd = openSync(path, flags | O_NOFOLLOW | O_NONBLOCK);
-  if (isRegular(fstatSync(fd))) return fd;
-  closeSync(fd);
-  return undefined;
 }
 
 function readIndex(path: string): readonly LogIndexEntry[] {
@@ -242,8 +203,4 @@ function linkOrRename(from: string, to: string): void {
   } catch {
     renameSync(from, to);
   }
-}
-
-function removeIfPresent(path: string): void {
-  if (lstatSync(path, { throwIfNoEntry: false })) unlinkSync(path);
 }

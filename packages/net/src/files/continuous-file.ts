@@ -61,6 +61,11 @@ export class ContinuousFile {
     return this.#current.file.isDirectory;
   }
 
+  /** When the file was last written. For a task log, this is the time of the newest output. */
+  get modifiedMs(): number {
+    return this.#current.file.mtimeMs;
+  }
+
   /** The offset after the last byte, at the time when the file was opened. */
   get size(): number {
     return this.#current.end;

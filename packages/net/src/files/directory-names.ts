@@ -1,12 +1,15 @@
 import type { Dir, Dirent } from "node:fs";
 import { opendir, readdir } from "node:fs/promises";
 import { setImmediate as nextTurn } from "node:timers/promises";
+import { logStreams, logTimesNames } from "@mesolite/base";
 import { textOfBytes } from "./byte-names.ts";
 
 /** The number of names to read or merge between two yields to the event loop. A batch of this size takes a few milliseconds. */
 const namesPerRead = 4096;
 /** The number of names in one sorted run. Sorting them takes about 5 ms. */
 const namesPerRun = 8 * namesPerRead;
+/** The files with the times of a task log are not listed, so that a sandbox has the same entries as in Mesos. */
+const unlisted: ReadonlySet<string> = new Set(logStreams.flatMap((stream) => Object.values(logTimesNames(stream))));
 
 /**
  * Returns the names in a directory, one character per byte, sorted bytewise.
@@ -20,7 +23,12 @@ export async function directoryNames(path: string, maxNames: number, signal: Abo
     signal.throwIfAborted();
     // Fall back to `readdir`, because `opendir` can fail on a file system that does not report entry types. There, Node calls
     // stat on each entry, and that call fails for names that are not valid UTF-8.
-    runs = [(await readdir(path, "latin1")).slice(0, maxNames).sort()];
+    runs = [
+      (await readdir(path, "latin1"))
+        .filter((name) => !unlisted.has(name))
+        .slice(0, maxNames)
+        .sort(),
+    ];
   }
   return merged(runs, signal);
 }
@@ -54,7 +62,7 @@ function readSome(directory: Dir, names: string[], length: number): Promise<bool
     const next = (error: Error | null, entry: Dirent | null): void => {
       if (error) return reject(error);
       if (entry === null) return resolve(false);
-      if (names.push(entry.name) < length) directory.read(next);
+      if (unlisted.has(entry.name) || names.push(entry.name) < length) directory.read(next);
       else resolve(true);
     };
     directory.read(next);

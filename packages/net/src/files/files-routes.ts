@@ -9,8 +9,9 @@ import { sendFile } from "../http/send-file.ts";
 import { closeWhenStalled } from "../http/stalled-client.ts";
 import type { AttachedFiles } from "./attached-files.ts";
 import { withoutEscapes } from "./byte-names.ts";
-import type { ContinuousFile } from "./continuous-file.ts";
+import type { ContinuousFile, FileChunk } from "./continuous-file.ts";
 import { modeText } from "./file-mode.ts";
+import { LineTimes } from "./line-times.ts";
 import type { DirectoryEntry, Page } from "./directory-listings.ts";
 
 /** Returns why the principal may not access a path, or undefined if access is allowed. */
@@ -24,7 +25,8 @@ const defaultPageSize = 1_000;
 /**
  * Adds Mesos's `/files/browse`, `/files/read`, `/files/download` and `/files/debug`, each also with a `.json` suffix. As a
  * Mesolite extension, `browse` with `limit`, `offset` or `contains` returns a page: `{"total", "offset", "entries"}`. For a task
- * log, `read` also covers the rotated files, and so does `download` if `offset` is given.
+ * log, `read` also covers the rotated files, and so does `download` if `offset` is given. `read` with `times=true` or `since`
+ * also returns when each line was written.
  */
 export function addFilesRoutes(app: Pick<HttpApp, "route">, files: AttachedFiles, refusal: FilesRule = () => undefined): void {
   const pathOf = (request: HttpRequest): string => {
@@ -53,7 +55,12 @@ export function addFilesRoutes(app: Pick<HttpApp, "route">, files: AttachedFiles
     const path = pathOf(request);
     const offset = numberOf(request, "offset", -1);
     const length = numberOf(request, "length", -1);
-    return withFile(files, path, async (file) => jsonpResponse(request, JSON.stringify(await readText(file, offset, length))));
+    const sinceMs = numberOf(request, "since", 0, 0);
+    const isTimed = request.query.has("since") || request.query.get("times") === "true";
+    return withFile(files, path, async (file) => {
+      const page = await (isTimed ? readTimed(files, path, file, { offset, length, sinceMs }) : readText(file, offset, length));
+      return jsonpResponse(request, JSON.stringify(page));
+    });
   });
   add("download", async (request) => {
     const path = pathOf(request);
@@ -102,9 +109,41 @@ export function entryPath(directory: string, name: string): string {
  * truncated.
  */
 async function readText(file: ContinuousFile, offset: number, length: number): Promise<{ offset: number; data: string }> {
-  if (offset === -1 || offset >= file.size) return { offset: file.size, data: "" };
-  const chunk = await file.read(offset, length === -1 ? maxReadBytes : Math.min(length, maxReadBytes));
+  const chunk = await readChunk(file, offset, length);
   return { offset: chunk.offset, data: chunk.bytes.toString("utf8") };
+}
+
+async function readChunk(file: ContinuousFile, offset: number, length: number): Promise<FileChunk> {
+  if (offset === -1 || offset >= file.size) return { offset: file.size, bytes: Buffer.alloc(0) };
+  return file.read(offset, length === -1 ? maxReadBytes : Math.min(length, maxReadBytes));
+}
+
+/** Like `readText`, but skips the lines that are known to be older than `sinceMs`, and adds the time of each line. */
+async function readTimed(
+  files: AttachedFiles,
+  path: string,
+  file: ContinuousFile,
+  { offset, length, sinceMs }: Readonly<Record<"offset" | "length" | "sinceMs", number>>,
+): Promise<{ offset: number; data: string; times: readonly (number | null)[] }> {
+  // The log is opened first, so the times cover all of its bytes.
+  const times = await LineTimes.open((name) => files.open(name), path);
+  try {
+    const start = offset === -1 || sinceMs === 0 ? offset : Math.max(offset, await firstLineSince(file, times, sinceMs));
+    const chunk = await readChunk(file, start, length);
+    return { offset: chunk.offset, data: chunk.bytes.toString("utf8"), times: await times.ofLines(chunk) };
+  } finally {
+    await times.close();
+  }
+}
+
+async function firstLineSince(file: ContinuousFile, times: LineTimes, sinceMs: number): Promise<number> {
+  if (times.isEmpty) return file.modifiedMs < sinceMs ? file.size : 0;
+  const offset = Math.min(file.size, await times.offsetSince(sinceMs));
+  if (offset === 0 || offset === file.size) return offset;
+  // A write can start in the middle of a line. That line has the time of its first byte, so it is skipped.
+  const chunk = await file.read(offset - 1, maxReadBytes);
+  const lineEnd = chunk.offset < offset ? chunk.bytes.indexOf("\n") : -1;
+  return lineEnd < 0 ? offset : offset + lineEnd;
 }
 
 /** Streams everything from `offset` on. The connection is cut if rotation deletes bytes before they are sent. */

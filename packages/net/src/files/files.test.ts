@@ -3,6 +3,7 @@ import { chmod, type FileHandle, mkdir, mkdtemp, open, readFile, rename, rm, sta
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, onTestFinished, test } from "vitest";
+import { encodeLogTime } from "@mesolite/base";
 import { type taken, textResponse } from "../http/http-response.ts";
 import { createHttpApp } from "../http/create-http-app.ts";
 import { sendFile } from "../http/send-file.ts";
@@ -282,4 +283,41 @@ test("treats a hidden file as missing, even through a link", async () => {
   const shown = await files.open("/stdout");
   await shown?.handle.close();
   expect(shown?.size).toBe(6);
+});
+
+/** Writes a task log and its times, as pairs of an offset and a time. The first half of the times goes into the older file. */
+async function writeTimedLog(text: string, times: readonly (readonly [number, number])[]): Promise<void> {
+  const records = times.map(([offset, timeMs]) => encodeLogTime({ offset, timeMs }));
+  const half = Math.floor(records.length / 2);
+  await writeFile(join(dir, "sandbox/stdout"), text);
+  await writeFile(join(dir, "sandbox/.stdout.times.1"), Buffer.concat(records.slice(0, half)));
+  await writeFile(join(dir, "sandbox/.stdout.times"), Buffer.concat(records.slice(half)));
+}
+
+test("read returns the time of each line's first byte, and since skips older lines", async () => {
+  await writeTimedLog("old\none\ntwo\nthree\n", [
+    [4, 1000],
+    [10, 2000],
+  ]);
+  const log = "/run/latest/stdout";
+  expect(await read(log, "&offset=0")).toEqual({ offset: 0, data: "old\none\ntwo\nthree\n" });
+  expect(await read(log, "&offset=0&times=true")).toMatchObject({ times: [null, 1000, 1000, 2000] });
+  expect(await read(log, "&offset=0&since=1001")).toEqual({ offset: 12, data: "three\n", times: [2000] });
+  expect(await read(log, "&offset=0&since=2001")).toEqual({ offset: 18, data: "", times: [] });
+  expect(await read("/run/latest/fine", "&offset=0&times=true")).toMatchObject({ data: "inner", times: [null] });
+  expect((await get(`/files/read?path=${log}&offset=0&since=soon`)).status).toBe(400);
+  expect(await (await get("/files/browse?path=/run/latest")).text()).not.toContain(".times");
+});
+
+test("since finds a line among many times", async () => {
+  await writeTimedLog(
+    "x\n".repeat(5000),
+    Array.from({ length: 5000 }, (_, line) => [2 * line, 10 * line] as const),
+  );
+  for (const line of [1, 2499, 2500, 4998])
+    expect(await read("/run/latest/stdout", `&offset=0&length=4&since=${10 * line - 1}`)).toEqual({
+      offset: 2 * line,
+      data: "x\nx\n",
+      times: [10 * line, 10 * line + 10],
+    });
 });
