@@ -108,6 +108,10 @@ beforeAll(async () => {
     },
     { timeout: 30_000, interval: 100 },
   );
+  // A terminated task for /files/sandboxes. The backoff prevents another launch.
+  const crash = { ...app, id: `/${secret}-crash`, cmd: "exit 1", backoffSeconds: 3600, maxLaunchDelaySeconds: 3600 };
+  await fetch(`${marathon.url}/v2/apps`, { method: "POST", body: JSON.stringify(crash), headers: json });
+  await vi.waitFor(async () => expect((await fetchAs(`${agent.url}/files/sandboxes`, "ann")).text).toContain(secret));
 });
 
 afterAll(async () => {

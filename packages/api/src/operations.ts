@@ -962,16 +962,21 @@ const uploaded: Operation["responses"] = {
 const uploadErrors: Errors = { 404: ["featureDisabled"], 409: ["conflict"], 507: ["diskFull"] };
 const artifactErrors: Errors = { 404: ["artifactNotFound", "featureDisabled"] };
 const fileQuery = {
-  path: string("The path on the agent."),
+  path: string("The path on the agent. Required except for the `sandboxes` endpoint.").optional(),
   offset: integer(
     "The offset of the first byte to return, for the `read` endpoint. With -1, only the file size is returned.",
   ).optional(),
   length: integer("The maximum number of bytes to return, for the `read` endpoint.").optional(),
+  times: string("With `true`, the `read` endpoint also returns when each line of a task log was written.").optional(),
+  since: integer(
+    "The `read` endpoint skips the lines that are older than this time, in milliseconds since the epoch.",
+  ).optional(),
+  task_id: string("The task IDs that the `sandboxes` endpoint lists. `*` matches any text.").optional(),
 };
 const agentFiles = {
   200: {
     description: "The agent's response.",
-    content: { ...json(unknown("A directory listing, or a part of a file.")), "*/*": file },
+    content: { ...json(unknown("A directory listing, a part of a file, or a list of terminated tasks.")), "*/*": file },
   },
 };
 const agentFileErrors: Errors = { 404: ["agentNotFound", "notFound"] };

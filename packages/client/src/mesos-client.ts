@@ -67,6 +67,31 @@ export interface AgentList {
 export interface FilePage {
   readonly offset: number;
   readonly data: string;
+  /**
+   * For each line in `data`, when it was written, in milliseconds since the epoch, or null if that is unknown. Absent unless it
+   * was requested and the agent records times.
+   */
+  readonly times?: readonly (number | null)[];
+}
+
+export interface ReadFileOptions extends CallOptions {
+  /** Requests the times of the lines of a task log. */
+  readonly times?: boolean | undefined;
+  /** Skips the lines of a task log that are older than this time. */
+  readonly sinceMs?: number | undefined;
+}
+
+/** A terminated task whose sandbox still exists. */
+export interface SandboxTask {
+  readonly task_id: string;
+  readonly framework_id: string;
+  readonly executor_id: string;
+  readonly state: string;
+  /** When the task terminated, in seconds since the epoch. */
+  readonly timestamp: number;
+  readonly message?: string;
+  /** The task's directory for the `/files` endpoints. */
+  readonly path: string;
 }
 
 /**
@@ -96,8 +121,13 @@ export class MesosClient<Call extends { readonly type?: string | undefined }, Re
   }
 
   /** Reads part of a file. The offset -1 returns the size of the file as `offset`. */
-  readFile(path: string, offset: number, length: number, options?: CallOptions): Promise<FilePage> {
-    return this.connection.get("/files/read", { ...options, query: { path, offset, length } });
+  readFile(
+    path: string,
+    offset: number,
+    length: number,
+    { times, sinceMs, ...options }: ReadFileOptions = {},
+  ): Promise<FilePage> {
+    return this.connection.get("/files/read", { ...options, query: { path, offset, length, times, since: sinceMs } });
   }
 }
 
@@ -158,5 +188,15 @@ export class MasterClient extends MesosClient<master.Call, master.Response> {
 export class AgentClient extends MesosClient<agent.Call, agent.Response> {
   constructor(options: ClientOptions) {
     super("agent", options);
+  }
+
+  /** Returns the newest terminated tasks that match an ID pattern, in which `*` matches any text. Mesolite only. */
+  async sandboxes(taskId: string, options?: CallOptions): Promise<readonly SandboxTask[]> {
+    const query = { task_id: taskId };
+    const list = await this.connection.get<{ readonly tasks?: readonly SandboxTask[] }>("/files/sandboxes", {
+      ...options,
+      query,
+    });
+    return list.tasks ?? [];
   }
 }

@@ -25,7 +25,7 @@ export { allVolumes } from "./volumes/list-volumes.ts";
 export { holderOf } from "./model/reservation.ts";
 export { eventJson, type PublishedEvent } from "./events/event-types.ts";
 export { eventTypes, type JobEventType, type MarathonEventType, optInEventTypes } from "./events/event-types.ts";
-export { forbiddenFile, canViewStatistics } from "./permissions/agent-files.ts";
+export { forbiddenFile, forbiddenSandboxes, canViewStatistics } from "./permissions/agent-files.ts";
 export { forbidden, type MarathonAction, type CanView, viewOf, type Caller } from "./permissions/permissions.ts";
 export { appsPerSlice, runSlice, runToCompletion, type Sliced } from "./slices.ts";
 export type { OldNodes } from "./takeover/old-storage.ts";

@@ -3,6 +3,7 @@ import { checkCovered } from "./invariants/covered-agents.ts";
 import { checkExecutorsSettled } from "./invariants/executor-invariants.ts";
 import { checkReleased } from "./invariants/kept-volumes.ts";
 import { checkLiveness } from "./invariants/liveness.ts";
+import { checkSandboxesListed } from "./invariants/listed-sandboxes.ts";
 import { checkAnswered, checkMachinesSettled } from "./invariants/quiescence.ts";
 import { checkHomes } from "./invariants/resident-data.ts";
 import { checkWanted, countAwaited } from "./invariants/wanted-apps.ts";
@@ -29,6 +30,7 @@ export function checkSettled(world: World, upToDate: ReadonlySet<string>): void 
   }));
   checkMachinesSettled(machines, there);
   for (const { name, agent } of machines) if (agent) checkReleased(name, agent);
+  for (const { name, agent } of machines) if (agent) checkSandboxesListed(name, agent);
   for (const { volumes, agent } of agents) volumes?.checkReleased(agent?.state.kept.resources);
   const booked = world.leadingMaster?.master?.state ?? { executors: new Map() };
   const keeping = new Set(world.frameworks.filter(({ keepsExecutors }) => keepsExecutors).map(({ frameworkId }) => frameworkId));

@@ -19,6 +19,7 @@ import { executorApi } from "./executor-api.ts";
 import { agentMetrics } from "./metrics.ts";
 import { currentUsageView, prometheusView, usageHistoryView } from "./monitoring/monitoring-views.ts";
 import { operatorApi } from "./operator/operator-api.ts";
+import { sandboxesParts } from "./views/sandboxes-view.ts";
 import { stateParts } from "./views/state-view.ts";
 import { containersView, statisticsView } from "./views/usage-views.ts";
 
@@ -65,6 +66,11 @@ const common = commonRoutes(metricsJson, prometheusView);
 const processRows: Rows = {
   ...common,
   "/files/browse": { ...common["/files/browse"], about: "Lists the files of the sandbox directory given by ?path=." },
+  "/files/sandboxes": read(
+    "Lists the terminated tasks whose sandboxes still exist: ?task_id=, with * as a wildcard.",
+    sandboxesParts,
+    recovered,
+  ),
 };
 
 /** The agent's routing table. */

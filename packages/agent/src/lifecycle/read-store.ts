@@ -1,6 +1,7 @@
 import { type ContainerSpec, err, must, ok, type Result } from "@mesolite/base";
 import { AgentInfo, decodeUtf8, internal, Operation } from "@mesolite/wire";
 import type { CompletedHeader } from "../sandboxes/sandbox-gc.ts";
+import { summarizeSandbox } from "../sandboxes/sandbox-summary.ts";
 import type { Drain, GcEntry, OperationRecord, PendingUpdate, UpdateStream } from "../state/agent-state.ts";
 import type { AgentConfig } from "../state/config.ts";
 import type { ExecutorRecord } from "../state/executor-record.ts";
@@ -61,7 +62,7 @@ export function readStore(store: ReadonlyMap<string, Uint8Array>, config: AgentC
     frameworks: reader.frameworks,
     streams: streamsOf(reader),
     operations: reader.operations,
-    gc: reader.completed.map(({ entry }) => entry),
+    gc: reader.completed.map((completed) => withSummary(reader, completed)),
   });
 }
 
@@ -145,9 +146,9 @@ function readUpdate(reader: Reader, frameworkId: string, taskId: string, sequenc
 
 function readCompleted(reader: Reader, key: string, frameworkId: string, value: Uint8Array): void {
   const { header, message } = decodeRecord(value);
-  const { path, completedAtMs } = header as CompletedHeader;
+  const { path, completedAtMs, summary } = header as CompletedHeader;
   const executor = message.length === 0 ? undefined : readDetails(frameworkId, message, reader.config);
-  reader.completed.push({ entry: { path, completedAtMs, key, removing: false }, frameworkId, executor });
+  reader.completed.push({ entry: { path, completedAtMs, key, removing: false, summary }, frameworkId, executor });
 }
 
 function readDetails(frameworkId: string, bytes: Uint8Array, { workDir }: AgentConfig): SandboxOwner {
@@ -164,6 +165,14 @@ function addCompleted(reader: Reader): void {
     if (!framework || !executor) continue;
     framework.completedExecutors = newestShown([...framework.completedExecutors, executor], reader.config);
   }
+}
+
+/** Earlier releases stored no summary. It can be derived as long as the executor's details are stored. */
+function withSummary({ frameworks }: Reader, { entry, frameworkId, executor }: Reader["completed"][number]): GcEntry {
+  const framework = frameworks.get(frameworkId);
+  return entry.summary || !executor || !framework
+    ? entry
+    : { ...entry, summary: summarizeSandbox(executor, framework.info.user) };
 }
 
 function streamsOf(reader: Reader): ReadonlyMap<string, UpdateStream> {

@@ -9,6 +9,7 @@ import { forbiddenChange } from "../registration/reconfiguration.ts";
 import { beginRegistration, defaultPingTimeoutMs } from "../registration/registration.ts";
 import { resumeVolumes } from "../resources/checkpoint.ts";
 import { armDiskWatch, scheduleSandboxGc, maxAgeMs } from "../sandboxes/sandbox-gc.ts";
+import { indexSandboxes, summarizeAbandoned } from "../sandboxes/sandbox-summary.ts";
 import { type AgentState, notAuthenticated } from "../state/agent-state.ts";
 import { newCounters } from "../state/counters.ts";
 import type { AgentEffect } from "../state/effect.ts";
@@ -140,6 +141,7 @@ function newState(event: AgentStarted, nowMs: number, random: Random, recovered:
     operations: new Map(recovered.operations),
     acknowledgedOperations: new Set(),
     gc: new Map(recovered.gc.map((entry) => [entry.path, entry])),
+    newestSandboxes: indexSandboxes(recovered.gc),
     gcMaxAgeMs: maxAgeMs(event.config.gcDelayMs, event.config.gcDiskHeadroom, 0),
     oversubscription: newOversubscriptionState(event.config.oversubscription),
     startedAtMs: nowMs,
@@ -158,7 +160,10 @@ function startAsNewAgent(turn: Turn, event: AgentStarted, why: string, old: Reco
   for (const key of event.recovered.keys())
     if (!isCompletedKey(key) && key !== checkpointedResourcesKey) put(turn, key, undefined);
   for (const framework of old.frameworks.values()) {
-    for (const owner of executorsOf(framework)) scheduleSandboxGc(turn, owner, turn.nowMs, new Uint8Array(0));
+    for (const owner of executorsOf(framework)) {
+      const summary = summarizeAbandoned(framework, owner, turn.nowMs);
+      scheduleSandboxGc(turn, owner, { completedAtMs: turn.nowMs, summary }, new Uint8Array(0));
+    }
   }
 }
 

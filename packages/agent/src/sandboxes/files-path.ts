@@ -2,6 +2,7 @@ import type { AgentState } from "../state/agent-state.ts";
 import { groupTasks } from "../state/executor-table.ts";
 import { executorsOf, type FrameworkRecord } from "../state/framework-record.ts";
 import { standalonePath, executorPath, sandboxOf, type SandboxOwner } from "../state/sandbox-path.ts";
+import { executorDirectory } from "./sandbox-summary.ts";
 import { sandboxVolumes } from "./sandbox-volumes.ts";
 
 /** The resolved target of a path of the `/files` endpoints. */
@@ -41,7 +42,7 @@ export function resolveFilesPath(state: AgentState, path: string): FilesTarget |
   const root = sandboxAt(state, parts);
   if (root === undefined) return undefined;
   const owner = ownerOf(state, parts, root);
-  const segments = insideSandbox(state, owner, parts.rest);
+  const segments = insideSandbox(state, owner, root, parts.rest);
   const [directory, nested] = segments;
   const target = insideVolume(state, owner, root, segments.join("/"));
   return directory === "containers" && nested !== undefined ? { ...target, nested } : target;
@@ -117,14 +118,22 @@ function sandboxAt(state: AgentState, { frameworkId, executorId, containerId }: 
     const path = `${executorPath(state.config.workDir, state.info.id?.value ?? "", frameworkId, executorId)}/runs/${containerId}`;
     return state.gc.has(path) || activeSandbox(state, frameworkId, executorId) === path ? path : undefined;
   }
-  return activeSandbox(state, frameworkId, executorId) ?? newestCompleted(state, frameworkId, executorId);
+  return activeSandbox(state, frameworkId, executorId) ?? state.newestSandboxes.get(executorDirectory(frameworkId, executorId));
 }
 
 /** Maps `tasks/<id>` in the sandbox of a group's executor to the sandbox of that task's container. */
-function insideSandbox(state: AgentState, owner: SandboxOwner | undefined, rest: readonly string[]): readonly string[] {
+function insideSandbox(
+  state: AgentState,
+  owner: SandboxOwner | undefined,
+  root: string,
+  rest: readonly string[],
+): readonly string[] {
   const [prefix, taskId, ...further] = rest;
-  if (prefix !== "tasks" || owner?.kind !== "default") return rest;
-  const containerId = groupTasks(state, owner).find(({ task }) => task.info.task_id.value === taskId)?.containerId;
+  if (prefix !== "tasks") return rest;
+  const { containerId } =
+    (owner?.kind === "default"
+      ? groupTasks(state, owner).find(({ task }) => task.info.task_id.value === taskId)
+      : state.gc.get(root)?.summary?.tasks.findLast(({ id }) => id === taskId)) ?? {};
   return containerId === undefined ? rest : ["containers", containerId, ...further];
 }
 
@@ -133,13 +142,6 @@ function activeSandbox(state: AgentState, frameworkId: string, executorId: strin
   const run = framework?.runs.get(executorId);
   const executor = run?.kind === "command" ? run : framework?.executors.get(executorId);
   return executor && sandboxOf(executor, state.config.workDir);
-}
-
-function newestCompleted(state: AgentState, frameworkId: string, executorId: string): string | undefined {
-  const framework = state.frameworks.get(frameworkId) ?? state.completedFrameworks.get(frameworkId);
-  const run = framework?.completedExecutors.findLast((one) => one.executorId === executorId);
-  const path = run && sandboxOf(run, state.config.workDir);
-  return path !== undefined && state.gc.has(path) ? path : undefined;
 }
 
 /**

@@ -1,8 +1,9 @@
-import type { AgentState, GcEntry } from "../state/agent-state.ts";
+import type { AgentState, GcEntry, SandboxSummary } from "../state/agent-state.ts";
 import { sandboxOf, type SandboxOwner } from "../state/sandbox-path.ts";
 import { log, put, setTimer, type Turn } from "../state/turn.ts";
 import { encodeRecord } from "../store/record-codec.ts";
 import { completedKey } from "../store/store-keys.ts";
+import { executorDirectoryOf } from "./sandbox-summary.ts";
 
 /**
  * The maximum number of retained sandboxes, regardless of age. It keeps hundreds of short tasks per second from exhausting the
@@ -77,16 +78,24 @@ export interface CompletedHeader {
   readonly containerId: string;
   readonly path: string;
   readonly completedAtMs: number;
+  readonly summary?: SandboxSummary | undefined;
 }
 
 /** Schedules the sandbox of a completed executor for GC, and stores `details` so that the API can still show the executor. */
-export function scheduleSandboxGc(turn: Turn, owner: SandboxOwner, completedAtMs: number, details: Uint8Array): void {
+export function scheduleSandboxGc(
+  turn: Turn,
+  owner: SandboxOwner,
+  { completedAtMs, summary }: Pick<GcEntry, "completedAtMs" | "summary">,
+  details: Uint8Array,
+): void {
   const { executorId, containerId, frameworkId } = owner;
   const path = sandboxOf(owner, turn.state.config.workDir);
   const key = completedKey(frameworkId, containerId);
-  const header: CompletedHeader = { executorId, containerId, path, completedAtMs };
+  const header: CompletedHeader = { executorId, containerId, path, completedAtMs, summary };
   put(turn, key, encodeRecord(header, details));
-  if (!turn.state.gc.has(path)) turn.state.gc.set(path, { path, completedAtMs, key, removing: false });
+  if (turn.state.gc.has(path)) return;
+  turn.state.gc.set(path, { path, completedAtMs, key, removing: false, summary });
+  turn.state.newestSandboxes.set(executorDirectoryOf(path), path);
 }
 
 /** Removes the oldest sandbox if there are too many. */
@@ -118,6 +127,9 @@ function onRemovalFailed(turn: Turn, entry: GcEntry, error: string): void {
 }
 
 function forget(turn: Turn, entry: GcEntry): void {
-  turn.state.gc.delete(entry.path);
+  const { gc, newestSandboxes } = turn.state;
+  const directory = executorDirectoryOf(entry.path);
+  gc.delete(entry.path);
+  if (newestSandboxes.get(directory) === entry.path) newestSandboxes.delete(directory);
   if (entry.key !== undefined) put(turn, entry.key, undefined);
 }

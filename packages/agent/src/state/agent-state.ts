@@ -1,5 +1,5 @@
 import type { Gpu } from "@mesolite/base";
-import type { AgentInfo, DrainConfig, internal, NetworkInfo, Operation } from "@mesolite/wire";
+import type { AgentInfo, DrainConfig, internal, NetworkInfo, Operation, TaskState } from "@mesolite/wire";
 import type { AgentConfig } from "./config.ts";
 import type { AgentCounters } from "./counters.ts";
 import type { LaunchContainer } from "./effect.ts";
@@ -80,6 +80,8 @@ export interface AgentState {
   readonly acknowledgedOperations: Set<string>;
   /** The sandboxes that are scheduled for GC, by path, oldest first. */
   readonly gc: Map<string, GcEntry>;
+  /** An index of `gc`: maps the virtual directory of an executor to the path of its newest completed sandbox. */
+  readonly newestSandboxes: Map<string, string>;
   gcMaxAgeMs: number;
   /** Why the disk of the work directory counts as full. Launches are rejected while this is set. */
   diskShortage?: string | undefined;
@@ -135,6 +137,28 @@ export interface GcEntry {
   readonly removing: boolean;
   /** The earliest time to retry a failed removal. */
   readonly retryAtMs?: number;
+  /** Absent for the directory of a former agent, and possibly for a sandbox that an earlier release completed. */
+  readonly summary?: SandboxSummary | undefined;
+}
+
+/** The facts that are needed to find and authorize a sandbox. They outlive the executor's record in `completedExecutors`. */
+export interface SandboxSummary {
+  /** The users that ACLs for the whole sandbox are checked against. */
+  readonly users: readonly string[];
+  /** The newest tasks, oldest first. */
+  readonly tasks: readonly TaskSummary[];
+}
+
+export interface TaskSummary {
+  readonly id: string;
+  readonly state: TaskState;
+  /** The time of the last status, in seconds since the epoch. */
+  readonly timestamp: number;
+  readonly message?: string | undefined;
+  /** Set for a task in a group, which has its own nested sandbox. */
+  readonly containerId?: string | undefined;
+  /** Set for a task in a group. */
+  readonly user?: string;
 }
 
 /** The progress of authentication with the master. The agent authenticates again whenever it starts to register. */

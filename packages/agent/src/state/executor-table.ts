@@ -73,11 +73,13 @@ export function groupTasks(state: AgentState, executor: ExecutorRecord): readonl
   const { frameworkId, executorId, completedTasks } = executor;
   const framework = state.frameworks.get(frameworkId);
   const isCurrent = findExecutor(state, frameworkId, executorId)?.containerId === executor.containerId;
-  const completed = completedTasks.map((task) => ({
-    task,
-    containerId: task.statuses.findLast((status) => status.container_status)?.container_status?.container_id?.value,
-  }));
+  const completed = completedTasks.map((task) => ({ task, containerId: containerOfTask(task) }));
   return [...completed, ...(framework && isCurrent ? tasksOf(framework, executorId) : [])].toReversed();
+}
+
+/** Returns the ID of a task's container, as its status updates report it. */
+export function containerOfTask({ statuses }: TaskRecord): string | undefined {
+  return statuses.findLast((status) => status.container_status)?.container_status?.container_id?.value;
 }
 
 export function openMembers({ state }: Turn, { frameworkId, executorId }: ExecutorRecord): readonly TaskRun[] {

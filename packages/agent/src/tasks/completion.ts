@@ -1,5 +1,6 @@
 import { type FrameworkInfo, internal } from "@mesolite/wire";
 import { evictOldest, scheduleSandboxGc } from "../sandboxes/sandbox-gc.ts";
+import { summarizeSandbox } from "../sandboxes/sandbox-summary.ts";
 import type { AgentState } from "../state/agent-state.ts";
 import type { AgentConfig } from "../state/config.ts";
 import type { ExecutorRecord } from "../state/executor-record.ts";
@@ -67,7 +68,7 @@ function retireWhenIdle(turn: Turn, framework: FrameworkRecord): void {
 function addCompleted(turn: Turn, framework: FrameworkRecord, owner: SandboxOwner): void {
   const { config } = turn.state;
   const details = "agentId" in owner ? encodeCompletedExecutor(owner, config.workDir) : encodeCompleted(owner, config);
-  scheduleSandboxGc(turn, owner, turn.nowMs, details);
+  scheduleSandboxGc(turn, owner, { completedAtMs: turn.nowMs, summary: summarizeSandbox(owner, framework.info.user) }, details);
   evictOldest(turn);
   // If the disk is full, measure it now. The result triggers garbage collection, which then removes the sandbox immediately.
   if (turn.state.diskShortage !== undefined) turn.effects.push({ kind: "measureDisk" });
@@ -96,12 +97,12 @@ function joined(a: Uint8Array, b: Uint8Array): Uint8Array {
 }
 
 /**
- * Drops the stored details of an executor that the API no longer shows. The record's header is kept, because the sandbox still
- * has to be garbage-collected.
+ * Drops the stored details of an executor that the API no longer shows. The record's header is kept, because the sandbox can
+ * still be read and has to be garbage-collected.
  */
 function dropDetails(turn: Turn, owner: SandboxOwner): void {
   const entry = turn.state.gc.get(sandboxOf(owner, turn.state.config.workDir));
-  if (entry) scheduleSandboxGc(turn, owner, entry.completedAtMs, new Uint8Array(0));
+  if (entry) scheduleSandboxGc(turn, owner, entry, new Uint8Array(0));
 }
 
 /**

@@ -1,5 +1,5 @@
 import { agentFilesProxy, UnknownAgentError } from "@mesolite/service";
-import { forbiddenFile, type MarathonState, canViewStatistics, type Caller } from "@mesolite/marathon";
+import { forbiddenFile, forbiddenSandboxes, type MarathonState, canViewStatistics, type Caller } from "@mesolite/marathon";
 import {
   agentAuthorization,
   clusterUrl,
@@ -25,22 +25,36 @@ export function agentHandlers({ state, caller, agentAddress, own }: AgentRoutePa
   readonly statistics: Handler;
 } {
   const proxy = agentFilesProxy(agentAddress, undefined, own);
+  /** Returns the whole JSON response of the request's agent, so that it can be filtered. */
+  const fetchJson = async (request: HttpRequest, endpoint: string): Promise<unknown> => {
+    const address = await agentAddress(request.params["agentId"] ?? "");
+    if (address === undefined) throw new UnknownAgentError(request.params["agentId"] ?? "");
+    const url = `${clusterUrl(address)}/${endpoint}`;
+    const { status, text } = await fetchText(url, {
+      authorization: agentAuthorization((own ?? request.headers).authorization, url),
+    });
+    if (status !== 200) throw new HttpError(502, `The agent at ${address} responded with ${status}: ${text.slice(0, 200)}`);
+    return JSON.parse(text);
+  };
+  const visibleSandboxes: Handler = async (request) => {
+    const refusal = forbiddenSandboxes(state(), caller(request));
+    if (refusal) return errorResponse(403, "forbidden", refusal.message);
+    const { tasks } = (await fetchJson(request, `files/sandboxes?${request.query}`)) as { tasks: readonly { path: string }[] };
+    return jsonResponse({ tasks: tasks.filter(({ path }) => !forbiddenFile(state(), caller(request), [path])) });
+  };
   return {
     files: (request) => {
+      if (request.params["operation"] === "sandboxes" && state().config.acls) return visibleSandboxes(request);
       const refusal = forbiddenFile(state(), caller(request), request.query.getAll("path"));
       return refusal ? errorResponse(403, "forbidden", refusal.message) : proxy(request);
     },
     statistics: async (request) => {
       if (!state().config.acls) return proxy(request);
-      const address = await agentAddress(request.params["agentId"] ?? "");
-      if (address === undefined) throw new UnknownAgentError(request.params["agentId"] ?? "");
-      const url = `${clusterUrl(address)}/monitor/statistics`;
-      const { status, text } = await fetchText(url, {
-        authorization: agentAuthorization((own ?? request.headers).authorization, url),
-      });
-      if (status !== 200) throw new HttpError(502, `The agent at ${address} responded with ${status}: ${text.slice(0, 200)}`);
+      const all = (await fetchJson(request, "monitor/statistics")) as readonly {
+        readonly framework_id: string;
+        readonly executor_id: string;
+      }[];
       const sees = canViewStatistics(state(), caller(request));
-      const all = JSON.parse(text) as readonly { readonly framework_id: string; readonly executor_id: string }[];
       return jsonResponse(all.filter(({ framework_id, executor_id }) => sees(framework_id, executor_id)));
     },
   };

@@ -93,7 +93,8 @@ export const pageRoutes: readonly PageRoute[] = [
       const [path = "", ...others] = query.getAll("path");
       // Only the first path is authorized here, and the agent might use another one.
       if (others.length > 0) throw new HttpError(400, "Only one 'path' parameter is allowed");
-      return agentFilesRefusal(context, params["agentId"] ?? "", path);
+      // The list of sandboxes ignores `path` and covers the whole agent, so it needs the permission for all of them.
+      return agentFilesRefusal(context, params["agentId"] ?? "", params["operation"] === "sandboxes" ? "" : path);
     },
   },
   {

@@ -16,6 +16,7 @@ const endpoints = new Set([
   "files/browse",
   "files/read",
   "files/download",
+  "files/sandboxes",
   "monitor/statistics",
   "monitor/usage",
   "monitor/history",

@@ -1,5 +1,6 @@
 import type { ApiContext } from "../context.ts";
 import { resolveFilesPath, sandboxOwnerAt } from "../../sandboxes/files-path.ts";
+import { usersOfSummary } from "../../sandboxes/sandbox-summary.ts";
 import { userOfContainer, usersOfSandbox } from "./users.ts";
 
 const log = "/slave/log";
@@ -19,9 +20,18 @@ export function filesRefusal(context: Pick<ApiContext, "state" | "called" | "vie
   const target = resolveFilesPath(state, plain);
   if (target?.kind !== "sandbox") return undefined;
   const owner = sandboxOwnerAt(state, plain);
-  const users = owner
-    ? usersOfSandbox(context, owner, target.nested)
-    : [userOfContainer(context, target.root.slice(target.root.lastIndexOf("/") + 1))].filter((user) => user !== undefined);
+  const users = owner ? usersOfSandbox(context, owner, target.nested) : usersWithoutOwner(context, target.root, target.nested);
   if (users.length === 0) return viewer.refusalOfAll("access_sandboxes");
   return users.map((user) => viewer.refusal("access_sandboxes", user)).find((refusal) => refusal !== undefined);
+}
+
+/** Returns the users of a standalone container's sandbox, or of a sandbox whose executor the API no longer shows. */
+function usersWithoutOwner(
+  context: Pick<ApiContext, "state" | "called">,
+  root: string,
+  nested: string | undefined,
+): readonly string[] {
+  const completed = context.state.gc.get(root);
+  if (completed) return usersOfSummary(completed.summary, nested);
+  return [userOfContainer(context, root.slice(root.lastIndexOf("/") + 1))].filter((user) => user !== undefined);
 }
