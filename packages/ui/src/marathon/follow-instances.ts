@@ -1,7 +1,9 @@
-import { deletedLine, readPage } from "../shared/read-page.ts";
+import { locale } from "../shared/language.ts";
+import { deletedLine, type Page, readPage } from "../shared/read-page.ts";
 import { type SandboxFiles, sandboxFiles, sandboxPath } from "../shared/sandbox.ts";
 import type { Instance } from "./app.ts";
 import { executorOf, instanceName } from "./instance-name.ts";
+import type { LogLine } from "./line-queue.ts";
 
 /** A log file of an instance, and the read position in it. */
 export interface Source {
@@ -12,8 +14,11 @@ export interface Source {
   /** The byte offset of the next read, or -1 if nothing has been read yet. */
   at: number;
   /** The incomplete line after the last line break. */
-  rest: string;
+  rest: LogLine | undefined;
 }
+
+/** A task whose logs are shown. */
+export type LoggedTask = Pick<Instance, "id" | "slaveId" | "stagedAt">;
 
 /** The number of existing bytes to load from each file when the page opens. */
 const initialBytes = 8192;
@@ -27,7 +32,7 @@ export const maxInstances = 12;
  * Returns the log files of the newest instances.
  * @param frameworkId Marathon's framework id
  */
-export function sourcesOf(instances: readonly Instance[], frameworkId: string): Source[] {
+export function sourcesOf(instances: readonly LoggedTask[], frameworkId: string): Source[] {
   return instances
     .filter(({ slaveId }) => slaveId !== undefined)
     .toSorted((a, b) => (b.stagedAt ?? "").localeCompare(a.stagedAt ?? ""))
@@ -41,53 +46,71 @@ export function sourcesOf(instances: readonly Instance[], frameworkId: string): 
         path: `${directory}/${file}`,
         isError: file === "stderr",
         at: -1,
-        rest: "",
+        rest: undefined,
       }));
     });
 }
 
 /**
  * Reads the next part of a file.
- * @param maxInitialLines the maximum number of lines to return from before the page was opened
- * @returns the new lines with ANSI colours, each prefixed with its arrival time and instance name
+ * @param initial how to read the output from before the page was opened. `isComplete` includes an unterminated last line.
+ * @returns the new lines with ANSI colours, each prefixed with its time and instance name
  */
-export async function readNewLines(source: Source, time: string, maxInitialLines: number, signal: AbortSignal): Promise<string> {
-  const { text, at } = await readUnread(source, signal);
+export async function readNewLines(
+  source: Source,
+  initial: { readonly maxLines: number; readonly isComplete: boolean },
+  signal: AbortSignal,
+): Promise<readonly LogLine[]> {
+  const { page, notice = "", startsMidLine = false } = await readUnread(source, signal);
   signal.throwIfAborted(); // Do not advance the offset past lines that will never be shown.
   const isOld = source.at < 0;
-  source.at = at;
-  const lines = linesOf(source, text).slice(isOld ? -maxInitialLines : 0);
-  return lines.map((line) => labelled(source, line, isOld ? "" : time)).join("");
-}
-
-/** Returns the complete lines, and buffers an incomplete last line for the next read. */
-function linesOf(source: Pick<Source, "rest">, text: string): string[] {
-  const lines = (source.rest + text).split("\n");
-  (source as { rest: string }).rest = lines.pop() ?? "";
-  return lines;
+  source.at = page.next;
+  const lines = page.text.split("\n").map((text, index): LogLine => ({ text, timeMs: page.times?.[index] ?? undefined }));
+  const [first] = lines;
+  if (startsMidLine && lines.length > 1) lines.shift();
+  else if (source.rest && first) lines[0] = { ...source.rest, text: source.rest.text + first.text };
+  const last = lines.pop();
+  source.rest = last?.text && !initial.isComplete ? last : undefined;
+  if (last?.text && initial.isComplete) lines.push(last);
+  if (notice !== "") lines.unshift({ text: notice, timeMs: lines[0]?.timeMs });
+  // A new line without a time is labelled with the time of its arrival.
+  return lines
+    .slice(isOld ? -initial.maxLines : 0)
+    .map(({ text, timeMs }) => ({ text: labelled(source, text, timeMs ?? (isOld ? undefined : Date.now())), timeMs }));
 }
 
 /** Formats a line with ANSI codes: the label is dim, and stderr is red unless the line has its own colours. */
-function labelled({ name, isError }: Source, line: string, time: string): string {
+function labelled({ name, isError }: Source, line: string, timeMs: number | undefined): string {
+  const time = timeMs === undefined ? "" : timeText(timeMs);
   return `\u001b[0;2m${time.padStart(8)} ${name}\u001b[0m ${isError && !line.includes("\u001b") ? `\u001b[31m${line}` : line}\n`;
 }
 
-/** Returns the unread part of a file and the new read position. */
-async function readUnread(
-  { files, path, at }: Source,
-  signal: AbortSignal,
-): Promise<{ readonly text: string; readonly at: number }> {
+const clock = { hour: "2-digit", minute: "2-digit", second: "2-digit", hourCycle: "h23" } as const;
+const timeFormat = new Intl.DateTimeFormat(locale, clock);
+const dateFormat = new Intl.DateTimeFormat(locale, { month: "short", day: "numeric", ...clock });
+
+/** The date is omitted for today. */
+function timeText(timeMs: number): string {
+  return (new Date(timeMs).toDateString() === new Date().toDateString() ? timeFormat : dateFormat).format(timeMs);
+}
+
+interface Unread {
+  readonly page: Page;
+  /** A line that reports deleted output before the page. */
+  readonly notice?: string;
+  /** Whether the page starts at an arbitrary offset, so that its first line is incomplete. */
+  readonly startsMidLine?: boolean;
+}
+
+async function readUnread({ files, path, at }: Source, signal: AbortSignal): Promise<Unread> {
   const size = (await files.read(path, -1, 0, signal)).offset;
   const from = at < 0 || size < at ? Math.max(0, size - initialBytes) : at;
-  if (size === from) return { text: "", at: size };
-  let page = await readPage(files, path, from, size, signal);
-  if (page.offset > from) {
-    // Log rotation has deleted data that this view has not read yet. Skip to near the end of the log, because the oldest
-    // remaining file is the next one to be deleted.
-    const resumeAt = Math.max(page.offset, size - initialBytes);
-    page = resumeAt < size ? await readPage(files, path, resumeAt, size, signal) : page;
-    return { text: (from === at ? deletedLine(page.offset - from) : "") + page.text, at: page.next };
-  }
-  // A read that starts in the middle of a file begins with a partial line, which is dropped.
-  return { text: from > 0 && from !== at ? page.text.slice(page.text.indexOf("\n") + 1) : page.text, at: page.next };
+  if (size === from) return { page: { text: "", offset: size, next: size } };
+  const page = await readPage(files, path, from, size, signal, true);
+  if (page.offset <= from) return { page, startsMidLine: from > 0 && from !== at };
+  // Log rotation has deleted data that this view has not read yet. Skip to near the end of the log, because the oldest remaining
+  // file is the next one to be deleted.
+  const resumeAt = Math.max(page.offset, size - initialBytes);
+  const resumed = resumeAt < size ? await readPage(files, path, resumeAt, size, signal, true) : page;
+  return { page: resumed, notice: from === at ? deletedLine(resumed.offset - from).trim() : "" };
 }

@@ -10,6 +10,8 @@ export interface Page {
   /** The offset of the text. It is greater than the requested one if log rotation has deleted the bytes in between. */
   readonly offset: number;
   readonly next: number;
+  /** The time of each line in `text`, if it was requested and the agent records times. */
+  readonly times?: readonly (number | null)[] | undefined;
 }
 
 /**
@@ -22,16 +24,17 @@ export async function readPage(
   offset: number,
   size: number,
   signal: AbortSignal,
+  times?: true,
 ): Promise<Page> {
   const length = Math.min(pageBytes, size - offset);
-  const page = await files.read(path, offset, length, signal);
+  const page = await files.read(path, offset, length, signal, times);
   if (page.offset > offset) return { text: "", offset: page.offset, next: page.offset };
   if (page.data === "") return { text: "", offset, next: offset };
   // If the page ends in the middle of a character, leave that character for the next page.
   const whole = page.data.replace(/\uFFFD$/, "");
   const cutBytes = length - new TextEncoder().encode(whole).length;
   const isCut = whole !== "" && whole !== page.data && cutBytes > 0 && cutBytes < 4;
-  return isCut ? { text: whole, offset, next: offset + length - cutBytes } : { text: page.data, offset, next: offset + length };
+  return { text: isCut ? whole : page.data, offset, next: offset + length - (isCut ? cutBytes : 0), times: page.times };
 }
 
 /** Returns the line that a log view shows in place of deleted output. */

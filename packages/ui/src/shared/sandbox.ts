@@ -1,4 +1,4 @@
-import { MasterClient } from "@mesolite/client";
+import { type FilePage, MasterClient } from "@mesolite/client";
 import { clientOptions } from "./http.ts";
 
 /** One entry of the agent's /files/browse response. The last segment of the path is the name; see `FileName`. */
@@ -52,7 +52,8 @@ export function sandboxFiles(base: string, agentId: string): SandboxFiles {
       const response = await connection.get<DirectoryPage | readonly SandboxFile[]>(route("browse"), { query, signal });
       return "total" in response ? response : paginate(response, page);
     },
-    read: (path, offset, length, signal) => connection.get(route("read"), { query: { path, offset, length }, signal }),
+    read: (path, offset, length, signal, times) =>
+      connection.get(route("read"), { query: { path, offset, length, times }, signal }),
     downloadUrl: (path) => url("download", { path }),
     logDownloadUrl: (path) => url("download", { path, offset: "0" }),
   };
@@ -60,8 +61,8 @@ export function sandboxFiles(base: string, agentId: string): SandboxFiles {
 
 export interface SandboxFiles {
   browse(path: string, page: PageRequest, signal?: AbortSignal): Promise<DirectoryPage>;
-  /** With an offset of -1, returns the file size as `offset` and no data. */
-  read(path: string, offset: number, length: number, signal?: AbortSignal): Promise<{ offset: number; data: string }>;
+  /** With an offset of -1, returns the file size as `offset` and no data. `times` requests the time of each line. */
+  read(path: string, offset: number, length: number, signal?: AbortSignal, times?: true): Promise<FilePage>;
   downloadUrl(path: string): string;
   /** Like `downloadUrl`, but a task log includes its rotated files. */
   logDownloadUrl(path: string): string;

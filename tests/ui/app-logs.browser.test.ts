@@ -1,0 +1,40 @@
+/** Tests the combined log on an app's page in a real browser. */
+import { existsSync } from "node:fs";
+import { expect, test } from "vitest";
+import { eventually } from "../support/eventually.ts";
+import { json } from "../support/http.ts";
+import { need } from "../support/needs.ts";
+import { scratchDir } from "../support/scratch.ts";
+import { startCluster } from "./cluster.ts";
+import { openBrowser } from "./pages.ts";
+
+test("shows the output of all instances in time order, and the output of the last failure", async (context) => {
+  need(context, "chromium");
+  const { path, remove } = scratchDir("app-logs");
+  context.onTestFinished(remove);
+  await using cluster = await startCluster();
+  // The first task crashes. Then the two instances take turns.
+  const crash = `mkdir ${path}/crashed 2>/dev/null && { printf 'no database' >&2; exit 3; }`;
+  const turn = `until [ -e ${path}/turn$n ]; do sleep 0.05; done; sleep 0.2; echo line $n; touch ${path}/turn$((n + 1))`;
+  const own = `mkdir ${path}/turn1 2>/dev/null && own="1 3" || own="2 4"`;
+  const cmd = `${crash}; ${own}; for n in $own; do ${turn}; done; sleep 1000`;
+  await json(`${cluster.marathonUrl}/v2/apps`, { method: "POST", body: { id: "/web", cmd, instances: 2, cpus: 0.01, mem: 16 } });
+  await eventually("both instances have printed their lines", () => existsSync(`${path}/turn5`));
+
+  await using browser = await openBrowser();
+  const { page } = browser;
+  await page.goto(`${cluster.marathonUrl}/ui/#/apps/%2Fweb`);
+  const log = page.getByRole("region", { name: "Log of /web" });
+  const numbers = async (): Promise<string> =>
+    [...(await log.innerText()).matchAll(/\d\d:\d\d:\d\d \S+\s+line (\d)/g)].map(([, number]) => number).join("");
+  // A log that takes more than two seconds to load may be out of order, so a busy machine needs another attempt.
+  await eventually("the lines are in order", async () => {
+    await page.reload();
+    await log.getByText("line 3").waitFor();
+    await log.getByText("line 4").waitFor();
+    return (await numbers()) === "1234";
+  });
+  await page.getByRole("button", { name: "Last failure" }).click();
+  await log.getByText("no database").waitFor();
+  expect(await numbers()).toBe("");
+});
