@@ -1,5 +1,6 @@
 // Runs `mesolite ps` and `mesolite logs` against apps that crash, start late or have several instances.
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { writeFileSync } from "node:fs";
+import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { logWriterPids, numberedLines } from "../../packages/containers/test/task-output.ts";
 import { eventually } from "../support/eventually.ts";
 import { json } from "../support/http.ts";
@@ -74,6 +75,28 @@ test("prefixes each line with its instance, and applies -n per instance", async 
   const text = await waitForOutput(["logs", "/three", "-n", "2"], /(?:[^]*\| line 5){3}/);
   expect(text.match(/^[0-9a-f]{8}\.1 \| line [45]$/gm)).toHaveLength(6);
   expect(text).not.toContain("line 3");
+});
+
+test("interleaves instances in time order, and selects lines with --since", async () => {
+  // The two instances take turns, so the order of the lines does not depend on the machine's speed.
+  const turn = `until [ -e ${scratch.path}/turn$n ]; do sleep 0.05; done; sleep 0.2; echo line $n; touch ${scratch.path}/turn$((n + 1))`;
+  const cmd = `mkdir ${scratch.path}/first 2>/dev/null && own="1 3 5" || own="2 4 6"; for n in $own; do ${turn}; done; sleep 1000`;
+  await deploy({ id: "/turns", instances: 2, cmd });
+  await waitForOutput(["ps", "/turns"], /running[^]*running/);
+  const following = start("mesolite", ["logs", "/turns", "-f"], { env });
+  onTestFinished(async () => void (await following.stop("SIGINT")));
+  await following.waitForOutput("of 2 instances");
+  writeFileSync(`${scratch.path}/turn1`, "");
+  const text = await waitForOutput(["logs", "/turns", "--timestamps"], /line 6/);
+  const lines = [...text.matchAll(/^[0-9a-f]{8}\.1 \| (\d{4}-\S+Z) line (\d)$/gm)];
+  expect(lines.map(([, , number]) => number).join("")).toBe("123456");
+  const since = await runProgram("mesolite", ["logs", "/turns", "--since", lines[3]?.[1] ?? ""], { env });
+  expect(since.output.replaceAll(/^\S+ \| /gm, "")).toBe("line 4\nline 5\nline 6\n");
+  await eventually("-f has printed all lines", () => following.output().match(/\| line \d$/gm)?.length === 6);
+  expect((await runProgram("mesolite", ["logs", "/turns", "--since", "now"], { env })).output).toMatch(/printed nothing since/);
+  expect(await runProgram("mesolite", ["logs", "/turns", "--since", "soon"], { env })).toMatchObject({
+    output: expect.stringContaining("Expected a duration such as 10m") as string,
+  });
 });
 
 test("exits when the reader closes the pipe", async () => {

@@ -1,5 +1,5 @@
 /** Two teams on one agent, with the ACL file of docs/operations/authorization.md and the commands of docs/operations/quota.md. */
-import { chmodSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { chmodSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { expect, onTestFinished, test } from "vitest";
 import { eventually } from "../support/eventually.ts";
 import { need, onMachineWith } from "../support/needs.ts";
@@ -229,4 +229,37 @@ test("doctor accepts this cluster, and warns about a master without ACLs", async
   expect(team).toEqual({ status: 1, output: expect.stringMatching(/ACLs were not checked: .*view_flags/) as string });
   const { output } = await mesolite("admin", "doctor", `--master=http://127.0.0.1:${port}`);
   expect(output).toContain(`--acls is not set on master http://127.0.0.1:${port}. Any principal`);
+});
+
+test("after a master failover, a team finds the logs of its own crashed tasks, and no others", { timeout: 90_000 }, async () => {
+  const shared = `${scratch.path}/shared`;
+  mkdirSync(shared);
+  chmodSync(shared, 0o777);
+  const crashOnce = (name: string): string =>
+    `mkdir ${shared}/${name} 2>/dev/null || { echo restarted; exec sleep 1000; }; echo ${name}-crash; exit 3`;
+  const container = { name: "main", resources: { cpus: 0.1, mem: 32 }, exec: { command: { shell: crashOnce("pod") } } };
+  await read("eng", `${urls.marathon}/v2/pods`, { id: "/eng/pod", user: users.eng, containers: [container] });
+  await deploy("eng", { id: "/eng/app", cmd: crashOnce("app") });
+  for (const id of ["/eng/app", "/eng/pod"])
+    await eventually(`${id} has restarted`, async () => (await mesolite("eng", "logs", id)).output.includes("restarted"));
+  const [, taskId = ""] = /mesolite: (\S+) of/.exec((await mesolite("eng", "logs", "/eng/app", "--previous")).output) ?? [];
+
+  await daemons[0]?.stop("SIGKILL");
+  daemons[0] = start("mesos-master", daemons[0]?.child.spawnargs.slice(1) ?? []);
+  await eventually("the agent has reregistered", async () => (await read("admin", `${urls.master}/tasks`)).includes("eng_app"));
+  expect(await read("admin", `${urls.master}/tasks`)).not.toContain("TASK_FAILED");
+  const [app, pod, byId, admin, other] = await Promise.all([
+    mesolite("eng", "logs", "/eng/app", "--previous"),
+    mesolite("eng", "logs", "/eng/pod", "--previous", "--timestamps"),
+    mesolite("eng", "logs", taskId),
+    mesolite("admin", "logs", "/eng/app", "--previous"),
+    mesolite("ops", "logs", "/eng/app", "--previous"),
+  ]);
+  for (const { output } of [app, byId, admin])
+    expect(output).toMatch(/^app-crash\nmesolite: \S+\.1 of \/eng\/app failed .* ago: Command exited with status 3\n$/);
+  expect(pod.output).toMatch(/^\d{4}-\S+Z pod-crash\nmesolite: \S+\.main\.1 of \/eng\/pod failed/);
+  expect(other).toEqual({ status: 1, output: expect.stringContaining("not found") as string });
+  const { id } = JSON.parse(await read("admin", `${urls.agent}/state`)) as { id: string };
+  for (const url of [urls.agent, `${urls.marathon}/agents/${id}`, `${urls.master}/agents/${id}`])
+    expect(await (await request("ops", `${url}/files/sandboxes`)).text()).not.toContain("eng_");
 });

@@ -15,6 +15,8 @@ export interface Task {
   readonly frameworkId: string;
   /** Also the name of the sandbox directory. The executor of a command task has the task's ID. */
   readonly executorId: string;
+  /** The task's directory for the agent's `/files` endpoints. Set only for a task that was found by searching the agents. */
+  readonly sandbox?: string | undefined;
   readonly agentId: string;
   readonly host: string;
   /** `host:port`. Absent if the agent has been removed. */

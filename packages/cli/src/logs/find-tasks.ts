@@ -1,4 +1,4 @@
-import { instanceKey, lastEnded, shortId, type Task } from "../cluster/task.ts";
+import { instanceKey, lastEnded, marathonId, shortId, type Task } from "../cluster/task.ts";
 
 /** The tasks that a name selects: all tasks of an app, the successive tasks of one instance, or a single task. */
 export interface Target {
@@ -47,4 +47,16 @@ export function presentTasks(tasks: readonly Task[], { includes }: Target): read
   const alive = own.filter(({ hasEnded }) => !hasEnded);
   const last = lastEnded(own);
   return alive.length > 0 || last === undefined ? alive : [last];
+}
+
+/**
+ * Returns the task that `--previous` selects: the target's task that terminated last or, for a single task, the one before it in
+ * its instance.
+ */
+export function previousTask(tasks: readonly Task[], { kind, includes }: Target): Task | undefined {
+  const ended = tasks.filter(({ hasEnded }) => hasEnded);
+  const own = kind === "task" ? tasks.find(includes) : undefined;
+  if (own === undefined) return lastEnded(ended.filter(includes));
+  const attemptOf = ({ id }: Task): number => marathonId(id)?.attempt ?? 0;
+  return lastEnded(ended.filter((task) => instanceKey(task) === instanceKey(own) && attemptOf(task) < attemptOf(own)));
 }

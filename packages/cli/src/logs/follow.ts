@@ -1,14 +1,14 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { clusterTasks } from "../cluster/cluster-tasks.ts";
-import { shortId, type Task } from "../cluster/task.ts";
+import type { Task } from "../cluster/task.ts";
 import type { Target } from "./find-tasks.ts";
 import { LogProblem } from "./log-file.ts";
 import { endText, note } from "./note.ts";
 import { closeTask, type LogChoice, type OpenedTask, openTask, printNewOutput } from "./task-logs.ts";
+import { pollMs, type Timeline } from "./timeline.ts";
 
 /** Maximum number of tasks to follow. Each is polled once a second. */
 export const maxTasks = 50;
-const pollMs = 1_000;
 /**
  * The delay between two requests for the task list is at least this factor times the duration of the last request. This limits
  * the load that a large list causes.
@@ -26,44 +26,47 @@ export async function follow(
   target: Target,
   known: readonly Task[],
   first: readonly OpenedTask[],
+  timeline: Timeline,
   options: LogChoice,
 ): Promise<void> {
   const open = new Set<string>();
   let latest = new Map(known.filter((task) => target.includes(task)).map((task) => [task.id, task]));
   let seen = new Set(latest.keys());
-  let isMany = first.length > 1;
   const begin = (one: OpenedTask): void => {
     const { id } = one.task;
     open.add(id);
     const state = (): Task | undefined => latest.get(id);
-    const label = (): string | undefined => (isMany ? shortId(one.task) : undefined);
-    void followTask(one, state, label).then(() => open.delete(id));
+    void followTask(one, state, timeline).then(() => open.delete(id));
   };
   for (const one of first) if (!one.task.hasEnded) begin(one);
   for await (const listed of listings(options)) {
     latest = new Map(listed.filter((task) => target.includes(task)).map((task) => [task.id, task]));
     const added = [...latest.values()].filter(({ id }) => !seen.has(id)).slice(0, maxTasks - open.size);
     seen = new Set([...(seen.size > maxSeen ? [] : seen), ...latest.keys()]);
-    isMany ||= [...latest.values()].filter(({ hasEnded }) => !hasEnded).length > 1;
+    timeline.isLabelled ||= [...latest.values()].filter(({ hasEnded }) => !hasEnded).length > 1;
     for (const task of added) begin(openTask(task, options));
     if (target.kind === "task" && open.size === 0) return;
   }
 }
 
-/** Each task has its own loop, so that an unresponsive agent delays only its own tasks. */
-async function followTask(one: OpenedTask, state: () => Task | undefined, label: () => string | undefined): Promise<void> {
-  for (;;) {
-    // Get the task's state before reading its logs. If the state is terminal, the read below then includes all of the task's
-    // output.
+/** Copies a task's output unchanged until the timeline is needed, for example because a second instance has started. */
+async function followTask(one: OpenedTask, state: () => Task | undefined, timeline: Timeline): Promise<void> {
+  let ended: Task | undefined;
+  // Get the task's state before reading its logs. If the state is terminal, the read then includes all of the task's output.
+  const hasEnded = (): boolean => {
     const task = state();
-    for (const reading of one.readings) await printNewOutput(reading, label()).catch(ignoreProblem);
-    if (task?.hasEnded) {
-      await closeTask(one, label());
-      note(endText(task, Date.now()));
-      return;
-    }
+    if (task?.hasEnded) ended = task;
+    return ended !== undefined;
+  };
+  while (!timeline.isNeeded) {
+    const isLast = hasEnded();
+    for (const reading of one.readings) await printNewOutput(reading).catch(ignoreProblem);
+    if (isLast) break;
     await delay(pollMs);
   }
+  if (ended === undefined) await timeline.follow(one, hasEnded);
+  await closeTask(one);
+  if (ended) note(endText(ended, Date.now()));
 }
 
 /** Polls the cluster's tasks, and keeps retrying if the master does not respond. */

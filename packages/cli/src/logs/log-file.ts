@@ -1,4 +1,4 @@
-import type { AgentClient, FilePage as Page } from "@mesolite/client";
+import type { AgentClient, FilePage as Page, ReadFileOptions } from "@mesolite/client";
 import type { Addresses } from "../cluster/addresses.ts";
 import { agentAt, attempt } from "../cluster/request.ts";
 import { agentUrl } from "../cluster/credentials.ts";
@@ -20,7 +20,9 @@ export interface LogFile {
   /** For a task log, sizes and offsets count all bytes since the task started, including those in rotated files. */
   size(): Promise<number>;
   /** Reads up to `length` bytes from `offset`. The default and maximum length is 64 KiB. */
-  read(offset: number, length?: number): Promise<LogPage>;
+  read(offset: number, length?: number, options?: Pick<ReadFileOptions, "times">): Promise<LogPage>;
+  /** Returns the offset before which all lines of a task log are known to be older than the time. */
+  startSince(timeMs: number): Promise<number>;
   /** Returns the file's current content and the offset of its first byte. */
   download(): Promise<{ readonly start: number; readonly chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array> }>;
 }
@@ -31,6 +33,8 @@ export interface LogPage {
   readonly next: number;
   /** Bytes between the requested offset and `text` that log rotation has deleted. */
   readonly deletedBytes?: number;
+  /** The time of each line in `text`, if it was requested and the agent records times. */
+  readonly times?: Page["times"];
 }
 
 export class LogProblem extends Error {
@@ -45,19 +49,25 @@ export class LogProblem extends Error {
 }
 
 /**
- * Reads through the master or Marathon, so that the client needs no route to the agents. If neither can proxy the request, as
- * with Apache Mesos, reads from the agent directly.
+ * Returns the URLs of an agent in the order in which to try them. The proxies of the master and Marathon come first, so that the
+ * client needs no route to the agents. The agent's own address is needed if neither can proxy the request, as with Apache Mesos.
  */
-export function logFile(task: Task, name: string, { master, marathon }: Partial<Addresses>): LogFile {
-  const { id, frameworkId, executorId, agentId, agentAddress, container } = task;
-  // A task in a task group has its own sandbox, which is linked from the executor's sandbox at this path.
-  const subdirectory = container?.parent ? `tasks/${id}/` : "";
-  const path = `/frameworks/${frameworkId}/executors/${executorId}/runs/latest/${subdirectory}${name}`;
+export function agentUrls(
+  { agentId, agentAddress }: Pick<Task, "agentId" | "agentAddress">,
+  { master, marathon }: Partial<Addresses>,
+): readonly string[] {
   const proxies = [master, marathon].flatMap((server) =>
     server === undefined ? [] : [`${server}/agents/${encodeURIComponent(agentId)}`],
   );
-  const urls = agentAddress === undefined ? proxies : [...proxies, agentUrl(master ?? "", agentAddress)];
-  let sources = urls.map((url) => agentAt(url));
+  return agentAddress === undefined ? proxies : [...proxies, agentUrl(master ?? "", agentAddress)];
+}
+
+export function logFile(task: Task, name: string, addresses: Partial<Addresses>): LogFile {
+  const { id, frameworkId, executorId, container } = task;
+  // A task in a task group has its own sandbox, which is linked from the executor's sandbox at this path.
+  const subdirectory = container?.parent ? `/tasks/${id}` : "";
+  const path = `${task.sandbox ?? `/frameworks/${frameworkId}/executors/${executorId}/runs/latest${subdirectory}`}/${name}`;
+  let sources = agentUrls(task, addresses).map((url) => agentAt(url));
 
   /** Tries each source in turn. The source that has the file is tried first for later requests. */
   const first = async <T>(request: (source: AgentClient) => Promise<T>): Promise<T | undefined> => {
@@ -72,16 +82,16 @@ export function logFile(task: Task, name: string, { master, marathon }: Partial<
     if (problems.length === sources.length) throw new LogProblem(problems[0]?.message, problems[0]?.isForbidden);
     return undefined;
   };
-  const page = (offset: number, length: number): Promise<Page | undefined> =>
-    first((source) => source.readFile(path, offset, length));
+  const page = (offset: number, length: number, options?: ReadFileOptions): Promise<Page | undefined> =>
+    first((source) => source.readFile(path, offset, length, options));
   const size = async (): Promise<number> => (await page(-1, 0))?.offset ?? 0;
 
   return {
     name,
     exists: async () => (await page(-1, 0)) !== undefined,
     size,
-    read: async (offset, maxLength = pageBytes) => {
-      const found = await page(offset, maxLength);
+    read: async (offset, maxLength = pageBytes, options) => {
+      const found = await page(offset, maxLength, options);
       // Keep the offset if the file is missing. The file may still exist, because an agent that is restarting reports its files
       // as missing.
       if (found === undefined) return { text: "", next: offset };
@@ -91,10 +101,15 @@ export function logFile(task: Task, name: string, { master, marathon }: Partial<
       // again, and this time request a range that ends within the file. The number of bytes read then equals the length of the
       // range.
       const end = Math.min(found.offset + maxLength, await size());
-      const exact = end > found.offset ? await page(found.offset, end - found.offset) : undefined;
+      const exact = end > found.offset ? await page(found.offset, end - found.offset, options) : undefined;
       if (exact === undefined) return { text: "", next: offset };
       if (exact.offset !== found.offset) return pageOf(offset, { offset: exact.offset, data: "" }, 0);
       return wholeCharacters(pageOf(offset, exact, end - exact.offset), end - exact.offset);
+    },
+    startSince: async (sinceMs) => {
+      const [oldest, found] = [await page(0, 0), await page(0, 0, { sinceMs })];
+      // Start at 0 if the period may begin in a deleted file, so that the first read reports the deleted bytes.
+      return found === undefined || found.offset === oldest?.offset ? 0 : found.offset;
     },
     download: async () => {
       const response = await first(({ connection }) => connection.open("GET", "/files/download", { query: { path, offset: 0 } }));
@@ -104,8 +119,13 @@ export function logFile(task: Task, name: string, { master, marathon }: Partial<
 }
 
 /** @param length the size of the page's data in the file, in bytes */
-function pageOf(requested: number, { offset, data }: Page, length: number): LogPage {
-  return { text: data, next: offset + length, ...(offset > requested && { deletedBytes: offset - requested }) };
+function pageOf(requested: number, { offset, data, times }: Page, length: number): LogPage {
+  return {
+    text: data,
+    next: offset + length,
+    ...(times && { times }),
+    ...(offset > requested && { deletedBytes: offset - requested }),
+  };
 }
 
 /** Defers a character that is split at the end of the page to the next page. */

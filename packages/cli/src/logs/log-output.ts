@@ -3,7 +3,7 @@ import type { Writable } from "node:stream";
 import { openColourAt, print, terminalText } from "../terminal/print.ts";
 
 /** An unterminated line is flushed when it exceeds this length. */
-const maxLineChars = 65_536;
+export const maxLineChars = 65_536;
 
 export interface LogOutput {
   /** @param label a prefix for each line; undefined if only one task's logs are printed */

@@ -1,4 +1,5 @@
-import { type Command, InvalidArgumentError } from "commander";
+import { parseTimeMs } from "@mesolite/base";
+import { type Command, InvalidArgumentError, Option } from "commander";
 import { type Addresses, addAddresses } from "../cluster/addresses.ts";
 import { exitOnBrokenPipe } from "../terminal/print.ts";
 import { report } from "../report.ts";
@@ -11,6 +12,13 @@ export function addLogsCommand(program: Command): void {
     .description("Print the logs of an app's running tasks, or of its last task if none is running")
     .option("-f, --follow", "keep printing new output until Ctrl-C, including the output of tasks that start later")
     .option("-n, --tail <lines>", 'number of lines to print from the end of each log, or "all"', linesOf)
+    .addOption(
+      new Option("-p, --previous", "print the log of the task that terminated last, even if another one is running").conflicts(
+        "follow",
+      ),
+    )
+    .option("--since <time>", "print only the lines since this time, such as 10m or 2026-12-01T08:00", sinceOf)
+    .option("-t, --timestamps", "prefix each line with the time at which the task wrote it, in UTC")
     .option("--rank <rank>", "print only the log of this rank of a parallel job", rankOf)
     .option("--stderr", "print only the task's stderr, to standard output")
     .option("--stdout", "print only the task's stdout");
@@ -19,12 +27,21 @@ export function addLogsCommand(program: Command): void {
       "after",
       `
 By default, a task's stdout is printed to standard output and its stderr to standard error (in red on a terminal).
-For several instances, the last 10 lines of each are printed, prefixed with the short task ID that "mesolite ps" shows.`,
+For several instances, the last 10 lines of each are printed in time order, prefixed with the short task ID that
+"mesolite ps" shows. The log of a terminated task is available until its agent removes the sandbox.
+A time is a duration before now (30s, 10m, 2d), a date, or a date and a time. Without an offset, it is in UTC.`,
     )
     .action((name: string, options: LogsOptions & Addresses) => {
       exitOnBrokenPipe();
       return report(() => logs(name, options));
     });
+}
+
+function sinceOf(text: string): number {
+  const timeMs = parseTimeMs(text, Date.now());
+  if (timeMs === undefined)
+    throw new InvalidArgumentError("Expected a duration such as 10m, or a time such as 2026-12-01T08:00.");
+  return timeMs;
 }
 
 function rankOf(text: string): number {

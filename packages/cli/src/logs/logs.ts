@@ -1,19 +1,22 @@
 import { attempt, bestEffort, marathonAt } from "../cluster/request.ts";
 import { clusterTasks } from "../cluster/cluster-tasks.ts";
-import { shortId } from "../cluster/task.ts";
+import type { Task } from "../cluster/task.ts";
 import { CommandError } from "../report.ts";
-import { presentTasks, type Target, targetOf, withRank } from "./find-tasks.ts";
+import { presentTasks, previousTask, type Target, targetOf, withRank } from "./find-tasks.ts";
 import { follow, maxTasks } from "./follow.ts";
-import { noOutputText, ranksText } from "./messages.ts";
+import { lastFailureText, noOutputText, noSandboxText, ranksText } from "./messages.ts";
 import { endText, note } from "./note.ts";
-import { closeTask, type LogChoice, openTask, printTail } from "./task-logs.ts";
+import { withEndedTasks } from "./search-agents.ts";
+import { closeTask, type LogChoice, type OpenedTask, openTask, printTail } from "./task-logs.ts";
+import { Timeline } from "./timeline.ts";
 
 export interface LogsOptions extends LogChoice {
   readonly follow?: true;
+  readonly previous?: true;
   readonly rank?: number;
   /**
-   * The number of lines to print, or Infinity for all. By default, all lines are printed for a single task, and the last ten
-   * lines of each task if there are several.
+   * The number of lines to print, or Infinity for all. By default, all lines are printed for a single task or with `since`,
+   * and otherwise the last ten lines of each task.
    */
   readonly tail?: number;
 }
@@ -25,36 +28,67 @@ const linesOfSeveral = 10;
  * @throws CommandError
  */
 export async function logs(name: string, options: LogsOptions): Promise<void> {
-  const { tasks, hidden } = await clusterTasks(options);
+  const { tasks: listed, hidden } = await clusterTasks(options);
+  const tasks = await withEndedTasks(listed, name, options);
   const named = targetOf(tasks, name) ?? (await appWithoutTasks(name, options, hidden));
   if (typeof named === "string") throw new CommandError(named);
   const { rank } = options;
   const target = rank === undefined ? named : withRank(named, rank);
-  const all = presentTasks(tasks, target);
+  const all = options.previous ? [requirePrevious(tasks, target)] : presentTasks(tasks, target);
   if (rank !== undefined && all.length === 0 && options.follow !== true)
     throw new CommandError(`${named.name} has no task with rank ${rank}. ${ranksText(named, tasks, rank)}`);
   const present = all.slice(0, maxTasks);
   if (all.length > maxTasks)
     note(`showing only ${maxTasks} of ${all.length} instances; specify a task to see another one ("mesolite ps" lists them)`);
-  const tail = options.tail ?? (present.length > 1 ? linesOfSeveral : Number.POSITIVE_INFINITY);
-  if (options.tail === undefined && present.length > 1)
+  const isShortened = options.tail === undefined && options.since === undefined && present.length > 1;
+  const tail = options.tail ?? (isShortened ? linesOfSeveral : Number.POSITIVE_INFINITY);
+  if (isShortened)
     note(`showing the last ${linesOfSeveral} lines of each of ${present.length} instances (use -n LINES for more)`);
   const followed = present.map((task) => openTask(task, options));
-  let isSilent = tail > 0;
-  for (const one of followed) {
-    const label = present.length > 1 ? shortId(one.task) : undefined;
-    if (await printTail(one, tail, label)) isSilent = false;
-    if (options.follow !== true || one.task.hasEnded) await closeTask(one, label);
-  }
+  const timeline = new Timeline(options, present.length > 1);
+  const isSilent = await printExisting(followed, tail, timeline, options);
   // Print these notes last, so that a long log does not scroll them out of view.
   for (const task of present) if (task.hasEnded) note(endText(task, Date.now()));
   if (options.follow !== true) {
-    if (isSilent) note(noOutputText(target, present, tasks, options));
+    const [first] = followed;
+    if (isSilent && tail > 0)
+      note(first && (await lacksSandbox(first)) ? noSandboxText(first.task) : noOutputText(target, present, tasks, options));
+    const hint = options.previous && first ? lastFailureText(target, first.task, tasks) : undefined;
+    if (hint !== undefined) note(hint);
     return;
   }
   if (present.length === 0)
     note(`${target.name} has no running tasks yet; waiting for the first one (run "mesolite explain ${target.name}" to see why)`);
-  await follow(target, tasks, followed, options);
+  await follow(target, tasks, followed, timeline, options);
+}
+
+function requirePrevious(tasks: readonly Task[], target: Target): Task {
+  const task = previousTask(tasks, target);
+  if (task !== undefined) return task;
+  throw new CommandError(`${target.name} has no previous task: none has terminated, or the agents have removed their sandboxes`);
+}
+
+/** Prints the output that exists already. Returns whether there was no output and no error. */
+async function printExisting(
+  opened: readonly OpenedTask[],
+  tail: number,
+  timeline: Timeline,
+  options: LogsOptions,
+): Promise<boolean> {
+  const [only] = opened;
+  const willFollow = options.follow === true;
+  const { isSilent, hasUntimed } =
+    only && !timeline.isNeeded
+      ? { isSilent: !(await printTail(only, tail)), hasUntimed: false }
+      : await timeline.printTails(opened, tail, willFollow);
+  for (const one of opened) if (!willFollow || one.task.hasEnded) await closeTask(one);
+  if (hasUntimed && options.since !== undefined) note("some lines have no recorded time and may be older than --since");
+  return isSilent;
+}
+
+/** Whether the task has terminated and its agent has no log of it. */
+async function lacksSandbox({ task, readings: [reading] }: OpenedTask): Promise<boolean> {
+  return task.hasEnded && (await reading?.file.exists().catch(() => true)) === false;
 }
 
 /**

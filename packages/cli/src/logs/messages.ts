@@ -1,4 +1,4 @@
-import { shortId, type Task } from "../cluster/task.ts";
+import { lastEnded, shortId, type Task } from "../cluster/task.ts";
 import type { Target } from "./find-tasks.ts";
 import { endText } from "./note.ts";
 import type { LogChoice } from "./task-logs.ts";
@@ -19,6 +19,17 @@ export function noOutputText(target: Target, present: readonly Task[], tasks: re
   return nothingText(target, present, choice) + before;
 }
 
+export function noSandboxText(task: Task): string {
+  return `no log of ${shortId(task)} was found on ${task.host}: its sandbox was removed or never created, or the agent is not registered`;
+}
+
+/** A deployment or a scale-down also terminates tasks, but a user of `--previous` usually looks for a crash. */
+export function lastFailureText({ includes }: Target, shown: Task, tasks: readonly Task[]): string | undefined {
+  const failed =
+    shown.state === "failed" ? undefined : lastEnded(tasks.filter((task) => task.state === "failed" && includes(task)));
+  return failed && `${endText(failed, Date.now())}. Run "mesolite logs ${shortId(failed)}" to see its output`;
+}
+
 /**
  * Returns a hint that tells the user how to see the previous task's log. In a crash loop, the current task has usually just
  * started, and the cause of the crash is in the previous task's log.
@@ -29,8 +40,9 @@ function beforeText({ kind, includes }: Target, tasks: readonly Task[]): string 
   return last ? `. The previous task ${endText(last, Date.now())}. Run "mesolite logs ${shortId(last)}" to see its output` : "";
 }
 
-function nothingText({ name }: Target, [task]: readonly Task[], { stdout, stderr }: LogChoice): string {
+function nothingText({ name }: Target, [task]: readonly Task[], { stdout, stderr, since }: LogChoice): string {
   const what = stdout === stderr ? "nothing" : `nothing to ${stderr ? "stderr" : "stdout"}`;
+  if (since !== undefined) return `${name} has printed ${what} since ${new Date(since).toISOString()}`;
   if (task?.state === "staging" || task?.state === "starting") return `${name} is starting and has printed ${what} so far`;
   return `${name} has printed ${what}${task?.hasEnded ? "" : " so far; use -f to wait for output"}`;
 }

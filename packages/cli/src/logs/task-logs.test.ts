@@ -20,11 +20,12 @@ test("the last lines of a growing file are those it had when its size was read",
       content += "and more\n".repeat(10);
       return { text: part, next: offset + part.length };
     },
+    startSince: async () => 0,
     download: async () => ({ start: 0, chunks: (async function* () {})() }),
   };
   const to = new PassThrough();
   const reading = { file, output: logOutput({ to, isTerminal: false, isRed: false }), next: 0 };
-  expect(await printTail({ task: {} as Task, readings: [reading] }, 2, undefined)).toBe(true);
+  expect(await printTail({ task: {} as Task, readings: [reading] }, 2)).toBe(true);
   to.end();
   expect(await text(to)).toBe("two\nthree\n");
 });
@@ -39,7 +40,7 @@ test("a denied log is reported once, and the command fails", async () => {
     server.close().closeAllConnections();
   });
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-  await printTail(openTask({ id: "task", app: "/web", agentId: "S0" } as Task, { master: url, marathon: url }), 10, undefined);
+  await printTail(openTask({ id: "task", app: "/web", agentId: "S0" } as Task, { master: url, marathon: url }), 10);
   expect(stderr.mock.calls).toEqual([[expect.stringContaining("Principal 'vera' is not authorized")]]);
   expect(process.exitCode).toBe(1);
 });

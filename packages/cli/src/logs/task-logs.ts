@@ -6,7 +6,7 @@ import { type LogOutput, logOutput } from "./log-output.ts";
 import { note } from "./note.ts";
 
 /** The read position in one log file of a task. */
-interface Reading {
+export interface Reading {
   readonly file: LogFile;
   readonly output: LogOutput;
   next: number;
@@ -17,10 +17,13 @@ export interface OpenedTask {
   readonly readings: readonly Reading[];
 }
 
-/** Selects stdout, stderr or both. */
+/** Selects the streams and lines to print, and their format. */
 export interface LogChoice extends Addresses {
   readonly stdout?: true;
   readonly stderr?: true;
+  /** Milliseconds since the epoch. */
+  readonly since?: number;
+  readonly timestamps?: true;
 }
 
 export function openTask(task: Task, options: LogChoice): OpenedTask {
@@ -37,79 +40,87 @@ export function openTask(task: Task, options: LogChoice): OpenedTask {
 }
 
 /** Prints the last lines of each log of a task. Returns whether anything was printed. */
-export async function printTail({ task, readings }: OpenedTask, tail: number, label: string | undefined): Promise<boolean> {
+export async function printTail({ task, readings }: OpenedTask, tail: number): Promise<boolean> {
   let isSilent = true;
   for (const reading of readings) {
     const { file } = reading;
     try {
       if (tail === Number.POSITIVE_INFINITY) {
-        await printWhole(reading, label);
+        await printWhole(reading);
         if (reading.next > 0) isSilent = false;
       } else {
         const size = await file.size();
         const begin = await startOfLines(file, tail, size);
         reading.next = begin;
-        await readUntil(size, reading, label);
+        await readUntil(size, reading);
         if (reading.next > begin) isSilent = false;
       }
     } catch (error) {
       if (!(error instanceof Error)) throw error;
       isSilent = false;
-      note(`cannot read ${file.name} of ${shortId(task)}: ${error.message}`);
-      if (!(error instanceof LogProblem && error.isForbidden)) continue;
-      // The command continues, because the caller may have access to the logs of other tasks.
-      process.exitCode = 1;
-      break;
+      noteUnreadable(task, reading, error);
+      if (error instanceof LogProblem && error.isForbidden) break;
     }
   }
   return !isSilent;
+}
+
+/** A denied log fails the command. The command still continues, because the caller may have access to the logs of other tasks. */
+export function noteUnreadable(task: Task, { file }: Reading, error: Error): void {
+  note(`cannot read ${file.name} of ${shortId(task)}: ${error.message}`);
+  if (error instanceof LogProblem && error.isForbidden) process.exitCode = 1;
 }
 
 /**
  * Downloads the whole log and prints it unchanged. If a slow reader such as a pager stalls the download until the connection
  * closes, the rest of the log is read page by page.
  */
-async function printWhole(reading: Reading, label: string | undefined): Promise<void> {
+async function printWhole(reading: Reading): Promise<void> {
   const { start, chunks } = await reading.file.download();
   reading.next = start;
-  noteDeleted(reading, start, label);
+  noteDeleted(reading, start);
   try {
     for await (const chunk of chunks) {
-      await reading.output.write(chunk, label);
+      await reading.output.write(chunk);
       reading.next += chunk.length;
     }
   } catch {
-    await printNewOutput(reading, label);
+    await printNewOutput(reading);
   }
 }
 
 /** Flushes unterminated last lines. */
-export async function closeTask({ readings }: OpenedTask, label: string | undefined): Promise<void> {
-  for (const { output } of readings) await output.end(label);
+export async function closeTask({ readings }: OpenedTask): Promise<void> {
+  for (const { output } of readings) await output.end();
 }
 
 /**
  * Prints new output, but stops at the size that the file had when the call began. Otherwise a fast-growing file could keep the
  * other logs from being printed.
  */
-export async function printNewOutput(reading: Reading, label: string | undefined): Promise<void> {
+export async function printNewOutput(reading: Reading): Promise<void> {
+  await readUntil(await currentSize(reading), reading);
+}
+
+/** Returns the size of the log, and moves the read position to the start if the log was truncated. */
+export async function currentSize(reading: Reading): Promise<number> {
   const size = await reading.file.size();
   // Start over if the file was truncated. A smaller size does not prove truncation, because a restarting agent that cannot find
   // the file also yields size 0. Confirm the truncation with a read.
   if (size < reading.next && (await reading.file.read(reading.next, 1)).next === 0) reading.next = 0;
-  await readUntil(size, reading, label);
+  return size;
 }
 
-async function readUntil(size: number, reading: Reading, label: string | undefined): Promise<void> {
+async function readUntil(size: number, reading: Reading): Promise<void> {
   while (reading.next < size) {
     const { text, next, deletedBytes = 0 } = await reading.file.read(reading.next, Math.min(pageBytes, size - reading.next));
     if (next === reading.next) return;
     reading.next = next;
-    noteDeleted(reading, deletedBytes, label);
-    await reading.output.write(Buffer.from(text), label);
+    noteDeleted(reading, deletedBytes);
+    await reading.output.write(Buffer.from(text));
   }
 }
 
-function noteDeleted({ file }: Reading, bytes: number, label: string | undefined): void {
+export function noteDeleted({ file }: Reading, bytes: number, label?: string): void {
   if (bytes > 0) note(deletedText(bytes, label === undefined ? file.name : `${file.name} of ${label}`));
 }
