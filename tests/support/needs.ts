@@ -62,6 +62,7 @@ const missing = {
     ["prometheus", "promtool"].every((name) => spawnSync(name, ["--version"]).status === 0)
       ? undefined
       : "needs Prometheus and promtool (package prometheus)",
+  rsyslog: () => (existsSync("/usr/sbin/rsyslogd") ? undefined : "needs rsyslog (package rsyslog)"),
   python3: () => (spawnSync("python3", ["--version"]).status === 0 ? undefined : "needs python3"),
 } satisfies Record<string, () => string | undefined>;
 
