@@ -1,5 +1,6 @@
 /** Tests the web UI of a cluster that requires authentication. */
 import { writeFileSync } from "node:fs";
+import type { Route } from "playwright-core";
 import { expect, onTestFinished, test } from "vitest";
 import { need } from "../support/needs.ts";
 import { scratchDir } from "../support/scratch.ts";
@@ -26,9 +27,15 @@ test("streams, files and terminals work after a single login", async (context) =
   // Some users put their credentials in the URL to avoid the prompt.
   await page.goto(`${cluster.masterUrl.replace("://", "://ann:s3cret@")}/#/tasks`);
   await page.getByRole("link", { name: /^web/ }).first().click();
+  // The shell opens only after the command has been typed, as it may on a busy machine.
+  let hold: (route: Route) => void = () => undefined;
+  const opening = new Promise<Route>((resolve) => (hold = resolve));
+  await page.route(/\/terminals\?/, hold);
   await page.getByRole("link", { name: "Terminal" }).click();
+  const request = await opening;
   await page.locator(".xterm-screen").click();
   await page.keyboard.type("echo $((6 * 7))00\n");
+  await request.continue();
   await page.locator(".xterm-rows").getByText("4200").waitFor();
   await page.goto(`${cluster.marathonUrl}/ui/`);
   await page.getByRole("link", { name: "web" }).first().waitFor();
