@@ -34,6 +34,7 @@ export function SandboxPage(): ReactNode {
   const taskId = search.task ?? params.taskId ?? executorId;
   const row = tasks.find(frameworkId, taskId);
   const isRunning = row !== undefined && !isTerminal(tasks.state[row] ?? "");
+  const isStarting = row !== undefined && ["TASK_STAGING", "TASK_STARTING"].includes(tasks.state[row] ?? "");
   const shown = row === undefined ? undefined : taskRowState(cluster, row);
   const tab = search.tab === "terminal" ? "terminal" : "files";
   const tabs = [
@@ -66,6 +67,8 @@ export function SandboxPage(): ReactNode {
           root={sandboxPath(frameworkId, executorId, search.run)}
           path={search.path ?? (row !== undefined && tasks.isInGroup[row] ? `tasks/${taskId}` : "")}
         />
+      ) : isStarting ? (
+        <p className="hint">{messages.terminalWaits}</p>
       ) : (
         <Suspense>
           <Terminal key={`${frameworkId} ${taskId}`} frameworkId={frameworkId} taskId={taskId} />

@@ -69,14 +69,18 @@ function openScreen(element: HTMLElement): { readonly terminal: Screen; readonly
  * browser cannot stream in both directions on one connection.
  */
 async function runSession(terminal: Screen, task: URLSearchParams, signal: AbortSignal): Promise<void> {
+  // The screen has the focus before the shell has opened, so earlier input is kept until then.
+  const early: TerminalInput[] = [];
+  let send = (input: TerminalInput): void => void early.push(input);
+  terminal.onData((typed) => send({ typed }));
+  terminal.onResize((size) => send({ size }));
   const { cols, rows } = terminal;
   const query = new URLSearchParams([...task, ["columns", String(cols)], ["rows", String(rows)]]);
   const response = await fetch(`./terminals?${query}`, { method: "POST", headers: csrfHeader, signal });
   const id = response.headers.get("Mesolite-Terminal");
   if (!response.ok || !response.body || id === null) throw new Error((await response.text()).trim() || `HTTP ${response.status}`);
-  const send = inOrder(`./terminals/${encodeURIComponent(id)}`, signal);
-  terminal.onData((typed) => send({ typed }));
-  terminal.onResize((size) => send({ size }));
+  send = inOrder(`./terminals/${encodeURIComponent(id)}`, signal);
+  for (const input of early) send(input);
   const reader = response.body.getReader();
   try {
     for (let chunk = await reader.read(); !chunk.done; chunk = await reader.read()) terminal.write(chunk.value);
