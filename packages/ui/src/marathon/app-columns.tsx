@@ -5,6 +5,7 @@ import { mib, trim } from "../shared/format.ts";
 import { Needles } from "../shared/needles.tsx";
 import { PlainLink } from "../shared/plain-link.tsx";
 import { StateLabel } from "../shared/state-label.tsx";
+import { Name } from "../shared/name.tsx";
 import type { AppRow } from "./app-rows.ts";
 import { toneOfState } from "./app-state.ts";
 import { RowMenu } from "./row-menu.tsx";
@@ -16,7 +17,7 @@ import { messages } from "./messages.ts";
  */
 export function appColumns(toggle: (group: string) => void): CellColumn<AppRow>[] {
   return [
-    { key: "id", title: messages.application, value: (row) => row.id, cell: (row) => <Name row={row} toggle={toggle} /> },
+    { key: "id", title: messages.application, value: (row) => row.id, cell: (row) => <RowName row={row} toggle={toggle} /> },
     {
       key: "state",
       title: messages.state,
@@ -69,20 +70,24 @@ export function appColumns(toggle: (group: string) => void): CellColumn<AppRow>[
   ];
 }
 
-function Name({ row, toggle }: { row: AppRow; toggle: (group: string) => void }): ReactNode {
+function RowName({ row, toggle }: { row: AppRow; toggle: (group: string) => void }): ReactNode {
   const indent = { paddingLeft: row.depth * 18 };
   if (row.app)
     return (
       <PlainLink to="/apps/$appId" params={{ appId: row.id }} style={indent} className="app-name">
-        <span className="faint">{row.prefix}</span>
+        <span className="faint">
+          <Name text={row.prefix} />
+        </span>
         {row.prefix !== "" && <wbr />}
-        <b>{row.name}</b>
+        <b>
+          <Name text={row.name} />
+        </b>
         {row.app.pod && <span className="faint"> {messages.pod}</span>}
       </PlainLink>
     );
   return (
     <button type="button" className="group-name" style={indent} aria-expanded={row.isOpen} onClick={() => toggle(row.id)}>
-      <span aria-hidden>{row.isOpen ? "▾" : "▸"}</span> {row.name} <span className="faint">{row.size}</span>
+      <span aria-hidden>{row.isOpen ? "▾" : "▸"}</span> <Name text={row.name} /> <span className="faint">{row.size}</span>
     </button>
   );
 }

@@ -6,6 +6,7 @@ import { MaybeStale } from "../shared/banner.tsx";
 import { Problem } from "../shared/problem.tsx";
 import { StateLabel } from "../shared/state-label.tsx";
 import { Tabs } from "../shared/tabs.tsx";
+import { Name } from "../shared/name.tsx";
 import { type QueueItem, isGone, queue, versions } from "./api.ts";
 import type { App } from "./app.ts";
 import type { AppDialog } from "./app-dialogs.tsx";
@@ -149,7 +150,9 @@ function Gone({ appId }: { appId: string }): ReactNode {
   return (
     <>
       <Crumbs appId={appId} />
-      <h1>{appId}</h1>
+      <h1>
+        <Name text={appId} />
+      </h1>
       <p className="muted">{messages.noSuchApp}</p>
       <Link className="btn" to="/">
         {messages.allApplications}

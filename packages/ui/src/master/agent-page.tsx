@@ -10,6 +10,7 @@ import { Problem } from "../shared/problem.tsx";
 import { sandboxFiles } from "../shared/sandbox.ts";
 import { StateLabel } from "../shared/state-label.tsx";
 import { Tabs } from "../shared/tabs.tsx";
+import { Name } from "../shared/name.tsx";
 import { AgentActions } from "./agent-actions.tsx";
 import type { Agent, Cluster } from "./cluster/cluster.ts";
 import { capacityOf } from "./cluster/summary.ts";
@@ -50,7 +51,9 @@ export function AgentPage(): ReactNode {
         <Link to={"/agents" as never}>{messages.agents}</Link> {"/"}
       </div>
       <div className="bar tight">
-        <h1>{agent ? `${agent.host}:${agent.port}` : hostOf(cluster, agentId)}</h1>
+        <h1>
+          <Name text={agent ? `${agent.host}:${agent.port}` : hostOf(cluster, agentId)} />
+        </h1>
         {state && <StateLabel tone={agentState(state).tone}>{agentState(state).text}</StateLabel>}
         <span className="push" />
         {agent && cluster.isComplete && <AgentActions agent={agent} running={running} />}

@@ -6,6 +6,7 @@ import type { CellColumn } from "../shared/table-layout.tsx";
 import { PlainLink } from "../shared/plain-link.tsx";
 import { SearchBox } from "../shared/search-box.tsx";
 import { StateLabel } from "../shared/state-label.tsx";
+import { Name } from "../shared/name.tsx";
 import type { Agent, Cluster, LostAgent } from "./cluster/cluster.ts";
 import { tasksByAgent } from "./cluster/summary.ts";
 import { useCluster } from "./cluster/use-cluster.ts";
@@ -107,7 +108,7 @@ function columnsWith(tasksOn: (agent: Listed) => number): CellColumn<Listed>[] {
       value: addressOf,
       cell: (agent) => (
         <PlainLink to="/agents/$agentId" params={{ agentId: agent.id }}>
-          {addressOf(agent)}
+          <Name text={addressOf(agent)} />
         </PlainLink>
       ),
     },

@@ -6,6 +6,7 @@ import type { CellColumn } from "../shared/table-layout.tsx";
 import { locale } from "../shared/language.ts";
 import { SearchBox } from "../shared/search-box.tsx";
 import { StateLabel } from "../shared/state-label.tsx";
+import { Name } from "../shared/name.tsx";
 import type { Cluster } from "./cluster/cluster.ts";
 import type { ClusterEvent } from "./cluster/events.ts";
 import { useCluster } from "./cluster/use-cluster.ts";
@@ -131,7 +132,8 @@ function columnsOf(cluster: Cluster): CellColumn<ClusterEvent>[] {
 }
 
 function Subject({ event, cluster }: { event: ClusterEvent; cluster: Cluster }): ReactNode {
-  const { subject, id, name, frameworkId = "" } = event;
+  const { subject, id, frameworkId = "" } = event;
+  const name = <Name text={event.name} />;
   if (subject === "agent")
     return (
       <Link to={"/agents/$agentId" as never} params={{ agentId: id } as never}>

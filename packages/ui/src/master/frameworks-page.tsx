@@ -8,6 +8,7 @@ import { locale } from "../shared/language.ts";
 import { PlainLink } from "../shared/plain-link.tsx";
 import { SearchBox } from "../shared/search-box.tsx";
 import { StateLabel } from "../shared/state-label.tsx";
+import { Name } from "../shared/name.tsx";
 import type { Framework } from "./cluster/cluster.ts";
 import { type FrameworkShare, frameworkShares, capacityOf } from "./cluster/summary.ts";
 import { useCluster } from "./cluster/use-cluster.ts";
@@ -76,7 +77,7 @@ function columnsWith(shares: ReadonlyMap<string, FrameworkShare>): CellColumn<Fr
       value: ({ name }) => name,
       cell: ({ id, name }) => (
         <PlainLink to="/frameworks/$frameworkId" params={{ frameworkId: id }}>
-          {name}
+          <Name text={name} />
         </PlainLink>
       ),
     },

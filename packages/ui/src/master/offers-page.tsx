@@ -4,6 +4,7 @@ import { DataTable } from "../shared/data-table.tsx";
 import type { CellColumn } from "../shared/table-layout.tsx";
 import { mib, trim } from "../shared/format.ts";
 import { PlainLink } from "../shared/plain-link.tsx";
+import { Name } from "../shared/name.tsx";
 import type { Cluster, Offer } from "./cluster/cluster.ts";
 import { useCluster } from "./cluster/use-cluster.ts";
 import { Loading } from "./loading.tsx";
@@ -64,7 +65,7 @@ function columnsOf(cluster: Cluster): CellColumn<Offer>[] {
       value: ({ agentId }) => hostOf(cluster, agentId),
       cell: ({ agentId }) => (
         <PlainLink to="/agents/$agentId" params={{ agentId }}>
-          {hostOf(cluster, agentId)}
+          <Name text={hostOf(cluster, agentId)} />
         </PlainLink>
       ),
     },

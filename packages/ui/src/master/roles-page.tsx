@@ -7,6 +7,7 @@ import type { CellColumn } from "../shared/table-layout.tsx";
 import { master } from "./client.ts";
 import { PlanDialog } from "../shared/plan-dialog.tsx";
 import { Problem } from "../shared/problem.tsx";
+import { Name } from "../shared/name.tsx";
 import { useCluster } from "./cluster/use-cluster.ts";
 import { amountText, kindLabels } from "./meters.tsx";
 import { type OperatorCall, useOperatorCalls } from "./operator-call.ts";
@@ -99,7 +100,16 @@ function positive(scalars: Scalars): Scalars {
 
 function columnsWith(edit: (role: Role) => void, explain: (role: string) => void): readonly CellColumn<Role>[] {
   return [
-    { key: "name", title: messages.role, value: ({ name }) => name, cell: ({ name }) => <b>{name}</b> },
+    {
+      key: "name",
+      title: messages.role,
+      value: ({ name }) => name,
+      cell: ({ name }) => (
+        <b>
+          <Name text={name} />
+        </b>
+      ),
+    },
     { key: "weight", title: messages.weight, width: "72px", numeric: true, value: ({ weight }) => weight },
     {
       key: "frameworks",

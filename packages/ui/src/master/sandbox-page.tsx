@@ -4,6 +4,7 @@ import { FileBrowser } from "../shared/file-browser.tsx";
 import { sandboxFiles, sandboxPath } from "../shared/sandbox.ts";
 import { StateLabel } from "../shared/state-label.tsx";
 import { Tabs } from "../shared/tabs.tsx";
+import { Name } from "../shared/name.tsx";
 import { isTerminal } from "./cluster/tasks.ts";
 import { useCluster } from "./cluster/use-cluster.ts";
 import { parseSandboxPath } from "./old-links.ts";
@@ -55,7 +56,9 @@ export function SandboxPage(): ReactNode {
         {"/"}
       </div>
       <div className="bar tight">
-        <h1>{row === undefined ? taskId : tasks.name[row]}</h1>
+        <h1>
+          <Name text={tasks.name[row ?? -1] ?? taskId} />
+        </h1>
         {shown && <StateLabel tone={shown.tone}>{shown.text}</StateLabel>}
         {row !== undefined && <span className="muted">{tasks.message[row]}</span>}
         {row !== undefined && tasks.name[row] !== taskId && <span className="mono muted task-id">{taskId}</span>}

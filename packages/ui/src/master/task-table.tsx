@@ -5,6 +5,7 @@ import type { CellColumn } from "../shared/table-layout.tsx";
 import { mib, trim } from "../shared/format.ts";
 import { PlainLink } from "../shared/plain-link.tsx";
 import { StateLabel } from "../shared/state-label.tsx";
+import { Name } from "../shared/name.tsx";
 import type { Cluster } from "./cluster/cluster.ts";
 import type { Tasks } from "./cluster/tasks.ts";
 import { hostOf, taskRowState } from "./states.ts";
@@ -73,7 +74,7 @@ function columnsOf(cluster: Cluster): CellColumn<number>[] {
         const { params, search } = sandboxOf(tasks, row);
         return (
           <PlainLink to={sandboxRoute} params={params} search={search}>
-            {tasks.name[row] ?? ""}
+            <Name text={tasks.name[row] ?? ""} />
           </PlainLink>
         );
       },
@@ -101,14 +102,18 @@ function columnsOf(cluster: Cluster): CellColumn<number>[] {
         </span>
       ),
     },
-    { key: "host", title: messages.host, width: "15%", isOptional: true, value: host },
+    { key: "host", title: messages.host, width: "15%", isOptional: true, value: host, cell: (row) => <Name text={host(row)} /> },
     {
       key: "framework",
       title: messages.framework,
       width: "11%",
       isOptional: true,
       value: (row) => frameworks.get(tasks.frameworkId[row] ?? "")?.name ?? "",
-      cell: (row) => <span className="muted">{frameworks.get(tasks.frameworkId[row] ?? "")?.name}</span>,
+      cell: (row) => (
+        <span className="muted">
+          <Name text={frameworks.get(tasks.frameworkId[row] ?? "")?.name ?? ""} />
+        </span>
+      ),
     },
     {
       key: "cpus",

@@ -9,6 +9,7 @@ import { span } from "../../shared/format.ts";
 import { PlainLink } from "../../shared/plain-link.tsx";
 import { Problem } from "../../shared/problem.tsx";
 import { StateLabel } from "../../shared/state-label.tsx";
+import { Name } from "../../shared/name.tsx";
 import { type JobRow, jobRow } from "./job-rows.ts";
 import { jobs } from "./jobs.ts";
 import { messages } from "./messages.ts";
@@ -50,7 +51,9 @@ function columns(nowMs: number): CellColumn<JobRow>[] {
       value: ({ job }) => job.id,
       cell: ({ job }) => (
         <PlainLink to="/jobs/$jobId" params={{ jobId: job.id }}>
-          <b>{job.id}</b>
+          <b>
+            <Name text={job.id} />
+          </b>
         </PlainLink>
       ),
     },
