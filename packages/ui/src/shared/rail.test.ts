@@ -1,5 +1,10 @@
 import { expect, test } from "vitest";
-import { isWithin, pageAt } from "./rail.ts";
+import { clusterEntry, isWithin, pageAt, railEntries } from "./rail.ts";
+
+test("gives every entry a different label", () => {
+  const labels = [...railEntries, clusterEntry].map(({ text }) => text);
+  expect([...new Set(labels)]).toEqual(labels);
+});
 
 test("keeps the base path in links to the other daemon", () => {
   expect(pageAt("http://10.0.0.1:5050", "/agents")).toBe("http://10.0.0.1:5050/#/agents");

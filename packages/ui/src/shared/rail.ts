@@ -39,7 +39,7 @@ export const railEntries: readonly RailEntry[] = [
   { key: "roles", side: "cluster", text: messages.roles, path: "/roles", keys: "g r", isWide: true },
   { key: "usage", side: "cluster", text: messages.usage, path: "/usage", isWide: true },
   { key: "offers", side: "cluster", text: messages.offers, path: "/offers", isWide: true },
-  { key: "clusterEvents", side: "cluster", text: messages.events, path: "/events", keys: "g v", isWide: true },
+  { key: "clusterEvents", side: "cluster", text: messages.clusterEvents, path: "/events", keys: "g v", isWide: true },
   { key: "maintenance", side: "cluster", text: messages.maintenance, path: "/maintenance", keys: "g m", isWide: true },
 ];
 
