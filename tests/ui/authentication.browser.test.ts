@@ -26,7 +26,7 @@ test("streams, files and terminals work after a single login", async (context) =
   const { page } = browser;
   // Some users put their credentials in the URL to avoid the prompt.
   await page.goto(`${cluster.masterUrl.replace("://", "://ann:s3cret@")}/#/tasks`);
-  await page.getByRole("link", { name: /^web/ }).first().click();
+  await page.getByRole("link", { name: "/web" }).first().click();
   // The shell opens only after the command has been typed, as it may on a busy machine.
   let hold: (route: Route) => void = () => undefined;
   const opening = new Promise<Route>((resolve) => (hold = resolve));

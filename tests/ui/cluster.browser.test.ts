@@ -60,7 +60,7 @@ test("the overview shows what needs attention, in every theme and size", { tags:
   await using pages = await openPages();
   const { page, open, capture, wrong } = pages;
   await open("/");
-  await page.getByText(/^crash\.ops failed \d+ times in 10 min$/).waitFor();
+  await page.getByText(/^\/ops\/crash failed \d+ times in 10 min$/).waitFor();
   await capture("cluster", page.getByText("marathon", { exact: true }).first());
   expect(wrong()).toEqual([]);
 });
@@ -86,8 +86,8 @@ test(
     need(context, "chromium");
     await using pages = await openPages();
     const { page, open, capture, wrong } = pages;
-    await open("/tasks?q=web.shop");
-    await row(page, "Tasks", "web.shop").first().getByRole("link", { name: "web.shop" }).click();
+    await open("/tasks?q=/shop/web");
+    await row(page, "Tasks", "/shop/web").first().getByRole("link", { name: "/shop/web" }).click();
     await page.getByRole("button", { name: "stdout" }).waitFor();
     await capture("files", page.getByRole("button", { name: "stdout" }));
     await page.getByRole("button", { name: "stdout" }).click();
@@ -144,7 +144,7 @@ test("Apache Mesos UI URLs lead to the matching pages, also behind a path prefix
   await page.goto(`${proxy.url}/dcos/mesos/#/agents/${task.slave_id}/browse?path=${encodeURIComponent(`${disk}/stdout`)}`);
   await page.getByRole("region", { name: "file contents" }).getByText("the shop is open").waitFor();
   await page.goto(`${proxy.url}/dcos/mesos/#/agents/${task.slave_id}/frameworks/${task.framework_id}/executors/${task.id}`);
-  await page.getByRole("heading", { name: "web.shop" }).waitFor();
+  await page.getByRole("heading", { name: "/shop/web" }).waitFor();
   await page.goto(`${proxy.url}/dcos/mesos/#/frameworks/${task.framework_id}`);
   await page.getByRole("heading", { name: "marathon" }).waitFor();
   // Writes also work through the proxy, which rewrites the Host header.

@@ -74,9 +74,9 @@ function lineOf(item: Attention, nowMs: number): Line {
     case "disconnected":
       return ofAgent(item.agent, messages.disconnected, "bad", messages.disconnectedAgent(item.agent.host, item.tasks));
     case "unhealthy":
-      return ofTasks(messages.unhealthy, messages.unhealthyTasks(item.name, item.tasks), item.search);
+      return ofTasks(messages.unhealthy, messages.unhealthyTasks(item.name, item.tasks), item.name);
     case "failing":
-      return ofTasks(messages.failing, messages.failingTasks(item.name, item.tasks), item.search);
+      return ofTasks(messages.failing, messages.failingTasks(item.name, item.tasks), item.name);
     case "frameworkAway":
       return {
         word: messages.away,

@@ -19,8 +19,6 @@ export type Attention =
 interface TasksOfName {
   readonly name: string;
   readonly tasks: number;
-  /** A search string that finds these tasks in the task list. */
-  readonly search: string;
 }
 
 /**
@@ -77,17 +75,9 @@ export function attention(cluster: Cluster, nowMs: number): readonly Attention[]
   ];
 }
 
-/**
- * Matches the IDs that Marathon gives to pod tasks. The ID is needed to identify the pod, because the task's name is only the
- * container name.
- */
-const podTask = /^(.+)\.instance-[0-9a-f-]{36}\.(?!_app)[^.]+(?:\.\d+)?$/;
-
-function count(sums: Map<string, TasksOfName>, { name: names, id }: Cluster["tasks"], row: number): void {
-  const own = names[row] ?? "";
-  const [, pod] = podTask.exec(id[row] ?? "") ?? [];
-  const name = pod === undefined ? own : `${pod}/${own}`;
-  sums.set(name, { name, search: pod ?? own, tasks: (sums.get(name)?.tasks ?? 0) + 1 });
+function count(sums: Map<string, TasksOfName>, tasks: Cluster["tasks"], row: number): void {
+  const name = tasks.name[row] ?? "";
+  sums.set(name, { name, tasks: (sums.get(name)?.tasks ?? 0) + 1 });
 }
 
 function longHeld({ offers, frameworks }: Cluster, nowMs: number): readonly Extract<Attention, { kind: "held" }>[] {

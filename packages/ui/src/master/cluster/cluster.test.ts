@@ -106,16 +106,16 @@ test("sums the resources of agents and frameworks, ignoring terminal tasks", () 
   expect(tasksByAgent(cluster).get("A")).toEqual([0, 1]);
 });
 
-test("names a container that needs attention with its pod, and an app's task by its task name", () => {
+test("names a container that needs attention with its pod, and an app's task with its app ID", () => {
   const instance = "instance-2f0a4b1c-7f5e-4c52-9d5d-0a1b2c3d4e5f";
-  const sick = [`shop_clock.${instance}.writer.1`, `shop_web.${instance}._app.1`].map((id): Row<"tasks"> => {
+  const sick = [`shop_clock.${instance}.web.1`, `web.${instance}._app.1`].map((id): Row<"tasks"> => {
     const [, ...rest] = task(id);
     return [id, ...rest].with(9, 0) as unknown as Row<"tasks">;
   });
   const found = attention(clusterOf(...usual, { tasks: sick }), 10_000);
   expect(found).toEqual([
-    { kind: "unhealthy", name: "shop_clock/web", search: "shop_clock", tasks: 1 },
-    { kind: "unhealthy", name: "web", search: "web", tasks: 1 },
+    { kind: "unhealthy", name: "/shop/clock:web", tasks: 1 },
+    { kind: "unhealthy", name: "/web", tasks: 1 },
   ]);
 });
 

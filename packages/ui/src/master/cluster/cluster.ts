@@ -1,5 +1,6 @@
 import type { ClusterLine } from "@mesolite/master";
 import { addEvent, type ClusterEvent, pastEvents } from "./events.ts";
+import { taskName } from "./task-name.ts";
 import { type Amounts, Tasks } from "./tasks.ts";
 
 type Rows<K extends keyof ClusterLine> = NonNullable<ClusterLine[K]> extends readonly (infer Row)[] ? Row : never;
@@ -177,8 +178,9 @@ function applyFrameworks(cluster: Cluster, rows: NonNullable<ClusterLine["framew
 function applyTasks(cluster: Cluster, { tasks = [], taskStates = [] }: ClusterLine): void {
   for (const task of tasks) {
     cluster.tasks.put(task);
+    if (!cluster.isComplete) continue;
     const [id, name, frameworkId, , , state, , , , , message] = task;
-    addEvent(cluster, { subject: "task", id, name, state, message, frameworkId });
+    addEvent(cluster, { subject: "task", id, name: taskName(id, name), state, message, frameworkId });
   }
   for (const change of taskStates) {
     const [frameworkId, id, state, , , message] = change;

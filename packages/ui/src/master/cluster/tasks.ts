@@ -1,4 +1,5 @@
 import type { ClusterLine } from "@mesolite/master";
+import { taskName } from "./task-name.ts";
 
 type TaskRow = NonNullable<ClusterLine["tasks"]>[number];
 type TaskStateRow = NonNullable<ClusterLine["taskStates"]>[number];
@@ -38,6 +39,7 @@ export function isTerminal(state: string): boolean {
  */
 export class Tasks {
   id: string[] = [];
+  /** The name to show, which for a task of Marathon is the ID of its app. */
   name: string[] = [];
   frameworkId: string[] = [];
   agentId: string[] = [];
@@ -86,7 +88,7 @@ export class Tasks {
     if (isTerminal(state)) this.ended++;
     const isInGroup = executor.startsWith("/");
     this.id[row] = id;
-    this.name[row] = name === id ? id : this.#share(name, this.name[row - 1]);
+    this.name[row] = name === id ? id : this.#share(taskName(id, name), this.name[row - 1]);
     this.frameworkId[row] = this.#share(frameworkId, this.frameworkId[row - 1]);
     this.agentId[row] = this.#share(agentId, this.agentId[row - 1]);
     this.executorId[row] = this.#share(isInGroup ? executor.slice(1) : executor, this.executorId[row - 1]);
