@@ -50,6 +50,7 @@ test("apps of one deployment are promoted and rolled back separately; its rollba
 
   await page.goto(`${cluster.marathonUrl}/ui/#/apps/%2Fshop%2Fapi`);
   expect(await pausedAre("/shop/api", "/shop/cart", "/shop/web")).toMatchObject({ isPaused: false });
+  await page.getByRole("heading", { name: "Canary is waiting for promotion" }).waitFor();
   await page.getByRole("button", { name: "Promote /shop/api" }).click();
   await pausedAre("/shop/cart", "/shop/web");
 

@@ -68,7 +68,12 @@ test("follows the tutorial: create with the form, plan, deploy, scale, read the 
     .getByRole("region", { name: "file contents" })
     .getByText(/^the shop opens on port \d+/)
     .waitFor();
-  await page.goBack();
+  await page.getByRole("link", { name: "Terminal" }).click();
+  await page.getByRole("heading", { name: "/shop/web" }).waitFor();
+  await page.locator(".xterm-screen").click();
+  await page.keyboard.type("echo $GREETING from $MARATHON_APP_ID\n");
+  await page.locator(".xterm-rows").getByText("hello from /shop/web").waitFor();
+  await page.goto(`${cluster.marathonUrl}/ui/#/apps/%2Fshop%2Fweb`);
 
   await page.getByRole("button", { name: "Actions for /shop/web" }).click();
   await page.getByRole("menuitem", { name: "Destroy" }).click();

@@ -3,6 +3,7 @@ import type { ReactNode } from "react";
 import { Problem } from "../shared/problem.tsx";
 import { KillInstance } from "./kill-instance.tsx";
 import { TaskFiles } from "./task-files.tsx";
+import { TerminalLink } from "./terminal-link.tsx";
 import { useApp } from "./use-app.ts";
 import { messages } from "./messages.ts";
 
@@ -27,6 +28,7 @@ export function InstancePage(): ReactNode {
         /
       </nav>
       <TaskFiles taskId={taskId} agentId={agentId} path={path} open={open}>
+        {instance && <TerminalLink instance={instance} />}
         {app && instance && <KillInstance app={app} instance={instance} />}
       </TaskFiles>
       <Problem error={agentId ? null : error} what={messages.agentUnknown} />

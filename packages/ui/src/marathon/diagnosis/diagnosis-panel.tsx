@@ -41,13 +41,20 @@ interface Props {
  * agents. It also suggests the smallest change that would help.
  */
 export function WhyPanel({ app, why, queued }: Props): ReactNode {
-  const missing = Math.max(0, app.instances - app.tasksRunning);
   return (
     <section className="card pad why" aria-label={messages.why}>
-      <h2>{missing > 0 ? messages.whyMissing(missing) : messages.why}</h2>
+      <h2>{headingOf(app, why)}</h2>
       {why === "pending" ? <p className="muted">{"…"}</p> : <Reasons app={app} why={why} queued={queued} />}
     </section>
   );
+}
+
+function headingOf(app: App, why: Props["why"]): string {
+  const missing = Math.max(0, app.instances - app.tasksRunning);
+  if (missing > 0) return messages.whyMissing(missing);
+  const kinds = why === "pending" ? [] : why.causes.map(({ kind }) => kind);
+  const isFailing = kinds.some((kind) => kind === "tasksFail" || kind === "unhealthy" || kind === "unconfirmed");
+  return kinds.includes("waitsForPromotion") && !isFailing ? messages.canaryWaits : messages.why;
 }
 
 function Reasons({ app, why, queued }: Props & { readonly why: Explanation }): ReactNode {

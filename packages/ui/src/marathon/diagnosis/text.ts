@@ -21,7 +21,7 @@ export function causeText(cause: Cause): string {
 /** Rewords the causes whose server text mentions CLI commands, because the UI has buttons for those actions. */
 function withoutCommands(cause: Cause): string {
   if (cause.kind === "waitsForPromotion")
-    return "The canaries are running. The other instances are replaced after you promote the update, or after pauseSeconds if that is set.";
+    return `The canaries are running. The other instances are replaced when ${cause.promotesItself ? "the pause ends or " : ""}you promote the update.`;
   if (cause.kind !== "waitsForData" || cause.why !== "missing") return cause.text;
   return `The data of ${plural(cause.instances, "instance")} no longer exists on agent ${cause.host}. To start on an empty volume, delete the missing volume.`;
 }
