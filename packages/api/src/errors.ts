@@ -80,3 +80,7 @@ export function errorCodeOf(status: number, body: unknown): ErrorCode {
   if (status === 404 && !message.includes("does not exist")) return "routeNotFound";
   return errorCodeOfStatus(status);
 }
+
+/** The validation error for a malformed ID of an app, pod or group. The web UI translates it. */
+export const invalidIdError =
+  "is not a valid ID: use lowercase letters, digits, hyphens and dots, and start and end each part with a letter or digit, as in /shop/web-2";

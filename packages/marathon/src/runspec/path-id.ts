@@ -1,11 +1,10 @@
+import { invalidIdError } from "@mesolite/api/errors";
 import { err, ok, type Result } from "@mesolite/base";
 
 /** A path segment is either dot-separated labels of lowercase letters, digits and inner hyphens, or `.` or `..`. */
 const label = "([a-z0-9]|[a-z0-9][a-z0-9\\-]*[a-z0-9])";
 const segmentPattern = `^((${label}\\.)*${label}|(\\.|\\.\\.)$)$`;
 const segment = new RegExp(segmentPattern);
-/** The pattern as Marathon's error message shows it, without the outer group. */
-const shownPattern = "^(([a-z0-9]|[a-z0-9][a-z0-9\\-]*[a-z0-9])\\.)*([a-z0-9]|[a-z0-9][a-z0-9\\-]*[a-z0-9])|(\\.|\\.\\.)$";
 /** An ID that ends with one of these segments would be shadowed by a REST route. */
 const reservedLast = new Set(["restart", "tasks", "versions", ".", ".."]);
 
@@ -25,8 +24,7 @@ export function segmentsOf(id: string): string[] {
 
 /** Checks every segment of an app's or group's id (absolute or relative). */
 export function checkId(id: string): Result<string> {
-  const bad = segmentsOf(id).find((part) => !segment.test(part));
-  return bad === undefined ? ok(id) : err(`must fully match regular expression '${shownPattern}'`);
+  return segmentsOf(id).every((part) => segment.test(part)) ? ok(id) : err(invalidIdError);
 }
 
 /** Checks an app's ID like {@link checkId}, and also rejects the root and IDs whose last segment is reserved. */

@@ -1,3 +1,4 @@
+import { invalidIdError } from "@mesolite/api/errors";
 import { catalogue } from "../../shared/language.ts";
 
 export const editorMessages = catalogue({
@@ -123,6 +124,7 @@ export const editorMessages = catalogue({
       "error.expected.jsnumber": "必须是数字",
       "error.expected.jsstring": "必须是字符串",
       "error.pattern": "格式无效",
+      [invalidIdError]: "不是有效的 ID：只能使用小写字母、数字、连字符和点，且每一段必须以字母或数字开头和结尾，例如 /shop/web-2",
     },
   },
 });
