@@ -42,7 +42,7 @@ test("the first screen matches what React renders in both languages, and early i
   ] as const) {
     await page.context().addCookies([{ name: "mesolite-language", value: language, url: cluster.marathonUrl }]);
     const sent = await (await page.request.get(`${cluster.marathonUrl}${path}`)).text();
-    expect(sent.includes("<b>web</b>"), path).toBe(path === "/ui/");
+    expect(sent.includes(">web</span>"), path).toBe(path === "/ui/");
     const held = await holdReact(page);
     await page.goto(`${cluster.marathonUrl}${path}`);
     await page.getByText("/shop/web").waitFor();

@@ -9,7 +9,7 @@ test("renders the first screen into the page and removes the preload links for i
   expect(preloadPaths(html)).toEqual([expect.stringMatching(/^\/v2\/apps\?.*fields=id,/), "/v2/queue", "/v2/pods/::status"]);
   const apps = ["/shop/web", "/$&<script>alert(1)</script>"].map((id) => ({ ...app, id }));
   const page = withFirstScreen(html, [JSON.stringify({ apps }), '{"queue":[]}', "[]"], "light");
-  expect(page).toMatch(/<div id="root"><div class="shell">.*<b>web<\/b>/s);
+  expect(page).toMatch(/<div id="root"><div class="shell">.*<b><span class="name">web<\/span>/s);
   expect(page).toContain("$&amp;&lt;script&gt;");
   expect(page).not.toContain("<script>alert");
   expect(preloadPaths(page)).toEqual([]);
