@@ -1,4 +1,5 @@
 import type * as api from "@mesolite/api";
+import { appStateEmbeds as embed } from "@mesolite/api";
 import { statusOf } from "../shared/http.ts";
 import { queryOptions } from "@tanstack/react-query";
 import { marathon } from "./client.ts";
@@ -22,18 +23,23 @@ type AppWithCounts = api.App &
 const pollMs = 5000;
 const pollWhileDisconnected = (): number | false => (isLive() ? false : pollMs);
 
+/** No event reports that a crash loop is over or that an update has paused, so apps for which this may happen are polled. */
+function pollForSilentChanges(all: readonly (Pick<App, "restarts" | "rollout"> | undefined)[]): number | false {
+  return all.some((app) => app?.restarts?.isCrashing === true || app?.rollout === "active") ? 2 * pollMs : false;
+}
+
 export const apps = queryOptions({
   queryKey: ["apps"],
   queryFn: async ({ signal }): Promise<readonly App[]> => {
     const [own, pods] = await Promise.all([
-      marathon.apps.list({ embed: ["unreachable"], signal }) as Promise<readonly AppWithCounts[]>,
-      marathon.pods.statuses({ signal }),
+      marathon.apps.list({ embed, signal }) as Promise<readonly AppWithCounts[]>,
+      marathon.pods.statuses({ embed, signal }),
     ]);
     if (pods.length === 0) return own;
     const inProgress = await fetchDeployments(signal);
     return [...own, ...pods.map((pod) => podAsApp(pod, inProgress))];
   },
-  refetchInterval: pollWhileDisconnected,
+  refetchInterval: ({ state }) => pollWhileDisconnected() || pollForSilentChanges(state.data ?? []),
 });
 
 export const queue = queryOptions({
@@ -60,15 +66,15 @@ export const tasks = queryOptions({
 export const appQuery = (id: string) =>
   queryOptions({
     queryKey: ["apps", id],
-    queryFn: ({ signal }): Promise<App> => marathon.apps.get(id, { signal }) as Promise<AppWithCounts>,
-    refetchInterval: ({ state }) => (isGone(state.error) ? false : pollWhileDisconnected()),
+    queryFn: ({ signal }): Promise<App> => marathon.apps.get(id, { embed, signal }) as Promise<AppWithCounts>,
+    refetchInterval: ({ state }) => (isGone(state.error) ? false : pollWhileDisconnected() || pollForSilentChanges([state.data])),
   });
 
 export const podQuery = (id: string) =>
   queryOptions({
     queryKey: ["apps", id, "pod"],
-    queryFn: ({ signal }) => marathon.pods.status(id, { signal }),
-    refetchInterval: () => pollWhileDisconnected(),
+    queryFn: ({ signal }) => marathon.pods.status(id, { embed, signal }),
+    refetchInterval: ({ state }) => pollWhileDisconnected() || pollForSilentChanges([state.data]),
   });
 
 type Named = Pick<App, "id" | "pod">;

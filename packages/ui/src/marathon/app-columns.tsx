@@ -21,9 +21,9 @@ export function appColumns(toggle: (group: string) => void): CellColumn<AppRow>[
     {
       key: "state",
       title: messages.state,
-      width: "124px",
+      width: "140px",
       value: (row) => messages.states[row.state],
-      cell: (row) => <StateLabel tone={toneOfState[row.state]}>{messages.states[row.state]}</StateLabel>,
+      cell: (row) => <State row={row} />,
     },
     {
       key: "instances",
@@ -89,6 +89,16 @@ function RowName({ row, toggle }: { row: AppRow; toggle: (group: string) => void
     <button type="button" className="group-name" style={indent} aria-expanded={row.isOpen} onClick={() => toggle(row.id)}>
       <span aria-hidden>{row.isOpen ? "▾" : "▸"}</span> <Name text={row.name} /> <span className="faint">{row.size}</span>
     </button>
+  );
+}
+
+function State({ row: { state, app } }: { row: AppRow }): ReactNode {
+  return (
+    <>
+      <StateLabel tone={toneOfState[state]}>{messages.states[state]}</StateLabel>
+      {state === "crashing" && app?.restarts && <div className="why-task">{messages.restarts(app.restarts.count)}</div>}
+      {state === "deploying" && app?.rollout === "paused" && <div className="why-task">{messages.awaitsPromotion}</div>}
+    </>
   );
 }
 

@@ -12,7 +12,7 @@ import type { App } from "./app.ts";
 import type { AppDialog } from "./app-dialogs.tsx";
 import { AppEvents } from "./app-events.tsx";
 import { AppMenu } from "./app-menu.tsx";
-import { appState, toneOfState } from "./app-state.ts";
+import { stateOf, toneOfState } from "./app-state.ts";
 import { Instances, listName } from "./instances.tsx";
 import { Overview } from "./overview.tsx";
 import { RolloutActions } from "./rollouts/rollout-actions.tsx";
@@ -60,7 +60,8 @@ function Head({ appId, app, queued, atMs }: HeadProps): ReactNode {
   // During a deployment, a narrow screen shows the Promote and Roll back buttons instead of Scale and Edit. Scale and Edit remain
   // available in the menu.
   const secondary = isDeploying ? "opt writes" : "writes";
-  const state = app && appState(app, queued, atMs);
+  const restarts = app?.restarts?.count ?? 0;
+  const state = app && stateOf(app, queued, atMs);
   return (
     <>
       <Crumbs appId={appId} />
@@ -69,6 +70,7 @@ function Head({ appId, app, queued, atMs }: HeadProps): ReactNode {
         {app && state && (
           <StateLabel tone={toneOfState[state]}>{messages.stateOf(state, app.tasksRunning, app.instances)}</StateLabel>
         )}
+        {restarts > 0 && <span className="muted">{messages.restarts(restarts)}</span>}
         <span className="push" />
         {app && (
           <>

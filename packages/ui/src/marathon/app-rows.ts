@@ -1,7 +1,8 @@
+import { type AppState, appStates } from "@mesolite/api";
 import type { Run } from "../shared/share-needles.ts";
 import type { QueueItem } from "./api.ts";
 import type { App, Instance } from "./app.ts";
-import { type AppState, appState, appStates, changedMs, instanceRuns } from "./app-state.ts";
+import { changedMs, instanceRuns, stateOf } from "./app-state.ts";
 
 /** A row of the app list: an app or, in the tree view, a group that summarizes all its descendants. */
 export interface AppRow {
@@ -29,7 +30,7 @@ export interface AppRow {
 export function appRows(apps: readonly App[], queue: readonly QueueItem[], nowMs: number): AppRow[] {
   const waiting = new Map(queue.map((item) => [item.app?.id, item]));
   return apps.map((app) => {
-    const state = appState(app, waiting.get(app.id), nowMs);
+    const state = stateOf(app, waiting.get(app.id), nowMs);
     const cut = app.id.lastIndexOf("/") + 1;
     const launched = app.tasksRunning + app.tasksStaged;
     return {
@@ -78,6 +79,7 @@ export function hostsByApp(instances: readonly Instance[]): Map<string, string> 
 
 /** States from most to least severe. A group shows the most severe state of its apps. */
 const statesBySeverity: readonly AppState[] = [
+  "crashing",
   "unhealthy",
   "unreachable",
   "unconfirmed",

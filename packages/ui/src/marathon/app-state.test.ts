@@ -1,7 +1,8 @@
+import type { AppState } from "@mesolite/api";
 import { expect, test } from "vitest";
 import type { QueueItem } from "./api.ts";
 import type { App } from "./app.ts";
-import { type AppState, appState, instanceRuns } from "./app-state.ts";
+import { instanceRuns, stateOf } from "./app-state.ts";
 
 const app: App = {
   id: "/web",
@@ -33,6 +34,8 @@ test.each<[string, Partial<App>, Partial<QueueItem> | undefined, AppState]>([
   ],
   ["a terminated instance awaits replacement", { tasksRunning: 3 }, {}, "waiting"],
   ["tasks exit immediately", { tasksRunning: 0 }, { delay: { timeLeftSeconds: 3, overdue: false } }, "delayed"],
+  ["a crashing app runs for a moment", { restarts: { count: 4, isCrashing: true } }, undefined, "crashing"],
+  ["only other apps of the deployment are unfinished", { deployments, rollout: "none" }, undefined, "running"],
   ["an instance fails its health checks", { tasksUnhealthy: 1, deployments }, undefined, "unhealthy"],
   ["some instances are unreachable and none is queued", { tasksRunning: 2, tasksUnreachable: 2 }, undefined, "unreachable"],
   [
@@ -45,7 +48,7 @@ test.each<[string, Partial<App>, Partial<QueueItem> | undefined, AppState]>([
   ["the app is scaled to 0", { instances: 0, tasksRunning: 0 }, undefined, "suspended"],
   ["the last instances are stopping", { instances: 0, tasksRunning: 1 }, undefined, "running"],
 ])("when %s", (_when, change, item, state) => {
-  expect(appState({ ...app, ...change }, item && { ...queued, ...item }, nowMs)).toBe(state);
+  expect(stateOf({ ...app, ...change }, item && { ...queued, ...item }, nowMs)).toBe(state);
 });
 
 test("shows a needle for every desired instance", () => {

@@ -1,13 +1,13 @@
 import type * as api from "@mesolite/api";
 
 /** The URL that the `apps` query requests. The page prefetches it. */
-export const appsPath = "../v2/apps?embed=unreachable";
+export const appsPath = "../v2/apps?embed=unreachable&embed=restarts&embed=rollout";
 
 /** The app fields that the UI shows. A pod is converted to the same shape, but only the required fields are guaranteed. */
 export interface App
   extends
     Definition,
-    Pick<api.App, "tasksUnreachable" | "tasksUnconfirmed" | "lastTaskFailure">,
+    Pick<api.App, "tasksUnreachable" | "tasksUnconfirmed" | "lastTaskFailure" | "restarts" | "rollout">,
     Record<"tasksStaged" | "tasksRunning" | "tasksHealthy" | "tasksUnhealthy", number> {
   readonly deployments: readonly Pick<api.Deployment, "id">[];
   readonly tasks?: readonly Instance[];

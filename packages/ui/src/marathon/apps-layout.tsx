@@ -1,3 +1,4 @@
+import type { AppState } from "@mesolite/api";
 import type { ReactNode } from "react";
 import { MaybeStale } from "../shared/banner.tsx";
 import { Chips } from "../shared/chips.tsx";
@@ -5,7 +6,6 @@ import { PlainLink } from "../shared/plain-link.tsx";
 import { Problem } from "../shared/problem.tsx";
 import { SearchBox } from "../shared/search-box.tsx";
 import { type AppRow, stateCounts } from "./app-rows.ts";
-import type { AppState } from "./app-state.ts";
 import { messages } from "./messages.ts";
 
 /** The filters and view mode of the list, which are stored in the URL. */

@@ -35,7 +35,8 @@ export const explanation = (id: string, isWanted: boolean) =>
 export function isUnfinished(app: App, queued: QueueItem | undefined): boolean {
   const isNowhere = app.onEveryAgent === true && app.instances === 0;
   const isShort = app.tasksRunning < app.instances || isNowhere || countUnconfirmed(app) > 0;
-  return queued !== undefined || app.deployments.length > 0 || app.tasksUnhealthy > 0 || isShort;
+  const isDeploying = app.rollout === undefined ? app.deployments.length > 0 : app.rollout !== "none";
+  return queued !== undefined || isDeploying || app.restarts?.isCrashing === true || app.tasksUnhealthy > 0 || isShort;
 }
 
 /**

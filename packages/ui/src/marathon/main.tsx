@@ -1,3 +1,4 @@
+import { type AppState, appStates } from "@mesolite/api";
 import { useQuery } from "@tanstack/react-query";
 import {
   Outlet,
@@ -15,7 +16,6 @@ import type { EvacuationSearch } from "../shared/drain-links.ts";
 import { Frame } from "../shared/frame.tsx";
 import { mountPage } from "../shared/page.tsx";
 import { apps, info, queue } from "./api.ts";
-import { type AppState, appStates } from "./app-state.ts";
 import { AppsPage } from "./apps-page.tsx";
 import { deployments } from "./deployments.ts";
 import { useBrokenSince, useLiveEvents } from "./live.ts";

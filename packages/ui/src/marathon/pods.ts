@@ -30,6 +30,8 @@ export function podAsApp(pod: PodStatus, deployments: readonly Deployment[]): Ap
     tasksHealthy: 0,
     tasksUnhealthy: degradedBy("false"),
     tasksUnconfirmed: instances.filter(({ unconfirmedSince }) => unconfirmedSince !== undefined).length,
+    restarts: pod.restarts,
+    rollout: pod.rollout,
     tasks: instances.flatMap(tasksOf),
     deployments: deployments.filter(({ affectedApps }) => affectedApps.includes(id)),
   };

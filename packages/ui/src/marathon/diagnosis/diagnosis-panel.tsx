@@ -50,6 +50,7 @@ export function WhyPanel({ app, why, queued }: Props): ReactNode {
 }
 
 function headingOf(app: App, why: Props["why"]): string {
+  if (app.restarts?.isCrashing) return messages.whyCrashing;
   const missing = Math.max(0, app.instances - app.tasksRunning);
   if (missing > 0) return messages.whyMissing(missing);
   const kinds = why === "pending" ? [] : why.causes.map(({ kind }) => kind);

@@ -1,5 +1,5 @@
+import type { AppState } from "@mesolite/api";
 import { catalogue, plural } from "../../shared/language.ts";
-import type { AppState } from "../app-state.ts";
 
 export const appListMessages = catalogue({
   en: {
@@ -9,12 +9,15 @@ export const appListMessages = catalogue({
       running: "Running",
       deploying: "Deploying",
       waiting: "Waiting",
+      crashing: "Crashing",
       delayed: "Delayed",
       unhealthy: "Unhealthy",
       unconfirmed: "Unconfirmed",
       unreachable: "Unreachable",
       suspended: "Suspended",
     } satisfies Record<AppState, string> as Readonly<Record<AppState, string>>,
+    restarts: (n: number) => plural(n, "restart"),
+    awaitsPromotion: "awaits promotion",
     agentMissing: "Its agent is missing",
     all: "All",
     searchApps: "Search ID, label, image, host",
@@ -54,12 +57,15 @@ export const appListMessages = catalogue({
       running: "运行中",
       deploying: "部署中",
       waiting: "等待中",
+      crashing: "反复崩溃",
       delayed: "已延迟",
       unhealthy: "不健康",
       unconfirmed: "未确认",
       unreachable: "失联",
       suspended: "已暂停",
     },
+    restarts: (n) => `已重启 ${n} 次`,
+    awaitsPromotion: "等待确认继续更新",
     agentMissing: "所在节点无响应",
     all: "全部",
     searchApps: "搜索 ID、标签、镜像、主机",

@@ -1,5 +1,5 @@
+import type { AppState } from "@mesolite/api";
 import { catalogue } from "../../shared/language.ts";
-import type { AppState } from "../app-state.ts";
 
 export const appMessages = catalogue({
   en: {
@@ -9,6 +9,7 @@ export const appMessages = catalogue({
         running: "Running",
         deploying: `Deploying, ${running} of ${wanted} running`,
         waiting: wanted === 0 ? "No agent matches" : `Waiting for ${Math.max(1, wanted - running)} of ${wanted}`,
+        crashing: "Crashing",
         delayed: "Delayed",
         unconfirmed: "Unconfirmed",
         unhealthy: "Unhealthy",
@@ -56,6 +57,7 @@ export const appMessages = catalogue({
         deploying: `部署中，${running} / ${wanted} 运行中`,
         waiting: wanted === 0 ? "没有匹配的代理节点" : `${wanted} 个中有 ${Math.max(1, wanted - running)} 个在等待`,
         unconfirmed: "未确认",
+        crashing: "反复崩溃",
         delayed: "已延迟",
         unhealthy: "不健康",
         unreachable: `${wanted} 个中有 ${wanted - running} 个失联`,
