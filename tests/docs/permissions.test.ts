@@ -296,7 +296,7 @@ const agentRequests: typeof requests = {
 };
 
 /** In this cluster, these lists contain nothing that could be hidden. */
-const empty = new Set(["GET_EXECUTORS", "GET_OPERATIONS", "GET /prospects", "GET_AGENT", "GET_CONTAINERS"]);
+const empty = new Set(["GET_EXECUTORS", "GET_OPERATIONS", "GET /prospects", "GET_AGENT", "GET_CONTAINERS", "/notices"]);
 
 describe.each([
   ["master", "Master permissions", payloads, requests, masterRoutes],

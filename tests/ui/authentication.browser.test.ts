@@ -7,7 +7,7 @@ import { scratchDir } from "../support/scratch.ts";
 import { startCluster } from "./cluster.ts";
 import { openBrowser } from "./pages.ts";
 
-test("streams, files and terminals work after a single login", async (context) => {
+test("streams, files, terminals and notices work after a single login", async (context) => {
   need(context, "chromium");
   const scratch = scratchDir("locked-pages");
   onTestFinished(scratch.remove);
@@ -15,10 +15,17 @@ test("streams, files and terminals work after a single login", async (context) =
   writeFileSync(secrets, "ann s3cret\n", { mode: 0o600 });
   const realms = ["readonly", "readwrite", "frameworks"].map((realm) => `--authenticate_http_${realm}`);
   await using cluster = await startCluster(["--", `--credentials=${secrets}`, ...realms, "--http_credentials=ann:s3cret"]);
-  const posted = await fetch(`${cluster.marathonUrl}/v2/apps`, {
+  const app = { cmd: "echo the shop is open; exec sleep 1000", cpus: 0.1, mem: 32 };
+  const posted = await fetch(`${cluster.marathonUrl}/v2/groups`, {
     method: "POST",
     headers: { "Content-Type": "application/json", Authorization: `Basic ${btoa("ann:s3cret")}` },
-    body: JSON.stringify({ id: "/web", cmd: "echo the shop is open; exec sleep 1000", cpus: 0.1, mem: 32 }),
+    body: JSON.stringify({
+      id: "/shop",
+      apps: [
+        { ...app, id: "web" },
+        { ...app, id: "db", constraints: [["rack", "IS", "none"]] },
+      ],
+    }),
   });
   expect(posted.status).toBe(201);
 
@@ -26,7 +33,7 @@ test("streams, files and terminals work after a single login", async (context) =
   const { page } = browser;
   // Some users put their credentials in the URL to avoid the prompt.
   await page.goto(`${cluster.masterUrl.replace("://", "://ann:s3cret@")}/#/tasks`);
-  await page.getByRole("link", { name: "/web" }).first().click();
+  await page.getByRole("link", { name: "/shop/web" }).first().click();
   // The shell opens only after the command has been typed, as it may on a busy machine.
   let hold: (route: Route) => void = () => undefined;
   const opening = new Promise<Route>((resolve) => (hold = resolve));
@@ -37,8 +44,13 @@ test("streams, files and terminals work after a single login", async (context) =
   await page.keyboard.type("echo $((6 * 7))00\n");
   await request.continue();
   await page.locator(".xterm-rows").getByText("4200").waitFor();
-  await page.goto(`${cluster.marathonUrl}/ui/`);
-  await page.getByRole("link", { name: "web" }).first().waitFor();
+  await page.getByRole("link", { name: "Overview" }).click();
+  const attention = page.getByRole("region", { name: "Needs attention" });
+  await attention.getByRole("link", { name: "/shop/db: 1 instance not started" }).click();
+  await page.getByRole("heading", { name: "Why 1 instance is not running" }).waitFor();
+  // The other app of the unfinished deployment has its own state.
+  await page.getByRole("link", { name: "Applications" }).first().click();
+  await page.getByRole("row").filter({ hasText: "/shop/web" }).getByText("Running", { exact: true }).waitFor();
   // The 401 that precedes the browser's authenticated request is expected.
   expect(browser.errors.filter((error) => !error.includes("401"))).toEqual([]);
 });

@@ -60,7 +60,7 @@ test("the overview shows what needs attention, in every theme and size", { tags:
   await using pages = await openPages();
   const { page, open, capture, wrong } = pages;
   await open("/");
-  await page.getByText(/^\/ops\/crash failed \d+ times in 10 min$/).waitFor();
+  await page.getByText(/^\/ops\/crash: \d+ restarts$/).waitFor();
   await capture("cluster", page.getByText("marathon", { exact: true }).first());
   expect(wrong()).toEqual([]);
 });

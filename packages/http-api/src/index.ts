@@ -29,6 +29,7 @@ export * from "./help.ts";
 export * from "./jsonp.ts";
 export * from "./logging-toggle.ts";
 export * from "./negotiation.ts";
+export * from "./notices.ts";
 export * from "./process-views.ts";
 export * from "./prometheus.ts";
 export * from "./quote.ts";

@@ -4,6 +4,7 @@ import { ok } from "@mesolite/base";
 import { type Acls, basicAuthorization } from "@mesolite/http-api";
 import {
   type AcmeChange,
+  listNotices,
   Marathon,
   type MarathonConfig,
   type MarathonEffect,
@@ -47,6 +48,7 @@ import { EvacuationWatch } from "./mesos/evacuation-watch.ts";
 import { getAgent } from "./mesos/get-agent.ts";
 import { listReservations } from "./mesos/list-reservations.ts";
 import { MissingAgentsWatch } from "./mesos/missing-agents-watch.ts";
+import { NoticeReporter } from "./mesos/notice-reporter.ts";
 import { UsageCollector } from "./mesos/usage-collector.ts";
 import { ServiceFeed } from "./services/service-feed.ts";
 
@@ -88,6 +90,7 @@ export class MarathonTerm implements Term {
   readonly #evacuations: EvacuationWatch;
   readonly #missingAgents: MissingAgentsWatch;
   readonly #usageCollector: UsageCollector;
+  readonly #notices: NoticeReporter;
   readonly #runner: CoreRunner<MarathonEvent>;
   readonly #parts: MarathonTermParts;
   readonly #masters: ReturnType<typeof watchMasters> | undefined;
@@ -156,6 +159,12 @@ export class MarathonTerm implements Term {
       frameworkId: () => this.#core.state.frameworkId,
       feed: (event) => this.#feed(event),
     });
+    this.#notices = new NoticeReporter({
+      masterUrl: () => this.#client.masterUrl,
+      frameworkId: () => this.#core.state.frameworkId,
+      authorization,
+      list: () => inSlices(listNotices(this.#core.state, this.#runner.nowMs())),
+    });
     this.listener = marathonHttp({
       options: { ...options, core: parts.config },
       state: () => this.#core.state,
@@ -199,6 +208,7 @@ export class MarathonTerm implements Term {
     term.#certificates.start();
     term.#evacuations.start();
     term.#missingAgents.start();
+    term.#notices.start();
     return term;
   }
 
@@ -215,6 +225,7 @@ export class MarathonTerm implements Term {
     this.#evacuations.stop();
     this.#missingAgents.stop();
     this.#usageCollector.stop();
+    this.#notices.stop();
     this.#client.close();
     this.#outage.clear();
     this.#events.closeAll();

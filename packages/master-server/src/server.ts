@@ -33,6 +33,7 @@ import { MonitoringRoutes } from "./http/monitoring-routes.ts";
 import type { MasterOptions } from "./master-options.ts";
 import { masterPaths } from "./coordination-paths.ts";
 import { MasterTerm } from "./master-term.ts";
+import { NoticeBoard } from "./notices/notice-board.ts";
 import { type TaskLocation, Terminals } from "./terminals/terminals.ts";
 
 const messageNames: ReadonlySet<string> = new Set(masterMessageNames);
@@ -126,6 +127,7 @@ async function start(options: MasterOptions, server: ServerContext): Promise<Pic
       masters: () => leadership.candidates.flatMap((data) => readMasterInfo(data)?.pid ?? []).map(hostPortOf),
     }),
     terminals,
+    notices: new NoticeBoard((frameworkId) => core().state.frameworks.get(frameworkId)?.info),
     page: staticFiles({ root: options.pagesDir, index: "master.html", headers: pageHeaders }),
     setLoggingLevel: (level, durationMs) => logging.set(level, durationMs),
     guardOrigin: options.guardOrigin,

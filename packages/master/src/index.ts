@@ -5,6 +5,7 @@ export type * from "./effects.ts";
 export * from "./events.ts";
 export * from "./protocol/inbound.ts";
 export { type ClusterLine, clusterLines, eventLine, lineText } from "./api/cluster-lines/cluster-lines.ts";
+export type { FrameworkNotices, Notice } from "@mesolite/http-api";
 export { linesType } from "./api/cluster-lines/cluster-view.ts";
 export { changeLines, ClusterWatch } from "./api/cluster-lines/cluster-watch.ts";
 export { masterDigest } from "./digest.ts";

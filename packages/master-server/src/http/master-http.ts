@@ -20,6 +20,7 @@ import {
   type HttpRequest,
   openEventStream,
   HttpError,
+  jsonResponse,
   originGuard,
   rejectCrossOrigin,
   taken,
@@ -47,6 +48,7 @@ import {
 import { master } from "@mesolite/wire";
 import type { MasterTerm } from "../master-term.ts";
 import type { MonitoringRoutes } from "./monitoring-routes.ts";
+import { maxReportBytes, type NoticeBoard } from "../notices/notice-board.ts";
 import type { Terminals } from "../terminals/terminals.ts";
 
 export interface MasterHttpParts {
@@ -60,6 +62,7 @@ export interface MasterHttpParts {
   /** The terminal sessions that users open in tasks from the web UI. */
   readonly terminals: Terminals;
   readonly monitoring: MonitoringRoutes;
+  readonly notices: NoticeBoard;
   readonly page: Handler;
   /** Returns a proxy that forwards web UI requests to the leader. Undefined if this master leads or there is no leader. */
   readonly leader: () => RequestListener | undefined;
@@ -82,7 +85,7 @@ interface PageRoute {
   readonly refusal?: (request: HttpRequest, context: ApiContext) => string | undefined;
 }
 
-/** The routes that are forwarded to agents, mostly for the web UI. They are not in the core's routing table. */
+/** The routes that are not in the core's routing table: those that are forwarded to agents, and the notices for the web UI. */
 export const pageRoutes: readonly PageRoute[] = [
   {
     realm: "readonly",
@@ -129,6 +132,26 @@ export const pageRoutes: readonly PageRoute[] = [
       ({ terminals }) =>
       (request) =>
         terminals.type(request),
+  },
+  {
+    realm: "readonly",
+    method: "GET",
+    path: "/notices",
+    handler:
+      ({ notices, viewerOf }) =>
+      ({ principal }) =>
+        jsonResponse(notices.list(viewerOf(principal))),
+  },
+  {
+    realm: "readwrite",
+    method: "POST",
+    path: "/notices/:frameworkId",
+    handler:
+      ({ notices }) =>
+      async ({ params, principal, readBody }) => {
+        notices.post(params["frameworkId"] ?? "", principal, Buffer.from(await readBody(maxReportBytes)).toString());
+        return { status: 204 };
+      },
   },
 ];
 

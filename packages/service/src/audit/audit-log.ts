@@ -19,8 +19,11 @@ const prediction = /^(\/master)?\/prospects$/;
  */
 const terminalInput = /^\/terminals\/./;
 
-/** Matches the reports that each DNS server and proxy sends to Marathon every few seconds. They are not logged. */
-const watchReport = /^\/v2\/services::watch\/[^/]+$/;
+/**
+ * Matches the reports that each DNS server and proxy sends to Marathon, and Marathon to the master, every few seconds. They are not
+ * logged.
+ */
+const periodicReport = /^\/(v2\/services::watch|notices)\/[^/]+$/;
 
 /** @param path the value of --audit_log, or undefined to disable the audit log */
 export function openAuditLog(program: string, path: string | undefined, log: Log, cleanup: Cleanup): AuditLog | undefined {
@@ -98,7 +101,7 @@ export class AuditLog {
     const isRefused = status === 401 || status === 403 || status === 429;
     const isRead =
       /^(GET|HEAD|OPTIONS)$/.test(method) || /\/api\/v1(\/|$)/.test(path) || terminalInput.test(path) || prediction.test(path);
-    const isChange = did !== undefined || !(isRead || (method === "POST" && watchReport.test(path)));
+    const isChange = did !== undefined || !(isRead || (method === "POST" && periodicReport.test(path)));
     if (!isRefused && !isChange) return;
     const what = did ?? `${method} ${path}`;
     this.#write(`${JSON.stringify({ ...origin, by, did: what.slice(0, maxActionLength), status })}\n`);

@@ -1,42 +1,72 @@
-import { Link } from "@tanstack/react-router";
-import type { ReactNode } from "react";
+import type { FrameworkNotices, Notice } from "@mesolite/master";
+import { queryOptions, useQuery } from "@tanstack/react-query";
+import { type ReactNode, useState } from "react";
 import { span, trim } from "../shared/format.ts";
+import { hashOf } from "../shared/hash-of.ts";
+import { numberText } from "../shared/language.ts";
+import { Name } from "../shared/name.tsx";
+import { pageAt } from "../shared/rail.ts";
 import { StateLabel, type Tone } from "../shared/state-label.tsx";
+import { master } from "./client.ts";
 import { type Attention, attention } from "./cluster/attention.ts";
 import type { Agent, Cluster } from "./cluster/cluster.ts";
 import { shortAgentId } from "./states.ts";
 import { messages } from "./messages.ts";
 
 const maxShown = 8;
+/** The number of lines after a click on "and N more". */
+const maxExpanded = 200;
+
+const notices = queryOptions({
+  queryKey: ["notices"],
+  queryFn: ({ signal }) => master.connection.get<readonly FrameworkNotices[]>("/notices", { signal }),
+  refetchInterval: 3_000,
+});
 
 /** Lists the problems that need an operator's attention, most severe first, each with a link to the details. */
 export function AttentionCard({ cluster }: { cluster: Cluster }): ReactNode {
+  const [limit, setLimit] = useState(maxShown);
+  const { data: reports, isPending, isError } = useQuery(notices);
   const nowMs = Date.now();
-  const items = attention(cluster, nowMs);
+  const items = attention(cluster, nowMs, reports);
+  const hidden = Math.max(0, items.length - limit) + (reports ?? []).reduce((sum, { omitted }) => sum + omitted, 0);
+  const more = messages.andMore(numberText(hidden));
   return (
-    <section className="card pad">
+    <section className="card pad" aria-label={messages.attention}>
       <h2>{messages.attention}</h2>
-      {items.length === 0 ? (
-        <span className="muted">{messages.noProblems}</span>
-      ) : (
-        <ol className="steps">
-          {items.slice(0, maxShown).map((item, i) => {
-            const { word, tone, text, to, params, search } = lineOf(item, nowMs);
-            return (
-              <li key={i}>
-                <StateLabel tone={tone}>{word}</StateLabel>
-                <span>
-                  <Link to={to as never} params={params as never} search={search as never}>
-                    {text}
-                  </Link>
-                </span>
-              </li>
-            );
-          })}
-          {items.length > maxShown && <li className="muted">{messages.andMore(String(items.length - maxShown))}</li>}
-        </ol>
-      )}
+      {items.length === 0 && !isError && <span className="muted">{isPending ? "…" : messages.noProblems}</span>}
+      <ol className="steps attention">
+        {items.slice(0, limit).map((item, i) => (
+          <Item key={i} line={lineOf(item, nowMs)} />
+        ))}
+        {hidden > 0 && (
+          <li className="muted">
+            {limit === maxExpanded ? (
+              more
+            ) : (
+              <button type="button" className="link" onClick={() => setLimit(maxExpanded)}>
+                {more}
+              </button>
+            )}
+          </li>
+        )}
+        {isError && <li className="muted">{messages.noticesFailed}</li>}
+      </ol>
     </section>
+  );
+}
+
+function Item({ line: { word, tone, text, to, params, search, webUi } }: { line: Line }): ReactNode {
+  const page = hashOf(to, params, search);
+  return (
+    <li>
+      <StateLabel tone={tone}>{word}</StateLabel>
+      <span>
+        <a href={webUi === undefined ? page : pageAt(webUi, page)}>
+          <Name text={text} />
+        </a>
+      </span>
+    </li>
   );
 }
 
@@ -47,6 +77,8 @@ interface Line {
   readonly to: string;
   readonly params?: Readonly<Record<string, string>>;
   readonly search?: Readonly<Record<string, string>>;
+  /** The URL of Marathon's web UI, if `to` is one of its pages. */
+  readonly webUi?: string;
 }
 
 function lineOf(item: Attention, nowMs: number): Line {
@@ -73,6 +105,11 @@ function lineOf(item: Attention, nowMs: number): Line {
     }
     case "disconnected":
       return ofAgent(item.agent, messages.disconnected, "bad", messages.disconnectedAgent(item.agent.host, item.tasks));
+    case "notice": {
+      const { notice, webUi } = item;
+      const to = notice.kind === "jobFailed" ? "/jobs/$id" : "/apps/$id";
+      return { ...noticeText(notice, nowMs), to, params: { id: notice.id }, webUi };
+    }
     case "unhealthy":
       return ofTasks(messages.unhealthy, messages.unhealthyTasks(item.name, item.tasks), item.name);
     case "failing":
@@ -96,6 +133,28 @@ function lineOf(item: Attention, nowMs: number): Line {
       return ofAgent(item.agent, messages.draining, "wait", messages.drainingAgent(item.agent.host, item.tasks));
     case "drained":
       return ofAgent(item.agent, messages.drained, "idle", messages.drainedAgent(item.agent.host));
+  }
+}
+
+function noticeText({ kind, id, count, sinceMs }: Notice, nowMs: number): Pick<Line, "word" | "tone" | "text"> {
+  const time = span(nowMs - (sinceMs ?? nowMs));
+  switch (kind) {
+    case "crashing":
+      return { word: messages.crashing, tone: "bad", text: messages.crashingApp(id, count) };
+    case "unhealthy":
+      return { word: messages.unhealthy, tone: "bad", text: messages.unhealthyTasks(id, count) };
+    case "waiting":
+      return {
+        word: messages.waiting,
+        tone: "wait",
+        text: count > 0 ? messages.waitingApp(id, count, time) : messages.matchesNoAgent(id),
+      };
+    case "jobFailed":
+      return { word: messages.failed, tone: "bad", text: messages.failedJob(id, time) };
+    case "promotion":
+      return { word: messages.canary, tone: "wait", text: messages.canaryWaits(id) };
+    case "slowDeployment":
+      return { word: messages.slow, tone: "wait", text: messages.slowDeployment(id, time) };
   }
 }
 

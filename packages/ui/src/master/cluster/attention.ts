@@ -1,10 +1,13 @@
+import type { FrameworkNotices, Notice } from "@mesolite/master";
 import type { Agent, Cluster, LostAgent } from "./cluster.ts";
+import { withoutContainer } from "./task-name.ts";
 
 /** A problem that needs an operator's attention. The kinds are listed from most to least severe. */
 export type Attention =
   | { readonly kind: "removalsPaused"; readonly pause: NonNullable<Cluster["removalPause"]> }
   | { readonly kind: "missing" | "unreachable"; readonly agent: LostAgent; readonly tasks: number }
   | { readonly kind: "disconnected"; readonly agent: Agent; readonly tasks: number }
+  | { readonly kind: "notice"; readonly notice: Notice; readonly webUi: string }
   | ({ readonly kind: "unhealthy" | "failing" } & TasksOfName)
   | { readonly kind: "frameworkAway"; readonly id: string; readonly name: string }
   | { readonly kind: "draining" | "drained"; readonly agent: Agent; readonly tasks: number }
@@ -42,7 +45,8 @@ const failedMs = 10 * 60_000;
  */
 const minFailures = 3;
 
-export function attention(cluster: Cluster, nowMs: number): readonly Attention[] {
+/** @param reports the problems that Marathon has reported to the master */
+export function attention(cluster: Cluster, nowMs: number, reports: readonly FrameworkNotices[] = []): readonly Attention[] {
   const onAgent = new Map<string, number>();
   const unhealthy = new Map<string, TasksOfName>();
   const failing = new Map<string, TasksOfName>();
@@ -54,6 +58,13 @@ export function attention(cluster: Cluster, nowMs: number): readonly Attention[]
     if (state === "TASK_RUNNING" || state === "TASK_UNREACHABLE" || state === "TASK_KILLING")
       onAgent.set(tasks.agentId[row] ?? "", (onAgent.get(tasks.agentId[row] ?? "") ?? 0) + 1);
   }
+  const notices = reports.flatMap(({ frameworkId, notices: own }) =>
+    own.map((notice) => ({ kind: "notice" as const, notice, webUi: frameworks.get(frameworkId)?.webUi ?? "" })),
+  );
+  // Marathon's notice about an app replaces the line about its tasks.
+  const noticed = new Set(notices.map(({ notice }) => notice.id));
+  for (const sums of [unhealthy, failing])
+    for (const name of sums.keys()) if (noticed.has(withoutContainer(name))) sums.delete(name);
   const all = [...agents.values()].filter(({ id }) => !cluster.missing.has(id));
   const ofState = (state: Agent["state"]) =>
     all.filter((agent) => agent.state === state).map((agent) => ({ agent, tasks: onAgent.get(agent.id) ?? 0 }));
@@ -64,6 +75,7 @@ export function attention(cluster: Cluster, nowMs: number): readonly Attention[]
       .filter(({ sinceMs }) => sinceMs > nowMs - recentMs)
       .map((agent) => ({ kind: "unreachable" as const, agent, tasks: onAgent.get(agent.id) ?? 0 })),
     ...ofState("disconnected").map((item) => ({ kind: "disconnected" as const, ...item })),
+    ...notices,
     ...[...unhealthy.values()].map((item) => ({ kind: "unhealthy" as const, ...item })),
     ...[...failing.values()].filter((item) => item.tasks >= minFailures).map((item) => ({ kind: "failing" as const, ...item })),
     ...[...frameworks.values()]

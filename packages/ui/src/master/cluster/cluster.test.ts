@@ -119,6 +119,21 @@ test("names a container that needs attention with its pod, and an app's task wit
   ]);
 });
 
+test("lists Marathon's notices, which replace the lines about the tasks of the same apps", () => {
+  const failed = ["1", "2", "3"].map((attempt) =>
+    task(`shop_clock.instance-${"0".repeat(8)}-${"0".repeat(27)}.web.${attempt}`, "TASK_FAILED", 9_000),
+  );
+  const cluster = clusterOf(...usual, { tasks: failed });
+  expect(attention(cluster, 10_000)).toEqual([{ kind: "failing", name: "/shop/clock:web", tasks: 3 }]);
+  const notices = [
+    { kind: "crashing", id: "/shop/clock", count: 3 },
+    { kind: "waiting", id: "/db", count: 1 },
+  ] as const;
+  expect(attention(cluster, 10_000, [{ frameworkId: "F", notices, omitted: 0 }])).toEqual(
+    notices.map((notice) => ({ kind: "notice", notice, webUi: "" })),
+  );
+});
+
 test("lists problems with the most severe first, and none for a healthy cluster", () => {
   const cluster = clusterOf(...usual);
   expect(attention(cluster, 10_000)).toEqual([]);

@@ -1,0 +1,83 @@
+import { maxNotices, type NoticeReport } from "@mesolite/http-api";
+import { expect, it } from "vitest";
+import { listNotices } from "../src/api/list-notices.ts";
+import { runToCompletion } from "../src/slices.ts";
+import { cluster } from "./cluster.ts";
+import { type FakeCluster, sleepApp } from "./fake-cluster.ts";
+
+const report = (c: FakeCluster): NoticeReport => runToCompletion(listNotices(c.state, c.nowMs));
+const listed = (c: FakeCluster): string[] => report(c).notices.map(({ kind, id, count }) => `${kind} ${id} ${count}`);
+
+function change(c: FakeCluster, method: string, path: string, body?: unknown, waitMs = 11_000): void {
+  expect(c.http(method, path, body).status).toBeLessThan(300);
+  c.advance(waitMs);
+}
+
+function fail(c: FakeCluster, id?: string): void {
+  for (const { info } of c.running(id)) c.update(info.task_id.value, "TASK_FAILED");
+  c.advance(8000);
+}
+
+it("reports a waiting app after ten seconds, but not the other apps of its deployment", () => {
+  const c = cluster();
+  const apps = [
+    sleepApp("/shop/db", 2, { constraints: [["rack", "IS", "none"]], user: "shop" }),
+    sleepApp("/shop/cache"),
+    sleepApp("/shop/web", 1, { dependencies: ["/shop/db"] }),
+  ];
+  change(c, "POST", "/v2/groups", { id: "/shop", apps }, 5000);
+  expect(listed(c)).toEqual([]);
+  c.advance(6000);
+  expect(report(c).notices).toEqual([{ kind: "waiting", id: "/shop/db", count: 2, sinceMs: expect.any(Number), user: "shop" }]);
+  change(c, "DELETE", "/v2/groups/shop?force=true");
+  expect(listed(c)).toEqual([]);
+});
+
+it("reports a waiting pod, and a one-per-agent app that matches no agent", () => {
+  const c = cluster();
+  const container = { name: "main", user: "shop", exec: { command: { shell: "sleep 1" } }, resources: { cpus: 1000, mem: 32 } };
+  change(c, "POST", "/v2/pods", { id: "/pair", containers: [container] });
+  const nowhere = { instances: undefined, onEveryAgent: true, constraints: [["rack", "IS", "none"]] };
+  change(c, "POST", "/v2/apps", sleepApp("/shipper", 1, nowhere), 60_000);
+  expect(listed(c).toSorted()).toEqual(["waiting /pair 1", "waiting /shipper 0"]);
+  expect(report(c).notices.find(({ id }) => id === "/pair")?.user).toBe("shop");
+});
+
+it("reports a crash loop before a canary, and no canary that promotes itself", () => {
+  const c = cluster();
+  for (const id of ["/manual", "/timed", "/web"]) change(c, "POST", "/v2/apps", sleepApp(id, 2, { backoffFactor: 1 }));
+  change(c, "PUT", "/v2/apps/manual", { mem: 20, upgradeStrategy: { canary: { instances: 1 } } });
+  change(c, "PUT", "/v2/apps/timed", { mem: 20, upgradeStrategy: { canary: { instances: 1, pauseSeconds: 600 } } });
+  fail(c, "/web");
+  fail(c, "/web");
+  expect(listed(c)).toEqual(["crashing /web 4", "promotion /manual 0"]);
+});
+
+it("reports a deployment whose instances do not become healthy, and instances that are unhealthy", () => {
+  const c = cluster();
+  const healthChecks = [{ protocol: "COMMAND", command: { value: "true" }, maxConsecutiveFailures: 0 }];
+  change(c, "POST", "/v2/apps", sleepApp("/web", 1, { healthChecks }));
+  expect(listed(c)).toEqual([]);
+  c.advance(15 * 60_000);
+  expect(listed(c)).toEqual(["slowDeployment /web 0"]);
+  for (const healthy of [true, false]) c.update(c.running()[0]?.info.task_id.value ?? "", "TASK_RUNNING", { healthy });
+  expect(listed(c)).toEqual(["unhealthy /web 1"]);
+});
+
+it("reports a job whose last run failed, until a run succeeds", () => {
+  const c = cluster();
+  change(c, "POST", "/v1/jobs", { id: "prod.report", run: { cmd: "report", cpus: 0.1, mem: 32, disk: 0 } });
+  change(c, "POST", "/v1/jobs/prod.report/runs");
+  fail(c);
+  expect(listed(c)).toEqual(["jobFailed prod.report 0"]);
+  change(c, "POST", "/v1/jobs/prod.report/runs");
+  c.update(c.running()[0]?.info.task_id.value ?? "", "TASK_FINISHED");
+  expect(listed(c)).toEqual([]);
+});
+
+it("limits the number of notices", () => {
+  const c = cluster();
+  const apps = Array.from({ length: maxNotices + 2 }, (_, i) => sleepApp(`/big/a${i}`, 1, { cpus: 1000 }));
+  change(c, "POST", "/v2/groups", { id: "/big", apps });
+  expect([report(c).notices.length, report(c).omitted]).toEqual([maxNotices, 2]);
+});
