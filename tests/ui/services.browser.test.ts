@@ -23,8 +23,6 @@ test("follows the tutorial: create with the form, plan, deploy, scale, read the 
   await page.goto(`${cluster.marathonUrl}/`);
   await page.getByText("There are no applications yet").waitFor();
   await page.keyboard.press("c");
-  await page.getByLabel("ID", { exact: true }).fill("/Shop/my_web");
-  await page.getByText("is not a valid ID: use lowercase letters").waitFor();
   await page.getByLabel("ID", { exact: true }).fill("/shop/web");
   await page.getByLabel("Command").fill(`echo "the shop opens on port $PORT0"; ${server}`);
   await page.getByLabel("Environment").fill("GREETING=hello");
@@ -90,6 +88,11 @@ test("follows the tutorial: create with the form, plan, deploy, scale, read the 
   await page.getByRole("dialog").getByRole("button", { name: "Destroy" }).click();
   await page.getByText("There are no applications yet").waitFor();
   expect(errors).toEqual([]);
+
+  await page.goto(`${cluster.marathonUrl}/ui/#/create`);
+  await page.getByLabel("Command").fill("sleep 100");
+  await page.getByLabel("ID", { exact: true }).fill("/Shop/my_web");
+  await page.getByText("is not a valid ID: use lowercase letters").waitFor();
   expect(await cluster.end()).toEqual({ endedByDown: 0, processes: [] });
 });
 

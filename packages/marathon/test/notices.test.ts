@@ -5,7 +5,7 @@ import { runToCompletion } from "../src/slices.ts";
 import { cluster } from "./cluster.ts";
 import { type FakeCluster, sleepApp } from "./fake-cluster.ts";
 
-const report = (c: FakeCluster): NoticeReport => runToCompletion(listNotices(c.state, c.nowMs));
+const report = (c: FakeCluster): NoticeReport => runToCompletion(listNotices(c.marathon.state, c.nowMs));
 const listed = (c: FakeCluster): string[] => report(c).notices.map(({ kind, id, count }) => `${kind} ${id} ${count}`);
 
 function change(c: FakeCluster, method: string, path: string, body?: unknown, waitMs = 11_000): void {

@@ -6,7 +6,11 @@ const html = readFileSync(new URL("../../marathon.html", import.meta.url), "utf8
 const app = { instances: 1, cpus: 1, mem: 1, tasksStaged: 0, tasksRunning: 1, tasksUnhealthy: 0, deployments: [] };
 
 test("renders the first screen into the page and removes the preload links for its data", () => {
-  expect(preloadPaths(html)).toEqual([expect.stringMatching(/^\/v2\/apps\?.*fields=id,/), "/v2/queue", "/v2/pods/::status"]);
+  expect(preloadPaths(html)).toEqual([
+    expect.stringMatching(/^\/v2\/apps\?.*fields=id,/),
+    "/v2/queue",
+    expect.stringMatching(/^\/v2\/pods\/::status\?/),
+  ]);
   const apps = ["/shop/web", "/$&<script>alert(1)</script>"].map((id) => ({ ...app, id }));
   const page = withFirstScreen(html, [JSON.stringify({ apps }), '{"queue":[]}', "[]"], "light");
   expect(page).toMatch(/<div id="root"><div class="shell">.*<b><span class="name">web<\/span>/s);
