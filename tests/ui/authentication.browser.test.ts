@@ -7,7 +7,7 @@ import { scratchDir } from "../support/scratch.ts";
 import { startCluster } from "./cluster.ts";
 import { openBrowser } from "./pages.ts";
 
-test("streams, files, terminals and notices work after a single login", async (context) => {
+test("streams, files, terminals, usage and notices work after a single login", async (context) => {
   need(context, "chromium");
   const scratch = scratchDir("locked-pages");
   onTestFinished(scratch.remove);
@@ -15,7 +15,7 @@ test("streams, files, terminals and notices work after a single login", async (c
   writeFileSync(secrets, "ann s3cret\n", { mode: 0o600 });
   const realms = ["readonly", "readwrite", "frameworks"].map((realm) => `--authenticate_http_${realm}`);
   await using cluster = await startCluster(["--", `--credentials=${secrets}`, ...realms, "--http_credentials=ann:s3cret"]);
-  const app = { cmd: "echo the shop is open; exec sleep 1000", cpus: 0.1, mem: 32 };
+  const app = { cmd: "echo the shop is open; exec sleep 1000", cpus: 0.1, mem: 1536 };
   const posted = await fetch(`${cluster.marathonUrl}/v2/groups`, {
     method: "POST",
     headers: { "Content-Type": "application/json", Authorization: `Basic ${btoa("ann:s3cret")}` },
@@ -45,12 +45,17 @@ test("streams, files, terminals and notices work after a single login", async (c
   await request.continue();
   await page.locator(".xterm-rows").getByText("4200").waitFor();
   await page.getByRole("link", { name: "Overview" }).click();
+  // The task uses a small part of its allocation. Agents measure it in the background.
+  const memory = page.getByRole("region", { name: "Memory" });
+  await expect.poll(() => memory.textContent()).toMatch(/Allocated1\.5 GiBUsed(?!0 )[\d.]+ MiB/);
   const attention = page.getByRole("region", { name: "Needs attention" });
   await attention.getByRole("link", { name: "/shop/db: 1 instance not started" }).click();
   await page.getByRole("heading", { name: "Why 1 instance is not running" }).waitFor();
   // The other app of the unfinished deployment has its own state.
   await page.getByRole("link", { name: "Applications" }).first().click();
-  await page.getByRole("row").filter({ hasText: "/shop/web" }).getByText("Running", { exact: true }).waitFor();
+  const web = page.getByRole("row").filter({ hasText: "/shop/web" });
+  await web.getByText("Running", { exact: true }).waitFor();
+  await expect.poll(() => web.innerText()).toMatch(/1\.5 GiB\s+(?!0 )[\d.]+ MiB/);
   // The 401 that precedes the browser's authenticated request is expected.
   expect(browser.errors.filter((error) => !error.includes("401"))).toEqual([]);
 });

@@ -19,6 +19,8 @@ test("the first screen matches what React renders in both languages, and early i
   await using cluster = await startCluster();
   await using browser = await openBrowser();
   const { page, errors } = browser;
+  // The first screen has no measured usage, so its response must not arrive before the comparison.
+  await page.context().route("**/v2/usage*", () => undefined);
   const { release } = await holdReact(page);
   await page.goto(`${cluster.marathonUrl}/ui/`);
   await page.getByText("There are no applications yet").waitFor();

@@ -2,6 +2,7 @@ import type { ReactNode } from "react";
 import { Since } from "../shared/ago.tsx";
 import type { CellColumn } from "../shared/table-layout.tsx";
 import { mib, trim } from "../shared/format.ts";
+import { usedText } from "../shared/measured-usage.tsx";
 import { Needles } from "../shared/needles.tsx";
 import { PlainLink } from "../shared/plain-link.tsx";
 import { StateLabel } from "../shared/state-label.tsx";
@@ -28,32 +29,50 @@ export function appColumns(toggle: (group: string) => void): CellColumn<AppRow>[
     {
       key: "instances",
       title: messages.instancesTitle,
-      width: "26%",
+      width: "17%",
       value: (row) => row.running,
       cell: (row) => <Instances row={row} />,
     },
     {
       key: "cpus",
-      title: messages.cpu,
-      width: "90px",
+      title: messages.cpuAllocated,
+      width: "84px",
       numeric: true,
       isOptional: true,
       value: (row) => row.cpus,
       cell: (row) => trim(row.cpus),
     },
     {
+      key: "cpusUsed",
+      title: messages.cpuUsed,
+      width: "68px",
+      numeric: true,
+      isOptional: true,
+      value: ({ used }) => used?.cpus ?? -1,
+      cell: ({ used }) => usedText("cpus", used?.cpus),
+    },
+    {
       key: "mem",
-      title: messages.memory,
-      width: "110px",
+      title: messages.memoryAllocated,
+      width: "98px",
       numeric: true,
       isOptional: true,
       value: (row) => row.memMiB,
       cell: (row) => (row.memMiB === 0 ? "0" : mib(row.memMiB)),
     },
     {
+      key: "memUsed",
+      title: messages.memoryUsed,
+      width: "92px",
+      numeric: true,
+      isOptional: true,
+      value: ({ used }) => used?.memMiB ?? -1,
+      cell: ({ used }) => usedText("MiB", used?.memMiB),
+    },
+    {
       key: "changed",
       title: messages.changed,
-      width: "100px",
+      width: "90px",
       isOptional: true,
       value: (row) => row.changedMs,
       cell: (row) => (row.changedMs === 0 ? "" : <span className="muted">{<Since atMs={row.changedMs} />}</span>),

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { App } from "./app.ts";
-import { appRows, hostsByApp, searchRows, stateCounts, treeRows } from "./app-rows.ts";
+import { appRows, hostsByApp, searchRows, stateCounts, treeRows, withUsage } from "./app-rows.ts";
 
 const app = (id: string, more: Partial<App> = {}): App => ({
   id,
@@ -48,6 +48,17 @@ test("shows each group in the tree with the totals and the most severe state of 
   ]);
   expect(tree[0]).toMatchObject({ size: 2, state: "unhealthy", running: 4, wanted: 4, cpus: 2, memMiB: 256, isOpen: true });
   expect(ids(treeRows(rows, new Set(["/shop/"])))).toEqual(["/shop/", "/cron"]);
+});
+
+test("sums the measured usage of a group, and leaves the usage of an app that was not measured unknown", () => {
+  const measured = withUsage(rows, [
+    { id: "/shop/web", used: { cpus: 0.25, memMiB: 10 } },
+    { id: "/shop/db/main", used: { memMiB: 5 } },
+  ]);
+  expect(treeRows(measured, new Set(["/shop/"])).map(({ id, used }) => [id, used])).toEqual([
+    ["/shop/", { cpus: 0.25, memMiB: 15 }],
+    ["/cron", undefined],
+  ]);
 });
 
 test("shows a chip only for states that at least one app is in", () => {

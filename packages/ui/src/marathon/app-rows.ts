@@ -1,4 +1,4 @@
-import { type AppState, appStates } from "@mesolite/api";
+import { type AppState, appStates, sumAmounts, type UsageAmounts } from "@mesolite/api";
 import type { Run } from "../shared/share-needles.ts";
 import type { QueueItem } from "./api.ts";
 import type { App, Instance } from "./app.ts";
@@ -24,6 +24,8 @@ export interface AppRow {
   /** The resources allocated to running and starting instances, not their actual usage. */
   readonly cpus: number;
   readonly memMiB: number;
+  /** The measured usage. Absent until it has loaded. */
+  readonly used?: UsageAmounts | undefined;
   readonly changedMs: number;
 }
 
@@ -49,6 +51,13 @@ export function appRows(apps: readonly App[], queue: readonly QueueItem[], nowMs
       changedMs: changedMs(app),
     };
   });
+}
+
+/** Adds the measured usage to the rows of apps. */
+export function withUsage(rows: readonly AppRow[], apps: readonly { id: string; used: UsageAmounts }[]): readonly AppRow[] {
+  if (apps.length === 0) return rows;
+  const usage = new Map(apps.map(({ id, used }) => [id, used]));
+  return rows.map((row) => ({ ...row, used: usage.get(row.id) }));
 }
 
 /** Returns the apps whose id, image, labels (`team=shop`) or instance hosts contain the text. */
@@ -135,6 +144,7 @@ function groupRow(id: string, inside: readonly AppRow[]): AppRow {
     wanted: sum(({ wanted }) => wanted),
     cpus: sum(({ cpus }) => cpus),
     memMiB: sum(({ memMiB }) => memMiB),
+    used: sumAmounts(inside.flatMap(({ used }) => used ?? [])),
     changedMs: Math.max(...inside.map((row) => row.changedMs)),
   };
 }

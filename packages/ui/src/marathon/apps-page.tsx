@@ -3,21 +3,26 @@ import { getRouteApi, useRouter } from "@tanstack/react-router";
 import { type ReactNode, useDeferredValue, useMemo, useState } from "react";
 import { DataTable } from "../shared/data-table.tsx";
 import { useKeys } from "../shared/keys.ts";
+import { numberText } from "../shared/language.ts";
+import { UsageGaps, usagePollMs } from "../shared/measured-usage.tsx";
 import { useTyped } from "../shared/use-typed.ts";
 import { apps, queue, tasks } from "./api.ts";
 import { appColumns } from "./app-columns.tsx";
-import { type AppRow, appRows, hostsByApp, searchRows, treeRows } from "./app-rows.ts";
+import { type AppRow, appRows, hostsByApp, searchRows, treeRows, withUsage } from "./app-rows.ts";
 import { AppsLayout, type AppsSearch, FirstApp } from "./apps-layout.tsx";
+import { marathon } from "./client.ts";
 import { messages } from "./messages.ts";
 
 const route = getRouteApi("/");
+/** Marathon reads the usage of every task from the agents, which is too much work to repeat for a larger cluster. */
+const maxMeasuredInstances = 5_000;
 
 /** Lists all apps with their states and links to their pages. */
 export function AppsPage(): ReactNode {
   const search = route.useSearch();
   const navigate = route.useNavigate();
   const { data, error, dataUpdatedAt } = useQuery(apps);
-  const rows = useRows();
+  const { rows, usageNote } = useMeasured(useRows());
   const router = useRouter();
   const change = (next: AppsSearch): void => {
     // If the user has followed a link to a page that is still loading, do not navigate back to the list.
@@ -40,6 +45,7 @@ export function AppsPage(): ReactNode {
       atMs={dataUpdatedAt}
     >
       <AppTable rows={chosen} isTree={search.view === "tree"} isEmpty={rows.length === 0} />
+      {usageNote}
     </AppsLayout>
   );
 }
@@ -48,6 +54,28 @@ function useRows(): readonly AppRow[] {
   const { data, dataUpdatedAt } = useQuery(apps);
   const queued = useQuery(queue).data;
   return useMemo(() => appRows(data ?? [], queued ?? [], dataUpdatedAt), [data, queued, dataUpdatedAt]);
+}
+
+/** Adds the measured usage to the rows. The note explains why the usage is missing or incomplete. */
+function useMeasured(rows: readonly AppRow[]): { readonly rows: readonly AppRow[]; readonly usageNote: ReactNode } {
+  const instances = useMemo(() => rows.reduce((sum, { running }) => sum + running, 0), [rows]);
+  const enabled = instances > 0 && instances <= maxMeasuredInstances;
+  const { data, error } = useQuery({
+    queryKey: ["usage"],
+    queryFn: ({ signal }) => marathon.resourceUsage({ signal }),
+    staleTime: usagePollMs,
+    refetchInterval: usagePollMs,
+    enabled,
+  });
+  const usage = enabled && !error ? data : undefined;
+  return {
+    rows: useMemo(() => withUsage(rows, usage?.apps ?? []), [rows, usage]),
+    usageNote: enabled ? (
+      <UsageGaps error={error} unavailable={usage?.unavailable} />
+    ) : (
+      instances > 0 && <p className="muted">{messages.tooManyToMeasure(numberText(maxMeasuredInstances))}</p>
+    ),
+  };
 }
 
 /**

@@ -21,7 +21,8 @@ export function useAction(send: (force: boolean) => Promise<unknown>, done?: () 
     mutationFn: send,
     onSuccess: async () => {
       await done?.();
-      await queries.invalidateQueries({ predicate: isRefetchable });
+      // The usage is left out, because its request waits for agents that do not respond.
+      await queries.invalidateQueries({ predicate: (query) => query.queryKey[0] !== "usage" && isRefetchable(query) });
     },
   });
   return { error, isPending, isSuccess, isLocked: statusOf(error) === 409, run: mutate };

@@ -92,7 +92,7 @@ function Overview({ agent, cluster }: { agent: Agent; cluster: Cluster }): React
   ];
   return (
     <>
-      <Meters capacity={capacityOf(cluster, agent)} />
+      <Meters capacity={capacityOf(cluster, agent)} agentId={agent.id} />
       <div className="card pad">
         <dl className="facts">
           {facts.map(([name, value]) => (

@@ -1,8 +1,10 @@
+import type { UsageAmounts } from "@mesolite/api";
 import { type ReactNode, useMemo } from "react";
 import { Ago } from "../shared/ago.tsx";
 import { Chips } from "../shared/chips.tsx";
 import { DataTable } from "../shared/data-table.tsx";
 import type { CellColumn } from "../shared/table-layout.tsx";
+import { UsageGaps, usedText } from "../shared/measured-usage.tsx";
 import { PlainLink } from "../shared/plain-link.tsx";
 import { SearchBox } from "../shared/search-box.tsx";
 import { StateLabel } from "../shared/state-label.tsx";
@@ -12,13 +14,14 @@ import { tasksByAgent } from "./cluster/summary.ts";
 import { useCluster } from "./cluster/use-cluster.ts";
 import { useListSearch } from "./list-search.ts";
 import { Loading } from "./loading.tsx";
-import { UsedOf } from "./meters.tsx";
+import { AllocatedOf } from "./meters.tsx";
 import { agentState, shortAgentId } from "./states.ts";
+import { useUsage } from "./use-usage.ts";
 import { messages } from "./messages.ts";
 
 const states = ["missing", "unreachable", "active", "draining", "drained", "deactivated", "disconnected"] as const;
 
-/** Lists all agents with their state and resource allocation. */
+/** Lists all agents with their state and their allocated and used resources. */
 export function AgentsPage(): ReactNode {
   const { cluster, revision } = useCluster();
   const { q, state, change } = useListSearch();
@@ -28,7 +31,15 @@ export function AgentsPage(): ReactNode {
     const wanted = q.trim().toLowerCase();
     return all.filter((agent) => (state === "" || agent.state === state) && (wanted === "" || textOf(agent).includes(wanted)));
   }, [all, q, state]);
-  const columns = useMemo(() => columnsWith((agent) => tasks.get(agent.id)?.length ?? 0), [tasks]);
+  const { usage, error } = useUsage();
+  const columns = useMemo(
+    () =>
+      columnsWith(
+        (agent) => tasks.get(agent.id)?.length ?? 0,
+        new Map(usage?.agents.map(({ agentId, used }) => [agentId, used])),
+      ),
+    [tasks, usage],
+  );
   const chips = [
     { value: "", text: messages.all, count: all.length },
     ...states
@@ -52,6 +63,7 @@ export function AgentsPage(): ReactNode {
           isFiltered
           isMain
         />
+        <UsageGaps error={error} unavailable={usage?.unavailable} />
       </Loading>
     </>
   );
@@ -100,7 +112,7 @@ export function attributesText(attributes: Agent["attributes"]): string {
     .join(" ");
 }
 
-function columnsWith(tasksOn: (agent: Listed) => number): CellColumn<Listed>[] {
+function columnsWith(tasksOn: (agent: Listed) => number, usage: ReadonlyMap<string, UsageAmounts>): CellColumn<Listed>[] {
   return [
     {
       key: "host",
@@ -119,28 +131,46 @@ function columnsWith(tasksOn: (agent: Listed) => number): CellColumn<Listed>[] {
       value: ({ state }) => agentState(state).text,
       cell: ({ state }) => <StateLabel tone={agentState(state).tone}>{agentState(state).text}</StateLabel>,
     },
-    { key: "tasks", title: messages.tasks, width: "76px", numeric: true, isOptional: true, value: tasksOn },
+    { key: "tasks", title: messages.tasks, width: "68px", numeric: true, isOptional: true, value: tasksOn },
     {
       key: "cpus",
-      title: messages.cpu,
-      width: "170px",
+      title: messages.cpuAllocated,
+      width: "108px",
       numeric: true,
       value: ({ used }) => used.cpus,
-      cell: ({ used, total }) => <UsedOf kind="cpus" used={used.cpus} total={total.cpus} />,
+      cell: ({ used, total }) => <AllocatedOf kind="cpus" allocated={used.cpus} total={total.cpus} />,
+    },
+    {
+      key: "cpusUsed",
+      title: messages.cpuUsed,
+      width: "68px",
+      numeric: true,
+      isOptional: true,
+      value: ({ id }) => usage.get(id)?.cpus ?? -1,
+      cell: ({ id }) => usedText("cpus", usage.get(id)?.cpus),
     },
     {
       key: "mem",
-      title: messages.memory,
-      width: "230px",
+      title: messages.memoryAllocated,
+      width: "176px",
       numeric: true,
       isOptional: true,
       value: ({ used }) => used.mem,
-      cell: ({ used, total }) => <UsedOf kind="mem" used={used.mem} total={total.mem} />,
+      cell: ({ used, total }) => <AllocatedOf kind="mem" allocated={used.mem} total={total.mem} />,
+    },
+    {
+      key: "memUsed",
+      title: messages.memoryUsed,
+      width: "96px",
+      numeric: true,
+      isOptional: true,
+      value: ({ id }) => usage.get(id)?.memMiB ?? -1,
+      cell: ({ id }) => usedText("MiB", usage.get(id)?.memMiB),
     },
     {
       key: "attributes",
       title: messages.attributes,
-      width: "150px",
+      width: "120px",
       isOptional: true,
       value: ({ attributes }) => attributesText(attributes),
       cell: ({ attributes }) => <span className="muted">{attributesText(attributes)}</span>,
@@ -148,7 +178,7 @@ function columnsWith(tasksOn: (agent: Listed) => number): CellColumn<Listed>[] {
     {
       key: "since",
       title: messages.registered,
-      width: "110px",
+      width: "100px",
       numeric: true,
       isOptional: true,
       value: ({ sinceMs }) => sinceMs,

@@ -100,8 +100,8 @@ function columnsWith(shares: ReadonlyMap<string, FrameworkShare>): CellColumn<Fr
     { key: "tasks", title: messages.tasks, width: "76px", numeric: true, isOptional: true, value: (f) => of(f)?.tasks ?? 0 },
     {
       key: "cpus",
-      title: messages.cpu,
-      width: "76px",
+      title: messages.cpuAllocated,
+      width: "84px",
       numeric: true,
       isOptional: true,
       value: (framework) => of(framework)?.held.cpus ?? 0,
@@ -109,7 +109,7 @@ function columnsWith(shares: ReadonlyMap<string, FrameworkShare>): CellColumn<Fr
     },
     {
       key: "mem",
-      title: messages.memory,
+      title: messages.memoryAllocated,
       width: "104px",
       numeric: true,
       isOptional: true,

@@ -121,7 +121,7 @@ function columnsWith(edit: (role: Role) => void, explain: (role: string) => void
     },
     {
       key: "allocated",
-      title: messages.inUseNow,
+      title: messages.allocated,
       width: "19%",
       value: ({ allocated }) => allocated["cpus"] ?? 0,
       cell: ({ allocated }) => scalarsText(positive(allocated)),

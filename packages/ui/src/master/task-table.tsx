@@ -93,7 +93,7 @@ function columnsOf(cluster: Cluster): CellColumn<number>[] {
     {
       key: "id",
       title: messages.id,
-      width: "24%",
+      width: "22%",
       isOptional: true,
       value: (row) => tasks.id[row] ?? "",
       cell: (row) => (
@@ -117,8 +117,8 @@ function columnsOf(cluster: Cluster): CellColumn<number>[] {
     },
     {
       key: "cpus",
-      title: messages.cpu,
-      width: "62px",
+      title: messages.cpuAllocated,
+      width: "84px",
       numeric: true,
       isOptional: true,
       value: (row) => tasks.cpus[row] ?? 0,
@@ -126,7 +126,7 @@ function columnsOf(cluster: Cluster): CellColumn<number>[] {
     },
     {
       key: "mem",
-      title: messages.memory,
+      title: messages.memoryAllocated,
       width: "92px",
       numeric: true,
       isOptional: true,

@@ -76,8 +76,8 @@ export function Topology({ cluster, revision }: { cluster: Cluster; revision: nu
  * resource.
  */
 function fullest(cluster: Cluster): ShownKind {
-  const { used, total } = capacityOf(cluster);
-  return ratio(used.cpus, total.cpus) > ratio(used.mem, total.mem) ? "cpus" : "mem";
+  const { allocated, total } = capacityOf(cluster);
+  return ratio(allocated.cpus, total.cpus) > ratio(allocated.mem, total.mem) ? "cpus" : "mem";
 }
 
 /** Describes the app of a task: "web: 6 tasks on 4 agents". */

@@ -68,7 +68,7 @@ function Rows<Row>({ rows, index, columns, rowKey, label, isMain, order, setOrde
     initialRect: { width: window.innerWidth, height: window.innerHeight },
     initialOffset: () => window.scrollY,
     scrollMargin: topPx + rowHeightPx,
-    scrollPaddingStart: rowHeightPx,
+    scrollPaddingStart: 1.5 * rowHeightPx, // The sticky header can have two lines.
     // Use indices as keys in very large tables. The virtualizer computes the keys of all rows at once. With that many rows,
     // computing real keys costs more than the few extra re-renders that index keys cause.
     getItemKey: (at) => (index.length > maxKeyedRows ? at : rowKey(rows[index[at] ?? -1] as Row)),

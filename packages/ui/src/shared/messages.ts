@@ -15,6 +15,9 @@ export const messages = catalogue({
     volumes: "Volumes",
     events: "Events",
     clusterEvents: "Cluster events",
+    usageUnknown: (error: string) => `The used resources could not be loaded: ${error}`,
+    usageIncomplete: (agents: number, error: string) =>
+      `The used resources of ${plural(agents, "agent")} are not included: ${error}`,
     overview: "Overview",
     agents: "Agents",
     tasks: "Tasks",
@@ -70,6 +73,8 @@ export const messages = catalogue({
     volumes: "持久卷",
     events: "事件",
     clusterEvents: "集群事件",
+    usageUnknown: (error: string) => `无法加载实际用量：${error}`,
+    usageIncomplete: (agents: number, error: string) => `实际用量未包含 ${agents} 个代理节点：${error}`,
     overview: "概览",
     agents: "代理节点",
     tasks: "任务",

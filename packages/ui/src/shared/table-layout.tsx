@@ -94,7 +94,7 @@ function Title<Row>({
     <th className={classOf(column)} style={style} aria-sort={isOrder ? (order.descending ? "descending" : "ascending") : "none"}>
       <button type="button" onClick={() => setOrder({ key, descending: isOrder && !order.descending })}>
         {title}
-        <span aria-hidden>{isOrder ? (order.descending ? " ▾" : " ▴") : ""}</span>
+        <span aria-hidden>{isOrder ? (order.descending ? "\u00a0▾" : "\u00a0▴") : ""}</span>
       </button>
     </th>
   );

@@ -100,8 +100,8 @@ test("drops the oldest terminal tasks in a long-lived tab, and still finds the o
 test("sums the resources of agents and frameworks, ignoring terminal tasks", () => {
   const cluster = clusterOf(...usual);
   applyLine(cluster, { offers: [["O", "F", "A", "*", 1_000, [2, 0, 0, 0]]] });
-  const { total, used, offered } = capacityOf(cluster);
-  expect([total.cpus, used.cpus, offered.cpus]).toEqual([8, 2, 2]);
+  const { total, allocated, offered } = capacityOf(cluster);
+  expect([total.cpus, allocated.cpus, offered.cpus]).toEqual([8, 2, 2]);
   expect(frameworkShares(cluster, total)).toMatchObject([{ tasks: 2, share: 0.25, held: { cpus: 2, mem: 256 } }]);
   expect(tasksByAgent(cluster).get("A")).toEqual([0, 1]);
 });

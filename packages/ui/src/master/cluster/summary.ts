@@ -6,21 +6,21 @@ export type Kind = (typeof kinds)[number];
 
 export interface Capacity {
   readonly total: Amounts;
-  readonly used: Amounts;
+  readonly allocated: Amounts;
   readonly offered: Amounts;
 }
 
 const nothing: Amounts = { cpus: 0, gpus: 0, mem: 0, disk: 0 };
 
-/** Returns the total, used and offered resources of the cluster or of one agent. */
+/** Returns the total, allocated and offered resources of the cluster or of one agent. */
 export function capacityOf(cluster: Cluster, only?: Agent): Capacity {
-  const [total, used, offered] = [{ ...nothing }, { ...nothing }, { ...nothing }];
+  const [total, allocated, offered] = [{ ...nothing }, { ...nothing }, { ...nothing }];
   for (const agent of only ? [only] : cluster.agents.values()) {
     add(total, agent.total);
-    add(used, agent.used);
+    add(allocated, agent.used);
   }
   for (const { agentId, amounts } of cluster.offers.values()) if (!only || only.id === agentId) add(offered, amounts);
-  return { total, used, offered };
+  return { total, allocated, offered };
 }
 
 function add(sum: { -readonly [K in Kind]: number }, amounts: Amounts): void {
