@@ -43,10 +43,11 @@ test("repeats a report while there are notices, and sends an empty one until the
     [2, 204],
     [2, 204],
     [0, 503],
+    [0, 429],
     [0, 204],
     [0, 204],
   ] as const;
-  expect(await reported(rounds)).toEqual([2, 2, 0, 0]);
+  expect(await reported(rounds)).toEqual([2, 2, 0, 0, 0]);
 });
 
 test("stops reporting to a master that does not have the endpoint", async () => {

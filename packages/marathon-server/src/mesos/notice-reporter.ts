@@ -4,6 +4,8 @@ import { fetchText } from "@mesolite/net";
 const timeoutMs = 3_000;
 /** How long a master gets no reports after it has rejected one. Apache Mesos does not have the endpoint. */
 const rejectedRetryMs = 10 * 60_000;
+/** The statuses that a retry does not change. Others, such as a redirect during a failover, are temporary. */
+const rejections: ReadonlySet<number> = new Set([400, 401, 403, 404, 405]);
 
 export interface NoticeReporterParts {
   /** Returns the leading master, or undefined while Marathon is not connected. */
@@ -52,6 +54,6 @@ export class NoticeReporter {
     if (this.#isStopped || (report.notices.length === 0 && !this.#hasReported)) return;
     const { status } = await fetchText(url, { json: JSON.stringify(report), deadlineMs: timeoutMs, authorization });
     if (status === 204) this.#hasReported = report.notices.length > 0;
-    else if (status < 500) this.#rejected = { url, untilMs: performance.now() + rejectedRetryMs };
+    else if (rejections.has(status)) this.#rejected = { url, untilMs: performance.now() + rejectedRetryMs };
   }
 }
