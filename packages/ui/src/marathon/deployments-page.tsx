@@ -13,6 +13,7 @@ import { type Deployment, polledDeployments } from "./deployments.ts";
 import { causeText } from "./diagnosis/text.ts";
 import { explanation } from "./explanation.ts";
 import { Needles } from "../shared/needles.tsx";
+import { Name } from "../shared/name.tsx";
 import { rolloutMessages } from "./rollouts/messages.ts";
 import { PromoteButton } from "./rollouts/promote-button.tsx";
 import { DeploymentRollbackDialog } from "./rollouts/rollback-dialogs.tsx";
@@ -94,7 +95,7 @@ function DeploymentCard({ deployment }: { deployment: Deployment }): ReactNode {
             {paused.has(action.app) ? (
               <StateLabel tone="wait">{rolloutMessages.paused}</StateLabel>
             ) : (
-              <StateLabel tone="busy">{messages.now}</StateLabel>
+              <ActionState appId={action.app} />
             )}
             <CurrentAction {...action}>
               {paused.has(action.app) && <PromoteButton deploymentId={id} appIds={[action.app]} isSmall />}
@@ -120,6 +121,12 @@ function actionsText(actions: Deployment["currentActions"]): string {
   return [...named, ...(actions.length > 3 ? [messages.moreApps(actions.length - 3)] : [])].join(", ");
 }
 
+/** An app can finish its part of the current step before the other apps do. */
+function ActionState({ appId }: { appId: string }): ReactNode {
+  const isDone = useApp(appId).data?.rollout === "none";
+  return <StateLabel tone={isDone ? "ok" : "busy"}>{isDone ? messages.done : messages.now}</StateLabel>;
+}
+
 /** A current action and what it is waiting for, with the same wording as on the app's page. */
 function CurrentAction({
   action,
@@ -134,7 +141,7 @@ function CurrentAction({
       <div className="what">
         {messages.actionNames[action] ?? action}{" "}
         <Link to="/apps/$appId" params={{ appId }}>
-          {appId}
+          <Name text={appId} />
         </Link>{" "}
         {app && app.instances > 0 && (
           <>
