@@ -94,7 +94,7 @@ test("a user with few permissions sees complete pages, and each disabled button 
   await page.getByRole("row").nth(1).getByRole("link").first().click();
   await lacks("Drain", "drain_agents");
   expect(await page.getByRole("button", { name: "Deactivate" }).isEnabled()).toBe(true);
-  await page.getByText("is not authorized for view_containers").waitFor();
+  await page.getByText(/^The agent's resource usage .* is not authorized for view_containers/).waitFor();
   await at("/frameworks");
   await page.getByRole("link", { name: "marathon" }).first().click();
   await lacks("Tear down", "teardown_frameworks");
