@@ -59,7 +59,7 @@ function Meter({ kind, capacity, used }: { kind: Kind; capacity: Capacity; used:
         </span>
         <b>{text(allocated)}</b>
         <span title={messages.usedHint}>{messages.used}</span>
-        <span className="meter used">{part(used ?? 0)}</span>
+        <span className="meter">{part(used ?? 0)}</span>
         <b>{usedText(kind === "cpus" ? "cpus" : "MiB", used)}</b>
       </div>
       <div className="legend">

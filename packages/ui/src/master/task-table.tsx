@@ -93,7 +93,7 @@ function columnsOf(cluster: Cluster): CellColumn<number>[] {
     {
       key: "id",
       title: messages.id,
-      width: "22%",
+      width: "15%",
       isOptional: true,
       value: (row) => tasks.id[row] ?? "",
       cell: (row) => (
@@ -102,7 +102,7 @@ function columnsOf(cluster: Cluster): CellColumn<number>[] {
         </span>
       ),
     },
-    { key: "host", title: messages.host, width: "15%", isOptional: true, value: host, cell: (row) => <Name text={host(row)} /> },
+    { key: "host", title: messages.host, width: "13%", isOptional: true, value: host, cell: (row) => <Name text={host(row)} /> },
     {
       key: "framework",
       title: messages.framework,
