@@ -92,7 +92,8 @@ test("follows the tutorial: create with the form, plan, deploy, scale, read the 
   await page.goto(`${cluster.marathonUrl}/ui/#/create`);
   await page.getByLabel("Command").fill("sleep 100");
   await page.getByLabel("ID", { exact: true }).fill("/Shop/my_web");
-  await page.getByText("is not a valid ID: use lowercase letters").waitFor();
+  const invalidId = await page.getByText("is not a valid ID: use lowercase letters").innerText();
+  expect(invalidId.match(/is not a valid ID/g)).toHaveLength(1);
   expect(await cluster.end()).toEqual({ endedByDown: 0, processes: [] });
 });
 

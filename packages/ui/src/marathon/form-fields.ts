@@ -318,14 +318,14 @@ export function errorsByField(
   fields: readonly FormField[],
   details: readonly { readonly path: string; readonly errors: readonly string[] }[],
 ): { readonly fields: ReadonlyMap<string, string>; readonly others: readonly string[] } {
-  const found = new Map<string, string>();
+  const found = new Map<string, Set<string>>();
   const others: string[] = [];
   for (const { path, errors } of details) {
     const plain = path.replace(/\((\d+)\)/g, "/$1");
     const field = fields.find((one) => plain === one.path) ?? fields.find((one) => plain.startsWith(`${one.path}/`));
-    const message = errors.join("; ");
-    if (field) found.set(field.path, [found.get(field.path), message].filter(Boolean).join("; "));
-    else others.push(`${path}: ${message}`);
+    // An error can repeat, as for an invalid ID that also makes the ID of its group invalid.
+    if (field) found.set(field.path, new Set([...(found.get(field.path) ?? []), ...errors]));
+    else others.push(`${path}: ${errors.join("; ")}`);
   }
-  return { fields: found, others };
+  return { fields: new Map([...found].map(([path, errors]) => [path, [...errors].join("; ")])), others };
 }
