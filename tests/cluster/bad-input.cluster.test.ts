@@ -43,6 +43,12 @@ describe("a program that cannot start prints a one-line error and cleans up", ()
     ["a flag without its value", "mesos-master", [...master, "--cluster"], /--cluster/],
     ["a bad duration", "mesos-master", [...master, "--allocation_interval=soon"], /--allocation_interval.*"soon"/s],
     ["a bad number", "mesos-agent", [...agent, "--gc_disk_headroom=much"], /--gc_disk_headroom/],
+    [
+      "incomplete image settings",
+      "mesos-agent",
+      [...agent, '--image_gc_config={"image_disk_headroom":0.1}'],
+      /--image_gc_config: expected JSON such as/,
+    ],
     ["a share above 1", "mesos-agent", [...agent, "--gc_disk_headroom=10"], /--gc_disk_headroom=10: .* 0\.0 to 1\.0/],
     [
       "a margin in percent",

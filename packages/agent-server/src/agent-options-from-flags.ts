@@ -31,6 +31,7 @@ import { availableParallelism } from "node:os";
 import { resolve } from "node:path";
 import type { AgentOptions, IsolationOptions } from "./agent-options.ts";
 import { containerDnsFlag } from "./container-dns-flag.ts";
+import { imageGcFlag } from "./image-gc-flag.ts";
 import { containerLoggerFlag } from "./container-logger-flag.ts";
 import { executorTokens, withExecutorAuthentication } from "./executors/executor-tokens.ts";
 import { openGpus } from "./gpus/open-gpus.ts";
@@ -126,6 +127,7 @@ export async function agentOptionsFromFlags(flags: AgentServerFlags, log: Logger
       removeDelayMs: flags.docker_remove_delay,
       sandboxDirectory: flags.sandbox_directory,
       config: flags.docker_config,
+      imageGc: imageGcFlag(flags.image_gc_config),
     },
     dns: { resolverDir: resolverDirOf(flags.resolver_dir), dockerDefaults: containerDnsFlag(flags.default_container_dns, log) },
     streamHeartbeatMs: flags.http_heartbeat_interval,

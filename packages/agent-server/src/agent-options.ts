@@ -3,6 +3,7 @@ import type { Acls, Credentials, Credential, AuthConfig } from "@mesolite/http-a
 import type {
   DiskWatchOptions,
   DnsOptions,
+  ImageGcConfig,
   GpuIsolatorOptions,
   LaunchingOptions,
   LinkFlags,
@@ -90,6 +91,7 @@ export interface DockerOptions {
   readonly killOrphans: boolean;
   readonly removeDelayMs: number;
   readonly sandboxDirectory: string;
+  readonly imageGc: ImageGcConfig;
   /** The contents of --docker_config. */
   readonly config?: string | undefined;
 }

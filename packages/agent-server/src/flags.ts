@@ -321,6 +321,12 @@ export const agentFlags = [
     "At startup, kill orphaned Docker containers. A container is orphaned if a previous agent started it and it belongs to no known task",
   ),
   flag("docker_remove_delay", "duration", "6hrs", "Time to keep exited Docker containers before removing them"),
+  flag(
+    "image_gc_config",
+    "content",
+    undefined,
+    "When to remove unused images that this agent has pulled, as JSON or the path of a JSON file. By default, the agent checks every minute that 10% of the disk is free",
+  ),
   flag("docker_stop_timeout", "duration", "0ns", "Time to wait after stopping a Docker container before killing it"),
   flag(
     "sandbox_directory",

@@ -37,12 +37,6 @@ export const ignoredFlags = [
     undefined,
     "Backend that assembles image layers: copy, bind, overlay or aufs",
   ),
-  ignoredFlag(
-    "image_gc_config",
-    "content",
-    undefined,
-    "Garbage collection settings for images, as JSON or the path of a JSON file",
-  ),
   ignoredFlag("appc_simple_discovery_uri_prefix", "string", "http://", "URI prefix for the discovery of appc images"),
   ignoredFlag("appc_store_dir", "path", "/tmp/mesos/store/appc", "Directory of appc images"),
   ignoredFlag("docker_registry", "string", "https://registry-1.docker.io", "Default image registry of the mesos containerizer"),

@@ -81,7 +81,14 @@ async function start(options: AgentOptions, server: ServerContext): Promise<Omit
   const { log, core: config } = options;
   const env = nodeEnv();
   const store = await server.openStore(`${config.workDir}/meta`, "work_dir");
-  const { containerizer: backends, fetches, isolation, limitsWarning, resolverNote } = await openContainerizer(options);
+  const {
+    containerizer: backends,
+    fetches,
+    pruneImages,
+    isolation,
+    limitsWarning,
+    resolverNote,
+  } = await openContainerizer(options);
   server.onStop(() => backends.close());
   const secrets = agentSecrets(options);
   const containerizer = secrets.containers(backends);
@@ -131,6 +138,7 @@ async function start(options: AgentOptions, server: ServerContext): Promise<Omit
     masterHostname: () => finder.hostname(),
     fetches,
     sampler,
+    pruneImages,
     executors: { streams, dispatch: (event) => runner?.dispatch(event) ?? false, feed },
   });
   server.onStop(() => streams.closeAll());

@@ -17,3 +17,4 @@ export * from "./agent.ts";
 export * from "./api/index.ts";
 export * from "./sandboxes/files-path.ts";
 export { agentCapabilities, agentVersion, isAtMaster } from "./registration/registration.ts";
+export { dockerImageNames } from "./api/operator/docker-image-names.ts";

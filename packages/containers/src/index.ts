@@ -9,6 +9,7 @@ export { type Behaviour, type ContractCase, type ContractHarness, containerizerC
 export { hasLeftoverContainers } from "./leftover-containers.ts";
 export { DockerContainerizer, type DockerContainerizerOptions } from "./docker/docker-containerizer.ts";
 export { EngineError } from "./docker/engine.ts";
+export { type ImageGcConfig } from "./docker/image-gc.ts";
 export { type FetchStatistics } from "./fetcher/fetcher.ts";
 export { type DockerConfig, parseDockerConfig } from "./docker/registry-auth.ts";
 export { within } from "./deadline.ts";

@@ -30,6 +30,8 @@ import { chooseIsolation } from "./choose-isolation.ts";
 export interface OpenedContainerizer {
   readonly containerizer: Containerizer;
   readonly fetches: () => FetchStatistics;
+  /** Removes the unused images that this agent has pulled. @throws EngineError */
+  readonly pruneImages: (excludedImages: readonly string[]) => Promise<void>;
   /** The isolators in effect. Undefined if the mesos containerizer is disabled. */
   readonly isolation: string | undefined;
   /** A warning that says why command tasks can exceed their resources. Undefined if they cannot. */
@@ -74,7 +76,7 @@ export async function openContainerizer(options: AgentOptions): Promise<OpenedCo
   };
   if (chosen && gpus?.canDeny === false)
     log.warn("Commands can open the GPUs of other tasks, because the agent does not have root privileges");
-  const backends: Partial<Record<"mesos" | "docker", Containerizer>> = {};
+  const backends: { mesos?: Containerizer; docker?: DockerContainerizer } = {};
   try {
     if (chosen) {
       const { cgroups } = chosen;
@@ -119,6 +121,7 @@ export async function openContainerizer(options: AgentOptions): Promise<OpenedCo
   return {
     containerizer: { ...all, close },
     fetches: () => launching.fetcher.statistics,
+    pruneImages: async (excludedImages) => backends.docker?.pruneImages(excludedImages),
     isolation: chosen?.names,
     limitsWarning,
     resolverNote,
@@ -132,8 +135,23 @@ export async function openContainerizer(options: AgentOptions): Promise<OpenedCo
     const { isolation = options.isolation.defaultIsolation, hierarchy } = options.isolation;
     const parts = { hierarchy, enableCfs, pidsLimit, disk, shares, dns, gpus, runner: launching.runner };
     const isolators = chooseIsolators(isolation, { ...parts, containerizer: "docker" });
+    const imageGc = {
+      ...options.docker.imageGc,
+      file: `${core.workDir}/pulled-images.json`,
+      onRemoved: (image: string) => log.info(`Removed the unused image ${image}`),
+    };
     return new DockerContainerizer(
-      { ...shared, ...dockerConfig, isolators, socketPath: socket, sandboxDirectory, switchUser, removeDelayMs, killOrphans },
+      {
+        ...shared,
+        ...dockerConfig,
+        imageGc,
+        isolators,
+        socketPath: socket,
+        sandboxDirectory,
+        switchUser,
+        removeDelayMs,
+        killOrphans,
+      },
       launching,
     );
   }

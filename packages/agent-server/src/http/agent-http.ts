@@ -71,6 +71,7 @@ export interface AgentHttpParts {
   /** Returns the hostname of the leading master, if it is known. */
   readonly masterHostname: () => string | undefined;
   readonly fetches: () => FetchStatistics;
+  readonly pruneImages: (excludedImages: readonly string[]) => Promise<void>;
   readonly executors: ExecutorGateway;
   readonly sampler: UsageSampler;
 }
@@ -220,6 +221,11 @@ async function perform(
       return toResponse(result.finish(await measure(parts.containerizer, result.containerIds)));
     case "sample":
       return toResponse(result.finish(await parts.sampler.current(), parts.sampler.store));
+    case "pruneImages":
+      return parts.pruneImages(result.excludedImages).then(
+        () => ({ status: 200 }),
+        (error: Error) => textResponse(503, `Failed to prune images: ${error.message}`),
+      );
     case "setLoggingLevel":
       logging.set(result.level, result.durationMs);
       return { status: 200 };

@@ -39,7 +39,14 @@ export interface SubscribeExecutorResult extends Omit<ExecutorSubscribed, "kind"
   readonly format: ContentFormat;
 }
 
+/** Asks the agent server to remove the unused images that the agent has pulled. */
+interface PruneImagesResult {
+  readonly kind: "pruneImages";
+  readonly excludedImages: readonly string[];
+}
+
 export type ApiResult =
+  | PruneImagesResult
   | HttpReply
   | ContainerCallResult
   | UsageResult

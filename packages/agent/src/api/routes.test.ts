@@ -324,7 +324,14 @@ describe("other agent endpoints", () => {
       "Failed to validate agent::Call: Expecting 'read_file' to be present",
       text,
     ],
-    ["POST /api/v1", json, '{"type":"PRUNE_IMAGES"}', 501, "501 Not Implemented.", text],
+    [
+      "POST /api/v1",
+      json,
+      '{"type":"PRUNE_IMAGES","prune_images":{"excluded_images":[{"type":"DOCKER"}]}}',
+      400,
+      "Failed to validate agent::Call: each Docker image in excluded_images needs docker.name",
+      text,
+    ],
   ])("%s %j %s: %d", (line, headers, body, status, message, expected) => {
     const reply = replyOf(requestOf(line, headers as Record<string, string>, body), contextOf(busy()));
     expect({ status: reply.status, text: textOf(reply.body), headers: reply.headers }).toEqual({

@@ -45,6 +45,7 @@ import { inspect } from "./docker-recovery.ts";
 import { openDockerSession, openDockerTerminal } from "./docker-session.ts";
 import { type StatsResponse, usageFrom, withNested } from "./docker-usage.ts";
 import { Engine } from "./engine.ts";
+import { ImageGc, type ImageGcOptions } from "./image-gc.ts";
 import { probeNetwork } from "./network-probe.ts";
 import { ImagePuller } from "./pull.ts";
 import { recoverContainers } from "./recover-containers.ts";
@@ -70,6 +71,8 @@ export interface DockerContainerizerOptions {
   readonly removeDelayMs: number;
   /** `--docker_kill_orphans` */
   readonly killOrphans: boolean;
+  /** Without it, images are never removed. */
+  readonly imageGc?: ImageGcOptions;
   readonly log: (message: string) => void;
 }
 
@@ -82,6 +85,7 @@ export class DockerContainerizer implements Containerizer {
   readonly #files: DockerFiles;
   readonly #logs: TaskLogs;
   readonly #removeLater: RemoveLater;
+  readonly #imageGc: ImageGc | undefined;
   readonly #dependencies: DockerLaunchDependencies;
   readonly #isolation: DockerIsolation;
   readonly #containers = new Map<string, DockerContainer>();
@@ -102,6 +106,7 @@ export class DockerContainerizer implements Containerizer {
     this.#files = new DockerFiles(options.runtimeDir, tag);
     this.#logs = launching.logs;
     this.#removeLater = new RemoveLater(this.#engine, options.removeDelayMs, options.log);
+    this.#imageGc = options.imageGc && new ImageGc(this.#engine, this.#removeLater, options.imageGc, options.log);
     this.#isolation = new DockerIsolation({
       engine: this.#engine,
       isolators: options.isolators,
@@ -116,7 +121,7 @@ export class DockerContainerizer implements Containerizer {
         (this.#defaultLogDriver ??= (
           await this.#engine.call<{ LoggingDriver?: string }>({ method: "GET", path: "/info" })
         ).LoggingDriver),
-      puller: new ImagePuller(this.#engine, () => (dockerConfig ? { config: dockerConfig } : readHomeConfig())),
+      puller: new ImagePuller(this.#engine, () => (dockerConfig ? { config: dockerConfig } : readHomeConfig()), this.#imageGc),
       files: this.#files,
       launching,
       isolators: options.isolators,
@@ -136,6 +141,11 @@ export class DockerContainerizer implements Containerizer {
   /** Returns false if the engine's cgroups have no pids controller. @throws EngineError */
   async canLimitProcesses(): Promise<boolean> {
     return (await this.#engine.call<{ PidsLimit?: boolean }>({ method: "GET", path: "/info" })).PidsLimit ?? true;
+  }
+
+  /** Removes the unused images that this agent has pulled. @throws EngineError */
+  async pruneImages(excludedImages: readonly string[]): Promise<void> {
+    await this.#imageGc?.prune(excludedImages);
   }
 
   onExit(listener: (exited: ContainerExited) => void): () => void {
@@ -158,12 +168,13 @@ export class DockerContainerizer implements Containerizer {
     if (spec.parent !== undefined && parent?.phase !== "running") return failed("the parent container is not running");
     const container = newDockerContainer(spec, parent);
     this.#containers.set(spec.containerId, container);
-    const launched = await launchDocker(withInheritedLimits(spec, parent), container, this.#dependencies, progress).catch(
-      (error: Error) => ({
-        ok: false as const,
-        error: error.message,
-      }),
-    );
+    const start = (): ReturnType<typeof launchDocker> =>
+      launchDocker(withInheritedLimits(spec, parent), container, this.#dependencies, progress);
+    const image = spec.docker?.image;
+    const launched = await (this.#imageGc && image ? this.#imageGc.protect(image, start) : start()).catch((error: Error) => ({
+      ok: false as const,
+      error: error.message,
+    }));
     if (!launched.ok) {
       await this.#logs.remove(spec.containerId);
       // Remove the container, because the engine may have started it even though the launch failed. The wait has a timeout, so
@@ -338,6 +349,7 @@ export class DockerContainerizer implements Containerizer {
     this.#removeLater.close();
     this.#isolation.close();
     for (const container of this.#containers.values()) if (container.phase === "launching") container.cancel.abort();
+    await this.#imageGc?.close();
   }
 
   #watch(container: DockerContainer): void {

@@ -30,3 +30,8 @@ function registryOf(image: string): string {
   const first = image.slice(0, Math.max(0, slash));
   return first === "localhost" || /[.:]/.test(first) ? first : dockerHub;
 }
+
+/** Returns the path of an image in the engine's API. */
+export function imagePath(reference: string): string {
+  return `/images/${reference.split("/").map(encodeURIComponent).join("/")}`;
+}

@@ -2,7 +2,8 @@
 import { err, ok, type Result } from "@mesolite/base";
 import { type Engine, EngineError } from "./engine.ts";
 import { ensureHolderImage, holderImage } from "./holder-image.ts";
-import type { ImageName } from "./image-name.ts";
+import type { ImageGc } from "./image-gc.ts";
+import { type ImageName, imagePath } from "./image-name.ts";
 import { usesCredentialHelpers, registryAuth } from "./registry-auth.ts";
 import type { SandboxConfig } from "./sandbox-config.ts";
 
@@ -14,22 +15,27 @@ const maxLineLength = 1024 * 1024;
 export class ImagePuller {
   readonly #engine: Engine;
   readonly #agentConfig: () => SandboxConfig;
+  readonly #gc: ImageGc | undefined;
   readonly #running = new Map<string, Promise<Result<void>>>();
 
   /** @param agentConfig returns the credentials for tasks that have none of their own */
-  constructor(engine: Engine, agentConfig: () => SandboxConfig) {
+  constructor(engine: Engine, agentConfig: () => SandboxConfig, gc?: ImageGc) {
     this.#engine = engine;
     this.#agentConfig = agentConfig;
+    this.#gc = gc;
   }
 
-  /** Returns the image's default working directory and user. Each is empty if the image does not set it. */
+  /** Returns the image's default working directory and user. Each is empty if the image does not set it. Counts as a use of the image. */
   async defaultsOf(image: ImageName): Promise<{ readonly directory: string; readonly user: string }> {
-    const { Config } = await this.#inspect(image);
+    const { Id, Config } = await this.#inspect(image);
+    this.#gc?.noteLaunch(Id);
     return { directory: Config?.WorkingDir ?? "", user: Config?.User ?? "" };
   }
 
-  #inspect(image: ImageName): Promise<{ readonly Config?: { readonly WorkingDir?: string; readonly User?: string } }> {
-    return this.#engine.call({ method: "GET", path: `/images/${image.full.split("/").map(encodeURIComponent).join("/")}/json` });
+  #inspect(
+    image: ImageName,
+  ): Promise<{ readonly Id: string; readonly Config?: { readonly WorkingDir?: string; readonly User?: string } }> {
+    return this.#engine.call({ method: "GET", path: `${imagePath(image.full)}/json` });
   }
 
   async isPresent(image: ImageName): Promise<boolean> {
@@ -50,7 +56,8 @@ export class ImagePuller {
     const agentConfig = this.#agentConfig();
     const auth = registryAuth(own.config, image.registry) ?? registryAuth(agentConfig.config, image.registry);
     const key = `${image.full} ${auth ?? ""}`;
-    const pulled = await this.#once(key, () => this.#pull(image, auth));
+    const pull = (): Promise<Result<void>> => this.#pull(image, auth);
+    const pulled = await this.#once(key, () => this.#gc?.recordPull(image.full, pull) ?? pull());
     return pulled.ok || auth !== undefined ? pulled : err(pulled.error + credentialHints([own, agentConfig]));
   }
 

@@ -39,6 +39,11 @@ export class RemoveLater {
     await this.add(name, -Infinity);
   }
 
+  /** Returns whether the container is waiting for its removal. */
+  has(name: string): boolean {
+    return this.#dueMs.has(name);
+  }
+
   close(): void {
     clearInterval(this.#sweeper);
   }

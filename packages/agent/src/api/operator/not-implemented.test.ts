@@ -10,8 +10,7 @@ it.each([
   { type: "UPDATE_RESOURCE_PROVIDER_CONFIG", update_resource_provider_config: { info } },
   { type: "REMOVE_RESOURCE_PROVIDER_CONFIG", remove_resource_provider_config: info },
   { type: "MARK_RESOURCE_PROVIDER_GONE", mark_resource_provider_gone: { resource_provider_id: { value: "p" } } },
-  { type: "PRUNE_IMAGES" },
-])("returns 501 for $type, because resource providers and image pruning are not implemented", (call) => {
+])("returns 501 for $type, because resource providers are not implemented", (call) => {
   expect(replyOf(requestOf("POST /api/v1", json, JSON.stringify(call)), contextOf(new World().up())).status).toBe(501);
 });
 

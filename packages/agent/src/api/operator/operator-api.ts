@@ -30,6 +30,7 @@ import { executorRefusal } from "./containers/executor-permissions.ts";
 import { launchStandalone, launchNested } from "./containers/launch-container.ts";
 import { listContainers } from "./containers/list-containers.ts";
 import { streamFormat } from "./containers/stream-format.ts";
+import { dockerImageNames } from "./docker-image-names.ts";
 import { listingJson, listingMessage } from "./listings.ts";
 
 /**
@@ -138,7 +139,13 @@ function perform(call: agent.Call, format: ContentFormat, context: ApiContext): 
       return containerCall(type, call, format, context);
     case "ATTACH_CONTAINER_INPUT":
       return textReply(415, `Expecting 'Content-Type' to be ${recordType} for ${type}`);
-    // Resource providers and image pruning are not implemented. Streaming calls were handled earlier.
+    case "PRUNE_IMAGES": {
+      const names = dockerImageNames(call.prune_images?.excluded_images);
+      return names.ok
+        ? { kind: "pruneImages", excludedImages: names.value }
+        : textReply(400, `Failed to validate agent::Call: ${names.error}`);
+    }
+    // Resource providers are not implemented. Streaming calls were handled earlier.
     case "UNKNOWN":
     case "LAUNCH_NESTED_CONTAINER_SESSION":
     case "ATTACH_CONTAINER_OUTPUT":
@@ -146,7 +153,6 @@ function perform(call: agent.Call, format: ContentFormat, context: ApiContext): 
     case "UPDATE_RESOURCE_PROVIDER_CONFIG":
     case "REMOVE_RESOURCE_PROVIDER_CONFIG":
     case "MARK_RESOURCE_PROVIDER_GONE":
-    case "PRUNE_IMAGES":
       return notImplemented();
     default:
       return unreachable(type);
