@@ -22,6 +22,8 @@ export interface PrivateDockerd {
 export interface PrivateDockerdOptions {
   /** Name of an existing network namespace, see `addNetns`. */
   readonly netns: string;
+  /** A command prefix that enters this network namespace and also other namespaces, such as the mounts of a machine. */
+  readonly prefix?: readonly string[];
 }
 
 const startTimeoutMs = 30_000;
@@ -47,7 +49,7 @@ export async function startPrivateDockerd(options: PrivateDockerdOptions): Promi
     "--cgroup-parent",
     `/mlt-${directory.slice(-6)}`,
   ];
-  const command = [...netnsPrefix(options.netns), dockerd, ...args];
+  const command = [...(options.prefix ?? netnsPrefix(options.netns)), dockerd, ...args];
   let child = spawnLogged(command, directory);
   const engine: PrivateDockerd = {
     socket,

@@ -21,6 +21,8 @@ export interface Machine {
   readonly ip: string;
   /** The machine's network alone, for a process that uses the files of the test's host. */
   readonly host: Host;
+  /** The prefix that runs a command on the machine: `[...prefix, program, ...args]`. */
+  readonly prefix: readonly string[];
   /** The value of HOME on the machine. */
   readonly home: string;
   /** Returns the path at which the test process can access a file of the machine. */
@@ -100,6 +102,7 @@ async function boot(spec: MachineSpec, host: Host, root: string, names: string):
     name: spec.name,
     ip: spec.ip,
     host,
+    prefix: ["/usr/bin/nsenter", ...enter],
     home,
     pathOf: (path) => `/proc/${holder.pid}/root${path}`,
     start: (lines, directory = home) =>

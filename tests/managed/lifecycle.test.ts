@@ -1,13 +1,12 @@
 // The life of a cluster from `mesolite init`, with the commands of docs/operations/production.md. The tests share the machines and
 // run in order. They print their times instead of asserting the targets, which a busy machine would miss.
-import { copyFileSync } from "node:fs";
 import { loadavg } from "node:os";
 import type { ClusterStatus, NewUser } from "@mesolite/api";
-import { expect, test } from "vitest";
+import { expect } from "vitest";
 import { eventually } from "../support/eventually.ts";
 import { onMachineWith } from "../support/needs.ts";
-import type { Program } from "../support/program.ts";
 import { scratchDir } from "../support/scratch.ts";
+import { orderedSteps, requestsOf, startLoad } from "./steps.ts";
 import { openTestMachines, parseInitOutput, type TestMachine, type TestMachines } from "./test-machines.ts";
 
 interface Task {
@@ -54,7 +53,6 @@ let scratch: ReturnType<typeof scratchDir> | undefined;
 let machines: TestMachines<Name> | undefined;
 let on: Readonly<Record<Name, TestMachine>>;
 let welcome: ReturnType<typeof parseInitOutput>;
-let failedStep: string | undefined;
 
 const { beforeAll, afterAll } = onMachineWith("root", "netns", "zookeeper", "curlAndJq");
 beforeAll(async () => {
@@ -70,16 +68,7 @@ afterAll(async () => {
   scratch?.remove();
 });
 
-/** A step is never retried, because it changes the cluster. After a failure, the remaining steps fail immediately. */
-function step(title: string, run: () => Promise<void>): void {
-  test(title, { retry: 0, timeout: 400_000 }, async ({ onTestFailed }) => {
-    if (failedStep !== undefined) throw new Error(`Not run, because this step failed: ${failedStep}`);
-    onTestFailed(() => console.log(machines?.logTails()));
-    failedStep = title;
-    await run();
-    failedStep = undefined;
-  });
-}
+const step = orderedSteps(() => machines?.logTails());
 
 function printTime(what: string, sinceMs: number, target = ""): void {
   const notes = [target && `target ${target}`, `load average ${loadavg()[0]?.toFixed(1)}`].filter(Boolean);
@@ -119,14 +108,6 @@ async function expectMembers(masters: readonly Name[], agents: readonly Name[]):
 
 function logIn(command: string, principal: string, password: string): Promise<string> {
   return on.laptop.run(`echo ${password} | ${command} --principal ${principal} --password-stdin`);
-}
-
-function requestsOf(load: Program): { startedMs: number; durationMs: number; outcome: string }[] {
-  return [...load.output().matchAll(/^(\d+) (\d+) (\S+)\n/gm)].map(([, startedMs, durationMs, outcome = ""]) => ({
-    startedMs: Number(startedMs),
-    durationMs: Number(durationMs),
-    outcome,
-  }));
 }
 
 step("three machines go from the installed package to an app that every proxy serves", async () => {
@@ -177,9 +158,7 @@ step("a revoked token is rejected, and an agent machine joins with a valid one",
 step("when the leading machine dies under load, its instance is shown as unconfirmed and is then replaced", async () => {
   expect(await status()).toMatchObject({ masterLeader: "a", marathonLeader: "a" });
   const survivors = (await tasksOf("")).filter((task) => isUp(task) && task.host !== on.a.ip).map(({ id }) => id);
-  copyFileSync(`${import.meta.dirname}/http-load.mjs`, on.laptop.pathOf(`${on.laptop.home}/http-load.mjs`));
-  const load = on.laptop.start(`exec node http-load.mjs web.test ${ipsOf("b", "c", "worker").join(" ")}`);
-  await eventually("the load has started", () => requestsOf(load).length >= 50);
+  const load = await startLoad(on.laptop, "web.test", ipsOf("b", "c", "worker"));
 
   const diedMs = Date.now();
   await on.a.powerOff();

@@ -1,4 +1,4 @@
-// The configuration of `npm run test:managed`, which needs the whole machine for about five minutes.
+// The configuration of `npm run test:managed`, which needs the whole machine for about ten minutes.
 import { defineConfig } from "vitest/config";
 
 export default defineConfig({
@@ -7,6 +7,7 @@ export default defineConfig({
   test: {
     root: import.meta.dirname,
     globalSetup: ["../support/cgroup-cleanup.ts", "../support/network-cleanup.ts"],
+    fileParallelism: false,
     hookTimeout: 300_000,
     reporters: ["verbose"],
   },
