@@ -109,6 +109,7 @@ export const directoryOrder = {
     // What is built on the state: diagnosis, migration and HTTP.
     "explain/",
     "dry-run/",
+    "rebalance/",
     "takeover/",
     "backup/",
     "api/",

@@ -7,6 +7,7 @@ import { autoscaleStatusSchema } from "./autoscale.ts";
 import { evacuationMethod, evacuationStatus } from "./evacuations.ts";
 import { amountsSchema, textSchema as text } from "./explain-fields.ts";
 import { agentOffersSchema, agentSizeSchema, revocableCpusFields, roleOffersSchema } from "./offer-explanation.ts";
+import { moveReason, moveStatus } from "./rebalance.ts";
 import { array, boolean, enumOf, type Infer, integer, literal, number, object, record, string, union } from "./schema.ts";
 import { serviceAddressSchema, serviceProblemSchema } from "./service-status.ts";
 import { drainWaitFields } from "./services.ts";
@@ -323,6 +324,18 @@ export const causeSchema = union(
     object(
       { kind: literal("agentsEvacuated"), agentIds: array(string(), "The IDs of the first few agents."), text },
       "Instances are waiting for an offer, and Marathon does not use the agents that have an evacuation.",
+    ),
+    object(
+      {
+        kind: literal("rebalancing"),
+        from: string("The host of the instance to replace."),
+        to: string("The host of the replacement."),
+        status: moveStatus,
+        reason: moveReason.optional(),
+        message: string("The last status message of a replacement that failed.").optional(),
+        text,
+      },
+      "A rebalance is moving an instance, or failed to move one in the last ten minutes.",
     ),
     object(
       { kind: literal("outdated"), instances, appId, text },

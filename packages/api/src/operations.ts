@@ -27,6 +27,7 @@ import { podDefinitionSchema, podFields } from "./pod-definition.ts";
 import { instanceIdsSchema, podInstanceSchema, podStatusSchema } from "./pods.ts";
 import { queueSchema } from "./queue.ts";
 import { appsUsageSchema, scrapeTargetsSchema, usageHistorySchema } from "./resource-usage.ts";
+import { moveListSchema, rebalancePlanSchema, rebalanceRequestSchema } from "./rebalance.ts";
 import { type AnySchema, array, boolean, enumOf, integer, literal, object, record, string, union, unknown } from "./schema.ts";
 import { secretListSchema, secretSchema, secretValueSchema } from "./secrets.ts";
 import {
@@ -130,6 +131,8 @@ const tasksOrText = {
 
 const invalidDefinition: Errors = { 422: ["invalidField", "validationFailed"] };
 const callbackErrors: Errors = { 400: ["featureDisabled", "invalidParameter"] };
+
+const selectedIds = array(string(), "Selects apps, pods or groups by ID. The default is all of them.").optional();
 
 const core = {
   ping: {
@@ -773,6 +776,41 @@ const core = {
     summary: "End or cancel an evacuation, so that Marathon uses the agent again",
     responses: { 204: { description: "The evacuation was deleted." } },
     errors: { 404: ["notFound"] },
+  },
+
+  planRebalance: {
+    method: "GET",
+    path: "/v2/rebalance/plan",
+    summary: "Plan the moves that would balance the instances over the agents",
+    query: { id: selectedIds },
+    responses: { 200: returns(rebalancePlanSchema) },
+    errors: { 404: ["notFound"], 422: ["invalidParameter"] },
+  },
+  listMoves: {
+    method: "GET",
+    path: "/v2/rebalance",
+    summary: "List the moves that are in progress, and the last finished moves of each app",
+    query: { id: selectedIds },
+    responses: { 200: returns(moveListSchema) },
+  },
+  startMoves: {
+    method: "POST",
+    path: "/v2/rebalance",
+    summary: "Move instances to other agents, starting their replacements first",
+    query: { dryRun: dryRun.describe("Only validates the request.") },
+    body: json(rebalanceRequestSchema),
+    responses: {
+      200: returns(moveListSchema, "The request was a dry run."),
+      201: returns(moveListSchema, "The moves are queued."),
+    },
+    errors: { 409: ["conflict"], 422: ["invalidField", "validationFailed"] },
+  },
+  cancelMoves: {
+    method: "DELETE",
+    path: "/v2/rebalance",
+    summary: "Cancel the moves that have not started to stop their old instance",
+    query: { id: selectedIds },
+    responses: { 200: returns(moveListSchema, "The moves that were cancelled.") },
   },
 
   getQueue: {

@@ -42,6 +42,7 @@ export const commands: Readonly<Record<string, () => Promise<(program: Command) 
   explain: async () => (await import("./explain/explain-command.ts")).addExplainCommand,
   drain: async () => (await import("./drain/drain-command.ts")).addDrainCommands,
   undrain: async () => (await import("./drain/drain-command.ts")).addDrainCommands,
+  rebalance: async () => (await import("./rebalance/rebalance-command.ts")).addRebalanceCommand,
   backup: async () => (await import("./backup/backup-command.ts")).addBackupCommands,
   restore: async () => (await import("./backup/backup-command.ts")).addBackupCommands,
   doctor: async () => (await import("./doctor/doctor-command.ts")).addDoctorCommand,

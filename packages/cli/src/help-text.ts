@@ -79,6 +79,7 @@ Machines of a cluster from init
 Maintenance
   drain AGENT         stop all tasks on an agent, prevent new ones, and wait until the agent is empty
   undrain AGENT       reactivate a drained agent
+  rebalance [APP...]  move stateless instances to new or emptier agents; shows the plan first
   backup FILE         download a backup of the cluster; --list shows the scheduled ones
   restore FILE        show what a backup would change, and restore it
 

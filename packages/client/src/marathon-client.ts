@@ -269,6 +269,19 @@ export class MarathonClient {
       this.write("DELETE", `/v2/evacuations/${encodeSegment(agentId)}`, options),
   };
 
+  /** A rebalance moves stateless instances to new or emptier agents. `ids` selects apps, pods or groups. */
+  readonly rebalance = {
+    plan: ({ ids, signal }: RebalanceOptions = {}): Promise<api.RebalancePlan> =>
+      this.connection.get("/v2/rebalance/plan", { signal, query: { id: ids } }),
+    /** Queues the moves of a plan. */
+    start: (body: api.RebalanceRequest, options?: CallOptions): Promise<WriteResult<api.MoveList>> =>
+      this.write("POST", "/v2/rebalance", { ...options, body }),
+    moves: async ({ ids, signal }: RebalanceOptions = {}): Promise<readonly api.Move[]> =>
+      (await this.connection.get<api.MoveList>("/v2/rebalance", { signal, query: { id: ids } })).moves,
+    cancel: ({ ids, signal }: RebalanceOptions = {}): Promise<WriteResult<api.MoveList>> =>
+      this.write("DELETE", "/v2/rebalance", { signal, query: { id: ids } }),
+  };
+
   readonly volumes = {
     /** `app` limits the list to an app, a pod or a group. */
     list: async ({ app, signal }: CallOptions & { readonly app?: string } = {}): Promise<readonly api.Volume[]> =>
@@ -405,6 +418,8 @@ export class MarathonClient {
     };
   }
 }
+
+type RebalanceOptions = CallOptions & { readonly ids?: readonly string[] | undefined };
 
 /** The operations that apps and pods share. */
 export interface Lifecycle {

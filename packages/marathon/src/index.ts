@@ -15,7 +15,7 @@ export * from "./model/mismatch.ts";
 export { withCommonHeaders } from "./api/find-route.ts";
 export { listNotices } from "./api/list-notices.ts";
 export { type ApiResult, handleApi } from "./api/handle-api.ts";
-export type { DryRun, DryRunResponse } from "./api/dry-run-change.ts";
+export type { DryRun, DryRunResponse } from "./api/dry-run.ts";
 export type { AvailableCapacity } from "./dry-run/available-capacity.ts";
 export type { ApiRequest, PendingExplanation } from "./api/request.ts";
 export type { ClusterFacts, FactQuery, MasterFacts } from "./explain/cluster-facts.ts";

@@ -226,6 +226,8 @@ function onTimer(turn: Turn, timer: MarathonTimer, changes: ChangeState): void {
       return resumeAfterAgentList(changes, turn);
     case "matchOffers":
       return; // Nothing to do here, because queued offers are matched after every event.
+    case "moveCheck":
+      return; // Moves are advanced after every event.
     case "launchTokens":
       return refreshLaunchTokens(turn);
     case "autoscaleRound":

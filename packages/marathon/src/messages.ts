@@ -142,6 +142,8 @@ export type MarathonTimer =
   | { readonly kind: "unsettledApps" }
   /** Re-evaluates an app after a wait, for example because an instance may now have run long enough to count as steady. */
   | { readonly kind: "steadyCheck"; readonly appId: string }
+  /** A move may be able to continue, or has reached its timeout. */
+  | { readonly kind: "moveCheck" }
   /** A deployment has reached its deadline. */
   | { readonly kind: "deploymentOverdue"; readonly deploymentId: string }
   /** The canaries of an app have run for their `pauseSeconds`. */

@@ -27,6 +27,7 @@ import { newKnownAgents } from "./state/known-agents.ts";
 import type { HealthyVersions, MarathonState, RootVersion, TaskFailure, UnknownFields } from "./state/marathon-state.ts";
 import { MatchProgress } from "./state/match-progress.ts";
 import { newCounters } from "./state/metrics.ts";
+import { newMoveState } from "./state/move-state.ts";
 import { newRequestState } from "./state/request-state.ts";
 import { newReviveState } from "./state/revive-state.ts";
 import { newServiceState } from "./state/service-state.ts";
@@ -83,6 +84,7 @@ export function recoverState(
     certificates: newCertificateState(read(storeKeys.acmeAccount) as AcmeAccount | undefined, all(storeKeys.acmeHost(""))),
     deployments: recoverDeployments(all<DeploymentPlan>("deployments/").map(upgradeChange).map(upgradeProven)),
     evacuations: activeEvacuations(all(storeKeys.evacuation("")), instances),
+    moves: newMoveState(all(storeKeys.move(""))),
     queue: new Map(),
     coverage: new Map(),
     history: new AppHistories(all(storeKeys.historyEntry("")), all(storeKeys.restarts("/")), (id) =>

@@ -9,8 +9,10 @@ import { settleRuns } from "./jobs/settle-runs.ts";
 import { processOffers } from "./launch-queue/process-offers.ts";
 import { refreshQueue } from "./launch-queue/refresh-queue.ts";
 import { settleOfferDemand } from "./launch-queue/revive.ts";
-import { decommissionAll } from "./scaling/scale-app.ts";
+import { advanceMoves } from "./rebalance/run-moves.ts";
+import { decommissionAll, scaleTo } from "./scaling/scale-app.ts";
 import { publishServices } from "./services/publish-services.ts";
+import { replacementIdOf } from "./state/move-state.ts";
 import { markServiceChanged } from "./state/service-state.ts";
 import { specOf } from "./state/spec-of.ts";
 import { setTimer, type Turn } from "./turn.ts";
@@ -28,6 +30,7 @@ const maxRounds = 50;
  * requests more offers and publishes the changes to services. If too many apps are affected, some are deferred.
  */
 export function settle(turn: Turn): void {
+  advanceMoves(turn);
   settleApps(turn);
   processOffers(turn);
   settleApps(turn);
@@ -40,6 +43,7 @@ function settleApps(turn: Turn): void {
   for (let round = 0; turn.touchedApps.size > 0; round++) {
     assert(round < maxRounds, `app state did not converge: ${[...turn.touchedApps].join(", ")}`);
     settleRuns(turn);
+    advanceMoves(turn);
     const touched = turn.takeTouched();
     for (const appId of touched) {
       recordNotes(turn, appId);
@@ -71,6 +75,7 @@ function advanceDeployments(turn: Turn, touched: readonly string[]): void {
 function keepScale(turn: Turn, appId: string): void {
   const app = specOf(turn.state, appId);
   if (!app) return decommissionAll(turn, appId);
+  if (replacementIdOf(turn.state.moves, appId) !== undefined) return scaleTo(turn, app, app.instances + 1);
   if (!app.onEveryAgent) return scaleAndRelocate(turn, app);
   keepOnePerAgent(turn, app);
   retireOnUnmatchedAgents(turn, app);

@@ -34,6 +34,7 @@ export const storeKeys = {
   deployment: (id: string): string => `deployments/${id}`,
   evacuation: (agentId: string): string => `evacuations/${agentId}`,
   lastAutoscaling: (appId: string): string => `last-autoscaling${appId}`,
+  move: (instanceId: string): string => `moves/${instanceId}`,
   failure: (appId: string): string => `failures${appId}`,
   historyEntry: (id: number | ""): string => `history/${id}`,
   restarts: (appId: string): string => `restarts${appId}`,

@@ -98,6 +98,9 @@ it("every route of the core returns a success that matches the document", () => 
   send("PUT", "/v2/apps/db", { instances: 0 });
   change("DELETE", `/v2/volumes/${send("GET", "/v2/volumes").volumes[0].id}`);
   change("DELETE", "/v2/apps/db");
+  change("POST", "/v2/rebalance", send("GET", "/v2/rebalance/plan"));
+  get("/v2/rebalance");
+  send("DELETE", "/v2/rebalance");
   change("PUT", "/v2/evacuations/agent-0", {});
   get("/v2/evacuations", "/v2/evacuations/agent-0");
   send("DELETE", "/v2/evacuations/agent-0");

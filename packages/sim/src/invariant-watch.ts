@@ -7,6 +7,7 @@ import type { Amounts } from "./invariants/amounts.ts";
 import { AnnouncedDeployments } from "./invariants/announced-deployments.ts";
 import { checkOnePerAgent } from "./invariants/covered-agents.ts";
 import { SafeEvacuations } from "./invariants/evacuations.ts";
+import { SafeMoves } from "./invariants/safe-moves.ts";
 import { checkExecutors } from "./invariants/executor-invariants.ts";
 import { checkReservations, isHeldAgain } from "./invariants/kept-volumes.ts";
 import type { RunningTask } from "./containers/scripted-host.ts";
@@ -53,6 +54,7 @@ export class InvariantWatch {
   readonly #canaries = new PausedCanaries();
   readonly #rollbacks = new AutomaticRollbacks();
   readonly #evacuations = new SafeEvacuations();
+  readonly #moves = new SafeMoves();
   #leaderTaskIds: ReadonlySet<string> = new Set();
   readonly #launchedTaskIds = new Set<string>();
   readonly #overdue = new Map<MarathonNode, OverdueDeployments>();
@@ -153,6 +155,8 @@ export class InvariantWatch {
     this.#canaries.stepped(state, event, event.kind === "started" ? ids : this.#leaderTaskIds);
     this.#evacuations.stepped(state, event, event.kind === "started" ? ids : this.#leaderTaskIds);
     this.#rollbacks.stepped(state, event);
+    if (event.kind === "started") this.#moves.reset();
+    this.#moves.stepped(state);
     this.#leaderTaskIds = ids;
     for (const id of liveTaskIds(state)) this.#launchedTaskIds.add(id);
   }

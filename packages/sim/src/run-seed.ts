@@ -3,6 +3,7 @@ import { appIdOfTask } from "@mesolite/marathon";
 import { runFaultPhase, type Fault, faultKinds } from "./faults/fault-phase.ts";
 import { checkSettled, resolveLostData, countStranded } from "./final-checks.ts";
 import { checkExecutorsKept } from "./invariants/executor-invariants.ts";
+import { checkMovesFinished } from "./invariants/safe-moves.ts";
 import { checkKept, blockedApps } from "./invariants/wanted-apps.ts";
 import { drawGpuDemand } from "./workloads/gpu-demand.ts";
 import type { MarathonOperator } from "./workloads/marathon-operator.ts";
@@ -22,13 +23,15 @@ export interface SeedReport {
   readonly running: number;
   /** How often the autoscaler scaled up and down. */
   readonly autoscalings: { readonly up: number; readonly down: number };
+  /** The number of instances that were moved to another agent on request. */
+  readonly moved: number;
   /** The state and event pairs that were reached, as `machine: state x event`. */
   readonly cells: readonly string[];
   /** A hash of all messages and faults with their times. Identical runs have the same hash. */
   readonly traceHash: number;
 }
 
-type Variant = Pick<Shape, "onDrivers" | "requiresAuthentication" | "autoscales">;
+type Variant = Pick<Shape, "onDrivers" | "requiresAuthentication" | "autoscales" | "movesInstances">;
 
 const faultPhaseMs = 15 * 60_000;
 /**
@@ -67,6 +70,7 @@ export function runSeed(seed: number, variant: Variant = {}): SeedReport {
     world.clients.operators.master.settle();
     world.clients.machines?.settle();
     world.clients.evacuations?.settle();
+    world.clients.moves?.settle();
     world.clients.jobs?.settle();
     world.clients.batch?.settle();
     world.tenants?.settle();
@@ -79,6 +83,7 @@ export function runSeed(seed: number, variant: Variant = {}): SeedReport {
       world.run(60_000);
     }
     checkSettled(world, upToDate);
+    if (world.leadingMarathon?.marathon) checkMovesFinished(world.leadingMarathon.marathon.state);
     restartAll(world, draw);
     checkSettled(world, upToDate);
   } catch (error) {
@@ -94,6 +99,7 @@ export function runSeed(seed: number, variant: Variant = {}): SeedReport {
     operations: { ...world.clients.operators.marathon.counts, ...world.clients.operators.master.counts },
     running: world.marathonTasks().length,
     autoscalings: world.watch.autoscaling.scalings,
+    moved: world.clients.moves?.moved.size ?? 0,
     cells: [...world.coverage.cells],
     traceHash: world.trace.hash,
   };

@@ -53,6 +53,8 @@ export interface Shape {
   readonly onDrivers?: boolean;
   /** Adds an autoscaled app with a changing load. */
   readonly autoscales?: boolean;
+  /** Whether an operator moves instances between agents, as a rebalance does. */
+  readonly movesInstances?: boolean;
   /** Agents must authenticate. */
   readonly requiresAuthentication?: boolean;
   /** A single master runs standalone with a local disk. Several masters elect a leader and keep their state in the ensemble. */
@@ -175,6 +177,7 @@ export class World {
       hasRules,
       podsRandom: hasPods ? podsRandom : undefined,
       autoscales: shape.autoscales ?? false,
+      movesInstances: shape.movesInstances,
     });
     const { serviceWatchers, operators } = this.clients;
     this.tenants = preempts ? new Tenants(queue, sharingRandom, this.schedulers, operators.master) : undefined;

@@ -29,6 +29,7 @@ export const kindsByCommand: Readonly<Record<string, readonly NameKind[]>> = {
   remove: ["app", "group", "job"],
   ps: ["app", "group", "job"],
   services: ["app", "group"],
+  rebalance: ["app", "group"],
   logs: ["app", "job"],
   explain: ["app", "job"],
   exec: ["app"],

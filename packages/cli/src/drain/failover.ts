@@ -1,4 +1,5 @@
-/** A drain can take a long time, so it must outlast a failover of the master or Marathon. */
+/** A drain or a rebalance can take a long time, so it must outlast a failover of the master or Marathon. */
+import type { Writable } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
 import { ClientError } from "@mesolite/client";
 import { accessErrorText } from "../cluster/request.ts";
@@ -27,14 +28,18 @@ export async function unlessUnavailable<T>(request: Promise<T>): Promise<T> {
 }
 
 /** Repeats an idempotent request while the server is unavailable. @throws UnavailableError after the timeout */
-export async function acrossFailover<T>(server: string, request: () => Promise<T>): Promise<T> {
+export async function acrossFailover<T>(
+  server: string,
+  request: () => Promise<T>,
+  notices: Writable = process.stdout,
+): Promise<T> {
   const deadlineMs = Date.now() + failoverTimeoutMs;
   for (let attempt = 0; ; attempt++) {
     try {
       return await unlessUnavailable(request());
     } catch (error) {
       if (!(error instanceof UnavailableError) || Date.now() >= deadlineMs) throw error;
-      if (attempt === 0) await print(`  ${server} is unavailable; retrying\n`);
+      if (attempt === 0) await print(`  ${server} is unavailable; retrying\n`, notices);
       await sleep(retryIntervalMs);
     }
   }

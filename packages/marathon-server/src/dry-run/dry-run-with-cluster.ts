@@ -6,7 +6,7 @@ import { inSlices } from "../in-slices.ts";
 
 /** The fields that are read from the master's GET /prospects. */
 interface Page extends Omit<AvailableCapacity, "role" | "agents"> {
-  readonly agents: readonly { readonly offer: unknown; readonly total: AvailableCapacity["agents"][number]["total"] }[];
+  readonly agents: readonly (Omit<AvailableCapacity["agents"][number], "offer"> & { readonly offer: unknown })[];
   readonly isPaused: boolean;
   readonly next?: number;
 }
@@ -22,7 +22,7 @@ const maxRoles = 10;
  * some instances do not fit. If some still do not fit, asks the master whom it would preempt for them.
  */
 export async function dryRunWithCluster(
-  { roles, respond }: DryRun,
+  { roles, needsAllAgents, respond }: DryRun,
   { masterUrl, frameworkId }: Pick<MarathonState, "masterUrl" | "frameworkId">,
   authorization?: string,
 ): Promise<ApiResponse> {
@@ -33,7 +33,7 @@ export async function dryRunWithCluster(
   const fetchPages = (pages: number): Promise<FetchedCapacity[]> =>
     Promise.all(roles.map((role) => fetchCapacity(endpoint, frameworkId, role, pages)));
   try {
-    let capacities = await fetchPages(1);
+    let capacities = await fetchPages(needsAllAgents ? maxPages : 1);
     let found = await inSlices(respond(capacities));
     if (found.waiting > 0 && capacities.some(({ isComplete }) => !isComplete)) {
       capacities = await fetchPages(maxPages);
@@ -71,7 +71,7 @@ async function fetchCapacity(endpoint: Endpoint, frameworkId: string, role: stri
   const excluded = new Map<string, AvailableCapacity["excluded"][number]>();
   for (let from = 0, count = 1; ; count++) {
     const page = await fetchPage(endpoint, new URLSearchParams({ framework_id: frameworkId, role, from: String(from) }));
-    for (const { offer, total } of page.agents) agents.push({ offer: Offer.fromJson(offer), total });
+    for (const { offer, total, used } of page.agents) agents.push({ offer: Offer.fromJson(offer), total, used });
     for (const one of page.excluded)
       excluded.set(one.kind, { ...one, agents: one.agents + (excluded.get(one.kind)?.agents ?? 0) });
     const { limitLeft, headroomLeft, canPreempt, next } = page;

@@ -1,51 +1,26 @@
-import type { AppPlan, MasterProblem, Plan, PreemptionPrediction } from "@mesolite/api";
+import type { AppPlan, MasterProblem, Plan } from "@mesolite/api";
 import type { PreparedUpdate } from "../deployments/update-root.ts";
 import { capacityOf } from "../dry-run/agent-sizes.ts";
 import type { AvailableCapacity } from "../dry-run/available-capacity.ts";
 import { summarizeChange } from "../dry-run/change-summary.ts";
 import { obstaclesOf } from "../dry-run/obstacles.ts";
 import type { PlacementResult } from "../dry-run/placement-result.ts";
-import { plannedPreemptions, type PreemptionLookup, preemptionLookupOf } from "../dry-run/preemptions.ts";
+import { plannedPreemptions, preemptionLookupOf } from "../dry-run/preemptions.ts";
 import { simulateDeployment } from "../dry-run/simulate-deployment.ts";
 import type { SimulatedCluster } from "../dry-run/simulated-cluster.ts";
 import { needsOf } from "../explain/diagnose.ts";
 import { explainPlacement } from "../explain/explain.ts";
 import { renderMasterProblem, type WithoutProblem } from "../explain/messages.ts";
-import type { ApiResponse, ApiRequestEvent } from "../messages.ts";
+import type { ApiRequestEvent } from "../messages.ts";
 import { stepJson } from "../model/deployment.ts";
 import { type CanView, viewOf } from "../permissions/permissions.ts";
 import type { Sliced } from "../slices.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import type { ReadContext } from "../turn.ts";
 import { errorResponse, refusalResponse } from "./responses.ts";
+import { type DryRun, type DryRunResponse, type Preemptions, withFixedResponse } from "./dry-run.ts";
 import { arrayPieces } from "./json-pieces.ts";
 import type { Change, Params } from "./request.ts";
-
-/** A change that was prepared but will not be applied. */
-export interface DryRun {
-  /**
-   * The roles of the apps to launch. Placement is simulated on the capacity that the master reports for these roles. If the list
-   * is empty, the master is not queried.
-   */
-  readonly roles: readonly string[];
-  /**
-   * @param capacities the available capacity of each role, or the reason why it is unknown
-   * @param preemptions the master's response to the `lookup` of an earlier response for the same capacities
-   */
-  respond(
-    capacities: readonly AvailableCapacity[] | WithoutProblem<MasterProblem>,
-    preemptions?: Preemptions,
-  ): Sliced<DryRunResponse>;
-}
-
-type Preemptions = PreemptionPrediction & Pick<PreemptionLookup, "appIds">;
-
-export interface DryRunResponse extends ApiResponse {
-  /** The number of instances that could not be placed. They might fit if more agents were considered. */
-  readonly waiting: number;
-  /** Set if the master might preempt tasks for the waiting instances. */
-  readonly lookup?: PreemptionLookup | undefined;
-}
 
 /**
  * Implements `?dryRun=true`: prepares the change as usual, but only reports what the change would do. A dry run does not modify
@@ -74,14 +49,6 @@ export function* dryRunChange(
 
 const unsupportedMessage =
   "dryRun is not supported for this request, because it stops tasks or a deployment without changing an app or group";
-
-function withFixedResponse(response: ApiResponse): DryRun {
-  // oxlint-disable-next-line require-yield -- It is known.
-  const finished = function* (): Sliced<DryRunResponse> {
-    return { ...response, waiting: 0 };
-  };
-  return { roles: [], respond: finished };
-}
 
 function* planResponse(
   now: ReadContext,

@@ -4,9 +4,10 @@ import type { Sliced } from "../slices.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { errorResponse, flag } from "./responses.ts";
 import { findRoute, normalizePath, withCommonHeaders } from "./find-route.ts";
-import { type DryRun, dryRunChange } from "./dry-run-change.ts";
+import { dryRunChange } from "./dry-run-change.ts";
+import type { DryRun } from "./dry-run.ts";
 import { parseBody } from "./parse-body.ts";
-import type { ApiRequest, Params, PendingExplanation } from "./request.ts";
+import type { ApiRequest, Params, PendingExplanation, Simulate } from "./request.ts";
 import type { Route } from "./routes.ts";
 import { findUnknownFields, isOneDefinition, needsBody } from "./unknown-fields.ts";
 import { warningHeader } from "./warning-header.ts";
@@ -91,9 +92,9 @@ function isTooLong({ method, path, body = "" }: ApiRequest): boolean {
 }
 
 function* dryRun(state: MarathonState, headers: ApiResponse["headers"], work: Sliced<DryRun>): Sliced<DryRun> {
-  const { roles, respond: respondWith } = yield* work;
+  const { respond: respondWith, ...needs } = yield* work;
   return {
-    roles,
+    ...needs,
     *respond(capacities, preemptions) {
       const result = yield* respondWith(capacities, preemptions);
       return { ...result, ...withCommonHeaders(state, { ...result, headers: { ...headers, ...result.headers } }) };
@@ -101,7 +102,8 @@ function* dryRun(state: MarathonState, headers: ApiResponse["headers"], work: Sl
   };
 }
 
-function readResult(state: MarathonState, read: ApiResponse | PendingExplanation): ApiResult {
+function readResult(state: MarathonState, read: ApiResponse | PendingExplanation | ReturnType<Simulate>): ApiResult {
+  if ("work" in read) return { kind: "dryRun", work: dryRun(state, undefined, read.work) };
   if (!("query" in read)) return immediate(state, read);
   return { kind: "explain", query: read.query, respond: (facts) => withCommonHeaders(state, read.respond(facts)) };
 }

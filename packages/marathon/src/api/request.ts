@@ -5,6 +5,7 @@ import type { Sliced } from "../slices.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import type { ReadContext, Turn } from "../turn.ts";
 import type { PreparedChange } from "./change-state.ts";
+import type { DryRun } from "./dry-run.ts";
 
 /** Statistics of the server process that handles the request. */
 export interface ProcessView {
@@ -48,6 +49,9 @@ export interface PendingExplanation {
   readonly query: FactQuery;
   readonly respond: (facts: ClusterFacts) => ApiResponse;
 }
+
+/** A read that is computed in slices, from the capacity that the master reports. */
+export type Simulate = (...parameters: Parameters<Read>) => { readonly work: Sliced<DryRun> };
 
 /** A handler for a small write, which completes synchronously. */
 export type Write = (turn: Turn, params: Params, request: ApiRequestEvent) => ApiResponse;

@@ -35,7 +35,9 @@ import { getMetrics, getPrometheusMetrics } from "./metrics.ts";
 import { getPod, getPodStatus, getPodVersion, listPods, listPodStatuses, listPodVersions } from "./pods-read.ts";
 import { createPod, deletePod, deletePodInstance, deletePodInstances, putPod } from "./pods-write.ts";
 import { listQueue, resetQueueDelay } from "./queue.ts";
-import type { Change, Explain, Params, Preview, Read, Write } from "./request.ts";
+import { planRebalance } from "./rebalance-plan.ts";
+import { cancelMoves, listMoves, startMoves } from "./rebalance.ts";
+import type { Change, Explain, Params, Preview, Read, Simulate, Write } from "./request.ts";
 import { deleteSecret, listSecrets, putSecret, sealBody } from "./secrets.ts";
 import { getService, listServices, listServiceWatchers } from "./services.ts";
 import { deleteAppTask, deleteAppTasks, deleteTasks, listTasks } from "./tasks.ts";
@@ -43,7 +45,7 @@ import { rollBackOneApp, rollBackOnePod } from "./versions.ts";
 import { deleteVolume, listVolumes } from "./volumes.ts";
 
 type Handler =
-  | { readonly read: Read | Explain }
+  | { readonly read: Read | Explain | Simulate }
   | {
       /** Whether the result depends on the cluster's agents, so that the write should wait for a fresh list of them. */
       readonly needsAgentList?: (state: MarathonState, params: Params) => boolean;
@@ -185,6 +187,10 @@ const handlers: Readonly<Record<CoreOperationId, Handler>> = {
   getEvacuation: { read: getEvacuation },
   putEvacuation,
   deleteEvacuation: { write: deleteEvacuation },
+  planRebalance: { read: planRebalance },
+  listMoves: { read: listMoves },
+  startMoves,
+  cancelMoves: { write: cancelMoves },
   getQueue: { read: listQueue },
   resetLaunchDelay: { write: resetQueueDelay },
   getMetronomeInfo: { read: getMetronomeInfo },

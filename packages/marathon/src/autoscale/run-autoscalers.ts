@@ -9,6 +9,7 @@ import type { App } from "../runspec/app/app.ts";
 import { withInstances } from "../runspec/app/autoscale-settings.ts";
 import { isSame } from "../runspec/fields.ts";
 import { LayeredMap } from "../runspec/layered-map.ts";
+import { yieldToAutoscaler } from "../scaling/update-move.ts";
 import { type Autoscaler, newAutoscaler, type StoredScaling } from "../state/autoscale-state.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { storeKeys } from "../store-keys.ts";
@@ -121,6 +122,7 @@ function scale(turn: Turn, app: App, autoscaler: Autoscaler, decision: Autoscale
   turn.persist(storeKeys.app(appId), scaled);
   turn.persist(storeKeys.lastAutoscaling(appId), { appId, decision } satisfies StoredScaling);
   turn.touchedApps.add(appId);
+  yieldToAutoscaler(turn, appId);
   recordHistory(turn, appId, { code: "autoscaled", from, to, detail: metricsText(decision) });
   turn.publish("app_autoscaled", { appId, from, to, message: text });
   log(turn, "info", `The autoscaler of ${appId} ${text}`);

@@ -53,5 +53,7 @@ export function restoredStore(current: Contents, backup: Contents, nowMs: number
   for (const key of keysWith(backup, storeKeys.evacuation(""))) result.delete(key);
   for (const record of records<EvacuationRecord>(current, storeKeys.evacuation("")))
     put(storeKeys.evacuation(record.agentId), record);
+  // Moves refer to instances as they were at the time of the backup.
+  for (const key of keysWith(backup, storeKeys.move(""))) result.delete(key);
   return result;
 }

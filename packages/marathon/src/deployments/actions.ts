@@ -17,6 +17,7 @@ import type { App } from "../runspec/app/app.ts";
 import { isResident } from "../runspec/app/resident.ts";
 import { inKillOrder } from "../scaling/kill-selection.ts";
 import { awaitLostData, retireInstances, decommissionAll, scaleTo, scheduleInstances } from "../scaling/scale-app.ts";
+import { yieldToDeployment } from "../scaling/update-move.ts";
 import { isDiscoveringAgents, sized } from "../state/coverage.ts";
 import { isBeingKilled } from "../state/kill-state.ts";
 import { setTimer, type Turn } from "../turn.ts";
@@ -31,6 +32,7 @@ type Progress = "done" | "inProgress" | "paused";
 
 /** Advances one deployment action. Level-triggered: it compares the current state with the target and applies the difference. */
 export function advanceAction(turn: Turn, plan: DeploymentPlan, action: DeploymentAction): Progress {
+  yieldToDeployment(turn, action.app);
   const found = turn.state.root.apps.get(action.app);
   const isPlaced = action.action === "ScaleApplication" || action.action === "RestartApplication";
   if (found && isPlaced && isDiscoveringAgents(turn.state, found, turn.nowMs)) return "inProgress";

@@ -24,6 +24,8 @@ interface AgentCapacity {
   readonly offer: Offer;
   /** The agent's total resources. */
   readonly total: Amounts;
+  /** The resources that tasks and executors hold. Absent if the master is too old to report them. */
+  readonly used?: Amounts | undefined;
 }
 
 /** An agent in a simulated deployment. */
@@ -31,6 +33,7 @@ export interface SimulatedAgent {
   /** The offer at the start of the simulation. `left` has the remaining resources. */
   readonly offer: Offer;
   readonly total: Amounts;
+  readonly used?: Amounts | undefined;
   left: readonly Resource[];
 }
 
@@ -38,14 +41,14 @@ export interface SimulatedAgent {
 export function simulatedAgentsOf(capacities: readonly AvailableCapacity[]): SimulatedAgent[] {
   const sites = new Map<string, SimulatedAgent>();
   for (const { role, agents } of capacities) {
-    for (const { offer, total } of agents) {
+    for (const { offer, total, used } of agents) {
       const resources = unallocate(offer.resources ?? []);
       const known = sites.get(offer.agent_id.value);
       const own = (resource: Resource): boolean => role !== unreserved && reservedRole(resource) === role;
       // If the agent was already seen for another role, add only the resources that are reserved for this role. The unreserved
       // resources appear in the offer of every role and must not be counted twice.
       if (known) known.left = [...known.left, ...resources.filter(own)];
-      else sites.set(offer.agent_id.value, { offer, total, left: resources });
+      else sites.set(offer.agent_id.value, { offer, total, used, left: resources });
     }
   }
   return [...sites.values()];

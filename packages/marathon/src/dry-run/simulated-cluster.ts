@@ -291,7 +291,7 @@ function growth(from: App | undefined, to: App): { readonly name: (typeof scalar
  * Estimates the resources of an instance's task. Marathon does not know whether a task uses reserved or unreserved resources. It
  * assumes unreserved ones, unless the app does not accept them.
  */
-function resourcesOf(app: App, { task }: Instance): Resource[] {
+export function resourcesOf(app: App, { task }: Instance): Resource[] {
   const isReserved = app.acceptedResourceRoles?.includes(unreserved) === false;
   const reservation = isReserved ? { reservations: [{ type: "STATIC" as const, role: app.role }] } : {};
   const range = (task?.hostPorts ?? []).map((port) => ({ begin: port, end: port }));

@@ -9,6 +9,7 @@ import { overdueAtMs } from "../instances/periodic-checks.ts";
 import { usesCapacity } from "../launch-queue/launch-limit.ts";
 import { type Deployment, isBusyWith } from "../model/deployment.ts";
 import { counts, isHealthy, isStopping, isNew, isScheduled, isUnreachable, type Instance } from "../model/instance.ts";
+import type { MoveRecord } from "../model/move.ts";
 import { maxConcurrentInstances } from "../model/replace.ts";
 import { unavailableSecrets } from "../model/stored-secret.ts";
 import { isAwaited } from "../probes/readiness-checks.ts";
@@ -64,6 +65,7 @@ export function causesOf(state: MarathonState, app: App, nowMs: number): CauseDa
     ...others,
     ...outdated(state, app),
     ...evacuationCauses(state, app, waitsForOffers, nowMs),
+    ...moveCauses(state, app, nowMs),
   ];
 }
 
@@ -77,6 +79,15 @@ function unconfirmed({ missing, instances }: MarathonState, app: App): CauseData
   return [
     { kind: "unconfirmed", instances: affected.length, agentId, host, agents, sinceMs, removalPause: missing.removalPause },
   ];
+}
+
+function moveCauses({ moves }: MarathonState, app: App, nowMs: number): CauseData[] {
+  const isRecentFailure = ({ appId, status, sinceMs }: MoveRecord): boolean =>
+    status === "failed" && appId === app.id && nowMs - sinceMs < recentFailureMs;
+  const move = moves.active.get(app.id) ?? [...moves.all.values()].findLast(isRecentFailure);
+  if (!move) return [];
+  const { from, to, status, reason, message } = move;
+  return [{ kind: "rebalancing", from: from.host, to: to.host, status, reason, message }];
 }
 
 /** The maximum number of evacuated agents to list. */

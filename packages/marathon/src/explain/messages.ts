@@ -18,6 +18,7 @@ import type {
   WithoutText,
 } from "@mesolite/api";
 import { spanText, unreachable } from "@mesolite/base";
+import { moveText } from "../model/move.ts";
 import { watcherName } from "../services/watchers.ts";
 import { fieldOf } from "./patch-for-all.ts";
 import { labelIssueText } from "./traffic-messages.ts";
@@ -52,6 +53,8 @@ function causeText(cause: WithoutText<Cause>, nowMs: number): string {
       return `${count(cause.instances, "instance runs", "instances run")} on ${cause.host}, which is being drained: ${evacuationText(cause)}`;
     case "agentsEvacuated":
       return `Marathon starts no tasks on agents that are being drained: ${cause.agentIds.join(", ")}. "mesolite undrain AGENT" cancels a drain`;
+    case "rebalancing":
+      return `rebalancing, move of an instance from ${cause.from} to ${cause.to}: ${moveText(cause)}`;
     case "outdated":
       return `${count(cause.instances, "instance runs", "instances run")} a version other than the current one, because a deployment was cancelled. "mesolite restart ${cause.appId}" deploys the current definition, and "mesolite rollback ${cause.appId}" returns to the previous one`;
     case "tasksFail":

@@ -18,6 +18,7 @@ import { type LaunchCandidate, candidatesWithVolumes } from "../volumes/reserved
 import { coverAgent } from "./cover-agent.ts";
 import { endExpiredHolds, shareOf } from "./default-spread.ts";
 import { launchGangs } from "./launch-gangs.ts";
+import { launchReplacements } from "./launch-replacements.ts";
 import { launchSpread } from "./launch-spread.ts";
 import { launchableApps, launchSpecs } from "./launchable-apps.ts";
 import {
@@ -98,6 +99,7 @@ export function processOffers(turn: Turn): void {
   launchSpread(turn, round, maxAttemptsPerStep);
   launchGangs(turn, round, maxAttemptsPerStep, (use, gangId) => matchEarlier(turn, round, use, gangId));
   matchOffers(turn, round);
+  launchReplacements(turn, round);
   for (const [id, use] of round.uses) {
     // An offer that is already partly used must be accepted in this batch, even if other apps have not been matched against it.
     if (!isUsed(use) && spread.skipped.get(id)?.size !== 0) {

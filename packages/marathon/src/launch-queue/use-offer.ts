@@ -13,6 +13,7 @@ import type { App } from "../runspec/app/app.ts";
 import { isResident } from "../runspec/app/resident.ts";
 import { segmentsOf } from "../runspec/path-id.ts";
 import { podOf } from "../runspec/pod/pod.ts";
+import { replacementIdOf } from "../state/move-state.ts";
 import type { Turn } from "../turn.ts";
 import { launchedFrom } from "../versions/canaries.ts";
 import { releaseFrom } from "../volumes/unowned-reservations.ts";
@@ -127,7 +128,8 @@ export function scheduledOf({ state }: Turn, round: MatchRound, app: App): Insta
   if (known) return known;
   const scheduled = state.instances.unboundOf(app.id);
   const limit = launchableCount(state, state.root.apps.get(app.id) ?? app, scheduled.length);
-  const own = scheduled.filter(launchedFrom(state, app));
+  const [isOwn, replacementId] = [launchedFrom(state, app), replacementIdOf(state.moves, app.id)];
+  const own = scheduled.filter((instance) => isOwn(instance) && instance.id !== replacementId);
   // The lowest rank goes first, so that a retry does not wait behind the ranks that have never started.
   if (state.jobs.runs.get(app.id)) own.sort((a, b) => (a.number ?? 0) - (b.number ?? 0));
   const launchable = own.slice(0, limit);

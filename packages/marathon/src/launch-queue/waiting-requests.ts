@@ -1,9 +1,11 @@
 import type { Request } from "@mesolite/wire";
 import { instanceAmounts, maxPerAgent } from "../matching/agent-capacity.ts";
 import { unreserved } from "../matching/offer-pool.ts";
+import { isScheduled } from "../model/instance.ts";
 import { isShortage } from "../model/mismatch.ts";
 import type { App } from "../runspec/app/app.ts";
 import { isResident } from "../runspec/app/resident.ts";
+import { replacementIdOf } from "../state/move-state.ts";
 import { specOf } from "../state/spec-of.ts";
 import type { Turn } from "../turn.ts";
 import { launchedFrom, nextSpec } from "../versions/canaries.ts";
@@ -52,6 +54,9 @@ export function demandsOf(turn: Turn, search: AgentSearch): readonly Demand[] {
 /** Counts the launchable instances of a definition, without those that wait for the agent of their persistent volumes. */
 function waitingCount({ state }: Turn, spec: App): number {
   const { launchable = 0, specs } = state.queue.get(spec.id) ?? {};
+  // The master must not save up resources or preempt tasks for a move.
+  const replacement = state.instances.get(replacementIdOf(state.moves, spec.id) ?? "");
+  if (replacement && isScheduled(replacement)) return Math.max(0, launchable - 1);
   if (!specs && !isResident(spec)) return launchable;
   return Math.min(launchable, state.instances.unboundOf(spec.id).filter(launchedFrom(state, spec)).length);
 }

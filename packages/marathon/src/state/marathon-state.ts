@@ -19,6 +19,7 @@ import type { KnownAgents } from "./known-agents.ts";
 import type { MatchProgress } from "./match-progress.ts";
 import type { Counters } from "./metrics.ts";
 import type { MissingAgents } from "./missing-agents.ts";
+import type { MoveState } from "./move-state.ts";
 import type { QueueEntry } from "./queue-entry.ts";
 import type { RequestState } from "./request-state.ts";
 import type { ReviveState } from "./revive-state.ts";
@@ -56,6 +57,7 @@ export interface MarathonState {
   readonly certificates: CertificateState;
   readonly deployments: DeploymentIndex;
   readonly evacuations: Evacuations;
+  readonly moves: MoveState;
   /** The launch queue, with one entry for each app that has had something to launch. */
   readonly queue: Map<string, QueueEntry>;
   /** One entry for each app with `onEveryAgent`. */

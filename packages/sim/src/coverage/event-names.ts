@@ -171,6 +171,7 @@ export const marathonEvents = all<MarathonKind | Exclude<scheduler.Event_Type, "
   launchTokens: true,
   matchOffers: true,
   missingAgentsListed: true,
+  moveCheck: true,
   overdueCheck: true,
   pollReservations: true,
   probeFinished: true,

@@ -200,6 +200,7 @@ export const machines: Readonly<Record<string, Machine>> = {
         "ERROR MESSAGE UPDATE_OPERATION_STATUS",
         "Marathon's framework is never removed, and Marathon does not use the other events",
       ),
+      rule("ScaleApplication|RestartApplication|StopApplication", "moveCheck", "only the seeds of moves.test.ts move instances"),
       rule(
         "ScaleApplication|RestartApplication|StopApplication",
         "unsettledApps publishServices",

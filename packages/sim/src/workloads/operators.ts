@@ -14,6 +14,7 @@ import { JobOperator } from "./job-operator.ts";
 import { MachineOperator } from "./machine-operator.ts";
 import { MarathonOperator } from "./marathon-operator.ts";
 import { MasterOperator } from "./master-operator.ts";
+import { MoveOperator } from "./move-operator.ts";
 import { OperatorSubscriber } from "./operator-subscriber.ts";
 import type { ScriptedFramework } from "./scripted-framework.ts";
 import { SecretOperator } from "./secret-operator.ts";
@@ -31,6 +32,7 @@ export interface Clients {
   readonly operators: Operators;
   readonly machines: MachineOperator | undefined;
   readonly evacuations: EvacuationOperator | undefined;
+  readonly moves: MoveOperator | undefined;
   readonly canaries: CanaryOperator | undefined;
   readonly autoscale: AutoscaleOperator | undefined;
   readonly jobs: JobOperator | undefined;
@@ -63,10 +65,15 @@ interface Chances {
   /** Undefined if the cluster has no pods. */
   readonly podsRandom: Random | undefined;
   readonly autoscales: boolean;
+  readonly movesInstances?: boolean | undefined;
 }
 
 /** Draws the operators of a simulated cluster. Each has its own random sequence, so adding one does not affect the others. */
-export function drawClients(seed: number, cluster: Cluster, { rulesRandom, hasRules, podsRandom, autoscales }: Chances): Clients {
+export function drawClients(
+  seed: number,
+  cluster: Cluster,
+  { rulesRandom, hasRules, podsRandom, autoscales, movesInstances }: Chances,
+): Clients {
   const { queue, random, masters, agents, frameworks, marathons, backups } = cluster;
   const leader = (): MarathonNode => cluster.leadingMarathon ?? random.pick(marathons);
   const whitelister = rulesRandom.chance(0.2) ? new WhitelistOperator(queue, rulesRandom, masters, agents) : undefined;
@@ -107,6 +114,9 @@ export function drawClients(seed: number, cluster: Cluster, { rulesRandom, hasRu
     machines: drawMachineOperator(seed, cluster, operators.master),
     evacuations: evacuationsRandom.chance(0.4)
       ? new EvacuationOperator(queue, evacuationsRandom, () => cluster.leadingMarathon)
+      : undefined,
+    moves: movesInstances
+      ? new MoveOperator(queue, new Random(seed ^ 0x0eba1a9c), () => cluster.leadingMarathon, operators.marathon)
       : undefined,
     canaries: canariesRandom.chance(0.1)
       ? new CanaryOperator(queue, canariesRandom, () => cluster.leadingMarathon, operators.marathon)

@@ -14,6 +14,8 @@ import { causeText } from "./diagnosis/text.ts";
 import { explanation } from "./explanation.ts";
 import { Needles } from "../shared/needles.tsx";
 import { Name } from "../shared/name.tsx";
+import { MovesCard } from "./rebalance/moves-card.tsx";
+import { RebalanceButton } from "./rebalance/rebalance-button.tsx";
 import { rolloutMessages } from "./rollouts/messages.ts";
 import { PromoteButton } from "./rollouts/promote-button.tsx";
 import { DeploymentRollbackDialog } from "./rollouts/rollback-dialogs.tsx";
@@ -29,7 +31,9 @@ export function DeploymentsPage(): ReactNode {
     <>
       <div className="bar">
         <h1>{messages.deployments}</h1>
+        <RebalanceButton />
       </div>
+      <MovesCard />
       <Problem error={error} what={data ? messages.staleData : messages.noResponseFromMarathon} />
       {data && (
         <MaybeStale isOld={error !== null} sinceMs={dataUpdatedAt}>

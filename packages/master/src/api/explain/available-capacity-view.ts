@@ -23,9 +23,9 @@ import { summaryText } from "./messages.ts";
 const pageSize = 500;
 
 /**
- * GET /prospects?framework_id=…&role=…[&from=…]: returns a page of agents. Each agent is listed with its `total` resources and
- * with the offer that the framework could get in the role. `limitLeft` and `headroomLeft` are the amounts that quota still allows
- * across all agents. If there are more agents, pass `next` as `from` to get the next page.
+ * GET /prospects?framework_id=…&role=…[&from=…]: returns a page of agents. Each agent is listed with its `total` and `used`
+ * resources, and with the offer that the framework could get in the role. `limitLeft` and `headroomLeft` are the amounts that
+ * quota still allows across all agents. If there are more agents, pass `next` as `from` to get the next page.
  */
 export function availableCapacityView({ query }: ApiRequest, context: ApiContext): ApiResult {
   const { state, allocator, viewer } = context;
@@ -87,5 +87,6 @@ function agentCapacityJson(
     allocation_info: { role },
   });
   const total = JSON.stringify(quantitiesToNumbers(quantitiesOf(nonRevocable(agent.total))));
-  return `{"offer":${Offer.toJsonText(offer)},"total":${total}}`;
+  const used = JSON.stringify(quantitiesToNumbers(quantitiesOf(nonRevocable(agent.used))));
+  return `{"offer":${Offer.toJsonText(offer)},"total":${total},"used":${used}}`;
 }

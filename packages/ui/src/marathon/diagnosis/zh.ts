@@ -13,6 +13,7 @@ import type {
 import { agentOffers, amounts, quantity, resourceName, since } from "../../shared/diagnosis/offers-zh.ts";
 import { renderer } from "../../shared/diagnosis/translate.ts";
 import { mib, span } from "../../shared/format.ts";
+import { moveReasonsZh, moveStatusesZh } from "../rebalance/zh.ts";
 
 type CauseOf<Kind> = Extract<Cause, { kind: Kind }>;
 
@@ -169,6 +170,8 @@ export const cause = renderer<Cause, "kind">("kind", {
     }[status];
     return `${instances} 个实例运行在正在排空的节点 ${host} 上：${progress}`;
   },
+  rebalancing: ({ from, to, status, reason, message }) =>
+    `重新均衡，将一个实例从 ${from} 迁移到 ${to}：${moveStatusesZh[status]}${reason ? `，${moveReasonsZh[reason].slice(0, -1)}` : ""}${quoted("任务消息", message)}`,
   agentsEvacuated: ({ agentIds }) =>
     `Marathon 不会在正在排空的节点上启动任务：${agentIds.join("、")}。可用 mesolite undrain AGENT 取消排空`,
   outdated: ({ instances }) =>
