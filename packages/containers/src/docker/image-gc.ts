@@ -81,7 +81,7 @@ export class ImageGc {
     if (image) this.#pulled.set({ ...image, launchedMs: Date.now() });
   }
 
-  /** Runs a pull, and records the image unless the engine already had it from somebody else. */
+  /** Runs a pull, and records the image unless the engine already had it from another source. */
   async recordPull<T extends { readonly ok: boolean }>(name: string, pull: () => Promise<T>): Promise<T> {
     const unrecorded = (error: Error): undefined => void this.#log(`Image ${name} will not be removed: ${error.message}`);
     const before = await this.#list().catch(unrecorded);
@@ -134,12 +134,11 @@ export class ImageGc {
         if (isRemoved && !(await isNeeded())) return;
       }
     });
-    const saved = run.finally(() => this.#pulled.save());
-    this.#lastRun = saved.catch(() => {});
-    return saved;
+    this.#lastRun = run.catch(() => {}).then(() => this.#pulled.save());
+    return this.#lastRun.then(() => run);
   }
 
-  /** Never forces a removal, so the engine also refuses to remove an image that somebody has just begun to use. */
+  /** Never forces a removal, so the engine also refuses to remove an image that another client has just begun to use. */
   async #removeIfUnused(image: PulledImage): Promise<boolean> {
     if ((await this.#idsOf([...this.#launches].map((launch) => launch.image))).has(image.id)) return false;
     if (this.#pulled.get(image.id) !== image) return false; // The image has been launched since the run began.

@@ -17,7 +17,7 @@ export class PulledImages {
   #isDirty = false;
   #saving: Promise<void> = Promise.resolve();
 
-  /** An unreadable file is set aside. Its images then count as somebody else's, so they are kept. */
+  /** An unreadable file is set aside. Its images then do not count as pulled by this agent, so they are kept. */
   constructor(file: string, log: (message: string) => void) {
     this.#file = file;
     this.#log = log;
