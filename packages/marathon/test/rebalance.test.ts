@@ -295,15 +295,19 @@ describe("a move", () => {
   });
 
   it.each([
-    ["down", 1, /^00$/],
-    ["up", 30, /^00001[01]$/],
-  ])("is cancelled if the autoscaler scales the app %s", (_direction, memMiB, expected) => {
+    // The autoscaler does not scale down while a launched replacement has no measurement.
+    ["down", 1, "TASK_DROPPED", "00"],
+    ["up", 30, "TASK_RUNNING", "000001"],
+  ] as const)("is cancelled if the autoscaler scales the app %s", (_direction, memMiB, outcome, expected) => {
     const autoscale = { minInstances: 2, maxInstances: 6, memPercent: 50, scaleDownDelaySeconds: 0 };
     const c = grown(agents(2), 1, sleepApp("/a", 4, { mem: 32, healthChecks, autoscale }));
     failNewChecks(c);
+    c.outcome = () => [outcome];
     start(c);
+    c.advance(1_000);
+    c.away.add("agent-1");
     c.advance(20_000);
-    expect(hosts(c)).toBe("00001");
+    expect(statuses(c)).toEqual(["starting", "waiting"]);
     c.measure = (agentId) => ({
       samples: c
         .running()
@@ -311,7 +315,7 @@ describe("a move", () => {
         .map(({ info }) => ({ executorId: info.task_id.value, sampledAtMs: c.nowMs, cpuSeconds: 0, memMiB })),
     });
     c.advance(120_000);
-    expect([hosts(c), statuses(c)]).toEqual([expect.stringMatching(expected), ["cancelled autoscaled", "cancelled autoscaled"]]);
+    expect([hosts(c), statuses(c)]).toEqual([expected, ["cancelled autoscaled", "cancelled autoscaled"]]);
   });
 
   it("keeps the replacement if the old instance fails", () => {

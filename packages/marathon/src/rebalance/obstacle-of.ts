@@ -34,9 +34,7 @@ const mountParameters: ReadonlySet<string> = new Set(["volume", "mount", "volume
 /** Whether an instance can store data outside its sandbox. */
 function hasData(app: App): boolean {
   const { volumes = [], containers = [] } = podOf(app) ?? {};
-  const writable = containers.flatMap(({ volumeMounts = [] }) =>
-    volumeMounts.flatMap(({ name, readOnly }) => (readOnly ? [] : name)),
-  );
+  const writable = containers.flatMap(({ volumeMounts }) => volumeMounts.flatMap(({ name, readOnly }) => (readOnly ? [] : name)));
   return (
     volumes.some(({ name, host }) => host !== undefined && writable.includes(name)) ||
     (app.container?.docker?.parameters ?? []).some(({ key }) => mountParameters.has(key)) ||

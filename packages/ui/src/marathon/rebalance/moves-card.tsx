@@ -33,7 +33,7 @@ export function MovesCard(): ReactNode {
   if (moves.length === 0) return null;
   return (
     <MaybeStale isOld={error !== null} sinceMs={dataUpdatedAt}>
-      <section className="card pad deployment">
+      <section className="card pad deployment moves-card">
         <div className="bar">
           <h2>{messages.progress(moves.filter(({ status }) => status === "moved").length, moves.length)}</h2>
           {running.size > 0 && (
