@@ -33,6 +33,8 @@ const { output } = await build.write({
       { name: "base", test: /packages\/base\/src\/(flags\/|(assert|bytes|duration|one-line|result|span-text)\.ts)/ },
       // The group also takes the modules that this one imports: the contexts file, output and error reporting.
       { name: "cli-base", test: /packages\/cli\/src\/contexts\/select-context\.ts/ },
+      // Every command that contacts a cluster loads these clients together.
+      { name: "client", test: /packages\/client\/src\/(mesos-client|node-transport)\.ts/ },
     ],
   },
   comments: false,
