@@ -17,6 +17,7 @@ const exceptions: ReadonlySet<string> = new Set([
   "help", // Handled by the flag parser.
   "version",
   "quorum", // The store guarantees this: ZooKeeper acknowledges a write only after a quorum has it.
+  "metrics", // Ignored. Marathon's sources use the same word for an object of the view_marathon permission.
   "task_group", // Rejected with its own error message.
   "egress_unique_flow_per_container", // This behaviour is always enabled.
 ]);
