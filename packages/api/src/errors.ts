@@ -81,6 +81,10 @@ export function errorCodeOf(status: number, body: unknown): ErrorCode {
   return errorCodeOfStatus(status);
 }
 
-/** The validation error for a malformed ID of an app, pod or group. The web UI translates it. */
+/** The validation error for a malformed ID of an app, pod or group. Clients match on this wording of Marathon. */
 export const invalidIdError =
+  "must fully match regular expression '^(([a-z0-9]|[a-z0-9][a-z0-9\\-]*[a-z0-9])\\.)*([a-z0-9]|[a-z0-9][a-z0-9\\-]*[a-z0-9])|(\\.|\\.\\.)$'";
+
+/** The message that the CLI and the web UI show instead of {@link invalidIdError}. */
+export const invalidIdText =
   "is not a valid ID: use lowercase letters, digits, hyphens and dots, and start and end each part with a letter or digit, as in /shop/web-2";

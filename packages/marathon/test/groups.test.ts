@@ -83,7 +83,7 @@ describe("groups", () => {
       "/",
       "Groups and Applications may not have the same identifier.",
     ],
-    [{ id: "/G" }, "/id", expect.stringMatching(/^is not a valid ID: use lowercase letters/)],
+    [{ id: "/G" }, "/id", expect.stringMatching(/^must fully match regular expression '/)],
   ])("reject %j", (body, path, error) => {
     const refused = cluster().http("POST", "/v2/groups", body);
     expect([refused.status, refused.json.message]).toEqual([422, "Object is not valid"]);

@@ -1,3 +1,5 @@
+import { invalidIdError, invalidIdText } from "@mesolite/api/errors";
+
 interface Problem {
   readonly message?: unknown;
   readonly details?: unknown;
@@ -18,6 +20,7 @@ const messages: Readonly<Record<string, string>> = {
   "error.minLength": "is too short",
   "error.maxLength": "is too long",
   "error.pattern": "has an invalid format",
+  [invalidIdError]: invalidIdText,
 };
 
 function describeErrors(errors: readonly string[]): string {

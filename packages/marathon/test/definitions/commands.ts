@@ -147,11 +147,7 @@ export const commands: readonly Definition[] = [
     json: { id: "/both", cmd: "a", args: ["b"] },
     refused: ["/", /must either contain one of 'cmd' or 'args'/],
   },
-  {
-    about: "an id with capitals",
-    json: { id: "/Shop", cmd: "a" },
-    refused: ["/id", /^is not a valid ID: use lowercase letters/],
-  },
+  { about: "an id with capitals", json: { id: "/Shop", cmd: "a" }, refused: ["/id", /^must fully match regular expression/] },
   { about: "negative memory", json: { id: "/a", cmd: "a", mem: -1 }, refused: ["/mem", "error.min"] },
   {
     about: "two ports with the same name",

@@ -5,7 +5,7 @@ const only = "not allowed in conjunction with other properties.";
 
 /** POST /v2/groups */
 export const refusedGroups: readonly Refusal[] = [
-  ["an id in capitals", { id: "/Group" }, "/id", /^is not a valid ID: use lowercase letters/],
+  ["an id in capitals", { id: "/Group" }, "/id", /^must fully match regular expression '/],
   ["an object instead of a list", { id: "/g", apps: {} }, "/apps", "error.expected.jsarray"],
   ["an app without an id", { id: "/g", apps: [{ cmd: "x" }] }, "/apps(0)/id", "error.path.missing"],
   ["an invalid app", { id: "/g", apps: [app("a"), app("b", { mem: -1 })] }, "/apps(1)/mem", "error.min"],

@@ -1,4 +1,4 @@
-import { invalidIdError } from "@mesolite/api/errors";
+import { invalidIdError, invalidIdText } from "@mesolite/api/errors";
 import { catalogue } from "../../shared/language.ts";
 
 export const editorMessages = catalogue({
@@ -62,6 +62,7 @@ export const editorMessages = catalogue({
       "error.expected.jsnumber": "must be a number",
       "error.expected.jsstring": "must be a string",
       "error.pattern": "has an invalid format",
+      [invalidIdError]: invalidIdText,
     } as Readonly<Record<string, string>>,
   },
   zh: {
