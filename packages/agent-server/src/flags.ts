@@ -325,7 +325,7 @@ export const agentFlags = [
     "image_gc_config",
     "content",
     undefined,
-    "When to remove unused images that this agent has pulled, as JSON or the path of a JSON file. By default, the agent checks every minute that 10% of the disk is free",
+    "When to remove unused images that this agent has pulled, as JSON or the path of a JSON file. Without this flag, only `PRUNE_IMAGES` removes images",
   ),
   flag("docker_stop_timeout", "duration", "0ns", "Time to wait after stopping a Docker container before killing it"),
   flag(

@@ -6,11 +6,12 @@ import { flags } from "@mesolite/wire";
 const example = '{"image_disk_headroom":0.1,"image_disk_watch_interval":{"nanoseconds":60000000000}}';
 
 /**
- * Parses `--image_gc_config`.
+ * Parses `--image_gc_config`. Without the flag, images are removed only on request.
  * @throws StartError
  */
 export function imageGcFlag(text: string | undefined): ImageGcConfig {
-  const config = jsonFlag("agent", "image_gc_config", text ?? example, flags.ImageGcConfig, example);
+  if (text === undefined) return { headroom: 0, intervalMs: 60_000, excludedImages: [] };
+  const config = jsonFlag("agent", "image_gc_config", text, flags.ImageGcConfig, example);
   const invalid = (problem: string): StartError => new StartError(`agent: --image_gc_config: ${problem}`);
   const headroom = config.image_disk_headroom;
   if (!(headroom >= 0 && headroom <= 1)) throw invalid("image_disk_headroom must be a fraction from 0.0 to 1.0");
