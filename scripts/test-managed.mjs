@@ -1,4 +1,5 @@
-// npm run test:managed: tests the life cycle of a cluster from `mesolite init`, in network namespaces. It needs root and ZooKeeper.
+// npm run test:managed: tests the life cycle and everyday operation of a cluster from `mesolite init`, in network namespaces.
+// It needs root and ZooKeeper.
 import { spawnSync } from "node:child_process";
 import { checkNode, ensureBuilt, ensureInstalled, root } from "./prepare.mjs";
 
