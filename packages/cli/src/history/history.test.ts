@@ -29,7 +29,7 @@ async function run(
     const [status, body] = responses.shift() ?? [500, {}];
     response.writeHead(status).end(JSON.stringify(body));
   });
-  const [stdout, stderr] = [new PassThrough(), new PassThrough()];
+  const [stdout, stderr] = [new PassThrough({ encoding: "utf8" }), new PassThrough({ encoding: "utf8" })];
   await showHistory(command, app, { marathon, ...options }, { stdout, stderr, wait: async () => responses.length > 0 });
   return { queries, out: String(stdout.read() ?? ""), err: String(stderr.read() ?? "") };
 }

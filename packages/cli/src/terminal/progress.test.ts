@@ -9,7 +9,7 @@ function terminal(isTTY: boolean) {
   vi.useFakeTimers({ toFake: ["setInterval", "clearInterval", "performance"] });
   vi.stubEnv("TERM", "xterm");
   onTestFinished(() => void vi.useRealTimers().unstubAllEnvs());
-  const stream = Object.assign(new PassThrough(), { isTTY, columns: 20 });
+  const stream = Object.assign(new PassThrough({ encoding: "utf8" }), { isTTY, columns: 20 });
   return { stream, written: () => String(stream.read() ?? "") };
 }
 
