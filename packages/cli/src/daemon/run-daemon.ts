@@ -1,14 +1,8 @@
 import type { FlagTable } from "@mesolite/runtime";
 import { type DaemonProgram, parseDaemonFlags } from "@mesolite/service/define-service";
 import { nameStartedBy, showProcessName } from "./program-name.ts";
+import type { ReadBefore } from "./serve-daemon.ts";
 import { writeErr, writeOut } from "../terminal/print.ts";
-
-/** The result of reading a daemon's flags from settings files. */
-export interface ReadBefore {
-  /** One line that lists the files and their values. */
-  readonly line: string;
-  readonly warnings: readonly string[];
-}
 
 /**
  * Parses a daemon's arguments and runs it until it exits. On failure, prints an error message to stderr and exits with a non-zero

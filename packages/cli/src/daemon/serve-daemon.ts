@@ -2,8 +2,14 @@ import { type Daemon, type LogFlags, openLog, StartError, stopInTime, logUncaugh
 import type { DaemonProgram } from "@mesolite/service/define-service";
 import type { Flags, FlagTable, Logger } from "@mesolite/runtime";
 import { ignoreHangup, ignoreOutputErrors } from "./ignore-terminal-loss.ts";
-import type { ReadBefore } from "./run-daemon.ts";
 import { writeErr } from "../terminal/print.ts";
+
+/** The result of reading a daemon's flags from settings files. */
+export interface ReadBefore {
+  /** One line that lists the files and their values. */
+  readonly line: string;
+  readonly warnings: readonly string[];
+}
 
 /**
  * Opens the log and runs the daemon until it exits. SIGINT and SIGTERM stop it gracefully. SIGUSR1 removes an agent from its

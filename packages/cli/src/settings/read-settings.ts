@@ -1,4 +1,4 @@
-import type { ReadBefore } from "../daemon/run-daemon.ts";
+import type { ReadBefore } from "../daemon/serve-daemon.ts";
 import { setLimits } from "./set-limits.ts";
 import { type Settings, settingsLine, settingsRoot } from "./settings.ts";
 import { writeErr } from "../terminal/print.ts";
