@@ -314,6 +314,19 @@ describe("changes by clients", () => {
     expect(c.http("GET", "/v2/deployments").json).toHaveLength(1);
   });
 
+  it("scale only the running version while a canary waits, if that version has resumed a suspended app", () => {
+    const release = (cmd: string) => web({ minInstances: 2 }, { cmd, upgradeStrategy: { canary: { instances: 1 } } });
+    const { c, load } = withLoad({ ...release("v0"), instances: 0 });
+    for (const cmd of ["v1", "v2"]) {
+      expect(c.http("PUT", "/v2/apps/a?force=true", release(cmd)).status).toBe(200);
+      c.advance(60_000);
+    }
+    expect(commands(c)).toEqual(["v1", "v2"]);
+    load.cpuPercent = 190;
+    c.advance(60_000);
+    expect(commands(c)).toEqual(["v1", "v1", "v1", "v2"]);
+  });
+
   it("keep the count and the tasks when a backup of the same version is restored", () => {
     const { c, load } = withLoad();
     const backup = new Map(c.store);

@@ -282,6 +282,44 @@ describe("canaries", () => {
     expect(commands(c)).toEqual(["v1", "v1", "v3"]);
   });
 
+  describe("that interrupt the update of a suspended app", () => {
+    function paused(config = {}): FakeCluster {
+      const c = newCluster(config);
+      deploy(c, "v0", { instances: 0 });
+      for (const cmd of ["v1", "v2"]) deploy(c, cmd, canary(), 60_000);
+      expect(commands(c)).toEqual(["v1", "v2"]);
+      return c;
+    }
+
+    function scale(c: FakeCluster, instances: number): void {
+      expect(c.http("PUT", "/v2/apps/a?force=true", { instances }).status).toBe(200);
+      c.advance(60_000);
+    }
+
+    it("do not grow when an old instance fails or is wiped, or when the app is scaled, also after a failover", () => {
+      const c = paused();
+      const oldTaskId = (): string => c.running().find(({ info }) => info.command?.value === "v1")!.info.task_id.value;
+      c.update(oldTaskId(), "TASK_FAILED");
+      c.advance(60_000);
+      expect(commands(c)).toEqual(["v1", "v2"]);
+      expect(c.http("DELETE", `/v2/apps/a/tasks/${oldTaskId()}?wipe=true`).status).toBe(200);
+      c.advance(60_000);
+      expect(commands(c)).toEqual(["v1", "v2"]);
+      c.restart();
+      for (const instances of [3, 4]) scale(c, instances);
+      expect(commands(c)).toEqual(["v1", "v1", "v1", "v2"]);
+      c.http("POST", `/v2/deployments/${deployments(c)[0].id}/promote`);
+      c.advance(120_000);
+      expect([commands(c), deployments(c)]).toEqual([["v2", "v2", "v2", "v2"], []]);
+    });
+
+    it("do not grow if the version of the old instances is no longer stored", () => {
+      const c = paused({ zkMaxVersions: 2 });
+      for (const instances of [3, 4]) scale(c, instances);
+      expect([commands(c).length, launches(c, "v2")]).toEqual([4, 1]);
+    });
+  });
+
   it("stay promoted when the app is scaled by force", () => {
     const c = newCluster();
     deploy(c, "v1", { instances: 3 });
