@@ -332,6 +332,18 @@ describe("a move", () => {
     expect([hosts(c), c.tasks.size, statuses(c)]).toEqual(["01", 3, ["cancelled instanceChanged"]]);
   });
 
+  it("finishes if the agent of the old instance becomes unreachable while that instance is stopping", () => {
+    const c = grown(agents(2), 1, sleepApp("/a", 2, { unreachableStrategy: "disabled" }));
+    c.obeysKills = false;
+    start(c);
+    c.advance(20_000);
+    expect(statuses(c)).toEqual(["stopping"]);
+    c.away.add("agent-0");
+    for (const { agent, info } of c.running()) if (agent.id === "agent-0") c.update(info.task_id.value, "TASK_UNREACHABLE");
+    c.advance(60_000);
+    expect(statuses(c)).toEqual(["moved"]);
+  });
+
   it("is not restored from a backup", () => {
     const c = grown(agents(2), 1, sleepApp("/a", 2));
     start(c);
