@@ -4,7 +4,7 @@
  * definition.
  */
 import { type Deployment, type DeploymentPlan, isBusyWith } from "../model/deployment.ts";
-import { counts, type Instance, isNew } from "../model/instance.ts";
+import { counts, type Instance, isNew, isStopping } from "../model/instance.ts";
 import type { App } from "../runspec/app/app.ts";
 import type { RootChange } from "../runspec/root.ts";
 import { sized } from "../state/coverage.ts";
@@ -37,15 +37,35 @@ export function heldUpdateOf(state: MarathonState, appId: string): HeldUpdate | 
   const app = deployment && state.root.apps.get(appId);
   if (!app || deployment.plan.isReturn) return undefined;
   const { plan, open } = deployment;
-  const stable = plan.proven?.[appId] ?? plan.change.apps[appId]?.before;
-  if (!stable?.instances || !app.instances || !stable.onEveryAgent !== !app.onEveryAgent) return undefined;
-  if (stable.versionInfo.lastConfigChangeAt === app.versionInfo.lastConfigChangeAt) return undefined;
+  const before = plan.change.apps[appId]?.before;
+  const recorded = plan.proven?.[appId] ?? before;
+  if (!recorded || !app.instances) return undefined;
+  if (recorded.versionInfo.lastConfigChangeAt === app.versionInfo.lastConfigChangeAt) return undefined;
   const canaries = open.has(appId) ? canariesOf(plan, sized(state, app)) : 0;
   if (canaries === undefined) return undefined;
+  const stable = recorded.instances > 0 ? recorded : definitionOfOldInstances(state, app, before ?? recorded, recorded);
+  if (!stable || !stable.onEveryAgent !== !app.onEveryAgent) return undefined;
   // Instances of the stable definition must be launched with the app's current role, because Marathon receives offers only for
   // that role.
   const { role, acceptedResourceRoles } = app;
   return { canaries, stable: stable.role === role ? stable : { ...stable, role, acceptedResourceRoles } };
+}
+
+/**
+ * Returns the stable definition if the recorded one has 0 instances. The app can still have old instances, for example from an
+ * interrupted update that resumed it. Without old instances, the update has nothing to hold and the result is undefined.
+ * @param recorded the result if the definition of the old instances is no longer stored
+ */
+function definitionOfOldInstances({ instances, versions }: MarathonState, app: App, before: App, recorded: App): App | undefined {
+  let oldest: Instance | undefined;
+  for (const instance of instances.ofApp(app.id)) {
+    if (isNew(app, instance) || (oldest && oldest.configVersion <= instance.configVersion)) continue;
+    // A stopping instance needs a replacement, unless it is stopping because the app was suspended.
+    if (instance.goal === "Running" || (before.instances > 0 && isStopping(instance))) oldest = instance;
+  }
+  if (!oldest) return undefined;
+  const stored = [...(versions.get(app.id)?.values() ?? []), before];
+  return stored.findLast((one) => one.instances > 0 && isNew(one, oldest)) ?? recorded;
 }
 
 /**
