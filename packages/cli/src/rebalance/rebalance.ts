@@ -3,7 +3,7 @@ import { isUnfinishedMove, type Move, type RebalancePlan } from "@mesolite/api";
 import { ClientError, type MarathonClient } from "@mesolite/client";
 import type { Addresses } from "../cluster/addresses.ts";
 import { problemText } from "../cluster/error-text.ts";
-import { marathonAt, required } from "../cluster/request.ts";
+import { bestEffort, marathonAt, required } from "../cluster/request.ts";
 import { acrossFailover } from "../drain/failover.ts";
 import { CommandError } from "../report.ts";
 import { type ConfirmOptions, requireConfirmation } from "../terminal/confirm.ts";
@@ -42,22 +42,36 @@ export async function rebalance(ids: readonly string[], options: RebalanceOption
   };
   if (options.cancel) return printJson({ moves: await cancel(session) });
 
+  const earlier = options.dryRun ? [] : await orFail(api.moves(session));
+  const follow = (moves: readonly Move[]): Promise<Move[]> =>
+    withProgress("Moving", (show) => untilFinished(session, moves, show));
+  // A plan does not account for the moves in progress, so a second rebalance could overload their target agents.
+  const inProgress = earlier.filter(isUnfinishedMove);
+  if (inProgress.length > 0) {
+    await say(`Following the ${inProgress.length === 1 ? "move" : `${inProgress.length} moves`} in progress\n`);
+    const requestTimes = new Set(inProgress.map(({ requestedAt }) => requestedAt));
+    const moves = await follow(earlier.filter(({ requestedAt }) => requestTimes.has(requestedAt)));
+    await printJson({ moves });
+    await reportResult(session, moves);
+    return say("Run the command again to check for further moves\n");
+  }
+
   const plan = await orFail(api.plan(session));
-  const inProgress = plan.skipped.length > 0 ? (await orFail(api.moves(session))).filter(isUnfinishedMove) : [];
-  const isResumed = inProgress.length > 0 && plan.moves.length === 0 && !options.dryRun;
-  if (isResumed) await say(`Following the ${inProgress.length === 1 ? "move" : `${inProgress.length} moves`} in progress\n`);
-  else await say(planText(plan));
-  if (!isResumed && (options.dryRun || plan.moves.length === 0)) {
+  await say(planText(plan));
+  if (options.dryRun || plan.moves.length === 0) {
     if (plan.moves.length > 0) await say("Nothing was moved (--dry-run)\n");
     return printJson(plan);
   }
-  if (!isResumed) {
-    await requireConfirmation(`Move ${instancesText(plan.moves.length)}?`, "Nothing was moved.", options);
-    await start(session, plan, timeoutSeconds);
-    await say('Moving. Ctrl-C stops waiting, and "mesolite rebalance --cancel" cancels\n');
-  }
-  const moves = await withProgress("Moving", (show) => untilFinished(session, isResumed ? inProgress : plan.moves, show));
+  await requireConfirmation(`Move ${instancesText(plan.moves.length)}?`, "Nothing was moved.", options);
+  await start(session, plan, timeoutSeconds, earlier);
+  await say('Moving. Ctrl-C stops waiting, and "mesolite rebalance --cancel" cancels\n');
+  const moves = await follow(plan.moves);
   await printJson({ ...plan, moves });
+  await reportResult(session, moves);
+}
+
+/** @throws CommandError if a move has failed or was cancelled */
+async function reportResult({ say }: Session, moves: readonly Move[]): Promise<void> {
   const moved = moves.filter(({ status }) => status === "moved").length;
   if (moved < moves.length) {
     const failed = moves.find(({ status }) => status === "failed");
@@ -86,15 +100,25 @@ function orFail<T>(request: Promise<T>): Promise<T> {
 
 async function cancel(session: Session): Promise<readonly Move[]> {
   const { moves } = (await orFail(session.api.cancel(session))).body;
-  await session.say(
-    moves.length === 0
-      ? "There are no moves to cancel\n"
-      : `Cancelled the move of ${instancesText(moves.length)}. Instances that have moved stay where they are\n`,
-  );
+  if (moves.length > 0)
+    await session.say(`Cancelled the move of ${instancesText(moves.length)}. Instances that have moved stay where they are\n`);
+  const listed = await bestEffort(session.api.moves(session));
+  const stopping = listed?.filter(({ status }) => status === "stopping").length ?? 0;
+  if (stopping === 1) await session.say("1 move is already stopping its old instance, and will finish\n");
+  else if (stopping > 1) await session.say(`${stopping} moves are already stopping their old instances, and will finish\n`);
+  else if (moves.length === 0) await session.say("There are no moves to cancel\n");
   return moves;
 }
 
-async function start(session: Session, { moves }: RebalancePlan, timeoutSeconds: number): Promise<void> {
+/** @param earlier the moves that Marathon listed before the plan, which can include a finished move of the same instance */
+async function start(
+  session: Session,
+  { moves }: RebalancePlan,
+  timeoutSeconds: number,
+  earlier: readonly Move[],
+): Promise<void> {
+  const firstIn = (listed: readonly Move[]): Move | undefined =>
+    listed.find(({ instanceId }) => instanceId === moves[0]?.instanceId);
   let attempts = 0;
   const send = async (): Promise<void> => {
     try {
@@ -103,16 +127,16 @@ async function start(session: Session, { moves }: RebalancePlan, timeoutSeconds:
     } catch (error) {
       // The previous leader may have stored the moves without responding.
       const isRepeated = attempts > 1 && error instanceof ClientError && error.status === 409;
-      if (!isRepeated || !(await session.api.moves(session)).some(({ instanceId }) => instanceId === moves[0]?.instanceId))
-        throw error;
+      const stored = isRepeated ? firstIn(await session.api.moves(session)) : undefined;
+      if (!stored || stored.requestedAt === firstIn(earlier)?.requestedAt) throw error;
     }
   };
   await orFail(acrossFailover("Marathon", send, process.stderr));
 }
 
-/** Prints each change of a move's status, and returns the moves once all have finished. */
+/** Prints the status of each move and its changes, and returns the moves once all have finished. */
 async function untilFinished(session: Session, requested: readonly Move[], show: (text: string) => void): Promise<Move[]> {
-  const known = new Map(requested.map((move) => [move.instanceId, move]));
+  const known = new Map(requested.map((move): [string, Move] => [move.instanceId, { ...move, status: "planned" }]));
   const finished = new Set<string>();
   for (;;) {
     const listed = await orFail(acrossFailover("Marathon", () => session.api.moves(session), process.stderr));
