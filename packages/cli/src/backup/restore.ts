@@ -6,6 +6,7 @@ import { isInteractive } from "../terminal/ask.ts";
 import { columns } from "../terminal/columns.ts";
 import { confirm } from "../terminal/confirm.ts";
 import { print } from "../terminal/print.ts";
+import { withProgress } from "../terminal/progress.ts";
 import { timeText } from "./backup.ts";
 import { readArchive } from "./read-archive.ts";
 
@@ -19,7 +20,8 @@ export async function restore(client: ClusterClient, file: string | undefined, o
   const body = (await loadArchive(client, file, options.from)).toString("base64");
   const send = async (dryRun: boolean, planId?: string): Promise<RestoreReport> => {
     const request = { body, query: { dryRun, planId }, isReadOnly: dryRun };
-    return (await client.connection.request<RestoreReport>("POST", `${clusterApiPath}/restore`, request)).body;
+    const post = () => client.connection.request<RestoreReport>("POST", `${clusterApiPath}/restore`, request);
+    return (await withProgress(dryRun ? "Comparing the backup with the cluster" : "Restoring the backup", post)).body;
   };
   const preview = await send(true);
   await print(previewText(preview));
@@ -39,7 +41,9 @@ export async function restore(client: ClusterClient, file: string | undefined, o
 
 async function loadArchive({ connection }: ClusterClient, file: string | undefined, name: string | undefined): Promise<Buffer> {
   if (name !== undefined && file === undefined)
-    return buffer((await connection.open("GET", `${clusterApiPath}/backups/${encodeURIComponent(name)}`)).body);
+    return withProgress(`Downloading ${name}`, async () =>
+      buffer((await connection.open("GET", `${clusterApiPath}/backups/${encodeURIComponent(name)}`)).body),
+    );
   if (file === undefined || name !== undefined)
     throw new CommandError("Specify either FILE or --from NAME. See mesolite restore --help");
   return readArchive(file);

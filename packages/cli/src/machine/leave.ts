@@ -18,6 +18,7 @@ import { CommandError } from "../report.ts";
 import { type ConfirmOptions, requireConfirmation } from "../terminal/confirm.ts";
 import { typedDurationMs } from "../terminal/parse-duration.ts";
 import { print, writeErr } from "../terminal/print.ts";
+import { withProgress } from "../terminal/progress.ts";
 import { forceLines, type Outcome, summaryLines, volumeLines } from "./leave-text.ts";
 import { asCommandError } from "./set-up.ts";
 
@@ -54,7 +55,9 @@ export async function leave(options: LeaveOptions): Promise<void> {
     const depart = force ? () => leaveByForce(machine, options) : () => leaveGracefully(machine, options, timeoutMs?.value);
     const { outcome, volumeDisks = [] }: Departure = config.isRemoved ? { outcome: removed } : await depart();
     const report = (line: string): void => writeErr(`${line}\n`);
-    const kept = await tearDown({ ...machine, systemd: new Systemd(), isRemoved: outcome.kind === "removed", report });
+    const kept = await withProgress(`Stopping the tasks and daemons of ${config.name}`, () =>
+      tearDown({ ...machine, systemd: new Systemd(), isRemoved: outcome.kind === "removed", report }),
+    );
     await printLines(summaryLines(config, outcome, kept, [...volumeDirs(join(kept, "agent")), ...volumeDisks]));
   };
   if (isSetUp) await withSetupLock(layout, run).catch(asCommandError);
@@ -84,7 +87,9 @@ async function leaveGracefully(machine: Machine, options: ConfirmOptions, timeou
   ]);
   if (volumes.length > 0 || !plan || plan.apps.some(({ method }) => method === "persistentVolume")) await confirmLeave(options);
   if (apps.length > 0) await print(`Evacuating ${name}. Ctrl-C stops waiting, and "mesolite undrain ${name}" cancels\n`);
-  await evacuate(send, timeoutMs)
+  await withProgress(`Evacuating ${name}`, (show) =>
+    evacuate(send, timeoutMs, (remaining) => show(`Evacuating ${name}: ${remaining} left`)),
+  )
     .then(() => remove(cluster, config))
     .catch(refuse(`. To let it run tasks again, run "mesolite undrain ${name}"`));
   return { outcome: removed, volumeDisks };
@@ -147,7 +152,9 @@ async function checkRemoval({ layout, config }: Machine): Promise<ClusterClient 
 
 async function remove(cluster: ClusterClient, config: MachineConfig): Promise<void> {
   try {
-    const { warnings } = await cluster.removeMachine(config.name, { force: true });
+    const { warnings } = await withProgress(`Removing ${config.name} from the cluster`, () =>
+      cluster.removeMachine(config.name, { force: true }),
+    );
     for (const { text } of warnings) writeErr(`Warning: ${text}\n`);
   } catch (error) {
     // The response can be lost although the removal was applied, especially if this machine's daemon has handled the request.
@@ -181,10 +188,11 @@ async function evacuationRequest(
 }
 
 /** Waits until Marathon has moved its instances. The removal then kills the tasks of other frameworks. */
-async function evacuate(send: Send, timeoutMs: number): Promise<void> {
+async function evacuate(send: Send, timeoutMs: number, showRemaining: (instances: number) => void): Promise<void> {
   const deadlineMs = performance.now() + timeoutMs;
   const printed = new Map<string, string>();
   for (let { evacuation } = await send("POST"); evacuation && evacuation.remaining > 0; { evacuation } = await send("GET")) {
+    showRemaining(evacuation.remaining);
     for (const app of reportedApps(evacuation)) {
       const state = `${app.status} ${app.instances}`;
       if (printed.get(app.appId) !== state) await printLines(progressLines(app, undefined).map((line) => `  ${line}`));
