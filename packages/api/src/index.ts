@@ -34,6 +34,7 @@ export * from "./evacuations.ts";
 export * from "./events.ts";
 export * from "./explain.ts";
 export type { Amounts, HiddenRole } from "./explain-fields.ts";
+export * from "./file-format.ts";
 export * from "./groups.ts";
 export * from "./history.ts";
 export * from "./jobs.ts";

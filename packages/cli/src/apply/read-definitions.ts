@@ -1,12 +1,13 @@
 /** Reads the JSON or YAML input of `apply`, `plan` and `diff` from files, directories and standard input. */
 import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
+import { foreignFormatLines } from "@mesolite/api";
 import { readTextFile } from "@mesolite/runtime";
 import type { ConvertedProject } from "../compose/convert-compose.ts";
 import type { ComposeFile } from "../compose/load-project.ts";
 import { CommandError } from "../report.ts";
 import { checkJson } from "./check-json.ts";
-import { formatOf, unsupportedFormatText } from "./file-format.ts";
+import { formatOf } from "./file-format.ts";
 import { kindOf, type Route, routeOf } from "./route-of.ts";
 
 /** An app, a pod, a group, a job or a list of apps. */
@@ -38,7 +39,7 @@ export async function readDefinitions(names: readonly string[]): Promise<readonl
     const format = await formatOf(file, text, json);
     if (format === "definition") definitions.push(...(await definitionsIn(file, text, json)));
     else if (format === "compose") composeFiles.push({ file, text });
-    else throw new CommandError(unsupportedFormatText(file, format));
+    else throw new CommandError(foreignFormatLines(file, format).join("\n"));
   }
   if (composeFiles.length > 0) {
     const { readCompose } = await import("../compose/read-compose.ts");

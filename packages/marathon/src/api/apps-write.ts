@@ -31,6 +31,7 @@ import { storeKeys } from "../store-keys.ts";
 import type { ReadContext, Turn } from "../turn.ts";
 import { deploymentHeader, deploymentStarted, flag, json } from "./responses.ts";
 import { prepareWithResponse, refused } from "./change-responses.ts";
+import { withFormatHint } from "./format-hint.ts";
 import type { Change } from "./request.ts";
 
 export const createApp: Change = function* (now, _params, request) {
@@ -38,7 +39,7 @@ export const createApp: Change = function* (now, _params, request) {
   const { root, config } = now.state;
   const raw = sent.ok ? withoutInstances(now.state, sent.value, undefined, true) : sent;
   const app = raw.ok ? newApp(raw.value, "/", config, nextVersion(now), root.groups) : raw;
-  if (!app.ok) return refused(app.error);
+  if (!app.ok) return refused(withFormatHint(app.error, request.body));
   const { id } = app.value;
   const refusal = forbidden(now.state, request, "create_apps", id);
   if (refusal) return refused(refusal);

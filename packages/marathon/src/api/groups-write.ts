@@ -17,15 +17,16 @@ import type { ReadContext } from "../turn.ts";
 import { withoutInstances } from "../every-agent/requested-instances.ts";
 import { deploymentStarted, flag } from "./responses.ts";
 import { prepareWithResponse, refused } from "./change-responses.ts";
+import { withFormatHint } from "./format-hint.ts";
 import type { Change } from "./request.ts";
 
 /** Creates a group below `parent`; the body's id may be relative to it. */
 export const createGroup: Change = function* (now, [parent = "/"], request) {
   const raw = yield* readNamedGroup(parent, request.body);
-  if (!raw.ok) return refused(raw.error);
+  if (!raw.ok) return refused(withFormatHint(raw.error, request.body));
   const { id, group } = raw.value;
   const bad = checkNewGroup(now.state.root, id);
-  if (bad) return refused(bad);
+  if (bad) return refused(withFormatHint(bad, request.body));
   const update = updateRoot(now, groupEdit(now, id, group), { by: request, force: flag(request.query, "force") });
   return yield* prepareWithResponse(update, (plan) => deploymentStarted(plan, 201, { Location: `/v2/groups/${id}` }));
 };

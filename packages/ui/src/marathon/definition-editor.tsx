@@ -4,6 +4,7 @@ import { Button } from "../shared/button.tsx";
 import type { Change } from "./change.ts";
 import { saveDraft, saveEditorInput, loadEditorInput } from "./draft.ts";
 import { type Draft, type Form, type FormField, type FormPart, appForm, errorsByField, fieldsOf } from "./form-fields.ts";
+import { parseDefinition } from "./parse-definition.ts";
 import { useCheck } from "./use-check.ts";
 import { messages } from "./messages.ts";
 
@@ -35,7 +36,7 @@ export function DefinitionEditor({ heading, first, title, isNew, changeOf, hint,
     setText(now);
     setLast(first);
   }
-  const parsed = parse(text);
+  const parsed = parseDefinition(text);
   const app = parsed.ok ? parsed.value : last;
   const isSame = text === base;
   const check = useCheck(parsed.ok && !isSame ? changeOf(parsed.value) : undefined);
@@ -45,7 +46,7 @@ export function DefinitionEditor({ heading, first, title, isNew, changeOf, hint,
   const type = (typed: string): void => {
     setText(typed);
     saveEditorInput(changeOf(first), { base, text: typed });
-    const next = parse(typed);
+    const next = parseDefinition(typed);
     if (next.ok) setLast(next.value);
   };
   const change = (next: Draft): void => type(textOf(next));
@@ -240,14 +241,4 @@ function Field({ field, value, error, isDisabled, change }: FieldProps): ReactNo
 
 function textOf(value: Draft): string {
   return JSON.stringify(value, undefined, 2);
-}
-
-function parse(text: string): { readonly ok: true; readonly value: Draft } | { readonly ok: false; readonly error: string } {
-  try {
-    const value: unknown = JSON.parse(text);
-    if (typeof value === "object" && value !== null && !Array.isArray(value)) return { ok: true, value: value as Draft };
-    return { ok: false, error: messages.notAnObject };
-  } catch (error) {
-    return { ok: false, error: `${messages.invalidJson} ${error instanceof Error ? error.message : ""}` };
-  }
 }

@@ -1,5 +1,9 @@
+import { type ForeignFormat, foreignFormatLines } from "@mesolite/api";
 import { invalidIdError, invalidIdText } from "@mesolite/api/errors";
 import { catalogue } from "../../shared/language.ts";
+
+const zhRewrite = "Mesolite 无法读取。请改写为 Mesolite 定义或 Compose 文件。";
+const zhReferences = "字段说明见 docs/reference/app-fields.md，以及同一目录下的 job-fields.md 和 pod-fields.md。";
 
 export const editorMessages = catalogue({
   en: {
@@ -18,6 +22,7 @@ export const editorMessages = catalogue({
     json: "JSON of the application",
     notAnObject: "The definition must be a JSON object: { … }",
     invalidJson: "Invalid JSON:",
+    foreignFile: (format: ForeignFormat) => foreignFormatLines("This", format).join(" "),
     form: {
       id: { label: "ID", hint: "/group/name" },
       cmd: { label: "Command", hint: "python3 -m http.server $PORT0" },
@@ -81,6 +86,13 @@ export const editorMessages = catalogue({
     json: "应用的 JSON",
     notAnObject: "定义必须是 JSON 对象：{ … }",
     invalidJson: "JSON 无效：",
+    foreignFile: (format) =>
+      ({
+        compose:
+          "这是 Compose 文件，只能通过命令行读取。运行“mesolite apply compose.yaml”即可部署，或运行“mesolite convert compose.yaml”输出等效的定义。",
+        kubernetes: `这是 Kubernetes 清单，${zhRewrite}Deployment、StatefulSet 和 DaemonSet 对应应用，Job 和 CronJob 对应作业。${zhReferences}`,
+        nomad: `这是 Nomad 作业，${zhRewrite}service 和 system 作业对应应用，包含多个任务的 group 对应容器组，batch 作业对应作业。${zhReferences}`,
+      })[format],
     form: {
       id: { label: "ID", hint: "/group/name" },
       cmd: { label: "命令", hint: "python3 -m http.server $PORT0" },
