@@ -71,9 +71,8 @@ function Head({ appId, app, queued, atMs }: HeadProps): ReactNode {
           <StateLabel tone={toneOfState[state]}>{messages.stateOf(state, app.tasksRunning, app.instances)}</StateLabel>
         )}
         {restarts > 0 && <span className="muted">{messages.restarts(restarts)}</span>}
-        <span className="push" />
         {app && (
-          <>
+          <div className="buttons">
             {isDeploying && <RolloutActions app={app} onRollBack={() => setDialog("rollBack")} />}
             {!app.onEveryAgent && (
               <Button className={secondary} onClick={() => setDialog(app.instances === 0 ? "resume" : "scale")}>
@@ -89,7 +88,7 @@ function Head({ appId, app, queued, atMs }: HeadProps): ReactNode {
               {messages.edit}
             </Link>
             <AppMenu app={app} choose={setDialog} />
-          </>
+          </div>
         )}
       </div>
       <Suspense>

@@ -19,7 +19,7 @@ export const historyMessages = catalogue({
   zh: {
     cpus: "CPU 核数",
     memMiB: "内存",
-    used: "实际使用",
+    used: "实际用量",
     allocated: "已分配",
     notMeasured: "未测量",
     title: "最近 24 小时",
