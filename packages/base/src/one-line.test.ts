@@ -6,6 +6,10 @@ test.each([
   ["\u001b[31mred\u001b[0m\u0000", "[31mred [0m"],
   ["right \u202eto left", "right to left"],
   ["é→😀", "é→😀"],
+  [" a", "a"],
+  ["a ", "a"],
+  ["a  b", "a b"],
+  ["a\u007fb", "a b"],
   ["", ""],
 ])("converts %j to %j", (text, line) => {
   expect(oneLine(text)).toBe(line);

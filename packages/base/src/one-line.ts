@@ -1,12 +1,16 @@
 /** The maximum length of untrusted text that is quoted in a message. */
 export const maxReasonLength = 500;
 
+/** Matches unless the text is printable ASCII with single spaces between its words, as nearly every cell of a table is. */
+const mayNeedCleaning = /[^ -~]|^ | $| {2}/;
+
 /**
  * Sanitizes untrusted text for use in a message. The result is one line without control characters, which could otherwise forge a
  * log line or control a terminal.
  * @param maxLength the maximum number of characters; longer text is truncated with an ellipsis
  */
 export function oneLine(text: string, maxLength = maxReasonLength): string {
+  if (text.length <= maxLength && !mayNeedCleaning.test(text)) return text;
   // Slice first to limit the work on huge input. Count code points, so that no surrogate pair is split.
   const line = text.slice(0, 4 * maxLength).replace(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\s]+/gu, " ");
   const letters = [...line.trim()];

@@ -100,7 +100,10 @@ export class MarathonClient {
   }
 
   readonly apps = {
-    list: async (options?: EmbedOptions): Promise<readonly api.App[]> => (await this.#get<api.AppList>("/v2/apps", options)).apps,
+    /** With `fields`, a Mesolite server returns only the fields with these names, at every nesting level. */
+    list: async ({ embed, fields, signal }: EmbedOptions & { readonly fields?: readonly string[] } = {}): Promise<
+      readonly api.App[]
+    > => (await this.connection.get<api.AppList>("/v2/apps", { signal, query: { embed, fields: fields?.join(",") } })).apps,
     /** Lists the state of apps and pods. `app` limits the list to an app, a pod or a group. */
     summaries: async ({ app, signal }: CallOptions & { readonly app?: string } = {}): Promise<readonly api.AppSummary[]> =>
       (await this.connection.get<api.AppSummaryList>("/v2/apps::summary", { signal, query: { app } })).apps,

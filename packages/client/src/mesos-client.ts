@@ -106,10 +106,13 @@ export class MesosClient<Call extends { readonly type?: string | undefined }, Re
     this.connection = new Connection(service, options);
   }
 
-  /** Sends a call of the v1 operator API. */
-  async call(call: Json<Call>, options?: CallOptions): Promise<OperatorResult<Response>> {
+  /** Sends a call of the v1 operator API. With the view `brief`, a Mesolite master shortens its response to GET_STATE. */
+  async call(
+    call: Json<Call>,
+    { view, ...options }: CallOptions & { readonly view?: "brief" } = {},
+  ): Promise<OperatorResult<Response>> {
     const isReadOnly = /^(GET|LIST|READ)_/.test((call as Call).type ?? "");
-    const request = { ...options, body: call, isReadOnly };
+    const request = { ...options, query: { view }, body: call, isReadOnly };
     const { body, headers } = await this.connection.request<Json<Response> | undefined>("POST", "/api/v1", request);
     const lackedPermissions = headers["mesolite-lacked-rights"]?.split(", ") ?? [];
     return { response: body ?? ({} as Json<Response>), lackedPermissions };

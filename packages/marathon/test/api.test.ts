@@ -340,6 +340,8 @@ describe("apps", () => {
       { id: "/one", versionInfo: { lastScalingAt: expect.stringMatching(/Z$/) } },
     ]);
     expect(list("fields=")).toEqual(list(""));
+    const names = ["id", "labels", "env", "healthChecks", "portDefinitions", "port", "deployments", "constructor"];
+    expect(list(`fields=${names.join()}`)).toEqual(JSON.parse(JSON.stringify(list(""), names)));
     expect(c.http("GET", `/v2/apps?fields=${Array.from({ length: 201 }, (_, i) => `f${i}`).join()}`).status).toBe(422);
   });
 

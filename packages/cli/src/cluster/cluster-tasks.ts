@@ -23,7 +23,7 @@ export interface ClusterTasks {
  * @throws CommandError
  */
 export async function clusterTasks(addresses: Addresses): Promise<ClusterTasks> {
-  const outcome = await attempt(masterAt(addresses.master).call({ type: "GET_STATE" }));
+  const outcome = await attempt(masterAt(addresses.master).call({ type: "GET_STATE" }, { view: "brief" }));
   if (outcome.kind === "found") {
     const { response, lackedPermissions: lacked } = outcome.value;
     return { tasks: tasksOf(response), ...(lacked.length > 0 && { hidden: hiddenText(lacked, addresses.master) }) };

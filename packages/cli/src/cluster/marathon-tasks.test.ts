@@ -33,3 +33,22 @@ test("a task that has returned from a partition is running and healthy, although
   ]);
   expect(tasks).toMatchObject([{ id: "t1", state: "running", hasEnded: false, health: "healthy" }]);
 });
+
+test("the selected fields give the same tasks as the full list of apps", async () => {
+  const running = { ...onAgent, state: "TASK_RUNNING", stagedAt: "2025-01-01T00:00:00Z", ports: [31000] };
+  const tasks = [
+    { ...running, id: "t2", startedAt: "2025-01-02T00:00:00Z", heldBack: "memory", healthCheckResults: [{ alive: true }] },
+    { ...running, id: "t3", state: "TASK_STAGING" },
+    { ...onAgent, id: "t4", state: "TASK_KILLED", localVolumes: [{ containerPath: "data" }] },
+  ];
+  const lastTaskFailure = { ...onAgent, taskId: "t1", state: "TASK_FAILED", message: "exit 1", timestamp };
+  const list = { apps: [{ id: "/db", instances: 3, healthChecks: [{ path: "/" }], tasks, lastTaskFailure }] };
+  const full = await serve((_, response) => response.end(JSON.stringify(list)));
+  const selecting = await serve(({ url = "" }, response) => {
+    const fields = new URL(url, full).searchParams.get("fields")?.split(",") ?? [];
+    response.end(JSON.stringify(list, ["apps", ...fields]));
+  });
+  const expected = await marathonTasks({ marathon: full });
+  expect(expected?.tasks).toHaveLength(4);
+  expect(await marathonTasks({ marathon: selecting })).toEqual(expected);
+});

@@ -12,6 +12,13 @@ export interface MarathonTasks {
   readonly tasks: readonly Task[];
 }
 
+/** Every field that this module reads. The others would make up most of the response. */
+const fields = [
+  ...["id", "instances", "healthChecks", "tasks", "lastTaskFailure"],
+  ...["slaveId", "host", "ports", "state", "stagedAt", "startedAt", "heldBack", "localVolumes", "healthCheckResults", "alive"],
+  ...["taskId", "message", "timestamp"],
+];
+
 /** Returns undefined if Marathon cannot be queried. */
 export async function marathonTasks(
   { marathon }: Pick<Addresses, "marathon">,
@@ -19,7 +26,7 @@ export async function marathonTasks(
 ): Promise<MarathonTasks | undefined> {
   const client = marathonAt(marathon, timeoutMs);
   const info = await bestEffort(client.info());
-  const apps = info && (await bestEffort(client.apps.list({ embed: ["apps.tasks", "apps.lastTaskFailure"] })));
+  const apps = info && (await bestEffort(client.apps.list({ embed: ["apps.tasks", "apps.lastTaskFailure"], fields })));
   if (apps === undefined) return undefined;
   const of = { framework: info?.name ?? "marathon", frameworkId: info?.frameworkId ?? "" };
   const tasks = apps.flatMap(({ id: app, instances, healthChecks = [], tasks = [], lastTaskFailure }) => {
@@ -55,7 +62,8 @@ function idleTasks(tasks: readonly WireTask[], wanted: number): ReadonlyMap<stri
 export function withMarathon(tasks: readonly Task[], marathon: MarathonTasks): Task[] {
   const known = new Map(marathon.tasks.map((task) => [task.id, task]));
   const merged = tasks.map((task) => {
-    const { health, message, heldBack, idle, ...own } = known.get(task.id) ?? task;
+    const own = known.get(task.id) ?? task;
+    const { health, message, heldBack, idle } = own;
     known.delete(task.id);
     return {
       ...task,

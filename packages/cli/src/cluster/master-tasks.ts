@@ -17,7 +17,7 @@ const ended = new Set(["finished", "failed", "killed", "error", "lost", "dropped
 
 /**
  * Returns all tasks in a GET_STATE response, including terminated ones. The operator API is used because only it includes status
- * messages.
+ * messages. A field that is read here must be part of the master's `?view=brief`.
  */
 export function tasksOf({ get_state = {} }: Json<master.Response>): Task[] {
   const { get_tasks = {}, get_frameworks = {}, get_agents = {} } = get_state;

@@ -73,9 +73,11 @@ export function marathonId(taskId: string): MarathonId | undefined {
   // 1.7 or older may have a container name but no attempt number.
   const [part, attempt] = prefix ? [first, second] : [second, first];
   if (!prefix && (part !== undefined || /\D/.test(attempt ?? ""))) return undefined;
-  const names = path.split("_");
+  const lastAt = path.lastIndexOf("_");
   // Only job run IDs contain capital letters: `prod_report_20261224020251Kx3dE` is a run of the job prod.report.
-  const appId = /[A-Z]/.test(names.at(-1) ?? "") ? names.slice(0, -1).join(".") : `/${names.join("/")}`;
+  const appId = /[A-Z]/.test(path.slice(lastAt + 1))
+    ? path.slice(0, Math.max(0, lastAt)).replaceAll("_", ".")
+    : `/${path.replaceAll("_", "/")}`;
   const container = part === "_app" ? undefined : part;
   return { appId, instance, container, attempt: Number(attempt ?? 1) };
 }
@@ -87,7 +89,7 @@ export function marathonId(taskId: string): MarathonId | undefined {
 export function shortId({ id }: Pick<Task, "id">): string {
   const own = marathonId(id);
   if (own === undefined) return id;
-  return [own.instance.slice(0, 8), ...(own.container === undefined ? [] : [own.container]), own.attempt].join(".");
+  return `${own.instance.slice(0, 8)}${own.container === undefined ? "" : `.${own.container}`}.${own.attempt}`;
 }
 
 /** Tasks with the same key are successive tasks of one instance. */

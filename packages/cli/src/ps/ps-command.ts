@@ -46,7 +46,9 @@ async function taskListing(name: string | undefined, { all, standalone, ...addre
   const nowMs = Date.now();
   const rows = rowsOf([...tasks, ...(containers?.tasks ?? [])], { name, all }, nowMs);
   return {
-    json: rows.map(({ task, before }) => ({ ...task, before })),
+    get json() {
+      return rows.map(({ task, before }) => ({ ...task, before }));
+    },
     text: (width) => (rows.length > 0 ? taskTable(rows, nowMs, width) : ""),
     empty: hidden === undefined ? nothing(name, all, tasks.length) : undefined,
     warnings: [

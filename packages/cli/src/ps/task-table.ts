@@ -31,12 +31,20 @@ export interface Row {
 export function rowsOf(tasks: readonly Task[], { name, all = false }: Shown, nowMs: number): Row[] {
   const selected = name === undefined ? tasks : tasks.filter((task) => isNamed(task, name));
   const newest = new Map<string, Task>();
-  const replaced = new Set(selected.filter(({ hasEnded }) => !hasEnded).map(instanceKey));
   const ended = selected.filter(({ hasEnded }) => hasEnded).sort(byTime);
   const previous = new Map<Task, Task | undefined>();
   for (const task of ended) {
     previous.set(task, newest.get(instanceKey(task)));
     newest.set(instanceKey(task), task);
+  }
+  /** The last terminated task of each instance that has an active task. */
+  const replaced = new Set<Task | undefined>();
+  for (const task of ended.length > 0 ? selected : []) {
+    if (task.hasEnded) continue;
+    const before = newest.get(instanceKey(task));
+    if (!before) continue;
+    previous.set(task, before);
+    replaced.add(before);
   }
   const lastOfApp = new Map<string, Task | undefined>();
   for (const task of ended) {
@@ -50,12 +58,12 @@ export function rowsOf(tasks: readonly Task[], { name, all = false }: Shown, now
     (task.state !== "finished" &&
       task.state !== "killed" &&
       nowMs - task.sinceMs < recentMs &&
-      !replaced.has(instanceKey(task)) &&
+      !replaced.has(newest.get(instanceKey(task))) &&
       lastOfApp.get(appKey(task)) === task);
   return selected
     .filter(isShown)
     .sort((a, b) => compare(a.framework, b.framework) || compare(a.app, b.app) || byTime(a, b) || compare(a.id, b.id))
-    .map((task) => ({ task, before: task.hasEnded ? previous.get(task) : newest.get(instanceKey(task)) }));
+    .map((task) => ({ task, before: previous.get(task) }));
 }
 
 function isNamed(task: Task, name: string): boolean {

@@ -1,7 +1,7 @@
 import type { App as AppJson, AppStatus, ReadinessCheckResult, Rollout } from "@mesolite/api";
 import { restartsOf } from "../history/restarts.ts";
 import { isBusyWith } from "../model/deployment.ts";
-import { appToJson } from "../runspec/app/app-json.ts";
+import { appFieldToJson, appToJson } from "../runspec/app/app-json.ts";
 import type { App } from "../runspec/app/app.ts";
 import { shownApp } from "../state/coverage.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
@@ -61,6 +61,23 @@ export function appInfoText(state: MarathonState, app: App, embed: ReadonlySet<A
   if (app.onEveryAgent) return JSON.stringify(appInfo(state, app, embed, nowMs));
   const text = JSON.stringify(embedded(state, app, embed, nowMs));
   return text === "{}" ? `${unclosedJson(app)}}` : `${unclosedJson(app)},${text.slice(1)}`;
+}
+
+/** Like `appInfoText`, but returns only the fields with the given names, at every nesting level. */
+export function selectedInfoText(
+  state: MarathonState,
+  app: App,
+  embed: ReadonlySet<AppEmbed>,
+  nowMs: number,
+  fields: string[],
+): string {
+  const shown = shownApp(state, app);
+  const selected: Record<string, unknown> = embedded(state, app, embed, nowMs);
+  for (const name of fields) {
+    const value = appFieldToJson(shown, name);
+    if (value !== undefined) selected[name] = value;
+  }
+  return JSON.stringify(selected, fields);
 }
 
 const texts = new WeakMap<App, string>();

@@ -7,7 +7,7 @@ import { absoluteId, isWithin } from "../runspec/path-id.ts";
 import { readVersion } from "../runspec/timestamp.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { json, refusalResponse, text } from "./responses.ts";
-import { appInfo, appInfoText, parseAppEmbed } from "./app-info.ts";
+import { appInfo, appInfoText, parseAppEmbed, selectedInfoText } from "./app-info.ts";
 import { arrayPieces, objectPieces } from "./json-pieces.ts";
 import { parseLabelSelector } from "./label-selector.ts";
 import type { Read } from "./request.ts";
@@ -37,7 +37,7 @@ export const listApps: Read = (state, _params, request, nowMs) => {
   const canView = viewOf(state, request);
   const apps = appsOf(state.root).filter((app) => canView(app.id) && matches(app));
   const write = (app: App): string =>
-    fields ? JSON.stringify(appInfo(state, app, embed, nowMs), fields) : appInfoText(state, app, embed, nowMs);
+    fields ? selectedInfoText(state, app, embed, nowMs, fields) : appInfoText(state, app, embed, nowMs);
   return { status: 200, body: objectPieces<AppList>("apps", arrayPieces(apps, write)) };
 };
 

@@ -1,7 +1,7 @@
 import { master } from "@mesolite/wire";
 import { describe, expect, it } from "vitest";
 import { ask, bytesOf, replyOf, textOf } from "../../test/ask.ts";
-import { clusterState, commandFramework, contextOf, requestOf, task } from "../../test/cluster.ts";
+import { clusterState, commandFramework, contextOf, requestOf, scalar, task } from "../../test/cluster.ts";
 import { newMasterState } from "../state/index.ts";
 import type { ApiResult } from "../views/api-result.ts";
 
@@ -43,6 +43,32 @@ describe("reads return the same data in JSON and protobuf", () => {
     const decoded = master.Response.decode(bytesOf(binary.body));
     // Compare through the codec, which omits the empty lists that appear in the JSON text.
     expect(decoded).toEqual(withCheckpoint(decoded, master.Response.fromJson(JSON.parse(text))));
+  });
+
+  it("GET_STATE with ?view=brief, which keeps the fields that `mesolite ps` shows", () => {
+    const state = clusterState();
+    const labels = { labels: [{ key: "k", value: "v" }] };
+    const status = {
+      ...({ task_id: { value: "n" }, state: "TASK_RUNNING", reason: "REASON_CONTAINER_LIMITATION" } as const),
+      ...{ timestamp: 1, message: "throttled", healthy: true, labels, container_status: { container_id: { value: "c" } } },
+    };
+    const ports = { name: "ports", type: "RANGES" as const, ranges: { range: [{ begin: 80, end: 81 }] } };
+    const kept = { labels, health_check: { delay_seconds: 1 } };
+    const more = { ...kept, user: "ann", resources: [scalar("cpus", 1), ports] };
+    const record = task("n", commandFramework, "e", [{ ...status, source: "SOURCE_EXECUTOR" }], more);
+    state.tasks.get(commandFramework)?.active.set("n", record);
+    const bodyOf = (headers: typeof json, body: string | Uint8Array) =>
+      replyOf(requestOf("POST /api/v1?view=brief", headers, body), contextOf(state)).body;
+    const decoded = master.Response.decode(bytesOf(bodyOf(protobuf, master.Call.encode({ type: "GET_STATE" }))));
+    const { get_state } = JSON.parse(textOf(bodyOf(json, '{"type":"GET_STATE"}'))) as master.Response;
+    const { name, task_id, framework_id, executor_id, agent_id } = record.definition;
+    const ids = { name, task_id, framework_id, executor_id, agent_id };
+    const expected = { ...ids, ...kept, state: "TASK_RUNNING", resources: [ports], statuses: [status] };
+    for (const one of [get_state, decoded.get_state]) {
+      expect(one?.get_tasks?.tasks?.find((listed) => listed.name === "n")).toMatchObject(expected);
+      expect(one?.get_agents?.agents?.[0]).toMatchObject({ agent_info: { id: agent_id }, pid: expect.any(String) });
+      expect(JSON.stringify([one?.get_tasks, one?.get_agents])).not.toMatch(/"(cpus|user|source)"/);
+    }
   });
 
   it("streams large responses in slices", () => {

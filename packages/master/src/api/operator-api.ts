@@ -24,7 +24,8 @@ export function operatorApi(request: ApiRequest, context: ApiContext): ApiResult
   const { state } = context;
   const forbidden = read && needs && permissionProblem(state.flags.acls, request.principal, needs(carried, state));
   if (forbidden !== undefined) return textReply(403, forbidden);
-  return read ? read({ type, carried, format: format.value, context }) : operatorEvent(call.value, request);
+  const isBrief = request.query.get("view") === "brief";
+  return read ? read({ type, carried, format: format.value, isBrief, context }) : operatorEvent(call.value, request);
 }
 
 /** Passes a validated write to the core. */

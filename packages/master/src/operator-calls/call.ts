@@ -8,6 +8,8 @@ export interface ReadRequest<Type extends master.Call_Type = master.Call_Type, C
   readonly carried: Carried;
   /** The requested response format. */
   readonly format: ContentFormat;
+  /** Whether the URL has `?view=brief`, with which GET_STATE omits executors, and most fields of tasks and agents. */
+  readonly isBrief?: boolean;
   readonly context: ApiContext;
 }
 

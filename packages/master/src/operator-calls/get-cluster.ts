@@ -1,6 +1,7 @@
 import { type HttpReply, missingPermissionsHeader } from "@mesolite/http-api";
 import { AgentInfo, master, Task } from "@mesolite/wire";
 import { agentInfoText, agentMessage, agentText, visibleAgent, visibleAgentInfo } from "../snapshots/agent-message.ts";
+import { briefAgent, briefTask } from "../snapshots/brief-messages.ts";
 import { type ClusterSnapshot, type FrameworkSnapshot, snapshotCluster } from "../snapshots/cluster-snapshot.ts";
 import { frameworkMessage } from "../snapshots/framework-message.ts";
 import { type AgentRecord, type ExecutorRecord, type TaskRecord, toTask } from "../state/index.ts";
@@ -16,7 +17,7 @@ type ClusterCall = "GET_STATE" | "GET_AGENTS" | "GET_FRAMEWORKS" | "GET_EXECUTOR
 /** Serves GET_STATE and the calls for its parts from a snapshot of the cluster. */
 export function getCluster(request: ReadRequest<ClusterCall>): HttpReply {
   const cluster = snapshotCluster(request.context.state, request.context.viewer);
-  const listing = request.type === "GET_STATE" ? stateListing(cluster) : parts[request.type](cluster);
+  const listing = request.type === "GET_STATE" ? stateListing(cluster, request.isBrief) : parts[request.type](cluster);
   return respond(request, listingBody(request.type, listing, request.format), missingPermissionsHeaders(request));
 }
 
@@ -37,14 +38,16 @@ const parts: Readonly<Record<Exclude<ClusterCall, "GET_STATE">, (cluster: Cluste
 };
 
 /** Returns the content of GET_STATE as the field `get_state`. */
-export function stateListing(cluster: ClusterSnapshot): Listing {
-  const members = [tasksListing(cluster), executorsListing(cluster), frameworksListing(cluster), agentsListing(cluster)];
+export function stateListing(cluster: ClusterSnapshot, isBrief = false): Listing {
+  const members = isBrief
+    ? [tasksListing(cluster, briefTask), frameworksListing(cluster), briefAgentsListing(cluster)]
+    : [tasksListing(cluster), executorsListing(cluster), frameworksListing(cluster), agentsListing(cluster)];
   return { kind: "message", field: "get_state", members };
 }
 
-function tasksListing(cluster: ClusterSnapshot): Listing {
+function tasksListing(cluster: ClusterSnapshot, toMessage = toTask): Listing {
   const list = (field: keyof master.Response_GetTasks, of: (framework: FrameworkSnapshot) => readonly TaskRecord[]): Listing =>
-    records(Response_GetTasks, field, joined(allFrameworks(cluster).map(of)), Task, toTask);
+    records(Response_GetTasks, field, joined(allFrameworks(cluster).map(of)), Task, toMessage);
   const members = [
     list("tasks", (framework) => framework.active),
     list("unreachable_tasks", (framework) => framework.unreachable),
@@ -91,6 +94,11 @@ function agentsListing({ viewer, agents, recoveredAgents }: ClusterSnapshot): Li
       toText: agentInfoText,
     }),
   ];
+  return { kind: "message", field: "get_agents", members };
+}
+
+function briefAgentsListing({ agents }: ClusterSnapshot): Listing {
+  const members = [records(Response_GetAgents, "agents", agents, Response_GetAgents_Agent, briefAgent)];
   return { kind: "message", field: "get_agents", members };
 }
 

@@ -14,3 +14,13 @@ export function appToJson(app: App): AppDefinition {
   }
   return json;
 }
+
+const isOmittedWhenEmpty: ReadonlySet<string> = new Set(omittedWhenEmpty);
+
+/** Returns one field of {@link appToJson} without copying the app, or undefined if the field is absent. */
+export function appFieldToJson(app: App, name: string): unknown {
+  if (!Object.hasOwn(app, name)) return undefined;
+  if (name === "portDefinitions") return appToJson(app).portDefinitions;
+  const value = app[name as keyof App];
+  return isOmittedWhenEmpty.has(name) && Object.keys(value as object).length === 0 ? undefined : value;
+}
