@@ -2,6 +2,10 @@
 // fit on no agent, and each has its own deployment. The cases that end in `, no agents` run before any agent has registered, so all
 // other apps are waiting in one deployment.
 //
+// For `top`, each agent has its own port and reports made-up usage for its tasks. The agents share the benchmark's process, so the
+// time that they take to respond adds up in the run time, and is not part of the CPU time. Before `events`, `history` and
+// `ps, after failures`, every task fails once and is replaced, so that each app has a change, a deployment and a failure in its history.
+//
 // Each case has two lines. The first is the run time of the command. `, CPU` is the CPU time of the command plus that of the master
 // and Marathon while it runs, which depends less on the load of the machine.
 // Floor: a Node process that fetches Marathon's /ping.
@@ -12,6 +16,7 @@ import { once } from "node:events";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { defaultHistoryLimit, maxHistoryLimit } from "../packages/api/dist/index.js";
 import { root } from "../scripts/prepare.mjs";
 import { startTaskAgents } from "./daemon/task-agents.mjs";
 import { firstRound, line, runDirectly, sized } from "./measure.mjs";
@@ -34,6 +39,16 @@ const runningCases = {
   ps: [["ps"], appCount - stuckCount],
   services: [["services"], appCount],
   completion: [["__complete", "restart", "/"], appCount],
+  top: [["top"], appCount - stuckCount],
+  "top tasks": [["top", "tasks"], appCount - stuckCount],
+  "top agents": [["top", "agents"], agentCount],
+};
+const historyCases = {
+  "ps, after failures": [["ps"], appCount - stuckCount],
+  events: [["events"], Math.min(appCount, defaultHistoryLimit)],
+  "events --since": [["events", "--since", "1d"], Math.min(appCount, maxHistoryLimit)],
+  "events GROUP": [["events", "/group-0"], 3],
+  history: [["history", "/group-0/app-0"], 5],
 };
 
 export async function* run({ full = false, words = [] } = {}) {
@@ -65,11 +80,13 @@ export async function* run({ full = false, words = [] } = {}) {
     const setup = { env, daemons, words, rounds: sized(full ? 9 : 3, 1) };
     await getJson(`${marathon}/v2/apply`, [Array.from({ length: appCount - stuckCount }, (_, i) => appOf(i, 0.01))]);
     yield* measure(waitingCases, setup);
-    agents = await startTaskAgents({ master, agents: agentCount });
+    agents = await startTaskAgents({ master, agents: agentCount, tracksTasks: true });
     const isRunning = async () => (await getJson(`${marathon}/v2/apps::summary`)).apps.every(({ state }) => state === "running");
     await eventually(isRunning, daemons, 600_000, 1_000);
     await createStuckApps(marathon, daemons);
     yield* measure(runningCases, setup);
+    await failAllTasks(agents, marathon, daemons);
+    yield* measure(historyCases, setup);
   } finally {
     for (const daemon of daemons.toReversed()) await daemon.stop();
     agents?.stop();
@@ -109,17 +126,28 @@ async function createStuckApps(marathon, daemons) {
   await eventually(hasOffers, daemons, 120_000, 500);
 }
 
+async function failAllTasks(agents, marathon, daemons) {
+  agents.failTasks();
+  const isReplaced = async () =>
+    (await getJson(`${marathon}/v2/apps::summary`)).apps.filter(({ running, restarts }) => running > 0 && restarts > 0).length ===
+    appCount - stuckCount;
+  await eventually(isReplaced, daemons, 600_000, 1_000);
+}
+
 /** Runs Node with these arguments, and checks its exit status and the amount of its output. */
 async function timed(args, env, daemons, minLines) {
   const cpuMs = () => daemons.reduce((sum, { pid }) => sum + statMs(pid, 11), statMs(process.pid, 13));
   const [startMs, startCpuMs] = [performance.now(), cpuMs()];
-  const child = spawn(process.execPath, args, { env, stdio: ["ignore", "pipe", "inherit"] });
+  const child = spawn(process.execPath, args, { env, stdio: ["ignore", "pipe", "pipe"] });
   const chunks = [];
   child.stdout.on("data", (chunk) => chunks.push(chunk));
+  let errors = "";
+  child.stderr.on("data", (chunk) => (errors += chunk));
   const [status] = await once(child, "close");
   const result = { elapsedMs: performance.now() - startMs, cpuMs: cpuMs() - startCpuMs };
   const lines = Buffer.concat(chunks).toString().split("\n").length - 1;
-  if (status !== 0 || lines < minLines) throw new Error(`${args.join(" ")} exited with ${status} after ${lines} lines`);
+  if (status !== 0 || lines < minLines)
+    throw new Error(`${args.join(" ")} exited with ${status} after ${lines} lines\n${errors}`);
   return result;
 }
 
