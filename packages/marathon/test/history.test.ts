@@ -276,3 +276,10 @@ describe("the endpoint", () => {
     expect(statuses).toEqual([200, 404, 404, 404, 404]);
   });
 });
+
+it("does not count a launch that the master or agent rejected as a restart", () => {
+  const c = running();
+  c.update(taskIds(c)[0]!, "TASK_DROPPED", { reason: "REASON_INVALID_OFFERS" });
+  c.advance(8000);
+  expect([taskIds(c).length, restarts(c)]).toEqual([1, { count: 0, isCrashing: false }]);
+});

@@ -101,6 +101,15 @@ describe("a rebalance plan", () => {
     expect(plan(grown(agents(2), 1, app))).toMatchObject({ moves: [], skipped: [{ appId: "/a", reason }], skippedCount: 1 });
   });
 
+  it("skips a crashing app, even while all its tasks are running", () => {
+    const c = grown(agents(2), 2, sleepApp("/a", 2, { backoffFactor: 1 }));
+    for (let crashes = 0; crashes < 2; crashes++) {
+      for (const { info } of c.running()) c.update(info.task_id.value, "TASK_FAILED");
+      c.advance(8000);
+    }
+    expect([c.running().length, plan(c).skipped.map(({ reason }) => reason)]).toEqual([2, ["notSteady"]]);
+  });
+
   it("skips an app with an unhealthy instance, and an app without quota for a replacement", () => {
     const c = grown(agents(2), 1, sleepApp("/a", 2, { healthChecks }), sleepApp("/b", 2));
     c.probe = () => ({ kind: "http", status: 503 });

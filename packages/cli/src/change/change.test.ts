@@ -28,7 +28,7 @@ async function marathon(there: Record<string, unknown>) {
 const there = () => ({
   "/v2/apps/web": { app: {} },
   "/v2/pods/pod": { id: "/pod", containers: [], scaling: { kind: "fixed", instances: 1 } },
-  "/v2/groups/shop": { apps: [{}], groups: [{ apps: [{}], pods: [{}], groups: [] }] },
+  "/v2/groups/shop": { id: "/shop", apps: [{}], groups: [{ apps: [{}], pods: [{}], groups: [] }] },
   "/v1/jobs/report": { schedules: [] },
 });
 
@@ -68,5 +68,11 @@ test("rejects a missing or unsuitable target with an error message", async () =>
   await expect(remove("/", options)).rejects.toThrow("Specify an app ID");
   await expect(remove("nothing", options)).rejects.toThrow("App or job nothing not found");
   await expect(remove("/shop/no", options)).rejects.toThrow("App /shop/no not found");
+  expect(requests).toEqual([]);
+});
+
+test("does not mistake the list of a group's apps for a group", async () => {
+  const { requests, options } = await marathon({ "/v2/groups/shop/apps": { apps: [] } });
+  await expect(restart("/shop/apps", options)).rejects.toThrow("App /shop/apps not found");
   expect(requests).toEqual([]);
 });
