@@ -30,7 +30,8 @@ export async function find(name: string, marathon: string): Promise<Found | unde
   const pod = await optional(client.pods.get(id));
   if (pod) return { kind: "pods", id, definition: pod };
   const group = await optional(client.groups.get(id));
-  return group && { kind: "groups", id, definition: group };
+  // A path that ends in /apps or /versions returns a list instead of a group.
+  return group?.id === id ? { kind: "groups", id, definition: group } : undefined;
 }
 
 /** @throws CommandError if the name is not an app or pod */

@@ -36,17 +36,24 @@ export async function listScrapeTargets(request: HttpRequest, parts: ScrapeTarge
   const marathons = [...new Set([leaderHostPort, ...parts.marathons])].map((address) =>
     scrapeTarget("marathon", `${leaderUrl.split(":")[0]}://${address}/metrics/prometheus`),
   );
-  const watchers = [...state.services.watchers.values()].flatMap(({ identity }) => watcherTarget(identity) ?? []);
+  const watchers = [...state.services.watchers.values()].flatMap(({ identity }) => watcherTarget(identity, leaderHostPort) ?? []);
   const fromMaster = ofMaster.filter((daemon) => daemons.includes(daemon));
   // If the master is unavailable, the request fails, and Prometheus keeps its previous targets.
   const others = fromMaster.length === 0 ? [] : await masterTargets(state.masterUrl, authorization, fromMaster);
   return scrapeTargetsResponse([...others, ...marathons, ...watchers].filter(({ labels }) => daemons.includes(labels.daemon)));
 }
 
-/** Returns undefined if the daemon has no admin port, or if only its own machine can reach the port. */
-export function watcherTarget({ kind, host, adminHost = host, adminPort }: ServiceWatcher): ScrapeTarget | undefined {
+/**
+ * Returns undefined if the daemon has no admin port, or if only its own machine can reach the port.
+ * @param marathon Marathon's `host:port`. If that is a loopback address, the whole cluster is on one machine.
+ */
+export function watcherTarget(
+  { kind, host, adminHost = host, adminPort }: ServiceWatcher,
+  marathon: string,
+): ScrapeTarget | undefined {
   const isLoopback = (name: string): boolean => /^(?:127\.|::1$|localhost$)/.test(name);
-  if (adminPort === undefined || (isLoopback(adminHost) && !isLoopback(host))) return undefined;
+  if (adminPort === undefined || (isLoopback(adminHost) && !isLoopback(host) && !isLoopback(marathon.replace(/:\d+$/, ""))))
+    return undefined;
   const name = adminHost === "0.0.0.0" || adminHost === "::" ? host : adminHost;
   return scrapeTarget(kind, `http://${isIPv6(name) ? `[${name}]` : name}:${adminPort}/metrics`);
 }

@@ -1,5 +1,6 @@
 import type { SkippedApp } from "@mesolite/api";
 import { relocationOf, servesFromMs } from "../evacuation/evacuation-plan.ts";
+import { restartsOf } from "../history/restarts.ts";
 import { counts, isNew } from "../model/instance.ts";
 import { maxConcurrentInstances } from "../model/replace.ts";
 import type { App } from "../runspec/app/app.ts";
@@ -15,6 +16,7 @@ export function obstacleOf(now: ReadContext, app: App): SkippedApp["reason"] | u
   if (state.deployments.hasApp(app.id)) return "deployment";
   if (maxConcurrentInstances(app) <= app.instances) return "upgradeStrategy";
   if (isEvacuating(now, app)) return "evacuation";
+  if (restartsOf(state, app, now.nowMs).isCrashing) return "notSteady";
   if (state.instances.tallyOf(app.id).counted !== app.instances) return "notSteady";
   const steady = state.instances.countWhere(
     app.id,

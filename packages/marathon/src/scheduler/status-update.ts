@@ -143,6 +143,7 @@ function recordTermination(turn: Turn, instance: Instance, status: TaskStatus): 
   // An exit with status 0 is not a `lastTaskFailure`, but it causes a restart like any other exit.
   if (condition === "Finished")
     recordHistory(turn, appId, { code: "taskFailed", ...facts, state: "TASK_FINISHED", detail: status.message });
+  if (status.reason === "REASON_INVALID_OFFERS") return; // The launch was rejected, so the task never ran.
   const isLost = condition === "Gone" || condition === "Dropped" || condition === "Unknown";
   recordRestart(turn, instance, !isLost, delayLeftMs(turn.state.queue.get(appId), app, turn.nowMs));
 }
