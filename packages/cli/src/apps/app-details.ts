@@ -66,6 +66,17 @@ function cellsOf({ id, state, since, health, host = "-", ports, version = "-" }:
   return [shortId({ id }), state, age, health ?? "-", ports.length === 0 ? host : `${host}:${ports.join(",")}`, version];
 }
 
+function autoscaleText(autoscale: App["autoscale"]): string | undefined {
+  if (!autoscale) return undefined;
+  const { minInstances, maxInstances, cpuPercent, memPercent, requestsPerSecond } = autoscale;
+  const targets = [
+    cpuPercent && `${cpuPercent}% CPU`,
+    memPercent && `${memPercent}% memory`,
+    requestsPerSecond && `${requestsPerSecond} requests per second`,
+  ];
+  return `${minInstances} to ${maxInstances} instances, with a target of ${targets.filter(Boolean).join(" and ")}`;
+}
+
 function labelsText(labels: Readonly<Record<string, string>> = {}): string {
   return Object.entries(labels)
     .map(([name, value]) => `${name}=${value}`)
@@ -77,6 +88,7 @@ function detailsOfApp(app: App): Details {
   const failure = app.lastTaskFailure;
   return {
     settings: {
+      Autoscaling: autoscaleText(app.autoscale),
       Image: container?.docker?.image,
       Command: cmd ?? args?.join(" "),
       Role: role,
@@ -113,6 +125,7 @@ function healthOf(results: readonly boolean[]): AppTask["health"] {
 function detailsOfPod({ spec, instances, terminationHistory: [failure] }: PodStatus): Details {
   return {
     settings: {
+      Autoscaling: autoscaleText(spec.autoscale),
       Containers: spec.containers.map(({ name, image }) => (image ? `${name} (${image.id})` : name)).join(", "),
       Role: spec.role,
       Constraints: spec.scheduling.placement.constraints

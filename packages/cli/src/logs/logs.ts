@@ -106,6 +106,8 @@ async function appWithoutTasks(name: string, { marathon, follow }: LogsOptions, 
   const appId = `/${name.replace(/^\/+|\/+$/g, "")}`;
   const outcome = await attempt(client.apps.get(appId));
   if (outcome.kind !== "found" || outcome.value === undefined) {
+    if (appId !== "/" && (await bestEffort(client.groups.get(appId)))?.id === appId)
+      throw none(`${appId} is a group. Specify one of its apps, which "mesolite apps ${appId}" lists`);
     const unsure = outcome.kind === "failed" ? ` Could not check whether it is an app without tasks: ${outcome.message}` : "";
     throw none(`App, job or task ${name} not found. Run "mesolite ps -a" to list all tasks.${unsure}`);
   }

@@ -41,7 +41,11 @@ export const taskMetrics: readonly TaskMetric[] = [
   metric("memory_rss_bytes", "Resident memory, without the page cache.", ({ usage }) => usage?.memRssBytes),
   metric("memory_usage_bytes", "Memory including the page cache.", ({ usage }) => usage?.memTotalBytes),
   metric("memory_allocated_bytes", "The memory that the task requested.", ({ allocated }) => bytesOf(allocated.memMiB)),
-  metric("memory_limit_bytes", "The enforced memory limit.", ({ usage }) => usage?.memLimitBytes),
+  metric(
+    "memory_limit_bytes",
+    "The enforced memory limit, including the allowance for a command executor.",
+    ({ usage }) => usage?.memLimitBytes,
+  ),
   oomKills,
   metric("disk_used_bytes", "The size of the sandbox and the persistent volumes.", ({ usage }) => diskUsedBytesOf(usage)),
   metric("disk_allocated_bytes", "The disk space that the task requested.", ({ allocated }) => bytesOf(allocated.diskMiB)),
