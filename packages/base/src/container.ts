@@ -318,6 +318,8 @@ export interface ContainerUsage {
   readonly threads?: number;
   readonly diskLimitBytes?: number | undefined;
   readonly diskUsedBytes?: number | undefined;
+  /** The part of `diskUsedBytes` that is outside the sandbox: the writable layer of a Docker container. */
+  readonly diskOutsideSandboxBytes?: number | undefined;
   /** Persistent volumes. `usedBytes` is absent until the volume has been measured. */
   readonly volumes?: readonly {
     readonly id: string;

@@ -20,6 +20,7 @@ export interface TaskIdentity {
 export interface MeasuredTask extends TaskIdentity {
   readonly executorId: string;
   readonly containerId: string;
+  readonly isInGroup?: boolean;
   /** The container that holds the network and the sandbox of a task group. Only the group's first running task has it. */
   readonly sharedContainerId?: string | undefined;
   readonly startedAtMs: number;

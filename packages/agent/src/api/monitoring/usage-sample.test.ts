@@ -36,8 +36,25 @@ test("the first task of a group reports the shared network and sandbox", () => {
     ["c", { timestampMs: 1, memRssBytes: 2 ** 20 }],
     ["parent", { timestampMs: 1, memRssBytes: 2 ** 30, netRxBytes: 7, diskUsedBytes: 2 ** 21 }],
   ]);
-  const [sampled] = takeSample(undefined, [{ ...task, sharedContainerId: "parent" }], usages, 1).tasks;
+  const [sampled] = takeSample(undefined, [{ ...task, isInGroup: true, sharedContainerId: "parent" }], usages, 1).tasks;
   expect(sampled).toMatchObject({ usage: { netRxBytes: 7 }, used: { memMiB: 1, diskMiB: 2 } });
+});
+
+test("the Docker containers of a group count their network and sandboxes once, and each its own writable layer", () => {
+  const mib = 2 ** 20;
+  const usages = new Map([
+    ["c", { timestampMs: 1, netRxBytes: 7, diskUsedBytes: 3 * mib, diskOutsideSandboxBytes: 2 * mib }],
+    ["d", { timestampMs: 1, netRxBytes: 7, diskUsedBytes: 12 * mib, diskOutsideSandboxBytes: 4 * mib }],
+    // Both sandboxes, and a volume that the containers share.
+    ["parent", { timestampMs: 1, netRxBytes: 7, diskUsedBytes: 25 * mib }],
+  ]);
+  const members = [
+    { ...task, isInGroup: true, sharedContainerId: "parent" },
+    { ...task, isInGroup: true, containerId: "d" },
+  ];
+  const { tasks } = takeSample(undefined, members, usages, 1);
+  expect(tasks.map(({ usage }) => usage?.netRxBytes)).toEqual([7, undefined]);
+  expect(tasks.map(({ used }) => used.diskMiB)).toEqual([27, 4]);
 });
 
 test("an idle agent uses nothing, and the usage of unmeasured tasks is unknown", () => {

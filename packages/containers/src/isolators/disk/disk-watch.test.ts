@@ -96,6 +96,17 @@ test("counts storage outside the sandbox, and calls its listener when the limit 
   expect(await reported).toMatchObject({ reason: "REASON_CONTAINER_LIMITATION_DISK" });
 });
 
+test("counts a nested sandbox both on its own and in its parent", async () => {
+  const disk = watch(false);
+  const layer = { bytes: () => Promise.resolve(mib), onLimit: () => {} };
+  disk.add({ containerId: "before", sandboxDir: sandbox("pod/containers/before", 2), volumes: [] }, layer);
+  disk.add({ containerId: "pod", sandboxDir: sandbox("pod"), volumes: [] });
+  disk.add({ containerId: "after", sandboxDir: sandbox("pod/containers/after", 4), volumes: [] }, layer);
+  const usedMiB = (id: string): number => Math.round((disk.usage(id).diskUsedBytes ?? NaN) / mib);
+  await expect.poll(() => ["before", "pod", "after"].map(usedMiB), { timeout: 4000 }).toEqual([3, 6, 5]);
+  expect(disk.usage("after")).toMatchObject({ diskOutsideSandboxBytes: mib });
+});
+
 test("measures a persistent volume separately, against its own size", async () => {
   const disk = watch(true);
   const volume = { hostPath: sandbox("data", 3), containerPath: "data", readOnly: false, isPersistent: true, sizeMiB: 2 };
