@@ -49,6 +49,7 @@ function* tasksOfFramework(state: AgentState, { id: frameworkId, runs, executors
       user: userOfExecutor(state, run),
       executorId,
       containerId,
+      isInGroup: parentId !== undefined,
       sharedContainerId: parents.has(parentId) ? undefined : parentId,
       startedAtMs: run.startedAtMs ?? run.launchedAtMs,
       allocated: amountsOf(task.info.resources),

@@ -36,7 +36,8 @@ export function takeSample(
 ): UsageSample {
   const earlier = new Map(previous?.tasks.map(({ containerId, readings }) => [containerId, readings]));
   const sampleTask = (task: MeasuredTask): SampledTask => {
-    const usage = withShared(usages.get(task.containerId), usages.get(task.sharedContainerId ?? ""));
+    const own = usages.get(task.containerId);
+    const usage = own && task.isInGroup ? withShared(own, usages.get(task.sharedContainerId ?? "")) : own;
     const seconds = cpuSecondsOf(usage);
     const now = usage && seconds !== undefined ? { atMs: usage.timestampMs, seconds } : undefined;
     const readings = now ? nextReadings(earlier.get(task.containerId), now, task.startedAtMs) : earlier.get(task.containerId);
@@ -61,11 +62,20 @@ function cpuRate(from: CpuReading, to: CpuReading): number | undefined {
   return elapsedMs < minCpuWindowMs ? undefined : (Math.max(0, to.seconds - from.seconds) * 1000) / elapsedMs;
 }
 
-function withShared(own: ContainerUsage | undefined, shared: ContainerUsage | undefined): ContainerUsage | undefined {
-  if (!own || !shared) return own;
-  const { diskUsedBytes, diskLimitBytes, volumes } = own.diskUsedBytes === undefined ? shared : own;
-  const { netRxBytes, netTxBytes } = own.netRxBytes === undefined ? shared : own;
-  return { ...own, diskUsedBytes, diskLimitBytes, volumes, netRxBytes, netTxBytes };
+/**
+ * Returns the usage of a task in a group, such that the sum over the group counts everything once. A nested Docker container
+ * measures the group's network too, and its sandbox is a part of the group's sandbox.
+ * @param shared the usage of the group's container, which only the first task reports
+ */
+function withShared(own: ContainerUsage, shared: ContainerUsage | undefined): ContainerUsage {
+  const ownVolumes = own.volumes?.filter(({ id }) => !shared?.volumes?.some((volume) => volume.id === id));
+  return {
+    ...own,
+    diskUsedBytes: sumKnown([shared?.diskUsedBytes, own.diskOutsideSandboxBytes]),
+    volumes: [...(shared?.volumes ?? []), ...(ownVolumes ?? [])],
+    netRxBytes: shared?.netRxBytes,
+    netTxBytes: shared?.netTxBytes,
+  };
 }
 
 export function cpuSecondsOf(usage: ContainerUsage | undefined): number | undefined {

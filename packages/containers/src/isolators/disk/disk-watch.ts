@@ -35,6 +35,8 @@ export interface ExternalStorage {
 interface Entry extends Measured {
   readonly key: string;
   readonly external: ExternalStorage | undefined;
+  /** The part of `usedBytes` that is in the external storage. */
+  readonly externalBytes?: number | undefined;
 }
 
 const mib = 2 ** 20;
@@ -96,9 +98,9 @@ export class DiskWatch {
     this.#volumes.delete(containerId);
   }
 
-  usage(containerId: string): Pick<ContainerUsage, "diskLimitBytes" | "diskUsedBytes" | "volumes"> {
-    const { limitBytes, usedBytes } = this.#entries.get(containerId) ?? {};
-    const own = { diskLimitBytes: limitBytes, diskUsedBytes: usedBytes };
+  usage(containerId: string): Pick<ContainerUsage, "diskLimitBytes" | "diskUsedBytes" | "diskOutsideSandboxBytes" | "volumes"> {
+    const { limitBytes, usedBytes, externalBytes } = this.#entries.get(containerId) ?? {};
+    const own = { diskLimitBytes: limitBytes, diskUsedBytes: usedBytes, diskOutsideSandboxBytes: externalBytes };
     const volumes = this.#volumesOf(containerId).flatMap((key) => this.#entries.get(key) ?? []);
     if (volumes.length === 0) return own;
     // A persistent volume's directory is named after its id.
@@ -171,19 +173,23 @@ export class DiskWatch {
     const shareMs = (performance.now() - startedMs) / batch.length;
     for (const one of batch) {
       const beganMs = performance.now();
-      const external = one.external ? await one.external.bytes().catch(() => 0) : 0;
+      const externalBytes = await one.external?.bytes().catch(() => 0);
       const nowMs = performance.now();
-      const usedBytes = (sizes.get(one.directory) ?? 0) + external;
-      this.#record(one, usedBytes, { startedMs, nowMs, costMs: shareMs + nowMs - beganMs });
+      const usedBytes = (sizes.get(one.directory) ?? 0) + (externalBytes ?? 0);
+      this.#record({ ...one, externalBytes }, usedBytes, { startedMs, nowMs, costMs: shareMs + nowMs - beganMs });
     }
   }
 
-  #record({ key }: Entry, usedBytes: number, times: Readonly<Record<"startedMs" | "nowMs" | "costMs", number>>): void {
+  #record(
+    { key, externalBytes }: Entry,
+    usedBytes: number,
+    times: Readonly<Record<"startedMs" | "nowMs" | "costMs", number>>,
+  ): void {
     const entry = this.#entries.get(key); // Look the entry up again, because its limit may have changed in the meantime.
     if (!entry) return;
     this.#entries.delete(key);
     const { intervalMs } = this.#options;
-    this.#entries.set(key, { ...entry, ...afterMeasuring(entry, usedBytes, { ...times, intervalMs }) });
+    this.#entries.set(key, { ...entry, externalBytes, ...afterMeasuring(entry, usedBytes, { ...times, intervalMs }) });
     const limitation = this.limitation(key.split(" ", 1)[0] ?? "");
     if (limitation) entry.external?.onLimit(limitation);
   }

@@ -42,12 +42,18 @@ export function nextBatch<One extends Measured>(candidates: Iterable<One>, lane:
   let costMs = 0;
   for (const one of candidates) {
     if (one.dueMs > nowMs || one.costMs >= slowMs !== (lane === "slow")) continue;
+    // One run of `du` counts each file only once, so a sandbox and a sandbox inside it need separate batches.
+    if (batch.some(({ directory }) => isInside(directory, one.directory) || isInside(one.directory, directory))) continue;
     costMs += one.costMs;
     if (batch.length > 0 && costMs > slowMs) break;
     batch.push(one);
     if (batch.length === maxBatchSize) break;
   }
   return batch;
+}
+
+function isInside(path: string, directory: string): boolean {
+  return path[directory.length] === "/" && path.startsWith(directory);
 }
 
 /** Returns the time of a new sandbox's first measurement. Tasks that exit before that time are never measured. */
