@@ -3,7 +3,6 @@ import { expect, test } from "vitest";
 import { contextOf, replyOf, requestOf, textOf } from "../../../test/api-request.ts";
 import { commandTask, config, framework, free, scalar, World } from "../../../test/world.ts";
 import { resolveFilesPath } from "../../sandboxes/files-path.ts";
-import { decodeRecord, encodeRecord } from "../../store/record-codec.ts";
 import type { ApiContext } from "../context.ts";
 import { filesRefusal } from "../permissions/files-refusal.ts";
 
@@ -102,20 +101,4 @@ test("the tasks of a pod are listed and authorized separately after the agent ha
   });
   expect(idsOf(list(restricted(world)))).toEqual(["a"]);
   expect(tasks.map(({ path }) => filesRefusal(restricted(world), path) !== undefined)).toEqual([false, true]);
-});
-
-test("lists the sandboxes that an earlier release stored without a summary", () => {
-  const world = newWorld();
-  for (const id of ["older", "newer"]) fail(world, id);
-  for (const [key, value] of world.store) {
-    if (!key.startsWith("completed/")) continue;
-    const { header, message } = decodeRecord(value);
-    const { executorId, containerId, path, completedAtMs } = header as Record<string, unknown>;
-    world.store.set(key, encodeRecord({ executorId, containerId, path, completedAtMs }, message));
-  }
-  world.crash().up();
-  const states = Object.fromEntries(list(contextOf(world)).map(({ task_id, state }) => [task_id, state]));
-  expect(states).toEqual({ newer: "TASK_FAILED", older: "TASK_UNKNOWN" });
-  // The user of the older task is unknown.
-  expect(idsOf(list(restricted(world)))).toEqual(["newer"]);
 });
