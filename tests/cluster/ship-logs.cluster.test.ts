@@ -23,7 +23,8 @@ test("ships each line of apps and pods once, across a rotation and a restart", {
   const up = start("mesolite", ["up", "--dir", `${scratch.path}/var`, ...ports]);
   const lines: Line[] = [];
   const collector = createServer((socket) =>
-    createInterface(socket)
+    // Latin-1 keeps the bytes, so that the test can see invalid UTF-8.
+    createInterface(socket.setEncoding("latin1"))
       .on("line", (line) => lines.push(JSON.parse(line) as Line))
       .on("error", () => {}),
   );
@@ -54,7 +55,7 @@ test("ships each line of apps and pods once, across a rotation and a restart", {
   const batch = (step: number): string => `until [ -e ${scratch.path}/${step} ]; do sleep 0.1; done; seq ${step}000 ${step}599`;
   const web = {
     id: "/shop/web",
-    cmd: `echo 'a "warning"' >&2; ${[1, 2, 3].map(batch).join("; ")}; sleep 1000`,
+    cmd: `printf 'a "warning"\\377\\n' >&2; ${[1, 2, 3].map(batch).join("; ")}; sleep 1000`,
     env: { CONTAINER_LOGGER_MAX_STDOUT_SIZE: "5KB" },
   };
   await json(`${marathon}/v2/apps`, { method: "POST", body: { cpus: 0.01, mem: 16, ...web } });
@@ -63,7 +64,7 @@ test("ships each line of apps and pods once, across a rotation and a restart", {
 
   // The collector starts after the shipper.
   await once(collector.listen(collectorPort, "127.0.0.1"), "listening");
-  await received("/shop/web", 'a "warning"', "stderr");
+  await received("/shop/web", 'a "warning"?', "stderr");
   await received("/shop/pod", "hello");
   for (const step of [1, 2, 3]) {
     if (step === 3) await mesolite("restart", "/log-shipper");
