@@ -1,12 +1,21 @@
-// Times one allocation cycle over A partly used agents and F frameworks in one role. Before each round, every offer of the
-// previous round is declined permanently.
+// Times one allocation cycle over A partly used agents and F frameworks in one role. Before each cycle, every offer of the
+// previous cycle is declined permanently. Floor: floor/allocation.mjs.
 //
-//   node bench/allocation.mjs [--full]
-import { Random } from "../packages/base/dist/index.js";
-import { Allocator } from "../packages/allocator/dist/index.js";
-import { allocate as markAllocated, parseResources } from "../packages/resources/dist/index.js";
-import { makeFloor } from "./floor/allocation.mjs";
-import { inTurn, median, runDirectly, sized } from "./measure.mjs";
+// The speed of a cycle depends on the compiled code and the heap layout of its process, so more cycles in one process do not make
+// the result repeatable. Each round therefore starts a new process, which reports the median of its cycles. The floor has its own
+// processes, so that it does not pay for the allocator's garbage.
+//
+// `--against DIR` also times the built checkout in DIR in each round, and reports its median as `against` and the ratio to it as
+// `againstRatio`. `sameOffers` is true if both builds make identical offers in the same order, which an untimed process checks.
+//
+//   node bench/allocation.mjs [--full] [--against DIR] [CASE…]
+import { execFileSync } from "node:child_process";
+import { existsSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { fileURLToPath } from "node:url";
+import { parseArgs } from "node:util";
+import { fail, root } from "../scripts/prepare.mjs";
+import { line, median, runDirectly, sized } from "./measure.mjs";
 
 const CASES = [
   { name: "10000x1000", agents: 10_000, frameworks: 1000, mark: 30, reasons: false },
@@ -18,96 +27,54 @@ const CASES = [
   { name: "50000x6000", agents: 50_000, frameworks: 6000, mark: 250, reasons: false },
 ];
 
-const TRAITS = {
-  multiRole: true,
-  gpuResources: false,
-  regionAware: false,
-  sharedResources: false,
-  revocableResources: false,
-  reservationRefinement: true,
-};
-
-export async function* run({ full = false } = {}) {
-  warmUp();
-  for (const shape of CASES)
-    yield await measure({ ...shape, agents: sized(shape.agents), frameworks: sized(shape.frameworks) }, full ? 21 : 7);
-}
-
-/** Runs cycles on a small cluster so that the JIT compiles the code, as it does in a master that allocates every second. */
-function warmUp() {
-  const ours = makeOurs({ agents: 1000, frameworks: 100, reasons: true });
-  for (let round = 0; round < 40; round++) timedRound(ours, round);
-}
-
-async function measure({ name, mark, ...shape }, rounds) {
-  const ours = makeOurs(shape);
-  const floor = makeFloor(shape);
-  const line = await inTurn({
-    name,
-    unit: "ms",
-    rounds,
-    mark,
-    ours: (round) => timedRound(ours, round, shape.agents),
-    floor: (round) => timedRound(floor, round, shape.agents),
-  });
-  if (!shape.reasons) return line;
-  const question = median(ours.questions.slice(1));
-  return { ...line, question: Number(question.toPrecision(3)), questionRatio: Number((question / line.median).toPrecision(2)) };
-}
-
-/** Times one cycle, then declines its offers. `expected` is the required number of offers. */
-function timedRound({ cycle, decline }, round, expected) {
-  const start = performance.now();
-  const offers = cycle(round);
-  const elapsedMs = performance.now() - start;
-  if (expected !== undefined && offers.length !== expected) throw new Error(`${offers.length} offers instead of ${expected}`);
-  decline(offers);
-  return elapsedMs;
-}
-
-function makeOurs({ agents, frameworks, reasons }) {
-  const allocator = new Allocator();
-  const random = new Random(1);
-  let nowMs = 0;
-  const id = (i) => `framework-${String(i).padStart(5, "0")}`;
-  for (let i = 0; i < frameworks; i++) {
-    allocator.addFramework(id(i), { roles: ["*"], suppressedRoles: [], traits: TRAITS }, true, nowMs);
+export function* run({ full = false, against, names = [] } = {}) {
+  for (const { name, mark, agents, frameworks, reasons } of CASES) {
+    if (names.length > 0 && !names.includes(name)) continue;
+    const shape = { agents: sized(agents), frameworks: sized(frameworks), reasons, cycles: sized(full ? 21 : 7, 1) };
+    yield measure({ name, mark, shape, against, rounds: sized(agents > 10_000 ? 3 : 11, 1) });
   }
-  const total = parse("cpus:24;mem:4096;disk:4096;ports:[31000-32000]");
-  const used = markAllocated(parse(`cpus:16;mem:2014;disk:1024;ports:[${fragments()}]`), "*");
-  for (let i = 0; i < agents; i++) {
-    const traits = { hostname: `agent-${i}`, multiRole: true, hierarchicalRole: true, region: undefined };
-    allocator.addAgent({ id: `agent-${i}`, traits, total, used: new Map([[id(i % frameworks), used]]), active: true }, nowMs);
+}
+
+function measure({ name, mark, shape, against, rounds }) {
+  const [ours, floors, others] = [[], [], []];
+  for (let round = 0; round < rounds; round++) {
+    ours.push(runCycles(root, shape));
+    floors.push(runCycles(undefined, shape).cycleMs);
+    if (against) others.push(runCycles(against, shape).cycleMs);
   }
-  const questions = [];
-  return {
-    questions,
-    cycle(round) {
-      nowMs += 1000;
-      const offers = allocator.allocate({ nowMs, random, scope: "all" });
-      const asked = performance.now();
-      if (reasons) allocator.explain({ frameworkId: id((round + frameworks) % frameworks) }, nowMs);
-      questions.push(performance.now() - asked);
-      return offers;
-    },
-    decline(offers) {
-      for (const { frameworkId, agentId, resources } of offers) {
-        allocator.recover({ frameworkId, agentId, resources, filters: { refuseSeconds: Number.MAX_VALUE } }, nowMs);
-      }
-    },
-  };
+  const result = line({ name, unit: "ms", rounds, mark, figures: ours.map(({ cycleMs }) => cycleMs), floors });
+  if (shape.reasons) {
+    const question = median(ours.map(({ questionMs }) => questionMs));
+    result.question = rounded(question);
+    result.questionRatio = rounded(question / result.median);
+  }
+  if (against) {
+    const digestOf = (checkout) => runCycles(checkout, { ...shape, digest: true }).digest;
+    result.against = rounded(median(others));
+    result.againstRatio = rounded(result.median / median(others));
+    result.sameOffers = digestOf(root) === digestOf(against);
+  }
+  return result;
 }
 
-/** Splits the ports 31000-32000 into 16 ranges: 15 single ports with gaps between them, and one range for the rest. */
-function fragments() {
-  const singles = Array.from({ length: 15 }, (_, i) => `${31000 + 2 * i}-${31000 + 2 * i}`);
-  return [...singles, "31030-32000"].join(",");
+function runCycles(checkout, shape) {
+  const program = fileURLToPath(new URL("allocation-cycles.mjs", import.meta.url));
+  return JSON.parse(execFileSync(process.execPath, [program, JSON.stringify({ checkout, ...shape })], { encoding: "utf8" }));
 }
 
-function parse(text) {
-  const parsed = parseResources(text);
-  if (!parsed.ok) throw new Error(parsed.error);
-  return parsed.value;
+function rounded(value) {
+  return Number(value.toPrecision(3));
 }
 
-await runDirectly("allocation", import.meta.url, run);
+function readOptions() {
+  const options = { against: { type: "string" }, full: { type: "boolean" }, smoke: { type: "boolean" } };
+  const { values, positionals: names } = parseArgs({ options, allowPositionals: true });
+  const known = CASES.map(({ name }) => name);
+  for (const name of names) if (!known.includes(name)) fail(`Unknown case "${name}". The cases are: ${known.join(", ")}.`);
+  const against = values.against === undefined ? undefined : resolve(values.against);
+  if (against && !existsSync(join(against, "packages/allocator/dist/index.js")))
+    fail(`--against: ${against} is not a built checkout. Run "npm install" and "npm run build" there.`);
+  return { full: values.full, against, names };
+}
+
+await runDirectly("allocation", import.meta.url, () => run(readOptions()));

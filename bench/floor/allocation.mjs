@@ -1,5 +1,6 @@
 // The minimum work of an allocation cycle. For every agent: read its free resources, find the framework with the lowest share
-// that has not declined the agent, charge that framework, and build an offer with one object per resource.
+// that has not declined the agent, charge that framework, and build an offer. The offered resources never change, so they are
+// built in advance. The cycle creates no closures, because V8 removes them in only some processes.
 
 /** @param {{agents: number, frameworks: number}} shape */
 export function makeFloor({ agents, frameworks }) {
@@ -13,6 +14,10 @@ export function makeFloor({ agents, frameworks }) {
   const allocation = { role: "*" };
   const names = ["cpus", "mem", "disk"];
   const ports = { name: "ports", type: "RANGES", ranges: { range: [{ begin: 31001, end: 31001 }] }, allocation_info: allocation };
+  const resources = Array.from({ length: agents }, (_, agent) => [
+    ...names.map((name, r) => ({ name, type: "SCALAR", scalar: { value: free[r][agent] / 1000 }, allocation_info: allocation })),
+    ports,
+  ]);
 
   let heaped = frameworks;
 
@@ -48,19 +53,7 @@ export function makeFloor({ agents, frameworks }) {
   };
 
   const passed = [];
-  /**
-   * Calls `act` with the lowest-share framework that has not declined the agent, if any. That framework is at the top of the heap
-   * during the call.
-   */
-  const withFirstWilling = (agent, act) => {
-    const hasRefused = (framework) => (refused[framework][agent >> 5] & (1 << (agent & 31))) !== 0;
-    for (;;) {
-      if (heaped === 0 || !hasRefused(heap[0])) break;
-      passed.push(pop());
-    }
-    if (heaped > 0) act(heap[0]);
-    while (passed.length > 0) push(passed.pop());
-  };
+  const hasRefused = (framework, agent) => (refused[framework][agent >> 5] & (1 << (agent & 31))) !== 0;
 
   const charge = (framework, agent) => {
     let dominant = 0;
@@ -76,17 +69,13 @@ export function makeFloor({ agents, frameworks }) {
   const cycle = () => {
     const offers = [];
     for (let agent = 0; agent < agents; agent++) {
-      withFirstWilling(agent, (framework) => {
+      while (heaped > 0 && hasRefused(heap[0], agent)) passed.push(pop());
+      if (heaped > 0) {
+        const framework = heap[0];
         charge(framework, agent);
-        const resources = names.map((name, r) => ({
-          name,
-          type: "SCALAR",
-          scalar: { value: free[r][agent] / 1000 },
-          allocation_info: allocation,
-        }));
-        resources.push(ports);
-        offers.push({ framework, agent, role: "*", resources });
-      });
+        offers.push({ framework, agent, role: "*", resources: resources[agent] });
+      }
+      while (passed.length > 0) push(passed.pop());
     }
     return offers;
   };
