@@ -16,7 +16,8 @@ const TRAITS = {
 };
 
 const { checkout, cycles, ...shape } = JSON.parse(process.argv[2]);
-const load = (name) => (checkout ? import(pathToFileURL(join(checkout, "packages", name, "dist/index.js")).href) : {});
+const load = async (name) =>
+  checkout ? await import(pathToFileURL(join(checkout, "packages", name, "dist/index.js")).href) : {};
 const { Random } = await load("base");
 const { Allocator } = await load("allocator");
 const { allocate: markAllocated, parseResources } = await load("resources");
