@@ -69,7 +69,7 @@ export function makeFloor({ agents, frameworks }) {
   const cycle = () => {
     const offers = [];
     for (let agent = 0; agent < agents; agent++) {
-      while (heaped > 0 && hasRefused(heap[0], agent)) passed.push(pop());
+      while (passed.length < frameworks && hasRefused(heap[0], agent)) passed.push(pop());
       if (heaped > 0) {
         const framework = heap[0];
         charge(framework, agent);
