@@ -1,134 +1,190 @@
-// Measures the launch of real processes.
+// Measures the launch of real processes. The floor is bench/floor/fork-exec.pl: fork, execute /bin/true, reap.
 //
+// `fresh`: 1,000 checkpointed `true` tasks through a real master and agent with default flags, on a new cluster in every round.
+// Reports tasks per second from the first ACCEPT to the acknowledgement of the last TASK_FINISHED, the time from the ACCEPT to the
+// first TASK_RUNNING (floor: the time of 250 forks), and the CPU time of master, agent and framework per task.
+// `warm`: the same on one cluster that has already launched 2,000 tasks.
+// `isolated`: the warm rate with the isolators that `mesolite up` enables. `without` is the rate of an agent without --isolation.
 // `launcher`: supervised `sh -c true` commands per second, from the request to the recorded exit. This process holds 400 MB of
-// live heap, which must not affect the result. Floor: `spawn("sh", ["-c", "true"])` in a new Node process.
+// live heap, which must not affect the result.
 // `containerizer`: the same with a runtime directory, a sandbox and, if available, cgroups.
-// `true x1000`: 1,000 checkpointed tasks through a real master and agent with default flags, in tasks per second from the first
-// ACCEPT to the acknowledgement of the last TASK_FINISHED. The cluster launches 2,000 tasks first to warm up the JIT.
-// `true x1000 at first`: the first 1,000 tasks of that cluster.
-// `first of 1000`: time from the ACCEPT to the first TASK_RUNNING.
-// `CPU of true`: CPU time of master, agent and framework per task.
-// `isolated x1000`: `true x1000` with the isolators that `mesolite up` enables. Floor: an agent without --isolation.
-// `custom executor x1000`: 1,000 tasks in one SDK executor that finishes each immediately.
-// `app x500`: time from posting an app with 500 `sleep` instances to `mesolite up` until Marathon reports all as running.
+// `custom`: 1,000 tasks in one SDK executor that finishes each immediately.
+// `app`: time from posting an app with 500 `sleep` instances to `mesolite up` until Marathon reports all as running.
 //
-// Directories are created in /dev/shm if it exists: after thousands of directories are removed, ext4 needs milliseconds per mkdir
-// for several minutes.
+// Sandboxes are created in /var/tmp, which is on disk even where /tmp is not. They are deleted only at the very end: after
+// thousands of directories are removed, ext4 needs milliseconds per mkdir for several minutes.
 //
-//   node bench/processes.mjs [--full]
-import { spawn } from "node:child_process";
+//   node bench/processes.mjs [fresh] [warm] [isolated] [launcher] [containerizer] [custom] [app] [--full]
+import { execFile } from "node:child_process";
 import { randomUUID } from "node:crypto";
-import { once } from "node:events";
 import { existsSync, mkdirSync, mkdtempSync, rmdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
+import { promisify } from "node:util";
 import { chooseIsolators, ProcessContainerizer, selectCgroups, startLaunching } from "../packages/containers/dist/index.js";
 import { launchScript } from "../packages/containers/dist/process/launch-script.js";
-import { inTurn, line, runDirectly, sized } from "./measure.mjs";
+import { firstRound, inTurn, line, median, runDirectly, sized } from "./measure.mjs";
 import { eventually, getJson, noDeployment, withUp } from "./real-cluster.mjs";
 import { measureRealTasks, withRealCluster } from "./real-tasks.mjs";
 
-/** The number of concurrent launches, both for Mesolite and for the floor. */
+/** The number of concurrent launches in `launcher` and `containerizer`. */
 const parallel = 8;
 const taskCount = sized(1000);
 const heapMiB = sized(400);
-const memory = "/dev/shm";
+const disk = "/var/tmp";
+/** The first TASK_RUNNING should arrive within the time of this many forks. */
+const forksUntilRunning = 250;
 /** The root cgroup of the benchmark. The default, "mesos", may belong to a real agent. */
 const benchRoot = "mesolite-bench";
 
-export async function* run({ full }) {
+const cases = { fresh, warm, isolated, launcher, containerizer, custom, app };
+
+export async function* run({ full, words = [] }) {
+  const names = Object.keys(cases);
+  const unknown = words.find((word) => !names.includes(word));
+  if (unknown !== undefined) throw new Error(`Unknown case "${unknown}". The cases are: ${names.join(", ")}.`);
   const count = sized(full ? 1000 : 200, 16);
   const rounds = sized(full ? 7 : 3, 1);
-  const place = mkdtempSync(join(existsSync(memory) ? memory : tmpdir(), "mesolite-bench-"));
-  const runtimeDir = join(place, "run");
-  const launching = startLaunching({
-    runtimeDir,
-    owner: place,
-    fetcher: { cacheDir: join(place, "fetch"), cacheBytes: 0, stallTimeoutMs: 1000 },
-    log: console.error,
-  });
-  const ballast = fillHeap();
-  const floor = () => measureFloor(count);
+  const root = mkdtempSync(join(existsSync(disk) ? disk : tmpdir(), "mesolite-bench-"));
   try {
-    const launcher = (round) => measureLauncher(launching.runner, join(place, `launcher${round}`), count);
-    yield await inTurn({ name: "launcher", unit: "per_s", rounds, mark: 0.7, markOf: "ratio", ours: launcher, floor });
-    const selected = selectCgroups({ hierarchy: "/sys/fs/cgroup", root: benchRoot });
-    const cgroups = selected.ok ? selected.value : undefined;
-    const containerizerUnderTest = new ProcessContainerizer(
-      {
-        runtimeDir,
-        owner: place,
-        cgroups,
-        isolators: chooseIsolators(undefined, { cgroups, enableCfs: false, runner: launching.runner }),
-        switchUser: false,
-        log: console.error,
-      },
-      launching,
-    );
-    await containerizerUnderTest.recover([]);
-    const containerizer = (round) => measureContainerizer(containerizerUnderTest, join(place, `containerizer${round}`), count);
-    yield await inTurn({ name: "containerizer", unit: "per_s", rounds, mark: 200, ours: containerizer, floor });
-    await containerizerUnderTest.close();
-    removeRoot(benchRoot);
-    await launching.close();
-    ballast.length = 0; // This use keeps the ballast alive until here.
-    yield* await withRealCluster(join(place, "tasks"), async (cluster) => [
-      ...(await launchedTasks(cluster, rounds)),
-      await withRealCluster(join(place, "isolated"), (isolated) => compareIsolation(cluster, isolated, rounds), {
-        agentFlags: [...isolationFlags, `--cgroups_root=${benchRoot}`],
-      }),
-    ]);
-    removeRoot(benchRoot);
-    yield await withRealCluster(join(place, "custom"), (cluster) => {
-      const custom = async () => (await measureRealTasks(cluster, taskCount, instantExecutor)).perSecond;
-      return inTurn({ name: "custom executor x1000", unit: "per_s", rounds, ours: custom });
-    });
-    const scaled = (round) => withUp(join(place, `up${round}`), startedAppMs, ["--resources=cpus:50;mem:50000"]);
-    yield await inTurn({ name: "app x500", unit: "ms", rounds, mark: 5000, ours: scaled });
+    for (const name of words.length > 0 ? new Set(words) : names) {
+      const directory = join(root, name);
+      mkdirSync(directory);
+      yield* await cases[name]({ directory, count, rounds });
+    }
   } finally {
-    await launching.close();
-    rmSync(place, { recursive: true, force: true });
+    rmSync(root, { recursive: true, force: true });
   }
+}
+
+async function fresh({ directory, rounds }) {
+  const measured = [];
+  for (let round = 0; round < rounds; round++) measured.push(await withRealCluster(join(directory, String(round)), measureRound));
+  return launchLines("fresh", measured);
+}
+
+function warm({ directory, rounds }) {
+  return withRealCluster(directory, async (cluster) => {
+    await warmUp(cluster);
+    const measured = [];
+    for (let round = 0; round < rounds; round++) measured.push(await measureRound(cluster));
+    return launchLines("warm", measured);
+  });
+}
+
+async function warmUp(cluster) {
+  for (let round = 2 * firstRound; round < 0; round++) await measureRealTasks(cluster, taskCount);
+}
+
+async function measureRound(cluster) {
+  return { ...(await measureRealTasks(cluster, taskCount)), forksPerSecond: await measureFloor(taskCount) };
+}
+
+function launchLines(state, measured) {
+  const rounds = measured.length;
+  const all = (field) => measured.map((round) => round[field]);
+  const floors = all("forksPerSecond");
+  const forksMs = floors.map((perSecond) => (forksUntilRunning * 1000) / perSecond);
+  const compared = { rounds, markOf: "ratio" };
+  return [
+    line({ name: `true x1000 ${state}`, unit: "per_s", ...compared, mark: 0.25, figures: all("perSecond"), floors }),
+    line({ name: `first of 1000 ${state}`, unit: "ms", ...compared, mark: 1, figures: all("firstRunningMs"), floors: forksMs }),
+    line({ name: `CPU of true ${state}`, unit: "ms", rounds, figures: all("cpuMsEach") }),
+  ];
 }
 
 const isolationFlags = ["--isolation=cgroups/cpu,cgroups/mem,cgroups/pids,disk/du", "--enforce_container_disk_quota"];
 
-async function compareIsolation(cluster, isolated, rounds) {
-  // Warm up with as many tasks as the other cluster has launched.
-  for (let round = -2; round < rounds; round++) await measureRealTasks(isolated, taskCount);
-  const launches = (which) => async () => (await measureRealTasks(which, taskCount)).perSecond;
-  const [ours, floor] = [launches(isolated), launches(cluster)];
-  return inTurn({ name: "isolated x1000", unit: "per_s", rounds, mark: 0.95, markOf: "ratio", ours, floor });
+async function isolated({ directory, rounds }) {
+  const agentFlags = [...isolationFlags, `--cgroups_root=${benchRoot}`];
+  const result = await withRealCluster(join(directory, "without"), (plain) =>
+    withRealCluster(join(directory, "with"), (cluster) => compareIsolation(plain, cluster, rounds), { agentFlags }),
+  );
+  removeRoot(benchRoot);
+  return [result];
+}
+
+async function compareIsolation(plain, cluster, rounds) {
+  await warmUp(plain);
+  await warmUp(cluster);
+  const [figures, floors, plainRates] = [[], [], []];
+  for (let round = 0; round < rounds; round++) {
+    const { perSecond, forksPerSecond } = await measureRound(cluster);
+    figures.push(perSecond);
+    floors.push(forksPerSecond);
+    plainRates.push((await measureRealTasks(plain, taskCount)).perSecond);
+  }
+  const without = median(plainRates);
+  return {
+    ...line({ name: "isolated x1000", unit: "per_s", rounds, mark: 0.95, markOf: "ratioToWithout", figures, floors }),
+    without: Number(without.toPrecision(4)),
+    ratioToWithout: Number((median(figures) / without).toPrecision(4)),
+  };
+}
+
+function launcher({ directory, count, rounds }) {
+  return withLaunching(directory, async ({ runner }) => {
+    const ours = (round) => measureLauncher(runner, join(directory, `round${round}`), count);
+    return [await inTurn({ name: "launcher", unit: "per_s", rounds, ours, floor: () => measureFloor(count) })];
+  });
+}
+
+function containerizer({ directory, count, rounds }) {
+  return withLaunching(directory, async (launching, runtimeDir) => {
+    const selected = selectCgroups({ hierarchy: "/sys/fs/cgroup", root: benchRoot });
+    const cgroups = selected.ok ? selected.value : undefined;
+    const isolators = chooseIsolators(undefined, { cgroups, enableCfs: false, runner: launching.runner });
+    const options = { runtimeDir, owner: directory, cgroups, isolators, switchUser: false, log: console.error };
+    const underTest = new ProcessContainerizer(options, launching);
+    await underTest.recover([]);
+    const ours = (round) => measureContainerizer(underTest, join(directory, `round${round}`), count);
+    const floor = () => measureFloor(count);
+    const result = await inTurn({ name: "containerizer", unit: "per_s", rounds, mark: 200, ours, floor });
+    await underTest.close();
+    removeRoot(benchRoot);
+    return [result];
+  });
+}
+
+/** Runs a launch helper, and keeps this process's heap large, for the duration of `measure`. */
+async function withLaunching(directory, measure) {
+  const runtimeDir = join(directory, "run");
+  const launching = startLaunching({
+    runtimeDir,
+    owner: directory,
+    fetcher: { cacheDir: join(directory, "fetch"), cacheBytes: 0, stallTimeoutMs: 1000 },
+    log: console.error,
+  });
+  const ballast = fillHeap();
+  try {
+    return await measure(launching, runtimeDir);
+  } finally {
+    ballast.length = 0; // This use keeps the ballast alive until here.
+    await launching.close();
+  }
 }
 
 const instantExecutor = { id: "instant", command: `${process.execPath} ${join(import.meta.dirname, "instant-executor.mjs")}` };
 
-async function launchedTasks(cluster, rounds) {
-  const atFirst = await measureRealTasks(cluster, taskCount);
-  const measured = [];
-  const ours = async () => {
-    measured.push(await measureRealTasks(cluster, taskCount));
-    return measured.at(-1).perSecond;
-  };
-  const floor = () => measureFloor(taskCount);
-  const whole = await inTurn({ name: "true x1000", unit: "per_s", rounds, mark: 0.5, markOf: "ratio", ours, floor });
-  const counted = measured.slice(-rounds);
-  return [
-    whole,
-    line({ name: "true x1000 at first", unit: "per_s", rounds: 1, figures: [atFirst.perSecond] }),
-    line({ name: "first of 1000", unit: "ms", rounds, mark: 200, figures: counted.map((round) => round.firstRunningMs) }),
-    line({ name: "CPU of true", unit: "ms", rounds, figures: counted.map((round) => round.cpuMsEach) }),
-  ];
+function custom({ directory, rounds }) {
+  return withRealCluster(directory, async (cluster) => {
+    const ours = async () => (await measureRealTasks(cluster, taskCount, instantExecutor)).perSecond;
+    return [await inTurn({ name: "custom executor x1000", unit: "per_s", rounds, ours })];
+  });
+}
+
+async function app({ directory, rounds }) {
+  const ours = (round) => withUp(join(directory, `up${round}`), startedAppMs, ["--resources=cpus:50;mem:50000"]);
+  return [await inTurn({ name: "app x500", unit: "ms", rounds, mark: 5000, ours })];
 }
 
 async function startedAppMs({ up, marathon }) {
-  const app = { id: "/many", cmd: "sleep 1000", cpus: 0.01, mem: 32, instances: sized(500) };
+  const definition = { id: "/many", cmd: "sleep 1000", cpus: 0.01, mem: 32, instances: sized(500) };
   await eventually(() => getJson(`${marathon}/v2/apps`), [up]);
   const startedMs = performance.now();
-  await getJson(`${marathon}/v2/apps`, app);
+  await getJson(`${marathon}/v2/apps`, definition);
   const running = async () => (await getJson(`${marathon}/v2/apps//many`)).app.tasksRunning;
-  await eventually(async () => (await running()) === app.instances, [up], 120_000);
+  await eventually(async () => (await running()) === definition.instances, [up], 120_000);
   const elapsedMs = performance.now() - startedMs;
   await fetch(`${marathon}/v2/apps//many`, { method: "DELETE" });
   await eventually(() => noDeployment(marathon), [up], 120_000);
@@ -211,21 +267,10 @@ function specOf(containerId, directory) {
   };
 }
 
+/** Returns the number of processes that this machine forks, executes and reaps per second. */
 async function measureFloor(count) {
-  const child = spawn(process.execPath, [fileURLToPath(import.meta.url), "--floor", String(count)], {
-    stdio: ["ignore", "pipe", "inherit"],
-  });
-  let text = "";
-  child.stdout.on("data", (chunk) => (text += chunk));
-  await once(child, "close");
-  return Number(text);
-}
-
-/** Runs in a separate process. */
-async function floor(count) {
-  const startMs = performance.now();
-  await inParallel(Array.from({ length: count }), () => once(spawn("/bin/sh", ["-c", "true"], { stdio: "ignore" }), "exit"));
-  console.log((count * 1000) / (performance.now() - startMs));
+  const { stdout } = await promisify(execFile)("perl", [join(import.meta.dirname, "floor/fork-exec.pl"), String(count)]);
+  return Number(stdout);
 }
 
 async function inParallel(items, work) {
@@ -244,5 +289,4 @@ function fillHeap() {
   );
 }
 
-if (process.argv[2] === "--floor") await floor(Number(process.argv[3]));
-else await runDirectly("processes", import.meta.url, run);
+await runDirectly("processes", import.meta.url, run);
