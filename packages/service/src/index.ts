@@ -46,6 +46,7 @@ export { encodeInternal } from "./libprocess/internal-messages.ts";
 export { Cleanup } from "./lifecycle/cleanup.ts";
 export { trackWork } from "./lifecycle/current-work.ts";
 export { type Daemon, type Failure, StartError, type StartErrorCode, stopInTime } from "./lifecycle/daemon.ts";
+export { heapLimitMiB } from "./lifecycle/heap-limit.ts";
 export { portHolderText } from "./lifecycle/process-info.ts";
 export { logUncaughtErrors } from "./lifecycle/uncaught-errors.ts";
 export { LoggingToggle } from "./logging/logging-toggle.ts";

@@ -1,10 +1,10 @@
-import { StartError } from "@mesolite/service";
+import { heapLimitMiB, StartError } from "@mesolite/service";
 import { afterEach, expect, test } from "vitest";
 import { Supervisor, type SupervisionTiming } from "./supervisor.ts";
 
 /** A component that behaves as `data` specifies at each start. */
 const program = `data:text/javascript,${encodeURIComponent(`
-  import { parentPort, workerData } from "node:worker_threads";
+  import { parentPort, resourceLimits, workerData } from "node:worker_threads";
   parentPort.on("message", ({ kind, lastExit }) => {
     if (kind === "stop" && workerData.stops) {
       parentPort.postMessage({ kind: "stopped", runningTasks: 3 });
@@ -15,7 +15,7 @@ const program = `data:text/javascript,${encodeURIComponent(`
       parentPort.postMessage({ kind: "ended", why: "the port is taken", exitStatus: 7, code: "addressInUse" });
       process.exit();
     }
-    parentPort.postMessage({ kind: "ready", ready: String(lastExit) });
+    parentPort.postMessage({ kind: "ready", ready: String(workerData.reportsHeap ? resourceLimits.maxOldGenerationSizeMb : lastExit) });
     if (workerData.throws) throw new Error("planted");
   });`)}`;
 
@@ -83,4 +83,9 @@ test("stop returns the number of running tasks, and times out on a component tha
   await unwilling.component.started;
   expect(await unwilling.component.stop()).toBeUndefined();
   expect([...willing.lines, ...unwilling.lines]).toEqual([]);
+});
+
+test("sizes the heap of a component from the machine's memory", async ({ skip }) => {
+  if (heapLimitMiB() === undefined) skip("needs 4 GiB of memory");
+  expect(await start({ reportsHeap: true }, fast).component.started).toBe(String(heapLimitMiB()));
 });

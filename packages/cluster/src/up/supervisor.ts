@@ -1,5 +1,5 @@
-import { Worker } from "node:worker_threads";
-import { StartError, type StartErrorCode } from "@mesolite/service";
+import { type ResourceLimits, Worker } from "node:worker_threads";
+import { heapLimitMiB, StartError, type StartErrorCode } from "@mesolite/service";
 
 interface Exit {
   readonly why: string;
@@ -60,7 +60,13 @@ const defaultTiming: SupervisionTiming = {
  * Limits the young generation of each thread's heap to a third of the default size. Across three threads, a limit of 4 MB
  * saves 50 MB of memory compared with 16 MB, at the cost of slightly more frequent garbage collections.
  */
-const resourceLimits = { maxYoungGenerationSizeMb: 4 };
+const resourceLimits = { maxYoungGenerationSizeMb: 4, ...oldGenerationLimit() };
+
+/** V8 ignores this limit if the process has `--max-old-space-size`, so the operator's setting takes precedence. */
+function oldGenerationLimit(): ResourceLimits {
+  const limitMiB = heapLimitMiB();
+  return limitMiB === undefined ? {} : { maxOldGenerationSizeMb: limitMiB };
+}
 
 /**
  * Runs a cluster component in its own thread and restarts it when it exits, so that an exception or a full heap affects only that

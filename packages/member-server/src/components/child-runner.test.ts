@@ -41,6 +41,14 @@ test("a daemon that fails is restarted, and its status has the last line of its 
   expect(output("dns")).toContain("starting\n");
 });
 
+test("the operator's Node.js options follow those of the spec, so that they take precedence", async () => {
+  const { runner, output } = open();
+  vi.stubEnv("NODE_OPTIONS", "--max-old-space-size=100");
+  onTestFinished(() => void vi.unstubAllEnvs());
+  await runner.ensure("dns", shell('echo "$NODE_OPTIONS"; exec sleep 60', { NODE_OPTIONS: "--max-old-space-size=9000" }));
+  await expect.poll(() => output("dns"), soon).toBe("--max-old-space-size=9000 --max-old-space-size=100\n");
+});
+
 test("a missing program is reported in the status", async () => {
   const { runner } = open();
   await runner.ensure("zookeeper", { command: "/missing/java", args: [], env: {} });

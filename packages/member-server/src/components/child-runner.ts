@@ -148,7 +148,7 @@ class Child {
   /** @returns why the process has exited */
   async #run(): Promise<string> {
     const { command, args, env } = this.spec;
-    const child = spawn(command, args, { env: { ...inheritedVariables(), ...env }, cwd: "/", stdio: ["ignore", "pipe", "pipe"] });
+    const child = spawn(command, args, { env: environmentWith(env), cwd: "/", stdio: ["ignore", "pipe", "pipe"] });
     const closed = new Promise((resolve) => child.once("close", resolve));
     const exited = new Promise<string>((resolve) => {
       child.on("error", (error) => resolve(`cannot be started: ${error.message}`));
@@ -187,4 +187,11 @@ class Child {
 export function inheritedVariables(): NodeJS.ProcessEnv {
   const excluded = /^(MESOS_|MESOSPHERE_|MARATHON_|LIBPROCESS_|SSL_(?!CERT_)|MESOLITE_(?!OPEN_FILES)|NOTIFY_SOCKET)/i;
   return Object.fromEntries(Object.entries(process.env).filter(([name]) => !excluded.test(name)));
+}
+
+/** The operator's Node.js options go after those of the spec, because the last occurrence of an option applies. */
+function environmentWith(env: ProcessSpec["env"]): NodeJS.ProcessEnv {
+  const inherited = inheritedVariables();
+  const nodeOptions = [env["NODE_OPTIONS"], inherited["NODE_OPTIONS"]].filter(Boolean).join(" ");
+  return { ...inherited, ...env, ...(nodeOptions !== "" && { NODE_OPTIONS: nodeOptions }) };
 }

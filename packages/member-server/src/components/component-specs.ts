@@ -6,7 +6,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { ComponentName } from "@mesolite/api";
 import { type MachineView, marathonPrincipal } from "@mesolite/membership";
-import { releasedFile } from "@mesolite/service";
+import { heapLimitMiB, releasedFile } from "@mesolite/service";
 import { defaultMachineDir, type Layout } from "../machine/layout.ts";
 import type { MachineConfig } from "../machine/machine-config.ts";
 import { failoverSettings } from "./failover-settings.ts";
@@ -32,6 +32,7 @@ export function componentSpecs(machine: Machine): ComponentSpecs {
   const spec = (name: ServiceComponent, settings: Settings): ProcessSpec => ({
     ...mesoliteCommand(name, ...argumentsOf(name, config)),
     env: {
+      ...heapVariables(name),
       ...tlsVariables(layout, name === "master" || name === "agent"),
       ...asVariables(name === "marathon" ? "MARATHON" : "MESOS", settings),
     },
@@ -78,6 +79,12 @@ function asVariables(prefix: string, settings: Settings): Record<string, string>
       value === undefined ? [] : [[`${prefix}_${name.toUpperCase()}`, String(value)]],
     ),
   );
+}
+
+/** A variable, unlike an argument, can be overridden in a systemd drop-in. The agent holds only its own tasks and needs none. */
+function heapVariables(name: ServiceComponent): Record<string, string> {
+  const limitMiB = name === "agent" ? undefined : heapLimitMiB();
+  return limitMiB === undefined ? {} : { NODE_OPTIONS: `--max-old-space-size=${limitMiB}` };
 }
 
 function tlsVariables(layout: Layout, verifiesSenders: boolean): Record<string, string> {
