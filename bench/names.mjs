@@ -19,5 +19,6 @@ export const names = [
   "dns",
   "proxy",
   "rollout",
+  "million",
   "ui",
 ];

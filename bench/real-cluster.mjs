@@ -25,6 +25,8 @@ export function startProgram(name, flags, nodeFlags = [], env = process.env) {
     pid: child.pid,
     /** Resolves when the program exits. */
     ended,
+    /** Returns the last 10,000 characters of its output. */
+    output: () => text,
     /** Throws an error with the program's output if it has already exited. */
     check() {
       if (child.exitCode !== null) throw new Error(`${name} ended with status ${child.exitCode}:\n${text}`);

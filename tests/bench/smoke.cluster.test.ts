@@ -5,6 +5,7 @@ import { need } from "../support/needs.ts";
 import { repository, runProgram } from "../support/program.ts";
 
 const needs: Record<string, Parameters<typeof need>[1][]> = {
+  million: ["zookeeper"],
   neighbours: ["root", "cgroupV1"],
   registry: ["zookeeper"],
   rollout: ["zookeeper"],

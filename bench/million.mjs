@@ -1,0 +1,175 @@
+// Real masters, Marathons, ZooKeeper, DNS and proxy with simulated agents: 1,000 agents and 100,000 instances, in apps of 1,000.
+// `--full` then repeats the run with 10,000 agents and 1,000,000 instances, and reports the growth of each figure. The word `large`
+// runs only that size. It needs Debian's `zookeeper` package, and `ulimit -n` above the number of agents.
+//
+// `start`: from the first POST until Marathon, the master and the agents count all tasks. `discovery`: from then until DNS and the
+// proxy list all instances of the last app. `rolling update`: replacing all instances of one app, until DNS and the proxy agree.
+// `master failover`, `Marathon failover`: from SIGKILL of the leader until the counts are complete again and Marathon has launched
+// one more task. Both include ZooKeeper's session timeout of 10 s.
+// `memory`: peak RSS. `pause`: longest pause of the event loop, including start-up. Both are also reported after a failure.
+//
+//   node bench/million.mjs [--full | large]
+import { Resolver } from "node:dns/promises";
+import { hasZooKeeper } from "./daemon/zookeeper-server.mjs";
+import { isSmoke, line, runDirectly, sized } from "./measure.mjs";
+import { startAgents } from "./million/agents.mjs";
+import { startCluster } from "./million/cluster.mjs";
+import { eventually, getJson } from "./real-cluster.mjs";
+
+const instancesPerAgent = 100;
+const instancesPerApp = sized(1_000);
+const phaseTimeoutMs = sized(600_000, 60_000);
+
+export async function* run({ full = false, words = [] } = {}) {
+  if (!hasZooKeeper()) return console.error("million: not measured, it needs Debian's package zookeeper");
+  const sizes = words.includes("large") ? [10_000] : full ? [1_000, 10_000] : [1_000];
+  const smaller = new Map();
+  // Exiting runs the handlers that stop the daemons.
+  const interrupted = () => process.exit(130);
+  process.on("SIGINT", interrupted);
+  try {
+    for (const agents of sizes.map((size) => sized(size, size / 250))) {
+      for await (const [name, unit, figure] of measure(agents)) {
+        const result = line({ name: `${agents * instancesPerAgent} ${name}`, unit, rounds: 1, figures: [figure] });
+        yield smaller.has(name)
+          ? { ...result, growth: Number((figure / smaller.get(name)).toFixed(1)), mark: 12, markOf: "growth" }
+          : result;
+        smaller.set(name, figure);
+      }
+    }
+  } finally {
+    process.off("SIGINT", interrupted);
+  }
+}
+
+async function* measure(agentCount) {
+  const cluster = await startCluster();
+  const agents = await startAgents(agentCount);
+  try {
+    for await (const [name, phase] of phases(cluster, agents, agentCount * instancesPerAgent)) {
+      const startMs = performance.now();
+      await phase();
+      yield [name, "ms", performance.now() - startMs];
+    }
+  } finally {
+    const usage = cluster.usage();
+    agents.stop();
+    await cluster.stop();
+    for (const { name, peakMB } of usage) yield [`memory, ${name}`, "MB", peakMB];
+    for (const { name, pauseMs } of usage) yield [`pause, ${name}`, "ms", pauseMs];
+  }
+}
+
+function appOf(index) {
+  return {
+    id: `/app-${index}`,
+    cmd: "sleep 1000",
+    cpus: 0.1,
+    mem: 32,
+    instances: instancesPerApp,
+    portDefinitions: [{ name: "http", port: 0 }],
+    expose: { host: `app-${index}.localhost` },
+  };
+}
+
+/** Starts the daemons, and then yields each phase as a name and a function that runs and verifies it. */
+async function* phases(cluster, agents, instances) {
+  const urlOf = (port) => `http://127.0.0.1:${port}`;
+  let [master, marathon] = [urlOf(cluster.masterPorts[0]), urlOf(cluster.marathonPorts[0])];
+  let expected = instances;
+  const lastApp = instances / instancesPerApp - 1;
+  const until = (probe) => eventually(probe, [cluster], phaseTimeoutMs, sized(500, 50));
+  const metrics = () => getJson(`${master}/metrics/snapshot`);
+  const elected = () => until(async () => (await metrics())["master/elected"] === 1);
+  const put = async (app) => {
+    const init = { method: "PUT", headers: { "Content-Type": "application/json" }, body: JSON.stringify(app) };
+    const response = await fetch(`${marathon}/v2/apps${app.id}?force=true`, init);
+    if (!response.ok) throw new Error(`PUT ${app.id}: ${response.status} ${await response.text()}`);
+    return response.json();
+  };
+  let reportedMs = performance.now();
+  const settled = () =>
+    until(async () => {
+      const { apps } = await getJson(`${marathon}/v2/apps`);
+      const counts = {
+        marathon: apps.reduce((sum, { tasksRunning }) => sum + tasksRunning, 0),
+        master: (await metrics())["master/tasks_running"],
+        agents: agents.taskCount(),
+      };
+      if (performance.now() - reportedMs > 15_000) {
+        reportedMs = performance.now();
+        console.error(`million: running tasks of ${expected}: ${JSON.stringify(counts)}`);
+      }
+      return Object.values(counts).every((count) => count === expected) && apps.every((app) => app.deployments.length === 0);
+    });
+  const discovered = (index) =>
+    until(async () => {
+      const { tasks } = await getJson(`${marathon}/v2/apps/app-${index}/tasks`);
+      const routes = JSON.stringify(await getJson(`${urlOf(cluster.adminPort)}/routes?service=/app-${index}`));
+      const resolver = new Resolver({ timeout: 2000, tries: 1 });
+      resolver.setServers([`127.0.0.1:${cluster.dnsPort}`]);
+      const addresses = new Set(await resolver.resolve4(`tasks.app-${index}.mesolite.internal`));
+      const hosts = new Set(tasks.map(({ host }) => host));
+      const isInDns = addresses.size === hosts.size && [...hosts].every((host) => addresses.has(host));
+      return tasks.length === instancesPerApp && isInDns && tasks.every(({ id }) => routes.includes(id));
+    });
+  const launchOneMore = async () => {
+    const app = { id: `/extra-${++expected}`, cmd: "sleep 1000", cpus: 0.1, mem: 32, portDefinitions: [] };
+    await until(() => put(app));
+    await settled();
+  };
+
+  cluster.startMaster(0);
+  await elected();
+  cluster.startMarathon(0);
+  await until(async () => (await getJson(`${marathon}/v2/info`)).frameworkId);
+  cluster.startMaster(1);
+  cluster.startMarathon(1);
+  cluster.startWatchers();
+  const register = (port) => {
+    let isDone = false;
+    return Promise.all([agents.registerWith(port).then(() => (isDone = true)), until(async () => isDone)]);
+  };
+  await register(cluster.masterPorts[0]);
+  await until(async () => (await fetch(`${urlOf(cluster.adminPort)}/health`)).ok);
+  yield [
+    "start",
+    async () => {
+      for (let i = 0; i <= lastApp; i++) await getJson(`${marathon}/v2/apps`, appOf(i));
+      await settled();
+    },
+  ];
+  yield ["discovery", () => discovered(lastApp)];
+  yield [
+    "rolling update",
+    async () => {
+      const { version } = await put({ ...appOf(0), env: { VERSION: "2" } });
+      await until(async () => (await getJson(`${marathon}/v2/apps/app-0/tasks`)).tasks.every((task) => task.version === version));
+      await settled();
+      await discovered(0);
+    },
+  ];
+  yield [
+    "master failover",
+    async () => {
+      await cluster.kill("master 1");
+      master = urlOf(cluster.masterPorts[1]);
+      await elected();
+      await register(cluster.masterPorts[1]);
+      await launchOneMore();
+    },
+  ];
+  // A second session timeout would take the smoke run over 20 s.
+  if (isSmoke) return;
+  yield [
+    "Marathon failover",
+    async () => {
+      await cluster.kill("Marathon 1");
+      marathon = urlOf(cluster.marathonPorts[1]);
+      await launchOneMore();
+      await discovered(lastApp);
+    },
+  ];
+}
+
+await runDirectly("million", import.meta.url, run);
