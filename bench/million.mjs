@@ -24,21 +24,14 @@ export async function* run({ full = false, words = [] } = {}) {
   if (!hasZooKeeper()) return console.error("million: not measured, it needs Debian's package zookeeper");
   const sizes = words.includes("large") ? [10_000] : full ? [1_000, 10_000] : [1_000];
   const smaller = new Map();
-  // Exiting runs the handlers that stop the daemons.
-  const interrupted = () => process.exit(130);
-  process.on("SIGINT", interrupted);
-  try {
-    for (const agents of sizes.map((size) => sized(size, size / 250))) {
-      for await (const [name, unit, figure] of measure(agents)) {
-        const result = line({ name: `${agents * instancesPerAgent} ${name}`, unit, rounds: 1, figures: [figure] });
-        yield smaller.has(name)
-          ? { ...result, growth: Number((figure / smaller.get(name)).toFixed(1)), mark: 12, markOf: "growth" }
-          : result;
-        smaller.set(name, figure);
-      }
+  for (const agents of sizes.map((size) => sized(size, size / 250))) {
+    for await (const [name, unit, figure] of measure(agents)) {
+      const result = line({ name: `${agents * instancesPerAgent} ${name}`, unit, rounds: 1, figures: [figure] });
+      yield smaller.has(name)
+        ? { ...result, growth: Number((figure / smaller.get(name)).toFixed(1)), mark: 12, markOf: "growth" }
+        : result;
+      smaller.set(name, figure);
     }
-  } finally {
-    process.off("SIGINT", interrupted);
   }
 }
 

@@ -33,6 +33,14 @@ export async function startCluster() {
     rmSync(directory, { recursive: true, force: true, maxRetries: 5 });
   };
   process.on("exit", cleanUp);
+  // Killing the daemons fails the current phase, so an interrupted run still reports memory and pauses.
+  let isInterrupted = false;
+  const interrupt = () => {
+    isInterrupted = true;
+    sampleMemory();
+    for (const daemon of daemons.values()) void daemon.stop("SIGKILL");
+  };
+  process.on("SIGINT", interrupt);
   const local = (name) => ["--ip=127.0.0.1", `--work_dir=${directory}/${name}`];
   const marathons = `--marathon=${marathonPorts.map((port) => `http://127.0.0.1:${port}`)}`;
   return {
@@ -70,6 +78,7 @@ export async function startCluster() {
     },
     /** Throws if a daemon has exited on its own. */
     check() {
+      if (isInterrupted) throw new Error("interrupted");
       for (const [name, daemon] of daemons) {
         if (daemon.isRunning || daemon.isKilled) continue;
         daemon.check();
@@ -89,7 +98,7 @@ export async function startCluster() {
       clearInterval(sampler);
       for (const daemon of daemons.values()) await daemon.stop("SIGKILL");
       await zookeeper.stop();
-      process.off("exit", cleanUp);
+      process.off("exit", cleanUp).off("SIGINT", interrupt);
       cleanUp();
     },
   };
