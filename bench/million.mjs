@@ -101,9 +101,10 @@ async function* phases(cluster, agents, instances) {
       const routes = JSON.stringify(await getJson(`${urlOf(cluster.adminPort)}/routes?service=/app-${index}`));
       const resolver = new Resolver({ timeout: 2000, tries: 1 });
       resolver.setServers([`127.0.0.1:${cluster.dnsPort}`]);
-      const addresses = new Set(await resolver.resolve4(`tasks.app-${index}.mesolite.internal`));
-      const hosts = new Set(tasks.map(({ host }) => host));
-      const isInDns = addresses.size === hosts.size && [...hosts].every((host) => addresses.has(host));
+      // All agents have the same IP address, so the records differ only in their ports.
+      const records = await resolver.resolveSrv(`_http._tcp.app-${index}.mesolite.internal`);
+      const [listed, used] = [new Set(records.map(({ port }) => port)), new Set(tasks.map(({ ports }) => ports[0]))];
+      const isInDns = listed.size === used.size && [...used].every((port) => listed.has(port));
       return tasks.length === instancesPerApp && isInDns && tasks.every(({ id }) => routes.includes(id));
     });
   const launchOneMore = async () => {
