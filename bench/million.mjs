@@ -2,7 +2,7 @@
 // `--full` then repeats the run with 10,000 agents and 1,000,000 instances, and reports the growth of each figure. The word `large`
 // runs only that size. It needs Debian's `zookeeper` package, and `ulimit -n` above the number of agents.
 //
-// `start`: from the first POST until Marathon, the master and the agents count all tasks. `discovery`: from then until DNS and the
+// `start`: from the first PUT until Marathon, the master and the agents count all tasks. `discovery`: from then until DNS and the
 // proxy list all instances of the last app. `rolling update`: replacing all instances of one app, until DNS and the proxy agree.
 // `master failover`, `Marathon failover`: from SIGKILL of the leader until the counts are complete again and Marathon has launched
 // one more task. Both include ZooKeeper's session timeout of 10 s.
@@ -18,7 +18,7 @@ import { eventually, getJson } from "./real-cluster.mjs";
 
 const instancesPerAgent = 100;
 const instancesPerApp = sized(1_000);
-const phaseTimeoutMs = sized(600_000, 60_000);
+const phaseTimeoutMs = sized(600_000, 120_000);
 
 export async function* run({ full = false, words = [] } = {}) {
   if (!hasZooKeeper()) return console.error("million: not measured, it needs Debian's package zookeeper");
@@ -129,7 +129,7 @@ async function* phases(cluster, agents, instances) {
   yield [
     "start",
     async () => {
-      for (let i = 0; i <= lastApp; i++) await getJson(`${marathon}/v2/apps`, appOf(i));
+      for (let i = 0; i <= lastApp; i++) await until(() => put(appOf(i)));
       await settled();
     },
   ];
