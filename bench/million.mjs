@@ -137,7 +137,7 @@ async function* phases(cluster, agents, instances) {
   yield [
     "rolling update",
     async () => {
-      const { version } = await put({ ...appOf(0), env: { VERSION: "2" } });
+      const { version } = await until(() => put({ ...appOf(0), env: { VERSION: "2" } }));
       await until(async () => (await getJson(`${marathon}/v2/apps/app-0/tasks`)).tasks.every((task) => task.version === version));
       await settled();
       await discovered(0);
