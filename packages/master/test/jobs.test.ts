@@ -34,3 +34,22 @@ test("a job that is queued again keeps its position and takes the new work", () 
   world.settle();
   expect(framework.statuses.map(({ task_id }) => task_id.value)).toEqual(["x", "x", "y", "z"]);
 });
+
+test("an implicit reconciliation does not copy its list of tasks for each slice", () => {
+  const world = new World({ mostPerSlice: 1 });
+  world.newAgent("cpus:4;mem:4096").register();
+  const framework = world.newScheduler().subscribe();
+  world.settle();
+  const { lastOffer } = framework;
+  framework.launch(lastOffer, ...["x", "y", "z"].map((id) => taskOn(lastOffer, id)));
+  world.settle();
+  framework.events = [];
+  framework.call({ type: "RECONCILE", reconcile: {} });
+  const lists = new Set<readonly string[]>();
+  for (let step = 0; step < 10 && world.state.jobs.size > 0; step++) {
+    for (const job of world.state.jobs.values()) if (job.kind === "reconcileAll") lists.add(job.taskIds);
+    world.fireDue();
+  }
+  expect(framework.statuses.map(({ task_id }) => task_id.value)).toEqual(["x", "y", "z"]);
+  expect(lists.size).toBe(1);
+});
