@@ -12,8 +12,8 @@ export type Job =
   | { readonly kind: "accept"; readonly frameworkId: string }
   /** Responds to a framework's explicit reconciliation. */
   | { readonly kind: "reconcile"; readonly frameworkId: string }
-  /** Responds to an implicit reconciliation. `taskIds` are the remaining tasks. */
-  | { readonly kind: "reconcileAll"; readonly frameworkId: string; readonly taskIds: readonly string[] }
+  /** Responds to an implicit reconciliation. The remaining tasks are those of `taskIds` from index `next`, or all of them. */
+  | { readonly kind: "reconcileAll"; readonly frameworkId: string; readonly taskIds: readonly string[]; readonly next?: number }
   /** Sends inverse offers for these agents. */
   | { readonly kind: "askAboutMaintenance"; readonly agentIds: readonly string[] }
   /** Removes these agents, whose machines are down for maintenance. */

@@ -72,16 +72,15 @@ export function continueExplicitReconciliation(turn: Turn, { frameworkId }: JobO
  * Sends the state of each task in `taskIds` that is still active, one slice at a time. A new implicit reconciliation replaces the
  * one in progress.
  */
-export function continueImplicitReconciliation(turn: Turn, { frameworkId, taskIds }: JobOf<"reconcileAll">): void {
+export function continueImplicitReconciliation(turn: Turn, { frameworkId, taskIds, next = 0 }: JobOf<"reconcileAll">): void {
   const framework = turn.state.frameworks.get(frameworkId);
   if (!framework) return;
-  const maxTasks = sliceOf(turn.state.flags, sliceSize);
-  for (const id of taskIds.slice(0, maxTasks)) {
+  const end = next + sliceOf(turn.state.flags, sliceSize);
+  for (const id of taskIds.slice(next, end)) {
     const task = findTask(turn.state, frameworkId, id);
     if (task) sendStatus(turn, framework, latest(turn, task));
   }
-  const rest = taskIds.slice(maxTasks);
-  if (rest.length > 0) enqueueJob(turn, { kind: "reconcileAll", frameworkId, taskIds: rest });
+  if (end < taskIds.length) enqueueJob(turn, { kind: "reconcileAll", frameworkId, taskIds, next: end });
 }
 
 /**
