@@ -35,3 +35,26 @@ it("reports the number of unreachable instances with embed=unreachable", () => {
   expect(c.http("GET", "/v2/apps?embed=unreachable").json.apps).toMatchObject([{ tasksRunning: 1, tasksUnreachable: 1 }]);
   expect(c.http("GET", "/v2/apps").json.apps[0]).not.toHaveProperty("tasksUnreachable");
 });
+
+it("the plain list of several blocks equals an uncached list after every change", () => {
+  const c = cluster();
+  const padded = (id: string, instances = 0) =>
+    sleepApp(id, instances, { labels: { text: "x".repeat(8_000) }, unreachableStrategy: "disabled" });
+  // A filter bypasses the blocks, and this one matches every app.
+  const compare = (): void => expect(c.http("GET", "/v2/apps").json).toEqual(c.http("GET", "/v2/apps?id=/").json);
+  const change = (method: "POST" | "PUT" | "DELETE", path: string, body?: object): void => {
+    expect(c.http(method, path, body).status).toBeLessThan(300);
+    compare();
+    c.advance(10_000);
+    compare();
+  };
+  compare();
+  for (let i = 0; i < 20; i++) change("POST", "/v2/apps", padded(`/app-${i}`));
+  change("PUT", "/v2/apps//app-10", { instances: 2 });
+  c.update(c.running()[0]?.info.task_id.value ?? "", "TASK_UNREACHABLE");
+  expect(c.http("GET", "/v2/apps").json.apps[10]).toMatchObject({ id: "/app-10", tasksRunning: 1 });
+  change("PUT", "/v2/apps//app-1", { labels: {} });
+  for (const i of [0, 19, 9]) change("DELETE", `/v2/apps//app-${i}`);
+  change("PUT", "/v2/apps//app-5", { instances: 1, cpus: 1_000 });
+  change("DELETE", `/v2/deployments/${c.http("GET", "/v2/apps//app-5").json.app.deployments[0].id}?force=true`);
+});

@@ -57,3 +57,16 @@ test("does not cache responses that overlap a change, or are incomplete, too lar
   for (const other of [ask("embed=apps.taskStats"), ask("", { path: "/v2/queue" }), ask("", { method: "HEAD" })])
     for (let i = 0; i < 2; i++) expect(written(known.of(other, answer()))).toBe("abc");
 });
+
+test("reuses the bytes of a slice only if its text is unchanged", () => {
+  let steps = 0;
+  const known = new ResponseCache(() => steps);
+  const slices = (...letters: string[]): Uint8Array[] => {
+    steps++;
+    const body = letters.map((letter) => letter.repeat(70_000));
+    return [...(known.of(ask(), { status: 200, body }).body as Iterable<Uint8Array>)];
+  };
+  const [before, after] = [slices("a", "b"), slices("a", "c")];
+  expect(after[0]).toBe(before[0]);
+  expect(Buffer.from(after[1]!).toString()).toBe("c".repeat(70_000));
+});

@@ -7,6 +7,9 @@ import { type HttpResponse, Slices, type StreamedBody } from "@mesolite/net";
 const paths = new Set(["/v2/apps", "/v2/groups", "/v2/tasks"]);
 /** Total size of the cache: enough for the lists of tens of thousands of apps. */
 const maxBytes = 32 * 2 ** 20;
+/** The limits on the number and length of the slices whose bytes are kept for the next response. */
+const maxEncodedSlices = 256;
+const maxEncodedChars = 128 * 1024;
 
 export interface CacheableRequest {
   readonly method: string;
@@ -22,6 +25,8 @@ export interface CacheableRequest {
 export class ResponseCache {
   readonly #steps: () => number;
   readonly #bodies = new Map<string, Uint8Array>();
+  /** The most recently written slices by position. Most slices of a list are unchanged in the next response. */
+  readonly #encoded: { readonly text: string; readonly bytes: Uint8Array }[] = [];
   #cachedAtStep = -1;
   #bytes = 0;
 
@@ -54,8 +59,8 @@ export class ResponseCache {
     const parts: Uint8Array[] = [];
     let bytes = 0;
     try {
-      for (let slice = slices.next(); slice !== undefined; slice = slices.next()) {
-        const part = Buffer.from(slice === "pause" ? "" : slice);
+      for (let slice = slices.next(), index = 0; slice !== undefined; slice = slices.next()) {
+        const part = slice === "pause" ? new Uint8Array() : this.#encode(slice, index++);
         bytes += part.length;
         if (this.#bytes + bytes <= maxBytes) parts.push(part);
         else parts.length = 0;
@@ -67,6 +72,15 @@ export class ResponseCache {
     if (steps !== this.#steps() || this.#bytes + bytes > maxBytes || this.#bodies.has(key)) return;
     this.#bodies.set(key, Buffer.concat(parts));
     this.#bytes += bytes;
+  }
+
+  #encode(slice: string | Uint8Array, index: number): Uint8Array {
+    if (typeof slice !== "string" || index >= maxEncodedSlices || slice.length > maxEncodedChars) return Buffer.from(slice);
+    const known = this.#encoded[index];
+    if (known?.text === slice) return known.bytes;
+    const bytes = Buffer.from(slice);
+    this.#encoded[index] = { text: slice, bytes };
+    return bytes;
   }
 
   #clear(): void {

@@ -8,6 +8,7 @@ import { readVersion } from "../runspec/timestamp.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { json, refusalResponse, text } from "./responses.ts";
 import { appInfo, appInfoText, parseAppEmbed, selectedInfoText } from "./app-info.ts";
+import { plainEmbed, plainListPieces } from "./app-list-blocks.ts";
 import { arrayPieces, objectPieces } from "./json-pieces.ts";
 import { parseLabelSelector } from "./label-selector.ts";
 import type { Read } from "./request.ts";
@@ -38,7 +39,9 @@ export const listApps: Read = (state, _params, request, nowMs) => {
   const apps = appsOf(state.root).filter((app) => canView(app.id) && matches(app));
   const write = (app: App): string =>
     fields ? selectedInfoText(state, app, embed, nowMs, fields) : appInfoText(state, app, embed, nowMs);
-  return { status: 200, body: objectPieces<AppList>("apps", arrayPieces(apps, write)) };
+  const isPlain = !fields && !predicate && cmd === "" && id === "" && [...embed].every((name) => plainEmbed.has(name));
+  const pieces = isPlain ? plainListPieces(state, apps, nowMs) : arrayPieces(apps, write);
+  return { status: 200, body: objectPieces<AppList>("apps", pieces) };
 };
 
 /**
