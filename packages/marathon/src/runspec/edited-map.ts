@@ -26,6 +26,11 @@ export class EditedMap<V extends object | number> {
     return this.#whole;
   }
 
+  /** Returns the IDs that start with `prefix`, in iteration order. */
+  idsWithPrefix(prefix: string): string[] {
+    return this.#whole.keysWhere((id) => id.startsWith(prefix));
+  }
+
   set(id: string, value: V): void {
     this.#changes = undefined;
     this.#touched.add(id);

@@ -83,6 +83,15 @@ export class LayeredMap<K, V extends object | number> implements ReadonlyMap<K, 
     for (const [key] of this) yield key;
   }
 
+  /** Returns the matching keys in iteration order, many times faster than filtering `keys()`. */
+  keysWhere(predicate: (key: K) => boolean): K[] {
+    const { removed, added } = this.#layer;
+    const found: K[] = [];
+    for (const key of this.#base.keys()) if (predicate(key) && !removed.has(key)) found.push(key);
+    for (const key of added.keys()) if (predicate(key)) found.push(key);
+    return found;
+  }
+
   *values(): MapIterator<V> {
     for (const [, value] of this) yield value;
   }

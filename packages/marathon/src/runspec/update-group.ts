@@ -36,8 +36,11 @@ export function* updateGroup(
   config: MarathonConfig,
   readApp: ReadApp,
 ): Sliced<Result<void, Refused>> {
-  const appsIn = byParent(draft.apps.whole.keys(), (id) => id);
-  const groupsIn = byParent(draft.groups.whole.keys(), (id) => id);
+  // Only the members of this group and of its subgroups are needed, and a new group has none.
+  const exists = draft.groups.whole.has(id);
+  const prefix = id === "/" ? id : `${id}/`;
+  const appsIn = byParent(exists ? draft.apps.idsWithPrefix(prefix) : [], (id) => id);
+  const groupsIn = byParent(exists ? draft.groups.idsWithPrefix(prefix) : [], (id) => id);
   return yield* replaceGroup({ draft, config, appsIn, groupsIn, readApp }, id, raw);
 }
 
