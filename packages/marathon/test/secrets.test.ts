@@ -140,3 +140,20 @@ it("follow the ACLs for apps", () => {
   expect(c.http("POST", "/v1/jobs", { id: "eng.job", run: { cmd: "x", cpus: 0.1, mem: 32, ...web } }).status).toBe(403);
   expect(c.http("POST", "/v2/apps", { ...steal, secrets: { pw: { source: "eng/db" } } }).status).toBe(201);
 });
+
+it("report the jobs that use them after jobs are updated, deleted and recovered", () => {
+  const c = cluster();
+  const job = (id: string, source: string) => ({
+    id,
+    run: { cmd: "true", cpus: 0.1, mem: 32, disk: 0, env: { KEY: { secret: "key" } }, secrets: { key: { source } } },
+  });
+  const users = (name: string): unknown => c.http("PUT", `/v2/secrets/${name}`, { value: "text" }).json.jobs;
+  for (const one of [job("a", "old"), job("b", "/new"), job("c", "new")])
+    expect(c.http("POST", "/v1/jobs", one).status).toBe(201);
+  expect([users("old"), users("new")]).toEqual([["a"], ["b", "c"]]);
+  c.http("PUT", "/v1/jobs/a", job("a", "new"));
+  c.http("DELETE", "/v1/jobs/c");
+  expect([users("old"), users("new")]).toEqual([[], ["a", "b"]]);
+  c.restart();
+  expect([users("old"), users("new")]).toEqual([[], ["a", "b"]]);
+});

@@ -2,7 +2,7 @@
  * The REST routes that set, list and delete secrets. No route returns a value. Apache Marathon has no such routes and leaves
  * secrets to plugins.
  */
-import { type Secret, type SecretList, secretValueSchema } from "@mesolite/api";
+import { type JobDefinition, type Secret, type SecretList, secretValueSchema } from "@mesolite/api";
 import { err, ok, type Result } from "@mesolite/base";
 import { decodeBase64, encodeBase64, encodeUtf8 } from "@mesolite/wire";
 import { deadlineSeconds } from "../deployments/deployment-timers.ts";
@@ -79,7 +79,7 @@ export const putSecret: Write = (turn, [name = ""], request) => {
   state.certificates.revision++;
   turn.persist(storeKeys.secret(name), secret);
   wakeUsers(turn, name);
-  return json(secretJson(state, secret, usersBySecret(state, request).get(name)), isNew ? 201 : 200);
+  return json(secretJson(state, secret, usersBySecret(state, request, name).get(name)), isNew ? 201 : 200);
 };
 
 export const deleteSecret: Write = (turn, [name = ""], request) => {
@@ -90,7 +90,7 @@ export const deleteSecret: Write = (turn, [name = ""], request) => {
     return refusalResponse({ kind: "notFound", code: "secretNotFound", message: `Secret '${name}' does not exist` });
   // An app that uses the secret blocks the deletion even if the caller may not view that app. The error message lists such apps
   // as "others".
-  const users = usersBySecret(state, request, () => "others").get(name);
+  const users = usersBySecret(state, request, name, () => "others").get(name);
   if (users && !flag(request.query, "force")) {
     const shown = [...users.apps, ...users.jobs];
     const names = `${shown.slice(0, 10).join(", ")}${shown.length > 10 ? `, and ${shown.length - 10} more` : ""}`;
@@ -113,17 +113,30 @@ function secretJson(state: MarathonState, secret: StoredSecret, { apps, jobs }: 
   return { name, changedAt, apps, jobs, problem: canDecrypt(state, secret) ? undefined : "sealed with another key" };
 }
 
-/** @param hiddenName returns the placeholder for an app that the caller may not view; without it, such apps are omitted */
-function usersBySecret(state: MarathonState, caller: Caller, hiddenName?: () => string): ReadonlyMap<string, Users> {
+/**
+ * @param only restricts the result to this secret
+ * @param hiddenName returns the placeholder for an app that the caller may not view; without it, such apps are omitted
+ */
+function usersBySecret(
+  state: MarathonState,
+  caller: Caller,
+  only?: string,
+  hiddenName?: () => string,
+): ReadonlyMap<string, Users> {
   const canView = viewOf(state, caller);
   const found = new Map<string, Users>();
+  const listed = new Set<string>();
   const add = (kind: keyof Users, id: string, path: string, names: readonly string[]): void => {
     if (names.length === 0) return;
     const shown = canView(path) ? id : hiddenName?.();
-    for (const name of shown === undefined ? [] : names) {
+    if (shown === undefined) return;
+    for (const name of names) {
+      const key = `${kind} ${name} ${shown}`;
+      if ((only !== undefined && name !== only) || listed.has(key)) continue;
+      listed.add(key);
       const users = found.get(name) ?? { apps: [], jobs: [] };
       found.set(name, users);
-      if (shown !== undefined && !users[kind].includes(shown)) users[kind].push(shown);
+      users[kind].push(shown);
     }
   };
   for (const app of definitionsInUse(state)) add("apps", app.id, app.id, namedSecrets(app));
@@ -131,12 +144,21 @@ function usersBySecret(state: MarathonState, caller: Caller, hiddenName?: () => 
   for (const app of [...state.root.apps.values(), ...rollbackTargets(state)])
     add("apps", app.id, app.id, certificateSecrets(app));
   for (const { run, spec } of state.jobs.runs.all()) add("jobs", run.job.id, jobPath(run.job.id), namedSecrets(spec));
-  for (const job of state.jobs.jobs.values()) {
-    if (Object.keys(job.run.secrets).length === 0) continue;
-    const path = jobPath(job.id);
-    add("jobs", job.id, path, namedSecrets(runSpecOf(job, path, state.config, state.root.version)));
-  }
+  for (const job of only === undefined ? state.jobs.jobs.values() : state.jobs.bySecret.declaring(only))
+    add("jobs", job.id, jobPath(job.id), secretsOfJob(state, job));
   return found;
+}
+
+const jobSecrets = new WeakMap<JobDefinition, readonly string[]>();
+
+/** Returns the names of the secrets that a job uses. They are cached, because finding them requires building a run spec. */
+function secretsOfJob({ config, root }: MarathonState, job: JobDefinition): readonly string[] {
+  const known = jobSecrets.get(job);
+  if (known) return known;
+  const hasSecrets = Object.keys(job.run.secrets).length > 0;
+  const names = hasSecrets ? namedSecrets(runSpecOf(job, jobPath(job.id), config, root.version)) : [];
+  jobSecrets.set(job, names);
+  return names;
 }
 
 /**
