@@ -2,19 +2,23 @@
 // usual.
 //
 // `50000 instances`: four apps, from the first POST until Marathon reports 50,000 running tasks. The flags below raise the launch
-// limits, because the defaults allow 100 launches in 30 s. Floor: the time that a stateless framework needs to launch as many
+// limits, because the defaults allow 100 launches in 30 s. Peer: the time that a stateless framework needs to launch as many
 // tasks with the same master and agents (case `http` of pipeline.mjs).
 // `10000 apps`: 100 concurrent clients POST 10,000 single-instance apps; time until the last response. `p99 of POST` is the
 // latency of those requests.
 // `one more of 20000`: latency of a POST when 20,000 apps exist.
 // `reads`: GET /v2/apps with 1,000 apps over 10 connections. `reads, changing`: the same while an app is scaled ten times a
-// second. Floor: a bare node:http server that returns the same bytes.
+// second. Floor: a TCP server in its own process that writes the same bytes.
+// `new group`, `group update`: latency of writing a group of one app when about 200 and 2,000 such groups exist.
+// `secret`: latency of writing a secret when 200 and 2,000 jobs each use a secret of their own.
 // `fan-out`: events per second to 1,000 subscribers in another process, one of which never reads. Floor: writing the same bytes
-// to each subscriber.
+// directly to each socket, with one write for all events of an event loop iteration.
 //
-//   node bench/marathon.mjs [--full]
+//   node bench/marathon.mjs [--full] [instances] [apps] [reads] [groups] [secrets] [fan-out]
+import { randomBytes } from "node:crypto";
+import { once } from "node:events";
 import { Agent, createServer, request } from "node:http";
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -27,42 +31,110 @@ import { eventually, freePorts, getJson, startProgram } from "./real-cluster.mjs
 
 const flags = ["--max_instances_per_offer=100", "--launch_tokens=100000", "--max_running_deployments=20000"];
 
-export async function* run({ full = false } = {}) {
-  const rounds = full ? 5 : 1;
+const cases = {
+  instances: manyInstances,
+  apps: manyApps,
+  reads: listReads,
+  groups: groupWrites,
+  secrets: secretWrites,
+  "fan-out": eventFanOut,
+};
+
+export async function* run({ full = false, words = [] } = {}) {
+  const unknown = words.find((word) => !Object.hasOwn(cases, word));
+  if (unknown !== undefined) throw new Error(`Unknown case "${unknown}". The cases are: ${Object.keys(cases).join(", ")}`);
+  for (const [word, measure] of Object.entries(cases))
+    if (words.length === 0 || words.includes(word)) yield* measure(full ? 5 : 1);
+}
+
+async function* manyInstances(rounds) {
   const bulk = [];
-  const floors = [];
+  const peers = [];
   for (let round = 0; round < rounds; round++) {
     bulk.push(await withMarathon(launched));
-    floors.push((50_000 * 1000) / (await overHttp(startMasterProcess)));
+    peers.push((50_000 * 1000) / (await overHttp(startMasterProcess)));
   }
-  yield line({ name: "50000 instances", unit: "ms", rounds, mark: 10_000, figures: bulk, floors });
+  yield line({ name: "50000 instances", unit: "ms", rounds, mark: 10_000, figures: bulk });
+  yield line({ name: "50000 instances, peer", unit: "ms", rounds, figures: peers });
+}
+
+async function* manyApps(rounds) {
   const posts = [];
   for (let round = 0; round < rounds; round++) posts.push(await withMarathon((marathon) => posted(marathon, sized(10_000), 100)));
   yield line({ name: "10000 apps", unit: "ms", rounds, mark: 20_000, figures: posts.map(({ elapsedMs }) => elapsedMs) });
   yield line({ name: "p99 of POST", unit: "ms", rounds, mark: 250, figures: posts.map(({ p99Ms }) => p99Ms) });
   const more = await withMarathon(oneMore);
   yield line({ name: "one more of 20000", unit: "ms", rounds: more.length, mark: 5, figures: more });
+}
+
+async function* listReads() {
   yield* await withMarathon(async (marathon) => {
     await posted(marathon, sized(1_000), 20);
     await eventually(async () => (await getJson(`${marathon}/v2/deployments`)).length === 0, [], 120_000);
-    const body = Buffer.from(await (await fetch(`${marathon}/v2/apps`)).arrayBuffer());
-    return withServer(
-      (_, response) => response.writeHead(200, { "Content-Length": body.length }).end(body),
-      async (bare) => [
-        await inTurn({
-          name: "reads",
-          unit: "per_s",
-          rounds: 3,
-          mark: 600,
-          ours: () => reads(marathon),
-          floor: () => reads(bare),
-        }),
-        await changing(marathon, () =>
-          inTurn({ name: "reads, changing", unit: "per_s", rounds: 3, ours: () => reads(marathon), floor: () => reads(bare) }),
-        ),
-      ],
-    );
+    const body = await (await fetch(`${marathon}/v2/apps`)).text();
+    const { child, stop } = startChild("../floor/fixed-response.mjs", []);
+    try {
+      child.send(body);
+      const [port] = await once(child, "message");
+      const both = { unit: "per_s", rounds: 3, ours: () => reads(marathon), floor: () => reads(`http://127.0.0.1:${port}`) };
+      return [
+        await inTurn({ ...both, name: "reads", mark: 600 }),
+        await changing(marathon, () => inTurn({ ...both, name: "reads, changing", mark: 0.8, markOf: "ratio" })),
+      ];
+    } finally {
+      child.kill();
+      await stop();
+    }
   });
+}
+
+async function* groupWrites() {
+  const group = (id, cmd) => ({ id, apps: [{ id: "app", cmd, instances: 0, portDefinitions: [] }] });
+  yield* await withMarathon(async (marathon) => {
+    const create = (i) => write("POST", `${marathon}/v2/groups`, group(`/group-${i}`, "sleep 1"));
+    const update = (i) => write("PUT", `${marathon}/v2/groups/group-${i}?force=true`, group(`/group-${i}`, "sleep 2"));
+    return growth("groups", create, { "new group": (i) => create(`new-${i}`), "group update": update });
+  });
+}
+
+async function* secretWrites() {
+  yield* await withMarathon((marathon) => {
+    const secret = (i) => write("PUT", `${marathon}/v2/secrets/secret-${i}`, { value: "password" });
+    const task = { cmd: "true", cpus: 0.01, mem: 32, disk: 0, env: { PASSWORD: { secret: "password" } } };
+    const job = (i) =>
+      write("POST", `${marathon}/v1/jobs`, {
+        id: `job-${i}`,
+        run: { ...task, secrets: { password: { source: `secret-${i}` } } },
+      });
+    return growth("jobs", job, { secret });
+  });
+}
+
+/** Measures 100 of each of `writes` after 200 and after 2,000 calls of `add`. */
+async function growth(things, add, writes) {
+  const lines = [];
+  const samples = sized(100);
+  let added = 0;
+  for (const [round, total] of [200, 2_000].entries()) {
+    while (added < sized(total)) await add(added++);
+    for (const [name, measured] of Object.entries(writes)) {
+      const figures = [];
+      for (let i = 0; i < samples; i++) figures.push(await measured(round * samples + i));
+      lines.push(line({ name: `${name}, ${total} ${things}`, unit: "ms", rounds: samples, figures }));
+    }
+  }
+  return lines;
+}
+
+/** @returns the latency of the request */
+async function write(method, url, body) {
+  const startMs = performance.now();
+  const { status } = await send(url, undefined, JSON.stringify(body), method);
+  if (status >= 300) throw new Error(`${method} ${url} returned ${status}`);
+  return performance.now() - startMs;
+}
+
+async function* eventFanOut() {
   yield await inTurn({
     name: "fan-out",
     unit: "per_s",
@@ -81,7 +153,9 @@ async function withMarathon(measure) {
   const [port] = await freePorts(1);
   const address = `http://127.0.0.1:${port}`;
   const ports = ["--http_address=127.0.0.1", `--http_port=${port}`, `--data_dir=${directory}`, "--hostname=127.0.0.1"];
-  const program = startProgram("marathon", [`--master=${master.address}`, ...ports, ...flags]);
+  const keyFile = join(directory, "secret.key");
+  writeFileSync(keyFile, randomBytes(32), { mode: 0o600 });
+  const program = startProgram("marathon", [`--master=${master.address}`, `--secret_key_file=${keyFile}`, ...ports, ...flags]);
   try {
     await eventually(async () => (await getJson(`${address}/v2/info`)).frameworkId, [program]);
     return await measure(address);
@@ -201,9 +275,9 @@ async function changing(marathon, measure) {
   }
 }
 
-function send(url, agent, body) {
+function send(url, agent, body, method = "POST") {
   return new Promise((resolve, reject) => {
-    const options = body === undefined ? { agent } : { agent, method: "POST", headers: { "Content-Type": "application/json" } };
+    const options = body === undefined ? { agent } : { agent, method, headers: { "Content-Type": "application/json" } };
     const asked = request(url, options, (response) => {
       let bytes = 0;
       response.on("data", (chunk) => (bytes += chunk.length));
@@ -251,13 +325,21 @@ function viaBus() {
 }
 
 function bareLoop() {
-  const responses = new Set();
+  const sockets = [];
   const frame = Buffer.from(`event: status_update_event\r\ndata: ${event}\r\nid: bench-1\r\n\r\n`);
-  const attach = (_, response) => {
-    response.writeHead(200, { "Content-Type": "text/event-stream" }).flushHeaders();
-    responses.add(response);
+  const attach = ({ socket }) => {
+    socket.write("HTTP/1.1 200 OK\r\nContent-Type: text/event-stream\r\nConnection: close\r\n\r\n");
+    sockets.push(socket);
   };
-  return { attach, publish: () => responses.forEach((response) => response.write(frame)) };
+  const pending = [];
+  const flush = () => {
+    const bytes = Buffer.concat(pending.splice(0));
+    for (const socket of sockets) socket.write(bytes);
+  };
+  const publish = () => {
+    if (pending.push(frame) === 1) queueMicrotask(flush);
+  };
+  return { attach, publish };
 }
 
 async function withServer(listener, measure) {
