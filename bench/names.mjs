@@ -21,4 +21,5 @@ export const names = [
   "rollout",
   "million",
   "ui",
+  "peers",
 ];

@@ -7,6 +7,7 @@ import { repository, runProgram } from "../support/program.ts";
 const needs: Record<string, Parameters<typeof need>[1][]> = {
   million: ["zookeeper"],
   neighbours: ["root", "cgroupV1"],
+  peers: ["docker", "cgroupV1", "netns"],
   registry: ["zookeeper"],
   rollout: ["zookeeper"],
   ui: ["chromium"],

@@ -1,0 +1,69 @@
+// Runs a program in new network, mount, PID and cgroup namespaces. The network has only a loopback interface. When the program
+// exits, the kernel kills its remaining processes and releases its mounts and interfaces, so only cgroups need to be removed.
+import { spawn, spawnSync } from "node:child_process";
+import { once } from "node:events";
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { eventually } from "../real-cluster.mjs";
+
+const namespaces = ["--net", "--mount", "--pid", "--cgroup", "--fork", "--kill-child", "--mount-proc"];
+
+/** Returns the reason why this machine cannot run a sandbox, or undefined if it can. */
+export function sandboxObstacle() {
+  if (process.getuid() !== 0) return "the benchmark needs root";
+  if (!existsSync("/sys/fs/cgroup/memory/tasks")) return "the benchmark needs cgroup v1";
+  if (spawnSync("unshare", [...namespaces, "true"]).status !== 0) return "namespaces cannot be created";
+  return undefined;
+}
+
+/** Returns the program's standard output. */
+export async function runInSandbox(program, args) {
+  const hierarchies = readFileSync("/proc/mounts", "utf8")
+    .split("\n")
+    .map((row) => row.split(" "))
+    .filter(([, path, type]) => type?.startsWith("cgroup") && path.startsWith("/sys/fs/cgroup/"))
+    .map(([, path, type, options]) => ({ path, type, options, cgroup: join(path, `mesolite-peers-${process.pid}`) }));
+  const enter = hierarchies.map(({ cgroup }) => `echo $$ > ${cgroup}/cgroup.procs`);
+  const prepare = [
+    // A new mount shows the sandbox's cgroup as the root, so every cgroup that a system creates is below it.
+    ...hierarchies.map(({ path, type, options }) => `umount ${path}; mount -t ${type} -o ${options} ${type} ${path}`),
+    // An empty /run hides the sockets of this machine's Docker Engine and containerd.
+    "mount -t tmpfs tmpfs /run",
+    "ip link set lo up",
+    // The shell remains process 1, because it reaps orphans and Node.js does not.
+    '"$@"; exit $?',
+  ];
+  const script = [...enter, `exec unshare ${namespaces.join(" ")} sh -ec "$0" sh "$@"`].join("\n");
+  let child;
+  const kill = () => child?.kill("SIGKILL");
+  process.on("SIGINT", kill).on("SIGTERM", kill);
+  try {
+    for (const { path, cgroup } of hierarchies) {
+      mkdirSync(cgroup);
+      // A cpuset accepts no process until it has CPUs and memory nodes.
+      for (const file of ["cpuset.cpus", "cpuset.mems"]) {
+        if (existsSync(join(path, file))) writeFileSync(join(cgroup, file), readFileSync(join(path, file)));
+      }
+    }
+    child = spawn("sh", ["-ec", script, prepare.join("\n"), program, ...args], {
+      stdio: ["ignore", "pipe", "inherit"],
+      detached: true,
+    });
+    let output = "";
+    child.stdout.on("data", (chunk) => (output += chunk));
+    const [status, signal] = await once(child, "close");
+    if (status !== 0) throw new Error(`${args.join(" ")} exited with ${signal ?? `status ${status}`}`);
+    return output;
+  } finally {
+    // A cgroup is busy until its killed processes have exited.
+    for (const { cgroup } of hierarchies) await eventually(async () => removeCgroup(cgroup), [], 30_000);
+    process.off("SIGINT", kill).off("SIGTERM", kill);
+  }
+}
+
+function removeCgroup(path) {
+  if (!existsSync(path)) return true;
+  for (const entry of readdirSync(path, { withFileTypes: true })) if (entry.isDirectory()) removeCgroup(join(path, entry.name));
+  rmdirSync(path);
+  return true;
+}
