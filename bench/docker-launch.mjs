@@ -3,12 +3,10 @@
 // `docker x40`: time from posting an app with 40 host-network containers to a new `mesolite up` until Marathon reports all as
 // running. Comparison: `docker run -d` with the same image, command and limits, eight at a time.
 //
-//   node bench/docker-launch.mjs [--full]
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+//   node bench/processes.mjs docker [--full]
 import { join } from "node:path";
 import { containerApp, containerCommand, docker, importImage } from "./docker-engine.mjs";
-import { inTurn, runDirectly, sized } from "./measure.mjs";
+import { inTurn, sized } from "./measure.mjs";
 import { eventually, getJson, noDeployment, withUp } from "./real-cluster.mjs";
 
 const socket = "/var/run/docker.sock";
@@ -16,29 +14,27 @@ const image = `mesolite-bench:${process.pid}`;
 const count = sized(40, 2);
 const parallel = 8;
 
-export async function* run({ full }) {
+export async function* dockerLaunches({ directory, rounds }) {
   if (!(await docker(socket, "version").catch(() => false))) {
     console.error(`docker x40: skipped, because no Docker Engine responds at ${socket}`);
     return;
   }
-  const place = mkdtempSync(join(tmpdir(), "mesolite-bench-"));
   const interrupt = new AbortController();
   const onInterrupt = () => interrupt.abort(new Error("interrupted"));
   process.on("SIGINT", onInterrupt);
   try {
-    await importImage(socket, image, join(place, "image"));
+    await importImage(socket, image, join(directory, "image"));
     const flags = ["--resources=cpus:50;mem:50000", `--docker_socket=${socket}`];
     const ours = async (round) => {
-      const elapsedMs = await withUp(join(place, `up${round}`), (cluster) => startedAppMs(cluster, interrupt.signal), flags);
+      const elapsedMs = await withUp(join(directory, `up${round}`), (cluster) => startedAppMs(cluster, interrupt.signal), flags);
       await removeContainers();
       return elapsedMs;
     };
     const floor = () => dockerRunMs(interrupt.signal);
-    yield await inTurn({ name: "docker x40", unit: "ms", rounds: full ? 7 : 3, mark: 1, markOf: "ratio", ours, floor });
+    yield await inTurn({ name: "docker x40", unit: "ms", rounds, mark: 1, markOf: "ratio", ours, floor });
   } finally {
     await removeContainers();
     await docker(socket, "rmi", "--force", image);
-    rmSync(place, { recursive: true, force: true });
     process.off("SIGINT", onInterrupt);
   }
 }
@@ -77,5 +73,3 @@ async function removeContainers() {
   const ids = await docker(socket, "ps", "--all", "--quiet", `--filter=ancestor=${image}`);
   if (ids !== "") await docker(socket, "rm", "--force", ...ids.split("\n"));
 }
-
-await runDirectly("processes", import.meta.url, run);

@@ -10,11 +10,12 @@
 // `containerizer`: the same with a runtime directory, a sandbox and, if available, cgroups.
 // `custom`: 1,000 tasks in one SDK executor that finishes each immediately.
 // `app`: time from posting an app with 500 `sleep` instances to `mesolite up` until Marathon reports all as running.
+// `docker`: see docker-launch.mjs.
 //
 // Sandboxes are created in /var/tmp, which is on disk even where /tmp is not. They are deleted only at the very end: after
 // thousands of directories are removed, ext4 needs milliseconds per mkdir for several minutes.
 //
-//   node bench/processes.mjs [fresh] [warm] [isolated] [launcher] [containerizer] [custom] [app] [--full]
+//   node bench/processes.mjs [fresh] [warm] [isolated] [launcher] [containerizer] [custom] [app] [docker] [--full]
 import { execFile } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { existsSync, mkdirSync, mkdtempSync, rmdirSync, rmSync, writeFileSync } from "node:fs";
@@ -23,6 +24,7 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { chooseIsolators, ProcessContainerizer, selectCgroups, startLaunching } from "../packages/containers/dist/index.js";
 import { launchScript } from "../packages/containers/dist/process/launch-script.js";
+import { dockerLaunches } from "./docker-launch.mjs";
 import { firstRound, inTurn, line, median, runDirectly, sized } from "./measure.mjs";
 import { eventually, getJson, noDeployment, withUp } from "./real-cluster.mjs";
 import { measureRealTasks, withRealCluster } from "./real-tasks.mjs";
@@ -37,7 +39,7 @@ const forksUntilRunning = 250;
 /** The root cgroup of the benchmark. The default, "mesos", may belong to a real agent. */
 const benchRoot = "mesolite-bench";
 
-const cases = { fresh, warm, isolated, launcher, containerizer, custom, app };
+const cases = { fresh, warm, isolated, launcher, containerizer, custom, app, docker: dockerLaunches };
 
 export async function* run({ full, words = [] }) {
   const names = Object.keys(cases);
