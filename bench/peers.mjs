@@ -1,6 +1,6 @@
 // Runs the same work on Mesolite, Nomad and Docker Swarm. docs/operations/performance.md describes the method.
 //
-// Every round starts each system anew in its own namespaces (peers/sandbox.mjs), where peers/workload.mjs measures it.
+// Every round starts a new instance of each system in its own namespaces (peers/sandbox.mjs), where peers/workload.mjs measures it.
 //
 //   node bench/peers.mjs [mesolite] [nomad] [swarm] [--full]
 import { spawnSync } from "node:child_process";
