@@ -16,6 +16,8 @@ import { makeSplit, type Split, splitOf } from "./split.ts";
 
 // Resource accounting. Every change to free resources, holdings, shares and headroom goes through this module.
 
+const NO_EXTRAS: Resources = [];
+
 /**
  * Allocates part of an agent's resources to a client (a framework in one role). `split` is `resources` without the allocation
  * role.
@@ -29,7 +31,7 @@ function takeFree(pool: Pool, agent: number, split: Split): void {
   const { agents } = pool;
   agents.free.add(agent, split.plain, -1);
   const extras = agents.extras[agent] as Resources;
-  if (extras === split.extras && agents.hasShared[agent] !== true) agents.extras[agent] = [];
+  if (extras === split.extras && agents.hasShared[agent] !== true) agents.extras[agent] = NO_EXTRAS;
   else if (split.extras.length > 0) {
     // Shared volumes stay free, because they can be allocated to any number of frameworks.
     agents.extras[agent] = subtractResources(

@@ -5,6 +5,7 @@ import { evaluationsPerAgent, candidatesOf, hasGrown, isExhausted, requeueAgents
 import { Closing } from "./closing.ts";
 import { consider, type Evaluation, makeEvaluation, type QuotaState } from "./consider.ts";
 import { noteGrowth, noteQuotaChange, type Pool } from "./pool.ts";
+import { PREFETCH_AGENTS, prefetchAgents } from "./prefetch-agents.ts";
 import { isUnsatisfied, missingOf, requiredBesideHolds } from "./guarantees.ts";
 import { hasBit } from "./refusals.ts";
 import type { RoleNode } from "./role-tree.ts";
@@ -52,6 +53,8 @@ interface Round {
   readonly maxEvaluations: number;
   /** The value of `Pool.version` when the current agent was last evaluated. */
   knownUpTo: number;
+  /** The sum of the results of `prefetchAgents`, stored only so that the compiler keeps its reads. */
+  prefetched: number;
 }
 
 /**
@@ -87,6 +90,7 @@ function visitAgents(round: Round, agents: number[]): void {
   for (let i = 0; i < agents.length; i++) {
     if (round.quota.stage === "guarantees" && round.unsatisfied.size === 0) return;
     if (round.evaluations >= round.maxEvaluations) return requeueAgents(round.pool, agents.splice(i));
+    if (i % PREFETCH_AGENTS === 0) round.prefetched += prefetchAgents(round.pool.agents, agents, i);
     round.evaluations += evaluationsPerAgent;
     visitAgent(round, agents[i] as number);
   }
@@ -111,6 +115,7 @@ function startRound(pool: Pool, nowMs: number, maxEvaluations = Number.POSITIVE_
     evaluations: 0,
     maxEvaluations,
     knownUpTo: 0,
+    prefetched: 0,
   };
 }
 

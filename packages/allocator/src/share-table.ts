@@ -94,7 +94,8 @@ export class ShareTable {
     if (byShare !== 0) return byShare;
     const byCount = this.count[a]! - this.count[b]!;
     if (byCount !== 0) return byCount;
-    const [x, y] = [this.path[a] as string, this.path[b] as string];
+    const x = this.path[a] as string;
+    const y = this.path[b] as string;
     return x < y ? -1 : x > y ? 1 : 0;
   }
 }
