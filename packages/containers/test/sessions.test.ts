@@ -35,7 +35,8 @@ test("a session ends with its container, even without cgroups", async () => {
   for await (const { bytes } of opened.value.output) output += Buffer.from(bytes).toString();
   expect(output).toBe("here\r\n");
   expect(await opened.value.ended).toBe(137);
-  expect(await findRunningWith(first)).toEqual([]);
+  // The process has received SIGKILL by now, but the kernel may not have removed it yet.
+  await expect.poll(() => findRunningWith(first), { timeout: 5_000 }).toEqual([]);
   await containerizer.destroy(container.containerId);
 });
 
