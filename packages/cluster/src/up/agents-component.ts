@@ -23,7 +23,7 @@ import type { UpOptions } from "./up-options.ts";
 /** Starts all agents of the cluster, which share this machine's resources. */
 export async function startAgents(start: ComponentStart): Promise<RunningComponent> {
   const { options } = start;
-  const noDocker = await whyNoDocker(options.dockerSocket);
+  const noDocker = await whyNoDocker(dockerSocketOf(options, start.flags));
   const agents: AgentDaemon[] = [];
   const notes: string[] = noDocker === undefined ? [] : [noDocker];
   const cleanup = new Cleanup();
@@ -61,6 +61,11 @@ export async function startAgents(start: ComponentStart): Promise<RunningCompone
 /** The file that stores the agents' flags. `mesolite down` needs flags such as --cgroups_root to find the running tasks. */
 export const flagsFile = (dir: string): string => `${dir}/agent-flags.json`;
 
+/** Returns the path of the socket on which the agents would connect to the Docker Engine. */
+export function dockerSocketOf(options: UpOptions, argv: readonly string[]): string {
+  return readAgentFlags(options, 0, true, argv).docker_socket.replace(/^unix:\/\//, "");
+}
+
 /** @param docker whether a Docker Engine is available */
 export function readAgentFlags(options: UpOptions, index: number, docker: boolean, argv: readonly string[]): AgentServerFlags {
   const env = {
@@ -69,7 +74,6 @@ export function readAgentFlags(options: UpOptions, index: number, docker: boolea
     MESOS_RESOLVER_DIR: options.disabled.includes("dns") ? "" : upResolverDir(options.dir),
     MESOS_FETCHER_CACHE_DIR: `${options.dir}/fetch`,
     MESOS_CONTAINERIZERS: docker ? "mesos,docker" : "mesos",
-    MESOS_DOCKER_SOCKET: options.dockerSocket,
   };
   return readFlags(agentService, env, argv);
 }

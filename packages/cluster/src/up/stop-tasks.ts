@@ -4,7 +4,7 @@ import { createLogger } from "@mesolite/runtime";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { InUseError, StartError } from "@mesolite/service";
-import { agentOptionsOfUp, flagsFile, readAgentFlags } from "./agents-component.ts";
+import { agentOptionsOfUp, dockerSocketOf, flagsFile, readAgentFlags } from "./agents-component.ts";
 import { whyNoDocker } from "./docker-availability.ts";
 import type { UpOptions } from "./up-options.ts";
 
@@ -17,8 +17,8 @@ export async function endTasks(given: UpOptions): Promise<number> {
   const options = { ...given, dir: resolve(given.dir) };
   const agents = existsSync(options.dir) ? readdirSync(options.dir).filter((name) => /^agent-\d+$/.test(name)).length : 0;
   if (agents === 0) throw new StartError(`down: there is no cluster in ${options.dir}; specify its directory with --dir`);
-  const docker = (await whyNoDocker(options.dockerSocket)) === undefined;
   const argv = agentFlagsOf(options.dir);
+  const docker = (await whyNoDocker(dockerSocketOf(options, argv))) === undefined;
   let killed = 0;
   for (let index = 0; index < agents; index++) {
     const log = createLogger({ program: `mesos-agent-${index + 1}`, logDir: `${options.dir}/log`, quiet: true });

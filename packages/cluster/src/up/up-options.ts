@@ -12,7 +12,6 @@ export interface UpOptions extends UpPorts {
   readonly dir: string;
   /** How many agents share this machine's resources. */
   readonly agents: number;
-  readonly dockerSocket: string;
   /** The optional services that are not started. */
   readonly disabled: readonly ServiceName[];
   /** The services whose port the user has chosen. Such a port is never replaced by another. */
@@ -25,7 +24,6 @@ export const defaultUpOptions: UpOptions = {
   ...(Object.fromEntries(services.map(({ name, up }) => [`${name}Port`, up.defaultPort])) as UpPorts),
   dir: "var",
   agents: 1,
-  dockerSocket: "/var/run/docker.sock",
   disabled: [],
   explicitPorts: [],
   flags: [],
