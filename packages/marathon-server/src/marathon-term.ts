@@ -79,7 +79,7 @@ export interface MarathonTermParts extends TermStart {
  * Everything that exists only while this process is the leader: a core, its connection to the master, and its event subscribers.
  */
 export class MarathonTerm implements Term {
-  readonly #core = new Marathon();
+  readonly #core: Marathon;
   readonly #pending = new PendingReplies(asMarathonError);
   readonly #probes = new Probes();
   readonly #client: SchedulerClient;
@@ -105,7 +105,8 @@ export class MarathonTerm implements Term {
   #aheadMs = 0;
   readonly #clockWatch = setInterval(() => this.#compareClocks(), clockWatchMs).unref();
 
-  private constructor(parts: MarathonTermParts) {
+  private constructor(parts: MarathonTermParts, core: Marathon) {
+    this.#core = core;
     this.#parts = parts;
     const { options } = parts;
     const { masterZooKeeper, log } = options;
@@ -188,16 +189,18 @@ export class MarathonTerm implements Term {
 
   /** Starts a new core with the contents of the store. Resolves when the core has processed them. */
   static async begin(parts: MarathonTermParts): Promise<MarathonTerm> {
-    const { zookeeper, log, core } = parts.options;
+    const { zookeeper, log } = parts.options;
     const build = (): string => String(buildInfo().timeSeconds);
     const recovered = await prepareStore(parts.store, {
-      location: core.backupLocation,
+      location: parts.options.core.backupLocation,
       build,
       self: parts.config.leaderHostPort,
       log,
     });
     if (zookeeper && parts.readNodes) await detectOldMarathon(zookeeper.address, parts.readNodes, recovered, log);
-    const term = new MarathonTerm(parts);
+    const core = new Marathon();
+    await inSlices(core.preload(recovered));
+    const term = new MarathonTerm(parts, core);
     const { acls: file } = parts.options;
     term.#stopAclsWatch = file && watchSetting(file, (acls) => term.#feed({ kind: "aclsChanged", acls }));
     const config = file ? withAcls(parts.config, file.current) : parts.config;

@@ -40,9 +40,10 @@ import {
   resumeWatchers,
 } from "./services/watchers.ts";
 import { settle } from "./settle.ts";
-import type { Sliced } from "./slices.ts";
+import { runToCompletion, type Sliced } from "./slices.ts";
 import type { MarathonState } from "./state/marathon-state.ts";
 import { storeKeys } from "./store-keys.ts";
+import { readStoredRecords, type StoredRecords } from "./stored-records.ts";
 import { log, setTimer, Turn } from "./turn.ts";
 import { onReservationsListed, pollReservations } from "./volumes/poll-reservations.ts";
 
@@ -50,6 +51,7 @@ import { onReservationsListed, pollReservations } from "./volumes/poll-reservati
 export class Marathon implements Core<MarathonEvent, MarathonEffect> {
   #state: MarathonState | undefined;
   readonly #changes = newChangeState();
+  #preloaded: StoredRecords | undefined;
 
   /** The state that read requests use. Available after the first event. */
   get state(): MarathonState {
@@ -61,20 +63,39 @@ export class Marathon implements Core<MarathonEvent, MarathonEffect> {
     if (this.#state) yield* this.#state.root.tally.indexClaims();
   }
 
+  /**
+   * Parses the store that the `started` event will contain. This is optional. Without it, that one step parses all instances, which
+   * takes longer than a ZooKeeper session lasts if there are a million.
+   */
+  *preload(recovered: ReadonlyMap<string, Uint8Array>): Sliced<void> {
+    this.#preloaded = yield* readStoredRecords(recovered);
+  }
+
   step(event: MarathonEvent, nowMs: number): readonly MarathonEffect[] {
-    if (event.kind === "started") this.#state = recoverState(event.config, event.seed, event.recovered, nowMs);
+    if (event.kind === "started") return this.#start(event, nowMs);
+    return this.#step(nowMs, (turn) => handle(turn, event, this.#changes));
+  }
+
+  #start({ config, seed, recovered }: StartedEvent, nowMs: number): readonly MarathonEffect[] {
+    const records = this.#preloaded?.store === recovered ? this.#preloaded : runToCompletion(readStoredRecords(recovered));
+    this.#preloaded = undefined;
+    this.#state = recoverState(config, seed, records, nowMs);
+    return this.#step(nowMs, (turn) => onStarted(turn, records));
+  }
+
+  #step(nowMs: number, apply: (turn: Turn) => void): readonly MarathonEffect[] {
     this.state.steps++;
     const turn = new Turn(this.state, nowMs);
-    handle(turn, event, this.#changes);
+    apply(turn);
     settle(turn);
     return turn.finish();
   }
 }
 
-function handle(turn: Turn, event: MarathonEvent, changes: ChangeState): void {
+type StartedEvent = Extract<MarathonEvent, { readonly kind: "started" }>;
+
+function handle(turn: Turn, event: Exclude<MarathonEvent, StartedEvent>, changes: ChangeState): void {
   switch (event.kind) {
-    case "started":
-      return onStarted(turn, event.recovered);
     case "schedulerEvent":
       return onSchedulerEvent(turn, event.event);
     case "schedulerDisconnected":
@@ -128,7 +149,7 @@ function handle(turn: Turn, event: MarathonEvent, changes: ChangeState): void {
  * Recovers after a start: resumes pending kills and deployments, and schedules reconciliation with the master. Recovery kills
  * only the instances that were already being stopped.
  */
-function onStarted(turn: Turn, recovered: ReadonlyMap<string, Uint8Array>): void {
+function onStarted(turn: Turn, { keys }: StoredRecords): void {
   const { state, nowMs } = turn;
   const { config } = state;
   if (state.frameworkId === undefined && [...state.instances.all()].some(hasLiveTask)) {
@@ -150,7 +171,7 @@ function onStarted(turn: Turn, recovered: ReadonlyMap<string, Uint8Array>): void
   }
   // Delete the legacy records of reservations that were to be destroyed. If any of those volumes still exist, Marathon later
   // discovers and retains them.
-  for (const key of recovered.keys()) if (key.startsWith(storeKeys.legacyReleases)) turn.persist(key, undefined);
+  for (const key of keys) if (key.startsWith(storeKeys.legacyReleases)) turn.persist(key, undefined);
   logUndecryptableSecrets(turn);
   resumeDeployments(turn);
   for (const { id, autoscale } of state.root.apps.values()) if (autoscale) updateAutoscaler(turn, id);
@@ -225,7 +246,8 @@ function onTimer(turn: Turn, timer: MarathonTimer, changes: ChangeState): void {
     case "agentListOverdue":
       return resumeAfterAgentList(changes, turn);
     case "matchOffers":
-      return; // Nothing to do here, because queued offers are matched after every event.
+      turn.state.matchProgress.awaitsNextBatch = false;
+      return; // The offers are matched at the end of the step.
     case "moveCheck":
       return; // Moves are advanced after every event.
     case "launchTokens":

@@ -3,9 +3,7 @@ import { Random } from "@mesolite/base";
 import { decodeUtf8 } from "@mesolite/wire";
 import type { MarathonConfig } from "./config.ts";
 import type { AcmeAccount } from "./model/acme-records.ts";
-import { withDerivedHealth } from "./model/containers.ts";
 import { beginDeployment, type DeploymentPlan } from "./model/deployment.ts";
-import type { Instance } from "./model/instance.ts";
 import type { StoredSecret } from "./model/stored-secret.ts";
 import type { App } from "./runspec/app/app.ts";
 import { withNewFields } from "./runspec/fields.ts";
@@ -20,7 +18,6 @@ import { newCertificateState } from "./state/certificate-state.ts";
 import { DeploymentIndex } from "./state/deployment-index.ts";
 import { activeEvacuations } from "./state/evacuation-state.ts";
 import { newHealthState } from "./state/health-state.ts";
-import { InstanceIndex } from "./state/instance-index.ts";
 import { recoverJobs } from "./state/job-state.ts";
 import { newKillState } from "./state/kill-state.ts";
 import { newKnownAgents } from "./state/known-agents.ts";
@@ -35,12 +32,13 @@ import { newSpreadState } from "./state/spread-state.ts";
 import { VersionAuthors } from "./state/version-authors.ts";
 import { newVolumeState } from "./state/volume-state.ts";
 import { storeKeys } from "./store-keys.ts";
+import type { StoredRecords } from "./stored-records.ts";
 
 /** Builds the initial state from the contents of the store. */
 export function recoverState(
   config: MarathonConfig,
   seed: number,
-  store: ReadonlyMap<string, Uint8Array>,
+  { store, keys, instances }: StoredRecords,
   nowMs: number,
 ): MarathonState {
   const read = (key: string): unknown => {
@@ -49,13 +47,10 @@ export function recoverState(
   };
   /** Reads all records under a prefix, in key order. Stored records are trusted and not validated. */
   const all = <T>(prefix: string): T[] => {
-    const keys = [...store.keys()].filter((key) => key.startsWith(prefix)).sort();
-    return keys.map((key) => read(key) as T);
+    const matching = keys.filter((key) => key.startsWith(prefix)).sort();
+    return matching.map((key) => read(key) as T);
   };
   const version = (read(storeKeys.root) as string | undefined) ?? timestampOf(nowMs);
-  const instances = new InstanceIndex();
-  for (const instance of all<Instance>("instances/").sort((a, b) => a.createdAtMs - b.createdAtMs))
-    instances.set(withDerivedHealth(instance));
   const versions = all<App>("versions/").map(upgradeApp);
   const rootVersions = all<RootVersion>("root-versions/")
     .map(upgradeChange)
@@ -108,6 +103,7 @@ export function recoverState(
     matchProgress: new MatchProgress(),
     halfTried: undefined,
     unsettledApps: new Set(),
+    unreconciled: undefined,
     launchTokens: config.launchTokens,
     isSubscribed: false,
     missing: { sinceMs: new Map() },

@@ -45,8 +45,7 @@ function wrapped<T>(metrics: Metrics, wrap: (value: number) => T): Record<string
 }
 
 function gauges(state: MarathonState, nowMs: number, process: ProcessView | undefined): Metrics {
-  const all = [...state.instances.all()];
-  const running = all.filter((instance) => instance.condition === "Running");
+  const tallies = [...state.instances.appIds()].map((appId) => state.instances.tallyOf(appId));
   const pods = podsOf(state.root).length;
   const leadsMs = nowMs - state.startedAtMs;
   const counts = {
@@ -54,8 +53,8 @@ function gauges(state: MarathonState, nowMs: number, process: ProcessView | unde
     "pods.active": pods,
     "groups.active": state.root.groups.size,
     "deployments.active": state.deployments.size,
-    "instances.running": running.length,
-    "instances.staged": all.filter((instance) => ["Provisioned", "Staging", "Starting"].includes(instance.condition)).length,
+    "instances.running": tallies.reduce((sum, { running }) => sum + running, 0),
+    "instances.staged": tallies.reduce((sum, { staged }) => sum + staged, 0),
     "instances.inflight-kills": state.kills.inFlight.size,
     "instances.draining": state.kills.draining.size,
     "service-watchers.active": state.services.watchers.size,

@@ -4,6 +4,8 @@ import { defaultConfig } from "../config.ts";
 import type { DeploymentPlan } from "../model/deployment.ts";
 import { planText } from "../outbox/deployment-events.ts";
 import { recoverState } from "../recover.ts";
+import { runToCompletion } from "../slices.ts";
+import { readStoredRecords } from "../stored-records.ts";
 import type { App } from "../runspec/app/app.ts";
 import { newApp } from "../runspec/app/read-app.ts";
 import { storeKeys } from "../store-keys.ts";
@@ -28,7 +30,7 @@ function planOf(count: number): DeploymentPlan {
 }
 
 function encode(plan: DeploymentPlan, zkMaxVersions = 50, kept: Record<string, string[]> = {}): EncodedUpdate {
-  const state = recoverState({ ...defaultConfig, zkMaxVersions }, 1, new Map(), 0);
+  const state = recoverState({ ...defaultConfig, zkMaxVersions }, 1, runToCompletion(readStoredRecords(new Map())), 0);
   for (const [id, versions] of Object.entries(kept))
     state.versions.set(id, new Map(versions.map((version) => [version, app(id, version)])));
   const work = encodeUpdate(plan, state);

@@ -16,7 +16,7 @@ const overdueIntervalMs = 5_000;
  */
 export function checkOverdue(turn: Turn): void {
   const { config, instances } = turn.state;
-  for (const instance of [...instances.all()]) {
+  for (const instance of instances.launching()) {
     if (overdueAtMs(instance, config, turn.nowMs) > turn.nowMs) continue;
     if (isBeingKilled(turn.state.kills, instance)) continue;
     log(
@@ -52,7 +52,7 @@ const maxExpired = 500;
 export function checkUnreachable(turn: Turn): void {
   const { config, instances } = turn.state;
   let left = maxExpired;
-  for (const instance of [...instances.all()]) {
+  for (const instance of instances.lastSeenUnreachable()) {
     const sinceMs = instance.task?.unreachableSinceMs;
     const strategy = instance.unreachableStrategy;
     if (escalatesAtMs(turn.state, instance) <= turn.nowMs) retire(turn, instance);

@@ -5,14 +5,27 @@ import { setTimer, type Turn } from "../turn.ts";
 /** The number of tasks in one RECONCILE call, about 100 KB. */
 const tasksPerReconcile = 1_000;
 
-/** Runs explicit reconciliation for all known tasks, followed by implicit reconciliation. */
+/**
+ * Runs explicit reconciliation for all known tasks, followed by implicit reconciliation. Each step sends one call. The next step
+ * queues behind the responses that have arrived by then, so a large reconciliation does not flood the inbox.
+ */
 export function reconcile(turn: Turn): void {
-  const { config, instances, isSubscribed } = turn.state;
-  if (isSubscribed) {
-    reconcileInstances(turn, [...instances.all()].filter(hasLiveTask));
+  const { state, nowMs } = turn;
+  const remaining = state.unreconciled ?? state.instances.all();
+  state.unreconciled = undefined;
+  if (state.isSubscribed) {
+    const slice: Instance[] = [];
+    for (let next = remaining.next(); !next.done; next = remaining.next()) {
+      if (slice.push(next.value) === tasksPerReconcile) break;
+    }
+    reconcileInstances(turn, slice.filter(hasLiveTask));
+    if (slice.length === tasksPerReconcile) {
+      state.unreconciled = remaining;
+      return setTimer(turn, "reconcile", nowMs, { kind: "reconcile" });
+    }
     turn.call({ type: "RECONCILE", reconcile: { tasks: [] } });
   }
-  setTimer(turn, "reconcile", turn.nowMs + config.reconciliationIntervalMs, { kind: "reconcile" });
+  setTimer(turn, "reconcile", nowMs + state.config.reconciliationIntervalMs, { kind: "reconcile" });
 }
 
 /**
@@ -22,6 +35,7 @@ export function reconcile(turn: Turn): void {
 export function scheduleReconciliation(turn: Turn): void {
   const { config } = turn.state;
   if (!config.reconcilesOnConnect) return;
+  turn.state.unreconciled = undefined;
   setTimer(turn, "reconcile", turn.nowMs + config.reconciliationInitialDelayMs, { kind: "reconcile" });
 }
 
@@ -29,7 +43,7 @@ export function scheduleReconciliation(turn: Turn): void {
 export function reconcileUnconfirmed(turn: Turn): void {
   reconcileInstances(
     turn,
-    [...turn.state.instances.all()].filter((instance) => instance.condition === "Provisioned"),
+    turn.state.instances.launching().filter((instance) => instance.condition === "Provisioned"),
   );
 }
 
@@ -39,8 +53,7 @@ export function reconcileUnconfirmed(turn: Turn): void {
  * reconciliation, up to ten minutes later.
  */
 export function reconcileAgent(turn: Turn, agentId: string): void {
-  const isOnAgent = (instance: Instance): boolean => instance.agent?.agentId === agentId && hasLiveTask(instance);
-  reconcileInstances(turn, [...turn.state.instances.all()].filter(isOnAgent));
+  reconcileInstances(turn, turn.state.instances.onAgent(agentId).filter(hasLiveTask));
 }
 
 /** Reconciles the tasks of these instances. The master responds with status updates. */

@@ -18,11 +18,16 @@ export function launchSpread(turn: Turn, round: MatchRound, maxAttempts: number)
   for (const appId of [...round.candidates]) {
     if (round.attempts > maxAttempts) return;
     const app = specOf(turn.state, appId);
-    if (!app) continue;
+    if (!app || !mayUseSpread(turn, app)) continue;
     const specs = launchSpecs(turn, app);
     const launched = specs.filter((spec) => spec.spread?.length && launchEvenly(turn, round, spec, spec.spread, maxAttempts));
     if (launched.length > 0 && specs.every(({ spread }) => spread?.length)) moveToEnd(turn, round, app, specs);
   }
+}
+
+/** A cheap test, because each batch visits all queued apps. An update that is on hold also launches the stable definition. */
+function mayUseSpread({ state }: Turn, { id, spread }: App): boolean {
+  return !!spread?.length || state.queue.get(id)?.specs !== undefined || state.unsettledApps.has(id);
 }
 
 /**

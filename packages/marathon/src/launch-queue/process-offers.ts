@@ -72,9 +72,14 @@ export function addOffers(turn: Turn, offers: readonly Offer[]): void {
   if (surplus.length > 0) extendDiscovery(turn);
 }
 
-/** Matches one batch of queued offers. */
+/**
+ * Matches one batch of queued offers. If work remains, the next batch waits for its timer, which queues behind the status updates
+ * that have arrived by then. If each of those updates started a batch, Marathon would launch tasks much faster than it records
+ * their states.
+ */
 export function processOffers(turn: Turn): void {
-  const { offers, config, coverage, revive, spread } = turn.state;
+  const { offers, config, coverage, revive, spread, matchProgress } = turn.state;
+  if (matchProgress.awaitsNextBatch) return;
   if (offers.size === 0) return finishMatching(turn);
   // Offers that were kept must also be matched against the apps that have started to wait since then.
   if (spread.reviveRequests !== revive.requests) spread.skipped.clear();
@@ -111,7 +116,8 @@ export function processOffers(turn: Turn): void {
     offers.delete(id);
     spread.skipped.delete(id);
   }
-  if (offers.size > 0 && isExhausted(round)) setTimer(turn, "match-offers", turn.nowMs, { kind: "matchOffers" });
+  matchProgress.awaitsNextBatch = offers.size > 0 && isExhausted(round);
+  if (matchProgress.awaitsNextBatch) setTimer(turn, "match-offers", turn.nowMs, { kind: "matchOffers" });
   else finishMatching(turn);
   const isWatched = ({ allocation_info, unavailability }: Offer): boolean =>
     revive.watched.has(allocation_info?.role ?? config.mesosRole) && !unavailability;

@@ -1,3 +1,4 @@
+import { must } from "@mesolite/base";
 import { affectedApps, type Deployment } from "../model/deployment.ts";
 
 /**
@@ -46,8 +47,11 @@ export class DeploymentIndex extends Map<string, Deployment> {
 
   /** Returns the deployments that change any of these apps, oldest first. */
   ofApps(appIds: readonly string[]): readonly Deployment[] {
-    const ids = new Set(appIds.flatMap((appId) => [...(this.#byApp.get(appId) ?? [])]));
-    const found = [...ids].flatMap((id) => this.get(id) ?? []);
+    // This runs for every status update, and `flatMap` is several times slower than a loop.
+    const unique = new Set<Deployment>();
+    for (const appId of appIds)
+      for (const id of this.#byApp.get(appId) ?? []) unique.add(must(this.get(id), "indexed deployment"));
+    const found = [...unique];
     return found.length < 2 ? found : found.sort((a, b) => (a.plan.version < b.plan.version ? -1 : 1));
   }
 }

@@ -23,12 +23,14 @@ const someInstance = fc.record({
   condition: fc.constantFrom(...conditions),
   healthy: fc.constantFrom(undefined, true, false),
   reservation: fc.constantFrom(undefined, {} as Reservation),
+  agent: fc.constantFrom(undefined, { agentId: "a" }, { agentId: "b" }),
+  task: fc.constantFrom(undefined, {}, { unreachableSinceMs: 0 }),
 });
 
 /** Each change is an instance to set, or the number of an instance to delete. */
 const changes = fc.array(fc.oneof(someInstance, fc.integer({ min: 0, max: 9 })), { maxLength: 60 });
 
-test("keeps each app's tally equal to a full count after any sequence of changes", () => {
+test("keeps the tallies and indexes equal to a full count after any sequence of changes", () => {
   fc.assert(
     fc.property(changes, (all) => {
       const index = new InstanceIndex();
@@ -56,6 +58,11 @@ test("keeps each app's tally equal to a full count after any sequence of changes
         expect(new Set(index.unboundOf(appId))).toEqual(new Set(unbound));
       }
       expect(index.size).toBe(index.countOf("/even") + index.countOf("/odd"));
+      const where = (predicate: (instance: Instance) => boolean) => new Set([...index.all()].filter(predicate));
+      expect(new Set(index.launching())).toEqual(where(isLaunching));
+      expect(new Set(index.lastSeenUnreachable())).toEqual(where(({ task }) => task?.unreachableSinceMs !== undefined));
+      expect(new Set(index.withReservation())).toEqual(where(({ reservation }) => reservation !== undefined));
+      for (const id of ["a", "b"]) expect(new Set(index.onAgent(id))).toEqual(where(({ agent }) => agent?.agentId === id));
     }),
   );
 });

@@ -58,12 +58,16 @@ interface AppInstances {
   byAgent: Map<string, Map<string, number>> | undefined;
 }
 
-/** All instances, indexed by ID and by app. */
+/** All instances. The indexes let periodic work visit only the instances that concern it, even among a million. */
 export class InstanceIndex {
   readonly #byId = new Map<string, Instance>();
   /** For each role, the number of unreachable instances with persistent volumes. */
   readonly #awaited = new Map<string, number>();
   readonly #byApp = new Map<string, AppInstances>();
+  readonly #idsByAgent = new Map<string, Set<string>>();
+  readonly #launching = new Map<string, Instance>();
+  readonly #unreachable = new Map<string, Instance>();
+  readonly #reserved = new Map<string, Instance>();
 
   get size(): number {
     return this.#byId.size;
@@ -115,6 +119,25 @@ export class InstanceIndex {
     return this.#byId.values();
   }
 
+  /** Returns the instances whose task or reservation is or was on this agent. */
+  onAgent(agentId: string): readonly Instance[] {
+    return [...(this.#idsByAgent.get(agentId) ?? [])].flatMap((id) => this.#byId.get(id) ?? []);
+  }
+
+  /** {@link isLaunching} */
+  launching(): readonly Instance[] {
+    return [...this.#launching.values()];
+  }
+
+  /** Returns the instances whose task was last reported as unreachable, even if Marathon has since given up on that task. */
+  lastSeenUnreachable(): readonly Instance[] {
+    return [...this.#unreachable.values()];
+  }
+
+  withReservation(): IterableIterator<Instance> {
+    return this.#reserved.values();
+  }
+
   /** Returns the IDs of all apps that have instances, including apps that are no longer defined. */
   appIds(): IterableIterator<string> {
     return this.#byApp.keys();
@@ -125,9 +148,12 @@ export class InstanceIndex {
     const siblings = known ?? { byId: new Map(), unbound: new Map(), tally: { ...emptyTally }, byAgent: undefined };
     if (!known) this.#byApp.set(instance.appId, siblings);
     const { byId, unbound } = siblings;
-    if (isScheduled(instance) && !instance.reservation) unbound.set(instance.id, instance);
-    else unbound.delete(instance.id);
+    includeIf(isScheduled(instance) && !instance.reservation, unbound, instance);
+    includeIf(isLaunching(instance), this.#launching, instance);
+    includeIf(instance.task?.unreachableSinceMs !== undefined, this.#unreachable, instance);
+    includeIf(instance.reservation !== undefined, this.#reserved, instance);
     const before = byId.get(instance.id);
+    this.#move(instance.id, before?.agent?.agentId, instance.agent?.agentId);
     if (before) this.#count(siblings, before, -1);
     this.#count(siblings, instance, 1);
     if (unbound.size === 0) siblings.byAgent = undefined;
@@ -139,9 +165,9 @@ export class InstanceIndex {
     const instance = this.#byId.get(id);
     const siblings = instance && this.#byApp.get(instance.appId);
     if (!siblings) return;
-    this.#byId.delete(id);
-    siblings.byId.delete(id);
-    siblings.unbound.delete(id);
+    for (const index of [this.#byId, this.#launching, this.#unreachable, this.#reserved, siblings.byId, siblings.unbound])
+      index.delete(id);
+    this.#move(id, instance.agent?.agentId, undefined);
     this.#count(siblings, instance, -1);
     if (siblings.byId.size === 0) this.#byApp.delete(instance.appId);
   }
@@ -154,6 +180,15 @@ export class InstanceIndex {
     return this.#awaited.keys();
   }
 
+  #move(id: string, fromAgentId: string | undefined, toAgentId: string | undefined): void {
+    if (fromAgentId === toAgentId) return;
+    if (fromAgentId !== undefined) {
+      const ids = this.#idsByAgent.get(fromAgentId);
+      if (ids?.delete(id) && ids.size === 0) this.#idsByAgent.delete(fromAgentId);
+    }
+    if (toAgentId !== undefined) this.#idsByAgent.set(toAgentId, (this.#idsByAgent.get(toAgentId) ?? new Set<string>()).add(id));
+  }
+
   #count(siblings: AppInstances, instance: Instance, by: 1 | -1): void {
     count(siblings.tally, instance, by);
     countOnAgent(siblings, instance, by);
@@ -162,6 +197,11 @@ export class InstanceIndex {
     if (awaited > 0) this.#awaited.set(instance.role, awaited);
     else this.#awaited.delete(instance.role);
   }
+}
+
+function includeIf(isIncluded: boolean, index: Map<string, Instance>, instance: Instance): void {
+  if (isIncluded) index.set(instance.id, instance);
+  else index.delete(instance.id);
 }
 
 function countOnAgent({ byAgent }: AppInstances, instance: Instance, by: 1 | -1): void {

@@ -2,6 +2,7 @@ import type { BackupOutcome } from "@mesolite/api";
 import type { Random } from "@mesolite/base";
 import type { Offer } from "@mesolite/wire";
 import type { MarathonConfig } from "../config.ts";
+import type { Instance } from "../model/instance.ts";
 import type { StoredSecret } from "../model/stored-secret.ts";
 import type { App } from "../runspec/app/app.ts";
 import type { Root, RootChange } from "../runspec/root.ts";
@@ -91,6 +92,8 @@ export interface MarathonState {
   halfTried: { readonly offerId: string; readonly nextApp: string; readonly skippedBy: Set<string> } | undefined;
   /** Apps whose processing was deferred because an event affected too many apps, longest waiting first. */
   readonly unsettledApps: Set<string>;
+  /** While a reconciliation is in progress, the instances that it has not reached yet. */
+  unreconciled: Iterator<Instance> | undefined;
   launchTokens: number;
   isSubscribed: boolean;
   missing: MissingAgents;

@@ -10,6 +10,8 @@ export class MatchProgress {
   /** The position of the last matched offer, by definition key. */
   readonly #matchedUpTo = new Map<string, number>();
   #lastPosition = 0;
+  /** Whether the last batch left work, and the timer for the next batch has not fired yet. */
+  awaitsNextBatch = false;
 
   /** Called when an offer is added to the queue. */
   add(offer: Offer): void {

@@ -10,7 +10,7 @@ type VolumeView = Pick<MarathonState, "root" | "instances" | "volumes">;
 
 export function* allVolumes(state: VolumeView): Generator<Volume> {
   const { instances, volumes } = state;
-  for (const instance of instances.all()) if (instance.reservation) yield* ownedVolumes(state, instance);
+  for (const instance of instances.withReservation()) yield* ownedVolumes(state, instance);
   for (const kept of volumes.retained.values()) yield* retainedVolumes(state, kept);
   for (const deletion of volumes.deletions.values()) {
     if (deletion.isDone) continue;

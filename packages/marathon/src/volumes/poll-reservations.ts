@@ -102,8 +102,8 @@ function findMissing(
 ): void {
   const { missing, retained, polledAtMs } = state.volumes;
   const idle: InstanceVolumes[] = [...retained.values()].filter(({ sinceMs }) => sinceMs < polledAtMs);
-  for (const instance of state.instances.all()) {
-    const isIdle = instance.reservation && !hasLiveTask(instance) && instance.sinceMs < polledAtMs;
+  for (const instance of state.instances.withReservation()) {
+    const isIdle = !hasLiveTask(instance) && instance.sinceMs < polledAtMs;
     const volumes = isIdle && volumesOfInstance(instance, nowMs);
     if (volumes) idle.push(volumes);
   }
