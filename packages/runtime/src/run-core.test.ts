@@ -262,6 +262,12 @@ test("processes urgent events first, in order and with their own commit", async 
   expect(done).toEqual(["commit k11 k12", "saved 11", "saved 12", "commit k1 k2 k3", ...[1, 2, 3].map((n) => `saved ${n}`)]);
 });
 
+test("a backlog of ordinary events does not shed urgent events, which have the same limit", async () => {
+  const { runner } = rig({ maxInboxSize: 2, isUrgent: (event) => event.kind === "save" && event.n > 10 });
+  expect([1, 2, 3, 11, 12, 13].map((n) => runner.dispatch({ kind: "save", n }))).toEqual([true, true, false, true, true, false]);
+  await runner.idle();
+});
+
 test("a continuous stream of urgent events leaves every second batch to ordinary events", async () => {
   const committed: string[][] = [];
   const { runner } = rig({

@@ -149,7 +149,9 @@ class Runner<Event, Effect extends { readonly kind: string }> implements CoreRun
   }
 
   dispatch(event: Event): boolean {
-    if (this.#state !== "running" || this.#waiting >= this.#maxInboxSize) {
+    // A backlog of ordinary events does not delay an urgent event, so it is no reason to shed one.
+    const ahead = this.#options.isUrgent?.(event) ? this.#urgent.length : this.#waiting;
+    if (this.#state !== "running" || ahead >= this.#maxInboxSize) {
       this.#shed++;
       return false;
     }
