@@ -20,6 +20,19 @@ test("jobs take turns: each step runs one slice, and only the next job's timer i
   expect(timers.map((timer) => "id" in timer && timer.id)).toEqual(["job", "job", "job", "job"]);
 });
 
+test("explicit reconciliations that arrive during another are answered once each, in order", () => {
+  const world = new World({ mostPerSlice: 2 });
+  const framework = world.newScheduler().subscribe();
+  world.settle();
+  const ids = Array.from({ length: 15 }, (_, i) => String(i));
+  for (let i = 0; i < ids.length; i += 5) {
+    framework.call({ type: "RECONCILE", reconcile: { tasks: ids.slice(i, i + 5).map((value) => ({ task_id: { value } })) } });
+    world.fireDue();
+  }
+  world.settle();
+  expect(framework.statuses.map(({ task_id }) => task_id.value)).toEqual(ids);
+});
+
 test("a job that is queued again keeps its position and takes the new work", () => {
   const world = new World({ mostPerSlice: 1 });
   world.newAgent("cpus:4;mem:4096").register();

@@ -14,7 +14,8 @@ const roundsPerProbe = 8;
 const roundsUntilMissing = 12;
 /** A round is spread over its second in slices of about this many agents, so that probes are not sent in one burst. */
 const agentsPerSlice = 250;
-const maxSlices = 40;
+/** Each slice scans all agents. */
+const maxSlices = 10;
 
 export function startProbing(turn: Turn): void {
   if (turn.state.flags.probesAgents) setTimer(turn, roundMs, { kind: "probeDue", slice: 0, slices: 1 });

@@ -18,7 +18,7 @@ import { newUsageState, type UsageState } from "./usage.ts";
  * sent yet.
  */
 export interface Reconciling {
-  readonly tasks: readonly scheduler.Call_Reconcile_Task[];
+  readonly tasks: scheduler.Call_Reconcile_Task[];
   readonly next: number;
 }
 

@@ -34,24 +34,28 @@ function activeIds({ state }: Turn, frameworkId: string): readonly string[] {
 const sliceSize = 1_000;
 
 /**
- * The maximum number of tasks that one framework may have queued for reconciliation. It is about ten times the number of tasks in
- * the largest cluster. A call beyond this limit is ignored, and the framework has to retry.
+ * The maximum number of tasks that one framework may have queued for reconciliation. It is twice the number of tasks in the
+ * largest tested cluster. A call beyond this limit is ignored, and the framework has to retry.
  */
-const maxQueued = 1_000_000;
+const maxQueued = 2_000_000;
 
 /** Queues an explicit reconciliation. The master responds to a framework's requests in order, one slice at a time. */
 function queueReconciliation(turn: Turn, framework: FrameworkRecord, requested: readonly scheduler.Call_Reconcile_Task[]): void {
   const { reconciling } = turn.state;
   const inProgress = reconciling.get(framework.id);
-  const waiting = inProgress?.tasks.slice(inProgress.next) ?? [];
-  if (waiting.length + requested.length > maxQueued)
+  const waiting = inProgress ? inProgress.tasks.length - inProgress.next : 0;
+  if (waiting + requested.length > maxQueued)
     return log(
       turn,
       "warn",
-      `Ignoring RECONCILE from framework ${framework.id}: ${waiting.length} reconciliation responses are already queued`,
+      `Ignoring RECONCILE from framework ${framework.id}: ${waiting} reconciliation responses are already queued`,
     );
-  reconciling.set(framework.id, { tasks: inProgress ? [...waiting, ...requested] : requested, next: 0 });
-  if (!inProgress) continueExplicitReconciliation(turn, { kind: "reconcile", frameworkId: framework.id });
+  if (inProgress) {
+    for (const task of requested) inProgress.tasks.push(task);
+    return;
+  }
+  reconciling.set(framework.id, { tasks: [...requested], next: 0 });
+  continueExplicitReconciliation(turn, { kind: "reconcile", frameworkId: framework.id });
 }
 
 /** Answers the next slice of a framework's explicit reconciliations. */
@@ -64,7 +68,8 @@ export function continueExplicitReconciliation(turn: Turn, { frameworkId }: JobO
   const end = next + sliceOf(turn.state.flags, sliceSize);
   for (const { task_id, agent_id } of tasks.slice(next, end)) reconcileTask(turn, framework, task_id.value, agent_id?.value);
   if (end >= tasks.length) return;
-  reconciling.set(frameworkId, { tasks, next: end });
+  // Dropping the answered tasks only when they are the majority keeps the total cost of copying linear.
+  reconciling.set(frameworkId, end * 2 > tasks.length ? { tasks: tasks.slice(end), next: 0 } : { tasks, next: end });
   enqueueJob(turn, { kind: "reconcile", frameworkId });
 }
 
