@@ -14,3 +14,10 @@ test("encodes chunks itself, because newer Node versions merge all writes of a t
   expect(sent).toBe(`1\r\na\r\n3\r\nbé\r\n10\r\n${"x".repeat(16)}\r\n`);
   await taken;
 });
+
+test.each([1, 16_383, 16_384])("frames several pieces of %i three-byte characters", (length) => {
+  const socket = new PassThrough({ highWaterMark: 2 ** 20 });
+  const piece = "€".repeat(length);
+  writeChunks({ socket, chunkedEncoding: true } as unknown as ServerResponse, [piece, piece]);
+  expect(String(socket.read())).toBe(`${(3 * length).toString(16)}\r\n${piece}\r\n`.repeat(2));
+});
