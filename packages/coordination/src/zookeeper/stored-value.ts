@@ -71,7 +71,7 @@ export function split(bytes: Uint8Array): Uint8Array[] {
 }
 
 function withForm(first: number, bytes: Uint8Array): Uint8Array {
-  const node = new Uint8Array(1 + bytes.length);
+  const node = Buffer.allocUnsafe(1 + bytes.length); // Small buffers share one allocation.
   node[0] = first;
   node.set(bytes, 1);
   return node;

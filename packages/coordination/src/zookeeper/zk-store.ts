@@ -162,6 +162,8 @@ class ZkStore implements Store {
     for (let next = this.#queue[0]; next; next = this.#queue[0]) {
       try {
         next.ready ??= await encodePuts(next.puts);
+        // A commit that has no other to share a multi with is taken whatever its size.
+        if (batch.length + this.#queue.length === 1) return void batch.push(...this.#queue.splice(0));
         const planned = this.#plan(next.ready).changes;
         changes += planned.length;
         bytes += planned.reduce((sum, change) => sum + changeBytes(change), 0);
@@ -179,9 +181,9 @@ class ZkStore implements Store {
   async #writeBatch(batch: readonly Pending[]): Promise<void> {
     if (this.#unfinished) await this.#applyIntent(this.#unfinished);
     const ready = batch.flatMap((pending) => pending.ready ?? []);
-    const { changes } = this.#plan(ready);
-    if (changes.length === 0) return;
-    if (fitsOneMulti(changes)) return this.#apply(ready);
+    const plan = this.#plan(ready);
+    if (plan.changes.length === 0) return;
+    if (fitsOneMulti(plan.changes)) return this.#apply(ready, plan);
     await this.#writeIntent(batch.flatMap(({ puts }) => puts));
     await this.#applyIntent(ready);
   }
@@ -194,9 +196,9 @@ class ZkStore implements Store {
    * Applies the puts in one multi if they fit. Otherwise uses several multis, in which case the caller must have written an
    * intent first.
    */
-  async #apply(puts: readonly EncodedPut[]): Promise<void> {
+  async #apply(puts: readonly EncodedPut[], firstPlan = this.#plan(puts)): Promise<void> {
     for (let conflicts = 0; ; conflicts++) {
-      const { changes, after } = this.#plan(puts);
+      const { changes, after } = conflicts === 0 ? firstPlan : this.#plan(puts);
       try {
         for (const group of groupChanges(changes)) await this.#deps.writer.write(group);
         for (const [key, parts] of after) {

@@ -9,7 +9,7 @@ export function pathFault(path: string): string | undefined {
   if (path === "/") return undefined;
   if (path.endsWith("/")) return "must not end with /";
   if (path.includes("\0")) return "must not contain NUL";
-  const bad = path.split("/").find((part, index) => index > 0 && (part === "" || part === "." || part === ".."));
+  const bad = /\/(\.{0,2})(?:\/|$)/.exec(path)?.[1];
   return bad === undefined ? undefined : `must not contain the segment "${bad}"`;
 }
 
