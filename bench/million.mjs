@@ -1,14 +1,15 @@
 // Real masters, Marathons, ZooKeeper, DNS and proxy with simulated agents: 1,000 agents and 100,000 instances, in apps of 1,000.
 // `--full` then repeats the run with 10,000 agents and 1,000,000 instances, and reports the growth of each figure. The word `large`
-// runs only that size. It needs Debian's `zookeeper` package, and `ulimit -n` above the number of agents.
+// runs only that size, and a number runs that many agents. It needs Debian's `zookeeper` package, and `ulimit -n` above the number of agents.
 //
 // `start`: from the first PUT until Marathon, the master and the agents count all tasks. `discovery`: from then until DNS and the
 // proxy list all instances of the last app. `rolling update`: replacing all instances of one app, until DNS and the proxy agree.
-// `master failover`, `Marathon failover`: from SIGKILL of the leader until the counts are complete again and Marathon has launched
-// one more task. Both include ZooKeeper's session timeout of 10 s.
+// `master failover`, `Marathon failover`: from SIGKILL of the leader, right after another rolling update has begun, until Marathon
+// runs one more task. The former also waits for all agents. Both include ZooKeeper's session timeout of 10 s.
+// `rest of update`: from then until that update has finished, and all counts are complete again.
 // `memory`: peak RSS. `pause`: longest pause of the event loop, including start-up. Both are also reported after a failure.
 //
-//   node bench/million.mjs [--full | large]
+//   node bench/million.mjs [--full | large | AGENTS]
 import { Resolver } from "node:dns/promises";
 import { hasZooKeeper } from "./daemon/zookeeper-server.mjs";
 import { isSmoke, line, runDirectly, sized } from "./measure.mjs";
@@ -18,11 +19,13 @@ import { eventually, getJson } from "./real-cluster.mjs";
 
 const instancesPerAgent = 100;
 const instancesPerApp = sized(1_000);
-const phaseTimeoutMs = sized(600_000, 120_000);
+const phaseTimeoutMs = sized(1_800_000, 120_000);
 
 export async function* run({ full = false, words = [] } = {}) {
   if (!hasZooKeeper()) return console.error("million: not measured, it needs Debian's package zookeeper");
-  const sizes = words.includes("large") ? [10_000] : full ? [1_000, 10_000] : [1_000];
+  const named = words.map((word) => (word === "large" ? 10_000 : Number(word)));
+  if (named.some((size) => !(size >= 10 && size % 10 === 0))) throw new Error('Expected "large" or a multiple of 10 agents.');
+  const sizes = named.length > 0 ? named : full ? [1_000, 10_000] : [1_000];
   const smaller = new Map();
   for (const agents of sizes.map((size) => sized(size, size / 250))) {
     for await (const [name, unit, figure] of measure(agents)) {
@@ -86,10 +89,12 @@ async function* phases(cluster, agents, instances) {
       const { apps } = await getJson(`${marathon}/v2/apps`);
       const counts = {
         marathon: apps.reduce((sum, { tasksRunning }) => sum + tasksRunning, 0),
-        master: (await metrics())["master/tasks_running"],
         agents: agents.taskCount(),
       };
-      if (performance.now() - reportedMs > 15_000) {
+      // The master visits every task to count them, so frequent requests would slow down the work that is being measured.
+      const isReportDue = performance.now() - reportedMs > 15_000;
+      if (isReportDue || counts.marathon === expected) counts.master = (await metrics())["master/tasks_running"];
+      if (isReportDue) {
         reportedMs = performance.now();
         console.error(`million: running tasks of ${expected}: ${JSON.stringify(counts)}`);
       }
@@ -110,7 +115,18 @@ async function* phases(cluster, agents, instances) {
   const launchOneMore = async () => {
     const app = { id: `/extra-${++expected}`, cmd: "sleep 1000", cpus: 0.1, mem: 32, portDefinitions: [] };
     await until(() => put(app));
+    await until(async () => (await getJson(`${marathon}/v2/apps${app.id}`)).app.tasksRunning === 1);
+  };
+  let updates = 0;
+  const beginUpdate = async (index) => {
+    const env = { UPDATE: String(++updates) };
+    return { index, version: (await until(() => put({ ...appOf(index), env }))).version };
+  };
+  const finishUpdate = async ({ index, version }) => {
+    const tasks = async () => (await getJson(`${marathon}/v2/apps/app-${index}/tasks`)).tasks;
+    await until(async () => (await tasks()).every((task) => task.version === version));
     await settled();
+    await discovered(index);
   };
 
   cluster.startMaster(0);
@@ -134,15 +150,8 @@ async function* phases(cluster, agents, instances) {
     },
   ];
   yield ["discovery", () => discovered(lastApp)];
-  yield [
-    "rolling update",
-    async () => {
-      const { version } = await until(() => put({ ...appOf(0), env: { VERSION: "2" } }));
-      await until(async () => (await getJson(`${marathon}/v2/apps/app-0/tasks`)).tasks.every((task) => task.version === version));
-      await settled();
-      await discovered(0);
-    },
-  ];
+  yield ["rolling update", async () => finishUpdate(await beginUpdate(0))];
+  const duringMasterFailover = await beginUpdate(1);
   yield [
     "master failover",
     async () => {
@@ -153,17 +162,19 @@ async function* phases(cluster, agents, instances) {
       await launchOneMore();
     },
   ];
+  yield ["rest of update, master failover", () => finishUpdate(duringMasterFailover)];
   // A second session timeout would take the smoke run over 20 s.
   if (isSmoke) return;
+  const duringMarathonFailover = await beginUpdate(lastApp);
   yield [
     "Marathon failover",
     async () => {
       await cluster.kill("Marathon 1");
       marathon = urlOf(cluster.marathonPorts[1]);
       await launchOneMore();
-      await discovered(lastApp);
     },
   ];
+  yield ["rest of update, Marathon failover", () => finishUpdate(duringMarathonFailover)];
 }
 
 await runDirectly("million", import.meta.url, run);

@@ -3,10 +3,13 @@
 import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { heapLimitMiB } from "../../packages/service/dist/index.js";
 import { startZooKeeper } from "../daemon/zookeeper-server.mjs";
 import { freePorts, startProgram } from "../real-cluster.mjs";
 
 const probe = `--import=${new URL("pause-probe.mjs", import.meta.url)}`;
+/** The limit that the launchers in bin/ set when a shell runs them. */
+const heapLimit = heapLimitMiB() === undefined ? [] : [`--max-old-space-size=${heapLimitMiB()}`];
 /** The defaults allow only 100 launches in progress. These are the limits of marathon.mjs. */
 const launchLimits = ["--max_instances_per_offer=100", "--launch_tokens=100000", "--max_running_deployments=20000"];
 
@@ -14,12 +17,12 @@ export async function startCluster() {
   const directory = mkdtempSync(join(tmpdir(), "mesolite-million-"));
   const [proxyPort, adminPort, dnsPort, dnsHttpPort, ...ports] = await freePorts(8);
   const [masterPorts, marathonPorts] = [ports.slice(0, 2), ports.slice(2)];
-  const zookeeper = await startZooKeeper();
+  const zookeeper = await startZooKeeper({ heapGiB: 4 });
   const zk = `zk://127.0.0.1:${zookeeper.port}`;
   const daemons = new Map();
   const start = (name, program, flags) => {
     const pauseFile = join(directory, `${name}.pause`);
-    const started = startProgram(program, flags, [probe], { ...process.env, BENCH_PAUSE_FILE: pauseFile });
+    const started = startProgram(program, flags, [probe, ...heapLimit], { ...process.env, BENCH_PAUSE_FILE: pauseFile });
     const daemon = { ...started, pauseFile, peakMB: 0, isRunning: true, isKilled: false };
     void started.ended.then(([status, signal]) => Object.assign(daemon, { isRunning: false, exit: signal ?? status }));
     daemons.set(name, daemon);
