@@ -122,8 +122,8 @@ export function startProxy(flags: ProxyFlags, log: Log, moreExtensions: readonly
         adminPort,
       },
       cacheFile: flags.work_dir === undefined ? undefined : join(flags.work_dir, "services.jsonl"),
-      onChange(id, service) {
-        routes.update(id, service);
+      onChange(id, service, endpointIds) {
+        routes.update(id, service, endpointIds);
         requestRates.update(id, service);
         for (const extension of extensions) extension.onServiceChange?.(id);
       },

@@ -48,8 +48,11 @@ export class RouteTable {
     return this.#ports.get(port);
   }
 
-  /** Applies a new, changed or removed service. When this returns, no new request goes to an endpoint that is not serving. */
-  update(id: string, service: FollowedService | undefined): void {
+  /**
+   * Applies a new, changed or removed service. When this returns, no new request goes to an endpoint that is not serving.
+   * @param endpointIds if present, only these endpoints have changed
+   */
+  update(id: string, service: FollowedService | undefined, endpointIds?: readonly string[]): void {
     const rules = service ? [...service.routes, ...service.listeners].filter((rule) => this.#serves(rule)) : [];
     let entry = this.#services.get(id);
     if (!entry) {
@@ -59,9 +62,9 @@ export class RouteTable {
     }
     entry.endpoints = service?.endpoints ?? new Map();
     this.#updateClaims(entry, rules);
-    for (const [endpointId, backends] of entry.backends ?? []) {
+    for (const endpointId of endpointIds ?? entry.backends?.keys() ?? []) {
       const state = entry.endpoints.get(endpointId)?.state;
-      for (const backend of backends) backend.setPooling(state === "serving" && rules.length > 0);
+      for (const backend of entry.backends?.get(endpointId) ?? []) backend.setPooling(state === "serving" && rules.length > 0);
       if (state === undefined) entry.backends?.delete(endpointId);
     }
     if (!service || (rules.length === 0 && !entry.backends?.size)) this.#services.delete(id);

@@ -48,6 +48,18 @@ describe("followServices", () => {
     expect(follower.frameworkId).toBe("marathon-framework");
   });
 
+  it("applies a change without copying the other endpoints, and reports which endpoints have changed", async () => {
+    const calls = [];
+    const { feed, follower } = await connected([web], { onChange: (_id, _service, endpointIds) => void calls.push(endpointIds) });
+    const { endpoints } = follower.services.get("/web");
+    const change = { id: "/web", endpoints: [fakeEndpoint("d")], removedEndpoints: ["a"] };
+    feed.send({ type: "update", revision: 9, services: [change], removedServices: [] });
+    await poll(() => calls).toEqual([undefined, ["d", "a"]]);
+    expect(follower.services.get("/web").endpoints).toBe(endpoints);
+    expect([...endpoints.keys()]).toEqual(["b", "d"]);
+    expect(endpoints.get("d").ports).toBe(endpoints.get("b").ports);
+  });
+
   it("keeps its services until a new stream is synced, and then reports only the differences", async () => {
     const { feed, follower, changes } = await connected([web, db, fakeService("/same")]);
     const kept = follower.services.get("/web").endpoints.get("a");

@@ -6,13 +6,13 @@ import type { Log } from "@mesolite/runtime";
 import { OutageLog } from "../logging/outage-log.ts";
 import { CacheFile } from "./cache-file.ts";
 import {
+  applyChange,
   type FollowedService,
   isServiceChange,
-  reusingUnchanged,
   type ServiceUpdate,
   Snapshot,
+  type StoredService,
   TimeSlices,
-  withChange,
 } from "./followed-service.ts";
 import { parseServiceLines, serviceLines } from "./service-cache.ts";
 import { WatchReporter } from "./watch-reporter.ts";
@@ -26,8 +26,9 @@ export interface FollowOptions {
   /**
    * Called after a service has changed in `services`, with undefined if it was removed. Further calls do not wait for a returned
    * promise, but the report to Marathon does.
+   * @param endpointIds the endpoints that were added, changed or removed, or undefined if anything may have changed
    */
-  onChange(id: string, service: FollowedService | undefined): void | Promise<void>;
+  onChange(id: string, service: FollowedService | undefined, endpointIds?: readonly string[]): void | Promise<void>;
   /** Polled for each draining endpoint until it returns false. The first call follows the completion of `onChange`. */
   isBusy(service: FollowedService, endpoint: ServiceEndpoint): boolean;
   /** Returns the request rates for the next report. Only proxies have them. */
@@ -66,7 +67,7 @@ interface DrainingEndpoint {
 }
 
 class Follower implements ServiceFollower {
-  readonly services = new Map<string, FollowedService>();
+  readonly services = new Map<string, StoredService>();
   frameworkId: string | undefined;
   isConnected = false;
   isLoaded = false;
@@ -112,7 +113,7 @@ class Follower implements ServiceFollower {
     const cached = await this.#cache?.read(parseServiceLines);
     if (cached) {
       this.frameworkId = cached.frameworkId;
-      await this.#replaceAll(cached.services);
+      await this.#replaceAll(cached.snapshot);
       this.#endBatch(() => {});
     }
     while (!signal.aborted) {
@@ -155,7 +156,7 @@ class Follower implements ServiceFollower {
     let reporter: WatchReporter | undefined;
     let frameworkId: string | undefined;
     /** Collects the services until the `synced` event, and is undefined afterwards. */
-    let snapshot: Snapshot | undefined = new Snapshot();
+    let snapshot: Snapshot | undefined = new Snapshot(this.services);
     let isSynced = false;
     let receivedRevision = 0;
     let appliedRevision = 0;
@@ -196,7 +197,7 @@ class Follower implements ServiceFollower {
           continue;
         }
         this.frameworkId = frameworkId;
-        await this.#replaceAll(snapshot.services);
+        await this.#replaceAll(snapshot);
         snapshot = undefined;
         this.isConnected = true;
         log.info(`Following ${this.services.size} services of Marathon`);
@@ -213,32 +214,33 @@ class Follower implements ServiceFollower {
 
   async #apply({ services, removedServices }: ServiceUpdate): Promise<void> {
     for (const change of services) {
-      const service = withChange(this.services.get(change.id), change);
-      if (service) this.#set(change.id, service, change.endpoints);
+      const service = applyChange(this.services.get(change.id), change);
+      const endpointIds = change.definition ? undefined : change.endpoints.map(({ id }) => id).concat(change.removedEndpoints);
+      if (service) this.#set(service, change.endpoints, endpointIds);
       if (this.#slices.isOver) await this.#slices.next();
     }
     await this.#remove(removedServices);
   }
 
-  async #replaceAll(services: ReadonlyMap<string, FollowedService>): Promise<void> {
-    for (const [id, received] of services) {
-      const before = this.services.get(id);
-      const service = await reusingUnchanged(before, received, this.#slices);
-      if (service !== before) this.#set(id, service, service.endpoints.values());
+  async #replaceAll(snapshot: Snapshot): Promise<void> {
+    const { services } = snapshot;
+    for (const service of services.values()) {
+      if (!snapshot.isUnchanged(service)) this.#set(service, service.endpoints.values());
       if (this.#slices.isOver) await this.#slices.next();
     }
     await this.#remove([...this.services.keys()].filter((id) => !services.has(id)));
     this.isLoaded = true;
   }
 
-  #set(serviceId: string, service: FollowedService, changed: Iterable<ServiceEndpoint>): void {
+  #set(service: StoredService, changed: Iterable<ServiceEndpoint>, endpointIds?: readonly string[]): void {
+    const serviceId = service.id;
     for (const { id, state } of changed) {
       if (state !== "draining") continue;
       this.#draining.set(id, { serviceId, batch: this.#batch });
       this.#batchHasDraining = true;
     }
     this.services.set(serviceId, service);
-    this.#notify(serviceId, service);
+    this.#notify(serviceId, service, endpointIds);
   }
 
   async #remove(ids: readonly string[]): Promise<void> {
@@ -248,11 +250,11 @@ class Follower implements ServiceFollower {
     }
   }
 
-  #notify(id: string, service: FollowedService | undefined): void {
+  #notify(id: string, service: FollowedService | undefined, endpointIds?: readonly string[]): void {
     const logError = (error: unknown): void =>
       this.#options.log.error(`Cannot apply the change of service ${id}: ${String(error)}`);
     try {
-      const promise = this.#options.onChange(id, service);
+      const promise = this.#options.onChange(id, service, endpointIds);
       if (promise && !this.#promises.has(promise)) this.#promises.set(promise, promise.catch(logError));
     } catch (error) {
       logError(error);

@@ -1,7 +1,7 @@
 /** The last services, as JSON lines: a header, and then changes in the format of the watch stream. */
 import { type FollowedService, isServiceChange, Snapshot } from "./followed-service.ts";
 
-export interface CachedServices {
+interface CachedServices {
   readonly frameworkId: string | undefined;
   readonly services: ReadonlyMap<string, FollowedService>;
 }
@@ -10,7 +10,9 @@ const format = 1;
 const endpointsPerLine = 200;
 
 /** @throws if a line is invalid */
-export async function parseServiceLines(lines: AsyncIterable<string>): Promise<CachedServices> {
+export async function parseServiceLines(
+  lines: AsyncIterable<string>,
+): Promise<{ readonly frameworkId: string | undefined; readonly snapshot: Snapshot }> {
   const snapshot = new Snapshot();
   let header: { readonly format?: unknown; readonly frameworkId?: string } | undefined;
   for await (const line of lines) {
@@ -20,7 +22,7 @@ export async function parseServiceLines(lines: AsyncIterable<string>): Promise<C
     else throw new Error("a line is not a valid service");
     if (header.format !== format) throw new Error("the format is unknown");
   }
-  return { frameworkId: header?.frameworkId, services: snapshot.services };
+  return { frameworkId: header?.frameworkId, snapshot };
 }
 
 export function* serviceLines({ frameworkId, services }: CachedServices): Generator<string> {
