@@ -53,6 +53,8 @@ export interface RequestOptions extends CallOptions {
   readonly isReadOnly?: boolean | undefined;
   /** Replaces `timeoutMs` once the response headers have arrived. */
   readonly bodyTimeoutMs?: number | undefined;
+  /** Replaces `bodyTimeoutMs` for the first chunk of the body. */
+  readonly firstChunkTimeoutMs?: number | undefined;
 }
 
 export interface JsonResponse<T> extends Omit<TransportResponse, "body"> {
@@ -208,7 +210,7 @@ export class Connection {
   ): Promise<OpenResponse & { readonly close: () => void }> {
     signal?.throwIfAborted();
     const { transport = fetchTransport, timeoutMs = 10_000, writeHeaders } = this.#options;
-    const { bodyTimeoutMs = timeoutMs } = options;
+    const { bodyTimeoutMs = timeoutMs, firstChunkTimeoutMs = bodyTimeoutMs } = options;
     const controller = new AbortController();
     const close = (): void => {
       signal?.removeEventListener("abort", close);
@@ -240,13 +242,15 @@ export class Connection {
     };
     const text = body === undefined || typeof body === "string" ? body : JSON.stringify(body);
     const request = { method, url: context.url, headers, body: text, signal: controller.signal };
-    const response = await within(timeoutMs, () => transport({ ...request, timeoutMs: Math.max(timeoutMs, bodyTimeoutMs) }));
+    const response = await within(timeoutMs, () =>
+      transport({ ...request, timeoutMs: Math.max(timeoutMs, bodyTimeoutMs, firstChunkTimeoutMs) }),
+    );
 
     async function* chunks(): AsyncGenerator<Uint8Array> {
       const iterator = response.body[Symbol.asyncIterator]();
-      const next = (): Promise<IteratorResult<Uint8Array>> => within(bodyTimeoutMs, () => iterator.next());
+      const next = (limitMs: number): Promise<IteratorResult<Uint8Array>> => within(limitMs, () => iterator.next());
       try {
-        for (let chunk = await next(); !chunk.done; chunk = await next()) yield chunk.value;
+        for (let chunk = await next(firstChunkTimeoutMs); !chunk.done; chunk = await next(bodyTimeoutMs)) yield chunk.value;
       } finally {
         close();
       }

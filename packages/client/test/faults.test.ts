@@ -50,6 +50,17 @@ describe.each([
     await expect.poll(() => second.requests).toHaveLength(1);
   });
 
+  test("the first chunk of a stream can have a longer timeout than the others", async () => {
+    const { url } = await serve((_, response) => {
+      response.flushHeaders();
+      setTimeout(() => response.write("first"), 100);
+    });
+    const { body } = await marathon(url).connection.open("GET", "/stream", { bodyTimeoutMs: 10, firstChunkTimeoutMs: 60_000 });
+    const chunks = body[Symbol.asyncIterator]();
+    expect((await chunks.next()).value).toHaveLength(5);
+    await expect(chunks.next()).rejects.toMatchObject({ code: "timeout" });
+  });
+
   test("a rejection is not retried elsewhere, and a response is preferred to a connection error", async () => {
     const [forbidden, unused] = [await serve(reply(403, "no")), await serve(reply(200))];
     await expect(marathon([forbidden.url, unused.url]).info()).rejects.toMatchObject({ code: "forbidden", message: "no" });
