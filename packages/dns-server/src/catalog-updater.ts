@@ -86,6 +86,7 @@ export class CatalogUpdater {
     this.master = new MasterFollower(
       settings.masters,
       {
+        intern: (task) => cluster.intern(task),
         onState: async (state) => {
           await this.#replaceCluster(state);
           this.#onClusterChanged();
@@ -126,10 +127,11 @@ export class CatalogUpdater {
       log,
       watcher: { kind: "dns", host: hostname(), ...listeners },
       cacheFile: this.#pathOf("services.jsonl"),
-      onChange: (id, service) => {
+      onChange: (id, service, endpointIds) => {
         this.#hasServiceChanges = true;
         catalog.serial = nowSeconds();
-        for (const promise of catalog.setService(id, service, this.marathon?.frameworkId)) this.#pendingVips.add(promise);
+        for (const promise of catalog.setService(id, service, this.marathon?.frameworkId, endpointIds))
+          this.#pendingVips.add(promise);
         // Changes share this promise, because resolving a separate one for each of 10,000 services would block the event loop.
         return this.#flushVips();
       },

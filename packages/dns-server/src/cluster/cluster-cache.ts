@@ -1,7 +1,7 @@
 /** The last state of the master, as JSON lines: a header, one line for each item, and the SHA-256 hash of those lines. */
 import { createHash } from "node:crypto";
 import type { ClusterAgent, ClusterFramework, ClusterState, ClusterTable, Masters } from "./cluster-table.ts";
-import type { ClusterTask } from "./cluster-task.ts";
+import { type ClusterTask, withSharedParts } from "./cluster-task.ts";
 
 export interface CachedCluster extends ClusterState {
   readonly hosts: (readonly [name: string, addresses: readonly string[]])[];
@@ -60,7 +60,7 @@ export async function parseClusterLines(lines: AsyncIterable<string>): Promise<C
     if (line.host) cached.hosts.push(line.host);
     if (line.agent) cached.agents.push(line.agent);
     if (line.framework) cached.frameworks.push(line.framework);
-    if (line.task) cached.tasks.push(line.task);
+    if (line.task) cached.tasks.push(withSharedParts(line.task));
   }
   throw new Error("the file is incomplete or damaged");
 }

@@ -1,5 +1,7 @@
+import { isSameJson, sharedJson } from "@mesolite/service/discovery";
 import { type master, parseUpid } from "@mesolite/wire";
-import { type ClusterTask, clusterTaskOf, isAddress, isLive, withStatus } from "./cluster-task.ts";
+import { type ClusterTask, clusterTaskOf, isAddress, isLive, withSharedParts, withStatus } from "./cluster-task.ts";
+import { type TaskKey, TaskMap } from "./task-map.ts";
 
 export interface ClusterAgent {
   readonly id: string;
@@ -32,7 +34,7 @@ export interface ClusterState {
 }
 
 export interface ClusterObserver {
-  taskChanged(key: string, task: ClusterTask | undefined): void;
+  taskChanged(before: ClusterTask | undefined, after: ClusterTask | undefined): void;
   agentChanged(before: ClusterAgent | undefined, after: ClusterAgent | undefined): void;
   frameworkChanged(before: ClusterFramework | undefined, after: ClusterFramework | undefined): void;
 }
@@ -41,11 +43,6 @@ interface TaskSlot {
   task: ClusterTask;
   /** The subscription in which the master last listed the task. */
   subscription: number;
-}
-
-/** A task ID may be reused on another agent while the first task is unreachable, so the key includes the agent. */
-export function taskKey(frameworkId: string, agentId: string, taskId: string): string {
-  return [frameworkId, agentId, taskId].join("/");
 }
 
 export function clusterAgentOf({ agent_info, pid }: master.Response_GetAgents_Agent): ClusterAgent | undefined {
@@ -70,10 +67,9 @@ export class ClusterTable {
   isLoaded = false;
   /** Increases with each change of the agents or frameworks. */
   epoch = 0;
-  taskCount = 0;
 
   readonly #observer: ClusterObserver;
-  readonly #tasksByAgent = new Map<string, Map<string, TaskSlot>>();
+  readonly #tasks = new TaskMap<TaskSlot>();
   readonly #awaitedAgents = new Set<string>();
   /** The frameworks that the current master does not know. Their tasks may be on the awaited agents. */
   readonly #unconfirmedFrameworks = new Set<string>();
@@ -88,12 +84,22 @@ export class ClusterTable {
     return this.#awaitedAgents.size > 0;
   }
 
-  task(agentId: string, key: string): ClusterTask | undefined {
-    return this.#tasksByAgent.get(agentId)?.get(key)?.task;
+  get taskCount(): number {
+    return this.#tasks.size;
+  }
+
+  task(key: TaskKey): ClusterTask | undefined {
+    return this.#tasks.get(key)?.task;
+  }
+
+  /** Returns an equal task that takes less memory: the stored one, or one with shared parts. */
+  intern(task: ClusterTask): ClusterTask {
+    const known = this.task(task);
+    return known && isSameJson(known, task) ? known : withSharedParts(task);
   }
 
   *tasks(): Generator<ClusterTask> {
-    for (const slots of this.#tasksByAgent.values()) for (const { task } of slots.values()) yield task;
+    for (const { task } of this.#tasks.values()) yield task;
   }
 
   addressesOf(host: string | undefined): readonly string[] {
@@ -115,7 +121,7 @@ export class ClusterTable {
     for (const task of state.tasks) yield this.#setTask(task);
     const listed = new Set(state.agents.map(({ id }) => id));
     for (const id of this.agents.keys()) if (!listed.has(id) && !this.#awaitedAgents.has(id)) yield this.#removeAgent(id);
-    for (const id of this.#tasksByAgent.keys()) if (!this.#awaitedAgents.has(id)) yield this.#removeUnconfirmedTasks(id);
+    for (const id of this.#tasks.agentIds()) if (!this.#awaitedAgents.has(id)) yield this.#removeUnconfirmedTasks(id);
     this.#removeUnconfirmedFrameworks();
     this.isLoaded = true;
   }
@@ -123,7 +129,7 @@ export class ClusterTable {
   apply(event: master.Event): void {
     const { task_added, task_updated, agent_added, agent_removed, framework_removed } = event;
     const framework = (event.framework_added ?? event.framework_updated)?.framework;
-    if (task_added && isLive(task_added.task.state)) this.#setTask(clusterTaskOf(task_added.task));
+    if (task_added && isLive(task_added.task.state)) this.#setTask(this.intern(clusterTaskOf(task_added.task)));
     if (task_updated) this.#updateTask(task_updated);
     if (framework) this.#setFramework(framework.framework_info.id?.value ?? "", clusterFrameworkOf(framework));
     if (framework_removed) this.#setFramework(framework_removed.framework_info.id?.value ?? "", undefined);
@@ -168,36 +174,44 @@ export class ClusterTable {
   }
 
   #removeAgent(id: string): void {
-    for (const key of this.#tasksByAgent.get(id)?.keys() ?? []) this.#removeTask(id, key);
+    for (const { task } of this.#tasks.ofAgent(id)) this.#removeTask(task);
     this.#setAgent(id, undefined);
   }
 
   #setTask(task: ClusterTask): void {
-    const key = taskKey(task.frameworkId, task.agentId, task.id);
-    const slots = this.#tasksByAgent.get(task.agentId) ?? new Map<string, TaskSlot>();
-    if (!slots.has(key)) this.taskCount++;
-    this.#tasksByAgent.set(task.agentId, slots.set(key, { task, subscription: this.#subscription }));
-    this.#observer.taskChanged(key, task);
+    const slot = this.#tasks.get(task);
+    if (slot) return this.#replaceTask(slot, task);
+    this.#tasks.set(task, { task, subscription: this.#subscription });
+    this.#observer.taskChanged(undefined, task);
+  }
+
+  #replaceTask(slot: TaskSlot, task: ClusterTask): void {
+    const before = slot.task;
+    slot.subscription = this.#subscription;
+    if (isSameJson(before, task)) return;
+    slot.task = task;
+    this.#observer.taskChanged(before, task);
   }
 
   #updateTask({ framework_id, status, state }: master.Event_TaskUpdated): void {
-    const agentId = status.agent_id?.value ?? "";
-    const key = taskKey(framework_id.value, agentId, status.task_id.value);
-    const task = this.task(agentId, key);
-    if (task && isLive(state)) this.#setTask(withStatus(task, status, state));
-    else this.#removeTask(agentId, key);
+    const slot = this.#tasks.get({
+      frameworkId: framework_id.value,
+      agentId: status.agent_id?.value ?? "",
+      id: status.task_id.value,
+    });
+    if (!slot) return;
+    if (!isLive(state)) return this.#removeTask(slot.task);
+    const task = withStatus(slot.task, status, state);
+    this.#replaceTask(slot, { ...task, addresses: sharedJson(task.addresses) });
   }
 
   #removeUnconfirmedTasks(agentId: string): void {
-    for (const [key, { subscription }] of this.#tasksByAgent.get(agentId) ?? [])
-      if (subscription !== this.#subscription) this.#removeTask(agentId, key);
+    for (const { task, subscription } of this.#tasks.ofAgent(agentId))
+      if (subscription !== this.#subscription) this.#removeTask(task);
   }
 
-  #removeTask(agentId: string, key: string): void {
-    const slots = this.#tasksByAgent.get(agentId);
-    if (!slots?.delete(key)) return;
-    if (slots.size === 0) this.#tasksByAgent.delete(agentId);
-    this.taskCount--;
-    this.#observer.taskChanged(key, undefined);
+  #removeTask(task: ClusterTask): void {
+    this.#tasks.delete(task);
+    this.#observer.taskChanged(task, undefined);
   }
 }

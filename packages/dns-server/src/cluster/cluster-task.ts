@@ -1,6 +1,15 @@
 /** Reduces a Mesos task to what its DNS records and virtual IPs need. The result is stored as JSON in the cluster cache. */
 import { isIP, isIPv4 } from "node:net";
-import { isTerminal, type Label, type Port, type Task, type TaskState, type TaskStatus } from "@mesolite/wire";
+import { sharedJson, sharedText } from "@mesolite/service/discovery";
+import {
+  type ContainerInfo,
+  isTerminal,
+  type Label,
+  type Port,
+  type Task,
+  type TaskState,
+  type TaskStatus,
+} from "@mesolite/wire";
 import type { Protocol } from "../vips/virtual-ips.ts";
 
 export const ipSources = ["netinfo", "mesos", "docker", "host"] as const;
@@ -58,20 +67,15 @@ export function isLive(state: TaskState): boolean {
 
 export function clusterTaskOf(task: Task): ClusterTask {
   const { discovery, container } = task;
-  const portRanges = (task.resources ?? [])
-    .flatMap(({ name, ranges }) => (name === "ports" ? (ranges?.range ?? []) : []))
-    .filter(({ begin, end }) => isPort(begin) && isPort(end))
-    .slice(0, maxPortEntries)
-    .map(({ begin, end }) => [begin, end] as const);
+  const portRanges = portRangesOf(task);
   const ports = (discovery?.ports?.ports ?? []).filter(({ number }) => isPort(number)).slice(0, maxPortEntries);
-  const mappings: readonly PortMapping[] = [
-    ...(container?.docker?.port_mappings ?? []),
-    ...(container?.network_infos ?? []).flatMap(({ port_mappings }) => port_mappings ?? []),
-  ].slice(0, maxPortEntries);
-  const vips = [
-    ...ports.flatMap((port) => vipsOfPort(port, mappings, portRanges)),
-    ...(task.labels?.labels ?? []).flatMap((label) => vipOfTaskLabel(label, mappings, portRanges) ?? []),
-  ].slice(0, maxPortEntries);
+  const mappings = container ? portMappingsOf(container) : [];
+  const vips: TaskVip[] = [];
+  for (const port of ports) if (port.labels) vips.push(...vipsOfPort(port, mappings, portRanges).slice(0, maxPortEntries));
+  for (const label of task.labels?.labels ?? []) {
+    const vip = vipOfTaskLabel(label, mappings, portRanges);
+    if (vip) vips.push(vip);
+  }
   const initial: ClusterTask = {
     id: task.task_id.value,
     frameworkId: task.framework_id.value,
@@ -92,9 +96,42 @@ export function clusterTaskOf(task: Task): ClusterTask {
     portRanges,
     hasHostPort: portRanges.length > 0 || mappings.some(({ host_port }) => host_port > 0),
     addresses: {},
-    vips: vips.length > 0 ? vips : undefined,
+    vips: vips.length > 0 ? vips.slice(0, maxPortEntries) : undefined,
   };
   return (task.statuses ?? []).reduce((current, status) => withStatus(current, status, task.state), initial);
+}
+
+/** Returns an equal task that shares its repeated parts with other tasks. */
+export function withSharedParts(task: ClusterTask): ClusterTask {
+  const { discovery } = task;
+  return {
+    id: task.id,
+    frameworkId: sharedText(task.frameworkId),
+    agentId: sharedText(task.agentId),
+    name: sharedText(task.name),
+    isRunning: task.isRunning,
+    isHealthy: task.isHealthy,
+    discovery: discovery && { name: sharedText(discovery.name), ports: sharedJson(discovery.ports) },
+    portRanges: sharedJson(task.portRanges),
+    hasHostPort: task.hasHostPort,
+    addresses: sharedJson(task.addresses),
+    vips: task.vips,
+  };
+}
+
+function portRangesOf({ resources = [] }: Task): ClusterTask["portRanges"] {
+  const portRanges: (readonly [number, number])[] = [];
+  for (const { name, ranges } of resources)
+    if (name === "ports")
+      for (const { begin, end } of ranges?.range ?? []) if (isPort(begin) && isPort(end)) portRanges.push([begin, end]);
+  return portRanges.slice(0, maxPortEntries);
+}
+
+function portMappingsOf({ docker, network_infos = [] }: ContainerInfo): readonly PortMapping[] {
+  return [...(docker?.port_mappings ?? []), ...network_infos.flatMap(({ port_mappings }) => port_mappings ?? [])].slice(
+    0,
+    maxPortEntries,
+  );
 }
 
 /**
@@ -103,8 +140,9 @@ export function clusterTaskOf(task: Task): ClusterTask {
  */
 export function withStatus(task: ClusterTask, status: TaskStatus, state: TaskState): ClusterTask {
   const addresses = { ...task.addresses };
-  const reported = (status.container_status?.network_infos ?? []).flatMap(({ ip_addresses }) => ip_addresses ?? []);
-  const netinfo = reported.map(({ ip_address }) => ip_address ?? "").filter(isAddress);
+  const netinfo: string[] = [];
+  for (const { ip_addresses = [] } of status.container_status?.network_infos ?? [])
+    for (const { ip_address = "" } of ip_addresses) if (isAddress(ip_address)) netinfo.push(ip_address);
   if (netinfo.length > 0) addresses.netinfo = netinfo.slice(0, maxAddresses);
   for (const { key, value = "" } of status.labels?.labels ?? [])
     for (const source of ["mesos", "docker"] as const)

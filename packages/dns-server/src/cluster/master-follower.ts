@@ -6,6 +6,7 @@ import type { Log } from "@mesolite/runtime";
 import { type CoordinationOptions, OutageLog, watchMasters } from "@mesolite/service";
 import type { master, MasterInfo } from "@mesolite/wire";
 import type { ClusterState, Masters } from "./cluster-table.ts";
+import type { ClusterTask } from "./cluster-task.ts";
 import { MasterStream } from "./master-stream.ts";
 
 export interface MasterSource {
@@ -17,6 +18,8 @@ export interface MasterSource {
 }
 
 export interface MasterListener {
+  /** Returns an equal task that takes less memory. */
+  intern(task: ClusterTask): ClusterTask;
   /** No event follows until the promise has resolved. */
   onState(state: ClusterState): Promise<void>;
   onEvent(event: master.Event): void;
@@ -25,6 +28,8 @@ export interface MasterListener {
 
 /** Two missed heartbeats, which the master sends every 15 s. */
 const idleTimeoutMs = 35_000;
+/** The master sends nothing while the subscription waits for its turn, or while it computes the length of the snapshot. */
+const firstByteTimeoutMs = 5 * 60_000;
 const minBackoffMs = 100;
 const maxBackoffMs = 2_000;
 /** Each subscription costs the master a snapshot, so the backoff keeps growing, up to this limit, while streams end early. */
@@ -46,6 +51,8 @@ export class MasterFollower {
   #electedUrl: string | undefined;
   /** Aborts the current connection, or the wait before the next one. */
   #attempt = new AbortController();
+  /** Whether the master has accepted the current attempt. */
+  #hasSubscribed = false;
   #isStopped = false;
 
   constructor(source: MasterSource, listener: MasterListener, log: Log) {
@@ -80,14 +87,14 @@ export class MasterFollower {
       const startMs = performance.now();
       const connection = (this.#attempt = new AbortController());
       const error = await this.#follow(connection.signal).catch((caught: unknown) => caught);
-      const wasConnected = this.isConnected;
-      this.isConnected = false;
+      const hadSubscribed = this.#hasSubscribed;
+      this.isConnected = this.#hasSubscribed = false;
       if (connection.signal.aborted) continue;
       connection.abort();
       this.#reportOutage(error);
-      failures = wasConnected ? 0 : failures + 1;
-      if (wasConnected) shortStreams = performance.now() - startMs < 60_000 ? shortStreams + 1 : 0;
-      const backoffMs = wasConnected
+      failures = hadSubscribed ? 0 : failures + 1;
+      if (hadSubscribed) shortStreams = performance.now() - startMs < 60_000 ? shortStreams + 1 : 0;
+      const backoffMs = hadSubscribed
         ? Math.min(minBackoffMs * 2 ** shortStreams, maxResubscribeBackoffMs)
         : Math.min(minBackoffMs * 2 ** failures, maxBackoffMs);
       this.#attempt = new AbortController();
@@ -117,24 +124,29 @@ export class MasterFollower {
       body: { type: "SUBSCRIBE" },
       headers: { Accept: "application/x-protobuf" },
       isReadOnly: true,
+      firstChunkTimeoutMs: firstByteTimeoutMs,
       bodyTimeoutMs: idleTimeoutMs,
       signal,
     });
+    this.#hasSubscribed = true;
     const stream = new MasterStream(body);
-    const state = await stream.readState();
+    await this.#loadState(stream, client, new URL(context.url).host, signal);
+    for (;;) {
+      this.lastContactMs = Date.now();
+      this.#listener.onEvent(await stream.readEvent());
+    }
+  }
+
+  /** This is a separate method so that the list of tasks is freed while the stream stays open. */
+  async #loadState(stream: MasterStream, client: MasterClient, host: string, signal: AbortSignal): Promise<void> {
+    const state = await stream.readState((task) => this.#listener.intern(task));
     const { response } = await client.call({ type: "GET_MASTER" }, { signal });
     this.#listener.onMasters({ leader: addressOf(response.get_master?.master_info) });
     await this.#listener.onState(state);
     this.isConnected = true;
     this.subscriptions++;
     this.#outage.clear();
-    this.#log.info(
-      `Following ${state.tasks.length} tasks on ${state.agents.length} agents of the master at ${new URL(context.url).host}`,
-    );
-    for (;;) {
-      this.lastContactMs = Date.now();
-      this.#listener.onEvent(await stream.readEvent());
-    }
+    this.#log.info(`Following ${state.tasks.length} tasks on ${state.agents.length} agents of the master at ${host}`);
   }
 
   #reportOutage(error: unknown): void {

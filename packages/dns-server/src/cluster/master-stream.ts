@@ -1,7 +1,7 @@
 import { TimeSlices } from "@mesolite/service/discovery";
 import { AgentInfo, ByteQueue, master, Task } from "@mesolite/wire";
 import { clusterAgentOf, clusterFrameworkOf, type ClusterState } from "./cluster-table.ts";
-import { clusterTaskOf, isLive } from "./cluster-task.ts";
+import { type ClusterTask, clusterTaskOf, isLive } from "./cluster-task.ts";
 
 /** For each field number: the fields of a nested message, or a function that receives the whole message. */
 interface Fields {
@@ -11,6 +11,8 @@ interface Fields {
 /** The limit on one task, agent, framework or later event. It equals the master's limit on the size of a request. */
 const maxItemBytes = 64 * 2 ** 20;
 const lengthDelimited = 2;
+/** A field starts with its tag and its length or value, which are numbers of at most 10 bytes each. */
+const maxFieldHeadBytes = 20;
 
 /**
  * Reads the operator API's event stream in protobuf. The first event has the whole cluster, which can be hundreds of megabytes, so
@@ -26,12 +28,15 @@ export class MasterStream {
     this.#chunks = body[Symbol.asyncIterator]();
   }
 
-  /** Reads the SUBSCRIBED event. */
-  async readState(): Promise<ClusterState> {
+  /**
+   * Reads the SUBSCRIBED event.
+   * @param intern is applied to each task as it arrives, so that a new subscription does not double the memory
+   */
+  async readState(intern = (task: ClusterTask): ClusterTask => task): Promise<ClusterState> {
     const state: ClusterState = { agents: [], recoveredAgentIds: [], frameworks: [], tasks: [] };
     const onTask = (bytes: Uint8Array): void => {
       const task = Task.decode(bytes);
-      if (isLive(task.state)) state.tasks.push(clusterTaskOf(task));
+      if (isLive(task.state)) state.tasks.push(intern(clusterTaskOf(task)));
     };
     const onFramework = (bytes: Uint8Array): void =>
       void state.frameworks.push(clusterFrameworkOf(master.Response_GetFrameworks_Framework.decode(bytes)));
@@ -56,8 +61,9 @@ export class MasterStream {
     const end = this.#position + length;
     let hasVisited = false;
     while (this.#position < end) {
-      const tag = await this.#varint();
-      const size = await this.#valueSize(tag % 8);
+      while (this.#queue.length < Math.min(maxFieldHeadBytes, end - this.#position)) await this.#receive();
+      const tag = this.#varint();
+      const size = this.#valueSize(tag % 8);
       if (this.#position + size > end) throw new Error("a field is longer than its message");
       const field = tag % 8 === lengthDelimited ? fields[Math.floor(tag / 8)] : undefined;
       if (field === undefined) await this.#skip(size);
@@ -69,18 +75,20 @@ export class MasterStream {
   }
 
   /** Returns the bytes of the value that remain to be read. */
-  async #valueSize(wireType: number): Promise<number> {
+  #valueSize(wireType: number): number {
     if (wireType === 1) return 8;
     if (wireType === 5) return 4;
     if (wireType !== 0 && wireType !== lengthDelimited) throw new Error(`a field has the unknown wire type ${wireType}`);
-    const value = await this.#varint();
+    const value = this.#varint();
     return wireType === 0 ? 0 : value;
   }
 
-  async #varint(): Promise<number> {
+  #varint(): number {
     let value = 0;
     for (let index = 0; index < 10; index++) {
-      const [byte = 0] = await this.#take(1);
+      const byte = this.#queue.take(1)?.[0];
+      if (byte === undefined) throw new Error("a field is longer than its message");
+      this.#position++;
       value += (byte & 127) * 128 ** index;
       if (byte < 128) return value;
     }
@@ -98,7 +106,7 @@ export class MasterStream {
 
   async #take(count: number): Promise<Uint8Array> {
     if (count > maxItemBytes) throw new Error(`an item of ${count} bytes exceeds the limit of ${maxItemBytes}`);
-    if (count > 1 && this.#slices.isOver) await this.#slices.next();
+    if (this.#slices.isOver) await this.#slices.next();
     while (this.#queue.length < count) await this.#receive();
     this.#position += count;
     return this.#queue.take(count) as Uint8Array;

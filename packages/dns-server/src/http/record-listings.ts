@@ -66,8 +66,7 @@ export function* zoneTransfer(catalog: Catalog, { ttlSeconds, soa, domain, effec
 function* distinctNames({ tasks, mesosZone }: Catalog): Generator<string> {
   const seen = new Set(mesosZone.clusterNames());
   yield* seen;
-  // Copy the list, because an updated task may move to its end.
-  for (const indexed of Array.from(tasks.all())) {
+  for (const indexed of tasks.all()) {
     yield pause;
     for (const [name, , isShared] of mesosZone.taskRecords(indexed)) {
       if (seen.has(name)) continue;

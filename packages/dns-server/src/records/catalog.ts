@@ -1,7 +1,8 @@
 import type { ServiceEndpoint } from "@mesolite/api";
 import type { FollowedService } from "@mesolite/service/discovery";
-import { type ClusterAgent, type ClusterFramework, ClusterTable, taskKey } from "../cluster/cluster-table.ts";
+import { type ClusterAgent, type ClusterFramework, ClusterTable } from "../cluster/cluster-table.ts";
 import type { ClusterTask } from "../cluster/cluster-task.ts";
+import { type TaskKey, TaskMap } from "../cluster/task-map.ts";
 import type { VirtualIps } from "../vips/virtual-ips.ts";
 import { dcosTaskZone, dcosVipZone, zookeeperZone } from "./dcos-zones.ts";
 import { MesosZone, type MesosZoneSettings } from "./mesos-zone.ts";
@@ -21,8 +22,7 @@ export interface CatalogParts {
 }
 
 interface DrainingEndpoint {
-  readonly agentId: string;
-  readonly taskKeys: readonly string[];
+  readonly taskKeys: readonly TaskKey[];
   readonly cachedUntilMs: number;
 }
 
@@ -39,15 +39,15 @@ export class Catalog {
 
   readonly #serviceZone: ServiceZone;
   /** The draining endpoints, by service ID and endpoint ID. */
-  readonly #draining = new Map<string, ReadonlyMap<string, DrainingEndpoint>>();
+  readonly #draining = new Map<string, Map<string, DrainingEndpoint>>();
   /** The tasks of draining endpoints. The master reports them as running until they are killed. */
-  readonly #hiddenTasks = new Set<string>();
+  readonly #hiddenTasks = new TaskMap<true>();
   /** The number of agents at each address. */
   readonly #agentAddresses = new Map<string, number>();
 
   constructor({ settings, vips, onVipsDirty, hasServices, warn }: CatalogParts) {
     const cluster = new ClusterTable({
-      taskChanged: (key, task) => this.#taskChanged(key, task),
+      taskChanged: (before, after) => this.#taskChanged(before, after),
       agentChanged: (before, after) => this.#agentChanged(before, after),
       frameworkChanged: (before, after) => this.#frameworkChanged(before, after),
     });
@@ -78,11 +78,17 @@ export class Catalog {
 
   /**
    * @param frameworkId Marathon's framework ID
+   * @param endpointIds if present, only these endpoints have changed
    * @returns the promises for the changes to the virtual IP of the service's own name
    */
-  setService(id: string, service: FollowedService | undefined, frameworkId: string | undefined): Promise<void>[] {
+  setService(
+    id: string,
+    service: FollowedService | undefined,
+    frameworkId: string | undefined,
+    endpointIds?: readonly string[],
+  ): Promise<void>[] {
     this.virtualServices.setMarathonFramework(frameworkId);
-    this.#updateDraining(id, service, frameworkId ?? "");
+    this.#updateDraining(id, service, frameworkId ?? "", endpointIds);
     this.virtualServices.setService(id, service);
     return this.#serviceZone.set(id, service);
   }
@@ -92,43 +98,50 @@ export class Catalog {
     return this.#draining.get(serviceId)?.get(endpointId)?.cachedUntilMs ?? 0;
   }
 
-  #updateDraining(id: string, service: FollowedService | undefined, frameworkId: string): void {
-    const before = this.#draining.get(id);
-    const after = new Map<string, DrainingEndpoint>();
-    for (const endpoint of service?.endpoints.values() ?? [])
-      if (endpoint.state === "draining")
-        after.set(endpoint.id, before?.get(endpoint.id) ?? this.#hide(id, endpoint, frameworkId));
-    for (const [endpointId, { agentId, taskKeys }] of before ?? []) {
-      if (after.has(endpointId)) continue;
-      for (const key of taskKeys) {
-        const task = this.cluster.task(agentId, key);
-        // Marathon can report the end of a task before the master's stream does. The task stays hidden until then.
-        if (task && !service?.endpoints.has(endpointId)) continue;
-        this.#hiddenTasks.delete(key);
-        this.tasks.set(key, task);
+  #updateDraining(id: string, service: FollowedService | undefined, frameworkId: string, endpointIds?: readonly string[]): void {
+    const draining = this.#draining.get(id) ?? new Map<string, DrainingEndpoint>();
+    for (const endpointId of endpointIds ?? [...(service?.endpoints.keys() ?? []), ...draining.keys()]) {
+      const endpoint = service?.endpoints.get(endpointId);
+      const known = draining.get(endpointId);
+      if (endpoint?.state === "draining") draining.set(endpointId, known ?? this.#hide(id, endpoint, frameworkId));
+      else if (known) {
+        draining.delete(endpointId);
+        this.#unhide(known, endpoint !== undefined);
       }
     }
-    if (after.size > 0) this.#draining.set(id, after);
+    if (draining.size > 0) this.#draining.set(id, draining);
     else this.#draining.delete(id);
   }
 
+  #unhide({ taskKeys }: DrainingEndpoint, hasEndpoint: boolean): void {
+    for (const key of taskKeys) {
+      const task = this.cluster.task(key);
+      // Marathon can report the end of a task before the master's stream does. The task stays hidden until then.
+      if (task && !hasEndpoint) continue;
+      this.#hiddenTasks.delete(key);
+      this.tasks.set(key, task);
+    }
+  }
+
   #hide(serviceId: string, { id, agentId, taskIds = [id] }: ServiceEndpoint, frameworkId: string): DrainingEndpoint {
-    const taskKeys = taskIds.map((taskId) => taskKey(frameworkId, agentId, taskId));
+    const taskKeys = taskIds.map((taskId) => ({ frameworkId, agentId, id: taskId }));
     const cachedUntilMs = Math.max(
       this.#serviceZone.cachedUntilMs(serviceId),
       ...taskKeys.map((key) => this.tasks.cachedUntilMs(key)),
     );
     for (const key of taskKeys) {
-      this.#hiddenTasks.add(key);
+      this.#hiddenTasks.set(key, true);
       this.tasks.set(key, undefined);
     }
-    return { agentId, taskKeys, cachedUntilMs };
+    return { taskKeys, cachedUntilMs };
   }
 
-  #taskChanged(key: string, task: ClusterTask | undefined): void {
-    if (!task) this.#hiddenTasks.delete(key);
-    this.tasks.set(key, this.#hiddenTasks.has(key) ? undefined : task);
-    this.virtualServices.setTask(key, task);
+  #taskChanged(before: ClusterTask | undefined, after: ClusterTask | undefined): void {
+    const key = after ?? before;
+    if (!key) return;
+    if (!after) this.#hiddenTasks.delete(key);
+    this.tasks.set(key, this.#hiddenTasks.get(key) ? undefined : after);
+    if (before?.vips ?? after?.vips) this.virtualServices.setTask(key, after);
   }
 
   #agentChanged(before: ClusterAgent | undefined, after: ClusterAgent | undefined): void {

@@ -17,10 +17,10 @@ export function dcosTaskZone(cluster: ClusterTable, tasks: TaskIndex): Zone {
 
   function* addresses(members: Iterable<IndexedTask>, name: string, framework: string, kind: string): Generator<string> {
     const matches = new Map<string, boolean>();
-    for (const { task, dcosName } of members) {
+    for (const { task, names } of members) {
       if (!matches.has(task.frameworkId)) matches.set(task.frameworkId, isNamed(task.frameworkId, framework));
       const agent = cluster.agents.get(task.agentId)?.address;
-      if (agent === undefined || dcosName !== name || !matches.get(task.frameworkId)) continue;
+      if (agent === undefined || names.dcos !== name || !matches.get(task.frameworkId)) continue;
       yield* kind === "agentip" || (kind === "autoip" && task.hasHostPort)
         ? [agent]
         : taskAddresses(task, agent, containerSources);

@@ -1,5 +1,5 @@
 /** The syntax of DNS names, and the suffixes that mesos-dns appends to the names of tasks. */
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { toLabel } from "@mesolite/base";
 
 const maxLabelLength = 63;
@@ -13,9 +13,14 @@ export function isDnsName(name: string): boolean {
 
 /** Returns the part of a task's own name that distinguishes it from other tasks with the same name, such as `i74gz-s0`. */
 export function taskSuffix(taskId: string, agentId: string): string {
-  const bits = createHash("sha1").update(taskId).digest().readUInt32BE();
-  const hash = [27, 22, 17, 12, 7].map((shift) => zBase32[(bits >>> shift) & 31]).join("");
-  return `${hash}-${toLabel(agentId.slice(agentId.lastIndexOf("-") + 1)).slice(0, 32)}`;
+  const bits = Number.parseInt(hash("sha1", taskId).slice(0, 8), 16);
+  const letters = [27, 22, 17, 12, 7].map((shift) => zBase32[(bits >>> shift) & 31]).join("");
+  return [letters, agentLabel(agentId)].join("-");
+}
+
+/** Returns the agent's part of a {@link taskSuffix}, such as `s0`. Agents that registered with different masters can share it. */
+export function agentLabel(agentId: string): string {
+  return toLabel(agentId.slice(agentId.lastIndexOf("-") + 1)).slice(0, 32);
 }
 
 /** Appends a {@link taskSuffix}. The last label of `name` is shortened if the result would not fit into a label. */

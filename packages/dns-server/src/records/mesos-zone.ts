@@ -102,7 +102,7 @@ export class MesosZone implements Zone {
   *taskRecords(indexed: IndexedTask): Generator<readonly [name: string, records: RecordSet, isShared: boolean]> {
     const framework = this.#frameworkNames.get(indexed.task.frameworkId);
     if (framework === undefined) return;
-    for (const task of indexed.mesosNames)
+    for (const task of indexed.names.mesos)
       for (const isOnAgent of [false, true]) {
         const scope = isOnAgent ? `${framework}.slave` : framework;
         const addresses = this.#derive([indexed], { task, framework, isOnAgent });
@@ -157,7 +157,7 @@ export class MesosZone implements Zone {
     if (suffixStart < 1 || name.task[suffixStart - 1] !== "-") return undefined;
     const suffix = name.task.slice(suffixStart);
     for (const indexed of this.#tasks.withSuffix(suffix)) {
-      const task = indexed.mesosNames.find((each) => withTaskSuffix(each, suffix) === name.task);
+      const task = indexed.names.mesos.find((each) => withTaskSuffix(each, suffix) === name.task);
       const records = task === undefined ? noRecords : this.#derive([indexed], { ...name, task }, [indexed]);
       if (hasRecords(records)) return records;
     }
@@ -171,8 +171,8 @@ export class MesosZone implements Zone {
   }
 
   /** Returns the address of the task's agent if the task has this name. */
-  #agentIfNamed({ task, mesosNames }: IndexedTask, name: TaskName): string | undefined {
-    const hasName = this.#frameworkNames.get(task.frameworkId) === name.framework && mesosNames.includes(name.task);
+  #agentIfNamed({ task, names }: IndexedTask, name: TaskName): string | undefined {
+    const hasName = this.#frameworkNames.get(task.frameworkId) === name.framework && names.mesos.includes(name.task);
     return hasName ? this.#cluster.agents.get(task.agentId)?.address : undefined;
   }
 

@@ -4,6 +4,7 @@ import { toLabel, toLabels } from "@mesolite/base";
 import type { FollowedService } from "@mesolite/service/discovery";
 import type { ClusterTable } from "../cluster/cluster-table.ts";
 import { type ClusterTask, taskAddresses } from "../cluster/cluster-task.ts";
+import type { TaskKey } from "../cluster/task-map.ts";
 import type { Protocol, VipBackend, VipService, VirtualIps } from "../vips/virtual-ips.ts";
 import { isDnsName } from "./dns-names.ts";
 import { NameIndex } from "./name-index.ts";
@@ -86,9 +87,12 @@ export class VirtualServices {
     return this.#dirty.delete(target) ? this.#publish(target) : [];
   }
 
-  setTask(key: string, task: ClusterTask | undefined): void {
-    if (task && !task.vips) return;
-    this.#setOwner(`task ${key}`, task && { task }, task?.vips?.map(({ target }) => targetOf(target)) ?? []);
+  setTask({ frameworkId, agentId, id }: TaskKey, task: ClusterTask | undefined): void {
+    this.#setOwner(
+      `task ${frameworkId}/${agentId}/${id}`,
+      task && { task },
+      task?.vips?.map(({ target }) => targetOf(target)) ?? [],
+    );
   }
 
   /** Call this when the master has reported a new agent or framework, or its first complete state. */
