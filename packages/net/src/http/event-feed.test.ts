@@ -1,7 +1,7 @@
 import { once } from "node:events";
-import { createServer, get, type IncomingMessage } from "node:http";
+import { createServer, get, type IncomingMessage, ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { EventFeed, type EventFeedOptions, type FeedReader } from "./event-feed.ts";
 
 const frame = (text: string): Uint8Array => Buffer.from(text);
@@ -75,7 +75,7 @@ test("a reader gets its initial data, a heartbeat and everything published since
 });
 
 test("disconnects a reader that falls too far behind and keeps the others", async () => {
-  const { feed, open } = await bench({ maxBehindBytes: 2 ** 20 });
+  const { feed, open } = await bench({ maxBehindBytes: () => 2 ** 20 });
   const [slow, fast] = [await open(), await open()];
   listen(fast);
   slow.response.pause();
@@ -91,6 +91,37 @@ test("disconnects a reader that falls too far behind and keeps the others", asyn
   expect(sent).toBeLessThan(40); // The kernel's socket buffers absorb some of the data.
   expect(fast.ends).toEqual([]);
   expect(feed.readers).toBe(1);
+});
+
+test("the stall timeout starts with the first write, not while the initial data is prepared", async () => {
+  const setTimeout = vi.spyOn(ServerResponse.prototype, "setTimeout");
+  onTestFinished(() => setTimeout.mockRestore());
+  const client = await (await bench()).open();
+  listen(client);
+  function* first(): Generator<string> {
+    yield "";
+    yield `${setTimeout.mock.calls.length} timeouts`;
+  }
+  client.reader.begin(first());
+  await until(() => client.text().endsWith("♥"));
+  expect([client.text(), setTimeout.mock.calls.length]).toEqual(["0 timeouts♥", 1]);
+});
+
+test("a fast reader gets several writes in one event loop iteration", async () => {
+  const client = await (await bench()).open();
+  listen(client);
+  // With a stopped clock, the time budget never ends an iteration.
+  const now = vi.spyOn(performance, "now").mockReturnValue(0);
+  onTestFinished(() => now.mockRestore());
+  let isSameIteration = true;
+  function* first(): Generator<Uint8Array> {
+    setImmediate(() => (isSameIteration = false));
+    yield Buffer.alloc(16 * 1024);
+    yield frame(String(isSameIteration));
+  }
+  client.reader.begin(first());
+  await until(() => client.text().endsWith("♥"));
+  expect(client.text().slice(16 * 1024)).toBe("true♥");
 });
 
 test("reports a disconnect once, and close ends the response cleanly without calling onClose", async () => {
