@@ -19,17 +19,12 @@ import {
 } from "@mesolite/master";
 import { EventFeed, type FeedReader } from "@mesolite/net";
 import type { Log } from "@mesolite/runtime";
+import { type StreamLimits, streamLimits } from "./stream-limits.ts";
 
 type ClusterSnapshot = Extract<MasterEffect, { kind: "sendState" }>["cluster"];
 
 /**
- * The maximum number of subscribers that receive the initial state concurrently. Each of them keeps a snapshot of the cluster
- * state in memory, taken when it subscribed.
- */
-const maxConcurrentSnapshots = 20;
-
-/**
- * The time limit for a subscriber to read the initial state, which is about 100 MB in a large cluster. A slower subscriber would
+ * The time limit for a subscriber to read the initial state, which is about 50 MB for 100,000 tasks. A slower subscriber would
  * never catch up.
  */
 const snapshotTimeoutMs = 5 * 60_000;
@@ -171,8 +166,15 @@ export class OperatorStreams {
     return new EventFeed({
       contentType,
       heartbeat: { frame, everyMs },
+      maxBehindBytes: () => this.#limits().maxBehindBytes,
       onBug: (error) => this.#parts.log.error("Failed to build the initial state for an event stream", { error }),
     });
+  }
+
+  #limits(): StreamLimits {
+    let taskCount = 0;
+    for (const { active } of this.#parts.state().tasks.values()) taskCount += active.size;
+    return streamLimits(taskCount);
   }
 
   #beginWatch(): { readonly cluster: ClusterWatch; readonly timer: NodeJS.Timeout } {
@@ -195,7 +197,7 @@ export class OperatorStreams {
 
   #startNextSnapshot(): void {
     for (const streamId of this.#waiting) {
-      if (this.#sendingSnapshot.size >= maxConcurrentSnapshots) return;
+      if (this.#sendingSnapshot.size >= this.#limits().maxConcurrentSnapshots) return;
       this.#waiting.delete(streamId);
       this.#sendingSnapshot.set(
         streamId,

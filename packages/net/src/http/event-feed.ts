@@ -10,9 +10,9 @@ export interface EventFeedOptions {
   readonly heartbeat: { readonly frame: Uint8Array; readonly everyMs: number };
   /**
    * The maximum backlog of a reader. A reader that falls further behind is disconnected. All readers share the same buffered
-   * frames. Default 64 MiB.
+   * frames. It is read again after each MiB of frames. Default 64 MiB.
    */
-  readonly maxBehindBytes?: number;
+  readonly maxBehindBytes?: () => number;
   /** Called if producing a reader's initial data throws. That reader's stream is aborted. */
   readonly onBug: (error: unknown) => void;
 }
@@ -109,7 +109,7 @@ export class EventFeed {
   }
 
   #dropSlowReaders(): void {
-    const { maxBehindBytes = 64 * 2 ** 20 } = this.#options;
+    const maxBehindBytes = this.#options.maxBehindBytes?.() ?? 64 * 2 ** 20;
     this.#nextSlowCheck = this.#end.before + slowCheckBytes;
     for (const reader of this.#readers) if (reader.isBehind(this.#end.before - maxBehindBytes)) reader.finish("slow");
   }
@@ -137,6 +137,7 @@ class Reader implements FeedReader {
   readonly #heartbeat: Uint8Array;
   readonly #feed: ReaderCallbacks;
   #isOpen = true;
+  #hasWritten = false;
   #first: Slices | undefined;
   #begun: (() => void) | undefined;
   #position: FrameNode | undefined;
@@ -152,8 +153,6 @@ class Reader implements FeedReader {
     this.#begun = begun;
     this.#first = new Slices(first);
     this.#position = this.#feed.end();
-    // A client that keeps reading never hits this timeout, because the feed sends heartbeats.
-    this.#response.setTimeout(stalledAfterMs, () => this.finish("slow"));
     this.schedule();
   }
 
@@ -186,8 +185,8 @@ class Reader implements FeedReader {
     try {
       const frames = this.#first ? this.#beginning(this.#first) : this.#published();
       if (frames === "pause") return "more";
-      if (frames.length === 0) this.#feed.idle();
-      else this.#write(frames);
+      if (frames.length > 0) return this.#write(frames);
+      this.#feed.idle();
     } catch (error) {
       this.#feed.onBug(error);
       this.finish("left");
@@ -215,9 +214,20 @@ class Reader implements FeedReader {
     return frames;
   }
 
-  #write(frames: readonly (Uint8Array | string)[]): void {
+  /**
+   * If the kernel takes the whole write, the next one follows within the same budget. Waiting for the callback would allow only
+   * one write in each event loop iteration, and a busy process publishes more than that.
+   */
+  #write(frames: readonly (Uint8Array | string)[]): SliceOutcome {
+    // The timeout starts with the first write, because preparing the initial data can take longer. A client that keeps reading
+    // never hits it, because the feed sends heartbeats.
+    if (!this.#hasWritten) this.#response.setTimeout(stalledAfterMs, () => this.finish("slow"));
+    this.#hasWritten = true;
+    let isBlocked = false;
     writeChunks(this.#response, frames, (error) => {
-      if (!error) this.schedule(); // After an error, a "close" event follows.
+      if (isBlocked && !error) this.schedule(); // After an error, a "close" event follows.
     });
+    isBlocked = this.#response.socket?.writableLength !== 0;
+    return isBlocked ? "blocked" : "more";
   }
 }
