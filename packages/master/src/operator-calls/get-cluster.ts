@@ -1,9 +1,11 @@
+import { must } from "@mesolite/base";
 import { type HttpReply, missingPermissionsHeader } from "@mesolite/http-api";
+import type { Resources } from "@mesolite/resources";
 import { AgentInfo, master, Task } from "@mesolite/wire";
 import { agentInfoText, agentMessage, agentText, visibleAgent, visibleAgentInfo } from "../snapshots/agent-message.ts";
 import { briefAgent, briefTask } from "../snapshots/brief-messages.ts";
 import { type ClusterSnapshot, type FrameworkSnapshot, snapshotCluster } from "../snapshots/cluster-snapshot.ts";
-import { frameworkMessage } from "../snapshots/framework-message.ts";
+import { allocatedResources, frameworkMessage } from "../snapshots/framework-message.ts";
 import { type AgentRecord, type ExecutorRecord, type TaskRecord, toTask } from "../state/index.ts";
 import { listingBody } from "../views/listing/listing-body.ts";
 import { type Listing, records } from "../views/listing/listing.ts";
@@ -67,19 +69,20 @@ function executorsListing(cluster: ClusterSnapshot): Listing {
 }
 
 function frameworksListing(cluster: ClusterSnapshot): Listing {
-  const members = [
-    records(Response_GetFrameworks, "frameworks", cluster.frameworks, Response_GetFrameworks_Framework, frameworkMessage, {
-      batch: 1,
-    }),
-    records(
-      Response_GetFrameworks,
-      "completed_frameworks",
-      cluster.completedFrameworks,
-      Response_GetFrameworks_Framework,
-      frameworkMessage,
-      { batch: 1 },
-    ),
-  ];
+  const list = (field: keyof master.Response_GetFrameworks, frameworks: readonly FrameworkSnapshot[]): Listing => {
+    const allocated = new Map<FrameworkSnapshot, Resources>();
+    function* prepare(): Generator<void, void, undefined> {
+      for (const framework of frameworks) {
+        if (allocated.has(framework)) continue;
+        allocated.set(framework, yield* allocatedResources(framework));
+        yield;
+      }
+    }
+    const toMessage = (framework: FrameworkSnapshot): master.Response_GetFrameworks_Framework =>
+      frameworkMessage(framework, must(allocated.get(framework), "the resources of a framework"));
+    return records(Response_GetFrameworks, field, frameworks, Response_GetFrameworks_Framework, toMessage, { batch: 1, prepare });
+  };
+  const members = [list("frameworks", cluster.frameworks), list("completed_frameworks", cluster.completedFrameworks)];
   return { kind: "message", field: "get_frameworks", members };
 }
 

@@ -6,8 +6,13 @@ import { timeInfo } from "../state/task-status.ts";
 import type { FrameworkSnapshot } from "./cluster-snapshot.ts";
 import { sumHeld } from "./sum-held.ts";
 
+/** Sums the resources of a framework's tasks and executors, in slices. */
+export function allocatedResources(snapshot: FrameworkSnapshot): Generator<void, Resources, undefined> {
+  return sumHeld(heldResources(snapshot));
+}
+
 /** Converts a framework to its GET_FRAMEWORKS format. */
-export function frameworkMessage(snapshot: FrameworkSnapshot): master.Response_GetFrameworks_Framework {
+export function frameworkMessage(snapshot: FrameworkSnapshot, allocated: Resources): master.Response_GetFrameworks_Framework {
   const { framework, unregisteredAtMs, offers, inverseOffers } = snapshot;
   const isCompleted = unregisteredAtMs !== undefined;
   return {
@@ -15,7 +20,7 @@ export function frameworkMessage(snapshot: FrameworkSnapshot): master.Response_G
     unregistered_time: isCompleted ? timeInfo(unregisteredAtMs) : undefined,
     offers: offers.map((offer) => offer.offer),
     inverse_offers: inverseOffers,
-    allocated_resources: toEndpoint(sumHeld(heldResources(snapshot))),
+    allocated_resources: toEndpoint(allocated),
     offered_resources: toEndpoint(sumResources(offers.map((offer) => offer.resources))),
     offer_constraints: framework.offerConstraints ?? {},
   };

@@ -1,17 +1,25 @@
-import { fromMillis, type Resource, type Resources, sumResources, toMillis } from "@mesolite/resources";
+import { addResources, fromMillis, type Resource, type Resources, sumResources, toMillis } from "@mesolite/resources";
+
+/** The number of tasks between two yields. Adding the port of a task takes up to several microseconds. */
+const listsPerSlice = 250;
 
 /**
- * A fast `sumResources` for many tasks. Most resources are plain scalars identified by role and name, and are summed as numbers
- * (about 10 ms for 100,000 tasks). Only the rest goes through the resource algebra.
+ * A fast `sumResources` for many tasks, which yields between slices. Most resources are plain scalars identified by role and
+ * name, and are summed as numbers (about 10 ms for 100,000 tasks). Only the rest goes through the resource algebra.
  */
-export function sumHeld(lists: Iterable<Resources>): Resources {
+export function* sumHeld(lists: Iterable<Resources>): Generator<void, Resources, undefined> {
   const plain = new Map<string | undefined, Map<string, number>>();
-  const others: Resource[] = [];
+  let others: Resources = [];
+  const pending: Resource[] = [];
+  let count = 0;
   for (const list of lists) {
     for (const resource of list) {
       if (isPlain(resource)) addPlain(plain, resource);
-      else others.push(resource);
+      else pending.push(resource);
     }
+    if (++count % listsPerSlice !== 0) continue;
+    others = addResources(others, sumResources([pending.splice(0)]));
+    yield;
   }
   const sums: Resource[] = [];
   for (const [role, amounts] of plain) {
@@ -19,7 +27,7 @@ export function sumHeld(lists: Iterable<Resources>): Resources {
     for (const [name, millis] of amounts)
       sums.push({ name, type: "SCALAR", scalar: { value: fromMillis(millis) }, allocation_info });
   }
-  return sumResources([sums, others]);
+  return sumResources([sums, others, pending]);
 }
 
 function isPlain(resource: Resource): boolean {

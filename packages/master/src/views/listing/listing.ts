@@ -1,6 +1,7 @@
 import { must } from "@mesolite/base";
 import { arrayParts } from "@mesolite/http-api";
 import type { MessageCodec, MessageSchema } from "@mesolite/wire";
+import { paused } from "../paused.ts";
 
 /**
  * Describes a potentially large v1 API response, so that it can be streamed as either JSON or protobuf. A listing is a tree whose
@@ -19,28 +20,38 @@ export interface Records {
 
 /**
  * The default number of records to encode between two yields, which takes one or two milliseconds. Frameworks use a smaller
- * batch, because encoding one framework may require summing 100,000 tasks.
+ * batch, because encoding one framework may include thousands of offers.
  */
 const defaultBatch = 100;
 
-/**
- * Describes the repeated `field` of a `parent` message. `toMessage` is called lazily for each record. `toText` overrides the
- * codec's JSON, and `batch` is the number of records encoded between two yields.
- */
+interface RecordOptions<M> {
+  /** Overrides the codec's JSON. */
+  readonly toText?: (message: M) => string;
+  /** The number of records encoded between two yields. */
+  readonly batch?: number;
+  /** Long work that `toMessage` depends on. It runs in slices before each pass over the records. */
+  readonly prepare?: () => Generator<void, void, undefined>;
+}
+
+/** Describes the repeated `field` of a `parent` message. `toMessage` is called lazily for each record. */
 export function records<P extends object, T, M>(
   parent: MessageCodec<P>,
   field: keyof P & string,
   items: Iterable<T>,
   codec: MessageCodec<M>,
   toMessage: (item: T) => M,
-  { toText = codec.toJsonText, batch = defaultBatch }: { toText?: (message: M) => string; batch?: number } = {},
+  { toText = codec.toJsonText, batch = defaultBatch, prepare }: RecordOptions<M> = {},
 ): Listing {
   return {
     kind: "records",
     field,
     records: {
-      texts: () => arrayParts(items, (item) => toText(toMessage(item))),
+      *texts() {
+        if (prepare) yield* paused(prepare(), "");
+        yield* arrayParts(items, (item) => toText(toMessage(item)));
+      },
       *bytes() {
+        if (prepare) yield* paused(prepare(), new Uint8Array(0));
         // The cast is safe only if the caller ensures two things: `field` holds messages of the type that `codec` encodes, and
         // the parent message has no other required field.
         const encode = (messages: M[]): Uint8Array => parent.encode({ [field]: messages } as P);
