@@ -1,4 +1,5 @@
 import { connect } from "node:net";
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { MarathonClient } from "@mesolite/client";
 import { nodeTransport } from "@mesolite/client/node";
 import { createHttpApp } from "@mesolite/net";
@@ -65,6 +66,73 @@ test("a follower that connects during changes to a large cluster ends with the c
   await poll(() => follower.services.has("/new")).toBe(true);
   const portOf = (i) => follower.services.get(`/s${i}`).endpoints.get(`e${i}-0`).ports[0].hostPort;
   expect([follower.services.size, portOf(0), portOf(1999), portOf(5)]).toEqual([1_999, 1, 2, 31000]);
+});
+
+/** Adds 40 services of 1 MiB each, which is more than the socket buffers hold. Returns a function that counts those serialized. */
+function putLargeServices(put) {
+  const host = "x".repeat(2 ** 20 / 200);
+  const serialized = new Set();
+  for (let i = 0; i < 40; i++) {
+    const toJSON = () => serialized.add(i) && host;
+    put(
+      `/s${i}`,
+      Array.from({ length: 200 }, (_, j) => fakeEndpoint(`e${j}`, 1, { host: { toJSON } })),
+    );
+  }
+  return () => serialized.size;
+}
+
+async function readUntil(stream, isLast) {
+  const events = [];
+  while (events.length === 0 || !isLast(events.at(-1))) {
+    const { value } = await stream.next();
+    if (value.type !== "heartbeat") events.push(value);
+  }
+  return events;
+}
+
+const isSynced = ({ type }) => type === "synced";
+const serviceCountOf = (events) => events.flatMap((event) => event.services ?? []).length;
+
+test("a snapshot above the backlog limit reaches a fast client and one that starts reading late", async () => {
+  const { services, warnings, open, put } = await started({ maxBacklogBytes: 2 ** 20, stalledAfterMs: 60_000 });
+  putLargeServices(put);
+  const [fast, late] = [await open("fast"), await open("late")];
+  services.markSynced();
+  expect(serviceCountOf(await readUntil(fast.stream, isSynced))).toBe(40);
+  expect(serviceCountOf(await readUntil(late.stream, isSynced))).toBe(40);
+  expect(warnings).toEqual([]);
+});
+
+test("a snapshot waits for its only client, but not while another client needs one", async () => {
+  const { services, open, put } = await started({ stalledAfterMs: 60_000 });
+  const serializedCount = putLargeServices(put);
+  await open("idle");
+  services.markSynced();
+  // Without a pause, each event loop iteration serializes at least one service.
+  for (let i = 0; i < 100; i++) await nextTurn();
+  expect(serializedCount()).toBeLessThan(40);
+  expect(serviceCountOf(await readUntil((await open("second")).stream, isSynced))).toBe(40);
+});
+
+test("the updates of one event loop iteration are merged, up to the removal of a service", async () => {
+  const { services, open, update, put } = await started();
+  services.markSynced();
+  const { stream } = await open();
+  await readUntil(stream, isSynced);
+  put("/a", [fakeEndpoint("x"), fakeEndpoint("y")]);
+  update([{ id: "/a", endpoints: [], removedEndpoints: ["x", "y"] }]);
+  put("/a", [fakeEndpoint("y", 2)], false);
+  update([], ["/b"]);
+  put("/b", []);
+  expect(await readUntil(stream, ({ revision }) => revision === 5)).toMatchObject([
+    {
+      revision: 4,
+      services: [{ definition: { id: "/a" }, endpoints: [fakeEndpoint("y", 2)], removedEndpoints: ["x"] }],
+      removedServices: ["/b"],
+    },
+    { revision: 5, services: [{ definition: { id: "/b" } }], removedServices: [] },
+  ]);
 });
 
 test("invalid reports are rejected and never reach the core", async () => {
