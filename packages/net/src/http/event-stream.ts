@@ -9,8 +9,11 @@ export interface EventStreamOptions {
   readonly slowAboveBytes?: number;
   /** A client whose backlog exceeds `slowAboveBytes` counts as stalled if it reads nothing for this long. Default 10 s. */
   readonly stalledAfterMs?: number;
-  /** The hard limit on the backlog, above which the stream is closed. Default 128 MiB, or about 250,000 status updates. */
-  readonly maxWaitingBytes?: number;
+  /**
+   * The hard limit on the backlog, above which the stream is closed. Default 128 MiB, or about 250,000 status updates. A function
+   * is called for each frame.
+   */
+  readonly maxWaitingBytes?: number | (() => number);
   /** The maximum number of queued frames, above which the stream is closed. Unlimited by default. */
   readonly maxWaitingFrames?: number;
   /** Sent periodically to show that the stream is alive. */
@@ -30,6 +33,8 @@ export interface EventStream {
   /** Ends the stream after the queued frames. */
   close(): void;
   readonly isOpen: boolean;
+  /** The size of the backlog. */
+  readonly waitingBytes: number;
 }
 
 /**
@@ -43,7 +48,7 @@ export function openEventStream(response: ServerResponse, options: EventStreamOp
   // The client disconnected while its request was being read, so no "close" event will follow.
   if (response.destroyed || response.closed) {
     setImmediate(() => options.onClose("left"));
-    return { send: () => false, close: () => {}, isOpen: false };
+    return { send: () => false, close: () => {}, isOpen: false, waitingBytes: 0 };
   }
   return new OpenStream(response, options);
 }
@@ -81,6 +86,10 @@ class OpenStream implements EventStream {
     return this.#isOpen;
   }
 
+  get waitingBytes(): number {
+    return this.#isOpen ? this.#waitingBytes : 0;
+  }
+
   send(frame: Uint8Array | string): boolean {
     if (!this.#isOpen) return false;
     if (this.#exceedsLimit(frame.length)) {
@@ -112,7 +121,8 @@ class OpenStream implements EventStream {
       maxWaitingFrames = Infinity,
     } = this.#options;
     const bytes = this.#waitingBytes + moreBytes;
-    if (bytes > maxWaitingBytes || this.#waitingFrames >= maxWaitingFrames) return true;
+    const limitBytes = typeof maxWaitingBytes === "number" ? maxWaitingBytes : maxWaitingBytes();
+    if (bytes > limitBytes || this.#waitingFrames >= maxWaitingFrames) return true;
     if (bytes <= slowAboveBytes || this.#pieceSinceMs === undefined) return false;
     return this.#nowMs() - this.#pieceSinceMs > stalledAfterMs;
   }
