@@ -13,18 +13,20 @@
 // `docker`: see docker-launch.mjs.
 //
 // Sandboxes are created in /var/tmp, which is on disk even where /tmp is not. They are deleted only at the very end: after
-// thousands of directories are removed, ext4 needs milliseconds per mkdir for several minutes.
+// thousands of directories are removed, ext4 needs milliseconds per mkdir for several minutes. On SIGINT or SIGTERM,
+// the benchmark kills its daemons and tasks, and removes its cgroups and directories.
 //
 //   node bench/processes.mjs [fresh] [warm] [isolated] [launcher] [containerizer] [custom] [app] [docker] [--full]
 import { execFile } from "node:child_process";
 import { randomUUID } from "node:crypto";
-import { existsSync, mkdirSync, mkdtempSync, rmdirSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { existsSync, mkdirSync, mkdtempSync, writeFileSync } from "node:fs";
+import { constants, tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { chooseIsolators, ProcessContainerizer, selectCgroups, startLaunching } from "../packages/containers/dist/index.js";
 import { launchScript } from "../packages/containers/dist/process/launch-script.js";
 import { dockerLaunches } from "./docker-launch.mjs";
+import { removeCgroupRoot, removeLeftovers } from "./leftovers.mjs";
 import { firstRound, inTurn, line, median, runDirectly, sized } from "./measure.mjs";
 import { eventually, getJson, noDeployment, withUp } from "./real-cluster.mjs";
 import { measureRealTasks, withRealCluster } from "./real-tasks.mjs";
@@ -36,7 +38,9 @@ const heapMiB = sized(400);
 const disk = "/var/tmp";
 /** The first TASK_RUNNING should arrive within the time of this many forks. */
 const forksUntilRunning = 250;
-/** The root cgroup of the benchmark. The default, "mesos", may belong to a real agent. */
+/** The root cgroup of agents with default flags. A real agent may use it too, so it is never removed. */
+const defaultRoot = "mesos";
+/** The root cgroup of the cases that choose their own. */
 const benchRoot = "mesolite-bench";
 
 const cases = { fresh, warm, isolated, launcher, containerizer, custom, app, docker: dockerLaunches };
@@ -48,14 +52,26 @@ export async function* run({ full, words = [] }) {
   const count = sized(full ? 1000 : 200, 16);
   const rounds = sized(full ? 7 : 3, 1);
   const root = mkdtempSync(join(existsSync(disk) ? disk : tmpdir(), "mesolite-bench-"));
+  const cleanUp = () => {
+    removeLeftovers(root, [defaultRoot, benchRoot]);
+    removeCgroupRoot(benchRoot);
+  };
+  const interrupt = (signal) => {
+    cleanUp();
+    process.exit(128 + constants.signals[signal]);
+  };
   try {
     for (const name of words.length > 0 ? new Set(words) : names) {
       const directory = join(root, name);
       mkdirSync(directory);
+      // The Docker case has its own signal handler, because it must wait for the engine to remove its containers.
+      if (name !== "docker") process.on("SIGINT", interrupt).on("SIGTERM", interrupt);
       yield* await cases[name]({ directory, count, rounds });
+      process.off("SIGINT", interrupt).off("SIGTERM", interrupt);
     }
   } finally {
-    rmSync(root, { recursive: true, force: true });
+    cleanUp();
+    process.off("SIGINT", interrupt).off("SIGTERM", interrupt);
   }
 }
 
@@ -102,7 +118,6 @@ async function isolated({ directory, rounds }) {
   const result = await withRealCluster(join(directory, "without"), (plain) =>
     withRealCluster(join(directory, "with"), (cluster) => compareIsolation(plain, cluster, rounds), { agentFlags }),
   );
-  removeRoot(benchRoot);
   return [result];
 }
 
@@ -143,7 +158,6 @@ function containerizer({ directory, count, rounds }) {
     const floor = () => measureFloor(count);
     const result = await inTurn({ name: "containerizer", unit: "per_s", rounds, mark: 200, ours, floor });
     await underTest.close();
-    removeRoot(benchRoot);
     return [result];
   });
 }
@@ -191,13 +205,6 @@ async function startedAppMs({ up, marathon }) {
   await fetch(`${marathon}/v2/apps//many`, { method: "DELETE" });
   await eventually(() => noDeployment(marathon), [up], 120_000);
   return elapsedMs;
-}
-
-/** Removes the benchmark's empty root cgroups. */
-function removeRoot(root) {
-  for (const path of [root, ...["cpu", "cpuacct", "memory", "freezer", "pids"].map((name) => `${name}/${root}`)]) {
-    if (existsSync(`/sys/fs/cgroup/${path}`)) rmdirSync(`/sys/fs/cgroup/${path}`);
-  }
 }
 
 async function measureLauncher(runner, directory, count) {
