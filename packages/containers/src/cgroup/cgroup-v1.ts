@@ -81,7 +81,9 @@ export function cgroupsV1(
     exists: (id) => isIn(homeOf(id), id),
     read,
     write,
-    joins: (id) => paths(controllersOf(id), id).map((one) => `${one}/cgroup.procs`),
+    // A thread that moves itself through `tasks` needs no system-wide lock (since Linux 6.0). A write to `cgroup.procs` waits for an
+    // RCU grace period, and meanwhile blocks every fork, every exit and the creation of cgroups.
+    joins: (id) => paths(controllersOf(id), id).map((one) => `${one}/tasks`),
     pids(id) {
       const directory = homeOf(id);
       const nested = nesting.childrenOf(id).map((child) => path(directory, child));

@@ -30,7 +30,7 @@ export interface Cgroups {
   read(containerId: string, controller: Controller, file: string): string | undefined;
   /** @throws the system error if the kernel rejects the write */
   write(containerId: string, controller: Controller, file: string, text: string): void;
-  /** Returns the container's `cgroup.procs` files. A process joins the container by writing its pid to each of them. */
+  /** Returns the files through which a single-threaded process joins the container. The process writes `0` to each of them. */
   joins(containerId: string): readonly string[];
   /**
    * Returns the pids of the container's processes. This includes processes in child cgroups that the container created, but not

@@ -44,7 +44,7 @@ export interface LaunchScript extends CommandText {
   readonly launch: string;
   readonly recordFile: string;
   readonly eventPipe: string;
-  /** `cgroup.procs` files to join. */
+  /** See `Cgroups.joins`. */
   readonly joins: readonly string[];
   /** See `CommandView`. */
   readonly readOnly: readonly string[];
@@ -62,7 +62,7 @@ export function launchScript(script: LaunchScript): string {
   const pipe = shellQuote(script.eventPipe);
   const id = `${script.containerId} ${script.launch}`;
   const typed = script.inputFile === undefined ? undefined : shellQuote(script.inputFile);
-  const joins = script.joins.map((file) => `echo $$ > ${shellQuote(file)}`);
+  const joins = script.joins.map((file) => `echo 0 > ${shellQuote(file)}`);
   const fail = (what: string): string => `echo failed ${what} >> ${record}; echo "failed ${id}" 1<> ${pipe}; exit 1`;
   const pipes = script.logPipes && pipeLines(script.logPipes);
   const claim = [
@@ -80,7 +80,7 @@ export function launchScript(script: LaunchScript): string {
     "trap : HUP INT QUIT TERM USR1 USR2 ALRM PIPE",
     ...(pipes?.open ?? []),
     ...(joins.length === 0 ? [] : [`${joins.join(" && ")} || { ${fail("cgroup")}; }`]),
-    ...script.outlivingCgroups.map((file) => `(echo $$ > ${shellQuote(file)}) 2> /dev/null`),
+    ...script.outlivingCgroups.map((file) => `echo $$ 2> /dev/null > ${shellQuote(file)}`),
     // Do a dry run first, so that settings which the host does not permit are reported as a launch failure.
     ...(hasLinuxSettings(script.linux)
       ? [`${linuxArgs(script.linux, script.user).join(" ")} true || { ${fail("settings")}; }`]

@@ -302,7 +302,7 @@ function toolScript(tool: Tool, id: string, file: string, pipe: string): string 
   ];
   const { streams } = tool;
   const names = streams && [streams.stdin, streams.stdout, streams.stderr].map(shellQuote);
-  const joins = (tool.joins ?? []).map((path) => `echo $$ > ${shellQuote(path)}`);
+  const joins = (tool.joins ?? []).map((path) => `echo 0 > ${shellQuote(path)}`);
   const claim = ["set -C", `: > ${shellQuote(`${file}.claim`)} || exit 0`, "set +C"];
   return [
     ...inNamespaces(
