@@ -92,7 +92,7 @@ export class WriterConnection {
   request(containerId: string, command: WriterCommand): Promise<Result<void>> {
     const { problem } = this;
     if (problem !== undefined) return Promise.resolve(err(problem));
-    const request: WriterRequest = { ...command, containerId, requestId: this.#nextRequestId++ };
+    const request: WriterRequest = { containerId, requestId: this.#nextRequestId++, ...command };
     const line = `${JSON.stringify(request)}\n`;
     this.start();
     this.#socket?.write(line);

@@ -1,4 +1,4 @@
-import { chownSync, mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { chownSync, existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import type { SystemUser } from "../process/system-user.ts";
 
 /**
@@ -30,7 +30,9 @@ export class SecretFiles {
   }
 
   remove(containerId: string): void {
-    rmSync(`${this.#root}/${containerId}`, { recursive: true, force: true });
+    const directory = `${this.#root}/${containerId}`;
+    // Most containers have no secret files, and `rmSync` is slow for a missing path, because it throws and catches an error.
+    if (existsSync(directory)) rmSync(directory, { recursive: true, force: true });
   }
 
   removeOthers(containerIds: ReadonlySet<string>): void {
