@@ -93,10 +93,11 @@ function subtractFrom(result: Resource[], resource: Resource): void {
 export function containsResources(left: Resources, right: Resources): boolean {
   if (right.length === 1) return left.some((resource) => containsResource(resource, right[0] as Resource));
   const remaining = [...left];
-  for (const resource of right) {
+  for (const [i, resource] of right.entries()) {
     if (isEmptyResource(resource)) continue;
     if (!remaining.some((candidate) => containsResource(candidate, resource))) return false;
-    subtractFrom(remaining, resource);
+    // The subtraction is the expensive part, and it matters only to later entries with the same name.
+    if (right.findLastIndex(({ name }) => name === resource.name) > i) subtractFrom(remaining, resource);
   }
   return true;
 }
