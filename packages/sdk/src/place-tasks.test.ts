@@ -66,3 +66,23 @@ test("rejects offers from several agents, and an empty list of offers", () => {
   expect(() => placeTasks([offer("cpus:1"), offer("cpus:1", "S2")], [small])).toThrow(/the same agent/);
   expect(() => placeTasks([], [small])).toThrow(/at least one offer/);
 });
+
+test("equal tasks use up the reserved resources, continue with unreserved ones, and stop at the end of the offer", () => {
+  const offered = offer("cpus(a):2.5;cpus:1.5;mem:1000");
+  const placed = placeTasks([offered], [small, small, small, small]);
+  if (!placed.ok) throw new Error("does not fit");
+  const cpus = placed.value.tasks.map(({ resources: taken = [] }) =>
+    taken.filter(({ name }) => name === "cpus").map(({ reservations, scalar }) => [reservations?.[0]?.role, scalar?.value]),
+  );
+  expect(cpus.map((parts) => parts.join(" "))).toEqual(["a,1", "a,1", "a,0.5 ,0.5", ",1"]);
+  expect(placeTasks([offered], [small, small, small, small, small]).ok).toBe(false);
+});
+
+test("consecutive tasks that differ only in their role get different resources", () => {
+  const withRole = (role: string) => ({
+    ...small,
+    resources: [{ name: "cpus", type: "SCALAR", scalar: { value: 1 }, role } as const],
+  });
+  const placed = placeTasks([offer("cpus(a):2;cpus(b):2")], [withRole("a"), withRole("b")]);
+  expect(placed.ok && placed.value.tasks.map(({ resources: taken }) => taken?.[0]?.reservations?.[0]?.role)).toEqual(["a", "b"]);
+});

@@ -1,7 +1,14 @@
 import { err, ok, type Result } from "@mesolite/base";
-import { normalize, type Resources, toPostRefinement } from "@mesolite/resources";
+import {
+  containsResources,
+  normalize,
+  type Resources,
+  resourcesEqual,
+  subtractResources,
+  toPostRefinement,
+} from "@mesolite/resources";
 import type { ExecutorInfo, Offer, TaskInfo } from "@mesolite/wire";
-import { type Shortfall, takeResources } from "./take-resources.ts";
+import { type Shortfall, type Taken, takeResources } from "./take-resources.ts";
 import type { UnplacedTask } from "./task.ts";
 
 export interface Placement {
@@ -29,9 +36,12 @@ export function placeTasks(offers: readonly Offer[], tasks: readonly UnplacedTas
   let rest = normalize(toPostRefinement(offers.flatMap((offer) => offer.resources ?? [])));
   const placed: TaskInfo[] = [];
   const executors = new Map<string, ExecutorInfo>();
+  let previous: Previous | undefined;
   for (const task of tasks) {
-    const found = takeResources(rest, task.resources ?? []);
+    const wanted = toPostRefinement(task.resources ?? []);
+    const found = takeAgain(rest, wanted, previous) ?? takeResources(rest, wanted);
     if (!found.ok) return err({ task, shortfalls: found.error });
+    previous = { wanted, taken: found.value.taken };
     rest = found.value.rest;
     let executor = task.executor && (executors.get(task.executor.executor_id.value) ?? task.executor);
     // Tasks with the same executor share it, so its resources count once.
@@ -42,9 +52,23 @@ export function placeTasks(offers: readonly Offer[], tasks: readonly UnplacedTas
       executor = { ...executor, resources: own.value.taken };
       executors.set(executor.executor_id.value, executor);
     }
-    placed.push({ ...task, agent_id, resources: found.value.taken, executor });
+    // In Node.js 20, a spread followed by new fields gives every task its own hidden class, which makes encoding many times slower.
+    placed.push(Object.assign({}, task, { agent_id, resources: found.value.taken, executor }));
   }
   return ok({ tasks: placed, rest });
+}
+
+interface Previous {
+  readonly wanted: Resources;
+  readonly taken: Resources;
+}
+
+/** A shortcut for a series of equal tasks: takes the same resources as for the previous task, if they are still available. */
+function takeAgain(offered: Resources, wanted: Resources, previous: Previous | undefined): Result<Taken, never> | undefined {
+  // Resources that differ only in how a volume is mounted count as equal, so disks are never reused.
+  if (wanted.some(({ disk }) => disk !== undefined)) return undefined;
+  if (!previous || !resourcesEqual(wanted, previous.wanted) || !containsResources(offered, previous.taken)) return undefined;
+  return ok({ taken: previous.taken, rest: subtractResources(offered, previous.taken) });
 }
 
 /** Formats shortfalls, as in `cpus: 2 required, 1 offered; mem: 512 required, 100 offered`. */
