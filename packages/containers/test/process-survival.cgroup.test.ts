@@ -172,7 +172,8 @@ test("a kill during a launch either prevents the start or kills the started comm
   const outcomes = await Promise.all(
     specs.map(async (spec, index) => {
       const launched = containerizer.launch(spec, 1);
-      await sleep(index * 15); // Interrupt each launch at a different step.
+      // Interrupt each launch at a different step. The last one always starts, however slow the host is.
+      await (index === specs.length - 1 ? launched : sleep(index * 15));
       await containerizer.kill(spec.containerId, "SIGTERM");
       return (await launched).kind;
     }),
