@@ -114,6 +114,7 @@ function handle(turn: Turn, event: Exclude<MarathonEvent, StartedEvent>, changes
         sinceMs: new Map(event.agents.map(({ id, sinceMs }) => [id, sinceMs])),
         removalPause: event.removalPause,
       };
+      turn.state.instances.setMissingAgents(new Set(turn.state.missing.sinceMs.keys()));
       return turn.publish("missing_agents_changed", { missing: event.agents.length });
     case "usageMeasured":
       return recordUsage(turn, event);

@@ -5,7 +5,6 @@ import { appFieldToJson, appToJson } from "../runspec/app/app-json.ts";
 import type { App } from "../runspec/app/app.ts";
 import { shownApp } from "../state/coverage.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
-import { unconfirmedSinceMs } from "../state/missing-agents.ts";
 import { tasksOf } from "./task-json.ts";
 import { countTasks, taskStats } from "./task-stats.ts";
 
@@ -109,7 +108,7 @@ export function embedded(state: MarathonState, app: App, embed: ReadonlySet<AppE
   // These counts are Mesolite extensions. They have their own embed, so that Marathon clients never see a key that they do not know.
   if (embed.has("unreachable")) {
     fields.tasksUnreachable = state.instances.tallyOf(app.id).unreachable;
-    fields.tasksUnconfirmed = countUnconfirmed(state, app.id);
+    fields.tasksUnconfirmed = state.instances.unconfirmedCountOf(app.id);
   }
   if (embed.has("restarts")) fields.restarts = restartsOf(state, app, nowMs);
   if (embed.has("rollout")) fields.rollout = rolloutOf(state, app.id);
@@ -126,11 +125,6 @@ export function rolloutOf({ deployments }: MarathonState, appId: string): Rollou
   if (!deployment) return "none";
   if (deployment.paused.has(appId)) return "paused";
   return deployment.open.has(appId) ? "active" : "blocked";
-}
-
-function countUnconfirmed({ missing, instances }: MarathonState, appId: string): number {
-  if (missing.sinceMs.size === 0) return 0;
-  return instances.countWhere(appId, (instance) => unconfirmedSinceMs(missing, instance) !== undefined);
 }
 
 /** Marathon 1.9 and later call the key `tasksStats`. Older clients and Marathon's own web UI expect `taskStats`. */

@@ -4,6 +4,7 @@ import type { Condition } from "../model/condition.ts";
 import { counts, type Instance, isHealthy, isStopping, isLaunching, isScheduled, isUnreachable } from "../model/instance.ts";
 import type { Reservation } from "../model/reservation.ts";
 import { InstanceIndex } from "./instance-index.ts";
+import { unconfirmedSinceMs } from "./missing-agents.ts";
 
 const conditions: readonly Condition[] = [
   "Scheduled",
@@ -27,15 +28,17 @@ const someInstance = fc.record({
   task: fc.constantFrom(undefined, {}, { unreachableSinceMs: 0 }),
 });
 
-/** Each change is an instance to set, or the number of an instance to delete. */
-const changes = fc.array(fc.oneof(someInstance, fc.integer({ min: 0, max: 9 })), { maxLength: 60 });
+/** Each change is an instance to set, the number of an instance to delete, or the IDs of the missing agents. */
+const changes = fc.array(fc.oneof(someInstance, fc.integer({ min: 0, max: 9 }), fc.subarray(["a", "b"])), { maxLength: 60 });
 
 test("keeps the tallies and indexes equal to a full count after any sequence of changes", () => {
   fc.assert(
     fc.property(changes, (all) => {
       const index = new InstanceIndex();
+      let missing: readonly string[] = [];
       for (const change of all) {
         if (typeof change === "number") index.delete(`i${change}`);
+        else if (Array.isArray(change)) index.setMissingAgents(new Set((missing = change)));
         // An instance never changes its app, so derive the app from the ID.
         else index.set({ ...change, appId: Number(change.id.slice(1)) % 2 === 0 ? "/even" : "/odd" } as Instance);
       }
@@ -53,6 +56,9 @@ test("keeps the tallies and indexes equal to a full count after any sequence of 
           unreachable: index.countWhere(appId, isUnreachable),
         };
         expect(index.tallyOf(appId)).toEqual(expected);
+        const sinceMs = new Map(missing.map((id) => [id, 0]));
+        const isUnconfirmed = (instance: Instance) => unconfirmedSinceMs({ sinceMs }, instance) !== undefined;
+        expect(index.unconfirmedCountOf(appId)).toBe(index.countWhere(appId, isUnconfirmed));
         expect(index.countOf(appId)).toBe(index.ofApp(appId).length);
         const unbound = index.ofApp(appId).filter((instance) => isScheduled(instance) && !instance.reservation);
         expect(new Set(index.unboundOf(appId))).toEqual(new Set(unbound));

@@ -64,7 +64,10 @@ export class InstanceIndex {
   /** For each role, the number of unreachable instances with persistent volumes. */
   readonly #awaited = new Map<string, number>();
   readonly #byApp = new Map<string, AppInstances>();
-  readonly #idsByAgent = new Map<string, Set<string>>();
+  readonly #byAgent = new Map<string, Map<string, Instance>>();
+  #missingAgentIds: ReadonlySet<string> = new Set();
+  /** {@link unconfirmedCountOf}, by app ID. */
+  readonly #unconfirmed = new Map<string, number>();
   readonly #launching = new Map<string, Instance>();
   readonly #unreachable = new Map<string, Instance>();
   readonly #reserved = new Map<string, Instance>();
@@ -121,7 +124,23 @@ export class InstanceIndex {
 
   /** Returns the instances whose task or reservation is or was on this agent. */
   onAgent(agentId: string): readonly Instance[] {
-    return [...(this.#idsByAgent.get(agentId) ?? [])].flatMap((id) => this.#byId.get(id) ?? []);
+    return [...(this.#byAgent.get(agentId)?.values() ?? [])];
+  }
+
+  /** Returns the number of an app's instances that Marathon believes to be on a missing agent. */
+  unconfirmedCountOf(appId: string): number {
+    return this.#unconfirmed.get(appId) ?? 0;
+  }
+
+  /** Visits only the instances on the agents that have become missing or have returned. */
+  setMissingAgents(agentIds: ReadonlySet<string>): void {
+    const before = this.#missingAgentIds;
+    this.#missingAgentIds = agentIds;
+    for (const agentId of new Set([...before, ...agentIds])) {
+      if (before.has(agentId) === agentIds.has(agentId)) continue;
+      const by = agentIds.has(agentId) ? 1 : -1;
+      for (const instance of this.#byAgent.get(agentId)?.values() ?? []) this.#countUnconfirmed(instance, by);
+    }
   }
 
   /** {@link isLaunching} */
@@ -153,7 +172,7 @@ export class InstanceIndex {
     includeIf(instance.task?.unreachableSinceMs !== undefined, this.#unreachable, instance);
     includeIf(instance.reservation !== undefined, this.#reserved, instance);
     const before = byId.get(instance.id);
-    this.#move(instance.id, before?.agent?.agentId, instance.agent?.agentId);
+    this.#move(before, instance);
     if (before) this.#count(siblings, before, -1);
     this.#count(siblings, instance, 1);
     if (unbound.size === 0) siblings.byAgent = undefined;
@@ -167,7 +186,7 @@ export class InstanceIndex {
     if (!siblings) return;
     for (const index of [this.#byId, this.#launching, this.#unreachable, this.#reserved, siblings.byId, siblings.unbound])
       index.delete(id);
-    this.#move(id, instance.agent?.agentId, undefined);
+    this.#move(instance, undefined);
     this.#count(siblings, instance, -1);
     if (siblings.byId.size === 0) this.#byApp.delete(instance.appId);
   }
@@ -180,23 +199,33 @@ export class InstanceIndex {
     return this.#awaited.keys();
   }
 
-  #move(id: string, fromAgentId: string | undefined, toAgentId: string | undefined): void {
-    if (fromAgentId === toAgentId) return;
-    if (fromAgentId !== undefined) {
-      const ids = this.#idsByAgent.get(fromAgentId);
-      if (ids?.delete(id) && ids.size === 0) this.#idsByAgent.delete(fromAgentId);
+  #move(before: Instance | undefined, after: Instance | undefined): void {
+    if (before?.agent && before.agent.agentId !== after?.agent?.agentId) {
+      const others = this.#byAgent.get(before.agent.agentId);
+      if (others?.delete(before.id) && others.size === 0) this.#byAgent.delete(before.agent.agentId);
     }
-    if (toAgentId !== undefined) this.#idsByAgent.set(toAgentId, (this.#idsByAgent.get(toAgentId) ?? new Set<string>()).add(id));
+    if (!after?.agent) return;
+    const { agentId } = after.agent;
+    if (!this.#byAgent.get(agentId)?.set(after.id, after)) this.#byAgent.set(agentId, new Map([[after.id, after]]));
+  }
+
+  #countUnconfirmed(instance: Instance, by: 1 | -1): void {
+    if (hasLiveTask(instance) && !isUnreachable(instance)) addCount(this.#unconfirmed, instance.appId, by);
   }
 
   #count(siblings: AppInstances, instance: Instance, by: 1 | -1): void {
     count(siblings.tally, instance, by);
     countOnAgent(siblings, instance, by);
-    if (!instance.reservation || !isUnreachable(instance)) return;
-    const awaited = (this.#awaited.get(instance.role) ?? 0) + by;
-    if (awaited > 0) this.#awaited.set(instance.role, awaited);
-    else this.#awaited.delete(instance.role);
+    if (instance.agent && this.#missingAgentIds.has(instance.agent.agentId)) this.#countUnconfirmed(instance, by);
+    if (instance.reservation && isUnreachable(instance)) addCount(this.#awaited, instance.role, by);
   }
+}
+
+/** A count of 0 is not stored. */
+function addCount(byKey: Map<string, number>, key: string, by: 1 | -1): void {
+  const sum = (byKey.get(key) ?? 0) + by;
+  if (sum > 0) byKey.set(key, sum);
+  else byKey.delete(key);
 }
 
 function includeIf(isIncluded: boolean, index: Map<string, Instance>, instance: Instance): void {
@@ -208,9 +237,7 @@ function countOnAgent({ byAgent }: AppInstances, instance: Instance, by: 1 | -1)
   const { agent, configVersion, reservation } = instance;
   if (!byAgent || !agent || !counts(instance) || !(reservation || hasLiveTask(instance))) return;
   const sizes = byAgent.get(configVersion) ?? new Map<string, number>();
-  const size = (sizes.get(agent.agentId) ?? 0) + by;
-  if (size > 0) sizes.set(agent.agentId, size);
-  else sizes.delete(agent.agentId);
+  addCount(sizes, agent.agentId, by);
   if (sizes.size > 0) byAgent.set(configVersion, sizes);
   else byAgent.delete(configVersion);
 }
