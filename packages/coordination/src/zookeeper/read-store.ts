@@ -10,6 +10,7 @@ import type { ZkSessions } from "./zk-sessions.ts";
 
 /** The number of nodes per multi. It is small, so that a ping does not wait long behind a multi on a busy server. */
 const nodesPerMulti = 32;
+const bucketsPerRound = 16;
 
 /** Creates the nodes that every store has. They hold no state, so the write needs no leadership check. */
 export async function createLayout(writer: FencedWriter, client: ZooKeeper, root: string, sessions: ZkSessions): Promise<void> {
@@ -40,19 +41,24 @@ export async function readBuckets(
   root: string,
   known: KnownNodes,
 ): Promise<Map<string, Uint8Array>> {
-  const lists = await pooled(bucketNames, client, async (bucket) => {
-    const names = await writer.retry(() => client.getChildren(`${root}/${bucket}`));
-    return names.map((name) => ({ key: keyOf(name), path: `${root}/${bucket}/${name}` }));
-  });
-  const entries = await pooled(lists.flat(), client, async ({ key, path }) => {
-    const { data, stat } = await writer.retry(() => client.getData(path));
-    const value = await decodeValue(path, data, async () =>
-      Buffer.concat(await readParts(writer, client, path, stat.numChildren)),
-    );
-    known.set(key, stat.numChildren);
-    return [key, value] as const;
-  });
-  return new Map(entries);
+  const contents = new Map<string, Uint8Array>();
+  // A few buckets at a time, so that no single step handles the names of a whole large store.
+  for (let first = 0; first < bucketNames.length; first += bucketsPerRound) {
+    const lists = await pooled(bucketNames.slice(first, first + bucketsPerRound), client, async (bucket) => {
+      const names = await writer.retry(() => client.getChildren(`${root}/${bucket}`));
+      return names.map((name) => ({ key: keyOf(name), path: `${root}/${bucket}/${name}` }));
+    });
+    const entries = await pooled(lists.flat(), client, async ({ key, path }) => {
+      const { data, stat } = await writer.retry(() => client.getData(path));
+      const value = await decodeValue(path, data, async () =>
+        Buffer.concat(await readParts(writer, client, path, stat.numChildren)),
+      );
+      known.set(key, stat.numChildren);
+      return [key, value] as const;
+    });
+    for (const [key, value] of entries) contents.set(key, value);
+  }
+  return contents;
 }
 
 /** Reads the data of the children `0` … `count - 1`. */

@@ -7,9 +7,10 @@ import { setTimer, type Turn } from "../turn.ts";
 export function watchHealth(turn: Turn, instance: Instance): void {
   const app = definitionOf(turn.state, instance);
   if (!app) return;
-  turn.state.health.watchedSinceMs.set(instance.id, turn.nowMs);
   app.healthChecks.forEach((check, index) => {
-    if (!isMesosLevel(check)) scheduleCheck(turn, instance.id, index, turn.nowMs);
+    if (isMesosLevel(check)) return;
+    turn.state.health.watchedSinceMs.set(instance.id, turn.nowMs);
+    scheduleCheck(turn, instance.id, index, turn.nowMs);
   });
 }
 

@@ -12,6 +12,8 @@ import { endpointOf, weightsOf } from "./endpoints-of.ts";
 /** The work of one step, where an endpoint or a route costs 1. It takes a few milliseconds, and keeps each update small. */
 const maxCost = 500;
 const serviceCost = 3;
+/** Marking this many instances for a later comparison costs 1. */
+const marksPerCost = 20;
 
 interface Change {
   readonly id: string;
@@ -116,6 +118,7 @@ function compareService({ state }: Turn, draft: Draft, id: string): void {
   const isSameConfig = before?.app.versionInfo.lastConfigChangeAt === app.versionInfo.lastConfigChangeAt;
   if (isSameConfig && isSame(before.weights, weights)) return;
   for (const instance of instances.ofApp(id)) markEndpointChanged(services, instance);
+  draft.cost += Math.floor(instances.countOf(id) / marksPerCost);
 }
 
 function compareEndpoint(turn: Turn, draft: Draft, appId: string, instanceId: string): void {

@@ -39,7 +39,9 @@ export class JuteReader {
   buffer(): Uint8Array {
     const length = this.#length("a buffer");
     const at = this.#take(length, "a buffer");
-    return new Uint8Array(this.#bytes.subarray(at, at + length));
+    // Small buffers share one allocation. A million separate allocations would cause garbage collections of over a second.
+    const copy = Buffer.from(this.#bytes.subarray(at, at + length));
+    return new Uint8Array(copy.buffer, copy.byteOffset, length);
   }
 
   list<T>(read: () => T): T[] {
