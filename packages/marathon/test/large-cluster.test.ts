@@ -52,3 +52,13 @@ test("preloading parses the instances in slices, oldest first, and the first ste
   const expected = [...c.marathon.state.instances.all()].sort((a, b) => a.createdAtMs - b.createdAtMs || (a.id < b.id ? -1 : 1));
   expect([...marathon.state.instances.all()]).toEqual(expected);
 });
+
+test("a reconciliation response that confirms a task's state stores and publishes nothing", () => {
+  const c = clusterWith(1);
+  const [taskId = ""] = c.tasks.keys();
+  c.update(taskId, "TASK_RUNNING", { message: "from the executor" });
+  const [stored, eventCount] = [new Map(c.store), c.published.length];
+  c.update(taskId, "TASK_RUNNING", { reason: "REASON_RECONCILIATION", message: "Reconciliation: Latest task state" });
+  expect(c.store).toEqual(stored);
+  expect(c.published).toHaveLength(eventCount);
+});
