@@ -25,7 +25,7 @@ test("a reconciliation sends one call per step, names every task once, and ends 
   const reconciled = () => c.calls.flatMap(({ reconcile }) => (reconcile ? [reconcile.tasks ?? []] : []));
   c.dispatch({ kind: "timer", timer: { kind: "reconcile" } });
   expect(reconciled()).toHaveLength(1);
-  while (c.fireDue());
+  c.advance(1_000);
   expect(reconciled().map(({ length }) => length)).toEqual([1_000, 1_000, 100, 0]);
   expect(new Set(reconciled().flatMap((tasks) => tasks.map(({ task_id }) => task_id.value)))).toEqual(new Set(c.tasks.keys()));
 });

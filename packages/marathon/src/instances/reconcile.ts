@@ -4,10 +4,11 @@ import { setTimer, type Turn } from "../turn.ts";
 
 /** The number of tasks in one RECONCILE call, about 100 KB. */
 const tasksPerReconcile = 1_000;
+/** The responses to one call take less time than this to process, so they do not pile up in front of other status updates. */
+const callIntervalMs = 100;
 
 /**
- * Runs explicit reconciliation for all known tasks, followed by implicit reconciliation. Each step sends one call. The next step
- * queues behind the responses that have arrived by then, so a large reconciliation does not flood the inbox.
+ * Runs explicit reconciliation for all known tasks, followed by implicit reconciliation. Each step sends one call.
  */
 export function reconcile(turn: Turn): void {
   const { state, nowMs } = turn;
@@ -21,7 +22,7 @@ export function reconcile(turn: Turn): void {
     reconcileInstances(turn, slice.filter(hasLiveTask));
     if (slice.length === tasksPerReconcile) {
       state.unreconciled = remaining;
-      return setTimer(turn, "reconcile", nowMs, { kind: "reconcile" });
+      return setTimer(turn, "reconcile", nowMs + callIntervalMs, { kind: "reconcile" });
     }
     turn.call({ type: "RECONCILE", reconcile: { tasks: [] } });
   }

@@ -188,11 +188,13 @@ export function withStatus(instance: Instance, status: TaskStatus, nowMs: number
   if (isStale(instance.condition, reported)) return instance;
   const condition = reported === "Unreachable" && instance.condition === "UnreachableInactive" ? instance.condition : reported;
   const isReachable = condition !== "Unreachable" && condition !== "UnreachableInactive";
+  // The master's fixed text would replace the executor's message, and make the first reconciliation store every instance again.
+  const isConfirmation = status.reason === "REASON_RECONCILIATION" && condition === instance.condition;
   const next: Task = {
     ...task,
     startedAtMs: task.startedAtMs ?? (condition === "Running" ? nowMs : undefined),
     ipAddresses: ipAddresses(status) ?? task.ipAddresses,
-    message: status.message ?? task.message,
+    message: isConfirmation ? task.message : (status.message ?? task.message),
     heldBack: throttlingMessage(status) ?? task.heldBack,
     unreachableSinceMs: isReachable ? undefined : (task.unreachableSinceMs ?? unreachableTime(status, nowMs)),
     checkStatus: status.check_status ?? task.checkStatus,
