@@ -1,4 +1,4 @@
-import type { AppList, AppResponse, AppWildcardResponse, TaskList, VersionList } from "@mesolite/api";
+import type { AppList, AppResponse, AppWildcardResponse, VersionList } from "@mesolite/api";
 import { viewOf, type Caller } from "../permissions/permissions.ts";
 import { appToJson } from "../runspec/app/app-json.ts";
 import type { App } from "../runspec/app/app.ts";
@@ -12,7 +12,7 @@ import { plainEmbed, plainListPieces } from "./app-list-blocks.ts";
 import { arrayPieces, objectPieces } from "./json-pieces.ts";
 import { parseLabelSelector } from "./label-selector.ts";
 import type { Read } from "./request.ts";
-import { tasksOf } from "./task-json.ts";
+import { taskList } from "./task-json.ts";
 import { textTasks } from "./tasks-text.ts";
 import { versionHistory } from "./versions.ts";
 
@@ -107,11 +107,14 @@ export const listAppTasks: Read = (state, [path = ""], request) => {
   const id = absoluteId(path);
   if (id.endsWith("/*")) {
     const apps = appsBelow(state, id.slice(0, -2) || "/", request);
-    return json<TaskList>({ tasks: apps.flatMap((app) => tasksOf(state, app.id)) });
+    return taskList(
+      state,
+      apps.flatMap((app) => state.instances.ofApp(app.id)),
+    );
   }
   const app = appAt(state.root, id);
   if (!app) return refusalResponse({ kind: "appNotFound", id });
   return request.headers["accept"]?.includes("text/plain")
     ? text(textTasks(state, [app]))
-    : json<TaskList>({ tasks: tasksOf(state, id) });
+    : taskList(state, state.instances.ofApp(id));
 };

@@ -1,5 +1,6 @@
-import type { HealthCheckResult, LocalVolume, Task } from "@mesolite/api";
+import type { HealthCheckResult, LocalVolume, Task, TaskList } from "@mesolite/api";
 import type { CheckStatusInfo } from "@mesolite/wire";
+import type { ApiResponse } from "../messages.ts";
 import { taskStateOf } from "../model/condition.ts";
 import { hasLiveTask, type Instance } from "../model/instance.ts";
 import { persistenceIdOf } from "../model/reservation.ts";
@@ -10,6 +11,7 @@ import type { HealthResult } from "../state/health-state.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { unconfirmedSinceMs } from "../state/missing-agents.ts";
 import { definitionOf } from "../state/spec-of.ts";
+import { arrayPieces, objectPieces } from "./json-pieces.ts";
 
 /** Renders a task for the REST API. Times, ports and version are included only until the task terminates. */
 export function taskJson(state: MarathonState, instance: Instance): Task | undefined {
@@ -52,6 +54,13 @@ export function localVolumes({ appId, reservation }: Instance): readonly LocalVo
     uuid: volume.uuid,
     persistenceId: persistenceIdOf(appId, volume),
   }));
+}
+
+/** Returns a response that is serialized while it is sent. Instances without a task are left out. */
+export function taskList(state: MarathonState, instances: readonly Instance[]): ApiResponse {
+  const launched = instances.filter(({ task }) => task !== undefined);
+  const tasks = arrayPieces(launched, (instance) => JSON.stringify(taskJson(state, instance)));
+  return { status: 200, body: objectPieces<TaskList>("tasks", tasks) };
 }
 
 export function tasksOf(state: MarathonState, appId: string): Task[] {

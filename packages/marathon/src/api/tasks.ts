@@ -19,9 +19,8 @@ import { appsBelow } from "./apps-read.ts";
 import { scaleDown } from "./apps-write.ts";
 import { prepareWithResponse, refused } from "./change-responses.ts";
 import type { PreparedChange } from "./change-state.ts";
-import { arrayPieces, objectPieces } from "./json-pieces.ts";
 import type { Change, Read } from "./request.ts";
-import { taskJson } from "./task-json.ts";
+import { taskJson, taskList } from "./task-json.ts";
 import { textTasks } from "./tasks-text.ts";
 
 export const listTasks: Read = (state, _params, request) => {
@@ -35,17 +34,12 @@ export const listTasks: Read = (state, _params, request) => {
   );
   const instances = [...state.instances.all()].filter(
     (instance) =>
-      instance.task !== undefined &&
-      !instance.task.containers &&
+      !instance.task?.containers &&
       !isRunSpecId(instance.appId) &&
       canView(instance.appId) &&
       (wanted.size === 0 || wanted.has(statusOf(instance))),
   );
-  const body = objectPieces<TaskList>(
-    "tasks",
-    arrayPieces(instances, (instance) => JSON.stringify(taskJson(state, instance))),
-  );
-  return { status: 200, body };
+  return taskList(state, instances);
 };
 
 function statusOf(instance: Instance): string {
