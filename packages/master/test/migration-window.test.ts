@@ -53,6 +53,16 @@ describe("after a start with an empty registry", () => {
     }
   });
 
+  test("a large deferred reconciliation logs ten tasks and counts the others", () => {
+    const { world, framework } = migrated();
+    const effects = world.collectEffects();
+    const tasks = Array.from({ length: 500 }, (_, i) => ({ task_id: { value: `t${i}` } }));
+    framework.call({ type: "RECONCILE", reconcile: { tasks } });
+    const lines = effects.flatMap((effect) => (effect.kind === "log" ? [effect.message] : []));
+    expect(lines).toHaveLength(11);
+    expect(lines.at(-1)).toContain("490 more tasks");
+  });
+
   test("operations are reported as recovering until their agent reregisters", () => {
     const { agent, framework } = migrated();
     const operation_id = { value: "o" };

@@ -66,7 +66,10 @@ export function continueExplicitReconciliation(turn: Turn, { frameworkId }: JobO
   const framework = frameworks.get(frameworkId);
   if (!framework) return;
   const end = next + sliceOf(turn.state.flags, sliceSize);
-  for (const { task_id, agent_id } of tasks.slice(next, end)) reconcileTask(turn, framework, task_id.value, agent_id?.value);
+  const deferred: string[] = [];
+  for (const { task_id, agent_id } of tasks.slice(next, end))
+    if (!sendTaskState(turn, framework, task_id.value, agent_id?.value)) deferred.push(task_id.value);
+  logDeferred(turn, deferred);
   if (end >= tasks.length) return;
   // Dropping the answered tasks only when they are the majority keeps the total cost of copying linear.
   reconciling.set(frameworkId, end * 2 > tasks.length ? { tasks: tasks.slice(end), next: 0 } : { tasks, next: end });
@@ -93,14 +96,28 @@ export function continueImplicitReconciliation(turn: Turn, { frameworkId, taskId
  * reregistered yet.
  */
 export function reconcileTask(turn: Turn, framework: FrameworkRecord, taskId: string, agentId: string | undefined): void {
+  if (!sendTaskState(turn, framework, taskId, agentId)) logDeferred(turn, [taskId]);
+}
+
+/** After a failover, a framework may ask about all of its tasks before any agent has reregistered. */
+const maxLoggedPerSlice = 10;
+
+function logDeferred(turn: Turn, taskIds: readonly string[]): void {
+  const subjects = taskIds.slice(0, maxLoggedPerSlice).map((id) => `task ${id}`);
+  if (taskIds.length > maxLoggedPerSlice) subjects.push(`${taskIds.length - maxLoggedPerSlice} more tasks`);
+  for (const subject of subjects)
+    log(turn, "info", `Deferring reconciliation of ${subject} until the remaining agents have reregistered`);
+}
+
+/** @returns false if nothing was sent */
+function sendTaskState(turn: Turn, framework: FrameworkRecord, taskId: string, agentId: string | undefined): boolean {
   const task = findTask(turn.state, framework.id, taskId);
-  if (task) return sendStatus(turn, framework, latest(turn, task));
-  const status = unknownTaskStatus(turn, framework, taskId, agentId);
-  const isMigrating = status.state === "TASK_UNKNOWN" && mayBeMigrating(turn.state, framework.id, agentId);
+  const status = task ? latest(turn, task) : unknownTaskStatus(turn, framework, taskId, agentId);
+  const isMigrating = !task && status.state === "TASK_UNKNOWN" && mayBeMigrating(turn.state, framework.id, agentId);
   if (isMigrating && agentId !== undefined) awaitMigratingAgent(turn.state, framework.id, agentId);
-  if (isMigrating || isAwaited(turn, agentId))
-    return log(turn, "info", `Deferring reconciliation of task ${taskId} until the remaining agents have reregistered`);
+  if (isMigrating || (!task && isAwaited(turn, agentId))) return false;
   sendStatus(turn, framework, status);
+  return true;
 }
 
 function isAwaited(turn: Turn, agentId: string | undefined): boolean {
