@@ -114,6 +114,7 @@ export const directoryOrder = {
     "backup/",
     "api/",
     // Entry points.
+    "stored-records.ts",
     "recover.ts",
     "settle.ts",
     "marathon.ts",
