@@ -33,8 +33,10 @@ const engine = { containers: new Set<string>(), down: false, dieAt: /never/, han
  * start receive the output.
  */
 const ended = { state: {}, limits: {}, output: "", hasStarted: false };
+const calls: string[] = [];
 const server = createServer((request, response) => {
   const call = `${request.method} ${request.url}`;
+  calls.push(call);
   const removal = request.method === "DELETE";
   if (engine.dieAt.test(call)) engine.down = true;
   if (engine.down) request.socket.destroy();
@@ -90,6 +92,7 @@ function make(): DockerContainerizer {
   vi.useFakeTimers({ toFake: ["setInterval", "clearInterval", "Date"] });
   Object.assign(engine, { down: false, dieAt: /never/, hangAt: /never/, removals: 0 });
   Object.assign(ended, { state: {}, limits: {}, output: "", hasStarted: false });
+  calls.length = 0;
   return new DockerContainerizer(options, launching);
 }
 
@@ -150,6 +153,26 @@ test("retries a failed removal", async () => {
   engine.down = false;
   await sweep();
   expect([...engine.containers]).toEqual([]);
+  await containerizer.close();
+});
+
+test("inspects a present image once per launch", async () => {
+  const containerizer = make();
+  const docker = { ...nginxContainer.docker!, forcePullImage: false };
+  for (const launches of [1, 2]) {
+    const exited = new Promise((resolve) => containerizer.onExit(resolve));
+    expect((await containerizer.launch({ ...spec, docker }, 1)).kind).toBe("started");
+    expect(calls.filter((call) => call.includes("/images/"))).toHaveLength(launches);
+    await exited;
+    await containerizer.destroy(spec.containerId);
+  }
+  await containerizer.close();
+});
+
+test("concurrent callers share one request for the engine's settings", async () => {
+  const containerizer = make();
+  await Promise.all([containerizer.canLimitProcesses(), containerizer.canLimitProcesses()]);
+  expect(calls.filter((call) => call.endsWith("/info"))).toHaveLength(1);
   await containerizer.close();
 });
 

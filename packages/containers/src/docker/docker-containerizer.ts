@@ -52,6 +52,7 @@ import { recoverContainers } from "./recover-containers.ts";
 import type { DockerConfig } from "./registry-auth.ts";
 import { RemoveLater } from "./remove-later.ts";
 import { readHomeConfig } from "./sandbox-config.ts";
+import { SharedCalls } from "./shared-calls.ts";
 
 export interface DockerContainerizerOptions {
   readonly runtimeDir: string;
@@ -76,6 +77,12 @@ export interface DockerContainerizerOptions {
   readonly log: (message: string) => void;
 }
 
+/** The fields of `GET /info` that are used here. */
+interface EngineInfo {
+  readonly LoggingDriver?: string;
+  readonly PidsLimit?: boolean;
+}
+
 /** How long a failed launch waits for its container, if one was created, to be removed. */
 const removalTimeoutMs = 2000;
 
@@ -92,6 +99,7 @@ export class DockerContainerizer implements Containerizer {
   readonly #sessions = new OpenSessions();
   readonly #events = new ContainerEvents();
   readonly #closing = new AbortController();
+  readonly #infoCalls = new SharedCalls<EngineInfo>();
   #defaultLogDriver: string | undefined;
 
   /**
@@ -117,10 +125,7 @@ export class DockerContainerizer implements Containerizer {
     this.#dependencies = {
       engine: this.#engine,
       socketPath: resolve(options.socketPath),
-      defaultLogDriver: async () =>
-        (this.#defaultLogDriver ??= (
-          await this.#engine.call<{ LoggingDriver?: string }>({ method: "GET", path: "/info" })
-        ).LoggingDriver),
+      defaultLogDriver: async () => (this.#defaultLogDriver ??= (await this.#info()).LoggingDriver),
       puller: new ImagePuller(this.#engine, () => (dockerConfig ? { config: dockerConfig } : readHomeConfig()), this.#imageGc),
       files: this.#files,
       launching,
@@ -140,7 +145,12 @@ export class DockerContainerizer implements Containerizer {
 
   /** Returns false if the engine's cgroups have no pids controller. @throws EngineError */
   async canLimitProcesses(): Promise<boolean> {
-    return (await this.#engine.call<{ PidsLimit?: boolean }>({ method: "GET", path: "/info" })).PidsLimit ?? true;
+    return (await this.#info()).PidsLimit ?? true;
+  }
+
+  /** Concurrent callers share the request, because the engine runs several programs to answer it. */
+  #info(): Promise<EngineInfo> {
+    return this.#infoCalls.run("info", () => this.#engine.call({ method: "GET", path: "/info" }));
   }
 
   /** Removes the unused images that this agent has pulled. @throws EngineError */

@@ -25,7 +25,7 @@ import { imageUsers } from "./image-users.ts";
 import { parseDockerConfig } from "./registry-auth.ts";
 import { parseImageName } from "./image-name.ts";
 import { adaptToPodman } from "./podman.ts";
-import type { ImagePuller } from "./pull.ts";
+import type { ImageDefaults, ImagePuller } from "./pull.ts";
 import type { ContainerBody } from "./run-options.ts";
 import { readSandboxConfig, type SandboxConfig } from "./sandbox-config.ts";
 
@@ -100,7 +100,7 @@ export async function launchDocker(
     ? dependencies.puller.ensureHolder()
     : ensureImage(spec.docker, dependencies.puller, ownConfig, signal, progress));
   if (!image.ok) return image;
-  const defaults = container.isHolder ? undefined : await dependencies.puller.defaultsOf(parseImageName(spec.docker.image));
+  const defaults = image.value || undefined; // A holder's image has no defaults.
   if (spec.docker.startsInSandbox && !defaults?.directory) body.value["WorkingDir"] = dependencies.settings.sandboxDirectory;
   const access = defaults && { spec, user: userOf(body.value) || defaults.user, sandboxOwner: user.value, signal };
   const groups = access ? await shareWithContainer(access) : ok([]);
@@ -160,16 +160,18 @@ async function ensureImage(
   ownConfig: () => SandboxConfig,
   signal: AbortSignal,
   progress: (step: LaunchProgress) => void,
-): Promise<Result<void>> {
+): Promise<Result<ImageDefaults>> {
   const image = parseImageName(docker.image);
-  if (!docker.forcePullImage && (await puller.isPresent(image))) return ok(undefined);
+  const present = docker.forcePullImage ? undefined : await puller.find(image);
+  if (present) return ok(present);
   progress({ kind: "pulling", image: image.full });
   const cancelled = new Promise<Result<void>>((resolve) => {
     const onAbort = () => resolve(err("the container was killed while its image was being pulled"));
     if (signal.aborted) onAbort();
     else signal.addEventListener("abort", onAbort, { once: true });
   });
-  return Promise.race([puller.pull(image, ownConfig()), cancelled]);
+  const pulled = await Promise.race([puller.pull(image, ownConfig()), cancelled]);
+  return pulled.ok ? ok(await puller.defaultsOf(image)) : pulled;
 }
 
 /**

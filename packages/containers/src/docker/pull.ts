@@ -1,4 +1,4 @@
-/** Pulls images. Concurrent requests for the same image share one pull. */
+/** Finds and pulls images. Concurrent launches of the same image share one lookup and one pull. */
 import { err, ok, type Result } from "@mesolite/base";
 import { type Engine, EngineError } from "./engine.ts";
 import { ensureHolderImage, holderImage } from "./holder-image.ts";
@@ -6,17 +6,30 @@ import type { ImageGc } from "./image-gc.ts";
 import { type ImageName, imagePath } from "./image-name.ts";
 import { usesCredentialHelpers, registryAuth } from "./registry-auth.ts";
 import type { SandboxConfig } from "./sandbox-config.ts";
+import { SharedCalls } from "./shared-calls.ts";
 
 /**
  * The maximum length of a line in the engine's pull progress. Each line describes one layer and is normally a few hundred bytes.
  */
 const maxLineLength = 1024 * 1024;
 
+/** An image's default working directory and user. Each is empty if the image does not set it. */
+export interface ImageDefaults {
+  readonly directory: string;
+  readonly user: string;
+}
+
+interface ImageResponse {
+  readonly Id: string;
+  readonly Config?: { readonly WorkingDir?: string; readonly User?: string };
+}
+
 export class ImagePuller {
   readonly #engine: Engine;
   readonly #agentConfig: () => SandboxConfig;
   readonly #gc: ImageGc | undefined;
-  readonly #running = new Map<string, Promise<Result<void>>>();
+  readonly #lookups = new SharedCalls<ImageDefaults>();
+  readonly #pulls = new SharedCalls<Result<void>>();
 
   /** @param agentConfig returns the credentials for tasks that have none of their own */
   constructor(engine: Engine, agentConfig: () => SandboxConfig, gc?: ImageGc) {
@@ -25,25 +38,22 @@ export class ImagePuller {
     this.#gc = gc;
   }
 
-  /** Returns the image's default working directory and user. Each is empty if the image does not set it. Counts as a use of the image. */
-  async defaultsOf(image: ImageName): Promise<{ readonly directory: string; readonly user: string }> {
-    const { Id, Config } = await this.#inspect(image);
+  /** Inspects the image, which counts as a use of it. @throws EngineError */
+  async defaultsOf(image: ImageName): Promise<ImageDefaults> {
+    const { Id, Config } = await this.#engine.call<ImageResponse>({ method: "GET", path: `${imagePath(image.full)}/json` });
     this.#gc?.noteLaunch(Id);
     return { directory: Config?.WorkingDir ?? "", user: Config?.User ?? "" };
   }
 
-  #inspect(
-    image: ImageName,
-  ): Promise<{ readonly Id: string; readonly Config?: { readonly WorkingDir?: string; readonly User?: string } }> {
-    return this.#engine.call({ method: "GET", path: `${imagePath(image.full)}/json` });
-  }
-
-  async isPresent(image: ImageName): Promise<boolean> {
+  /**
+   * Like `defaultsOf`, but returns undefined if the engine does not have the image. Do not use it after a pull, because the result
+   * may come from a request that another launch sent before the pull finished.
+   */
+  async find(image: ImageName): Promise<ImageDefaults | undefined> {
     try {
-      await this.#inspect(image);
-      return true;
+      return await this.#lookups.run(image.full, () => this.defaultsOf(image));
     } catch (error) {
-      if (error instanceof EngineError && error.status === 404) return false;
+      if (error instanceof EngineError && error.status === 404) return undefined;
       throw error;
     }
   }
@@ -57,19 +67,13 @@ export class ImagePuller {
     const auth = registryAuth(own.config, image.registry) ?? registryAuth(agentConfig.config, image.registry);
     const key = `${image.full} ${auth ?? ""}`;
     const pull = (): Promise<Result<void>> => this.#pull(image, auth);
-    const pulled = await this.#once(key, () => this.#gc?.recordPull(image.full, pull) ?? pull());
+    const pulled = await this.#pulls.run(key, () => this.#gc?.recordPull(image.full, pull) ?? pull());
     return pulled.ok || auth !== undefined ? pulled : err(pulled.error + credentialHints([own, agentConfig]));
   }
 
   /** Builds the image for containers without a command, if it is missing. */
   async ensureHolder(): Promise<Result<void>> {
-    return this.#once(holderImage, () => ensureHolderImage(this.#engine));
-  }
-
-  #once(key: string, start: () => Promise<Result<void>>): Promise<Result<void>> {
-    const running = this.#running.get(key) ?? start().finally(() => this.#running.delete(key));
-    this.#running.set(key, running);
-    return running;
+    return this.#pulls.run(holderImage, () => ensureHolderImage(this.#engine));
   }
 
   async #pull(image: ImageName, auth: string | undefined): Promise<Result<void>> {
