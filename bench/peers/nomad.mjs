@@ -13,7 +13,7 @@ export async function start({ directory, socket, image, batch }) {
   const running = async (id) =>
     (await getJson(`${api}/job/${id}/allocations`)).filter(({ ClientStatus }) => ClientStatus === "running");
   const submit = (ID, Count, task) => {
-    // By default, Nomad waits for 10 s after each batch of an update. The other systems do not wait.
+    // By default, Nomad waits for 10 s after each batch of an update. Marathon always waits for 2 s if the app has no checks.
     const Update = { MaxParallel: batch, HealthCheck: "task_states", MinHealthyTime: 0 };
     const Tasks = [{ Name: ID, Resources: { CPU: 10, MemoryMB: 32 }, LogConfig: { MaxFiles: 2, MaxFileSizeMB: 2 }, ...task }];
     const TaskGroups = [{ Name: ID, Count, Update, EphemeralDisk: { SizeMB: 10 }, Tasks }];
