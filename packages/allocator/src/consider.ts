@@ -113,7 +113,8 @@ export function consider(pool: PoolView, quota: QuotaState, agent: number, clien
   if (!spec.traits.regionAware && isRemote(pool, traits)) return "region";
   if (!simple) evaluation.extras = capable(evaluation.extras, spec.traits);
   if (!clip(pool, quota, node, evaluation)) return "guarantee";
-  if (!isAllocatable(pool, client, evaluation)) return evaluation.clippedBy ?? "incapable";
+  const mayBeReduced = !simple || evaluation.clippedBy !== undefined;
+  if (mayBeReduced && !isAllocatable(pool, client, evaluation)) return evaluation.clippedBy ?? "incapable";
   if (spec.traits.multiRole && !traits.multiRole) return "multiRole";
   if (!traits.hierarchicalRole && node.path.includes("/")) return "hierarchicalRole";
   evaluation.filter = pool.filters.blocking(client, agent, evaluation.want, evaluation.extras);
@@ -172,18 +173,18 @@ function isAllocatable(pool: PoolView, client: number, evaluation: Evaluation): 
   if (evaluation.extras.length === 0 && isAllZero(evaluation.want)) return false;
   const alternatives = pool.clients.minAllocatable[client]!;
   if (alternatives.length === 0) return true;
-  for (const alternative of alternatives) {
-    let met = true;
-    for (const [r, millis, name] of alternative) {
-      const missing = r < 0 ? millis : millis - (evaluation.want[r] ?? 0);
-      if (missing > 0 && !resourcesHaveQuantities(evaluation.extras, new Map([[name, missing]]))) {
-        met = false;
-        break;
-      }
-    }
-    if (met) return true;
-  }
+  for (let i = 0; i < alternatives.length; i++) if (hasMinimum(evaluation, alternatives[i]!)) return true;
   return false;
+}
+
+/** Uses indexes, because iterators and array destructuring are measurably slower here. */
+function hasMinimum({ want, extras }: Evaluation, minimum: MinAllocatable[number]): boolean {
+  for (let i = 0; i < minimum.length; i++) {
+    const entry = minimum[i]!;
+    const missing = entry[0] < 0 ? entry[1] : entry[1] - (want[entry[0]] ?? 0);
+    if (missing > 0 && !resourcesHaveQuantities(extras, new Map([[entry[2], missing]]))) return false;
+  }
+  return true;
 }
 
 function isAllZero(want: Float64Array): boolean {

@@ -1,4 +1,5 @@
 import { assert, must } from "@mesolite/base";
+import type { Quantities } from "@mesolite/resources";
 import { releaseResources, holdingOf } from "./accounts.ts";
 import type { MinAllocatable } from "./client-table.ts";
 import type { Framework, FrameworkSpec } from "./framework.ts";
@@ -143,7 +144,12 @@ function refreshClients(pool: Pool, framework: Framework): void {
 }
 
 function minAllocatableOf(pool: Pool, spec: FrameworkSpec, role: string): MinAllocatable {
-  const alternatives = spec.minAllocatable?.get(role) ?? pool.options.minAllocatable;
+  const own = spec.minAllocatable?.get(role);
+  if (own !== undefined) return withColumns(pool, own);
+  return (pool.defaultMinAllocatable ??= withColumns(pool, pool.options.minAllocatable));
+}
+
+function withColumns(pool: Pool, alternatives: readonly Quantities[]): MinAllocatable {
   return alternatives.map((quantities) =>
     [...quantities].map(([name, millis]) => [pool.names.find(name), millis, name] as const),
   );

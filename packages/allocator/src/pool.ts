@@ -1,5 +1,5 @@
 import { AgentTable } from "./agent-table.ts";
-import { ClientTable } from "./client-table.ts";
+import { ClientTable, type MinAllocatable } from "./client-table.ts";
 import type { Framework } from "./framework.ts";
 import { OfferFilters } from "./offer-filters.ts";
 import type { AllocatorOptions } from "./options.ts";
@@ -44,6 +44,11 @@ export interface Pool {
   readonly headroom: number[];
   /** The number of resource names that were known when `resolveNames` last ran. */
   resolvedNames: number;
+  /**
+   * `options.minAllocatable` with column numbers, computed on first use. Clients share this object, so that it stays in the CPU
+   * cache. It never changes, because `makePool` numbers its resources.
+   */
+  defaultMinAllocatable?: MinAllocatable | undefined;
   /** Agents on which clients hold more than the total, for example because the total shrank. */
   readonly overcommitted: Set<number>;
   /** Incremented on every change that can make resources offerable. */
@@ -85,6 +90,7 @@ export function makePool(options: AllocatorOptions): Pool {
     capacity: [],
     headroom: [],
     resolvedNames: names.names.length,
+    defaultMinAllocatable: undefined,
     overcommitted: new Set(),
     version: 1,
     widenedAt: 0,

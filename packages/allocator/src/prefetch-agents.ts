@@ -1,4 +1,4 @@
-import type { AgentTable } from "./agent-table.ts";
+import type { Pool } from "./pool.ts";
 
 /** The number of agents per call of {@link prefetchAgents}. Their data must fit in the CPU cache. */
 export const PREFETCH_AGENTS = 32;
@@ -9,13 +9,14 @@ export const PREFETCH_AGENTS = 32;
  * several agents.
  * @returns a meaningless number that the caller must store, because the compiler removes reads whose results are unused
  */
-export function prefetchAgents(agents: AgentTable, rows: readonly number[], from: number): number {
+export function prefetchAgents({ agents, filters }: Pool, rows: readonly number[], from: number): number {
   const to = Math.min(rows.length, from + PREFETCH_AGENTS);
   let sum = 0;
   for (let i = from; i < to; i++) {
     const row = rows[i]!;
     sum += agents.extras[row]!.length + agents.holdings[row]!.length;
     if (agents.traits[row]!.multiRole) sum++;
+    if (filters.refusals.hasBitset(row)) sum++;
     sum += agents.lastOffered[row]?.split.plain.length ?? 0;
   }
   for (let i = from; i < to; i++) {

@@ -43,6 +43,11 @@ export class Refusals {
     else if (client >> 5 < refusers.many.length) refusers.many[client >> 5]! &= ~(1 << (client & 31));
   }
 
+  /** Whether the agent's declining clients are tracked in a bitset. */
+  hasBitset(agent: number): boolean {
+    return this.agents[agent]?.many !== undefined;
+  }
+
   clearAgent(agent: number): void {
     this.agents[agent] = undefined;
   }

@@ -55,5 +55,6 @@ export function setAmount(amounts: number[], r: number, millis: number): void {
 
 /** `into` += factor * `amounts`. */
 export function accumulate(into: number[], amounts: Amounts, factor = 1): void {
-  for (let r = 0; r < amounts.length; r++) setAmount(into, r, (into[r] ?? 0) + factor * (amounts[r] as number));
+  while (into.length < amounts.length) into.push(0);
+  for (let r = 0; r < amounts.length; r++) into[r]! += factor * (amounts[r] as number);
 }

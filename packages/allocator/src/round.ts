@@ -90,7 +90,7 @@ function visitAgents(round: Round, agents: number[]): void {
   for (let i = 0; i < agents.length; i++) {
     if (round.quota.stage === "guarantees" && round.unsatisfied.size === 0) return;
     if (round.evaluations >= round.maxEvaluations) return requeueAgents(round.pool, agents.splice(i));
-    if (i % PREFETCH_AGENTS === 0) round.prefetched += prefetchAgents(round.pool.agents, agents, i);
+    if (i % PREFETCH_AGENTS === 0) round.prefetched += prefetchAgents(round.pool, agents, i);
     round.evaluations += evaluationsPerAgent;
     visitAgent(round, agents[i] as number);
   }
@@ -319,7 +319,7 @@ function noteGuarantee(round: Round, node: RoleNode, given: readonly number[]): 
 function record(round: Round, client: number, node: RoleNode, resources: Resources): void {
   const { pool, agent, allocations, early } = round;
   const frameworkId = pool.clients.path[client] as string;
-  const earlier = early.get(agent);
+  const earlier = early.size === 0 ? undefined : early.get(agent);
   const same = earlier?.find((i) => allocations[i]!.frameworkId === frameworkId && allocations[i]!.role === node.path);
   if (same !== undefined) {
     const first = allocations[same] as Allocation;

@@ -69,14 +69,15 @@ export class ShareOrder {
   }
 
   /**
-   * Moves the row at `index` to its new position after its share increased. The rows it passes move forward by one. Does nothing
-   * with a random sorter.
+   * Recomputes the share of the row at `index` after an allocation, and moves the row to its new position. The rows it passes move
+   * forward by one. Does nothing with a random sorter or a single row.
    */
   moveRight(index: number): void {
-    if (this.table.random !== undefined) return;
+    if (this.table.random !== undefined || this.count === 1) return;
+    const row = this.at(index);
+    this.table.refresh(row);
     const target = this.targetOf(index);
     if (target === index) return;
-    const row = this.at(index);
     if (target - index <= index + (this.count - 1 - target)) {
       const from = this.head + index;
       this.buffer.copyWithin(from, from + 1, this.head + target + 1);
@@ -92,6 +93,9 @@ export class ShareOrder {
     const row = this.at(index);
     let low = index;
     let high = this.count - 1;
+    // Try the last position first. When shares are about equal, an allocation usually gives the row the highest share.
+    if (low === high || this.table.compare(this.at(high), row) < 0) return high;
+    high--;
     while (low < high) {
       const middle = (low + high + 1) >> 1;
       if (this.table.compare(this.at(middle), row) < 0) low = middle;
@@ -104,8 +108,8 @@ export class ShareOrder {
   private moveAround(index: number, target: number): void {
     if (this.head + this.count === this.buffer.length) this.makeRoom();
     const head = this.head;
-    this.buffer.copyWithin(head + 1, head, head + index);
-    this.buffer.copyWithin(head + target + 2, head + target + 1, head + this.count);
+    if (index > 0) this.buffer.copyWithin(head + 1, head, head + index);
+    if (target < this.count - 1) this.buffer.copyWithin(head + target + 2, head + target + 1, head + this.count);
     this.head = head + 1;
   }
 

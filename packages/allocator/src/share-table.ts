@@ -62,11 +62,10 @@ export class ShareTable {
     this.visited = wider(this.visited);
   }
 
-  /** Adds an allocation and counts it. The caller must update the order that contains the row. */
+  /** Adds an allocation and counts it. The caller must update the order that contains the row, which recomputes the share. */
   charge(row: number, amounts: Amounts): void {
     this.allocated.add(row, amounts);
     this.count[row]! += 1;
-    this.refresh(row);
   }
 
   /** Removes an allocation. The count is not decremented, as in Mesos. */
