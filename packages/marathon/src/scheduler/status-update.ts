@@ -87,8 +87,11 @@ function killStray(turn: Turn, taskId: string, condition: Condition): void {
 function updateKnown(turn: Turn, instance: Instance, own: Instance, status: TaskStatus): void {
   if (isTerminal(instance.condition) || isTerminal(own.condition))
     return killStray(turn, status.task_id.value, conditionOf(status));
-  const moved = withReservation(withStatus(own, status, turn.nowMs), status);
   const isPod = instance !== own;
+  // The master's fixed text would replace the executor's message, and make the first reconciliation store every instance again.
+  // Pods keep that text, because their status shows it.
+  const isConfirmation = !isPod && status.reason === "REASON_RECONCILIATION" && conditionOf(status) === own.condition;
+  const moved = withReservation(withStatus(own, isConfirmation ? { ...status, message: undefined } : status, turn.nowMs), status);
   const next = isPod ? withContainer(turn, instance, own, moved) : withMesosHealth(turn, moved, status);
   if (next === instance) return;
   if (moved.condition !== own.condition) {
@@ -188,13 +191,11 @@ export function withStatus(instance: Instance, status: TaskStatus, nowMs: number
   if (isStale(instance.condition, reported)) return instance;
   const condition = reported === "Unreachable" && instance.condition === "UnreachableInactive" ? instance.condition : reported;
   const isReachable = condition !== "Unreachable" && condition !== "UnreachableInactive";
-  // The master's fixed text would replace the executor's message, and make the first reconciliation store every instance again.
-  const isConfirmation = status.reason === "REASON_RECONCILIATION" && condition === instance.condition;
   const next: Task = {
     ...task,
     startedAtMs: task.startedAtMs ?? (condition === "Running" ? nowMs : undefined),
     ipAddresses: ipAddresses(status) ?? task.ipAddresses,
-    message: isConfirmation ? task.message : (status.message ?? task.message),
+    message: status.message ?? task.message,
     heldBack: throttlingMessage(status) ?? task.heldBack,
     unreachableSinceMs: isReachable ? undefined : (task.unreachableSinceMs ?? unreachableTime(status, nowMs)),
     checkStatus: status.check_status ?? task.checkStatus,
