@@ -19,5 +19,7 @@ test.each([1, 16_383, 16_384])("frames several pieces of %i three-byte character
   const socket = new PassThrough({ highWaterMark: 2 ** 20 });
   const piece = "€".repeat(length);
   writeChunks({ socket, chunkedEncoding: true } as unknown as ServerResponse, [piece, piece]);
-  expect(String(socket.read())).toBe(`${(3 * length).toString(16)}\r\n${piece}\r\n`.repeat(2));
+  let sent = "";
+  for (let bytes: unknown; (bytes = socket.read()) !== null;) sent += String(bytes);
+  expect(sent).toBe(`${(3 * length).toString(16)}\r\n${piece}\r\n`.repeat(2));
 });

@@ -32,7 +32,11 @@ it.each<[string, string, object, boolean]>([
 ])("%s %s %j allows the destruction of a volume: %s", (method, url, query, isDeleted) => {
   const instance = { id: "i", appId: "/app-1", reservation: { volumes: [{ containerPath: "data", uuid: "u" }] } };
   const volumes = { retained: new Map(), deletions: new Map(), missing: new Set() };
-  const view = { root: { apps: new Map() }, instances: { all: () => [instance], get: () => instance }, volumes };
+  const view = {
+    root: { apps: new Map() },
+    instances: { all: () => [instance], withReservation: () => [instance], get: () => instance },
+    volumes,
+  };
   const data = new ResidentData();
   data.beforeStep(view as unknown as ResidentView, { kind: "apiRequest", method, path: url, query } as MarathonEvent);
   expect([data.isDeleted(path), data.isDeleted(`${path}2`)]).toEqual([isDeleted, false]);
