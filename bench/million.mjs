@@ -1,6 +1,7 @@
 // Real masters, Marathons, ZooKeeper, DNS and proxy with simulated agents: 1,000 agents and 100,000 instances, in apps of 1,000.
 // `--full` then repeats the run with 10,000 agents and 1,000,000 instances, and reports the growth of each figure. The word `large`
-// runs only that size, and a number runs that many agents. It needs Debian's `zookeeper` package, and `ulimit -n` above the number of agents.
+// runs only that size, and a number runs that many agents. It needs Debian's `zookeeper` package, and `ulimit -n` above the
+// number of agents.
 //
 // `start`: from the first PUT until Marathon, the master and the agents count all tasks. `discovery`: from then until DNS and the
 // proxy list all instances of the last app. `rolling update`: replacing all instances of one app, until DNS and the proxy agree.

@@ -21,7 +21,7 @@ describe.each([
     directory = mkdtempSync(join(tmpdir(), "mesolite helper's "));
     logged = [];
     helper = new LaunchHelper({ perl, onLost: () => {}, log: (message) => logged.push(message) });
-    skip(name === "perl" && findProgram("perl") === undefined);
+    skip(name === "perl" && findProgram("perl") === undefined, "Perl is not installed");
   });
 
   afterEach(() => {

@@ -89,7 +89,7 @@ function updateKnown(turn: Turn, instance: Instance, own: Instance, status: Task
     return killStray(turn, status.task_id.value, conditionOf(status));
   const isPod = instance !== own;
   // The master's fixed text would replace the executor's message, and make the first reconciliation store every instance again.
-  // Pods keep that text, because their status shows it.
+  // Pods are excluded, because released versions return that text as the `message` of a container.
   const isConfirmation = !isPod && status.reason === "REASON_RECONCILIATION" && conditionOf(status) === own.condition;
   const moved = withReservation(withStatus(own, isConfirmation ? { ...status, message: undefined } : status, turn.nowMs), status);
   const next = isPod ? withContainer(turn, instance, own, moved) : withMesosHealth(turn, moved, status);

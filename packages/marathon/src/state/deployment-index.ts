@@ -1,4 +1,3 @@
-import { must } from "@mesolite/base";
 import { affectedApps, type Deployment } from "../model/deployment.ts";
 
 /**
@@ -49,8 +48,12 @@ export class DeploymentIndex extends Map<string, Deployment> {
   ofApps(appIds: readonly string[]): readonly Deployment[] {
     // This runs for every status update, and `flatMap` is several times slower than a loop.
     const unique = new Set<Deployment>();
-    for (const appId of appIds)
-      for (const id of this.#byApp.get(appId) ?? []) unique.add(must(this.get(id), "indexed deployment"));
+    for (const appId of appIds) {
+      for (const id of this.#byApp.get(appId) ?? []) {
+        const deployment = this.get(id);
+        if (deployment) unique.add(deployment);
+      }
+    }
     const found = [...unique];
     return found.length < 2 ? found : found.sort((a, b) => (a.plan.version < b.plan.version ? -1 : 1));
   }

@@ -14,7 +14,7 @@ const roundsPerProbe = 8;
 const roundsUntilMissing = 12;
 /** A round is spread over its second in slices of about this many agents, so that probes are not sent in one burst. */
 const agentsPerSlice = 250;
-/** Each slice scans all agents. */
+/** Each slice scans all agents, so a large cluster gets larger slices instead of more of them. */
 const maxSlices = 10;
 
 export function startProbing(turn: Turn): void {

@@ -34,8 +34,8 @@ function activeIds({ state }: Turn, frameworkId: string): readonly string[] {
 const sliceSize = 1_000;
 
 /**
- * The maximum number of tasks that one framework may have queued for reconciliation. It is twice the number of tasks in the
- * largest tested cluster. A call beyond this limit is ignored, and the framework has to retry.
+ * The maximum number of tasks that one framework may have queued for reconciliation. It leaves room for two reconciliations of
+ * a million tasks. A call beyond this limit is ignored, and the framework has to retry.
  */
 const maxQueued = 2_000_000;
 

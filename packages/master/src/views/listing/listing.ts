@@ -29,7 +29,7 @@ interface RecordOptions<M> {
   readonly toText?: (message: M) => string;
   /** The number of records encoded between two yields. */
   readonly batch?: number;
-  /** Long work that `toMessage` depends on. It runs in slices before each pass over the records. */
+  /** Computes the data that `toMessage` needs. The generator runs in slices each time the records are encoded. */
   readonly prepare?: () => Generator<void, void, undefined>;
 }
 
