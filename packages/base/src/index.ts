@@ -24,6 +24,7 @@ export * from "./random.ts";
 export * from "./redact-urls.ts";
 export * from "./resolv-conf.ts";
 export * from "./result.ts";
+export { isSameJson } from "./is-same-json.ts";
 export * from "./same-bytes.ts";
 export * from "./span-text.ts";
 export * from "./split-lines.ts";

@@ -1,4 +1,5 @@
-import { isSameJson, sharedJson } from "@mesolite/service/discovery";
+import { isSameJson } from "@mesolite/base";
+import { sharedJson } from "@mesolite/service/discovery";
 import { type master, parseUpid } from "@mesolite/wire";
 import { type ClusterTask, clusterTaskOf, isAddress, isLive, withSharedParts, withStatus } from "./cluster-task.ts";
 import { type TaskKey, TaskMap } from "./task-map.ts";

@@ -1,6 +1,6 @@
 import { instanceIdsSchema, type PodInstance } from "@mesolite/api";
 import { recordKills } from "../history/record-history.ts";
-import { err, ok, type Result } from "@mesolite/base";
+import { err, isSameJson, ok, type Result } from "@mesolite/base";
 import { synchronousEdit, nextVersion, updateRoot } from "../deployments/update-root.ts";
 import type { ApiRequestEvent } from "../messages.ts";
 import type { Instance } from "../model/instance.ts";
@@ -8,7 +8,6 @@ import type { Refusal } from "../refusal.ts";
 import { forbidden } from "../permissions/permissions.ts";
 import type { App } from "../runspec/app/app.ts";
 import { isSameConfig } from "../runspec/app/same-config.ts";
-import { isSame } from "../runspec/fields.ts";
 import { type PodAsApp, podAt } from "../runspec/kinds.ts";
 import { absoluteId } from "../runspec/path-id.ts";
 import { podAsApp } from "../runspec/pod/pod-as-app.ts";
@@ -64,7 +63,7 @@ export const putPod: Change = function* (now, [path = ""], request) {
  */
 function scalesManually(existing: App, sent: App, body: unknown): boolean {
   const { version } = body as { readonly version?: unknown };
-  return version === existing.version && isSame(existing.autoscale, sent.autoscale) && isSameConfig(existing, sent);
+  return version === existing.version && isSameJson(existing.autoscale, sent.autoscale) && isSameConfig(existing, sent);
 }
 
 export function podIn(

@@ -3,11 +3,11 @@
  * have arrived. A decision changes `instances` of the current version in place, without a new version or a deployment. It
  * therefore neither locks the app nor evicts versions, and a deployment in progress continues with the new count.
  */
+import { isSameJson } from "@mesolite/base";
 import { type Autoscale, type AutoscaleDecision, autoscaleMetricNames, type AutoscaleStatus } from "@mesolite/api";
 import { recordHistory } from "../history/record-history.ts";
 import type { App } from "../runspec/app/app.ts";
 import { withInstances } from "../runspec/app/autoscale-settings.ts";
-import { isSame } from "../runspec/fields.ts";
 import { LayeredMap } from "../runspec/layered-map.ts";
 import { yieldToAutoscaler } from "../scaling/update-move.ts";
 import { type Autoscaler, newAutoscaler, type StoredScaling } from "../state/autoscale-state.ts";
@@ -107,7 +107,7 @@ function decideFor(turn: Turn, app: App, settings: Autoscale, autoscaler: Autosc
 
 /** Returns the last decision, unless a client has changed the settings or the instance count since then. */
 function currentDecision(app: App, { basis, decision }: Autoscaler): AutoscaleDecision | undefined {
-  return basis?.instances === app.instances && isSame(basis.settings, app.autoscale) ? decision : undefined;
+  return basis?.instances === app.instances && isSameJson(basis.settings, app.autoscale) ? decision : undefined;
 }
 
 function scale(turn: Turn, app: App, autoscaler: Autoscaler, decision: AutoscaleDecision): void {

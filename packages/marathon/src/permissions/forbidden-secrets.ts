@@ -1,6 +1,6 @@
+import { isSameJson } from "@mesolite/base";
 import type { Forbidden } from "../refusal.ts";
 import type { App } from "../runspec/app/app.ts";
-import { isSame } from "../runspec/fields.ts";
 import { certificateSecrets, namedSecrets } from "../runspec/secret-uses.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { forbidden, secretPath, type Caller } from "./permissions.ts";
@@ -36,7 +36,7 @@ export function forbiddenCertificate(
   const refusal = (after ? certificateSecrets(after) : [])
     .map((name) => forbidden(state, caller, "update_apps", secretPath(name)))
     .find((found) => found);
-  if (!refusal || (before && after && isSame(before.expose, after.expose) && runsSameCode(before, after))) return undefined;
+  if (!refusal || (before && after && isSameJson(before.expose, after.expose) && runsSameCode(before, after))) return undefined;
   return {
     ...refusal,
     message: `${refusal.message}. This permission is required to change the routes or the code of an app or pod that uses the secret as a certificate`,

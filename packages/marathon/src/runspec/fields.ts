@@ -1,4 +1,5 @@
 /** Builds and compares app and pod definitions, using the field tables `appFields` and `podFields` from `@mesolite/api`. */
+import { isSameJson } from "@mesolite/base";
 import type { AnySchema, Fields, Infer, Parsed } from "@mesolite/api";
 
 type Table = AnySchema & { readonly fields: Fields };
@@ -48,19 +49,5 @@ const keepsTasks: ReadonlySet<string> = new Set([
  */
 export function runsSameTasks<T extends Table>(table: T, a: Infer<T>, b: Infer<T>): boolean {
   const [left, right] = [a as Record<string, unknown>, b as Record<string, unknown>];
-  return Object.keys(table.fields).every((name) => keepsTasks.has(name) || isSame(left[name], right[name]));
-}
-
-/** Deep equality of JSON values. An absent field equals `undefined`. */
-export function isSame(a: unknown, b: unknown): boolean {
-  if (a === b) return true;
-  if (typeof a !== "object" || typeof b !== "object" || a === null || b === null) return false;
-  if (Array.isArray(a) || Array.isArray(b)) {
-    return Array.isArray(a) && Array.isArray(b) && a.length === b.length && a.every((item, i) => isSame(item, b[i]));
-  }
-  const [left, right] = [a as Record<string, unknown>, b as Record<string, unknown>];
-  return (
-    Object.keys(left).every((key) => isSame(left[key], right[key])) &&
-    Object.keys(right).every((key) => left[key] !== undefined || right[key] === undefined)
-  );
+  return Object.keys(table.fields).every((name) => keepsTasks.has(name) || isSameJson(left[name], right[name]));
 }

@@ -1,8 +1,8 @@
 /** Compares the changed services and instances with what the watchers have been sent, and emits the difference. */
+import { isSameJson } from "@mesolite/base";
 import type { ServiceDefinition, ServiceEndpoint } from "@mesolite/api";
 import { recordHealth } from "../endpoints/endpoint-records.ts";
 import { serviceAppOf } from "../endpoints/endpoint-state.ts";
-import { isSame } from "../runspec/fields.ts";
 import { rivalsOf, servedDefinitionOf } from "../runspec/service/claims.ts";
 import { runSlice } from "../slices.ts";
 import { markEndpointChanged, type PublishedService } from "../state/service-state.ts";
@@ -108,7 +108,7 @@ function compareService({ state }: Turn, draft: Draft, id: string): void {
     return;
   }
   const [definition, weights] = [servedDefinitionOf(root, app), weightsOf(state, app)];
-  if (!isSame(before?.definition, definition)) {
+  if (!isSameJson(before?.definition, definition)) {
     changeOf(draft, id).definition = definition;
     draft.cost += definition.routes.length + definition.listeners.length;
   }
@@ -116,7 +116,7 @@ function compareService({ state }: Turn, draft: Draft, id: string): void {
   services.published.set(id, next);
   // The ports and weights of the endpoints depend on the app's configuration, but not on its instance count.
   const isSameConfig = before?.app.versionInfo.lastConfigChangeAt === app.versionInfo.lastConfigChangeAt;
-  if (isSameConfig && isSame(before.weights, weights)) return;
+  if (isSameConfig && isSameJson(before.weights, weights)) return;
   for (const instance of instances.ofApp(id)) markEndpointChanged(services, instance);
   draft.cost += Math.floor(instances.countOf(id) / marksPerCost);
 }
@@ -132,7 +132,7 @@ function compareEndpoint(turn: Turn, draft: Draft, appId: string, instanceId: st
   services.changedInstances.delete(instanceId);
   const before = service?.endpoints.get(instanceId);
   if (!service) return;
-  if (!isSame(before, endpoint)) {
+  if (!isSameJson(before, endpoint)) {
     const change = changeOf(draft, appId);
     if (before && before.id !== endpoint?.id) change.removedEndpoints.push(before.id);
     if (endpoint) change.endpoints.push(endpoint);
@@ -142,6 +142,6 @@ function compareEndpoint(turn: Turn, draft: Draft, appId: string, instanceId: st
   const drain = state.kills.draining.get(instanceId);
   if (drain?.revision !== Infinity) return;
   // Watchers report only when an update has a draining endpoint, so it is sent again even if it has not changed.
-  if (endpoint && isSame(before, endpoint)) changeOf(draft, appId).endpoints.push(endpoint);
+  if (endpoint && isSameJson(before, endpoint)) changeOf(draft, appId).endpoints.push(endpoint);
   drain.revision = services.revision + 1;
 }

@@ -1,6 +1,6 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
+import { isSameJson } from "@mesolite/base";
 import type { ServiceDefinition, ServiceEndpoint, ServiceWatchEvent } from "@mesolite/api";
-import { isSameJson } from "./is-same-json.ts";
 import { sharedJson, sharedText } from "./shared-values.ts";
 
 /**

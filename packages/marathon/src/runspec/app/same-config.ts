@@ -1,5 +1,6 @@
+import { isSameJson } from "@mesolite/base";
 import { appFields, podFields } from "@mesolite/api";
-import { isSame, runsSameTasks } from "../fields.ts";
+import { runsSameTasks } from "../fields.ts";
 import type { Pod } from "../pod/pod.ts";
 import { portsOf } from "./app-ports.ts";
 import type { App, UpgradeStrategy } from "./app.ts";
@@ -15,7 +16,7 @@ export function isSameConfig(a: App, b: App): boolean {
 
 /** Compares the settings that `isSameConfig` ignores: the instance count, autoscaling and the traffic settings. */
 export function hasSameLiveSettings(a: App, b: App): boolean {
-  return isSame(liveSettingsOf(a), liveSettingsOf(b));
+  return isSameJson(liveSettingsOf(a), liveSettingsOf(b));
 }
 
 function liveSettingsOf(app: App): readonly unknown[] {
