@@ -58,3 +58,39 @@ it("one app with spread finds the only agent that fits in a full offer queue", (
   expect(c.running("/a")).toHaveLength(1);
   expect(c.marathon.state.offers.size).toBe(0);
 });
+
+describe("a long queue and many agents that are too small", () => {
+  const [queued, small] = [120, 300];
+
+  function cluster(fields: object): { c: FakeCluster; steps: number } {
+    const c = new FakeCluster(agents(small)).start();
+    const apps = Array.from({ length: queued }, (_, i) => sleepApp(`/large-${i}`, 1, fields));
+    expect(c.http("PUT", "/v2/apps", apps).status).toBe(200);
+    finishBatches(c);
+    c.offerFree();
+    let steps = 0;
+    while (steps < 1_000 && c.fireDue()) steps++;
+    return { c, steps };
+  }
+
+  it.each([
+    [{ cpus: 100 }, "InsufficientCpus"],
+    [{ mem: 100_000 }, "InsufficientMemory"],
+  ])("need few batches for %j, and count every offer", (fields, reason) => {
+    const { c, steps } = cluster(fields);
+    expect(steps, "matching each app against each offer takes 36 batches").toBeLessThan(12);
+    expect(c.calls.flatMap(({ decline }) => decline?.offer_ids ?? [])).toHaveLength(small);
+    for (const { stats } of c.marathon.state.queue.values()) {
+      expect(stats).toMatchObject({ processed: small, unused: small, declined: new Map([[reason, small]]) });
+      expect(stats.lastOffers.size).toBe(32);
+    }
+  });
+
+  it("do not hide an agent on which one task fits exactly", () => {
+    const { c } = cluster({ cpus: 100 });
+    c.agents.push({ id: "large", hostname: "large", cpus: 100, mem: 4096 });
+    c.offerFree();
+    finishBatches(c);
+    expect(c.running()).toHaveLength(1);
+  });
+});
