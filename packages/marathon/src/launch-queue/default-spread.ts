@@ -25,11 +25,22 @@ export function shareOf(turn: Turn, round: MatchRound, app: App, offer: Offer, s
   const key = keyOf(app);
   const { queued, expected } = agentsOf(turn, round, app.role);
   const others = new Map<number, number>();
+  let room = 0;
   const add = (id: string): void => {
+    if (id === agentId) return;
     const size = sizes.get(id) ?? 0;
-    if (id !== agentId) others.set(size, (others.get(size) ?? 0) + 1);
+    others.set(size, (others.get(size) ?? 0) + 1);
+    room += Math.max(0, own - size);
   };
-  for (const [id, offerId] of queued) if (state.spread.skipped.get(offerId)?.has(key) ?? true) add(id);
+  let visited = 0;
+  for (const [id, offerId] of queued) {
+    if (state.spread.skipped.get(offerId)?.has(key) ?? true) add(id);
+    visited++;
+    if (room < scheduled) continue;
+    // All instances fit on agents that have fewer than this one, so the remaining agents cannot change the result.
+    round.attempts += visited / agentsPerAttempt;
+    return 0;
+  }
   const share = evenShare(own, others, scheduled);
   for (const id of expected) add(id);
   const heldShare = evenShare(own, others, scheduled);

@@ -21,6 +21,7 @@ import { launchGangs } from "./launch-gangs.ts";
 import { launchReplacements } from "./launch-replacements.ts";
 import { launchSpread } from "./launch-spread.ts";
 import { launchableApps, launchSpecs } from "./launchable-apps.ts";
+import { skipIfTooSmall } from "./skip-small-offers.ts";
 import {
   appIdOfKey,
   attemptsPerLaunch,
@@ -255,6 +256,7 @@ function launchFrom(turn: Turn, round: MatchRound, app: App, use: OfferUse, skip
     skippedBy.add(keyOf(app));
     return void (round.attempts += attemptsPerSkip);
   }
+  if (skipIfTooSmall(turn, round, app, use)) return void (round.attempts += attemptsPerSkip);
   const stats = queueEntry(turn, app.id).stats;
   const before = launchCount(use);
   let unused: readonly Mismatch[] | undefined;

@@ -65,6 +65,9 @@ export interface OfferUse {
 /** One launch takes about as long as this many failed match attempts, according to measurements. */
 export const attemptsPerLaunch = 20;
 
+/** Listing this many scheduled instances takes about as long as one failed match attempt. */
+const instancesPerAttempt = 500;
+
 export function useOf(turn: Turn, round: MatchRound, offer: Offer): OfferUse {
   const known = round.uses.get(offer.id.value);
   if (known) return known;
@@ -129,7 +132,8 @@ export function scheduledOf({ state }: Turn, round: MatchRound, app: App): Insta
   const scheduled = state.instances.unboundOf(app.id);
   const limit = launchableCount(state, state.root.apps.get(app.id) ?? app, scheduled.length);
   const [isOwn, replacementId] = [launchedFrom(state, app), replacementIdOf(state.moves, app.id)];
-  const own = scheduled.filter((instance) => isOwn(instance) && instance.id !== replacementId);
+  const own = scheduled.filter((instance) => isOwn(instance) && (replacementId === undefined || instance.id !== replacementId));
+  round.attempts += scheduled.length / instancesPerAttempt;
   // The lowest rank goes first, so that a retry does not wait behind the ranks that have never started.
   if (state.jobs.runs.get(app.id)) own.sort((a, b) => (a.number ?? 0) - (b.number ?? 0));
   const launchable = own.slice(0, limit);

@@ -101,6 +101,13 @@ export class OfferPool {
     return fromMillis(this.#of(name, roles).reduce((sum, entry) => sum + entry.leftMilli, 0));
   }
 
+  /** Returns the remaining amount of a scalar resource in all roles. */
+  total(name: string): number {
+    let milli = 0;
+    for (const entry of this.#entries) if (entry.resource.name === name) milli += entry.leftMilli;
+    return fromMillis(milli);
+  }
+
   /** Takes an amount of a scalar resource. The caller must first check with {@link available} that enough is left. */
   take(name: string, amount: number, roles: ReadonlySet<string>): Resource[] {
     return takeFrom(this.#of(name, roles), amount);
@@ -133,7 +140,8 @@ export class OfferPool {
   }
 
   portRanges(roles: ReadonlySet<string>): readonly PortRange[] {
-    return this.#of("ports", roles).flatMap((entry) => entry.ranges);
+    // `flatMap` is slow for the hundreds of ranges that a busy agent has.
+    return ([] as PortRange[]).concat(...this.#of("ports", roles).map((entry) => entry.ranges));
   }
 
   /** Takes ports, which must be within {@link portRanges}. */

@@ -30,16 +30,28 @@ export function newOfferStats(): OfferStats {
 const maxUnusedOffers = 32;
 
 export function recordUnused(stats: OfferStats, offer: Offer, mismatches: readonly Mismatch[], nowMs: number): void {
-  stats.processed++;
-  stats.unused++;
+  countUnused(stats, mismatches[0]?.reason);
   stats.lastUnusedAtMs = nowMs;
-  const first = mismatches[0]?.reason;
-  if (first) stats.declined.set(first, (stats.declined.get(first) ?? 0) + 1);
   const agentId = offer.agent_id.value;
   stats.lastOffers.delete(agentId);
   stats.lastOffers.set(agentId, { offer, mismatches, atMs: nowMs });
   const oldest = stats.lastOffers.keys().next();
   if (stats.lastOffers.size > maxUnusedOffers && !oldest.done) stats.lastOffers.delete(oldest.value);
+}
+
+/** Counts an unused offer without keeping it as an example. */
+export function countUnused(stats: OfferStats, reason: MismatchReason | undefined): void {
+  stats.processed++;
+  stats.unused++;
+  if (reason) stats.declined.set(reason, (stats.declined.get(reason) ?? 0) + 1);
+}
+
+/** A full list of examples still takes one new offer in this interval, so that it does not become stale. */
+const exampleIntervalMs = 1_000;
+
+/** Whether `lastOffers` is full and recent, and has no older offer of the same agent that this offer must replace. */
+export function hasRecentExamples({ lastOffers, lastUnusedAtMs = -Infinity }: OfferStats, offer: Offer, nowMs: number): boolean {
+  return lastOffers.size >= maxUnusedOffers && nowMs - lastUnusedAtMs < exampleIntervalMs && !lastOffers.has(offer.agent_id.value);
 }
 
 /** Records an offer that has room for only some tasks of a gang. It has no mismatch that a change to one task would fix. */

@@ -1,0 +1,33 @@
+/**
+ * A busy cluster sends many offers of agents that are almost full. Matching each of them against each app of a long queue would
+ * leave little time for launches. An app therefore only counts such an offer, if it already has enough recent examples to explain
+ * why it is waiting.
+ */
+import { wantedAmount } from "../matching/match-offer.ts";
+import type { MismatchReason } from "../model/mismatch.ts";
+import type { App } from "../runspec/app/app.ts";
+import { isResident } from "../runspec/app/resident.ts";
+import { countUnused, hasRecentExamples } from "../state/offer-stats.ts";
+import type { Turn } from "../turn.ts";
+import type { MatchRound, OfferUse } from "./use-offer.ts";
+
+/** Up to this number of waiting apps, each offer is matched in full, so that the statistics always have its first mismatch. */
+const maxShortQueue = 100;
+
+/** Returns whether the offer has been counted as unused, and need not be matched against the app. */
+export function skipIfTooSmall({ state, nowMs }: Turn, round: MatchRound, app: App, use: OfferUse): boolean {
+  const reason = round.candidates.length > maxShortQueue ? shortageOf(app, use) : undefined;
+  const entry = reason && state.queue.get(app.id);
+  // An update that is on hold also launches the stable definition, which may be smaller.
+  if (!reason || !entry || entry.specs || !hasRecentExamples(entry.stats, use.offer, nowMs)) return false;
+  countUnused(entry.stats, reason);
+  return true;
+}
+
+function shortageOf(app: App, { pool }: OfferUse): MismatchReason | undefined {
+  const lacksCpus = wantedAmount(app, "cpus") > pool.total("cpus");
+  if (!lacksCpus && wantedAmount(app, "mem") <= pool.total("mem")) return undefined;
+  // The total includes neither revocable CPUs nor the reservations of instances. Apps with `spread` record their own offers.
+  if (app.revocable || isResident(app) || app.spread?.length) return undefined;
+  return lacksCpus ? "InsufficientCpus" : "InsufficientMemory";
+}
