@@ -51,7 +51,9 @@ const exampleIntervalMs = 1_000;
 
 /** Whether `lastOffers` is full and recent, and has no older offer of the same agent that this offer must replace. */
 export function hasRecentExamples({ lastOffers, lastUnusedAtMs = -Infinity }: OfferStats, offer: Offer, nowMs: number): boolean {
-  return lastOffers.size >= maxUnusedOffers && nowMs - lastUnusedAtMs < exampleIntervalMs && !lastOffers.has(offer.agent_id.value);
+  return (
+    lastOffers.size >= maxUnusedOffers && nowMs - lastUnusedAtMs < exampleIntervalMs && !lastOffers.has(offer.agent_id.value)
+  );
 }
 
 /** Records an offer that has room for only some tasks of a gang. It has no mismatch that a change to one task would fix. */
