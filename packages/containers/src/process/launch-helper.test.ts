@@ -4,24 +4,19 @@ import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { LaunchHelper } from "./launch-helper.ts";
 import { readProcess } from "./process-table.ts";
-import { findProgram } from "./system-program.ts";
 
 const polling = { timeout: 20_000 };
 
-describe.each([
-  { name: "perl", perl: "perl" },
-  { name: "sh", perl: "/no/such/perl" },
-])("the launch helper in $name", ({ name, perl }) => {
+describe("the launch helper", () => {
   let directory: string;
   let helper: LaunchHelper;
   let logged: string[];
   let count = 0;
 
-  beforeEach(({ skip }) => {
+  beforeEach(() => {
     directory = mkdtempSync(join(tmpdir(), "mesolite helper's "));
     logged = [];
-    helper = new LaunchHelper({ perl, onLost: () => {}, log: (message) => logged.push(message) });
-    skip(name === "perl" && findProgram("perl") === undefined, "Perl is not installed");
+    helper = new LaunchHelper({ onLost: () => {}, log: (message) => logged.push(message) });
   });
 
   afterEach(() => {
@@ -43,7 +38,6 @@ describe.each([
     ).split(/\s/);
     expect(session).toBe(pid);
     expect(streams).toEqual(["/dev/null", "/dev/null", "/dev/null"]);
-    expect(readFileSync(`/proc/${helper.pid}/comm`, "utf8").trim()).toBe(name);
   });
 
   test("passes on no ignored or blocked signals, also after it has been executed again", async () => {

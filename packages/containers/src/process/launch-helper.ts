@@ -1,8 +1,8 @@
 /**
  * The launch helper, which starts supervisors. `spawn()` blocks Node for a time proportional to its heap size (131 ms at 1.6 GB).
- * The agent therefore spawns one small process early (helper-program.ts), while the heap is small, and sends it a script path for
- * every launch. That process is cheaper than a second Node process: it forks in a fraction of a millisecond, and needs a few MB of
- * memory instead of 40 MB.
+ * The agent therefore spawns one `/bin/sh` early, while the heap is small, and sends that shell a script path for every launch. A
+ * shell is cheaper than a second Node process: it forks in a fraction of a millisecond, and needs 1 MB of memory instead of 40
+ * MB.
  *
  * The helper exits when its stdin closes, which happens when the agent exits. If the helper dies, it is restarted and `onLost` is
  * called, because the old helper may not have read all the launches that were sent to it.
@@ -10,9 +10,20 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import type { Socket } from "node:net";
 import { oneLine } from "@mesolite/base";
-import { helperProgram } from "./helper-program.ts";
 import { originalOpenFiles } from "./open-files.ts";
 import { systemPath } from "./system-program.ts";
+
+/**
+ * Uses `setsid --fork` instead of `&`, because a shell starts background commands with SIGINT and SIGQUIT ignored, and tasks
+ * would inherit that. A line that starts with `!` is shell code for the helper itself. `$1` is the text of this program.
+ */
+const program = `setsid -f true 2> /dev/null || exit 72
+while IFS= read -r file; do
+  case $file in
+    !*) eval "\${file#?}" ;;
+    *) setsid -f /bin/sh "$file" < /dev/null > /dev/null 2>&1 ;;
+  esac
+done`;
 
 /** Messages for the helper's own exit statuses. */
 const reasons: Readonly<Record<number, string>> = {
@@ -31,8 +42,6 @@ export interface LaunchHelperOptions {
   /** Called after a dead helper has been replaced. */
   readonly onLost: () => void;
   readonly log: (message: string) => void;
-  /** The Perl interpreter to use if it works. The default is `perl` on the system's PATH. */
-  readonly perl?: string;
 }
 
 export class LaunchHelper {
@@ -73,7 +82,6 @@ export class LaunchHelper {
   #start(): ChildProcess {
     const startedMs = performance.now();
     // The helper runs in its own session, so that Ctrl-C on the daemon's terminal does not reach its children.
-    const program = helperProgram(this.#options.perl ?? "perl");
     const openFiles = originalOpenFiles();
     const limited = openFiles === undefined ? program : `ulimit -Sn ${openFiles}\n${program}`;
     const child = spawn("/bin/sh", ["-c", limited, "sh", program], {
