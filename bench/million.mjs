@@ -9,6 +9,7 @@
 // runs one more task. The former also waits for all agents. Both include ZooKeeper's session timeout of 10 s.
 // `rest of update`: from then until that update has finished, and all counts are complete again.
 // `memory`: peak RSS. `pause`: longest pause of the event loop, including start-up. Both are also reported after a failure.
+// `live heap`: ZooKeeper's reachable objects at the end. Its RSS would mostly reflect its heap limit. It needs the JDK's `jcmd`.
 //
 //   node bench/million.mjs [--full | large | AGENTS]
 import { Resolver } from "node:dns/promises";
@@ -51,8 +52,10 @@ async function* measure(agentCount) {
   } finally {
     const usage = cluster.usage();
     agents.stop();
+    const heapMB = cluster.zooKeeperHeapMB();
     await cluster.stop();
     for (const { name, peakMB } of usage) yield [`memory, ${name}`, "MB", peakMB];
+    if (heapMB !== undefined) yield ["live heap, ZooKeeper", "MB", heapMB];
     for (const { name, pauseMs } of usage) yield [`pause, ${name}`, "ms", pauseMs];
   }
 }

@@ -24,6 +24,7 @@ export async function startZooKeeper({ heapGiB = 1 } = {}) {
   process.on("exit", kill);
   return {
     port,
+    pid: child.pid,
     stop: async () => {
       kill();
       await ended;

@@ -1,5 +1,6 @@
 // The daemons of the million benchmark: ZooKeeper, two masters, two Marathons, a DNS server and a proxy, all on loopback and with
 // default timeouts and heap limits.
+import { spawnSync } from "node:child_process";
 import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -96,6 +97,12 @@ export async function startCluster() {
         peakMB,
         pauseMs: existsSync(pauseFile) ? Number(readFileSync(pauseFile, "utf8")) : 0,
       }));
+    },
+    /** Returns the size of ZooKeeper's reachable objects, or undefined without the JDK's `jcmd`. This pauses ZooKeeper. */
+    zooKeeperHeapMB() {
+      const { stdout } = spawnSync("jcmd", [String(zookeeper.pid), "GC.class_histogram"], { encoding: "utf8", timeout: 60_000 });
+      const bytes = /^Total\s+\d+\s+(\d+)/m.exec(stdout ?? "")?.[1];
+      return bytes && Number(bytes) / 2 ** 20;
     },
     async stop() {
       clearInterval(sampler);
