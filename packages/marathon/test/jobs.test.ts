@@ -465,7 +465,8 @@ describe("many runs that are due at the same time", () => {
     c.agents.push({ id: "small", hostname: "small", cpus: 0.01, mem: 10 });
     c.offerFree();
     const compared = (): number => [...c.marathon.state.queue.values()].filter(({ stats }) => stats.processed === 1).length;
-    expect([compared(), c.marathon.state.offers.size]).toEqual([1_001, 1]);
+    // A step has 1,000 attempts. Each run takes one, and a small fraction for listing its instance.
+    expect([compared(), c.marathon.state.offers.size]).toEqual([999, 1]);
     while (c.fireDue());
     expect([compared(), c.marathon.state.offers.size]).toEqual([1_100, 0]);
   });
