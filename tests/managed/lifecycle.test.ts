@@ -1,5 +1,6 @@
 // The life of a cluster from `mesolite init`, with the commands of docs/operations/production.md. The tests share the machines and
 // run in order. They print their times instead of asserting the targets, which a busy machine would miss.
+import { copyFileSync } from "node:fs";
 import { loadavg } from "node:os";
 import type { ClusterStatus, NewUser } from "@mesolite/api";
 import { expect } from "vitest";
