@@ -6,7 +6,8 @@
 //   npm run test:debian -- --measure v2     runs bench/neighbours.mjs (all cases, or the named ones) instead of the checks
 //
 // It needs root, debootstrap and qemu-system-x86. The CPU is emulated and about ten times slower than the host, so a run takes
-// 10 minutes. The first run takes 4 more to build the base system, which is cached in ~/.cache/mesolite-debian.
+// 11 minutes for each cgroup version. The first run takes 4 more to build the base system, which is cached in
+// ~/.cache/mesolite-debian.
 import { execFileSync, spawn, spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import {
