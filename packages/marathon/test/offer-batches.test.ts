@@ -78,7 +78,7 @@ describe("a long queue and many agents that are too small", () => {
     [{ mem: 100_000 }, "InsufficientMemory"],
   ])("need few batches for %j, and count every offer", (fields, reason) => {
     const { c, steps } = cluster(fields);
-    expect(steps, "matching each app against each offer takes 36 batches").toBeLessThan(12);
+    expect(steps, "matching each app against each offer takes 35 batches").toBeLessThan(12);
     expect(c.calls.flatMap(({ decline }) => decline?.offer_ids ?? [])).toHaveLength(small);
     for (const { stats } of c.marathon.state.queue.values()) {
       expect(stats).toMatchObject({ processed: small, unused: small, declined: new Map([[reason, small]]) });

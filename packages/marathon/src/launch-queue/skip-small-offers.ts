@@ -18,8 +18,9 @@ const maxShortQueue = 100;
 export function skipIfTooSmall({ state, nowMs }: Turn, round: MatchRound, app: App, use: OfferUse): boolean {
   const reason = round.candidates.length > maxShortQueue ? shortageOf(app, use) : undefined;
   const entry = reason && state.queue.get(app.id);
-  // An update that is on hold also launches the stable definition, which may be smaller.
-  if (!reason || !entry || entry.specs || !hasRecentExamples(entry.stats, use.offer, nowMs)) return false;
+  if (!reason || !entry || !hasRecentExamples(entry.stats, use.offer, nowMs)) return false;
+  // An update that is on hold also launches the stable definition, which may be smaller. `specs` of an unsettled app may be stale.
+  if (entry.specs || state.unsettledApps.has(app.id)) return false;
   countUnused(entry.stats, reason);
   return true;
 }

@@ -132,6 +132,7 @@ export function scheduledOf({ state }: Turn, round: MatchRound, app: App): Insta
   const scheduled = state.instances.unboundOf(app.id);
   const limit = launchableCount(state, state.root.apps.get(app.id) ?? app, scheduled.length);
   const [isOwn, replacementId] = [launchedFrom(state, app), replacementIdOf(state.moves, app.id)];
+  // Most apps have no replacement. Testing that first avoids reading the ID of each instance.
   const own = scheduled.filter((instance) => isOwn(instance) && (replacementId === undefined || instance.id !== replacementId));
   round.attempts += scheduled.length / instancesPerAttempt;
   // The lowest rank goes first, so that a retry does not wait behind the ranks that have never started.
