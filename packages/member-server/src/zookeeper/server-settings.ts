@@ -76,6 +76,11 @@ export function serverProcess(
       ...jvm,
       "-XX:+ExitOnOutOfMemoryError",
       "-Dzookeeper.jmx.log4j.disable=true",
+      // A follower tries to reach a new leader five times. With the default of 100 ms, it gives up on a leader that is a second
+      // late, and that leader then waits for it until `initLimit` has passed.
+      "-Dzookeeper.leaderConnectDelayDuringRetryMs=1000",
+      // Netty then allocates its buffers in chunks of 512 KiB instead of 16 MiB.
+      "-Dio.netty.allocator.maxOrder=6",
       ...logging,
       "-cp",
       classpath.join(":"),
