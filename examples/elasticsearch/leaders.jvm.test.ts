@@ -2,7 +2,7 @@
 import { expect, onTestFinished, test } from "vitest";
 import { instancesOf, serverTimeoutMs, waitFor } from "../../tests/examples/example-app.ts";
 import { openExampleCluster, startDaemon } from "../../tests/examples/example-cluster.ts";
-import type { Machine } from "../../tests/examples/machines.ts";
+import type { Machine } from "../../tests/support/machines/machines.ts";
 import { commandsOf, download } from "../../tests/examples/readme.ts";
 import { need } from "../../tests/support/needs.ts";
 import type { Program } from "../../tests/support/program.ts";

@@ -3,7 +3,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { closeSync, mkdirSync, openSync, readFileSync, writeFileSync } from "node:fs";
 import { shortRunJvmOptions } from "../support/java.ts";
 import { repository } from "../support/program.ts";
-import { addHosts, type Host, type Hosts } from "../tutorial/hosts.ts";
+import { addHosts, type Host, type Hosts } from "../support/machines/hosts.ts";
 import type { Role } from "./history.ts";
 
 const sessionMs = 4_000;

@@ -3,7 +3,7 @@ import { mkdirSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import type { ClusterStatus } from "@mesolite/api";
 import { failoverSettings } from "../../packages/member-server/src/components/failover-settings.ts";
-import { logFilesOf, openTestMachines, parseInitOutput, type TestMachine } from "../managed/test-machines.ts";
+import { logFilesOf, openTestMachines, parseInitOutput, type TestMachine } from "../support/machines/cluster-machines.ts";
 import type { ChaosCluster, LoadAccess, Member } from "./cluster.ts";
 import type { Role } from "./history.ts";
 

@@ -1,7 +1,7 @@
 // Tests Docker apps that keep their data on a Docker volume driver's volume, including their pre-kill commands.
 import { expect, test } from "vitest";
 import { docker, importShellImage } from "../docker/image.ts";
-import { addNetns, type Netns } from "../docker/netns.ts";
+import { addNetns, type Netns } from "../support/machines/netns.ts";
 import { type PrivateDockerd, startPrivateDockerd } from "../docker/private-dockerd.ts";
 import { type ExplainedCluster, startExplained } from "../explain/explained-cluster.ts";
 import { eventually } from "../support/eventually.ts";

@@ -1,6 +1,6 @@
 // A master that listens on all addresses advertises a PID that differs from the host name that its agents use.
 import { afterEach, test } from "vitest";
-import { addHosts } from "../tutorial/hosts.ts";
+import { addHosts } from "../support/machines/hosts.ts";
 import { need } from "../support/needs.ts";
 import { type Program, repository, start } from "../support/program.ts";
 import { scratchDir } from "../support/scratch.ts";

@@ -3,7 +3,7 @@
 import { writeFileSync } from "node:fs";
 import { afterAll, expect, test } from "vitest";
 import { docker, importNginxImage, importShellImage } from "../docker/image.ts";
-import { addNetns, type Netns } from "../docker/netns.ts";
+import { addNetns, type Netns } from "../support/machines/netns.ts";
 import { type PrivateDockerd, startPrivateDockerd } from "../docker/private-dockerd.ts";
 import { eventually } from "../support/eventually.ts";
 import { onMachineWith } from "../support/needs.ts";

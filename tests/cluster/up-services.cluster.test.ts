@@ -1,7 +1,7 @@
 // Runs two clusters of `mesolite up` with their DNS servers and proxies on one machine, which is a network namespace.
 import { writeFileSync } from "node:fs";
 import { afterAll, expect, test } from "vitest";
-import { addNetns, type Netns } from "../docker/netns.ts";
+import { addNetns, type Netns } from "../support/machines/netns.ts";
 import { eventually } from "../support/eventually.ts";
 import { onMachineWith } from "../support/needs.ts";
 import { type Program, repository, start } from "../support/program.ts";

@@ -5,7 +5,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
 import { need } from "../support/needs.ts";
 import { docker, importNginxImage } from "./image.ts";
-import { addNetns, netnsPrefix } from "./netns.ts";
+import { addNetns, netnsPrefix } from "../support/machines/netns.ts";
 import { startPrivateDockerd } from "./private-dockerd.ts";
 
 test("nginx with host networking serves port 80 of the namespace, and everything is removed afterwards", async (context) => {

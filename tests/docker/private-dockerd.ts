@@ -8,7 +8,7 @@ import { closeSync, existsSync, mkdirSync, mkdtempSync, openSync, readFileSync, 
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { dockerProgram } from "./image.ts";
-import { netnsPrefix } from "./netns.ts";
+import { netnsPrefix } from "../support/machines/netns.ts";
 
 export interface PrivateDockerd {
   readonly socket: string;

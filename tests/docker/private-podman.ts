@@ -3,7 +3,7 @@ import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { closeSync, mkdtempSync, openSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { netnsPrefix } from "./netns.ts";
+import { netnsPrefix } from "../support/machines/netns.ts";
 import { type PrivateDockerd, type PrivateDockerdOptions, stopEngine, waitUntilReady } from "./private-dockerd.ts";
 
 export type PrivatePodman = Omit<PrivateDockerd, "crash">;

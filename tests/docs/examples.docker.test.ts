@@ -6,7 +6,7 @@ import { mkdirSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { docker, importNginxImage } from "../docker/image.ts";
-import { addNetns, type Netns } from "../docker/netns.ts";
+import { addNetns, type Netns } from "../support/machines/netns.ts";
 import { type PrivateDockerd, startPrivateDockerd } from "../docker/private-dockerd.ts";
 import { eventually } from "../support/eventually.ts";
 import { onMachineWith } from "../support/needs.ts";

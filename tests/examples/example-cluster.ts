@@ -6,7 +6,7 @@ import { cgroupMount, removeCgroups } from "../support/cgroups.ts";
 import type { Program } from "../support/program.ts";
 import { scratchDir } from "../support/scratch.ts";
 import { installPackage } from "./installation.ts";
-import { addMachines, type Machine, type Machines } from "./machines.ts";
+import { addMachines, type Machine, type Machines } from "../support/machines/machines.ts";
 
 /** A cluster of three agent machines, and a fourth machine on which a user runs the commands of an example's README. */
 export interface ExampleCluster {

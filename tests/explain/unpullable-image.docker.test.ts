@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { addNetns, type Netns } from "../docker/netns.ts";
+import { addNetns, type Netns } from "../support/machines/netns.ts";
 import { type PrivateDockerd, startPrivateDockerd } from "../docker/private-dockerd.ts";
 import { onMachineWith } from "../support/needs.ts";
 import { type ExplainedCluster, startExplained } from "./explained-cluster.ts";

@@ -8,7 +8,7 @@ import { eventually } from "../support/eventually.ts";
 import { onMachineWith } from "../support/needs.ts";
 import { scratchDir } from "../support/scratch.ts";
 import { orderedSteps, requestsOf, startLoad } from "./steps.ts";
-import { openTestMachines, parseInitOutput, type TestMachine, type TestMachines } from "./test-machines.ts";
+import { openTestMachines, parseInitOutput, type TestMachine, type TestMachines } from "../support/machines/cluster-machines.ts";
 
 interface Task {
   readonly id: string;

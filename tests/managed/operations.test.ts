@@ -8,7 +8,7 @@ import { type PrivateDockerd, startPrivateDockerd } from "../docker/private-dock
 import { onMachineWith } from "../support/needs.ts";
 import { scratchDir } from "../support/scratch.ts";
 import { orderedSteps, requestsOf, startLoad } from "./steps.ts";
-import { openTestMachines, parseInitOutput, type TestMachine, type TestMachines } from "./test-machines.ts";
+import { openTestMachines, parseInitOutput, type TestMachine, type TestMachines } from "../support/machines/cluster-machines.ts";
 
 const servers = ["a", "b", "c", "added"] as const;
 type Name = (typeof servers)[number] | "laptop";

@@ -3,7 +3,7 @@ import { copyFileSync } from "node:fs";
 import { test } from "vitest";
 import { eventually } from "../support/eventually.ts";
 import type { Program } from "../support/program.ts";
-import type { TestMachine } from "./test-machines.ts";
+import type { TestMachine } from "../support/machines/cluster-machines.ts";
 
 /** A step is never retried, because it changes the cluster. After a failure, the remaining steps fail immediately. */
 export function orderedSteps(logTails: () => string | undefined): (title: string, run: () => Promise<void>) => void {

@@ -4,7 +4,7 @@ import { dirname } from "node:path";
 import type { NewUser } from "@mesolite/api";
 import { expect, onTestFinished, test } from "vitest";
 import { readPage } from "../docs/markdown.ts";
-import { openTestMachines, parseInitOutput } from "../managed/test-machines.ts";
+import { openTestMachines, parseInitOutput } from "../support/machines/cluster-machines.ts";
 import { need } from "../support/needs.ts";
 import { start } from "../support/program.ts";
 import { scratchDir } from "../support/scratch.ts";

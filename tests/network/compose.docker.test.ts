@@ -5,8 +5,8 @@ import { eventually } from "../support/eventually.ts";
 import { onMachineWith } from "../support/needs.ts";
 import type { Program } from "../support/program.ts";
 import { scratchDir } from "../support/scratch.ts";
-import { addHosts, type Hosts } from "../tutorial/hosts.ts";
-import { type Machine, startMachine, taskImage, taskProgram } from "./machines.ts";
+import { addHosts, type Hosts } from "../support/machines/hosts.ts";
+import { type Machine, startMachine, taskImage, taskProgram } from "../support/machines/engine-host.ts";
 
 const ips = ["192.168.157.1", "192.168.157.2"] as const;
 const marathon = `http://${ips[0]}:8080`;

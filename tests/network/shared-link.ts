@@ -2,7 +2,7 @@
 import { execFileSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { addNetns, type Netns } from "../docker/netns.ts";
+import { addNetns, type Netns } from "../support/machines/netns.ts";
 import { type Program, repository, start } from "../support/program.ts";
 import { scratchDir } from "../support/scratch.ts";
 

@@ -8,7 +8,7 @@ import { eventually } from "../support/eventually.ts";
 import { onMachineWith } from "../support/needs.ts";
 import { type Program, repository, start } from "../support/program.ts";
 import { scratchDir } from "../support/scratch.ts";
-import { addHosts, type Hosts } from "./hosts.ts";
+import { addHosts, type Hosts } from "../support/machines/hosts.ts";
 
 const host = "192.168.144.114";
 const nginxJson = `{"id":"/nginx","container":{"type":"DOCKER","docker":{"image":"nginx","network":"HOST","parameters":[],"privileged":false,"forcePullImage":false}},"cpus":0.1,"mem":32.0,"instances":1}`;

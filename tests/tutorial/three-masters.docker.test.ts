@@ -10,7 +10,7 @@ import { shortRunJvmOptions } from "../support/java.ts";
 import { need } from "../support/needs.ts";
 import { type Program, repository, runProgram, start } from "../support/program.ts";
 import { scratchDir } from "../support/scratch.ts";
-import { addHosts, type Host, type Hosts } from "./hosts.ts";
+import { addHosts, type Host, type Hosts } from "../support/machines/hosts.ts";
 
 const masterIps = ["192.168.144.114", "192.168.144.117", "192.168.144.118"];
 const slaveIps = ["192.168.144.119", "192.168.144.120"];

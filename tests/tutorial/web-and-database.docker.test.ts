@@ -4,12 +4,12 @@
 // containers. The second machine has Podman instead of Docker. The tests share one cluster and run in order.
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
-import { type Machine, startMachine, taskImage } from "../network/machines.ts";
+import { type Machine, startMachine, taskImage } from "../support/machines/engine-host.ts";
 import { eventually } from "../support/eventually.ts";
 import { onMachineWith } from "../support/needs.ts";
 import { type Program, repository } from "../support/program.ts";
 import { testCa, testPem } from "../support/test-certificates.ts";
-import { addHosts, type Hosts } from "./hosts.ts";
+import { addHosts, type Hosts } from "../support/machines/hosts.ts";
 
 const ips = ["192.168.151.1", "192.168.151.2", "192.168.151.3"] as const;
 const marathonUrl = `http://${ips[0]}:8080`;

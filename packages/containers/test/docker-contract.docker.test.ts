@@ -1,5 +1,5 @@
 import { afterAll, afterEach, beforeEach, describe, test } from "vitest";
-import { addNetns } from "../../../tests/docker/netns.ts";
+import { addNetns } from "../../../tests/support/machines/netns.ts";
 import { type PrivateDockerd, startPrivateDockerd } from "../../../tests/docker/private-dockerd.ts";
 import { need } from "../../../tests/support/needs.ts";
 import { containerizerContract } from "../src/contract/cases.ts";

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
 import type { Exit } from "@mesolite/base";
-import { addNetns } from "../../../tests/docker/netns.ts";
+import { addNetns } from "../../../tests/support/machines/netns.ts";
 import { startPrivateDockerd } from "../../../tests/docker/private-dockerd.ts";
 import { need } from "../../../tests/support/needs.ts";
 import { docker } from "../../../tests/docker/image.ts";

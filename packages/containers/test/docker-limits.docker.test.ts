@@ -1,6 +1,6 @@
 /** Tests that Docker containers get the same disk and process limits as process containers. */
 import { expect, test } from "vitest";
-import { addNetns } from "../../../tests/docker/netns.ts";
+import { addNetns } from "../../../tests/support/machines/netns.ts";
 import { startPrivateDockerd } from "../../../tests/docker/private-dockerd.ts";
 import { need } from "../../../tests/support/needs.ts";
 import { DiskWatch } from "../src/isolators/disk/disk-watch.ts";

@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type CheckProbe, ok } from "@mesolite/base";
 import { afterEach, describe, expect, test } from "vitest";
-import { addNetns, type Netns } from "../../../tests/docker/netns.ts";
+import { addNetns, type Netns } from "../../../tests/support/machines/netns.ts";
 import { type PrivateDockerd, startPrivateDockerd } from "../../../tests/docker/private-dockerd.ts";
 import { onMachineWith } from "../../../tests/support/needs.ts";
 import type { Isolator } from "../src/isolators/isolator.ts";

@@ -3,7 +3,7 @@ import { randomBytes } from "node:crypto";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { docker } from "../../../tests/docker/image.ts";
-import { addNetns, type Netns } from "../../../tests/docker/netns.ts";
+import { addNetns, type Netns } from "../../../tests/support/machines/netns.ts";
 import { type PrivatePodman, startPrivatePodman } from "../../../tests/docker/private-podman.ts";
 import { onMachineWith } from "../../../tests/support/needs.ts";
 import type { DockerContainerizer } from "../src/docker/docker-containerizer.ts";

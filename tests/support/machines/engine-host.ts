@@ -5,14 +5,14 @@
 import { execFile } from "node:child_process";
 import { mkdirSync } from "node:fs";
 import { promisify } from "node:util";
-import { importImage } from "../docker/image.ts";
-import { startPrivateDockerd } from "../docker/private-dockerd.ts";
-import { type PrivatePodman, startPrivatePodman } from "../docker/private-podman.ts";
-import { type Program, repository, start } from "../support/program.ts";
-import type { Host } from "../tutorial/hosts.ts";
+import { importImage } from "../../docker/image.ts";
+import { startPrivateDockerd } from "../../docker/private-dockerd.ts";
+import { type PrivatePodman, startPrivatePodman } from "../../docker/private-podman.ts";
+import { type Program, repository, start } from "../program.ts";
+import type { Host } from "./hosts.ts";
 
 export const taskImage = "vip-task";
-export const taskProgram = `${import.meta.dirname}/vip-task.mjs`;
+export const taskProgram = `${repository}/tests/network/vip-task.mjs`;
 
 export interface Machine {
   readonly host: Host;

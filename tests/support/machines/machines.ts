@@ -3,9 +3,9 @@
 import { execFileSync } from "node:child_process";
 import { chmodSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { eventually } from "../support/eventually.ts";
-import { type Program, start } from "../support/program.ts";
-import { addHosts, type Host } from "../tutorial/hosts.ts";
+import { eventually } from "../eventually.ts";
+import { type Program, start } from "../program.ts";
+import { addHosts, type Host } from "./hosts.ts";
 
 export interface MachineSpec {
   readonly name: string;

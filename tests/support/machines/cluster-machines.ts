@@ -3,11 +3,11 @@ import { randomBytes } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { finished } from "node:stream/promises";
-import { installAs } from "../examples/installation.ts";
-import { addMachines, type Machine } from "../examples/machines.ts";
-import { removeCgroups } from "../support/cgroups.ts";
-import { eventually } from "../support/eventually.ts";
-import type { Program } from "../support/program.ts";
+import { installAs } from "../../examples/installation.ts";
+import { addMachines, type Machine } from "./machines.ts";
+import { removeCgroups } from "../cgroups.ts";
+import { eventually } from "../eventually.ts";
+import type { Program } from "../program.ts";
 
 export interface TestMachine extends Machine {
   /** The `--dir` of the machine, as its own processes see it. */

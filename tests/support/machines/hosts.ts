@@ -3,7 +3,7 @@
 import { execFile, execFileSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { promisify } from "node:util";
-import { netnsPrefix } from "../docker/netns.ts";
+import { netnsPrefix } from "./netns.ts";
 
 export interface Host {
   readonly ip: string;
