@@ -1,4 +1,6 @@
 import { appFields } from "../../packages/api/src/app-definition.ts";
+import { type ClusterErrorCode, clusterErrorMeanings, clusterErrorStatuses } from "../../packages/api/src/cluster-errors.ts";
+import { clusterAccess, clusterApiOperations } from "../../packages/api/src/cluster-operations.ts";
 import { constraintFieldDescription, constraintOperatorDescriptions } from "../../packages/api/src/definition-parts.ts";
 import { errorCodes } from "../../packages/api/src/errors.ts";
 import { jobFields } from "../../packages/api/src/job-definition.ts";
@@ -67,6 +69,27 @@ export function apiRoutesPage(): string {
     table(
       ["Code", "Meaning"],
       Object.entries(errorCodes).map(([name, meaning]) => [code(name), meaning.replace(/--\w+/g, code)]),
+    ),
+    "## Cluster API",
+    "A [cluster from `mesolite init`](../operations/cluster-membership.md) also has these routes. The member daemon of every master machine serves them on port 8444, " +
+      "and Marathon forwards them to it. `GET /v2/cluster/openapi.json` returns their parameters, statuses and schemas.",
+    table(
+      ["Route", "Operation ID", "Access", "Description"],
+      Object.entries(clusterApiOperations).map(([id, { method, path, access, summary }]) => [
+        code(`${method} /v2/cluster${path}`),
+        code(id),
+        clusterAccess[access],
+        summary,
+      ]),
+    ),
+    "## Error codes of the cluster API",
+    table(
+      ["Code", "Status", "Meaning"],
+      Object.entries(clusterErrorStatuses).map(([name, status]) => [
+        code(name),
+        String(status),
+        clusterErrorMeanings[name as ClusterErrorCode],
+      ]),
     ),
   );
 }

@@ -3,10 +3,13 @@ import { array, enumOf, type Infer, integer, object, string } from "./schema.ts"
 
 export const minPassphraseLength = 8;
 
-export const backupRequestSchema = object({
-  passphrase: string("The passphrase under which the cluster's keys are encrypted.").min(minPassphraseLength),
-  from: string("The name of a saved backup to return instead of the current state.").optional(),
-});
+export const backupRequestSchema = object(
+  {
+    passphrase: string("The passphrase under which the cluster's keys are encrypted.").min(minPassphraseLength),
+    from: string("The name of a saved backup to return instead of the current state.").optional(),
+  },
+  "The options of a backup.",
+);
 
 const savedBackupSchema = object({
   name: string("The file name."),
@@ -16,11 +19,14 @@ const savedBackupSchema = object({
 });
 export type SavedBackup = Infer<typeof savedBackupSchema>;
 
-const backupListSchema = object({
-  machine: string("The master machine that responded. Each master keeps its own backups."),
-  directory: string("The directory of the files on that machine."),
-  backups: array(savedBackupSchema, "The backups, newest first."),
-});
+export const backupListSchema = object(
+  {
+    machine: string("The master machine that responded. Each master keeps its own backups."),
+    directory: string("The directory of the files on that machine."),
+    backups: array(savedBackupSchema, "The backups, newest first."),
+  },
+  "The saved backups of one master.",
+);
 export type BackupList = Infer<typeof backupListSchema>;
 
 const restoreChangeSchema = object({
@@ -31,16 +37,19 @@ const restoreChangeSchema = object({
 });
 export type RestoreChange = Infer<typeof restoreChangeSchema>;
 
-const restoreReportSchema = object({
-  createdAtMs: integer("The time of the backup, in milliseconds since the epoch."),
-  changes: array(restoreChangeSchema, "The differences between the cluster and the backup."),
-  notes: array(string(), "Consequences that the changes do not show."),
-  planId: string(
-    "Identifies the changes. A restore with this value as the parameter `planId` is rejected if its changes differ.",
-  ),
-  previousState: object(
-    { machine: string("The master machine that has the file."), name: string("The file name.") },
-    "The backup that was saved before the restore. Absent for a dry run, and if nothing changed.",
-  ).optional(),
-});
+export const restoreReportSchema = object(
+  {
+    createdAtMs: integer("The time of the backup, in milliseconds since the epoch."),
+    changes: array(restoreChangeSchema, "The differences between the cluster and the backup."),
+    notes: array(string(), "Consequences that the changes do not show."),
+    planId: string(
+      "Identifies the changes. A restore with this value as the parameter `planId` is rejected if its changes differ.",
+    ),
+    previousState: object(
+      { machine: string("The master machine that has the file."), name: string("The file name.") },
+      "The backup that was saved before the restore. Absent for a dry run, and if nothing changed.",
+    ).optional(),
+  },
+  "The result of a restore or its dry run.",
+);
 export type RestoreReport = Infer<typeof restoreReportSchema>;

@@ -1,4 +1,5 @@
 /** The cluster API, which the member daemons of a cluster from `mesolite init` serve below /v2/cluster. */
+import { evacuationSchema } from "./evacuations.ts";
 import { array, boolean, enumOf, type Infer, integer, object, string } from "./schema.ts";
 
 const machineRole = enumOf(["master", "agent"], "A master machine also runs a master, Marathon and ZooKeeper.");
@@ -65,13 +66,16 @@ export const joinTokenSchema = object(
 );
 export type JoinTokenInfo = Infer<typeof joinTokenSchema>;
 
-export const joinTokenRequestSchema = object({
-  role: machineRole,
-  lifetimeSeconds: integer("How long the token is valid. The default is 24 hours, and the maximum is one year.")
-    .min(1)
-    .max(366 * 86_400)
-    .optional(),
-});
+export const joinTokenRequestSchema = object(
+  {
+    role: machineRole,
+    lifetimeSeconds: integer("How long the token is valid. The default is 24 hours, and the maximum is one year.")
+      .min(1)
+      .max(366 * 86_400)
+      .optional(),
+  },
+  "The properties of a new join token.",
+);
 export type JoinTokenRequest = Infer<typeof joinTokenRequestSchema>;
 
 export const newJoinTokenSchema = joinTokenSchema.extend({
@@ -170,46 +174,24 @@ export const removalSchema = object(
 );
 export type Removal = Infer<typeof removalSchema>;
 
-/** The error codes of the cluster API and of joining, with their HTTP statuses. A released code is never renamed or removed. */
-export const clusterErrorStatuses = {
-  badRequest: 400,
-  invalidJson: 400,
-  invalidParameter: 400,
-  invalidField: 400,
-  unauthenticated: 401,
-  forbidden: 403,
-  notFound: 404,
-  alreadyExists: 409,
-  conflict: 409,
-  tooManyRequests: 429,
-  internalError: 500,
-  unavailable: 503,
-  noQuorum: 503,
-  notMaster: 421,
-  limitReached: 409,
+export const machineEvacuationSchema = object(
+  {
+    evacuation: evacuationSchema.describe("Absent if the machine has no registered agent.").optional(),
+    volumeDisks: array(
+      string(),
+      "The roots of the agent's additional disks that have persistent volumes of any framework.",
+    ).optional(),
+  },
+  "The evacuation of a machine.",
+);
+export type MachineEvacuation = Infer<typeof machineEvacuationSchema>;
 
-  invalidJoinToken: 403,
-  joinTokenExpired: 403,
-  joinTokenRevoked: 403,
-  joinTokenRole: 403,
-  joinTokenNotFound: 404,
-  caMismatch: 400,
-  invalidKey: 400,
-  clockSkew: 400,
-  versionTooOld: 400,
-  nameInUse: 409,
-  ipInUse: 409,
-
-  machineNotFound: 404,
-  machineRemoved: 410,
-  machineResponds: 409,
-  lastMaster: 409,
-  quorumAtRisk: 409,
-  hasQuorum: 409,
-
-  invalidBackup: 400,
-  wrongPassphrase: 400,
-  wrongCluster: 409,
-  restoreFailed: 500,
-} as const;
-export type ClusterErrorCode = keyof typeof clusterErrorStatuses;
+export const containerCheckSchema = object(
+  {
+    outcome: enumOf(["passed", "failed", "skipped"], "Whether a container reaches the DNS server and virtual IPs."),
+    text: string("What has failed, or why the check was skipped."),
+    commands: array(string("A shell command."), "The commands that add the missing firewall rules."),
+  },
+  "The result of testing a machine's network from the position of a container.",
+);
+export type ContainerCheck = Infer<typeof containerCheckSchema>;

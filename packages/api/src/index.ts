@@ -1,7 +1,7 @@
 export * from "./errors.ts";
 export type { AnySchema, Fields, Infer, Input, ObjectSchema, Parsed, Schema } from "./schema.ts";
 export { toJsonSchema } from "./json-schema.ts";
-export { openApiDocument } from "./openapi.ts";
+export { clusterOpenApiDocument, openApiDocument } from "./openapi.ts";
 export { errorsOf, type Operation, pathParameters, pathPatternOf } from "./operation.ts";
 export * from "./operations.ts";
 
@@ -29,6 +29,9 @@ export * from "./autoscale.ts";
 export * from "./certificates.ts";
 export * from "./cluster.ts";
 export * from "./cluster-backup.ts";
+export * from "./cluster-errors.ts";
+export * from "./cluster-operations.ts";
+export * from "./cluster-protocol.ts";
 export * from "./deployments.ts";
 export * from "./evacuations.ts";
 export * from "./events.ts";

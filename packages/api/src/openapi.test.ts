@@ -1,6 +1,6 @@
 import { Validator } from "@seriousme/openapi-schema-validator";
 import { expect, test } from "vitest";
-import { openApiDocument } from "./openapi.ts";
+import { clusterOpenApiDocument, openApiDocument } from "./openapi.ts";
 import { parameterNamesOf, pathParameters } from "./operation.ts";
 import { operations } from "./operations.ts";
 
@@ -13,6 +13,11 @@ const document = JSON.parse(JSON.stringify(openApiDocument("1.11.24"))) as {
   };
 };
 
+const documents = Object.entries({
+  Marathon: document,
+  cluster: JSON.parse(JSON.stringify(clusterOpenApiDocument("0.1.0"))) as Json,
+});
+
 /** Yields every object in a document with its path. */
 function* objectsIn(value: unknown, path = ""): Generator<readonly [string, Json]> {
   if (typeof value !== "object" || value === null) return;
@@ -20,9 +25,9 @@ function* objectsIn(value: unknown, path = ""): Generator<readonly [string, Json
   for (const [key, inner] of Object.entries(value)) yield* objectsIn(inner, `${path}/${key}`);
 }
 
-test("the document is valid OpenAPI 3.1", async () => {
+test.each(documents)("the %s document is valid OpenAPI 3.1", async (_name, whole) => {
   const validator = new Validator();
-  expect(await validator.validate(structuredClone(document))).toEqual({ valid: true });
+  expect(await validator.validate(structuredClone(whole))).toEqual({ valid: true });
   expect(validator.version).toBe("3.1");
 });
 
@@ -32,10 +37,10 @@ test("the document has one operation for each route, and each path parameter is 
   expect(routes.flatMap(({ path }) => parameterNamesOf(path)).filter((name) => !pathParameters[name])).toEqual([]);
 });
 
-test("every field, parameter, request body, response and component has a description", () => {
+test.each(documents)("every field, parameter, body, response and component of the %s API has a description", (_name, whole) => {
   const needsDescription = /\/(properties|responses|components\/schemas)\/[^/]+$|\/parameters\/\d+$|\/requestBody$/;
   const isLiteral = (json: Json): boolean => Array.isArray(json["enum"]) && json["enum"].length === 1;
-  const lacking = [...objectsIn(document)].filter(
+  const lacking = [...objectsIn(whole)].filter(
     ([path, json]) => needsDescription.test(path) && !json["description"] && !isLiteral(json),
   );
   expect(lacking.map(([path]) => path)).toEqual([]);

@@ -1,4 +1,6 @@
-/** Builds the OpenAPI 3.1 document from the route table. */
+/** Builds the OpenAPI 3.1 documents of Marathon and of the cluster API from their route tables. */
+import { clusterErrorMeanings, clusterErrorSchema, clusterErrorStatuses } from "./cluster-errors.ts";
+import { clusterAccess, clusterApiOperations, clusterErrorsOf, type ClusterOperation } from "./cluster-operations.ts";
 import { errorCodes } from "./errors.ts";
 import { type Components, type Direction, isRequired, type JsonSchema, toJsonSchema } from "./json-schema.ts";
 import {
@@ -24,15 +26,56 @@ const description = `The REST API for the apps, pods and jobs of a Mesolite clus
 
 /** @param version the version of Marathon whose API the server implements */
 export function openApiDocument(version: string): JsonSchema {
+  const routes = Object.entries(operations).map(([operationId, operation]) => ({
+    ...operation,
+    operationId,
+    tag: tagOf(operation.path),
+    responses: { ...operation.responses, ...errorResponsesOf(operation) },
+  }));
+  // The empty entry allows anonymous requests: authentication is optional unless the operator enables it.
+  return documentOf({ info: { title: "Marathon", version, description }, security: [{}, { basic: [] }] }, routes);
+}
+
+/** @param version the version of Mesolite */
+export function clusterOpenApiDocument(version: string): JsonSchema {
+  const routes = Object.entries<ClusterOperation>(clusterApiOperations).map(([operationId, operation]): DocumentedRoute => {
+    const { path, access, body, response, status = 200 } = operation;
+    const success = {
+      description: response?.annotations.description ?? "The request has succeeded.",
+      content: contentOf(response),
+    };
+    return {
+      ...operation,
+      operationId,
+      path: `/v2/cluster${path}`,
+      tag: "cluster",
+      body: contentOf(body),
+      responses: { [response ? status : 204]: success, ...clusterErrorResponsesOf(operation) },
+      access: { description: `Access: ${clusterAccess[access]}.`, ...(access === "public" && { security: [{}, { basic: [] }] }) },
+    };
+  });
+  const info = {
+    title: "Mesolite cluster",
+    version,
+    description: "The machines, users and backups of a cluster from `mesolite init`.",
+  };
+  return documentOf({ info, security: [{ basic: [] }] }, routes);
+}
+
+/** A route of either API. Its responses include the errors. */
+interface DocumentedRoute extends Omit<Operation, "errors">, Pick<ClusterOperation, "params"> {
+  readonly operationId: string;
+  readonly tag: string;
+  readonly access?: JsonSchema;
+}
+
+function documentOf(head: JsonSchema, routes: readonly DocumentedRoute[]): JsonSchema {
   const components: Components = new Map();
   const paths: Record<string, Record<string, JsonSchema>> = {};
-  for (const [operationId, operation] of Object.entries(operations))
-    (paths[operation.path] ??= {})[operation.method.toLowerCase()] = { operationId, ...operationJson(operation, components) };
+  for (const route of routes) (paths[route.path] ??= {})[route.method.toLowerCase()] = operationJson(route, components);
   return {
     openapi: "3.1.0",
-    info: { title: "Marathon", version, description },
-    // The empty entry allows anonymous requests: authentication is optional unless the operator enables it.
-    security: [{}, { basic: [] }],
+    ...head,
     paths,
     components: {
       schemas: Object.fromEntries([...components].sort(([a], [b]) => (a < b ? -1 : 1)).map(([name, { json }]) => [name, json])),
@@ -41,26 +84,25 @@ export function openApiDocument(version: string): JsonSchema {
   };
 }
 
-function operationJson(operation: Operation, components: Components): JsonSchema {
-  const { path, summary, query = {}, body, responses } = operation;
+function operationJson(route: DocumentedRoute, components: Components): JsonSchema {
+  const { operationId, path, summary, params, query = {}, body, responses } = route;
   const inPath = parameterNamesOf(path).map((name) => ({
     name,
     in: "path",
     required: true,
-    description: pathParameters[name]?.description,
+    description: params?.[name] ?? pathParameters[name]?.description,
     schema: { type: "string" },
   }));
   const inQuery = Object.entries(query).map(([name, parameter]) => {
     const { description: text, ...schema } = toJsonSchema(parameter, "request", components);
     return { name, in: "query", required: isRequired(parameter, "request"), description: text, schema };
   });
-  const all = Object.entries({ ...responses, ...errorResponsesOf(operation) }).map(([status, response]) => [
-    status,
-    responseJson(response, components),
-  ]);
+  const all = Object.entries(responses).map(([status, response]) => [status, responseJson(response, components)]);
   return {
+    operationId,
     summary,
-    tags: [tagOf(path)],
+    ...route.access,
+    tags: [route.tag],
     parameters: [...inPath, ...inQuery],
     requestBody: body && {
       description: Object.values(body)[0]?.annotations.description,
@@ -85,6 +127,21 @@ function errorResponsesOf(operation: Operation): Operation["responses"] {
     return [status, { description: lines.join("\n"), content }];
   });
   return Object.fromEntries(responses);
+}
+
+function clusterErrorResponsesOf(operation: ClusterOperation): Operation["responses"] {
+  const responses: Record<number, Response> = {};
+  for (const code of clusterErrorsOf(operation)) {
+    const status = clusterErrorStatuses[code];
+    const text = `${responses[status]?.description ?? ""}- \`${code}\`: ${clusterErrorMeanings[code]}\n`;
+    responses[status] = { description: text, content: contentOf(clusterErrorSchema) };
+  }
+  return responses;
+}
+
+function contentOf(schema: AnySchema | undefined): Response["content"] {
+  if (schema?.shape.type !== "string") return schema && { "application/json": schema };
+  return { [schema.shape.format === "binary" ? "application/octet-stream" : "text/plain"]: schema };
 }
 
 function responseJson({ description: text, content, headers }: Response, components: Components): JsonSchema {

@@ -1,10 +1,10 @@
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { MachineReport } from "@mesolite/api";
-import { hostAndPort, machineUrl, protocolVersion } from "@mesolite/membership";
+import { hostAndPort, machineUrl } from "@mesolite/membership";
 import { type HttpListening, isTlsProblem, listenHttp, tlsFrom } from "@mesolite/net";
 import { type Log, StartError } from "@mesolite/runtime";
-import { AuditLog, buildInfo, Cleanup, type Daemon, type Failure, releasedFile, ThrottledLog } from "@mesolite/service";
+import { AuditLog, Cleanup, type Daemon, type Failure, ThrottledLog } from "@mesolite/service";
 import { parseBackupFlags } from "./backup/backup-flags.ts";
 import { backupRoutes } from "./backup/backup-routes.ts";
 import { scheduleBackups } from "./backup/schedule-backups.ts";
@@ -22,6 +22,7 @@ import { userRoutes } from "./http/user-routes.ts";
 import { type Identity, readIdentity } from "./machine/identity.ts";
 import { type Layout, layoutOf } from "./machine/layout.ts";
 import { lockDirectory, makeMachineDirectories, readMachineConfig, writeMachineConfig } from "./machine/machine-files.ts";
+import { releaseInfo } from "./machine/release-info.ts";
 import { Replica } from "./store/replica.ts";
 import { Daemons } from "./sync/daemons.ts";
 import { MachineCertificate } from "./sync/machine-certificate.ts";
@@ -102,7 +103,8 @@ async function open({ dir, log, ...options }: MemberOptions, cleanup: Cleanup): 
       enqueue: serialQueue(),
     });
     api.add(removalRoutes, { ...master, daemons });
-    api.add([...statusRoutes, ...joinTokenRoutes, ...evacuationRoutes, ...userRoutes, ...backupRoutes], master);
+    api.add({ ...statusRoutes, ...joinTokenRoutes, ...evacuationRoutes, ...userRoutes }, master);
+    api.add(backupRoutes, master);
   } else api.rejectMasterRoutes(config.name);
   const server = await listen(identity, api, log);
   cleanup.add(() => server.close());
@@ -146,11 +148,6 @@ function whenRemoved(replica: Replica): Promise<void> {
     replica.onChange(check);
     check();
   });
-}
-
-function releaseInfo(): Pick<MachineReport, "version" | "gitSha" | "protocol"> {
-  const { version } = JSON.parse(readFileSync(releasedFile("../package.json"), "utf8")) as { readonly version: string };
-  return { version, gitSha: buildInfo().gitSha, protocol: protocolVersion };
 }
 
 async function listen({ layout, config }: Identity, api: ClusterApi, log: Log): Promise<HttpListening> {

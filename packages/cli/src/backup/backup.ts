@@ -2,8 +2,7 @@ import { randomUUID } from "node:crypto";
 import { access, constants, link, lstat, open, readFile, rename, rm } from "node:fs/promises";
 import { dirname } from "node:path";
 import { buffer } from "node:stream/consumers";
-import type { BackupList } from "@mesolite/api";
-import { clusterApiPath, type ClusterClient } from "@mesolite/client";
+import type { ClusterClient } from "@mesolite/client";
 import { decodeArchive, decryptKeys } from "@mesolite/member-server";
 import { CommandError } from "../report.ts";
 import { type Listing, table } from "../terminal/listing.ts";
@@ -18,12 +17,11 @@ export interface BackupOptions extends PassphraseOptions {
 }
 
 /** Downloads a backup. The file appears only after its content has been read back from the disk and decrypted. */
-export async function backUp({ connection }: ClusterClient, file: string, options: BackupOptions): Promise<void> {
+export async function backUp(client: ClusterClient, file: string, options: BackupOptions): Promise<void> {
   const { force, from } = options;
   await checkTarget(file, force);
   const passphrase = await newPassphrase(options);
-  const response = await connection.open("POST", `${clusterApiPath}/backup`, { body: { passphrase, from }, isReadOnly: true });
-  const archive = await buffer(response.body);
+  const archive = await buffer(await client.download("POST /backup", { body: { passphrase, from }, isReadOnly: true }));
   const draft = `${file}.${randomUUID()}.draft`;
   try {
     await writeDurably(draft, archive);
@@ -42,8 +40,8 @@ export async function backUp({ connection }: ClusterClient, file: string, option
   }
 }
 
-export async function backupListing({ connection }: ClusterClient, json: boolean): Promise<Listing> {
-  const list = await connection.get<BackupList>(`${clusterApiPath}/backups`);
+export async function backupListing(client: ClusterClient, json: boolean): Promise<Listing> {
+  const list = await client.call("GET /backups");
   const { machine, directory, backups } = list;
   const rows = backups.map(({ name, createdAtMs, bytes }) => [name, timeText(createdAtMs), sizeText(bytes)]);
   const hint = 'To use a copy of one after all masters are lost, you need the output of "mesolite backup --show-passphrase".';
@@ -54,8 +52,8 @@ export async function backupListing({ connection }: ClusterClient, json: boolean
   };
 }
 
-export async function showPassphrase({ connection }: ClusterClient): Promise<void> {
-  await print(`${(await connection.get<{ readonly passphrase: string }>(`${clusterApiPath}/backup-passphrase`)).passphrase}\n`);
+export async function showPassphrase(client: ClusterClient): Promise<void> {
+  await print(`${(await client.call("GET /backup-passphrase")).passphrase}\n`);
 }
 
 export function timeText(timeMs: number): string {

@@ -1,6 +1,6 @@
 import { buffer } from "node:stream/consumers";
 import type { RestoreReport } from "@mesolite/api";
-import { ClientError, clusterApiPath, type ClusterClient } from "@mesolite/client";
+import { ClientError, type ClusterClient } from "@mesolite/client";
 import { CommandError } from "../report.ts";
 import { isInteractive } from "../terminal/ask.ts";
 import { columns } from "../terminal/columns.ts";
@@ -18,10 +18,10 @@ export interface RestoreOptions {
 
 export async function restore(client: ClusterClient, file: string | undefined, options: RestoreOptions): Promise<void> {
   const body = (await loadArchive(client, file, options.from)).toString("base64");
-  const send = async (dryRun: boolean, planId?: string): Promise<RestoreReport> => {
+  const send = (dryRun: boolean, planId?: string): Promise<RestoreReport> => {
     const request = { body, query: { dryRun, planId }, isReadOnly: dryRun };
-    const post = () => client.connection.request<RestoreReport>("POST", `${clusterApiPath}/restore`, request);
-    return (await withProgress(dryRun ? "Comparing the backup with the cluster" : "Restoring the backup", post)).body;
+    const post = () => client.call("POST /restore", request);
+    return withProgress(dryRun ? "Comparing the backup with the cluster" : "Restoring the backup", post);
   };
   const preview = await send(true);
   await print(previewText(preview));
@@ -39,10 +39,10 @@ export async function restore(client: ClusterClient, file: string | undefined, o
   await print(`The previous state is saved on ${machine}. To return to it: mesolite restore --from ${name}\n`);
 }
 
-async function loadArchive({ connection }: ClusterClient, file: string | undefined, name: string | undefined): Promise<Buffer> {
+async function loadArchive(client: ClusterClient, file: string | undefined, name: string | undefined): Promise<Buffer> {
   if (name !== undefined && file === undefined)
     return withProgress(`Downloading ${name}`, async () =>
-      buffer((await connection.open("GET", `${clusterApiPath}/backups/${encodeURIComponent(name)}`)).body),
+      buffer(await client.download("GET /backups/{name}", { params: { name } })),
     );
   if (file === undefined || name !== undefined)
     throw new CommandError("Specify either FILE or --from NAME. See mesolite restore --help");

@@ -16,7 +16,7 @@ import type { Log } from "@mesolite/runtime";
 import { type AuditLog, HttpAuthenticator } from "@mesolite/service";
 import { ClusterError } from "../cluster-error.ts";
 import type { Callers } from "./callers.ts";
-import type { Caller, Route } from "./route.ts";
+import { type Caller, resolveRoutes, type Route, type Routes } from "./route.ts";
 
 /** Marathon's default realm, so that a browser reuses its login for the requests that Marathon forwards. */
 const realm = "Mesosphere";
@@ -52,8 +52,8 @@ export class ClusterApi {
     };
   }
 
-  add<Context>(routes: readonly Route<Context>[], context: Context): void {
-    for (const route of routes)
+  add<Context>(routes: Routes<Context> | readonly Route<Context>[], context: Context): void {
+    for (const route of resolveRoutes(routes))
       this.#app.route(route.method, clusterApiPath + route.path, (request) => {
         const caller = route.access === "public" ? anonymous : this.authenticate(request);
         if (route.access === "admin" && caller.role !== "admin")

@@ -1,18 +1,13 @@
 /** The routes with which `mesolite leave` moves Marathon's instances off a machine. An agent machine may not do that directly. */
-import type { Evacuation } from "@mesolite/api";
+import type { Evacuation, MachineEvacuation } from "@mesolite/api";
 import { type AgentSummary, ClientError, otherAgentsOf } from "@mesolite/client";
 import { machinePrincipal } from "@mesolite/membership";
 import { type HttpRequest, jsonResponse } from "@mesolite/net";
 import { ClusterError } from "../cluster-error.ts";
 import type { MemberContext } from "../member-context.ts";
-import { booleanParameter, type Caller, type Route } from "./route.ts";
+import { booleanParameter, type Caller, type Routes } from "./route.ts";
 
-/** The evacuation is absent if the machine has no registered agent. */
-export interface EvacuationResponse {
-  readonly evacuation?: Evacuation | undefined;
-  /** The roots of the agent's additional disks that have persistent volumes of any framework. */
-  readonly volumeDisks?: readonly string[] | undefined;
-}
+export type EvacuationResponse = MachineEvacuation;
 
 interface ReservedDisk {
   readonly persistence?: object;
@@ -41,10 +36,10 @@ const start: Step = async ({ id }, all, context, dryRun) => {
 
 const read: Step = ({ id }, _, context) => context.marathon().evacuations.get(id);
 
-export const evacuationRoutes: readonly Route[] = [
-  { method: "POST", path: "/machines/:name/evacuation", access: "principal", handle: (...args) => perform(start, ...args) },
-  { method: "GET", path: "/machines/:name/evacuation", access: "principal", handle: (...args) => perform(read, ...args) },
-];
+export const evacuationRoutes = {
+  startEvacuation: (...args) => perform(start, ...args),
+  getEvacuation: (...args) => perform(read, ...args),
+} satisfies Routes;
 
 async function perform(step: Step, request: HttpRequest, caller: Caller, context: MemberContext) {
   const name = request.params.name ?? "";
@@ -58,7 +53,7 @@ async function perform(step: Step, request: HttpRequest, caller: Caller, context
       throw new ClusterError("unavailable", `The agent of ${name} has not reregistered with the new leader yet`);
     const agents = slaves.filter(({ pid }) => pid?.endsWith(`@${machine.ip}:${machine.ports.agent}`));
     const agent = agents.find(({ active }) => active) ?? agents.at(-1);
-    const response: EvacuationResponse = {
+    const response: MachineEvacuation = {
       evacuation: agent && (await step(agent, slaves, context, booleanParameter(request, "dryRun"))),
       volumeDisks: agent && volumeDisksOf(agent),
     };

@@ -3,41 +3,27 @@ import { joinTokenRequestSchema, type NewJoinToken } from "@mesolite/api";
 import { addJoinToken, formatJoinToken, mastersOf, memberMasters, revokeJoinToken, validJoinTokens } from "@mesolite/membership";
 import { jsonResponse } from "@mesolite/net";
 import { certificateSha256, sha256 } from "../machine/certificates.ts";
-import { readJsonBody, type Route } from "./route.ts";
+import { readJsonBody, type Routes } from "./route.ts";
 
 const defaultLifetimeSeconds = 86_400;
 
-export const joinTokenRoutes: readonly Route[] = [
-  {
-    method: "GET",
-    path: "/join-tokens",
-    access: "admin",
-    handle: async (_request, _caller, { store }) => jsonResponse({ joinTokens: validJoinTokens(await store.read(), Date.now()) }),
+export const joinTokenRoutes = {
+  listJoinTokens: async (_request, _caller, { store }) =>
+    jsonResponse({ joinTokens: validJoinTokens(await store.read(), Date.now()) }),
+  async createJoinToken(request, { principal }, { store, keys, config }) {
+    const { role, lifetimeSeconds = defaultLifetimeSeconds } = await readJsonBody(request, joinTokenRequestSchema);
+    const [id, secret] = [randomBytes(5).toString("hex"), randomBytes(16).toString("hex")];
+    const info = { id, role, expiresAtMs: Date.now() + lifetimeSeconds * 1_000, createdBy: principal };
+    const state = await store.change((before) => addJoinToken(before, { ...info, secretSha256: sha256(secret) }, Date.now()));
+    // This master comes first, because it is known to be running.
+    const addresses = memberMasters({ masters: mastersOf(state) })
+      .toSorted((a, b) => Number(b.id === config.id) - Number(a.id === config.id))
+      .map(({ ip, ports }) => ({ ip, port: ports.cluster }));
+    const token = formatJoinToken({ role, id, secret, caSha256: certificateSha256(keys.ca.certificate), addresses });
+    return jsonResponse({ ...info, token } satisfies NewJoinToken, 201);
   },
-  {
-    method: "POST",
-    path: "/join-tokens",
-    access: "admin",
-    async handle(request, { principal }, { store, keys, config }) {
-      const { role, lifetimeSeconds = defaultLifetimeSeconds } = await readJsonBody(request, joinTokenRequestSchema);
-      const [id, secret] = [randomBytes(5).toString("hex"), randomBytes(16).toString("hex")];
-      const info = { id, role, expiresAtMs: Date.now() + lifetimeSeconds * 1_000, createdBy: principal };
-      const state = await store.change((before) => addJoinToken(before, { ...info, secretSha256: sha256(secret) }, Date.now()));
-      // This master comes first, because it is known to be running.
-      const addresses = memberMasters({ masters: mastersOf(state) })
-        .toSorted((a, b) => Number(b.id === config.id) - Number(a.id === config.id))
-        .map(({ ip, ports }) => ({ ip, port: ports.cluster }));
-      const token = formatJoinToken({ role, id, secret, caSha256: certificateSha256(keys.ca.certificate), addresses });
-      return jsonResponse({ ...info, token } satisfies NewJoinToken, 201);
-    },
+  async revokeJoinToken({ params }, _caller, { store }) {
+    await store.change((state) => revokeJoinToken(state, params.id ?? ""));
+    return { status: 204 };
   },
-  {
-    method: "DELETE",
-    path: "/join-tokens/:id",
-    access: "admin",
-    async handle({ params }, _caller, { store }) {
-      await store.change((state) => revokeJoinToken(state, params.id ?? ""));
-      return { status: 204 };
-    },
-  },
-];
+} satisfies Routes;

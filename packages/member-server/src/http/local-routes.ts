@@ -1,12 +1,11 @@
 /** The routes that every machine serves. */
-import type { MachineReport } from "@mesolite/api";
+import { hintSchema, type MachineReport } from "@mesolite/api";
 import { hostAndPort, memberMasters } from "@mesolite/membership";
 import { jsonResponse } from "@mesolite/net";
 import { ClusterError } from "../cluster-error.ts";
-import { hintSchema } from "../enrollment/protocol.ts";
 import type { Replica } from "../store/replica.ts";
 import type { MasterLink } from "../sync/master-link.ts";
-import { readJsonBody, type Route } from "./route.ts";
+import { readJsonBody, type Routes } from "./route.ts";
 
 /** Hints need no authentication, so the work that they can cause is limited. */
 const maxConcurrentHints = 8;
@@ -20,38 +19,28 @@ export interface LocalContext {
   report(): Promise<MachineReport>;
 }
 
-export const localRoutes: readonly Route<LocalContext>[] = [
-  {
-    method: "GET",
-    path: "/machine",
-    access: "principal",
-    handle: async (_request, _caller, context) => jsonResponse(await context.report()),
+export const localRoutes = {
+  getMachineReport: async (_request, _caller, context) => jsonResponse(await context.report()),
+  async sendHint(request, _caller, { replica, link, isAgent, hinters }) {
+    const { ip, port } = await readJsonBody(request, hintSchema, 1_000);
+    // Otherwise any client could make this machine connect to a third host.
+    if (ip !== request.raw.socket.remoteAddress)
+      throw new ClusterError("forbidden", "A hint must come from the address that it names");
+    if (memberMasters(replica.view).some((master) => master.ip === ip && master.ports.cluster === port)) return { status: 204 };
+    // A backup that is restored as a test has the cluster's keys. Following that master would cost the machine its newer tasks.
+    if (isAgent && !link.hasLostMasters)
+      throw new ClusterError("conflict", "This machine accepts a new master only after it has lost its current masters");
+    if (hinters.has(ip) || hinters.size >= maxConcurrentHints)
+      throw new ClusterError("tooManyRequests", "Other hints are being verified");
+    hinters.add(ip);
+    try {
+      await link.fetchView(`https://${hostAndPort(ip, port)}`, false);
+      await replica.save();
+      return { status: 204 };
+    } catch {
+      throw new ClusterError("badRequest", "No master of this cluster responds at that address");
+    } finally {
+      hinters.delete(ip);
+    }
   },
-  {
-    method: "POST",
-    path: "/hint",
-    access: "public",
-    async handle(request, _caller, { replica, link, isAgent, hinters }) {
-      const { ip, port } = await readJsonBody(request, hintSchema, 1_000);
-      // Otherwise any client could make this machine connect to a third host.
-      if (ip !== request.raw.socket.remoteAddress)
-        throw new ClusterError("forbidden", "A hint must come from the address that it names");
-      if (memberMasters(replica.view).some((master) => master.ip === ip && master.ports.cluster === port)) return { status: 204 };
-      // A backup that is restored as a test has the cluster's keys. Following that master would cost the machine its newer tasks.
-      if (isAgent && !link.hasLostMasters)
-        throw new ClusterError("conflict", "This machine accepts a new master only after it has lost its current masters");
-      if (hinters.has(ip) || hinters.size >= maxConcurrentHints)
-        throw new ClusterError("tooManyRequests", "Other hints are being verified");
-      hinters.add(ip);
-      try {
-        await link.fetchView(`https://${hostAndPort(ip, port)}`, false);
-        await replica.save();
-        return { status: 204 };
-      } catch {
-        throw new ClusterError("badRequest", "No master of this cluster responds at that address");
-      } finally {
-        hinters.delete(ip);
-      }
-    },
-  },
-];
+} satisfies Routes<LocalContext>;

@@ -1,4 +1,4 @@
-import type { AnySchema, Infer, Whoami } from "@mesolite/api";
+import { type AnySchema, clusterApiOperations, type ClusterOperationId, type Infer, type Whoami } from "@mesolite/api";
 import { parseJsonText } from "@mesolite/base";
 import { validate } from "@mesolite/membership";
 import type { Handler, HttpRequest } from "@mesolite/net";
@@ -7,6 +7,21 @@ import type { MemberContext } from "../member-context.ts";
 
 /** The authenticated client. On a public route, the principal is empty and the role is `viewer`. */
 export type Caller = Whoami;
+
+/** @throws ClusterError to respond with an error */
+type RouteHandler<Context> = (request: HttpRequest, caller: Caller, context: Context) => ReturnType<Handler>;
+
+/** Handlers for some rows of `clusterApiOperations`. The default context exists only on master machines. */
+export type Routes<Context = MemberContext> = Readonly<Partial<Record<ClusterOperationId, RouteHandler<Context>>>>;
+
+/** Pairs handlers with their rows of the route table. The paths are in the router's syntax. */
+export function resolveRoutes<Context>(routes: Routes<Context> | readonly Route<Context>[]): readonly Route<Context>[] {
+  if (Array.isArray(routes)) return routes;
+  return Object.entries(routes as Routes<Context>).map(([id, handle]) => {
+    const { method, path, access } = clusterApiOperations[id as ClusterOperationId];
+    return { method, path: path.replace(/\{(\w+)\}/g, ":$1"), access, handle };
+  });
+}
 
 /** An endpoint of the cluster API. The default context exists only on master machines. */
 export interface Route<Context = MemberContext> {

@@ -1,34 +1,26 @@
-import type { ClusterStatus, Machine, MachineReport } from "@mesolite/api";
+import { clusterOpenApiDocument, type ClusterStatus, type Machine, type MachineReport } from "@mesolite/api";
 import { addressesOf, clusterWarnings, hostAndPort, pauseWarnings, publicMachine } from "@mesolite/membership";
 import { jsonResponse } from "@mesolite/net";
 import { expiryMs } from "../machine/certificates.ts";
+import { releaseInfo } from "../machine/release-info.ts";
 import type { MasterContext } from "../sync/open-master.ts";
-import type { Route } from "./route.ts";
+import type { Routes } from "./route.ts";
 
 const timeoutMs = 4_000;
 
 /** A status contacts every machine, so concurrent requests share one. */
 const inProgress = new WeakMap<MasterContext, Promise<ClusterStatus>>();
 
-export const statusRoutes: readonly Route<MasterContext>[] = [
-  { method: "GET", path: "/whoami", access: "principal", handle: (_request, caller) => jsonResponse(caller) },
-  {
-    method: "GET",
-    path: "/addresses",
-    access: "principal",
-    handle: (_request, _caller, { replica }) => jsonResponse(addressesOf(replica.view)),
+export const statusRoutes = {
+  getOpenApi: () => jsonResponse(clusterOpenApiDocument(releaseInfo().version)),
+  getWhoami: (_request, caller) => jsonResponse(caller),
+  getAddresses: (_request, _caller, { replica }) => jsonResponse(addressesOf(replica.view)),
+  async getStatus(_request, _caller, context) {
+    const status = inProgress.get(context) ?? clusterStatus(context).finally(() => inProgress.delete(context));
+    inProgress.set(context, status);
+    return jsonResponse(await status);
   },
-  {
-    method: "GET",
-    path: "/status",
-    access: "principal",
-    async handle(_request, _caller, context) {
-      const status = inProgress.get(context) ?? clusterStatus(context).finally(() => inProgress.delete(context));
-      inProgress.set(context, status);
-      return jsonResponse(await status);
-    },
-  },
-];
+} satisfies Routes<MasterContext>;
 
 export function isInQuorum(report: MachineReport | undefined): boolean {
   return report?.zookeeper === "leader" || report?.zookeeper === "follower";

@@ -2,7 +2,7 @@
 import { randomUUID } from "node:crypto";
 import { chmod, mkdir, open, readFile, rename, rm } from "node:fs/promises";
 import { dirname } from "node:path";
-import { type AnySchema, machineSchema } from "@mesolite/api";
+import { type AnySchema, clusterKeysSchema, machineSchema } from "@mesolite/api";
 import { array, boolean, enumOf, literal, object, record, string } from "@mesolite/api/schema";
 import { parseJsonText, type Result } from "@mesolite/base";
 import { type DiskLock, LockHeldError, nodeDisk } from "@mesolite/coordination";
@@ -28,13 +28,7 @@ const configSchema = object({
   isRemoved: boolean().optional(),
 });
 
-const keyPairSchema = object({ certificate: string(), key: string() });
-export const clusterKeysSchema = object({
-  ca: keyPairSchema,
-  quorumCa: keyPairSchema,
-  rootKey: string().min(44),
-  externalZooKeeperLogin: string().optional(),
-});
+export { clusterKeysSchema };
 
 /** Creates the machine's directory, and the subdirectories that only its owner can read. */
 export async function makeMachineDirectories(layout: Layout): Promise<void> {

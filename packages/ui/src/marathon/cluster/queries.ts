@@ -1,5 +1,4 @@
-import type { BackupList } from "@mesolite/api";
-import { clusterApiPath, ClusterClient } from "@mesolite/client";
+import { ClusterClient } from "@mesolite/client";
 import { queryOptions } from "@tanstack/react-query";
 import { clientOptions } from "../../shared/http.ts";
 
@@ -30,6 +29,6 @@ export const users = queryOptions({
 
 export const backups = queryOptions({
   queryKey: ["cluster", "backups"],
-  queryFn: ({ signal }) => cluster.connection.get<BackupList>(`${clusterApiPath}/backups`, { signal }),
+  queryFn: ({ signal }) => cluster.call("GET /backups", { signal }),
   refetchInterval: listPollMs,
 });

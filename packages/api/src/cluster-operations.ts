@@ -1,0 +1,294 @@
+/** The route table of the cluster API. The keys are the operation IDs of its OpenAPI document. */
+import { backupListSchema, backupRequestSchema, restoreReportSchema } from "./cluster-backup.ts";
+import type { ClusterErrorCode } from "./cluster-errors.ts";
+import * as protocol from "./cluster-protocol.ts";
+import * as cluster from "./cluster.ts";
+import { type AnySchema, array, boolean, type Fields, integer, object, string, unknown } from "./schema.ts";
+
+/** The clients that reach the handler of a route. The summary of a route names any further restriction. */
+export const clusterAccess = { public: "Any client", principal: "Any principal", admin: "Administrators" } as const;
+
+export interface ClusterOperation {
+  readonly method: "GET" | "POST" | "DELETE";
+  /** An OpenAPI path template below /v2/cluster. */
+  readonly path: string;
+  readonly access: keyof typeof clusterAccess;
+  readonly summary: string;
+  /** The descriptions of the path's parameters. */
+  readonly params?: Readonly<Record<string, string>>;
+  readonly query?: Fields;
+  /** A string schema stands for plain text or a file, and any other schema for JSON. */
+  readonly body?: AnySchema;
+  /** The body of a successful response. If it is absent, the status is 204. */
+  readonly response?: AnySchema;
+  /** The status of a successful response with a body. The default is 200. */
+  readonly status?: 201;
+  /** The errors of this route, in addition to the common ones that {@link clusterErrorsOf} adds. */
+  readonly errors?: readonly ClusterErrorCode[];
+}
+
+const dryRun = boolean("Only reports what would happen.").default(false);
+const machine = { name: "The name of the machine." };
+const user = { name: "The user name." };
+const archive = string("The backup file.", { format: "binary" });
+
+export const clusterApiOperations = {
+  getOpenApi: {
+    method: "GET",
+    path: "/openapi.json",
+    access: "principal",
+    summary: "Get the OpenAPI document of this API",
+    response: unknown("An OpenAPI 3.1 document."),
+  },
+  getCa: {
+    method: "GET",
+    path: "/ca",
+    access: "public",
+    summary: "Get the CA certificate",
+    response: string("The certificate, in PEM format."),
+  },
+  getWhoami: {
+    method: "GET",
+    path: "/whoami",
+    access: "principal",
+    summary: "Get the caller's role",
+    response: cluster.whoamiSchema,
+  },
+  getAddresses: {
+    method: "GET",
+    path: "/addresses",
+    access: "principal",
+    summary: "Get the addresses of the masters",
+    response: cluster.clusterAddressesSchema,
+  },
+  getStatus: {
+    method: "GET",
+    path: "/status",
+    access: "principal",
+    summary: "Get the state of all machines, and the problems that need an operator; works without a quorum",
+    response: cluster.clusterStatusSchema,
+  },
+  getMachineReport: {
+    method: "GET",
+    path: "/machine",
+    access: "principal",
+    summary: "Get the state of the machine that receives the request; an agent machine accepts only its own principal",
+    response: cluster.machineReportSchema,
+  },
+
+  listJoinTokens: {
+    method: "GET",
+    path: "/join-tokens",
+    access: "admin",
+    summary: "List the join tokens that have neither expired nor been revoked",
+    response: object({ joinTokens: array(cluster.joinTokenSchema, "The tokens.") }, "The valid join tokens."),
+  },
+  createJoinToken: {
+    method: "POST",
+    path: "/join-tokens",
+    access: "admin",
+    summary: "Create a join token",
+    body: cluster.joinTokenRequestSchema,
+    response: cluster.newJoinTokenSchema,
+    status: 201,
+    errors: ["alreadyExists"],
+  },
+  revokeJoinToken: {
+    method: "DELETE",
+    path: "/join-tokens/{id}",
+    access: "admin",
+    summary: "Revoke a join token",
+    params: { id: "The ID of the token." },
+    errors: ["joinTokenNotFound"],
+  },
+
+  joinMachine: {
+    method: "POST",
+    path: "/machines",
+    access: "public",
+    summary: "Join the cluster with a join token",
+    body: protocol.joinRequestSchema,
+    response: protocol.joinResponseSchema,
+    errors: [
+      "invalidJoinToken",
+      "joinTokenExpired",
+      "joinTokenRevoked",
+      "joinTokenRole",
+      "invalidKey",
+      "clockSkew",
+      "versionTooOld",
+      "nameInUse",
+      "ipInUse",
+      "conflict",
+    ],
+  },
+  reportReady: {
+    method: "POST",
+    path: "/machines/{name}/ready",
+    access: "principal",
+    summary: "Finish the join of an agent machine; only for that machine",
+    params: machine,
+    errors: ["machineNotFound"],
+  },
+  getView: {
+    method: "GET",
+    path: "/view",
+    access: "public",
+    summary:
+      "Follow the changes of the cluster; only for that machine, but a removed machine learns of its removal without credentials",
+    query: {
+      id: string("The ID of the machine."),
+      after: integer("The revision that the machine has.").optional(),
+      wait: boolean("Waits up to 10 seconds for a newer revision.").default(false),
+    },
+    response: protocol.viewResponseSchema,
+    errors: ["unauthenticated", "machineNotFound", "machineRemoved"],
+  },
+  renewCertificate: {
+    method: "POST",
+    path: "/certificate",
+    access: "principal",
+    summary: "Renew the certificate of a machine; only for that machine",
+    body: protocol.renewalRequestSchema,
+    response: protocol.renewalResponseSchema,
+    errors: ["invalidKey"],
+  },
+  sendHint: {
+    method: "POST",
+    path: "/hint",
+    access: "public",
+    summary:
+      "Announce the address of a master; the receiver verifies the certificate there, and an agent machine rejects it while its masters have a quorum",
+    body: protocol.hintSchema,
+    errors: ["conflict"],
+  },
+
+  startEvacuation: {
+    method: "POST",
+    path: "/machines/{name}/evacuation",
+    access: "principal",
+    summary: "Move Marathon's instances off a machine; only for administrators and that machine",
+    params: machine,
+    query: { dryRun },
+    response: cluster.machineEvacuationSchema,
+    errors: ["machineNotFound", "conflict"],
+  },
+  getEvacuation: {
+    method: "GET",
+    path: "/machines/{name}/evacuation",
+    access: "principal",
+    summary: "Get the progress of an evacuation; only for administrators and that machine",
+    params: machine,
+    response: cluster.machineEvacuationSchema,
+    errors: ["machineNotFound", "notFound", "conflict"],
+  },
+  removeMachine: {
+    method: "DELETE",
+    path: "/machines/{name}",
+    access: "principal",
+    summary: "Remove a machine and revoke its identity; only for administrators and that machine",
+    params: machine,
+    query: { force: boolean("Also removes a machine that still responds.").default(false), dryRun },
+    response: cluster.removalSchema,
+    errors: ["machineNotFound", "machineResponds", "lastMaster", "quorumAtRisk", "conflict"],
+  },
+  recoverQuorum: {
+    method: "POST",
+    path: "/recover",
+    access: "admin",
+    summary: "Make the master that receives the request the only master; only for root on that machine",
+    query: { dryRun },
+    response: cluster.removalSchema,
+    errors: ["hasQuorum", "conflict"],
+  },
+
+  listUsers: {
+    method: "GET",
+    path: "/users",
+    access: "admin",
+    summary: "List users",
+    response: object({ users: array(cluster.userSchema, "The users.") }, "All user accounts."),
+  },
+  addUser: {
+    method: "POST",
+    path: "/users",
+    access: "admin",
+    summary: "Add a user with a generated password",
+    body: cluster.userRequestSchema,
+    response: cluster.newUserSchema,
+    status: 201,
+    errors: ["alreadyExists", "conflict"],
+  },
+  removeUser: {
+    method: "DELETE",
+    path: "/users/{name}",
+    access: "admin",
+    summary: "Remove a user",
+    params: user,
+    errors: ["notFound", "conflict"],
+  },
+  resetPassword: {
+    method: "POST",
+    path: "/users/{name}/password",
+    access: "principal",
+    summary: "Replace a password with a generated one; only for administrators and that user",
+    params: user,
+    response: cluster.newUserSchema,
+    errors: ["notFound"],
+  },
+
+  createBackup: {
+    method: "POST",
+    path: "/backup",
+    access: "admin",
+    summary: "Download a backup with the cluster's keys, which are encrypted under a passphrase",
+    body: backupRequestSchema,
+    response: archive,
+    errors: ["notFound", "invalidBackup", "conflict"],
+  },
+  listBackups: {
+    method: "GET",
+    path: "/backups",
+    access: "admin",
+    summary: "List the saved backups of the master that receives the request",
+    response: backupListSchema,
+  },
+  getBackup: {
+    method: "GET",
+    path: "/backups/{name}",
+    access: "admin",
+    summary: "Download a saved backup",
+    params: { name: "The file name." },
+    response: archive,
+    errors: ["notFound"],
+  },
+  getBackupPassphrase: {
+    method: "GET",
+    path: "/backup-passphrase",
+    access: "admin",
+    summary: "Get the passphrase of the saved backups",
+    response: object({ passphrase: string("The passphrase.") }, "The recovery passphrase."),
+  },
+  restoreBackup: {
+    method: "POST",
+    path: "/restore",
+    access: "admin",
+    summary: "Restore a backup",
+    query: { dryRun, planId: string("The `planId` of a dry run. The restore is rejected if its changes differ.").optional() },
+    body: archive.describe("The backup file, as it is or in Base64 without line breaks."),
+    response: restoreReportSchema,
+    errors: ["invalidBackup", "wrongCluster", "conflict", "restoreFailed"],
+  },
+} as const satisfies Record<string, ClusterOperation>;
+
+export type ClusterOperationId = keyof typeof clusterApiOperations;
+
+/** Returns every error code that an operation can respond with. */
+export function clusterErrorsOf({ method, access, query, body, errors = [] }: ClusterOperation): readonly ClusterErrorCode[] {
+  const codes: ClusterErrorCode[] = [...errors, "badRequest", "forbidden", "notMaster", "tooManyRequests"];
+  if (access !== "public") codes.push("unauthenticated");
+  if (query) codes.push("invalidParameter");
+  if (body) codes.push("invalidJson", "invalidField", "payloadTooLarge");
+  if (method !== "GET") codes.push("limitReached");
+  return [...codes, "internalError", "unavailable", "noQuorum"];
+}

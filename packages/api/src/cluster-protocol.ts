@@ -1,0 +1,78 @@
+/** The messages between member daemons, and between `mesolite join` and a master. */
+import { machineSchema } from "./cluster.ts";
+import { boolean, type Infer, integer, object, string, unknown } from "./schema.ts";
+
+const { name, role, ip, ports } = machineSchema.fields;
+const publicKey = string("The machine's public key, in PEM format.").max(2_000);
+const certificate = string("The machine's certificate, in PEM format.");
+const view = unknown("The masters and users of the cluster. The format is internal.");
+const state = unknown("The whole cluster state, only for masters. The format is internal.");
+
+const keyPairSchema = object({
+  certificate: string("The certificate, in PEM format."),
+  key: string("The private key, in PEM format."),
+});
+
+export const clusterKeysSchema = object(
+  {
+    ca: keyPairSchema.describe("The cluster's CA."),
+    quorumCa: keyPairSchema.describe("The CA of the connections between ZooKeeper servers."),
+    rootKey: string("The key from which passwords are derived, in Base64.").min(44),
+    externalZooKeeperLogin: string("`USER:PASSWORD` for an existing ZooKeeper ensemble.").optional(),
+  },
+  "The keys that only master machines have.",
+);
+
+/** Every version of the join request has these fields. */
+export const protocolVersionsSchema = object({
+  protocol: integer("The sender's version of the protocol between member daemons."),
+  minProtocol: integer("The oldest version that the sender works with."),
+});
+
+export const joinRequestSchema = protocolVersionsSchema.extend(
+  {
+    tokenId: string("The ID of the join token.").max(100),
+    tokenSecret: string("The secret of the join token.").max(200),
+    name,
+    role,
+    ip,
+    ports,
+    publicKey,
+    nowMs: integer("The time on the machine's clock, in milliseconds since the epoch."),
+    // Without the signature, any holder of a token could obtain another machine's password.
+    signature: string("Proves that the sender has the private key.").max(1_000),
+  },
+  "A machine's request to join.",
+);
+export type JoinRequest = Infer<typeof joinRequestSchema>;
+
+export const joinResponseSchema = object(
+  {
+    machine: machineSchema,
+    secret: string("The password of the machine's principal."),
+    certificate,
+    view,
+    state: state.optional(),
+    keys: clusterKeysSchema.optional(),
+  },
+  "The identity of the admitted machine.",
+);
+
+export const viewResponseSchema = object(
+  {
+    isMember: boolean("Whether the machine has finished joining."),
+    hasQuorum: boolean("Whether the responding master has a quorum."),
+    view: view.optional(),
+    state: state.optional(),
+  },
+  "The view, and for masters the state, are absent unless they are newer than the revision in the request.",
+);
+export type ViewResponse = Infer<typeof viewResponseSchema>;
+
+export const renewalRequestSchema = object({ publicKey }, "The key with which the machine has joined.");
+export const renewalResponseSchema = object({ certificate }, "The new certificate.");
+
+export const hintSchema = object(
+  { ip: string("The address of the sender.").max(50), port: integer("The port of its cluster API.").min(1).max(65_535) },
+  "The address of a master.",
+);
