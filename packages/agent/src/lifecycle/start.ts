@@ -22,6 +22,7 @@ import { finishTurn, log, put, type Turn } from "../state/turn.ts";
 import { agentInfoKey, bootIdKey, isCompletedKey, checkpointedResourcesKey } from "../store/store-keys.ts";
 import { retireFramework } from "../tasks/completion.ts";
 import { requestKill } from "../tasks/end-run.ts";
+import { killGraceMs } from "../tasks/kill-policy.ts";
 import { hostNetworks } from "../updates/task-status.ts";
 import { continueDrain } from "./drain.ts";
 import { openContainers, readStore, type Recovered } from "./read-store.ts";
@@ -118,6 +119,7 @@ function newState(event: AgentStarted, nowMs: number, random: Random, recovered:
     phase: "recovering",
     config: event.config,
     info: { ...event.agentInfo, checkpoint: true, id: recovered.info?.id },
+    previousHostname: recovered.info?.hostname,
     kept: recovered.kept,
     pid: event.pid,
     hostNetworks: hostNetworks(event.pid),
@@ -169,7 +171,7 @@ function startAsNewAgent(turn: Turn, event: AgentStarted, why: string, old: Reco
 
 function saveIdentity(turn: Turn, event: AgentStarted, recovered: Recovered): void {
   if (recovered.bootId !== event.bootId) put(turn, bootIdKey, encodeUtf8(event.bootId));
-  if (event.config.recover !== "reconnect") return;
+  if (event.config.recover !== "reconnect" || hasMoved(turn.state)) return;
   if (recovered.info && AgentInfo.toJsonText(recovered.info) !== AgentInfo.toJsonText(turn.state.info)) {
     put(turn, agentInfoKey, AgentInfo.encode(turn.state.info));
   }
@@ -192,10 +194,31 @@ export function onContainersRecovered(turn: Turn, event: ContainersRecovered): v
   state.recoveredAtMs = turn.nowMs;
   armDiskWatch(turn);
   if (state.config.recover !== "reconnect") return cleanUp(turn);
+  if (hasMoved(state)) completeMove(turn);
   killHoldersOfMissingGpus(turn);
   continueDrain(turn);
   armUsageTimer(turn);
   beginRegistration(turn);
+}
+
+function hasMoved({ previousHostname, info }: AgentState): boolean {
+  return previousHostname !== undefined && previousHostname !== info.hostname;
+}
+
+/**
+ * Kills the tasks that were launched under the previous hostname, because their environment and their frameworks still use it. The new
+ * hostname is stored in the same commit, so that a crash cannot leave them running.
+ */
+function completeMove(turn: Turn): void {
+  const { previousHostname, info, config, frameworks } = turn.state;
+  const reason = `Killed because the agent's address changed from ${previousHostname} to ${info.hostname}`;
+  put(turn, agentInfoKey, AgentInfo.encode(info));
+  for (const { runs, executors } of frameworks.values()) {
+    for (const run of runs.values())
+      if (run.kind !== "hosted") requestKill(turn, run, "requested", killGraceMs(config, run.task.info, undefined), reason);
+    for (const executor of executors.values())
+      if (executor.kind === "custom") terminateCustom(turn, executor, "requested", config.executorShutdownGracePeriodMs, reason);
+  }
 }
 
 /**

@@ -179,6 +179,7 @@ function reregisterMessage(state: AgentState) {
     agent_capabilities: agentCapabilities,
     resource_version_uuid: versionMessage(state),
     operations: listOperations(state),
+    ...(state.config.reconfigurationPolicy === "any" && { may_move: true }),
   };
   return { name: "mesos.internal.ReregisterSlaveMessage", body } as const;
 }

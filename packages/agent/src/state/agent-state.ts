@@ -83,6 +83,8 @@ export interface AgentState {
   /** An index of `gc`: maps the virtual directory of an executor to the path of its newest completed sandbox. */
   readonly newestSandboxes: Map<string, string>;
   gcMaxAgeMs: number;
+  /** The hostname in the checkpoint when the agent started. */
+  readonly previousHostname: string | undefined;
   /** Why the disk of the work directory counts as full. Launches are rejected while this is set. */
   diskShortage?: string | undefined;
   readonly oversubscription: OversubscriptionState;

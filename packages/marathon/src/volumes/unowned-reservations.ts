@@ -61,7 +61,8 @@ export function discoverVolumes(turn: Turn, held: HeldResources, agent: AgentInf
   const owned = instances.get(instanceId)?.reservation?.volumes;
   const unowned = volumesExcept(volumesExcept(seen, owned), volumes.deletions.get(instanceId)?.volumes);
   const known = volumes.retained.get(instanceId);
-  const complete = known?.agent.agentId === agent.agentId ? known.volumes.filter(({ sizeMiB }) => sizeMiB !== undefined) : [];
+  const isSamePlace = known?.agent.agentId === agent.agentId && known.agent.host === agent.host;
+  const complete = isSamePlace ? known.volumes.filter(({ sizeMiB }) => sizeMiB !== undefined) : [];
   if (volumesExcept(unowned, complete).length === 0) return;
   const record = { instanceId, appId: appIdOfTask(instanceId), frameworkId, role, agent, volumes: unowned, sinceMs: turn.nowMs };
   // The number of the last incarnation is unknown. Use the current time in seconds, so that the next task does not reuse an earlier

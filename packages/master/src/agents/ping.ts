@@ -70,6 +70,6 @@ function ping(turn: Turn, agentId: string, number: number): void {
   const observer = turn.state.observers.get(agentId);
   if (!agent || !observer) return;
   observer.waiting = true;
-  sendPing(turn, agent.pid, number, agent.connected);
+  if (!observer.hasLeftAddress) sendPing(turn, agent.pid, number, agent.connected);
   setTimer(turn, turn.state.flags.agentPingTimeoutMs, { kind: "pingDue", agentId, observer: number });
 }

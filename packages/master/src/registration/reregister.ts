@@ -1,5 +1,5 @@
 import { resourcesEqual, withCheckpointed } from "@mesolite/resources";
-import type { AgentInfo, internal } from "@mesolite/wire";
+import type { internal } from "@mesolite/wire";
 import { isStaleReport, patchAgent } from "../accounting/agents.ts";
 import { offersOnAgent } from "../accounting/offers.ts";
 import { type AgentDescription, describeAgent } from "../agents/describe.ts";
@@ -12,12 +12,12 @@ import { sendFrameworkUpdate, shutDownFramework } from "../frameworks/agent-mess
 import { rescindOffer } from "../offers/recover-offers.ts";
 import { supportsOperations, possibleOf, sendCheckpointedResources } from "../operations/convert.ts";
 import { settleMissed, recordListedOperations, withMissedOperations } from "../operations/report.ts";
-import { parsePid } from "../protocol/pid.ts";
 import { putAgent, sameInfo } from "../registry/registry.ts";
 import { advertisedInfo } from "../state/agent-markers.ts";
 import { type AgentRecord, adminStateOf } from "../state/agent.ts";
 import { isDown } from "../state/maintenance.ts";
 import { clearTimer, count, log, persist, send, type Turn } from "../turn.ts";
+import { acceptAddress, describeMove } from "./move.ts";
 import { readmitAgent } from "./readmit.ts";
 import { reconcileKnownAgent } from "./reconcile-known.ts";
 import { connectionOf, machineDown, shutDownAgent } from "./register.ts";
@@ -38,10 +38,11 @@ export function reregisterAgent(turn: Turn, from: string, message: internal.Rere
   const problem =
     (turn.state.goneAgents.has(id) ? "Agent has been marked gone" : undefined) ??
     (isDown(turn.state, { pid: from, info: message.agent }) ? machineDown : undefined) ??
-    (known && moveProblem(known, from, message.agent));
+    (known && !message.may_move ? describeMove(known, from, message.agent) : undefined);
   if (problem !== undefined) return shutDownAgent(turn, from, id, problem);
   const description = describeAgent(turn.state, from, message);
   if (!description.ok) return log(turn, "warn", `Agent ${id} at ${from} was rejected: ${description.error}`);
+  if (message.may_move && !acceptAddress(turn, from, id, message.agent)) return;
   const listed = message.operations && (message.operations.operations ?? []);
   const missed = known && withMissedOperations(turn, known, description.value, listed);
   const described = known && missed ? withMissed(known, missed.description) : description.value;
@@ -59,14 +60,6 @@ export function reregisterAgent(turn: Turn, from: string, message: internal.Rere
   for (const body of kills) send(turn, from, { name: "mesos.internal.KillTaskMessage", body });
   if (agent) sendDrain(turn, agent);
   sendFrameworkUpdates(turn, from, message);
-}
-
-/** An agent may keep its ID only at the same address and hostname, because its tasks were launched on that machine. */
-function moveProblem(known: AgentRecord, from: string, info: AgentInfo): string | undefined {
-  const [before, now] = [parsePid(known.pid)?.ip, parsePid(from)?.ip];
-  if (before !== now) return `Agent ${known.id} changed its address from ${before} to ${now}`;
-  if (known.info.hostname === info.hostname) return undefined;
-  return `Agent ${known.id} changed its hostname from ${known.info.hostname} to ${info.hostname}`;
 }
 
 /**
@@ -100,6 +93,7 @@ function updateKnown(turn: Turn, from: string, known: AgentRecord, description: 
   state.agentsByPid.set(from, known.id);
   const observer = state.observers.get(known.id);
   if (observer) Object.assign(observer, { waiting: false, missed: 0 });
+  if (observer?.hasLeftAddress) delete observer.hasLeftAddress;
   clearTimer(turn, { kind: "agentReregisterTimedOut", agentId: known.id });
   agentResponded(turn, known.id);
   cancelRemoval(turn, known.id);

@@ -102,6 +102,8 @@ export interface AgentObserver {
   missed: number;
   /** The number of probe rounds since the agent last responded. Absent before the first round. */
   silentRounds?: number;
+  /** Set while the agent's address is unknown. Its pings count as missed without being sent, because another agent would get them. */
+  hasLeftAddress?: true;
 }
 
 /** True when the allocator may offer the agent's resources. */

@@ -133,9 +133,11 @@ export interface ReregisterSlaveMessage {
   readonly agent_capabilities?: readonly AgentInfo_Capability[] | undefined;
   readonly resource_version_uuid?: UUID | undefined;
   readonly operations?: UpdateSlaveMessage_Operations | undefined;
+  readonly may_move?: boolean | undefined;
 }
 
 export function writeReregisterSlaveMessage(w: Writer, m: ReregisterSlaveMessage): void {
+  if (m.may_move !== undefined) w.bool(8008, m.may_move);
   if (m.operations !== undefined) { const at = w.open(); writeUpdateSlaveMessage_Operations(w, m.operations); w.close(8002, at); }
   if (m.resource_version_uuid !== undefined) { const at = w.open(); writeUUID(w, m.resource_version_uuid); w.close(82, at); }
   if (m.agent_capabilities !== undefined) {
@@ -230,6 +232,9 @@ export function readReregisterSlaveMessage(r: Reader, into?: ReregisterSlaveMess
         r.close(outer);
         break;
       }
+      case 8008:
+        m.may_move = r.bool();
+        break;
       default:
         r.skip(tag);
     }
@@ -268,6 +273,9 @@ export function textReregisterSlaveMessage(m: ReregisterSlaveMessage): string {
   if (m.operations !== undefined) {
     text += ',"operations":' + textUpdateSlaveMessage_Operations(m.operations);
   }
+  if (m.may_move !== undefined) {
+    text += ',"may_move":' + jsonPlain(m.may_move);
+  }
   return `${text}}`;
 }
 
@@ -282,6 +290,7 @@ export const ReregisterSlaveMessage: MessageCodec<ReregisterSlaveMessage> = /* @
   ["agent_capabilities", 9, "repeated", "message", () => AgentInfo_Capability],
   ["resource_version_uuid", 10, "optional", "message", () => UUID],
   ["operations", 1000, "optional", "message", () => UpdateSlaveMessage_Operations],
+  ["may_move", 1001, "optional", "bool"],
 ]);
 
 /** mesos.internal.SlaveRegisteredMessage */
