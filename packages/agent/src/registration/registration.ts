@@ -151,6 +151,7 @@ function registerMessage(state: AgentState) {
     agent_capabilities: agentCapabilities,
     resource_version_uuid: versionMessage(state),
     operations: listOperations(state),
+    ...(!state.config.containerizers.includes("docker") && { no_images: true }),
   };
   return { name: "mesos.internal.RegisterSlaveMessage", body } as const;
 }
@@ -179,6 +180,7 @@ function reregisterMessage(state: AgentState) {
     agent_capabilities: agentCapabilities,
     resource_version_uuid: versionMessage(state),
     operations: listOperations(state),
+    ...(!state.config.containerizers.includes("docker") && { no_images: true }),
     ...(state.config.reconfigurationPolicy === "any" && { may_move: true }),
   };
   return { name: "mesos.internal.ReregisterSlaveMessage", body } as const;

@@ -83,6 +83,8 @@ export interface AgentRecord extends AgentActivity, AgentAdminState {
   readonly mayIgnoreVolumes?: true | undefined;
   /** Whether the agent's disk is full, according to its last ping response. */
   readonly isDiskFull?: true | undefined;
+  /** Set if the agent reported in its last registration that it cannot run images. */
+  readonly cannotRunImages?: true | undefined;
   /** When the master reported the agent as missing. Absent while the agent responds. See `agents/probe.ts`. */
   readonly missingSinceMs?: number | undefined;
   /**

@@ -26,9 +26,11 @@ export interface RegisterSlaveMessage {
   readonly agent_capabilities?: readonly AgentInfo_Capability[] | undefined;
   readonly resource_version_uuid?: UUID | undefined;
   readonly operations?: UpdateSlaveMessage_Operations | undefined;
+  readonly no_images?: boolean | undefined;
 }
 
 export function writeRegisterSlaveMessage(w: Writer, m: RegisterSlaveMessage): void {
+  if (m.no_images !== undefined) w.bool(8080, m.no_images);
   if (m.operations !== undefined) { const at = w.open(); writeUpdateSlaveMessage_Operations(w, m.operations); w.close(8002, at); }
   if (m.resource_version_uuid !== undefined) { const at = w.open(); writeUUID(w, m.resource_version_uuid); w.close(42, at); }
   if (m.agent_capabilities !== undefined) {
@@ -83,6 +85,9 @@ export function readRegisterSlaveMessage(r: Reader, into?: RegisterSlaveMessage)
         r.close(outer);
         break;
       }
+      case 8080:
+        m.no_images = r.bool();
+        break;
       default:
         r.skip(tag);
     }
@@ -109,6 +114,9 @@ export function textRegisterSlaveMessage(m: RegisterSlaveMessage): string {
   if (m.operations !== undefined) {
     text += ',"operations":' + textUpdateSlaveMessage_Operations(m.operations);
   }
+  if (m.no_images !== undefined) {
+    text += ',"no_images":' + jsonPlain(m.no_images);
+  }
   return `${text}}`;
 }
 
@@ -119,6 +127,7 @@ export const RegisterSlaveMessage: MessageCodec<RegisterSlaveMessage> = /* @__PU
   ["agent_capabilities", 4, "repeated", "message", () => AgentInfo_Capability],
   ["resource_version_uuid", 5, "optional", "message", () => UUID],
   ["operations", 1000, "optional", "message", () => UpdateSlaveMessage_Operations],
+  ["no_images", 1010, "optional", "bool"],
 ]);
 
 /** mesos.internal.ReregisterSlaveMessage */
@@ -134,9 +143,11 @@ export interface ReregisterSlaveMessage {
   readonly resource_version_uuid?: UUID | undefined;
   readonly operations?: UpdateSlaveMessage_Operations | undefined;
   readonly may_move?: boolean | undefined;
+  readonly no_images?: boolean | undefined;
 }
 
 export function writeReregisterSlaveMessage(w: Writer, m: ReregisterSlaveMessage): void {
+  if (m.no_images !== undefined) w.bool(8080, m.no_images);
   if (m.may_move !== undefined) w.bool(8008, m.may_move);
   if (m.operations !== undefined) { const at = w.open(); writeUpdateSlaveMessage_Operations(w, m.operations); w.close(8002, at); }
   if (m.resource_version_uuid !== undefined) { const at = w.open(); writeUUID(w, m.resource_version_uuid); w.close(82, at); }
@@ -235,6 +246,9 @@ export function readReregisterSlaveMessage(r: Reader, into?: ReregisterSlaveMess
       case 8008:
         m.may_move = r.bool();
         break;
+      case 8080:
+        m.no_images = r.bool();
+        break;
       default:
         r.skip(tag);
     }
@@ -276,6 +290,9 @@ export function textReregisterSlaveMessage(m: ReregisterSlaveMessage): string {
   if (m.may_move !== undefined) {
     text += ',"may_move":' + jsonPlain(m.may_move);
   }
+  if (m.no_images !== undefined) {
+    text += ',"no_images":' + jsonPlain(m.no_images);
+  }
   return `${text}}`;
 }
 
@@ -291,6 +308,7 @@ export const ReregisterSlaveMessage: MessageCodec<ReregisterSlaveMessage> = /* @
   ["resource_version_uuid", 10, "optional", "message", () => UUID],
   ["operations", 1000, "optional", "message", () => UpdateSlaveMessage_Operations],
   ["may_move", 1001, "optional", "bool"],
+  ["no_images", 1010, "optional", "bool"],
 ]);
 
 /** mesos.internal.SlaveRegisteredMessage */
