@@ -32,7 +32,7 @@ import { issueCertificate, keySha256, parsePublicKey, sha256 } from "../machine/
 import { derivedPassword } from "../machine/derived-secrets.ts";
 import { viewOf } from "../machine/machine-view.ts";
 import type { MasterContext } from "../sync/open-master.ts";
-import { booleanParameter, type Caller, readJsonBody, type Route } from "./route.ts";
+import { booleanParameter, type Caller, readJsonBody, type Routes } from "./route.ts";
 
 export interface MachineRoutesContext extends MasterContext {
   authenticate(request: HttpRequest): Caller;
@@ -44,41 +44,26 @@ export interface MachineRoutesContext extends MasterContext {
   readonly enqueue: (step: () => Promise<void>) => Promise<void>;
 }
 
-export const machineRoutes: readonly Route<MachineRoutesContext>[] = [
-  {
-    method: "GET",
-    path: "/ca",
-    access: "public",
-    handle: (_request, _caller, { keys }) => textResponse(200, keys.ca.certificate),
-  },
-  { method: "POST", path: "/machines", access: "public", handle: (request, _caller, context) => join(request, context) },
+export const machineRoutes = {
+  getCa: (_request, _caller, { keys }) => textResponse(200, keys.ca.certificate),
+  joinMachine: (request, _caller, context) => join(request, context),
   // A removed machine has no valid credentials, but must learn of its removal. The handler authenticates all other requests.
-  { method: "GET", path: "/view", access: "public", handle: (request, _caller, context) => view(request, context) },
-  {
-    method: "POST",
-    path: "/machines/:name/ready",
-    access: "principal",
-    async handle({ params }, caller, { store }) {
-      const { id, name, role } = callingMachine(caller, store.current);
-      if (name !== params.name || role !== "agent")
-        throw new ClusterError("forbidden", "Only an agent machine itself can report that it is ready");
-      await store.change((state) => markMember(state, id));
-      return { status: 204 };
-    },
+  getView: (request, _caller, context) => view(request, context),
+  async reportReady({ params }, caller, { store }) {
+    const { id, name, role } = callingMachine(caller, store.current);
+    if (name !== params.name || role !== "agent")
+      throw new ClusterError("forbidden", "Only an agent machine itself can report that it is ready");
+    await store.change((state) => markMember(state, id));
+    return { status: 204 };
   },
-  {
-    method: "POST",
-    path: "/certificate",
-    access: "principal",
-    async handle(request, caller, { store, keys }) {
-      const publicKey = parsePublicKey((await readJsonBody(request, renewalRequestSchema)).publicKey);
-      const machine = callingMachine(caller, store.current);
-      if (keySha256(publicKey) !== machine.keySha256)
-        throw new ClusterError("invalidKey", `${machine.name} has joined with another key`);
-      return jsonResponse({ certificate: await issueCertificate(keys, machine, publicKey) });
-    },
+  async renewCertificate(request, caller, { store, keys }) {
+    const publicKey = parsePublicKey((await readJsonBody(request, renewalRequestSchema)).publicKey);
+    const machine = callingMachine(caller, store.current);
+    if (keySha256(publicKey) !== machine.keySha256)
+      throw new ClusterError("invalidKey", `${machine.name} has joined with another key`);
+    return jsonResponse({ certificate: await issueCertificate(keys, machine, publicKey) });
   },
-];
+} satisfies Routes<MachineRoutesContext>;
 
 function callingMachine({ principal }: Caller, state: ClusterState): MachineRecord {
   const machine = state.machines.find(({ name }) => machinePrincipal(name) === principal);

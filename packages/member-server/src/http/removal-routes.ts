@@ -16,7 +16,7 @@ import { ClusterError, orThrow } from "../cluster-error.ts";
 import { refreshAgentIds } from "../sync/agent-records.ts";
 import type { Daemons } from "../sync/daemons.ts";
 import type { MasterContext } from "../sync/open-master.ts";
-import { booleanParameter, type Caller, type Route } from "./route.ts";
+import { booleanParameter, type Caller, type Routes } from "./route.ts";
 import { isInQuorum } from "./status-routes.ts";
 
 /** The time for which a request waits for the consequences of its change. */
@@ -26,15 +26,10 @@ export interface RemovalContext extends MasterContext {
   readonly daemons: Daemons;
 }
 
-export const removalRoutes: readonly Route<RemovalContext>[] = [
-  {
-    method: "DELETE",
-    path: "/machines/:name",
-    access: "principal",
-    handle: async (...args) => jsonResponse(await remove(...args)),
-  },
-  { method: "POST", path: "/recover", access: "admin", handle: async (...args) => jsonResponse(await recover(...args)) },
-];
+export const removalRoutes = {
+  removeMachine: async (...args) => jsonResponse(await remove(...args)),
+  recoverQuorum: async (...args) => jsonResponse(await recover(...args)),
+} satisfies Routes<RemovalContext>;
 
 async function remove(request: HttpRequest, caller: Caller, context: RemovalContext): Promise<Removal> {
   const { store, log } = context;
