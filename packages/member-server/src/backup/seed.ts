@@ -56,6 +56,8 @@ export async function seedFromBackup(archive: Uint8Array, passphrase: string): P
 export interface SeedParts {
   readonly layout: Layout;
   readonly clusterId: string;
+  /** The machines of the restored cluster. The masters of the backup that are not among them are lost. */
+  readonly machines?: readonly Machine[];
   readonly zookeeper: ZooKeeperAccess;
   readonly log: Log;
 }
@@ -71,7 +73,7 @@ export async function applySeed(parts: SeedParts): Promise<void> {
   // The file may be left from an interrupted `init --restore` that was followed by a plain `init`.
   if (backup.state.clusterId !== parts.clusterId) return rm(parts.layout.seedStores);
   await seedStore(parts, "marathon", await marathonPuts(backup), []);
-  await seedStore(parts, "master", await masterPuts(backup), [restoredMark]);
+  await seedStore(parts, "master", await masterPuts(backup, parts.machines ?? []), [restoredMark]);
   await rm(parts.layout.seedStores);
   parts.log.info(`Restored the backup of ${new Date(backup.createdAtMs).toISOString()}`);
 }
@@ -81,8 +83,8 @@ export async function applySeed(parts: SeedParts): Promise<void> {
  * survived the masters and is newer than the backup.
  * @param marks written in either case
  */
-async function seedStore(
-  { zookeeper, log }: SeedParts,
+export async function seedStore(
+  { zookeeper, log }: Pick<SeedParts, "zookeeper" | "log">,
   name: StoreName,
   content: readonly Put[],
   marks: readonly Put[],
@@ -121,8 +123,9 @@ async function marathonPuts({ marathon }: Backup): Promise<Put[]> {
   return puts;
 }
 
-async function masterPuts({ master, state }: Backup): Promise<Put[]> {
-  const lostHosts = new Set(mastersOf(state).map(({ ip }) => ip));
+async function masterPuts({ master, state }: Backup, machines: readonly Machine[]): Promise<Put[]> {
+  const lost = mastersOf(state).filter(({ id }) => !machines.some((machine) => machine.id === id));
+  const lostHosts = new Set(lost.map(({ ip }) => ip));
   const puts: Put[] = [];
   await forEachPaced(master, ([key, value]) => void puts.push(restoredEntry(key, value, lostHosts, Date.now())));
   return puts;

@@ -175,6 +175,7 @@ async function keepVoting(ensemble: ManagedZooKeeper, store: StateStore): Promis
 /** Completes `init`, once ZooKeeper has the cluster state. */
 async function finishSeeding(master: MasterContext): Promise<void> {
   const { layout, config, log } = master;
-  await applySeed({ layout, clusterId: config.clusterId, zookeeper: master.zookeeper(), log });
+  const { machines } = master.store.current;
+  await applySeed({ layout, clusterId: config.clusterId, machines, zookeeper: master.zookeeper(), log });
   await rm(layout.seed, { force: true });
 }
