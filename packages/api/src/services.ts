@@ -26,6 +26,9 @@ export const serviceDomain = "mesolite.internal";
  */
 export const composeServiceLabel = "MESOLITE_COMPOSE_SERVICE";
 
+/** The label of a Compose service's port that has both protocols, but publishes only this one on its fixed host port. */
+export const publishedProtocolLabel = "MESOLITE_PUBLISHED_PROTOCOL";
+
 /** The DNS domain of the virtual IPs that `VIP_n` labels name, as in DC/OS. */
 export const vipDomain = "l4lb.thisdcos.directory";
 

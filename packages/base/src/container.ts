@@ -361,3 +361,9 @@ export interface NetworkQueue {
 
 /** The name of a task label. If its value is `true`, setuid programs and file capabilities in the task's image have no effect. */
 export const noNewPrivilegesLabel = "MESOLITE_NO_NEW_PRIVILEGES";
+
+/**
+ * The task variable that lists the host ports that are open to the network, such as `31053/udp,31080/tcp`. If a task has it, its
+ * other port mappings are private.
+ */
+export const publishedPortsVariable = "MESOLITE_PUBLISHED_PORTS";

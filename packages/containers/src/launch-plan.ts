@@ -4,7 +4,15 @@
  * containerizer cannot apply a part, the launch fails.
  */
 import { isAbsolute } from "node:path";
-import { type ContainerResources, type Environment, err, ok, type ResolverSettings, type Result } from "@mesolite/base";
+import {
+  type ContainerResources,
+  type DockerPortMapping,
+  type Environment,
+  err,
+  ok,
+  type ResolverSettings,
+  type Result,
+} from "@mesolite/base";
 
 export interface LaunchPlan {
   /** Variables for the command, its checks and its sessions. As in Mesos, a task variable with the same name takes precedence. */
@@ -25,6 +33,8 @@ export interface LaunchPlan {
   readonly deviceAccess?: DeviceAccess;
   /** Devices that the Docker Engine itself adds to the container. */
   readonly deviceRequest?: DeviceRequest;
+  /** The port mappings of a Docker container that listen on one address of the host, instead of all. */
+  readonly portBinding?: { readonly address: string; readonly ports: readonly DockerPortMapping[] };
 }
 
 /** Whether a container may open a character device, by the path of the device's node on the host. */
@@ -72,7 +82,7 @@ export const emptyPlan: LaunchPlan = { env: {}, mounts: [], devices: [], namespa
  */
 export function extendPlan(plan: LaunchPlan, part: Partial<LaunchPlan>): Result<LaunchPlan> {
   const { env = {}, mounts = [], devices = [], namespaces = {}, limits = {}, addresses = [], dns = plan.dns } = part;
-  const { deviceAccess = plan.deviceAccess, deviceRequest = plan.deviceRequest } = part;
+  const { deviceAccess = plan.deviceAccess, deviceRequest = plan.deviceRequest, portBinding = plan.portBinding } = part;
   const paths = [...mounts, ...devices].flatMap(({ hostPath, containerPath }) => [hostPath, containerPath]);
   const relative = paths.find((path) => !isAbsolute(path));
   if (relative !== undefined) return err(`an isolator requested a mount or device with the relative path "${relative}"`);
@@ -89,6 +99,7 @@ export function extendPlan(plan: LaunchPlan, part: Partial<LaunchPlan>): Result<
     ...(dns && { dns }),
     ...(deviceAccess && { deviceAccess }),
     ...(deviceRequest && { deviceRequest }),
+    ...(portBinding && { portBinding }),
   });
 }
 
@@ -102,6 +113,7 @@ function settingsOf({
   dns,
   deviceAccess,
   deviceRequest,
+  portBinding,
 }: Partial<LaunchPlan>): readonly string[] {
   return [
     ...Object.keys(env).map((name) => `the environment variable ${name}`),
@@ -111,5 +123,6 @@ function settingsOf({
     ...(dns ? ["the name servers"] : []),
     ...(deviceAccess ? ["the access to devices"] : []),
     ...(deviceRequest ? ["the device request"] : []),
+    ...(portBinding ? ["the address of the host ports"] : []),
   ];
 }

@@ -2,6 +2,7 @@
  * The ports of a service. In Compose, a service reaches every port of another one. Across machines, it reaches only the ports that
  * are mapped to a host port and a virtual IP, so ports that the file does not declare are inferred.
  */
+import { publishedProtocolLabel } from "@mesolite/api";
 import { imagePortsOf } from "./image-ports.ts";
 import { field, itemsOf, optionalField, requiredField, textOf, warnOfOtherKeys } from "./node-values.ts";
 import type { Node } from "./parse-tree.ts";
@@ -55,6 +56,7 @@ export function servicePortsOf(service: Node, image: string, references: Referen
   if (protocols.size > maxPorts) throw new InvalidValue(service, `has ${protocols.size} ports, but the limit is ${maxPorts}`);
 
   const hostPorts = new Map<number, number>();
+  const hostProtocols = new Map<number, Set<string>>();
   const expose = new Map<number, object>();
   for (const port of published) {
     const problem = publishingProblem(port);
@@ -62,6 +64,7 @@ export function servicePortsOf(service: Node, image: string, references: Referen
     if (problem !== undefined || port.published === undefined) continue;
     if (port.isOnHost) {
       hostPorts.set(port.target, port.published);
+      hostProtocols.set(port.target, (hostProtocols.get(port.target) ?? new Set<string>()).add(port.protocol));
       if (port.published < 31_000 || port.published > 32_000)
         problems.warn(port.node, `the service starts only on an agent whose "ports" resource includes ${port.published}`);
       continue;
@@ -83,6 +86,8 @@ export function servicePortsOf(service: Node, image: string, references: Referen
       hostPort: hostPorts.get(port) ?? 0,
       clusterPort: port,
       ...(used.has("udp") && { protocol: used.has("tcp") ? "udp,tcp" : "udp" }),
+      ...(used.size > 1 &&
+        hostProtocols.get(port)?.size === 1 && { labels: { [publishedProtocolLabel]: [...hostProtocols.get(port)!].join() } }),
     })),
     expose: [...expose.values()],
   };

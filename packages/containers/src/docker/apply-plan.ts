@@ -35,7 +35,14 @@ export function applyPlan(body: ContainerBody, plan: LaunchPlan): Result<void> {
   if (plan.namespaces.ipc) HostConfig["IpcMode"] = "private";
   if (plan.namespaces.uts) HostConfig["UTSMode"] = "";
   if (plan.dns) applyDns(body, plan.dns);
+  if (plan.portBinding) bindPorts(body, plan.portBinding);
   return ok(undefined);
+}
+
+function bindPorts({ HostConfig }: ContainerBody, { address, ports }: NonNullable<LaunchPlan["portBinding"]>): void {
+  for (const { hostPort, containerPort, protocol } of ports)
+    for (const binding of HostConfig.PortBindings[`${containerPort}/${protocol}`] ?? [])
+      if (binding.HostPort === String(hostPort)) binding.HostIp = address;
 }
 
 function applyDns({ HostConfig }: ContainerBody, { nameservers, search, options }: ResolverSettings): void {

@@ -1,4 +1,5 @@
-import { composeServiceLabel } from "@mesolite/api";
+import { composeServiceLabel, publishedProtocolLabel } from "@mesolite/api";
+import { publishedPortsVariable } from "@mesolite/base";
 import type { Environment } from "@mesolite/wire";
 import type { App, EnvValue } from "../runspec/app/app.ts";
 import { portsOf } from "../runspec/app/app-ports.ts";
@@ -31,10 +32,20 @@ export function environmentOf(
   if (enforceGroupRole !== undefined) variables["MARATHON_APP_ENFORCE_GROUP_ROLE"] = enforceGroupRole ? "TRUE" : "FALSE";
   for (const [name, value] of Object.entries(portVariables(app, place))) variables[prefix + name] = value;
   variables[`${prefix}HOST`] = place.host;
-  // Many images listen on HOST and PORT if they are set, and the agent's values are wrong inside a container.
-  if (app.labels[composeServiceLabel] !== undefined) for (const name of ["HOST", "PORT"]) delete variables[prefix + name];
+  if (app.labels[composeServiceLabel] !== undefined) {
+    variables[publishedPortsVariable] = publishedPortsOf(app).join(",");
+    // Many images listen on HOST and PORT if they are set, and the agent's values are wrong inside a container.
+    for (const name of ["HOST", "PORT"]) delete variables[prefix + name];
+  }
   const own = Object.entries(app.env).filter((entry): entry is [string, string] => typeof entry[1] === "string");
   return own.length === 0 ? variables : { ...variables, ...Object.fromEntries(own) };
+}
+
+/** A Compose service has a fixed host port only if its file publishes the port on the agent. */
+function publishedPortsOf(app: App): readonly string[] {
+  return portsOf(app).flatMap(({ hostPort, protocol, labels }) =>
+    hostPort ? (labels[publishedProtocolLabel] ?? protocol).split(",").map((one) => `${hostPort}/${one}`) : [],
+  );
 }
 
 /**

@@ -54,6 +54,8 @@ export function layoutOf(dir: string) {
     zkOfMarathon: config("zk-marathon"),
     /** The URLs of all Marathon instances, separated by commas. */
     marathons: config("marathons"),
+    /** The addresses of all machines, which can reach the agent's private ports. */
+    members: config("members"),
     /** Marathon's password for the master. Only on masters. */
     marathonSecret: config("marathon-secret"),
     /** The key that encrypts Marathon's secrets. Only on masters. */

@@ -1,0 +1,23 @@
+import { flag, oneOf } from "@mesolite/runtime";
+
+export const privatePortsFlags = [
+  flag(
+    "private_ports",
+    "string",
+    "none",
+    "Mapped ports of Docker containers that only the cluster can reach. compose selects those that a Compose file does not publish on the agent, and is set by mesolite init, join and up",
+    { meaning: oneOf("none", "compose", "all") },
+  ),
+  flag(
+    "private_ports_clients",
+    "list",
+    undefined,
+    "Further IP addresses or CIDR ranges that can reach private ports, separated by commas",
+  ),
+  flag(
+    "cluster_members_file",
+    "path",
+    undefined,
+    "File with the addresses of the cluster's machines, one on each line, which can reach private ports. It is reloaded when it changes",
+  ),
+] as const;

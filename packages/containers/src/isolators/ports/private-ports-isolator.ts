@@ -1,0 +1,162 @@
+/**
+ * Closes host ports of Docker containers to computers outside the cluster. The rules are in the kernel before a container is created,
+ * and stay there while the agent is down.
+ */
+import { readdir, readFile } from "node:fs/promises";
+import { type ContainerSpec, type DockerPortMapping, err, ok, publishedPortsVariable, type Result } from "@mesolite/base";
+import type { LaunchPlan } from "../../launch-plan.ts";
+import type { Isolator, PreparedContainer } from "../isolator.ts";
+import { run } from "../network/tools.ts";
+import { filterScript, isAddressOrRange } from "./filter-script.ts";
+
+interface PrivatePortsOptions {
+  /** `--private_ports` */
+  readonly scope: "none" | "compose" | "all";
+  /** `--private_ports_clients` */
+  readonly clients: readonly string[];
+  /** `--cluster_members_file` */
+  readonly membersFile: string | undefined;
+  /** The agent's address. */
+  readonly ip: string;
+  /** Separates the tables of agents that share a machine. */
+  readonly ownerTag: string;
+  readonly log: (message: string) => void;
+}
+
+type Nft = (script: string) => Promise<Result<string>>;
+
+/** The longest time until a change of the members applies, or deleted rules return. Each check runs nft once. */
+const checkIntervalMs = 2_000;
+
+export class PrivatePortsIsolator implements Isolator {
+  readonly #options: PrivatePortsOptions;
+  readonly #nft: Nft;
+  readonly #table: string;
+  readonly #ports = new Map<string, readonly DockerPortMapping[]>();
+  readonly #problems = new Map<"rules" | "members", string | undefined>();
+  #members: readonly string[] = [];
+  /** The digest of the rules that were applied last. Undefined while the kernel may have those of a previous process. */
+  #applied: string | undefined;
+  #timer: NodeJS.Timeout | undefined;
+  #running: Promise<unknown> = Promise.resolve();
+  #queued: Promise<Result<unknown>> | undefined;
+
+  constructor(options: PrivatePortsOptions, nft: Nft = (script) => run("nft", [], script)) {
+    this.#options = options;
+    this.#nft = nft;
+    this.#table = `mesolite_private_${options.ownerTag}`;
+  }
+
+  /** Such an agent has no members on other machines. It binds the ports to its address, which requires no privileges. */
+  get #isOnLoopback(): boolean {
+    return this.#options.ip.startsWith("127.");
+  }
+
+  async prepare({ spec }: Pick<PreparedContainer, "spec">): Promise<Result<Partial<LaunchPlan>>> {
+    const ports = this.#privatePortsOf(spec);
+    if (ports.length === 0) return ok({});
+    if (this.#isOnLoopback) return ok({ portBinding: { address: this.#options.ip, ports } });
+    this.#ports.set(spec.containerId, ports);
+    const updated = await this.#update();
+    return updated.ok ? ok({}) : updated;
+  }
+
+  recover(spec: ContainerSpec): void {
+    const ports = this.#privatePortsOf(spec);
+    const isBound = this.#isOnLoopback && !isOfEarlierRelease(spec);
+    if (ports.length > 0 && !isBound) this.#ports.set(spec.containerId, ports);
+  }
+
+  /** Call this when all containers are recovered. An earlier update would open the ports of the remaining ones. */
+  async start(): Promise<void> {
+    this.#timer ??= setInterval(() => void this.#update(), checkIntervalMs).unref();
+    await this.#update();
+  }
+
+  async release(containerId: string): Promise<void> {
+    if (this.#ports.delete(containerId) && this.#timer) await this.#update();
+  }
+
+  /** Leaves the rules in place, because the containers keep running. */
+  async close(): Promise<void> {
+    clearInterval(this.#timer);
+    await this.#running;
+  }
+
+  #privatePortsOf(spec: ContainerSpec): readonly DockerPortMapping[] {
+    const { scope } = this.#options;
+    const mappings = scope === "none" ? [] : (spec.docker?.portMappings ?? []);
+    const published = spec.environment[publishedPortsVariable]?.split(",");
+    if (scope === "all") return mappings;
+    if (published) return mappings.filter(({ hostPort, protocol }) => !published.includes(`${hostPort}/${protocol}`));
+    // The only sign that such a task publishes a port on its agent is that the port has kept its number.
+    return isOfEarlierRelease(spec) ? mappings.filter(({ hostPort, containerPort }) => hostPort !== containerPort) : [];
+  }
+
+  /** Updates run one at a time, and all callers that arrive during one share the next. */
+  #update(): Promise<Result<unknown>> {
+    this.#queued ??= this.#running.then(async () => {
+      this.#queued = undefined;
+      const applied = await this.#apply().catch((error: Error) => err(error.message));
+      const problem = applied.ok
+        ? undefined
+        : `cannot close private ports to computers outside the cluster: ${applied.error}. The agent needs root privileges and nftables. To leave such ports open, set the agent flag --private_ports=none`;
+      this.#report("rules", problem);
+      return problem === undefined ? applied : err(problem);
+    });
+    return (this.#running = this.#queued);
+  }
+
+  async #apply(): Promise<Result<unknown>> {
+    const ports = [...this.#ports.values()].flat();
+    if (ports.length === 0) return ok(await this.#deleteTable());
+    await this.#readMembers();
+    const interfaces = await readdir("/proc/sys/net/ipv4/conf").catch(() => []);
+    const { script, digest } = filterScript(this.#table, {
+      ports,
+      clients: [...this.#members, ...this.#options.clients],
+      interfaces,
+    });
+    if (digest === this.#applied) {
+      const listed = await this.#nft(`list chain inet ${this.#table} version`);
+      if (listed.ok && listed.value.includes(digest)) return listed;
+      if (!this.#problems.get("rules"))
+        this.#options.log(`Restoring the nftables table ${this.#table}, which another program has changed`);
+    }
+    const applied = await this.#nft(script);
+    if (applied.ok) this.#applied = digest;
+    return applied;
+  }
+
+  /** A failure is retried only if this process has created the table, because the machine may have no nft. */
+  async #deleteTable(): Promise<void> {
+    if (this.#applied === "") return;
+    const isOwn = this.#applied !== undefined;
+    const deleted = await this.#nft(`${isOwn ? `add table inet ${this.#table}\n` : ""}delete table inet ${this.#table}`);
+    if (deleted.ok || !isOwn) this.#applied = "";
+  }
+
+  async #readMembers(): Promise<void> {
+    const { membersFile } = this.#options;
+    if (membersFile === undefined) return;
+    try {
+      const members = (await readFile(membersFile, "utf8")).split(/\s+/).filter((word) => word !== "");
+      if (!members.every(isAddressOrRange)) throw new Error("expected one IP address or CIDR range on each line");
+      this.#members = members;
+      this.#report("members", undefined);
+    } catch (error) {
+      const effect = `Private ports accept only the ${this.#members.length} members that were read before`;
+      this.#report("members", `cannot read --cluster_members_file=${membersFile}: ${(error as Error).message}. ${effect}`);
+    }
+  }
+
+  #report(subject: "rules" | "members", problem: string | undefined): void {
+    if (problem !== undefined && problem !== this.#problems.get(subject)) this.#options.log(problem);
+    this.#problems.set(subject, problem);
+  }
+}
+
+/** Whether this is a Compose service that Marathon launched before it listed the published ports. */
+function isOfEarlierRelease({ environment }: ContainerSpec): boolean {
+  return "MARATHON_APP_LABEL_MESOLITE_COMPOSE_SERVICE" in environment && !(publishedPortsVariable in environment);
+}
