@@ -70,6 +70,7 @@ void test("init installs units that serve an app, an upgrade keeps its task, and
   match(output, /Password: \w+/);
   match(output, /The master debian \(192\.0\.2\.10\) is ready/);
   equal(run("systemctl", "is-enabled", "mesolite").trim(), "enabled");
+  match(run("systemctl", "show", "--property=After", "mesolite"), /time-sync\.target/);
 
   const cmd = `exec node -e 'require("http").createServer((_, out) => out.end(String(process.pid))).listen(process.env.PORT0)'`;
   writeFileSync("/tmp/web.json", JSON.stringify({ id: "/web", cmd, cpus: 0.5, mem: 128, expose: { host: ip } }));

@@ -49,6 +49,14 @@ test("the operator's Node.js options follow those of the spec, so that they take
   await expect.poll(() => output("dns"), soon).toBe("--max-old-space-size=9000 --max-old-space-size=100\n");
 });
 
+test("the check runs before every start, and prevents the start if it fails", async () => {
+  const { runner, layout, output } = open();
+  const check = shell(`mkdir ${layout.dir}/once 2> /dev/null || { echo damaged; exit 1; }`);
+  await runner.ensure("zookeeper", { ...shell("echo started"), check });
+  await expect.poll(() => runner.status()[0]?.lastError, soon).toBe("exited with status 1: damaged");
+  expect(output("zookeeper")).toMatch(/^started\n(damaged\n)+$/);
+});
+
 test("a missing program is reported in the status", async () => {
   const { runner } = open();
   await runner.ensure("zookeeper", { command: "/missing/java", args: [], env: {} });

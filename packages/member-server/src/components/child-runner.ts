@@ -147,7 +147,13 @@ class Child {
 
   /** @returns why the process has exited */
   async #run(): Promise<string> {
-    const { command, args, env } = this.spec;
+    const checked = this.spec.check && (await this.#execute(this.spec.check));
+    if (checked && (!checked.hasSucceeded || this.#stopping.signal.aborted)) return checked.reason;
+    return (await this.#execute(this.spec)).reason;
+  }
+
+  async #execute({ command, args }: Pick<ProcessSpec, "command" | "args">): Promise<{ hasSucceeded: boolean; reason: string }> {
+    const { env } = this.spec;
     const child = spawn(command, args, { env: environmentWith(env), cwd: "/", stdio: ["ignore", "pipe", "pipe"] });
     const closed = new Promise((resolve) => child.once("close", resolve));
     const exited = new Promise<string>((resolve) => {
@@ -170,7 +176,8 @@ class Child {
     await Promise.race([closed, sleep(outputTimeoutMs)]);
     for (const stream of [child.stdout, child.stderr]) stream?.destroy();
     const lastLine = tail.split("\n").findLast((line) => /^\S/.test(line)); // The lines of a stack trace are indented.
-    return lastLine === undefined || child.signalCode !== null ? reason : `${reason}: ${lastLine}`;
+    const detail = lastLine === undefined || child.signalCode !== null ? "" : `: ${lastLine}`;
+    return { hasSucceeded: child.exitCode === 0, reason: reason + detail };
   }
 
   /** A full disk must not stop the supervision of the daemons. */

@@ -5,4 +5,6 @@ export interface ProcessSpec {
   /** Other users of the machine can see the arguments and a unit's variables, so secrets belong in files. */
   readonly args: readonly string[];
   readonly env: Readonly<Record<string, string>>;
+  /** Runs before every start and restart. If it fails, the start has failed. */
+  readonly check?: Pick<ProcessSpec, "command" | "args">;
 }

@@ -10,7 +10,7 @@ import { removeUnits, startMemberUnit } from "../setup/member-unit.ts";
 import { checkSystemd } from "../setup/preflight.ts";
 import type { ProcessSpec } from "./process-spec.ts";
 import { stopOrder } from "./runner.ts";
-import { Systemd } from "./systemd.ts";
+import { clockWaitScript, Systemd, unitText } from "./systemd.ts";
 import { SystemdRunner } from "./systemd-runner.ts";
 
 const spec: ProcessSpec = { command: "/bin/sleep", args: ["60"], env: { MESOS_PORT: "80" } };
@@ -109,6 +109,22 @@ test("the member daemon waits for the machine's file systems, and gets the Java 
   const unit = readFileSync(join(units, "mesolite.service"), "utf8");
   expect(unit).toMatch(/^RequiresMountsFor="\/srv\/a" .*"\/srv\/a\/agent"/m);
   expect(unit).toContain(`Environment="JAVA_HOME=${dir}/jdk"`);
+});
+
+test.each([
+  { machine: "that has just booted", uptime: 9, ntp: "yes", waits: "wait\n" },
+  { machine: "without a time service", uptime: 9, ntp: "no", waits: "" },
+  { machine: "that is being upgraded", uptime: 9000, ntp: "yes", waits: "" },
+])("the wait for the clock on a machine $machine", ({ uptime, ntp, waits }) => {
+  const programs = `synced=no; cut() { echo ${uptime}; }; sleep() { echo wait; synced=yes; }
+    timedatectl() { if [ $4 = NTP ]; then echo ${ntp}; else echo $synced; fi; }`;
+  const result = spawnSync("sh", ["-c", `${programs}; ${clockWaitScript}`], { encoding: "utf8" });
+  expect(result).toMatchObject({ status: 0, stdout: waits, stderr: "" });
+});
+
+test("a unit starts after its wait for the clock has timed out, but not after its check has failed", () => {
+  expect(unitText("member", spec)).toMatch(/^After=.* time-sync.target$[^]*^ExecStartPre=-"timeout" "30" /m);
+  expect(unitText("zookeeper", { ...spec, check: { command: "/check", args: ["a"] } })).toContain('ExecStartPre="/check" "a"\n');
 });
 
 test("leaving stops the member daemon first, and removes all units", async () => {

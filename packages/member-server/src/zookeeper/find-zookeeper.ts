@@ -3,6 +3,7 @@ import { constants, existsSync } from "node:fs";
 import { access, readdir } from "node:fs/promises";
 import { delimiter, isAbsolute, join } from "node:path";
 import { promisify } from "node:util";
+import { stablePath } from "../components/stable-path.ts";
 import { pinnedJars, releaseDirOf } from "./pinned-release.ts";
 
 export interface ZooKeeperInstallation {
@@ -47,7 +48,7 @@ export async function findJava(): Promise<string | undefined> {
     try {
       await access(java, constants.X_OK);
       const { stderr } = await promisify(execFile)(java, ["-Xmx16m", "-version"], { timeout: 30_000 });
-      if (Number(/version "(\d+)/.exec(stderr)?.[1]) >= minJavaVersion) return java;
+      if (Number(/version "(\d+)/.exec(stderr)?.[1]) >= minJavaVersion) return stablePath(java);
     } catch {
       // This program does not work, but a later one may.
     }

@@ -81,7 +81,7 @@ export class ManagedZooKeeper {
   async prepare(masters: readonly Master[]): Promise<ProcessSpec> {
     const { layout, config, keys } = this.#options;
     const files = this.#files;
-    this.#installation ??= await findZooKeeper(layout.dir);
+    if (!this.#installation || !existsSync(this.#installation.java)) this.#installation = await findZooKeeper(layout.dir);
     if (!this.#installation) {
       throw new Error("ZooKeeper or Java is not installed. Run `mesolite init` or `mesolite join` again to install them");
     }
