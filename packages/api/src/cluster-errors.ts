@@ -39,6 +39,8 @@ export const clusterErrorStatuses = {
 
   machineNotFound: 404,
   machineRemoved: 410,
+  machineDropped: 410,
+  machineMoved: 409,
   machineResponds: 409,
   lastMaster: 409,
   quorumAtRisk: 409,
@@ -81,6 +83,8 @@ export const clusterErrorMeanings: Readonly<Record<ClusterErrorCode, string>> = 
   ipInUse: "Another machine has this address.",
   machineNotFound: "The cluster does not know the machine.",
   machineRemoved: "The machine was removed from the cluster.",
+  machineDropped: "A recovery or a restore has dropped this master, which can return with `mesolite join`.",
+  machineMoved: "The cluster lists the machine at another address.",
   machineResponds: "The machine is still running.",
   lastMaster: "The only master cannot be removed.",
   quorumAtRisk: "ZooKeeper would have no quorum after the removal.",

@@ -2,7 +2,7 @@
 import { machineSchema } from "./cluster.ts";
 import { boolean, type Infer, integer, object, string, unknown } from "./schema.ts";
 
-const { name, role, ip, ports } = machineSchema.fields;
+const { id, name, role, ip, ports } = machineSchema.fields;
 const publicKey = string("The machine's public key, in PEM format.").max(2_000);
 const certificate = string("The machine's certificate, in PEM format.");
 const view = unknown("The masters and users of the cluster. The format is internal.");
@@ -56,6 +56,19 @@ export const joinResponseSchema = object(
     keys: clusterKeysSchema.optional(),
   },
   "The identity of the admitted machine.",
+);
+
+const { nowMs, signature } = joinRequestSchema.fields;
+
+export const rejoinRequestSchema = object(
+  { id, name, role, ip, publicKey, nowMs, signature },
+  "A machine's request to continue under its identity.",
+);
+export type RejoinRequest = Infer<typeof rejoinRequestSchema>;
+
+export const rejoinResponseSchema = object(
+  { machine: machineSchema, certificate, view, state: state.optional() },
+  "The machine as the cluster now lists it.",
 );
 
 export const viewResponseSchema = object(

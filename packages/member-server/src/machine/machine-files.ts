@@ -111,7 +111,7 @@ function checkerOf<T>(schema: AnySchema): (value: unknown) => Result<T> {
 
 /** @throws StartError if the content is undefined, because a machine that is set up must have the file */
 export function required<T>(path: string, content: T | undefined): T {
-  if (content === undefined) throw new StartError(`${path} is missing. Run \`mesolite leave\`, and then join the cluster again`);
+  if (content === undefined) throw new StartError(`${path} is missing. Restore the file from a copy of this machine's disk`);
   return content;
 }
 
