@@ -45,6 +45,20 @@ test.each<[string, Surroundings, string]>([
   expect(converted(web("", line), surroundings).project?.group).toMatchObject({ id, apps: [{ id: `${id}/web` }] });
 });
 
+test.each([
+  ["", 1024, undefined],
+  ["{ x-mesolite: { size: 1g } }", 1024, "d"],
+  ["{ x-mesolite: { size: 2g } }", 2048, undefined],
+])(
+  "the volume declaration '%s' reserves %d MiB, and is labelled only if it looks like the default",
+  (declaration, size, label) => {
+    const text = web("volumes: [d:/d]", `volumes:\n  d: ${declaration}`);
+    expect(converted(text).problems).toEqual([]);
+    expect(appOf(text)).toMatchObject(volumes({ persistent: { size } }, { hostPath: "d" }));
+    expect(appOf(text)["labels"]).toEqual({ MESOLITE_COMPOSE_SERVICE: "web", MESOLITE_COMPOSE_LIMITED_VOLUMES: label });
+  },
+);
+
 describe("the keys of a service", () => {
   test.each<[string, object]>([
     [`command: sh -c 'echo "$$A"' "" a\\ b "c\\"d\\e"`, { args: ["sh", "-c", 'echo "$A"', "", "a b", 'c"d\\e'] }],
@@ -243,7 +257,6 @@ describe("problems", () => {
     [web("command: [$NONE]"), "line 4: warning: services.web.command: the variable NONE is not set"],
     [web("ports:\n  - 81\n  - 127.0.0.1:82:82"), "line 6: warning: services.web.ports: not published"],
     [web("ports: [8080:80]"), "line 4: warning: services.web.ports: 8080 is the default port of Marathon"],
-    [web("volumes: [d:/d]", "volumes:\n  d:"), "line 6: warning: volumes.d: the size defaults to 1 GiB"],
     [web("", "networks: { a: {} }"), "line 5: warning: networks: not supported"],
     [
       "services:\n  web:\n    build: .",
