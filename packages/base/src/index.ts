@@ -2,6 +2,7 @@ export * from "./assert.ts";
 export * from "./before-kill.ts";
 export * from "./bytes.ts";
 export * from "./canonical-text.ts";
+export * from "./compose-labels.ts";
 export * from "./container.ts";
 export * from "./core.ts";
 export * from "./decode-text.ts";

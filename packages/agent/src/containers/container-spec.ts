@@ -15,6 +15,7 @@ import { executorOverheadMemMiB } from "./command-executor-info.ts";
 import { containerVolumes, dockerSpec } from "./docker-spec.ts";
 import { asDockerContainer } from "./engine-container.ts";
 import { type ContainerContext, containerEnvironment } from "./environment.ts";
+import { withoutImpliedSizes } from "./implied-limits.ts";
 import { linuxSettings } from "./linux-settings.ts";
 import type { Launchable } from "../state/task-run.ts";
 import { lowPrioritySettings, revocableCpus } from "./revocable-cpus.ts";
@@ -83,7 +84,7 @@ export function containerSpec(given: LaunchRequest, context: SpecContext): Resul
       user: dockerUser(given, context.config.switchUser),
     },
     linux: linux.value,
-    volumes: persistent.value.length > 0 ? [...volumes.value, ...persistent.value] : volumes.value,
+    volumes: persistent.value.length > 0 ? [...volumes.value, ...withoutImpliedSizes(persistent.value, given)] : volumes.value,
     ...size,
     ...lowPrioritySettings(context.config, size, revocableCpus(task.resources)),
     ...(context.gpus && { gpus: context.gpus }),

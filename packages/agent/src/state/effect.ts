@@ -7,7 +7,7 @@ import type { AgentOutbound } from "./message.ts";
 /** The combined resources of an executor and the tasks in its container. */
 export type ContainerSize = Pick<
   ContainerResources,
-  "cpus" | "lowPriorityCpus" | "cpuLimit" | "memMiB" | "diskMiB" | "networkMbits"
+  "cpus" | "lowPriorityCpus" | "cpuLimit" | "memMiB" | "memLimitMiB" | "diskMiB" | "networkMbits"
 >;
 
 export interface LaunchContainer {

@@ -1,5 +1,6 @@
 import type { ContainerNetwork, ContainerSpec } from "@mesolite/base";
 import { agent, ExecutorInfo } from "@mesolite/wire";
+import { groupDiskLimitMiB } from "../containers/implied-limits.ts";
 import type { ExecutorRecord } from "../state/executor-record.ts";
 import { replaceExecutor } from "../state/executor-table.ts";
 import { sandboxOf, withSandbox } from "../state/sandbox-path.ts";
@@ -56,6 +57,7 @@ export function decodeExecutor(frameworkId: string, bytes: Uint8Array, workDir: 
   const info = ExecutorInfo.decode(message);
   const executor: ExecutorRecord = {
     ...kept,
+    ...(kept.kind === "default" && kept.spec && { spec: { ...kept.spec, diskMiB: groupDiskLimitMiB(info, kept.spec.diskMiB) } }),
     frameworkId,
     executorId: info.executor_id.value,
     info,

@@ -1,5 +1,6 @@
 /** Converts a Compose project to the definition of a group. The result depends only on the input, which includes the file reader. */
 import { composeServiceLabel } from "@mesolite/api";
+import { composeLimitedVolumesLabel } from "@mesolite/base";
 import { type ComposeInput, idSegmentOf, loadProject, type Project } from "./load-project.ts";
 import { booleanOf, entriesOf, field, ignoredText, jsonOf, optionalField, secondsOf, textOf } from "./node-values.ts";
 import type { Node } from "./parse-tree.ts";
@@ -132,7 +133,12 @@ function draftOf(name: string, node: Node, project: Project): Draft {
     dependencies: unlessEmpty(dependencies.map((other) => `${project.id}/${idSegmentOf(other)}`)),
     taskKillGracePeriodSeconds: read(() => optionalField(node, "stop_grace_period", secondsOf)) ?? 10,
     tty: flag("tty"),
-    labels: { ...read(labelsOf), [composeServiceLabel]: name, [configsLabel]: mounts?.configDigest },
+    labels: {
+      ...read(labelsOf),
+      [composeServiceLabel]: name,
+      [configsLabel]: mounts?.configDigest,
+      [composeLimitedVolumesLabel]: mounts?.limitedVolumes,
+    },
   };
   const hosts = new Map(mentionedHosts({ env, texts: [...args, check?.command.value ?? "", ...(mounts?.configTexts ?? [])] }));
   // A health check that connects to its own container reveals a port of the service.

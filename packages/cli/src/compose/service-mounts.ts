@@ -1,6 +1,7 @@
 /** Converts the `volumes`, `secrets` and `configs` of a service to the volumes of its container. */
 import { createHash } from "node:crypto";
 import { basename, dirname, join, normalize } from "node:path";
+import { composeDefaultVolumeMiB } from "@mesolite/base";
 import { pathOf, type Project, readBytes } from "./load-project.ts";
 import {
   booleanOf,
@@ -31,6 +32,8 @@ export interface ServiceMounts {
   readonly stored: readonly ProjectSecret[];
   /** The mounts of named volumes that become persistent volumes, by volume name. */
   readonly persistent: ReadonlyMap<string, Node>;
+  /** The value of `composeLimitedVolumesLabel`. */
+  readonly limitedVolumes: string | undefined;
   readonly configTexts: readonly string[];
   /** Changes with the content of the service's configs. Undefined if it has none. */
   readonly configDigest: string | undefined;
@@ -52,7 +55,6 @@ interface StoredFile {
   readonly value?: Uint8Array;
 }
 
-const defaultVolumeMiB = 1024;
 /** Marathon's limit for the value of a secret. */
 const maxSecretBytes = 64 * 1024;
 
@@ -71,6 +73,7 @@ export function serviceMountsOf(service: Node, project: Project): ServiceMounts 
   const secrets = new Map<string, { source: string }>();
   const stored: ProjectSecret[] = [];
   const persistent = new Map<string, Node>();
+  const limited: string[] = [];
   const configs: Uint8Array[] = [];
 
   function addFile(containerPath: string, { name, value }: StoredFile, isConfig: boolean): void {
@@ -98,8 +101,15 @@ export function serviceMountsOf(service: Node, project: Project): ServiceMounts 
       const external = externalVolume(declaration, source, project);
       if (external && subpath !== undefined) throw new InvalidValue(node, "subpath is not supported for the volume of a driver");
       if (external) return void volumes.push({ containerPath, external, mode });
-      if (!persistent.has(source))
-        volumes.push({ containerPath: source, persistent: persistentVolume(declaration, project), mode: "RW" });
+      if (!persistent.has(source)) {
+        const declared = persistentVolume(declaration, project);
+        volumes.push({
+          containerPath: source,
+          persistent: { ...declared, size: declared.size ?? composeDefaultVolumeMiB },
+          mode: "RW",
+        });
+        if (declared.size === composeDefaultVolumeMiB) limited.push(source);
+      }
       persistent.set(source, node);
       volumes.push({ containerPath, hostPath: subpath === undefined ? source : `${source}/${subpath}`, mode });
     }
@@ -114,6 +124,7 @@ export function serviceMountsOf(service: Node, project: Project): ServiceMounts 
     secrets: Object.fromEntries(secrets),
     stored,
     persistent,
+    limitedVolumes: limited.join("/") || undefined,
     configTexts: configs.map((value) => new TextDecoder().decode(value)),
     configDigest: configs.length === 0 ? undefined : digest.digest("hex").slice(0, 16),
   };
@@ -220,16 +231,11 @@ function externalVolume(declaration: Node, key: string, { id, problems }: Projec
   return { provider: "dvdi", name, options: { "dvdi/driver": driver }, shared: true };
 }
 
-function persistentVolume(declaration: Node, { problems }: Project): object {
+function persistentVolume(declaration: Node, { problems }: Project): { readonly size?: number; readonly type?: string } {
   warnOfOtherKeys(declaration, ["driver", "external", "x-mesolite"], problems);
   const extension = field(declaration, "x-mesolite");
   warnOfOtherKeys(extension, ["size", "type"], problems);
   // A number without a unit means MiB, as in an app definition.
   const size = optionalField(extension, "size", (node) => (/^\d+$/.test(textOf(node)) ? Number(textOf(node)) : mibOf(node)));
-  if (size === undefined)
-    problems.warn(
-      declaration,
-      'the size defaults to 1 GiB, and cannot be changed later; set it with "x-mesolite: { size: 10g }"',
-    );
-  return { size: size ?? defaultVolumeMiB, type: optionalField(extension, "type", textOf) };
+  return { size, type: optionalField(extension, "type", textOf) };
 }

@@ -3,6 +3,7 @@ import { isPersistentVolume } from "@mesolite/resources";
 import type { ExecutorInfo, TaskInfo } from "@mesolite/wire";
 import { containerizerOf } from "../../containers/container-spec.ts";
 import { engineContainer } from "../../containers/engine-container.ts";
+import { burstMemMiB, groupDiskLimitMiB } from "../../containers/implied-limits.ts";
 import { withOtherUsers } from "../../containers/volume-users.ts";
 import type { Turn } from "../../state/turn.ts";
 import { resizeExecutor } from "../../tasks/resize-executor.ts";
@@ -71,6 +72,17 @@ function parentSpec(turn: Turn, context: LaunchContext, info: ExecutorInfo, task
   // The parent's sandbox holds the files of all tasks. It is therefore owned by the agent's user, unless all tasks run as the
   // framework's user.
   const hasOtherUsers = hasImages || tasks.some(({ command }) => command?.user && command.user !== spec.value.user);
+  const burstMiB = tasks.reduce((sum, task) => sum + burstMemMiB(task), 0);
+  const limits = {
+    diskMiB: groupDiskLimitMiB(info, spec.value.diskMiB),
+    memLimitMiB: burstMiB > 0 ? spec.value.memMiB + burstMiB : undefined,
+  };
   // The parent has no CPU limit, because cgroup v1 rejects a task's limit that exceeds its parent's.
-  return ok({ ...spec.value, command: { kind: "none" }, cpuLimit: undefined, user: hasOtherUsers ? undefined : spec.value.user });
+  return ok({
+    ...spec.value,
+    ...limits,
+    command: { kind: "none" },
+    cpuLimit: undefined,
+    user: hasOtherUsers ? undefined : spec.value.user,
+  });
 }
