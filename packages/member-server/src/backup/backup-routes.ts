@@ -1,7 +1,7 @@
 import { setImmediate } from "node:timers/promises";
 import { type BackupList, backupRequestSchema } from "@mesolite/api";
 import { type HttpRequest, type HttpResponse, jsonResponse } from "@mesolite/net";
-import { booleanParameter, readJsonBody, type Route } from "../http/route.ts";
+import { booleanParameter, readJsonBody, type Routes } from "../http/route.ts";
 import type { MemberContext } from "../member-context.ts";
 import { archivePrefix, decodeArchive, encodeArchive, maxArchiveBytes } from "./archive.ts";
 import { BackupError } from "./backup-error.ts";
@@ -10,56 +10,31 @@ import { previewRestore, restore } from "./restore.ts";
 import { listBackups, readSavedBackup } from "./saved-backups.ts";
 import { takeSnapshot } from "./stores.ts";
 
-export const backupRoutes: readonly Route[] = [
-  {
-    method: "POST",
-    path: "/backup",
-    access: "admin",
-    async handle(request, { principal }, context) {
-      const { passphrase, from } = await readJsonBody(request, backupRequestSchema);
-      return limited(context, async () => {
-        const snapshot = await (from === undefined ? takeSnapshot(context) : decodeArchive(await readSavedBackup(context, from)));
-        const encryptedKeys = await encryptKeys(context.keys, snapshot.state.clusterId, passphrase);
-        context.log.info(`${principal} is downloading a backup with the cluster's keys`);
-        return download(await encodeArchive({ ...snapshot, encryptedKeys, hasRecoveryPassphrase: false }));
-      });
-    },
+export const backupRoutes = {
+  async createBackup(request, { principal }, context) {
+    const { passphrase, from } = await readJsonBody(request, backupRequestSchema);
+    return limited(context, async () => {
+      const snapshot = await (from === undefined ? takeSnapshot(context) : decodeArchive(await readSavedBackup(context, from)));
+      const encryptedKeys = await encryptKeys(context.keys, snapshot.state.clusterId, passphrase);
+      context.log.info(`${principal} is downloading a backup with the cluster's keys`);
+      return download(await encodeArchive({ ...snapshot, encryptedKeys, hasRecoveryPassphrase: false }));
+    });
   },
-  {
-    method: "GET",
-    path: "/backups",
-    access: "admin",
-    handle: async (_request, _caller, { config, layout }) =>
-      jsonResponse({ machine: config.name, directory: layout.backups, backups: await listBackups(layout) } satisfies BackupList),
+  listBackups: async (_request, _caller, { config, layout }) =>
+    jsonResponse({ machine: config.name, directory: layout.backups, backups: await listBackups(layout) } satisfies BackupList),
+  getBackup: async ({ params }, _caller, context) => download(await readSavedBackup(context, params["name"] ?? "")),
+  getBackupPassphrase(_request, { principal }, { keys, log }) {
+    log.info(`${principal} is reading the recovery passphrase`);
+    return jsonResponse({ passphrase: recoveryPassphrase(keys) });
   },
-  {
-    method: "GET",
-    path: "/backups/:name",
-    access: "admin",
-    handle: async ({ params }, _caller, context) => download(await readSavedBackup(context, params["name"] ?? "")),
+  restoreBackup(request, { principal }, context) {
+    const perform: typeof restore = booleanParameter(request, "dryRun") ? previewRestore : restore;
+    const planId = request.query.get("planId") ?? undefined;
+    return limited(context, async () =>
+      jsonResponse(await perform(context, await decodeArchive(await readArchive(request)), principal, planId)),
+    );
   },
-  {
-    method: "GET",
-    path: "/backup-passphrase",
-    access: "admin",
-    handle(_request, { principal }, { keys, log }) {
-      log.info(`${principal} is reading the recovery passphrase`);
-      return jsonResponse({ passphrase: recoveryPassphrase(keys) });
-    },
-  },
-  {
-    method: "POST",
-    path: "/restore",
-    access: "admin",
-    handle(request, { principal }, context) {
-      const perform: typeof restore = booleanParameter(request, "dryRun") ? previewRestore : restore;
-      const planId = request.query.get("planId") ?? undefined;
-      return limited(context, async () =>
-        jsonResponse(await perform(context, await decodeArchive(await readArchive(request)), principal, planId)),
-      );
-    },
-  },
-];
+} satisfies Routes;
 
 /** Each of these requests holds a copy of the cluster's state in memory. */
 const maxConcurrent = 3;

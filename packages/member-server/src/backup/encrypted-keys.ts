@@ -1,10 +1,10 @@
 /** Encrypts the cluster's keys with AES-256-GCM, under a key that scrypt derives from a passphrase. */
 import { randomBytes, scrypt } from "node:crypto";
+import { clusterKeysSchema } from "@mesolite/api";
 import { validate } from "@mesolite/membership";
 import { SecretBox } from "@mesolite/service";
 import { derivedPassword } from "../machine/derived-secrets.ts";
 import type { ClusterKeys } from "../machine/machine-config.ts";
-import { clusterKeysSchema } from "../machine/machine-files.ts";
 import type { Backup } from "./archive.ts";
 import { BackupError } from "./backup-error.ts";
 
