@@ -14,7 +14,7 @@ export class Daemons {
   readonly #runner: Runner;
   readonly #zookeeper: ManagedZooKeeper | undefined;
   readonly #enqueue = serialQueue();
-  #writtenRevision = -1;
+  #writtenView: Replica["view"] | undefined;
   #specs: ReturnType<typeof componentSpecs> | undefined;
 
   constructor(identity: Identity, replica: Replica, runner: Runner, zookeeper: ManagedZooKeeper | undefined) {
@@ -36,11 +36,11 @@ export class Daemons {
   }
 
   async writeFiles(): Promise<void> {
-    const { revision } = this.#replica.view;
-    if (revision === this.#writtenRevision) return;
+    const { view } = this.#replica;
+    if (view === this.#writtenView) return;
     await this.#replica.save();
     await writeConfigFiles(this.#identity, this.#replica);
-    this.#writtenRevision = revision;
+    this.#writtenView = view;
   }
 
   /** Starts the daemons that are not running yet. A daemon that cannot be started does not prevent the others from starting. */
