@@ -45,3 +45,5 @@ export { ProcessContainerizer, type ProcessContainerizerOptions } from "./proces
 export { restrictVolume } from "./sandbox/persistent-volumes.ts";
 export { withDecryptedSecrets, type SecretOptions } from "./secrets/decrypt-secrets.ts";
 export * from "./scripted/index.ts";
+export { isAddressOrRange } from "./isolators/ports/filter-script.ts";
+export { PrivatePortsIsolator } from "./isolators/ports/private-ports-isolator.ts";
