@@ -12,7 +12,6 @@ const failuresByReason: ReadonlyMap<string | undefined, TaskFailureKind> = new M
 
 /** The first match wins. */
 const failuresByMessage: readonly (readonly [RegExp, TaskFailureKind])[] = [
-  [/disk is full/, "diskFull"],
   [/^Memory limit exceeded/, "memoryLimit"],
   [/exited with status 127\b/, "commandNotFound"],
   [/exited with status 126\b/, "commandNotExecutable"],
@@ -30,6 +29,8 @@ export function classifyTaskFailure({
   readonly reason?: string;
   readonly message: string;
 }): TaskFailureKind {
+  // A task that fills its agent's disk is killed with the same reason as one that exceeds its own limit.
+  if (message.includes("disk is full")) return "diskFull";
   return failuresByReason.get(reason) ?? failuresByMessage.find(([pattern]) => pattern.test(message))?.[1] ?? "other";
 }
 
