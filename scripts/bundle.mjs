@@ -1,11 +1,12 @@
 // Builds dist/, the content of the `mesolite` package: the programs in bin/, the SDK and the daemons' helper programs, bundled so
 // that they need no node_modules. dist/ is flat, because a program looks for helpers and the web UI in its own directory.
 import { execFileSync } from "node:child_process";
-import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, statSync, writeFileSync } from "node:fs";
 import { basename, join, relative } from "node:path";
 import { rolldown } from "rolldown";
 import { dts } from "rolldown-plugin-dts";
 import { root } from "./prepare.mjs";
+import { thirdPartyLicenses } from "./third-party-licenses.mjs";
 
 const dist = join(root, "dist");
 const build = await rolldown({
@@ -13,7 +14,7 @@ const build = await rolldown({
   cwd: root,
   platform: "node",
   checks: { pluginTimings: false },
-  plugins: [{ name: "ascii-only", generateBundle: escapeNonAscii }],
+  plugins: [{ name: "ascii-only", generateBundle: escapeNonAscii }, thirdPartyLicenses()],
   // Otherwise shared code may be placed in one program's entry file, and starting another program would run that one too.
   experimental: { chunkOptimization: false },
   resolve: { conditionNames: ["source", "node", "import", "default"], mainFields: ["module", "main"] },
@@ -46,7 +47,6 @@ for (const { fileName, imports = [] } of output) {
   if (program !== undefined) throw new Error(`${fileName} would start the program ${program}, which it shares code with`);
 }
 writeFileSync(join(dist, "build.json"), `${JSON.stringify(buildInfo())}\n`);
-writeFileSync(join(dist, "third-party-licenses.txt"), licenses(output.flatMap((file) => Object.keys(file.modules ?? {}))));
 await bundleTypes();
 
 /** V8 keeps the source of every module in memory, with two bytes for each character if one of them is not ASCII. */
@@ -82,7 +82,7 @@ async function bundleTypes() {
     platform: "node",
     checks: { pluginTimings: false },
     resolve: { conditionNames: ["types"] },
-    plugins: dts({ dtsInput: true, resolver: "oxc", tsconfig: false }),
+    plugins: [dts({ dtsInput: true, resolver: "oxc", tsconfig: false }), thirdPartyLicenses()],
   });
   await types.write({ dir: dist, format: "esm", chunkFileNames: "types.d.ts" });
   await types.close();
@@ -101,19 +101,4 @@ function largestPackage(modules) {
 function buildInfo() {
   const commit = existsSync(join(root, ".git")) && execFileSync("git", ["rev-parse", "HEAD"], { cwd: root, encoding: "utf8" });
   return { builtMs: Date.now(), ...(commit && { gitSha: commit.trim() }) };
-}
-
-/** Collects the licence of every bundled library, as those licences require. */
-function licenses(modules) {
-  const directories = new Set(modules.flatMap((module) => /^.*\/node_modules\/(?:@[^/]+\/)?[^/]+/.exec(module)?.[0] ?? []));
-  return [...directories]
-    .toSorted()
-    .map(licenseOf)
-    .join(`\n${"-".repeat(80)}\n`);
-}
-
-function licenseOf(directory) {
-  const { name, version, license } = JSON.parse(readFileSync(join(directory, "package.json"), "utf8"));
-  const file = readdirSync(directory).find((entry) => /^(licen[cs]e|copying)/i.test(entry));
-  return `${name} ${version} (${license})\n\n${file === undefined ? "" : readFileSync(join(directory, file), "utf8")}`;
 }

@@ -1,5 +1,6 @@
 import react from "@vitejs/plugin-react";
 import { defineConfig, type Plugin } from "vite";
+import { thirdPartyLicenses } from "../../scripts/third-party-licenses.mjs";
 
 /**
  * `--mode master` and `--mode marathon` build the two UIs separately from one code base. A joint build would not help, because
@@ -15,7 +16,7 @@ export default defineConfig(({ mode }) => {
   if (mode === "en" || mode === "zh")
     return {
       define: { "process.env.NODE_ENV": '"production"', "import.meta.env.VITE_LANGUAGE": JSON.stringify(mode) },
-      plugins: [react(), withoutLazyModules()],
+      plugins: [react(), withoutLazyModules(), thirdPartyLicenses()],
       ssr: { noExternal: true },
       build: {
         ...common,
@@ -25,7 +26,7 @@ export default defineConfig(({ mode }) => {
     };
   return {
     base: "./",
-    plugins: [react(), paintedOnce()],
+    plugins: [react(), paintedOnce(), thirdPartyLicenses()],
     build: { ...common, rolldownOptions: { checks: { pluginTimings: false }, input: { [mode]: `${mode}.html` } } },
   };
 });
