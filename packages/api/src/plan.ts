@@ -123,6 +123,13 @@ const appPlanSchema = object(
       "The tasks that would give way to this placement. Absent if there are none.",
     ).optional(),
     waiting: integer("The number of instances that could not be placed.").optional(),
+    outage: object(
+      {
+        instances: integer("The number of instances."),
+        secrets: array(string(), "Present if these missing secrets are the only cause.").optional(),
+      },
+      "Working instances that the update would stop although their replacements cannot run. Absent if there are none, or if the placement is unknown.",
+    ).optional(),
     causes: array(causeSchema, "Why some instances could not be placed and would have to wait.").optional(),
     agents: array(unmatchedAgentSchema, "The agents that come closest to matching.").optional(),
     help: array(adviceSchema, "Suggestions that would let the instances start.").optional(),

@@ -4,15 +4,16 @@ import { exitOnBrokenPipe } from "../terminal/print.ts";
 import { filesHelp } from "./read-definitions.ts";
 import { report } from "../report.ts";
 import { apply } from "./apply.ts";
-import { addForceOption, addWaitOptions, type WaitOptions } from "./wait-options.ts";
+import { addWaitOptions, type WaitOptions } from "./wait-options.ts";
 
 export function addApplyCommand(program: Command): void {
   const command = program
     .command("apply")
     .argument("[file...]", filesHelp)
     .description("Create or update Marathon apps, and wait until they are running")
-    .option("-f, --file <file...>", "same as the positional argument");
-  addAddresses(addWaitOptions(addForceOption(command)))
+    .option("-f, --file <file...>", "same as the positional argument")
+    .option("--force", "cancel any deployment in progress for these apps, and stop instances even if the new version cannot run");
+  addAddresses(addWaitOptions(command))
     .addHelpText(
       "after",
       `

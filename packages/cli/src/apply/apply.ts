@@ -5,6 +5,7 @@ import { lockedText } from "../cluster/request.ts";
 import { storeSecrets } from "../compose/deploy-project.ts";
 import { print } from "../terminal/print.ts";
 import { supportsDryRuns, dryRunOf } from "../plan/dry-run.ts";
+import { outageErrors } from "../plan/outage-errors.ts";
 import { planReport } from "../plan/plan-report.ts";
 import { CommandError } from "../report.ts";
 import { printAppliedServices } from "../services/services.ts";
@@ -113,7 +114,7 @@ async function requireNotReverted(request: Definition, parts: readonly Started[]
   throw new CommandError(messages.join("\n"));
 }
 
-/** @throws CommandError with all rejected definitions, before anything is printed or changed */
+/** @throws CommandError with all rejected definitions, or if the change would cause an outage */
 async function printPlans(
   definitions: readonly Definition[],
   marathon: string,
@@ -123,12 +124,16 @@ async function printPlans(
   const locked = requests.filter(({ forecast }) => forecast.deployments.length > 0 && !isForced);
   const errors = [...refusals, ...locked.map(({ definition }) => lockedText(definition.file))];
   const rest = definitions.length > 1 ? ["None of the files were applied."] : [];
-  if (errors.length > 0) throw new CommandError([...errors, ...rest].join("\n"));
+  const newSecrets = new Set(definitions.flatMap(({ project }) => project?.secrets.map(({ name }) => name) ?? []));
+  const outages = isForced ? [] : outageErrors({ apps: requests.flatMap(({ forecast }) => forecast.apps) }, newSecrets);
+  // A lock is reported together with an outage, because --force overrides both.
+  if (refusals.length > 0 || (errors.length > 0 && outages.length === 0)) throw new CommandError([...errors, ...rest].join("\n"));
   for (const { definition, parts = [definition], forecast } of requests) {
     const changed = [...forecast.apps, ...(forecast.groups ?? [])];
     const unchanged = parts.filter(({ route }) => !changed.some(({ id }) => parts.length === 1 || route?.isOurs(id)));
     for (const { file } of unchanged) await print(`${file}: nothing to change\n`);
     if (changed.length > 0) await print(`${planReport({ ...forecast, deployments: [] })}\n`);
   }
+  if (outages.length > 0) throw new CommandError([...errors, ...outages].join("\n"));
   return requests;
 }

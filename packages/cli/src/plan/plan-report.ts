@@ -36,6 +36,7 @@ function appLines(app: AppPlan): string[] {
     ...(app.warnings ?? []).map((warning) => `  warning: ${warning}`),
     ...(places.length > 0 ? [`  fits, for example on ${shortened(places).join(", ")}`] : []),
     ...(app.preempts ?? []).map(({ text }) => `  ${text}`),
+    ...(app.outage && !app.outage.secrets ? [`  STOPS ${count(app.outage.instances)} without a replacement`] : []),
     ...(waiting > 0 ? [`  ${count(waiting)} would wait`] : []),
     ...causes.map(({ text }) => `  - ${text}`),
     ...(hasNamedThem ? [] : agents)

@@ -16,9 +16,9 @@ export function addRolloutCommands(program: Command): void {
       return report(() => run(app, options));
     });
   addWaitOptions(add("promote", "Promote the canaries of an app or pod, so that its remaining instances are replaced", promote));
-  addWaitOptions(
-    add("rollback", "Roll back one app or pod to its last healthy version, without changing other apps", rollBack),
-  ).option("--to <version>", 'return to this version instead; "mesolite versions APP" lists them');
+  addWaitOptions(add("rollback", "Roll back one app or pod to its last healthy version, without changing other apps", rollBack))
+    .option("--to <version>", 'return to this version instead; "mesolite versions APP" lists them')
+    .option("--force", "stop instances even if that version cannot run");
   addListingOptions(
     add("versions", "List the stored versions of an app or pod, and whether each was ever healthy", listVersions),
   );

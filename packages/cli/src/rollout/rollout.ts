@@ -7,6 +7,7 @@ import { type ListingOptions, showListing } from "../terminal/listing.ts";
 import { print } from "../terminal/print.ts";
 import { follow, type Options, startDeployment } from "../change/deploy-change.ts";
 import { findApp, idOf } from "../change/find-app.ts";
+import { outageErrors } from "../plan/outage-errors.ts";
 import { planReport } from "../plan/plan-report.ts";
 import { CommandError } from "../report.ts";
 import { legacyRollBack } from "./legacy-rollback.ts";
@@ -35,6 +36,8 @@ export async function rollBack(name: string, options: Options & { readonly to?: 
   });
   if (!planned) return legacyRollBack(id, deployment, to, options);
   await print(planReport({ ...planned, deployments: [] }));
+  const outages = options.force ? [] : outageErrors(planned);
+  if (outages.length > 0) throw new CommandError(outages.join("\n"));
   const deploymentId = await startDeployment(id, client[kind].rollBack(id, { version: to }));
   const others = deployment ? affectedBy(deployment).filter((other) => other !== id) : [];
   if (others.length > 0) await print(`Not rolled back: ${others.join(", ")}\n`);

@@ -8,6 +8,7 @@ import type { PlacementResult } from "../dry-run/placement-result.ts";
 import { plannedPreemptions, preemptionLookupOf } from "../dry-run/preemptions.ts";
 import { simulateDeployment } from "../dry-run/simulate-deployment.ts";
 import type { SimulatedCluster } from "../dry-run/simulated-cluster.ts";
+import { unreplacedCount } from "../dry-run/unreplaced-count.ts";
 import { needsOf } from "../explain/diagnose.ts";
 import { explainPlacement } from "../explain/explain.ts";
 import { renderMasterProblem, type WithoutProblem } from "../explain/messages.ts";
@@ -61,8 +62,14 @@ function* planResponse(
   const isKnown = !("code" in capacities);
   const prediction = new Map(preemptions?.appIds.map((id, i) => [id, preemptions.requests[i] ?? []]));
   const simulation = isKnown ? yield* simulateDeployment(now, update.deployment.plan, capacities, prediction) : undefined;
+  // `apply` stores the secrets of a Compose project after its dry run, so a missing secret must not hide another obstacle.
+  const lacksSecrets = [...(simulation?.outcomes.values() ?? [])].some(
+    ({ lack, stopped }) => lack?.kind === "waitsForSecrets" && stopped.length > 0,
+  );
+  const withSecrets =
+    isKnown && lacksSecrets ? yield* simulateDeployment(now, update.deployment.plan, capacities, prediction, true) : simulation;
   const mayPreempt = isKnown && !preemptions && capacities.some(({ canPreempt }) => canPreempt);
-  const lookup = simulation && mayPreempt ? yield* preemptionLookupOf(simulation) : undefined;
+  const lookup = withSecrets && mayPreempt ? yield* preemptionLookupOf(withSecrets) : undefined;
   const isCutShort = preemptions?.isComplete === false && [...(simulation?.outcomes.values() ?? [])].some(needsExplanation);
   const problem = isKnown ? (simulation?.stage.isExhausted || isCutShort ? exhausted : undefined) : capacities;
   const problemDetail = problem && renderMasterProblem(problem);
@@ -71,14 +78,17 @@ function* planResponse(
   let [waiting, explained] = [0, 0];
   for (const app of apps) {
     if (!canView(app.id)) continue;
-    const outcome = simulation?.outcomes.get(app.id);
+    const isBlockedAnyway = outageOf(now.state, withSecrets?.outcomes.get(app.id)) !== undefined;
+    const shown = isBlockedAnyway ? withSecrets : simulation;
+    const outcome = shown?.outcomes.get(app.id);
+    const outage = problem ? undefined : outageOf(now.state, outcome);
     waiting += outcome?.waiting ?? 0;
     const isExplained = outcome !== undefined && needsExplanation(outcome) && ++explained <= maxExplained;
-    const found = simulation && outcome ? yield* outcomeJson(simulation.stage, outcome, now.nowMs, isExplained) : {};
+    const found = shown && outcome ? yield* outcomeJson(shown.stage, outcome, now.nowMs, isExplained) : {};
     const start = outcome?.app.onEveryAgent ? { start: outcome.placement.size + outcome.waiting } : {};
-    const victims = simulation && outcome ? plannedPreemptions(now.state, simulation.stage, outcome.preempting, canView) : [];
+    const victims = shown && outcome ? plannedPreemptions(now.state, shown.stage, outcome.preempting, canView) : [];
     const preempts = victims.length > 0 ? victims : undefined;
-    texts.push(JSON.stringify({ ...app, ...start, ...found, preempts } satisfies AppPlan));
+    texts.push(JSON.stringify({ ...app, ...start, ...found, outage, preempts } satisfies AppPlan));
     yield 0.1;
   }
   const visibleGroups = groups.filter(({ id }) => canView(id));
@@ -92,6 +102,15 @@ function* planResponse(
   } satisfies Omit<Plan, "apps">);
   const body = [`${head.slice(0, -1)},"apps":`, ...arrayPieces(texts, (text) => text), "}"];
   return { status: 200, body, waiting, lookup };
+}
+
+function outageOf(state: MarathonState, outcome: PlacementResult | undefined): AppPlan["outage"] {
+  const instances = outcome ? unreplacedCount(state, outcome) : 0;
+  if (instances === 0) return undefined;
+  return {
+    instances,
+    secrets: outcome?.lack?.kind === "waitsForSecrets" ? [...outcome.lack.missing, ...outcome.lack.closed] : undefined,
+  };
 }
 
 /** Whether some instances could not be placed, or an `onEveryAgent` app has no placed instance at all. */

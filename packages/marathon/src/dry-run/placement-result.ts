@@ -2,6 +2,7 @@ import type { PredictedLaunch } from "@mesolite/api";
 import type { QuotaLack } from "../explain/causes.ts";
 import type { WaitsForData } from "../explain/data-causes.ts";
 import type { PlacedInstance } from "../matching/placed-instances.ts";
+import type { Instance } from "../model/instance.ts";
 import type { UnavailableSecrets } from "../model/stored-secret.ts";
 import type { App } from "../runspec/app/app.ts";
 
@@ -19,6 +20,8 @@ export interface PlacementResult {
    * cannot start on that agent.
    */
   readonly atHome: Omit<WaitsForData, "kind">[];
+  /** The old instances that are stopped in order to be replaced. */
+  readonly stopped: Instance[];
   /** The placed instances for which the master would make room. */
   readonly preempting: PredictedLaunch[];
   /** Set if quota or a missing secret blocks the launch, regardless of the agents. */
@@ -26,5 +29,5 @@ export interface PlacementResult {
 }
 
 export function newPlacementResult(app: App, placed: readonly PlacedInstance[], lack?: UnavailableSecrets): PlacementResult {
-  return { app, placement: new Map(), placed: [...placed], waiting: 0, atHome: [], preempting: [], lack };
+  return { app, placement: new Map(), placed: [...placed], waiting: 0, atHome: [], stopped: [], preempting: [], lack };
 }

@@ -8,7 +8,7 @@ import { spreadsByDefault } from "../matching/even-choice.ts";
 import type { DeploymentPlan } from "../model/deployment.ts";
 import { counts, hasLiveTask, isNew, isScheduled, type Instance } from "../model/instance.ts";
 import { replaceMoves, strategyOf } from "../model/replace.ts";
-import { unavailableSecrets } from "../model/stored-secret.ts";
+import { type UnavailableSecrets, unavailableSecrets } from "../model/stored-secret.ts";
 import type { App } from "../runspec/app/app.ts";
 import { isResident } from "../runspec/app/resident.ts";
 import { inKillOrder, selectForKill } from "../scaling/kill-selection.ts";
@@ -38,13 +38,18 @@ export interface Simulation {
   readonly outcomes: ReadonlyMap<string, PlacementResult>;
 }
 
-/** @param prediction by app ID, the launches for which the master would preempt. They are used when nothing else fits. */
+/**
+ * @param prediction by app ID, the launches for which the master would preempt. They are used when nothing else fits.
+ * @param assumesSecrets simulates the deployment as if all secrets were available
+ */
 export function* simulateDeployment(
   now: ReadContext,
   plan: DeploymentPlan,
   capacities: readonly AvailableCapacity[],
   prediction: ReadonlyMap<string, readonly PredictedLaunch[]> = new Map(),
+  assumesSecrets = false,
 ): Sliced<Simulation> {
+  const lackOf = (app: App): UnavailableSecrets | undefined => (assumesSecrets ? undefined : unavailableSecrets(now.state, app));
   const launches = new Map([...prediction].map(([id, list]) => [id, [...list]]));
   const cluster = new SimulatedCluster(now, capacities);
   const outcomes = new Map<string, PlacementResult>();
@@ -60,13 +65,15 @@ export function* simulateDeployment(
         const outcome = newPlacementResult(
           after,
           live.filter((instance) => !isOld(instance)),
-          unavailableSecrets(now.state, after),
+          lackOf(after),
         );
+        outcome.stopped.push(...live.filter(isOld));
         yield* cluster.cover(outcome);
         yield* cluster.preemptFor(outcome, launches.get(id));
         outcomes.set(id, outcome);
       } else if (after && action !== "StartApplication") {
         const simulated = simulatedAppOf(now, plan, after, live, action === "RestartApplication");
+        simulated.outcome.lack = lackOf(after);
         apps.push(simulated);
         outcomes.set(id, simulated.outcome);
       }
@@ -103,7 +110,6 @@ function simulatedAppOf(
     outcome: newPlacementResult(
       app,
       own.filter((instance) => !gone.has(instance)),
-      unavailableSecrets(state, app),
     ),
     old,
     homes: [...all.filter((instance) => instance.reservation && isScheduled(instance)), ...dormantOf(now, app)],
@@ -119,14 +125,17 @@ function* advance(cluster: SimulatedCluster, simulated: SimulatedApp): Sliced<bo
   const { outcome, old, homes } = simulated;
   const { start, stop } = movesOf(simulated);
   for (const instance of old.splice(0, stop)) {
+    if (simulated.isRestart) outcome.stopped.push(instance);
     if (instance.reservation) homes.unshift(instance); // Reuse the most recently used volumes first.
     else cluster.end(instance);
   }
   outcome.waiting += start;
   yield 0.1;
-  if (outcome.waiting === 0 || simulated.triedAt === cluster.freed) return start + stop > 0;
+  // An instance with volumes keeps its reservation, so it can restart even though nothing was freed.
+  const resumed = homes.splice(0, outcome.waiting - outcome.atHome.length);
+  if (outcome.waiting === 0 || (simulated.triedAt === cluster.freed && resumed.length === 0)) return start + stop > 0;
   const before = outcome.waiting;
-  for (const home of homes.splice(0, outcome.waiting)) cluster.resume(outcome, home);
+  for (const home of resumed) cluster.resume(outcome, home);
   yield* cluster.launch(outcome);
   if (outcome.waiting > 0) simulated.triedAt = cluster.freed;
   return start + stop > 0 || outcome.waiting < before;

@@ -6,6 +6,7 @@ import { type Change, needsForce, send } from "./change.ts";
 import { Placement } from "./placement.tsx";
 import { PlanSteps } from "./plan-steps.tsx";
 import { useAction } from "./use-action.ts";
+import { useOutageConsent } from "./use-outage-consent.tsx";
 import { usePlan } from "./use-plan.ts";
 import { PlannedVolumes } from "./volumes/planned-volumes.tsx";
 
@@ -36,12 +37,13 @@ export function ChangeDialog(props: Props): ReactNode {
     return change && send(change, force ? "force" : undefined);
   }, done);
   const { data: plan, error } = usePlan(change, act.isSuccess);
+  const consent = useOutageConsent(plan);
   return (
     <PlanDialog
       title={title}
       confirm={confirm}
       isDanger={isDanger}
-      isDisabled={needsPlan && !plan}
+      isDisabled={(needsPlan && !plan) || consent.blocks(plan)}
       isPending={act.isPending || act.isSuccess}
       error={act.error}
       run={() => change && act.run(needsForce(change, plan))}
@@ -54,6 +56,7 @@ export function ChangeDialog(props: Props): ReactNode {
         {plan && <PlannedVolumes plan={plan} />}
         {plan && <PlanSteps plan={plan} change={change} />}
         {plan && <Placement plan={plan} />}
+        {consent.prompt}
       </div>
     </PlanDialog>
   );

@@ -12,6 +12,7 @@ import { messages } from "./messages.ts";
 import { Placement } from "./placement.tsx";
 import { PlanSteps } from "./plan-steps.tsx";
 import { useAction } from "./use-action.ts";
+import { useOutageConsent } from "./use-outage-consent.tsx";
 import { usePlan } from "./use-plan.ts";
 import { PlannedVolumes } from "./volumes/planned-volumes.tsx";
 
@@ -35,6 +36,7 @@ function Prepared({ draft }: { draft: Draft }): ReactNode {
   // The plan as the user reviewed it. It is kept separately because `plan` is refetched continuously.
   const [read, setRead] = useState<Plan>();
   if (!read && plan && !isFetching) setRead(plan);
+  const consent = useOutageConsent(plan);
   const queries = useQueryClient();
   const navigate = useNavigate();
   const { history } = useRouter();
@@ -46,6 +48,7 @@ function Prepared({ draft }: { draft: Draft }): ReactNode {
         setRead(latest);
         throw new Error(messages.changesDiffer);
       }
+      if (consent.blocks(latest)) throw new Error(messages.newOutage);
       await send(draft.change, force ? "force" : undefined);
     },
     async () => {
@@ -73,7 +76,7 @@ function Prepared({ draft }: { draft: Draft }): ReactNode {
             className="writes"
             look="main"
             isPending={deploy.isPending}
-            disabled={!plan}
+            disabled={!plan || consent.blocks(plan)}
             onClick={() => deploy.run(isForced)}
           >
             {messages.deploy}
@@ -82,6 +85,7 @@ function Prepared({ draft }: { draft: Draft }): ReactNode {
       </div>
       <Problem error={error} what={messages.refused} />
       <Problem error={deploy.error} what={messages.notDeployed} />
+      {consent.prompt}
       {plan && <PlannedVolumes plan={plan} />}
       {plan && <PlanDetails plan={plan} draft={draft} />}
     </>
