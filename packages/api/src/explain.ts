@@ -78,6 +78,9 @@ const mismatchSchema = union(
         found: string(
           "The value of the constrained field on this agent. Absent if the agent does not have this field.",
         ).optional(),
+        needsDocker: boolean(
+          "True if the constraint is implicit: the app has an image, and the agent cannot run images.",
+        ).optional(),
         ...mismatchText,
       },
       "The agent does not satisfy a constraint.",
@@ -158,7 +161,14 @@ const fitChangeSchema = union(
       },
       "Cancel the maintenance, or wait until it ends.",
     ),
-    object({ kind: literal("upgradeAgent"), text }, "Upgrade the agent."),
+    object(
+      {
+        kind: literal("upgradeAgent"),
+        needsDocker: boolean("True if the agent needs Docker instead of a newer release.").optional(),
+        text,
+      },
+      "Upgrade the agent.",
+    ),
     object({ kind: literal("freeDisk"), text }, "Free disk space on the agent."),
     object(
       { kind: literal("label"), name: string("The name of the label."), value: string("The value of the label."), text },

@@ -11,6 +11,15 @@ export const noVolumesAttribute: Attribute = {
 /** The agent rejects launches until its work directory has free space. */
 export const fullDiskAttribute: Attribute = { name: "mesolite_disk", type: "TEXT", text: { value: "full" } };
 
+/**
+ * The agent cannot run images. This is the normal state of an agent with default flags, so only frameworks that have
+ * `imageAwareLabel` get this attribute in their offers.
+ */
+export const noImagesAttribute: Attribute = { name: "mesolite_images", type: "TEXT", text: { value: "unsupported" } };
+
+/** A framework label. A capability would be rejected by masters that do not know it. */
+export const imageAwareLabel = { key: "mesolite_image_aware", value: "true" } as const;
+
 /** Returns whether an offer or an agent has one of these attributes. */
 export function hasMarker(
   { attributes = [] }: { readonly attributes?: readonly Attribute[] | undefined },
@@ -18,3 +27,6 @@ export function hasMarker(
 ): boolean {
   return attributes.some(({ name, text }) => name === marker.name && text?.value === marker.text?.value);
 }
+
+/** The name of the attribute in which an agent lists the volume directories that its checkpoint has lost, each as ROLE/ID. */
+export const unclaimedVolumesAttributeName = "mesolite_unclaimed_volumes";

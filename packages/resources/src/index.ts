@@ -64,4 +64,11 @@ export { formatSet } from "./sets.ts";
 export type { Range, Resource, Resources } from "./types.ts";
 export { validateResources } from "./validate.ts";
 export { firstResourceVersion, isEarlierVersion, isOfSameRun, nextResourceVersion } from "./resource-version.ts";
-export { fullDiskAttribute, hasMarker, noVolumesAttribute } from "./agent-markers.ts";
+export {
+  fullDiskAttribute,
+  hasMarker,
+  imageAwareLabel,
+  noImagesAttribute,
+  noVolumesAttribute,
+  unclaimedVolumesAttributeName,
+} from "./agent-markers.ts";

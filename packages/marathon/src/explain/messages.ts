@@ -311,6 +311,7 @@ export function mismatchText(mismatch: Mismatch): string {
         ? `the offered resources are ${reservedText(mismatch.held)}, but the app only accepts resources that are ${reservedText(mismatch.accepted)}`
         : `the offer is for role ${mismatch.offered}, but the app has role ${mismatch.wanted}`;
     case "UnfulfilledConstraint":
+      if (mismatch.needsDocker) return "the agent cannot run images, because it was started without Docker";
       return `constraint ${mismatch.constraint.join(" ")} is not met (${mismatch.constraint[0]} is ${mismatch.found ?? "not set"})`;
     case "NoCorrespondingReservationFound":
       return mismatch.needsUpgrade
@@ -360,7 +361,9 @@ export function fitText(change: WithoutText<FitChange>): string {
         ? "end the agent's maintenance"
         : `wait until the maintenance ends at ${new Date(change.endMs).toISOString()}`;
     case "upgradeAgent":
-      return "upgrade the agent to a release that supports persistent volumes";
+      return change.needsDocker
+        ? 'install Docker, and run "mesolite init", "join" or "up" again, or start the agent with --containerizers=mesos,docker'
+        : "upgrade the agent to a release that supports persistent volumes";
     case "freeDisk":
       return "free up disk space in the agent's work directory";
     case "label":

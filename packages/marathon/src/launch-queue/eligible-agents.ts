@@ -1,7 +1,7 @@
 import { capacityOn, instanceAmounts, limitOf, tasksThatFit } from "../matching/agent-capacity.ts";
 import { constraintValue, constraintValueOfInstance } from "../matching/constraint-value.ts";
 import { meetsConstraint } from "../matching/constraints.ts";
-import { avoidsGpuAgents, constraintMismatches } from "../matching/match-offer.ts";
+import { avoidsGpuAgents, constraintMismatches, usesImage } from "../matching/match-offer.ts";
 import { type PlacedInstance, placedInstances } from "../matching/placed-instances.ts";
 import type { AgentInfo } from "../model/instance.ts";
 import type { App } from "../runspec/app/app.ts";
@@ -47,7 +47,13 @@ export class AgentSearch {
     if (known !== undefined) return known;
     this.#checks += checksPerShape;
     this.#hasNewResults = true;
-    const shape = JSON.stringify([app.role, instanceAmounts(app), app.constraints, avoidsGpuAgents(app, this.#state.config)]);
+    const shape = JSON.stringify([
+      app.role,
+      instanceAmounts(app),
+      app.constraints,
+      usesImage(app),
+      avoidsGpuAgents(app, this.#state.config),
+    ]);
     shapes.set(app, shape);
     return shape;
   }

@@ -1,3 +1,4 @@
+import { imageAwareLabel } from "@mesolite/resources";
 import type { FrameworkInfo } from "@mesolite/wire";
 import type { Root } from "../runspec/root.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
@@ -43,6 +44,7 @@ export function frameworkInfo(state: MarathonState, roles: readonly string[]): F
     principal: config.principal,
     webui_url: config.webuiUrl,
     roles,
+    labels: { labels: [imageAwareLabel] },
     capabilities: [
       { type: "MULTI_ROLE" },
       { type: "PARTITION_AWARE" },

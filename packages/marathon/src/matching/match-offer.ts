@@ -1,5 +1,5 @@
 import type { Random } from "@mesolite/base";
-import { fromMillis, fullDiskAttribute, hasMarker, noVolumesAttribute, toMillis } from "@mesolite/resources";
+import { fromMillis, fullDiskAttribute, hasMarker, noImagesAttribute, noVolumesAttribute, toMillis } from "@mesolite/resources";
 import type { Offer, Resource } from "@mesolite/wire";
 import type { MarathonConfig } from "../config.ts";
 import { isShortage, type Mismatch, type ResourceShortfall } from "../model/mismatch.ts";
@@ -128,7 +128,7 @@ function usableRoles(app: App, { instanceId }: OfferPool): ReadonlySet<string> {
   return new Set(app.acceptedResourceRoles ?? [unreserved, app.role]);
 }
 
-/** Returns the placement constraints that an agent does not satisfy, including the implicit region constraint. */
+/** Returns the placement constraints that an agent does not satisfy, including the implicit ones for regions and images. */
 export function constraintMismatches(
   app: App,
   place: Place,
@@ -143,11 +143,23 @@ export function constraintMismatches(
   if (homeRegion !== undefined && place.region !== undefined && place.region !== homeRegion && !namesRegion) {
     failed.push(["@region", "IS", homeRegion]);
   }
-  return failed.map((constraint) => ({
+  const mismatches = failed.map((constraint): Mismatch => ({
     reason: "UnfulfilledConstraint",
     constraint,
     found: constraintValue(place, constraint[0] ?? ""),
   }));
+  return hasMarker(place, noImagesAttribute) && usesImage(app) ? [noImages, ...mismatches] : mismatches;
+}
+
+const noImages: Mismatch = {
+  reason: "UnfulfilledConstraint",
+  constraint: [noImagesAttribute.name, "UNLIKE", "unsupported"],
+  found: "unsupported",
+  needsDocker: true,
+};
+
+export function usesImage({ container, pod }: App): boolean {
+  return pod ? pod.containers.some(({ image }) => image !== undefined) : container?.docker !== undefined;
 }
 
 /** No tasks are launched on an agent whose maintenance window has started, or starts within `--draining_seconds`. */

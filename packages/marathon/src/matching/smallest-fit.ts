@@ -1,6 +1,6 @@
 import type { FitChange as RenderedFitChange, WithoutText } from "@mesolite/api";
 import { Random, unreachable } from "@mesolite/base";
-import { fromMillis, fullDiskAttribute, noVolumesAttribute, toMillis } from "@mesolite/resources";
+import { fromMillis, fullDiskAttribute, noImagesAttribute, noVolumesAttribute, toMillis } from "@mesolite/resources";
 import type { Attribute, Offer, Resource } from "@mesolite/wire";
 import { type ForeignRoles, isForeignAgent, isForeignRoles, isShortage, type Mismatch } from "../model/mismatch.ts";
 import type { App } from "../runspec/app/app.ts";
@@ -106,7 +106,7 @@ function changeFor({ app, offer }: Case, mismatch: FitMismatch, placed: readonly
     case "UnfulfilledRole":
       return { kind: "role", to: mismatch.offered };
     case "UnfulfilledConstraint":
-      return relaxConstraint(app, offer, mismatch, placed);
+      return mismatch.needsDocker ? { kind: "upgradeAgent", needsDocker: true } : relaxConstraint(app, offer, mismatch, placed);
     case "NoCorrespondingReservationFound":
       return { kind: "upgradeAgent" };
     case "AgentMaintenance":
@@ -202,7 +202,7 @@ export function applyFit({ app, offer }: Case, change: FitChange): Case {
     case "maintenance":
       return { app, offer: { ...offer, unavailability: undefined } };
     case "upgradeAgent":
-      return { app, offer: withoutAttribute(offer, noVolumesAttribute) };
+      return { app, offer: withoutAttribute(offer, change.needsDocker ? noImagesAttribute : noVolumesAttribute) };
     case "freeDisk":
       return { app, offer: withoutAttribute(offer, fullDiskAttribute) };
     case "label":

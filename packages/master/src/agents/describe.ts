@@ -21,6 +21,7 @@ export interface AgentClaim {
   readonly version?: string | undefined;
   readonly agent_capabilities?: readonly AgentInfo_Capability[] | undefined;
   readonly resource_version_uuid?: UUID | undefined;
+  readonly no_images?: boolean | undefined;
   readonly operations?: internal.UpdateSlaveMessage_Operations | undefined;
 }
 
@@ -35,6 +36,7 @@ export type AgentDescription = Pick<
   | "resourceVersion"
   | "listsOperations"
   | "mayIgnoreVolumes"
+  | "cannotRunImages"
 >;
 
 /**
@@ -62,6 +64,7 @@ export function describeAgent(state: MasterState, from: string, claim: AgentClai
     capabilities: new Set((claim.agent_capabilities ?? []).flatMap(({ type }) => type ?? [])),
     total: total.value,
     checkpointed,
+    cannotRunImages: claim.no_images || undefined,
     listsOperations: claim.operations && true,
     ...(claim.resource_version_uuid ? { resourceVersion: claim.resource_version_uuid.value } : {}),
   };

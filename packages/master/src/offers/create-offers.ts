@@ -1,4 +1,5 @@
 import type { Allocation } from "@mesolite/allocator";
+import { imageAwareLabel } from "@mesolite/resources";
 import type { Offer } from "@mesolite/wire";
 import { executorsOnAgent } from "../accounting/executors.ts";
 import { addOffer } from "../accounting/offers.ts";
@@ -54,6 +55,7 @@ function makeOffer(turn: Turn, allocation: Allocation): Offer | undefined {
 
 function describe(turn: Turn, id: string, framework: FrameworkRecord, agent: AgentRecord, allocation: Allocation): Offer {
   const executors = executorsOnAgent(turn.state, agent.id, framework.id);
+  const isImageAware = framework.info.labels?.labels?.some(({ key }) => key === imageAwareLabel.key) ?? false;
   return {
     id: { value: id },
     framework_id: { value: framework.id },
@@ -62,7 +64,7 @@ function describe(turn: Turn, id: string, framework: FrameworkRecord, agent: Age
     url: urlOf(agent),
     domain: agent.info.domain,
     resources: allocation.resources,
-    attributes: advertisedInfo(agent).attributes,
+    attributes: advertisedInfo(agent, { isImageAware }).attributes,
     ...(executors.length > 0 ? { executor_ids: executors.map((executor) => ({ value: executor.id })) } : {}),
     unavailability: agent.unavailability,
     allocation_info: { role: allocation.role },

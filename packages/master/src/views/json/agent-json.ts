@@ -23,7 +23,7 @@ export function agentMembers(agent: AgentRecord, viewer: Viewer): string {
 }
 
 function writeAgentMembers(agent: AgentRecord, viewer: Viewer): string {
-  let json = `${agentInfoMembers(advertisedInfo(agent), agent.id)},"pid":${quote(agent.pid)},"registered_time":${seconds(agent.registeredAtMs)}`;
+  let json = `${agentInfoMembers(advertisedInfo(agent, { isImageAware: false }), agent.id)},"pid":${quote(agent.pid)},"registered_time":${seconds(agent.registeredAtMs)}`;
   if (agent.reregisteredAtMs !== undefined) json += `,"reregistered_time":${seconds(agent.reregisteredAtMs)}`;
   json += `,"resources":${resourcesJson(agent.total)},"used_resources":${resourcesJson(agent.used)}`;
   json += `,"offered_resources":${resourcesJson(agent.offered)}`;
