@@ -10,5 +10,4 @@ export { type Member, startMember } from "./start-member.ts";
 export { parseBackupFlags } from "./backup/backup-flags.ts";
 export { decodeArchive, maxArchiveBytes } from "./backup/archive.ts";
 export { decryptKeys } from "./backup/encrypted-keys.ts";
-export { checkMastersLost } from "./backup/check-masters-lost.ts";
 export { seedFromBackup } from "./backup/seed.ts";

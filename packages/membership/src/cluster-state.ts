@@ -30,6 +30,10 @@ export interface ClusterState {
    * their instances with persistent volumes would then start elsewhere with empty volumes.
    */
   readonly lostAgentIds?: readonly string[];
+  /** The masters that a recovery or a restore has dropped, and that may return. `removedIds` has them too, for older releases. */
+  readonly droppedMachines?: readonly MachineRecord[];
+  /** The agents of masters that have returned, and that the master has not reactivated yet. */
+  readonly returnedAgentIds?: readonly string[];
   readonly users: readonly UserRecord[];
   readonly joinTokens: readonly JoinTokenRecord[];
 }
@@ -60,6 +64,8 @@ export interface MachineView extends Pick<ClusterState, "revision" | "clusterId"
   readonly users: readonly Omit<UserRecord, "passwordSha256">[];
   /** All master machines, including those that are still joining. */
   readonly masters: readonly Machine[];
+  /** The IP addresses of all machines. Absent in a view from a master of an earlier release. */
+  readonly addresses?: readonly string[];
   /** The public keys of Marathon and of the masters' local administrators, by principal. */
   readonly serviceKeys: Readonly<Record<string, string>>;
 }

@@ -9,12 +9,14 @@ import { checkJoinToken } from "./join-token.ts";
 import { type Refusal, refuse } from "./refusal.ts";
 
 /** The version of the protocol between member daemons. Increment it when a daemon must behave differently towards older ones. */
-export const protocolVersion = 1;
+export const protocolVersion = 2;
+/** The first version whose masters accept an agent at a new address. */
+export const addressChangeProtocol = 2;
 /** The oldest protocol version that this release works with. */
 export const minProtocolVersion = 1;
 
 /** With these limits, the document fits into one ZooKeeper node of 1 MB. */
-export const machineLimits = { machines: 1_500, masters: 7, removedIds: 1_000 } as const;
+export const machineLimits = { machines: 1_500, masters: 7, removedIds: 1_000, droppedMachines: 20 } as const;
 /** A machine that has not finished joining after this time is dropped, which frees its name and address. */
 export const joinTimeoutMs = 10 * 60_000;
 export const maxClockSkewMs = 30_000;
@@ -71,13 +73,14 @@ export function joinMachine(
   if (known.state === "member") {
     if (isSame) return ok(state);
     const identity = `the ${known.role} ${known.name} at ${known.ip}`;
-    return refuse("conflict", `This machine has already joined as ${identity}. To change that, run \`mesolite leave\` first`);
+    return refuse("conflict", `This machine has already joined as ${identity}. Run \`mesolite join\` with these settings`);
   }
   if (isSame) return ok(replace(state, known, { ...known, ports: applicant.ports, joinedAtMs: nowMs }));
   return addMachine({ ...state, machines: state.machines.filter((one) => one !== known) }, applicant, nowMs);
 }
 
-function addMachine(state: ClusterState, applicant: Applicant, nowMs: number): Result<ClusterState, Refusal> {
+/** Adds a machine in the state `joining`. A master gets a ZooKeeper ID that no server has had. */
+export function addMachine(state: ClusterState, applicant: Applicant, nowMs: number): Result<ClusterState, Refusal> {
   const checked = checkApplicant(applicant);
   if (!checked.ok) return checked;
   const { name, ip, role } = applicant;
@@ -125,9 +128,14 @@ export function dropStaleJoins(state: ClusterState, nowMs: number): ClusterState
   return machines.length === state.machines.length ? state : { ...state, machines };
 }
 
-/** Removes a machine, and queues its agent to be marked as gone. */
+/** Returns the listed machines, followed by the dropped ones from the latest to the earliest. */
+export function knownMachines({ machines, droppedMachines = [] }: ClusterState): readonly MachineRecord[] {
+  return [...machines, ...droppedMachines.toReversed()];
+}
+
+/** Removes a listed or dropped machine for good, and queues its agent to be marked as gone. */
 export function removeMachine(state: ClusterState, id: string): Result<ClusterState, Refusal> {
-  const machine = state.machines.find((one) => one.id === id);
+  const machine = knownMachines(state).find((one) => one.id === id);
   if (!machine) return refuse("machineNotFound", "The machine is not in the cluster");
   const hasOtherMaster = state.machines.some((one) => one !== machine && one.role === "master" && one.state === "member");
   if (!hasOtherMaster)
@@ -135,7 +143,9 @@ export function removeMachine(state: ClusterState, id: string): Result<ClusterSt
       "lastMaster",
       `${machine.name} is the last master, and the cluster's state would be lost with it. Join another master first`,
     );
-  const gone = [...(state.goneAgentIds ?? []), ...(machine.agentId === undefined ? [] : [machine.agentId])];
+  // The agent of a dropped machine belongs to another machine if that one was set up with the same work directory.
+  const isInUse = !state.machines.includes(machine) && state.machines.some(({ agentId }) => agentId === machine.agentId);
+  const gone = [...(state.goneAgentIds ?? []), ...(machine.agentId === undefined || isInUse ? [] : [machine.agentId])];
   return ok({ ...without(state, [machine]), goneAgentIds: gone.slice(-machineLimits.removedIds) });
 }
 
@@ -174,9 +184,13 @@ export function keepOnlyMaster(state: ClusterState, id: string, nowMs: number): 
 }
 
 /** Drops machines that a recovery or a restore has declared lost. Their agents are drained, so that their instances are replaced. */
-export function withoutLostMachines(state: ClusterState, lost: readonly Machine[]): ClusterState {
+export function withoutLostMachines(state: ClusterState, lost: readonly MachineRecord[]): ClusterState {
   const lostAgentIds = [...(state.lostAgentIds ?? []), ...lost.flatMap(({ agentId }) => agentId ?? [])];
-  return { ...without(state, lost), lostAgentIds: lostAgentIds.slice(-machineLimits.removedIds) };
+  return {
+    ...without(state, lost),
+    lostAgentIds: lostAgentIds.slice(-machineLimits.removedIds),
+    droppedMachines: [...(state.droppedMachines ?? []), ...lost].slice(-machineLimits.droppedMachines),
+  };
 }
 
 /** @param agentIds the agents that the master knows, by machine name */
@@ -189,17 +203,30 @@ export function recordAgentIds(state: ClusterState, agentIds: ReadonlyMap<string
   return machines.every((machine, i) => machine === state.machines[i]) ? state : { ...state, machines };
 }
 
-/** Records that the master has marked an agent as gone, or has drained it. */
-export function forgetAgent(state: ClusterState, list: "goneAgentIds" | "lostAgentIds", agentId: string): ClusterState {
+/** Records that the master has marked an agent as gone, has drained it, or has reactivated it. */
+export function forgetAgent(
+  state: ClusterState,
+  list: "goneAgentIds" | "lostAgentIds" | "returnedAgentIds",
+  agentId: string,
+): ClusterState {
   if (!state[list]?.includes(agentId)) return state;
   return { ...state, [list]: state[list].filter((id) => id !== agentId) };
 }
 
 function without(state: ClusterState, removed: readonly Machine[]): ClusterState {
+  const ids = removed.map(({ id }) => id);
+  const rest = unlisted(state, ids);
+  return { ...rest, removedIds: [...rest.removedIds, ...ids].slice(-machineLimits.removedIds) };
+}
+
+/** Deletes every record of the machines, including that of their removal. */
+export function unlisted(state: ClusterState, ids: readonly string[]): ClusterState {
+  const isKept = ({ id }: Machine): boolean => !ids.includes(id);
   return {
     ...state,
-    machines: state.machines.filter((one) => !removed.some(({ id }) => id === one.id)),
-    removedIds: [...state.removedIds, ...removed.map(({ id }) => id)].slice(-machineLimits.removedIds),
+    machines: state.machines.filter(isKept),
+    removedIds: state.removedIds.filter((id) => !ids.includes(id)),
+    ...(state.droppedMachines && { droppedMachines: state.droppedMachines.filter(isKept) }),
   };
 }
 

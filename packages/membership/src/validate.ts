@@ -31,6 +31,8 @@ const stateSchema = object({
   removedIds: array(string()),
   goneAgentIds: array(string()).optional(),
   lostAgentIds: array(string()).optional(),
+  droppedMachines: array(machineRecordSchema).optional(),
+  returnedAgentIds: array(string()).optional(),
   joinTokens: array(joinTokenSchema.extend({ secretSha256: sha256, isRevoked: boolean().optional() })),
 });
 
@@ -38,6 +40,7 @@ const viewSchema = object({
   ...commonFields,
   users: array(userSchema.extend({ publicKey: publicKey.optional() })),
   masters: array(machineSchema).min(1),
+  addresses: array(string()).optional(),
   serviceKeys: record(publicKey),
 });
 

@@ -1,10 +1,13 @@
 /** The output of `mesolite leave`. */
 import type { MachineConfig } from "@mesolite/member-server";
+import type { LocalLeaveReason } from "@mesolite/membership";
 
 export type Outcome =
   | { readonly kind: "removed" }
   /** The machine is the last master. `others` are the names of the machines that remain without one. */
   | { readonly kind: "lastMaster"; readonly others: readonly string[] }
+  /** Only this host is reset, and the cluster is not asked to change. */
+  | { readonly kind: "reset"; readonly reason: LocalLeaveReason }
   | { readonly kind: "notRemoved"; readonly reason: string };
 
 const maxListed = 20;
@@ -21,10 +24,27 @@ export function volumeLines(volumes: readonly string[]): readonly string[] {
   return pathList("The cluster loses these persistent volumes. Their files stay on this machine:", volumes);
 }
 
+/** Explains why `leave` does not change the cluster, before the confirmation. */
+export function resetLines({ name, ip }: MachineConfig, reason: LocalLeaveReason, volumes: readonly string[]): readonly string[] {
+  if (reason === "copy") return [`${name} is running at ${ip}, so this machine is a copy of it. Only the copy is reset.`];
+  return [
+    reason === "dropped"
+      ? `A recovery or a restore has dropped ${name} from the cluster.`
+      : `This machine is not at the address that the cluster has for ${name}, so it may be a copy. Only this machine is reset.`,
+    `To continue as ${name} with its volumes, run "mesolite join" instead.`,
+    ...pathList("After a reset, no app can use these persistent volumes. Their files stay on this machine:", volumes),
+  ];
+}
+
+/** A master keeps the cluster's keys with its data, unless another master is known to have them. */
+export function keepsKeys(outcome: Outcome): boolean {
+  return outcome.kind === "reset" ? outcome.reason === "otherAddress" : outcome.kind !== "removed";
+}
+
 /** Describes the effect of `--force`, before the confirmation. */
 export function forceLines({ name, role, zookeeperId }: MachineConfig, expected: Outcome): readonly string[] {
   const tasks = `The tasks on ${name} are killed.`;
-  if (expected.kind === "removed") return [tasks];
+  if (expected.kind === "removed" || expected.kind === "reset") return [tasks];
   if (expected.kind === "notRemoved") {
     const quorum = role === "master" && zookeeperId !== undefined ? " Without its ZooKeeper server, the quorum may be lost." : "";
     return [`${name} cannot be removed from the cluster. ${expected.reason}`, tasks + quorum];
@@ -42,7 +62,7 @@ export function summaryLines(
   kept: string,
   volumes: readonly string[],
 ): readonly string[] {
-  const keys = outcome.kind !== "removed" && config.role === "master" ? ", including the cluster's keys" : "";
+  const keys = keepsKeys(outcome) && config.role === "master" ? ", including the cluster's keys" : "";
   return [
     outcomeText(config, outcome),
     `Its data is kept in ${kept}${keys}. Delete that directory when you no longer need it.`,
@@ -52,8 +72,14 @@ export function summaryLines(
 
 function outcomeText({ name }: MachineConfig, outcome: Outcome): string {
   if (outcome.kind === "removed") return `${name} has left the cluster.`;
+  if (outcome.kind === "reset") {
+    const removal =
+      outcome.reason === "copy" ? "" : ` If ${name} is lost for good, run "mesolite cluster remove ${name}" on a master.`;
+    return `This machine is reset, and the cluster is unchanged.${removal}`;
+  }
   if (outcome.kind === "notRemoved")
     return `${name} is stopped. If the cluster still lists it, run "mesolite cluster remove ${name}" on a master.`;
-  const advice = ' Run "mesolite leave --force" on the other machines, or give them a master with "mesolite init --restore".';
+  const advice =
+    ' To keep the other machines and their volumes, give them a master with "mesolite init --restore". To stop them for good, run "mesolite leave --force" on each.';
   return `${name} is stopped, and the cluster has no master left.${outcome.others.length > 0 ? advice : ""}`;
 }

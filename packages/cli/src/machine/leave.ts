@@ -1,16 +1,18 @@
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { ClientError, clusterApiPath, type ClusterClient } from "@mesolite/client";
+import type { MachineEvacuation } from "@mesolite/api";
+import { ClientError, type ClusterClient } from "@mesolite/client";
 import { type Layout, layoutOf, type MachineConfig, readMachineConfig } from "@mesolite/member-server";
 import {
-  type EvacuationResponse,
   localClients,
+  observeBeforeLeaving,
   otherMachines,
   Systemd,
   tearDown,
   volumeDirs,
   withSetupLock,
 } from "@mesolite/member-server/setup";
+import { localLeaveReason } from "@mesolite/membership";
 import { machineDirOf, unregisterMachineContext } from "../contexts/machine-context.ts";
 import { planLines, progressLines, reportedApps } from "../drain/evacuation-text.ts";
 import { acrossFailover } from "../drain/failover.ts";
@@ -19,7 +21,7 @@ import { type ConfirmOptions, requireConfirmation } from "../terminal/confirm.ts
 import { typedDurationMs } from "../terminal/parse-duration.ts";
 import { print, writeErr } from "../terminal/print.ts";
 import { withProgress } from "../terminal/progress.ts";
-import { forceLines, type Outcome, summaryLines, volumeLines } from "./leave-text.ts";
+import { forceLines, keepsKeys, type Outcome, resetLines, summaryLines, volumeLines } from "./leave-text.ts";
 import { asCommandError } from "./set-up.ts";
 
 export interface LeaveOptions extends ConfirmOptions {
@@ -43,7 +45,7 @@ const pollIntervalMs = 500;
 const removed: Outcome = { kind: "removed" };
 
 export async function leave(options: LeaveOptions): Promise<void> {
-  const { dir, timeout, force } = options;
+  const { dir, timeout } = options;
   const timeoutMs = timeout === undefined ? undefined : typedDurationMs(timeout);
   if (timeoutMs && !timeoutMs.ok) throw new CommandError(`--timeout: ${timeoutMs.error}`);
   const layout = layoutOf(machineDirOf(dir));
@@ -52,17 +54,34 @@ export async function leave(options: LeaveOptions): Promise<void> {
     const config = await readMachineConfig(layout);
     if (!config) return;
     const machine = { layout, config };
-    const depart = force ? () => leaveByForce(machine, options) : () => leaveGracefully(machine, options, timeoutMs?.value);
-    const { outcome, volumeDisks = [] }: Departure = config.isRemoved ? { outcome: removed } : await depart();
+    const { outcome, volumeDisks = [] } = await depart(machine, options, timeoutMs?.value);
     const report = (line: string): void => writeErr(`${line}\n`);
     const kept = await withProgress(`Stopping the tasks and daemons of ${config.name}`, () =>
-      tearDown({ ...machine, systemd: new Systemd(), isRemoved: outcome.kind === "removed", report }),
+      tearDown({
+        ...machine,
+        systemd: new Systemd(),
+        isRemoved: outcome.kind === "removed",
+        keepsKeys: keepsKeys(outcome),
+        report,
+      }),
     );
     await printLines(summaryLines(config, outcome, kept, [...volumeDirs(join(kept, "agent")), ...volumeDisks]));
   };
   if (isSetUp) await withSetupLock(layout, run).catch(asCommandError);
   else await print(`This machine is in no cluster: ${layout.dir} is not set up\n`);
   unregisterMachineContext(layout.dir);
+}
+
+async function depart(machine: Machine, options: LeaveOptions, timeoutMs: number | undefined): Promise<Departure> {
+  const { layout, config } = machine;
+  if (config.isRemoved) return { outcome: removed };
+  const reason = localLeaveReason(await observeBeforeLeaving(layout, config));
+  if (reason === undefined) return options.force ? leaveByForce(machine, options) : leaveGracefully(machine, options, timeoutMs);
+  const volumes = volumeDirs(layout.workDir("agent"));
+  await printLines(resetLines(config, reason, volumes));
+  if (reason === "otherAddress" || volumes.length > 0)
+    await requireConfirmation("Reset this machine?", "Nothing was changed.", options);
+  return { outcome: { kind: "reset", reason } };
 }
 
 async function leaveGracefully(machine: Machine, options: ConfirmOptions, timeoutMs = Infinity): Promise<Departure> {
@@ -163,28 +182,30 @@ async function remove(cluster: ClusterClient, config: MachineConfig): Promise<vo
 }
 
 /** The credentials of a removed machine are invalid, so only this endpoint distinguishes it from one with a wrong password. */
-async function wasRemoved({ connection }: ClusterClient, { id }: MachineConfig): Promise<boolean> {
+async function wasRemoved(cluster: ClusterClient, { id, ip, zookeeperId }: MachineConfig): Promise<boolean> {
   try {
-    await connection.get(`${clusterApiPath}/view`, { query: { id } });
+    await cluster.call("GET /view", { query: { id, ip, zookeeperId } });
     return false;
   } catch (error) {
     if (!(error instanceof ClientError) || error.status === 0) throw error;
     // This is no proof of a removal, because a master without a quorum may have missed the machine's join.
     if (error.code === "machineNotFound") throw new CommandError(`${error.server} does not know this machine`);
+    if (error.code === "machineMoved" || error.code === "machineDropped") throw error;
     return error.code === "machineRemoved";
   }
 }
 
-type Send = (method: "GET" | "POST", dryRun?: true) => Promise<EvacuationResponse>;
+type Send = (method: "GET" | "POST", dryRun?: true) => Promise<MachineEvacuation>;
 
-async function evacuationRequest(
-  { connection }: ClusterClient,
+function evacuationRequest(
+  cluster: ClusterClient,
   name: string,
   method: "GET" | "POST",
   dryRun?: true,
-): Promise<EvacuationResponse> {
-  const path = `${clusterApiPath}/machines/${encodeURIComponent(name)}/evacuation`;
-  return (await connection.request<EvacuationResponse>(method, path, { query: { dryRun } })).body;
+): Promise<MachineEvacuation> {
+  return method === "GET"
+    ? cluster.call("GET /machines/{name}/evacuation", { params: { name } })
+    : cluster.call("POST /machines/{name}/evacuation", { params: { name }, query: { dryRun } });
 }
 
 /** Waits until Marathon has moved its instances. The removal then kills the tasks of other frameworks. */

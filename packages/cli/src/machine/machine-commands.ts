@@ -8,7 +8,8 @@ const flagsHelp = `
 Running the command again is safe. It finishes an interrupted run, and starts the installed version of Mesolite.
 
 Daemon flags follow "--", as for "mesolite up", and apply only to this machine. A flag goes to every daemon that has it, or with a
-prefix to one of master, agent, marathon, dns, proxy, zookeeper and member. The flags are stored. Another run with "--" replaces them.
+prefix to one of master, agent, marathon, dns, proxy, zookeeper and member. The flags are stored. Another run with "--" replaces them,
+lists those that it drops, and asks for confirmation in a terminal.
 `;
 
 /** Adds `init`, `join`, `leave` and `member`. */
@@ -20,7 +21,10 @@ export function addMachineCommands(program: Command): void {
   addSetupOptions(init)
     .option("--cluster-name <name>", "name of the cluster, which the web UI and contexts show")
     .option("--zk <url>", "use an existing ZooKeeper ensemble, such as zk://zk1:2181,zk2:2181/mesolite")
-    .option("--restore <file>", "rebuild a cluster whose masters are all lost, from a backup")
+    .option(
+      "--restore <file>",
+      "rebuild a cluster whose masters are all lost, from a backup; a machine of that cluster keeps its volumes",
+    )
     .option("--passphrase-file <file>", "read the passphrase of the backup from this file")
     .addHelpText(
       "after",
@@ -36,17 +40,21 @@ Examples
 
   const join = program
     .command("join")
-    .usage("[options] TOKEN [-- daemon flags]")
+    .usage("[options] [TOKEN] [-- daemon flags]")
     .description('Add this machine to a cluster. TOKEN is from "mesolite join-token", and "-" reads it from standard input');
   addSetupOptions(join)
     .option("--external-zk", "do not check for ZooKeeper, because the cluster was created with --zk")
+    .option("--recover", "on a master with a new address: become the only master if no other one responds")
     .addHelpText(
       "after",
       `${flagsHelp}
 A machine that has already joined needs no token. With a new token, it learns the current addresses of the masters.
+Run the command after the machine's address has changed, or after "mesolite cluster recover" has dropped it. It keeps its identity
+and its volumes.
 
 Examples
   sudo mesolite join TOKEN
+  sudo mesolite join --ip 10.0.0.22
   ssh a sudo mesolite join-token agent --quiet | sudo mesolite join - -- --attributes=rack:b`,
     )
     .action((options: JoinOptions) =>
@@ -70,7 +78,9 @@ Examples
       "after",
       `
 Persistent volumes and other data stay on this machine, and the command prints their directory. Apps with volumes on this machine
-start elsewhere with empty ones. The machine can join a cluster again afterwards.
+start elsewhere with empty ones. To repair a machine and keep its volumes, use "mesolite join" instead.
+
+On a copy of a machine, such as a cloned VM, the command resets only the copy.
 
 After Ctrl-C or a timeout, run the command again to finish, or "mesolite undrain NAME" to cancel.`,
     )
@@ -96,6 +106,7 @@ function addSetupOptions(command: Command): Command {
     .option("--name <name>", "unique name of this machine; default: its host name")
     .addOption(dirOption())
     .option("--foreground", "run the daemons as child processes instead of installing systemd units")
+    .option("-y, --yes", "do not ask before stored flags are dropped or a backup is restored")
     .option("--install-zookeeper", "install Java and ZooKeeper without a prompt if a master lacks them");
 }
 

@@ -1,24 +1,27 @@
 /** Runs `init`, `join` and `member`. */
+import { existsSync } from "node:fs";
+import { resolve } from "node:path";
 import { createInterface } from "node:readline/promises";
+import { ClusterError, decodeArchive, type Layout, layoutOf, readMachineConfig, seedFromBackup } from "@mesolite/member-server";
 import {
-  checkMastersLost,
-  ClusterError,
-  decodeArchive,
-  layoutOf,
-  readMachineConfig,
-  seedFromBackup,
-} from "@mesolite/member-server";
-import { type SetupRequest, setUpMachine, startMemberUnit, Systemd, waitUntilServing } from "@mesolite/member-server/setup";
+  type BackupFile,
+  type SetupRequest,
+  setUpMachine,
+  startMemberUnit,
+  Systemd,
+  waitUntilServing,
+} from "@mesolite/member-server/setup";
 import { passphraseFor } from "../backup/passphrase.ts";
 import { readArchive } from "../backup/read-archive.ts";
 import { machineDirOf } from "../contexts/machine-context.ts";
 import { CommandError } from "../report.ts";
+import { confirm, type ConfirmOptions } from "../terminal/confirm.ts";
 import { writeErr, writeOut } from "../terminal/print.ts";
 import { announce, readyLine } from "./announce.ts";
-import { machineFlags } from "./machine-flags.ts";
+import { droppedFlagsText, machineFlags } from "./machine-flags.ts";
 import { runMember } from "./run-member.ts";
 
-export interface SetupOptions {
+export interface SetupOptions extends ConfirmOptions {
   readonly foreground?: true;
   readonly dir?: string;
   readonly ip?: string;
@@ -37,23 +40,24 @@ export interface InitOptions extends SetupOptions {
 
 export interface JoinOptions extends SetupOptions {
   readonly externalZk?: true;
+  readonly recover?: true;
 }
 
 /** A machine usually serves within 20 seconds. The limit leaves room for a very slow one. */
 const startTimeoutMs = 10 * 60_000;
 
+const unchanged = "Nothing was changed.";
+
 const report = (line: string): void => writeErr(`${line}\n`);
 
 export function init(options: InitOptions): Promise<void> {
   const { clusterName, zk, restore: file } = options;
-  const restore = file === undefined ? undefined : () => readBackup(file, options);
-  const restoredClusterId = file === undefined ? undefined : () => clusterIdOfBackup(file);
-  return setUp({ command: "init", clusterName, zk, restore, restoredClusterId }, options);
+  return setUp({ command: "init", clusterName, zk, backup: file === undefined ? undefined : backupFile(file, options) }, options);
 }
 
 export async function join(typed: string | undefined, options: JoinOptions): Promise<void> {
   const token = typed === "-" ? await firstLineOfInput() : typed;
-  return setUp({ command: "join", token, hasExternalZooKeeper: options.externalZk === true }, options);
+  return setUp({ command: "join", token, hasExternalZooKeeper: options.externalZk === true, recover: options.recover }, options);
 }
 
 export async function member({ dir }: Pick<SetupOptions, "dir">): Promise<void> {
@@ -72,9 +76,12 @@ async function setUp(goal: SetupRequest["goal"], options: SetupOptions): Promise
   const supervisor = options.foreground ? "foreground" : "systemd";
   const flags = daemonFlags && machineFlags(goal.command, daemonFlags);
   const mayInstall = async (missing: string): Promise<boolean> => options.installZookeeper ?? confirmInstallation(missing);
-  const config = await setUpMachine({ goal, layout, supervisor, name, ip, flags, systemd, report, mayInstall }).catch(
-    asCommandError,
-  );
+  const confirmDroppedFlags = (dropped: readonly string[]): Promise<void> => {
+    report(droppedFlagsText(dropped));
+    return confirm("Drop these flags?", unchanged, options);
+  };
+  const request = { goal, layout, supervisor, name, ip, flags, systemd, report, mayInstall, confirmDroppedFlags } as const;
+  const config = await setUpMachine(request).catch(asCommandError);
   report(`Starting the ${config.role} ${config.name} at ${config.ip}`);
   if (supervisor === "foreground") {
     report(`The daemons log to ${layout.logs}`);
@@ -90,20 +97,32 @@ export function asCommandError(error: unknown): never {
   throw isExpected ? new CommandError(error.message) : error;
 }
 
-async function readBackup(file: string, { passphraseFile }: InitOptions) {
-  const archive = await readArchive(file);
-  const restored = await seedFromBackup(archive, await passphraseFor(archive, { passphraseFile }));
-  await checkMastersLost(restored);
-  return restored;
+function backupFile(file: string, options: InitOptions): BackupFile {
+  return {
+    path: resolve(file),
+    async summary() {
+      // The command that restored a machine also restarts it with `--foreground`, so the file may have been deleted by now.
+      const backup = await readArchive(file)
+        .then(decodeArchive)
+        .catch(() => undefined);
+      return backup && { clusterId: backup.state.clusterId, createdAtMs: backup.createdAtMs };
+    },
+    async open() {
+      const archive = await readArchive(file);
+      const passphraseFile = options.passphraseFile ?? (await storedPassphraseFile(archive, layoutOf(machineDirOf(options.dir))));
+      return seedFromBackup(archive, await passphraseFor(archive, { passphraseFile }));
+    },
+    confirmInPlace(createdAtMs) {
+      const time = new Date(createdAtMs).toISOString();
+      report(`This machine becomes the only master, and keeps its volumes. The cluster's changes since ${time} are lost.`);
+      return confirm("Restore the backup?", unchanged, options);
+    },
+  };
 }
 
-/** The command that restored a machine also restarts it with `--foreground`, so the file may have been deleted by now. */
-async function clusterIdOfBackup(file: string): Promise<string | undefined> {
-  try {
-    return (await decodeArchive(await readArchive(file))).state.clusterId;
-  } catch {
-    return undefined;
-  }
+/** A master has the passphrase of its cluster's scheduled backups. */
+async function storedPassphraseFile(archive: Uint8Array, { backupPassphrase }: Layout): Promise<string | undefined> {
+  return existsSync(backupPassphrase) && (await decodeArchive(archive)).hasRecoveryPassphrase ? backupPassphrase : undefined;
 }
 
 async function firstLineOfInput(): Promise<string> {

@@ -77,9 +77,9 @@ export async function recoverCluster(options: RecoverOptions): Promise<void> {
   await print(
     `The cluster has a quorum again, with ${config.name} as its only master. Add masters with "mesolite join-token master".\n`,
   );
-  for (const { name, agentId } of plan.removed)
-    if (agentId !== undefined)
-      await print(`${cleanText(`To abandon the persistent volumes on ${name}, run "mesolite drain ${agentId} --gone".`)}\n`);
+  if (names === "") return;
+  await print('A removed master returns with its persistent volumes when you run "mesolite join" on it.\n');
+  await print('If it is lost for good, "mesolite cluster remove NAME" starts their apps elsewhere, with empty volumes.\n');
 }
 
 async function printWarnings({ warnings }: Removal): Promise<void> {

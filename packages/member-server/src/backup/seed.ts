@@ -4,7 +4,7 @@ import type { Machine } from "@mesolite/api";
 import { openZkStore, type Put, ZkSessions } from "@mesolite/coordination";
 import { restoredStore, storeKeys } from "@mesolite/marathon";
 import { restoredEntry, restoredMark } from "@mesolite/master";
-import { type ClusterState, withoutLostMachines } from "@mesolite/membership";
+import { type ClusterState, restoredState } from "@mesolite/membership";
 import type { Log } from "@mesolite/runtime";
 import type { Layout } from "../machine/layout.ts";
 import type { ClusterKeys } from "../machine/machine-config.ts";
@@ -36,14 +36,7 @@ export async function seedFromBackup(archive: Uint8Array, passphrase: string): P
   const lostMasters = mastersOf(state);
   return {
     keys: await decryptKeys(backup, passphrase),
-    state: {
-      ...withoutLostMachines(state, lostMasters),
-      // Agent machines may have seen any later revision, even one from an earlier restore of the same backup. The time exceeds
-      // them all, because a cluster changes less than once per millisecond.
-      revision: Math.max(state.revision + 1_000_000, Date.now()),
-      // A token may have been revoked since, and it contains the address of a lost master.
-      joinTokens: [],
-    },
+    state: restoredState(state, Date.now()),
     createdAtMs,
     lostMasters,
     async saveStores(layout) {

@@ -2,14 +2,17 @@
 import { existsSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import type { Machine, MachinePorts } from "@mesolite/api";
-import { checkApplicant, type ClusterState, defaultPorts, type MachineView } from "@mesolite/membership";
+import { checkApplicant, type ClusterState, defaultPorts, type MachineView, removedRefusal } from "@mesolite/membership";
 import { ClusterError, orThrow } from "../cluster-error.ts";
 import type { Layout } from "../machine/layout.ts";
 import type { ClusterKeys, MachineConfig } from "../machine/machine-config.ts";
 import { readMachineConfig, writeIfChanged, writeJson, writeMachineConfig } from "../machine/machine-files.ts";
 import { checkIp } from "./protocol.ts";
 
-export interface EnrollmentOptions extends Pick<MachineConfig, "name" | "ip" | "supervisor" | "flags" | "hasDocker"> {
+export interface EnrollmentOptions extends Pick<
+  MachineConfig,
+  "name" | "ip" | "supervisor" | "flags" | "hasDocker" | "restoredFrom"
+> {
   /** The caller must make sure that no other `init` or `join` runs in this directory. */
   readonly dir: string;
   readonly ports?: Partial<MachinePorts> | undefined;
@@ -45,16 +48,11 @@ export async function existingConfig(layout: Layout): Promise<MachineConfig | un
   return config;
 }
 
-export function removedError({ name }: Pick<MachineConfig, "name">): ClusterError {
-  return new ClusterError(
-    "machineRemoved",
-    `${name} was removed from its cluster. Run \`mesolite leave\` before setting it up again`,
-  );
+export function removedError(config: Pick<MachineConfig, "name">): ClusterError {
+  return new ClusterError("machineRemoved", removedRefusal(config).message);
 }
 
-interface Admission {
-  readonly machine: Machine;
-  readonly secret: string;
+export interface ClusterFiles {
   readonly ca: string;
   readonly certificate: string;
   readonly view: MachineView;
@@ -62,11 +60,14 @@ interface Admission {
   readonly master: { readonly keys: ClusterKeys; readonly state: ClusterState; readonly isFirst: boolean } | undefined;
 }
 
-/** Writes the machine's files. The settings come last, because their presence means that the setup is complete. */
-export async function saveAdmission(layout: Layout, options: EnrollmentOptions, admission: Admission): Promise<MachineConfig> {
-  const { machine, secret, view, master } = admission;
-  await writeIfChanged(layout.ca, admission.ca, 0o644);
-  await writeIfChanged(layout.certificate, admission.certificate);
+interface Admission extends ClusterFiles {
+  readonly machine: Machine;
+  readonly secret: string;
+}
+
+export async function saveClusterFiles(layout: Layout, { ca, certificate, view, master }: ClusterFiles): Promise<void> {
+  await writeIfChanged(layout.ca, ca, 0o644);
+  await writeIfChanged(layout.certificate, certificate);
   await writeJson(layout.view, view);
   // An interrupted run with another role or cluster may have left these files.
   const masterFiles = [
@@ -75,9 +76,15 @@ export async function saveAdmission(layout: Layout, options: EnrollmentOptions, 
     [layout.seed, master?.isFirst ? master.state : undefined],
   ] as const;
   for (const [path, content] of masterFiles) await (content ? writeJson(path, content) : rm(path, { force: true }));
+}
+
+/** Writes the machine's files. The settings come last, because their presence means that the setup is complete. */
+export async function saveAdmission(layout: Layout, options: EnrollmentOptions, admission: Admission): Promise<MachineConfig> {
+  const { machine, secret, view } = admission;
+  await saveClusterFiles(layout, admission);
   const { id, name, role, ip, ports, zookeeperId, joinedAtMs } = machine;
-  const { supervisor, flags, hasDocker } = options;
-  const settings = { supervisor, flags, hasDocker };
+  const { supervisor, flags, hasDocker, restoredFrom } = options;
+  const settings = { supervisor, flags, hasDocker, restoredFrom };
   const config: MachineConfig = {
     format: 1,
     id,

@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
 import { rm } from "node:fs/promises";
-import { type ClusterErrorCode, clusterErrorStatuses, type MachineRole } from "@mesolite/api";
+import { type ClusterErrorCode, clusterErrorStatuses, joinResponseSchema, type MachineRole } from "@mesolite/api";
 import type { Result } from "@mesolite/base";
-import { ClientError, clusterApiPath, ClusterClient } from "@mesolite/client";
+import { ClientError, ClusterClient } from "@mesolite/client";
 import {
   hostAndPort,
   type JoinToken,
@@ -26,7 +26,7 @@ import {
   removedError,
   saveAdmission,
 } from "./enrollment.ts";
-import { checkClock, joinRequest, joinResponseSchema, type ViewResponse } from "./protocol.ts";
+import { checkClock, joinRequest } from "./protocol.ts";
 
 const requestTimeoutMs = 25_000;
 
@@ -53,10 +53,10 @@ export async function joinCluster(options: JoinClusterOptions): Promise<Enrollme
   let mayBeAdmitted = existsSync(layout.key);
   const key = await loadOrCreateKey(layout);
   const { ca, body } = await askMasters(token, async (url, ca) => {
-    const { connection } = new ClusterClient({ url, transport: clusterTransport({ ca }), timeoutMs: requestTimeoutMs });
+    const client = new ClusterClient({ url, transport: clusterTransport({ ca }), timeoutMs: requestTimeoutMs });
     const request = joinRequest(token, machine, key, Date.now());
     try {
-      return { ca, body: (await connection.request<unknown>("POST", `${clusterApiPath}/machines`, { body: request })).body };
+      return { ca, body: await client.call("POST /machines", { body: request }) };
     } catch (error) {
       mayBeAdmitted ||= !(error instanceof ClientError && (error.isUnsent || (error.status >= 400 && error.status < 500)));
       throw error;
@@ -73,11 +73,10 @@ export async function joinCluster(options: JoinClusterOptions): Promise<Enrollme
 
 /** A cluster forgets a machine whose join has timed out, or that joined after the backup from which the cluster was restored. */
 async function isStillKnown(layout: Layout, config: MachineConfig, token: JoinToken, role: MachineRole): Promise<boolean> {
-  const advice = "Run `mesolite leave` first";
   if (certificateSha256(required(layout.ca, await readTextIfExists(layout.ca))) !== token.caSha256)
-    throw new ClusterError("conflict", `This machine belongs to another cluster than the join token. ${advice}`);
+    throw new ClusterError("conflict", "This machine belongs to another cluster than the join token");
   if (config.role !== role)
-    throw new ClusterError("conflict", `This machine has already joined with the role ${config.role}, not ${role}. ${advice}`);
+    throw new ClusterError("conflict", `This machine has already joined with the role ${config.role}, not ${role}`);
   try {
     const response = await askMasters(token, (url, ca) => {
       const client = new ClusterClient({
@@ -86,7 +85,7 @@ async function isStillKnown(layout: Layout, config: MachineConfig, token: JoinTo
         transport: clusterTransport({ ca }),
         timeoutMs: requestTimeoutMs,
       });
-      return client.connection.get<ViewResponse>(`${clusterApiPath}/view`, { query: { id: config.id } });
+      return client.call("GET /view", { query: { id: config.id } });
     });
     if (role === "agent") await writeJson(layout.view, understood(validateMachineView(response.view)));
     return true;
@@ -116,10 +115,9 @@ async function askMasters<T>(token: JoinToken, ask: (url: string, ca: string) =>
       return await ask(url, fetched.ca);
     } catch (error) {
       if (!(error instanceof ClientError)) throw error;
-      const code = Object.hasOwn(clusterErrorStatuses, error.code) ? (error.code as ClusterErrorCode) : "unavailable";
-      if (!error.isTransient) throw new ClusterError(code, error.message);
+      if (!error.isTransient) throw asClusterError(error);
       if (error.status === 0) unreachable.push(error.message);
-      else rejection = new ClusterError(code, error.message);
+      else rejection = asClusterError(error);
     }
   }
   const advice = "Check that a master is running, and that no firewall blocks its port";
@@ -128,7 +126,11 @@ async function askMasters<T>(token: JoinToken, ask: (url: string, ca: string) =>
   );
 }
 
-function understood<T>(result: Result<T>): T {
+export function asClusterError({ code, message }: ClientError): ClusterError {
+  return new ClusterError(Object.hasOwn(clusterErrorStatuses, code) ? (code as ClusterErrorCode) : "unavailable", message);
+}
+
+export function understood<T>(result: Result<T>): T {
   if (result.ok) return result.value;
   throw new ClusterError(
     "versionTooOld",

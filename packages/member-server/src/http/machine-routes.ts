@@ -1,6 +1,13 @@
 /** The routes with which machines join, follow the cluster state and renew their certificates. */
 import { randomUUID, verify } from "node:crypto";
 import { setImmediate as nextTurn } from "node:timers/promises";
+import {
+  type JoinRequest,
+  joinRequestSchema,
+  protocolVersionsSchema,
+  renewalRequestSchema,
+  type ViewResponse,
+} from "@mesolite/api";
 import { unknown } from "@mesolite/api/schema";
 import { assert } from "@mesolite/base";
 import {
@@ -13,25 +20,18 @@ import {
   minProtocolVersion,
   protocolVersion,
   publicMachine,
+  reportedStanding,
+  standingRefusals,
   validate,
 } from "@mesolite/membership";
 import { type HttpRequest, type HttpResponse, jsonResponse, responseSignal, textResponse } from "@mesolite/net";
 import { ClusterError, orThrow } from "../cluster-error.ts";
-import {
-  checkClock,
-  checkIp,
-  type JoinRequest,
-  joinRequestSchema,
-  longPollMs,
-  renewalRequestSchema,
-  signedBytes,
-  versionsSchema,
-  type ViewResponse,
-} from "../enrollment/protocol.ts";
+import { checkClock, checkIp, longPollMs, signedBytes } from "../enrollment/protocol.ts";
 import { issueCertificate, keySha256, parsePublicKey, sha256 } from "../machine/certificates.ts";
 import { derivedPassword } from "../machine/derived-secrets.ts";
 import { viewOf } from "../machine/machine-view.ts";
 import type { MasterContext } from "../sync/open-master.ts";
+import { rejoinRoute } from "./rejoin-route.ts";
 import { booleanParameter, type Caller, readJsonBody, type Routes } from "./route.ts";
 
 export interface MachineRoutesContext extends MasterContext {
@@ -47,6 +47,7 @@ export interface MachineRoutesContext extends MasterContext {
 export const machineRoutes = {
   getCa: (_request, _caller, { keys }) => textResponse(200, keys.ca.certificate),
   joinMachine: (request, _caller, context) => join(request, context),
+  rejoinMachine: (request, _caller, context) => rejoinRoute(request, context),
   // A removed machine has no valid credentials, but must learn of its removal. The handler authenticates all other requests.
   getView: (request, _caller, context) => view(request, context),
   async reportReady({ params }, caller, { store }) {
@@ -102,7 +103,7 @@ async function join(request: HttpRequest, { store, keys, log }: MasterContext): 
 /** Checks the versions first, because a request of another version may have other fields. */
 async function readJoinRequest(request: HttpRequest): Promise<JoinRequest> {
   const body = await readJsonBody(request, unknown(), 16 * 1024);
-  const versions = validate(versionsSchema, body);
+  const versions = validate(protocolVersionsSchema, body);
   if (versions.ok && versions.value.protocol < minProtocolVersion) {
     const problem = `it has protocol version ${versions.value.protocol}, and the cluster requires ${minProtocolVersion}`;
     throw new ClusterError("versionTooOld", `Mesolite on this machine is too old: ${problem}. Upgrade it, and join again`);
@@ -121,15 +122,18 @@ async function view(request: HttpRequest, context: MachineRoutesContext): Promis
   const id = request.query.get("id") ?? "";
   const after = Number(request.query.get("after") ?? -1);
   if (!Number.isSafeInteger(after)) throw new ClusterError("invalidParameter", "after must be a revision");
+  const ip = request.query.get("ip");
+  const zookeeperId = Number(request.query.get("zookeeperId")) || undefined;
   const find = (): MachineRecord => {
     const machine = store.current.machines.find((one) => one.id === id);
-    if (machine) return machine;
-    if (store.current.removedIds.includes(id))
-      throw new ClusterError("machineRemoved", "This machine was removed from the cluster");
-    throw new ClusterError(
-      "machineNotFound",
-      "The cluster does not know this machine. Run `mesolite join` again, with a new token",
-    );
+    // An older daemon does not send its settings, and stops only if it is told that it was removed.
+    const claim = ip === null ? { id, ip: "", ...machine } : { id, ip, zookeeperId };
+    const standing = reportedStanding(store.current, claim, after);
+    if (standing === "listed" && machine) return machine;
+    if (standing === undefined || standing === "listed")
+      throw new ClusterError("unavailable", "This master has not received the latest state yet");
+    const { code, message } = standingRefusals[ip === null && standing === "dropped" ? "removed" : standing];
+    throw new ClusterError(code, message);
   };
   if (machinePrincipal(find().name) !== context.authenticate(request).principal)
     throw new ClusterError("forbidden", "Only the member daemon of that machine may use this endpoint");

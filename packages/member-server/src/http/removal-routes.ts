@@ -2,17 +2,19 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ClusterWarning, Machine, Removal } from "@mesolite/api";
 import {
-  checkQuorumWithout,
   keepOnlyMaster,
+  knownMachines,
   machinePrincipal,
   mastersOf,
+  planRecovery,
+  planRemoval,
   publicMachine,
-  refuse,
-  removeMachine,
   rootPrincipal,
+  type Survey,
 } from "@mesolite/membership";
 import { type HttpRequest, jsonResponse } from "@mesolite/net";
 import { ClusterError, orThrow } from "../cluster-error.ts";
+import { makeOnlyVoter, runRepair } from "../enrollment/repairs.ts";
 import { refreshAgentIds } from "../sync/agent-records.ts";
 import type { Daemons } from "../sync/daemons.ts";
 import type { MasterContext } from "../sync/open-master.ts";
@@ -38,39 +40,31 @@ async function remove(request: HttpRequest, caller: Caller, context: RemovalCont
   const isLeaving = caller.principal === machinePrincipal(name);
   if (caller.role !== "admin" && !isLeaving) throw new ClusterError("forbidden", "Only administrators may remove other machines");
   const before = await store.read();
-  const machine = before.machines.find((one) => one.name === name);
+  const machine = knownMachines(before).find((one) => one.name === name);
   if (!machine)
     throw new ClusterError(
       "machineNotFound",
       `The cluster has no machine named ${name.slice(0, 100)}. Run \`mesolite cluster status\` for a list`,
     );
-  orThrow(removeMachine(before, machine.id));
-  const masters = mastersOf(before);
-  const observations = await context.machines.survey(machine.role === "master" ? masters : [machine]);
-  if (context.ensemble && machine.role === "master") {
-    const { voters } = await context.ensemble.status();
-    const available = zookeeperIds(masters.filter(({ id }) => isInQuorum(observations.get(id)?.report)));
-    const expected = zookeeperIds(masters.filter(({ state }) => state === "member"));
-    orThrow(checkQuorumWithout(machine, voters.length > 0 ? voters : expected, available));
-  }
-  if (observations.has(machine.id) && !force && !isLeaving) {
-    const advice = "Run `mesolite leave` on that machine, or use --force, which kills its tasks";
-    throw new ClusterError("machineResponds", `${name} is still running. ${advice}`);
-  }
+  const facts = {
+    ...(await survey(machine.role === "master" ? mastersOf(before) : [machine], context)),
+    surveyed: before,
+    voters: (await context.ensemble?.status())?.voters ?? [],
+    mayBeRunning: force || isLeaving,
+  };
+  orThrow(planRemoval(before, machine, facts));
   await refreshAgentIds(context).catch(() => {}); // If no master leads, the recorded ID is used.
   const removed = publicMachine(store.current.machines.find(({ id }) => id === machine.id) ?? machine);
   if (dryRun) return { removed: [removed], warnings: [] };
-  await store.change((state) =>
-    machine.role === "master" && mastersOf(state).length !== masters.length
-      ? refuse("conflict", "Another master has joined or left during the quorum check. Retry the removal")
-      : removeMachine(state, machine.id),
-  );
+  await store.change((state) => planRemoval(state, machine, facts));
   log.info(`${caller.principal} removed the ${machine.role} machine ${name}`);
   return { removed: [removed], warnings: await settleRemoval(removed, context) };
 }
 
-function zookeeperIds(masters: readonly Machine[]): number[] {
-  return masters.flatMap(({ zookeeperId }) => zookeeperId ?? []);
+async function survey(machines: readonly Machine[], context: MasterContext): Promise<Survey> {
+  const observations = await context.machines.survey(machines);
+  const responding = [...observations.keys()];
+  return { responding, inQuorum: responding.filter((id) => isInQuorum(observations.get(id)?.report)) };
 }
 
 /** Waits for the masters' loops to act on a removal. Returns the steps that are still unfinished after the timeout. */
@@ -108,28 +102,30 @@ async function recover(request: HttpRequest, caller: Caller, context: RemovalCon
   if (!ensemble)
     throw new ClusterError("conflict", "This cluster uses an existing ZooKeeper ensemble. Repair that ensemble instead");
   const others = mastersOf(store.current).filter(({ id }) => id !== config.id);
-  const [canRead, observations] = await Promise.all([store.read().then(Boolean, () => false), context.machines.survey(others)]);
-  if (canRead || [...observations.values()].some(({ report }) => isInQuorum(report))) {
-    const advice = "To remove a dead master, run `mesolite cluster remove NAME`";
-    throw new ClusterError("hasQuorum", `The cluster has a quorum, so it needs no recovery. ${advice}`);
-  }
-  orThrow(keepOnlyMaster(store.current, config.id, Date.now()));
-  const warnings = others
-    .filter(({ id }) => observations.has(id))
-    .map(({ name }) => ({
-      code: "machineResponds",
-      text: `${name} is still running, and is removed too. It can join again later`,
-    }));
-  if (dryRun) return { removed: others, warnings };
-  // ZooKeeper comes first. If its recovery fails, the other masters must not be told that they were removed.
-  await daemons.withZooKeeperStopped(async () => {
-    const copy = await ensemble.recover().catch((error: Error) => {
-      throw new ClusterError("unavailable", `Cannot recover ZooKeeper: ${error.message}`);
-    });
-    replica.adoptState(orThrow(keepOnlyMaster(store.current, config.id, Date.now())));
-    await replica.save();
-    log.warn(`Recovered the cluster with ${config.name} as its only master. ZooKeeper's previous data is in ${copy}`);
-  });
+  const [own, { responding, inQuorum }] = await Promise.all([
+    store.read().then(
+      () => [config.id],
+      () => [],
+    ),
+    survey(others, context),
+  ]);
+  const removal = orThrow(planRecovery(store.current, config.id, { responding, inQuorum: [...own, ...inQuorum] }));
+  if (dryRun) return removal;
+  await daemons.withZooKeeperStopped(() =>
+    runRepair(
+      "recover",
+      context,
+      {},
+      {
+        makeOnlyVoter: () => makeOnlyVoter(context, ensemble),
+        saveState: () => {
+          replica.adoptState(orThrow(keepOnlyMaster(store.current, config.id, Date.now())));
+          return replica.save();
+        },
+      },
+    ),
+  );
+  log.warn(`Recovered the cluster with ${config.name} as its only master`);
   await store.read(30_000);
-  return { removed: others, warnings };
+  return removal;
 }

@@ -20,7 +20,9 @@ export interface Identity {
 
 /** @throws StartError if a file is missing or damaged */
 export async function readIdentity(layout: Layout, config: MachineConfig): Promise<Identity> {
-  const keys = config.role === "master" ? required(layout.clusterKeys, await readClusterKeys(layout)) : undefined;
+  const keys = config.role === "master" ? await readClusterKeys(layout) : undefined;
+  // A master that returns as an agent machine deletes the keys before it stores its new role.
+  if (config.role === "master" && config.suspension !== "rejoin") required(layout.clusterKeys, keys);
   const ca = required(layout.ca, await readTextIfExists(layout.ca));
   const pem = required(layout.key, await readTextIfExists(layout.key));
   try {

@@ -1,4 +1,5 @@
 import type { ComponentName, Machine } from "@mesolite/api";
+import type { Suspension } from "@mesolite/membership";
 
 /** The settings of this machine. */
 export interface MachineConfig extends Pick<Machine, "id" | "name" | "role" | "ip" | "ports" | "zookeeperId" | "joinedAtMs"> {
@@ -14,6 +15,9 @@ export interface MachineConfig extends Pick<Machine, "id" | "name" | "role" | "i
   readonly flags: Readonly<Partial<Record<ComponentName | "member", readonly string[]>>>;
   /** Set when the member daemon learns that the cluster has removed this machine. It then starts no daemon. */
   readonly isRemoved?: boolean;
+  readonly suspension?: Suspension;
+  /** The backup of the last `init --restore`. */
+  readonly restoredFrom?: { readonly path: string; readonly createdAtMs: number };
 }
 
 /** The keys that all master machines share. */

@@ -2,11 +2,12 @@
 export { componentSpecs } from "../components/component-specs.ts";
 export { claimPidFile, runningPid } from "../components/pid-file.ts";
 export { Systemd } from "../components/systemd.ts";
-export type { EvacuationResponse } from "../http/evacuation-routes.ts";
+export { observeBeforeLeaving } from "../enrollment/situation.ts";
 export { certificateSha256 } from "../machine/certificates.ts";
 export { type LocalClients, localClients } from "./local-clients.ts";
 export { otherMachines, volumeDirs } from "./local-data.ts";
 export { startMemberUnit } from "./member-unit.ts";
-export { readWelcome, type SetupRequest, setUpMachine, withSetupLock } from "./set-up-machine.ts";
+export { readWelcome, setUpMachine, withSetupLock } from "./set-up-machine.ts";
+export type { BackupFile, SetupRequest } from "./setup-request.ts";
 export { tearDown } from "./tear-down.ts";
 export { waitUntilServing } from "./wait-until-serving.ts";

@@ -18,7 +18,13 @@ const portFlags: Readonly<Record<keyof MachinePorts, readonly [Daemon, string]>>
   zookeeperElection: ["zookeeper", "election_port"],
 };
 
-export function portFlagOf(port: keyof MachinePorts): string {
+/** Returns the flag of a port that differs. Other machines depend on these ports, so a machine keeps them. */
+export function changedPortFlag(before: MachinePorts, after: MachinePorts): string | undefined {
+  const changed = (Object.keys(portFlags) as (keyof MachinePorts)[]).find((port) => after[port] !== before[port]);
+  return changed && portFlagOf(changed);
+}
+
+function portFlagOf(port: keyof MachinePorts): string {
   return `--${portFlags[port].join(".")}`;
 }
 

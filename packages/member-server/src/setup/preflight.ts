@@ -2,9 +2,9 @@
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { accessSync, constants, existsSync, readFileSync } from "node:fs";
-import { request } from "node:http";
 import { createServer } from "node:net";
 import { delimiter } from "node:path";
+import { pingEngine } from "@mesolite/containers/ping-engine";
 import { listenFault } from "@mesolite/net";
 import { buildInfo, portHolderText } from "@mesolite/service";
 import { operatorFlag } from "../components/operator-flags.ts";
@@ -38,7 +38,7 @@ export async function preflight(options: PreflightOptions): Promise<Findings> {
     options.supervisor === "systemd" ? checkSystemd(options) : [],
     options.isRunning ? [] : checkPorts(listenersOf(options)),
     options.runsZooKeeper ? checkZooKeeper(options.dir) : undefined,
-    engineResponds(socket),
+    pingEngine(socket, engineTimeoutMs).then((engine) => engine === "available"),
   ]);
   const noDocker = options.hadDocker
     ? `No Docker Engine responds at ${socket}, but the agent uses it. Start Docker, or add --containerizers=mesos to the daemon flags`
@@ -156,22 +156,11 @@ function checkNetworkTools(): readonly string[] {
   const missing = Object.entries({ ip: "iproute2", nft: "nftables", conntrack: "conntrack" })
     .filter(([program]) => findPrograms(program, directories).length === 0)
     .map(([, name]) => name);
+  const compose = missing.includes("nftables") ? ", and Compose services do not start," : "";
   return missing.length === 0
     ? []
-    : [`Cluster names and virtual IPs are limited until you run: apt install ${missing.join(" ")}`];
+    : [`Cluster names and virtual IPs are limited${compose} until you run: apt install ${missing.join(" ")}`];
 }
 
 /** The first request can take seconds, because it may start the engine through systemd's socket activation. */
 const engineTimeoutMs = 15_000;
-
-function engineResponds(socketPath: string): Promise<boolean> {
-  return new Promise((resolve) => {
-    const ping = request({ socketPath, path: "/_ping", agent: false, timeout: engineTimeoutMs }, (response) => {
-      response.on("error", () => {}).destroy();
-      resolve(response.statusCode === 200);
-    });
-    ping.on("timeout", () => ping.destroy());
-    ping.on("error", () => resolve(false));
-    ping.end();
-  });
-}

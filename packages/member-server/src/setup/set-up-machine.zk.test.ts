@@ -10,7 +10,8 @@ import { need } from "../../../../tests/support/needs.ts";
 import { Systemd } from "../components/systemd.ts";
 import { sha256 } from "../machine/certificates.ts";
 import { layoutOf } from "../machine/layout.ts";
-import { readWelcome, type SetupRequest, setUpMachine } from "./set-up-machine.ts";
+import { readWelcome, setUpMachine } from "./set-up-machine.ts";
+import type { SetupRequest } from "./setup-request.ts";
 import { tearDown } from "./tear-down.ts";
 
 const anyPorts = {
@@ -22,7 +23,7 @@ const anyPorts = {
 function machine() {
   const layout = layoutOf(mkdtempSync(join(tmpdir(), "set-up-")));
   onTestFinished(() => rmSync(layout.dir, { recursive: true }));
-  const common = { layout, systemd: new Systemd(layout.dir, "false"), report: () => {} };
+  const common = { layout, systemd: new Systemd(layout.dir, "false"), report: () => {}, confirmDroppedFlags: async () => {} };
   const run = (request: Partial<SetupRequest> = {}) =>
     setUpMachine({ ...common, goal: { command: "init" }, supervisor: "foreground", mayInstall: async () => false, ...request });
   const init = () => run({ name: "a", ip: "127.0.34.1", flags: { ...anyPorts, master: ["--port=15050", "--roles=web"] } });
@@ -58,12 +59,11 @@ test("a run that would change the machine's identity is refused until the machin
   });
   await expect(run({ goal: { command: "join", token, hasExternalZooKeeper: false } })).rejects.toThrow("another cluster");
   await expect(run({ goal: { command: "init", clusterName: "shop" } })).rejects.toThrow("--cluster-name shop");
-  const restore = () => Promise.reject(new Error("not called"));
-  const restoreOf = (id: string) => run({ goal: { command: "init", restore, restoredClusterId: async () => id } });
-  await expect(restoreOf("another")).rejects.toThrow("the backup is of another cluster");
-  expect(await restoreOf(config.clusterId)).toEqual(config);
+  const unexpected = () => Promise.reject(new Error("not called"));
+  const summary = async () => ({ clusterId: "another", createdAtMs: 0 });
+  const backup = { path: "/backup", summary, open: unexpected, confirmInPlace: unexpected };
+  await expect(run({ goal: { command: "init", backup } })).rejects.toThrow("the backup is of another cluster");
   await expect(run({ name: "b" })).rejects.toThrow("--name b");
-  await expect(run({ ip: "127.0.34.2" })).rejects.toThrow("--ip 127.0.34.2");
   await expect(run({ flags: { master: ["--port=5050"] } })).rejects.toThrow("--master.port cannot be changed");
   expect(await run()).toEqual(config);
   const kept = await tearDown({ ...common, config, isRemoved: false });

@@ -1,6 +1,6 @@
 /** The local part of `mesolite leave`. Each step can be repeated. */
 import { execFile } from "node:child_process";
-import { existsSync, lstatSync, readdirSync, renameSync, rmdirSync, rmSync, symlinkSync } from "node:fs";
+import { existsSync, readdirSync, rmdirSync, rmSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
@@ -14,14 +14,17 @@ import { stopOrder } from "../components/runner.ts";
 import type { Systemd } from "../components/systemd.ts";
 import type { Layout } from "../machine/layout.ts";
 import type { MachineConfig } from "../machine/machine-config.ts";
+import { moveAside } from "../machine/move-aside.ts";
 import { removeUnits, runsOtherMachine } from "./member-unit.ts";
 
 export interface TearDownOptions {
   readonly layout: Layout;
   readonly config: MachineConfig;
   readonly systemd: Systemd;
-  /** Whether the cluster has removed the machine. If not, this may be the last master, so its keys are kept. */
+  /** Whether the cluster has removed the machine. */
   readonly isRemoved: boolean;
+  /** By default, a machine that was not removed keeps its keys, because it may be the last master. */
+  readonly keepsKeys?: boolean;
   readonly report: (line: string) => void;
 }
 
@@ -34,7 +37,14 @@ const cleanupTimeoutMs = 120_000;
  * Stops the machine's daemons and tasks, and moves its data aside, so that the directory can be set up again.
  * @returns the directory that has the data
  */
-export async function tearDown({ layout, config, systemd, isRemoved, report }: TearDownOptions): Promise<string> {
+export async function tearDown({
+  layout,
+  config,
+  systemd,
+  isRemoved,
+  keepsKeys = !isRemoved,
+  report,
+}: TearDownOptions): Promise<string> {
   const deadlineMs = performance.now() + (isRemoved ? retireTimeoutMs : 0);
   while (runningPid(layout.pidFile("member")) !== undefined && performance.now() < deadlineMs) await sleep(200);
   if (config.supervisor === "systemd" && !runsOtherMachine(systemd, layout.dir)) await removeUnits(systemd);
@@ -53,7 +63,7 @@ export async function tearDown({ layout, config, systemd, isRemoved, report }: T
     ]);
   }
   removeCgroups(cgroupsRootOf(config));
-  return moveData(layout, config, isRemoved);
+  return moveData(layout, config, keepsKeys);
 }
 
 async function runToEnd({ command, args, env }: ProcessSpec, flag: string, overrides: ProcessSpec["env"] = {}): Promise<void> {
@@ -78,32 +88,18 @@ function removeCgroups(root: string, hierarchy = "/sys/fs/cgroup"): void {
 }
 
 /** The directory itself stays, because it may be a mount point. The settings move last, so that a rerun finds them. */
-function moveData(layout: Layout, config: MachineConfig, isRemoved: boolean): string {
+function moveData(layout: Layout, config: MachineConfig, keepsKeys: boolean): string {
   const target = join(layout.dir, `left-${config.name}-${config.id.slice(0, 8)}`);
   makeDirectory(target);
   rmSync(dirname(layout.credential), { recursive: true, force: true });
   const runtimeFiles = readdirSync(layout.run).map((name) => join(layout.run, name));
   for (const path of [layout.fetcherCache, ...runtimeFiles.filter((each) => each !== layout.pidFile("setup"))])
     rmSync(path, { recursive: true, force: true });
-  const paths = [...stopOrder.map(layout.workDir), layout.backups, layout.logs, layout.ca, dirname(layout.machine)];
-  for (const path of paths.filter((each) => existsSync(each))) moveAside(path, join(target, basename(path)));
-  if (isRemoved) rmSync(join(target, basename(dirname(layout.machine))), { recursive: true, force: true });
+  const replaced = readdirSync(layout.dir).flatMap((name) =>
+    name.startsWith("zookeeper-replaced-") ? join(layout.dir, name) : [],
+  );
+  const paths = [...stopOrder.map(layout.workDir), ...replaced, layout.backups, layout.logs, layout.ca, dirname(layout.machine)];
+  for (const path of paths.filter((each) => existsSync(each))) moveAside(path, join(target, basename(path)), basename(target));
+  if (!keepsKeys) rmSync(join(target, basename(dirname(layout.machine))), { recursive: true, force: true });
   return target;
-}
-
-/** A mount point cannot be renamed, so its content moves to a subdirectory, to which `target` then links. */
-function moveAside(path: string, target: string): void {
-  const earlier = lstatSync(target, { throwIfNoEntry: false });
-  if (earlier?.isSymbolicLink()) return;
-  // A daemon has run since an interrupted `leave`. Its files must not stay behind for the next cluster.
-  if (earlier) return moveAside(path, `${target}.2`);
-  try {
-    renameSync(path, target);
-  } catch (error) {
-    if (!["EBUSY", "EXDEV"].includes((error as NodeJS.ErrnoException).code ?? "")) throw error;
-    const inside = join(path, basename(dirname(target)));
-    makeDirectory(inside);
-    for (const name of readdirSync(path)) if (!name.startsWith("left-")) renameSync(join(path, name), join(inside, name));
-    symlinkSync(inside, target);
-  }
 }

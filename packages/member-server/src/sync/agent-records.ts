@@ -4,7 +4,7 @@
  */
 import { ok } from "@mesolite/base";
 import { type AgentList, ClientError } from "@mesolite/client";
-import { forgetAgent, recordAgentIds } from "@mesolite/membership";
+import { forgetAgent, nextReturnStep, recordAgentIds } from "@mesolite/membership";
 import type { MemberContext } from "../member-context.ts";
 
 const timeoutMs = 3_000;
@@ -49,5 +49,21 @@ export async function drainLostAgents(context: MemberContext, signal: AbortSigna
       if (!(error instanceof ClientError && error.status === 400)) throw error;
     }
     await context.store.change((state) => ok(forgetAgent(state, "lostAgentIds", value)));
+  }
+}
+
+/** Undoes the drain of masters that have returned, so that their instances with persistent volumes start again. */
+export async function reactivateReturnedAgents(context: MemberContext, signal: AbortSignal): Promise<void> {
+  // The state is read before the agents, so that a drain which the state no longer lists shows in the agent.
+  const state = context.store.current;
+  for (const value of state.returnedAgentIds ?? []) {
+    const master = context.master(timeoutMs);
+    const { slaves } = await master.connection.get<AgentList>("/slaves", { query: { slave_id: value }, signal });
+    const agent = slaves.find(({ id }) => id === value);
+    const condition = agent && { isDeactivated: agent.deactivated === true, isDraining: agent.drain_info?.state === "DRAINING" };
+    const step = nextReturnStep(state, value, condition);
+    if (step === "reactivate")
+      await master.call({ type: "REACTIVATE_AGENT", reactivate_agent: { agent_id: { value } } }, { signal });
+    if (step !== "wait") await context.store.change((latest) => ok(forgetAgent(latest, "returnedAgentIds", value)));
   }
 }

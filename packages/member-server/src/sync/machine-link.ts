@@ -1,5 +1,5 @@
 import { type Machine, type MachineReport, machineReportSchema } from "@mesolite/api";
-import { clusterApiPath, ClusterClient, type Transport } from "@mesolite/client";
+import { ClusterClient, type Transport } from "@mesolite/client";
 import { machinePrincipal, machineUrl, validate } from "@mesolite/membership";
 import { clusterTransport } from "../machine/cluster-transport.ts";
 import { derivedPassword } from "../machine/derived-secrets.ts";
@@ -71,7 +71,7 @@ export class MachineLink {
         timeoutMs: hintTimeoutMs,
       });
       // A machine that is down gets the hint in a later round.
-      await client.connection.request("POST", `${clusterApiPath}/hint`, { body, signal }).then(
+      await client.call("POST /hint", { body, signal }).then(
         () => this.#informed.add(machine.id),
         () => {},
       );

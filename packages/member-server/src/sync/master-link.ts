@@ -1,11 +1,21 @@
 import { randomInt } from "node:crypto";
 import { Agent } from "node:https";
-import { ClientError, clusterApiPath, ClusterClient, type Connection, type Transport } from "@mesolite/client";
-import { machineUrl, memberMasters, validate, validateMachineView } from "@mesolite/membership";
+import { viewResponseSchema } from "@mesolite/api";
+import { ClientError, ClusterClient, type Transport } from "@mesolite/client";
+import {
+  machineUrl,
+  memberMasters,
+  type Standing,
+  standingOf,
+  standingOfCode,
+  validate,
+  validateMachineView,
+} from "@mesolite/membership";
 import type { Result } from "@mesolite/base";
-import { longPollMs, viewResponseSchema } from "../enrollment/protocol.ts";
+import { longPollMs } from "../enrollment/protocol.ts";
 import { clusterTransport } from "../machine/cluster-transport.ts";
 import { type Identity, machineCredential } from "../machine/identity.ts";
+import { hasAddress, missingAddressError } from "../machine/presence.ts";
 import type { Replica } from "../store/replica.ts";
 import { validateWithoutBlocking } from "../store/validate-without-blocking.ts";
 
@@ -26,11 +36,24 @@ export class MasterLink {
   #isConnected = false;
   /** The number of consecutive polls that failed, or found no quorum. */
   #misses = 0;
+  #dismissal: Standing | undefined;
 
   constructor(identity: Identity, replica: Replica) {
     this.#identity = identity;
     this.#replica = replica;
     this.#transport = clusterTransport({ ca: identity.ca, agent: this.#agent, maxResponseBytes });
+    const { config, keys } = identity;
+    if (config.suspension === "moved" || config.suspension === "dropped") this.#dismiss(config.suspension);
+    if (!keys) return;
+    // A master also receives the state from ZooKeeper.
+    const checkStanding = (): void => this.#dismiss(standingOf(replica.state, config));
+    replica.onChange(checkStanding);
+    checkStanding();
+  }
+
+  /** The reason why this machine must stop, if there is one. */
+  get dismissal(): Standing | undefined {
+    return this.#dismissal;
   }
 
   /** Whether this agent machine has polled each of its masters in vain since it last saw a quorum. */
@@ -68,39 +91,51 @@ export class MasterLink {
    */
   async fetchView(url: string, wait: boolean, signal?: AbortSignal): Promise<boolean> {
     const replica = this.#replica;
-    const query = { id: this.#identity.config.id, after: replica.view.revision, wait };
-    const connection = this.#connect(url, requestTimeoutMs + (wait ? longPollMs : 0));
+    const { id, ip, zookeeperId } = this.#identity.config;
+    // An upgrade of the masters adds the addresses to the view without changing its revision.
+    const after = wait || replica.view.addresses ? replica.view.revision : -1;
+    const query = { id, ip, zookeeperId, after, wait };
+    const client = this.#connect(url, requestTimeoutMs + (wait ? longPollMs : 0));
     try {
-      const body = await connection.get<unknown>(`${clusterApiPath}/view`, { query, signal });
+      const body = await client.call("GET /view", { query, signal });
       const { view, state, isMember, hasQuorum } = valid(validate(viewResponseSchema, body));
       if (state !== undefined) replica.adoptState(valid(await validateWithoutBlocking(state)));
       else if (view !== undefined) replica.adoptView(valid(validateMachineView(view)));
       replica.confirmMembership(isMember);
       return hasQuorum;
     } catch (error) {
-      if (!(error instanceof ClientError && error.code === "machineRemoved")) throw error;
-      replica.markRemoved();
+      const standing = error instanceof ClientError ? standingOfCode(error.code) : undefined;
+      if (standing === undefined || standing === "unknown") throw error;
+      this.#dismiss(standing);
       return true;
     }
   }
 
+  /** This request and that of `certify` are idempotent, so they may be repeated on another master. */
   async reportReady(signal: AbortSignal): Promise<void> {
-    await this.#post(`/machines/${this.#identity.config.name}/ready`, {}, signal);
+    const options = { params: { name: this.#identity.config.name }, signal, isReadOnly: true };
+    await this.#connect(this.#urls(), changeTimeoutMs).call("POST /machines/{name}/ready", options);
     this.#replica.confirmMembership(true);
   }
 
   async certify(publicKey: string, signal?: AbortSignal): Promise<string> {
-    return (await this.#post<{ readonly certificate: string }>("/certificate", { publicKey }, signal)).certificate;
+    const options = { body: { publicKey }, signal, isReadOnly: true };
+    return (await this.#connect(this.#urls(), changeTimeoutMs).call("POST /certificate", options)).certificate;
+  }
+
+  /** @throws if the host has lost the address under which the masters know this machine */
+  async checkOwnAddress(): Promise<void> {
+    if (!(await hasAddress(this.#identity.config.ip))) throw missingAddressError(this.#identity.config);
   }
 
   close(): void {
     this.#agent.destroy();
   }
 
-  /** Both requests that use this method are idempotent, so they may be repeated on another master. */
-  async #post<T>(path: string, body: unknown, signal?: AbortSignal): Promise<T> {
-    const connection = this.#connect(this.#urls(), changeTimeoutMs);
-    return (await connection.request<T>("POST", clusterApiPath + path, { body, signal, isReadOnly: true })).body;
+  #dismiss(standing: Standing): void {
+    if (this.#dismissal !== undefined || standing === "listed" || standing === "unknown") return;
+    this.#dismissal = standing;
+    this.#replica.markRemoved();
   }
 
   #urls(): string[] {
@@ -108,9 +143,9 @@ export class MasterLink {
     return others.map((master) => machineUrl(master, "cluster"));
   }
 
-  #connect(url: string | readonly string[], timeoutMs: number): Connection {
+  #connect(url: string | readonly string[], timeoutMs: number): ClusterClient {
     const credential = machineCredential(this.#identity.config);
-    return new ClusterClient({ url, credential, timeoutMs, transport: this.#transport }).connection;
+    return new ClusterClient({ url, credential, timeoutMs, transport: this.#transport });
   }
 }
 

@@ -10,7 +10,7 @@ import type { Log } from "@mesolite/runtime";
 import { applySeed } from "../backup/seed.ts";
 import type { StateStore } from "../member-context.ts";
 import type { Replica } from "../store/replica.ts";
-import { drainLostAgents, markAgentsGone, refreshAgentIds } from "./agent-records.ts";
+import { drainLostAgents, markAgentsGone, reactivateReturnedAgents, refreshAgentIds } from "./agent-records.ts";
 import type { ManagedZooKeeper } from "../zookeeper/managed-zookeeper.ts";
 import type { Daemons } from "./daemons.ts";
 import { Loops } from "./loops.ts";
@@ -21,6 +21,8 @@ import type { MasterContext } from "./open-master.ts";
 /** The interval of the loops that `init` and `join` wait for, until the machine is ready. */
 const startingIntervalMs = 250;
 const leaveTimeoutMs = 20_000;
+/** A master that is down delays the start of the daemons by at most this time. */
+const firstCheckTimeoutMs = 1_500;
 
 export interface SynchronizerOptions {
   readonly replica: Replica;
@@ -59,10 +61,18 @@ export class Synchronizer {
   }
 
   start(): void {
-    const { replica, daemons, certificate, master, log } = this.#options;
+    const { replica, daemons, link, certificate, master, log } = this.#options;
     const loops = this.#loops;
     replica.onChange(loops.start("write the configuration files", 2_000, () => daemons.writeFiles()));
-    replica.onChange(loops.start("start the daemons", this.#interval(2_000), () => daemons.ensure()));
+    // An outdated copy of a machine must learn that before its daemons contact the cluster.
+    const firstCheck = link.checkPeers(AbortSignal.any([loops.signal, AbortSignal.timeout(firstCheckTimeoutMs)]));
+    replica.onChange(
+      loops.start("start the daemons", this.#interval(2_000), async (signal) => {
+        await firstCheck;
+        if (!signal.aborted) await daemons.ensure();
+      }),
+    );
+    loops.start("use this machine's address", 5_000, () => link.checkOwnAddress());
     // With a wrong clock, a new certificate is due again immediately.
     let hasRenewed = false;
     const renewalIntervalMs = (): number => (hasRenewed ? 60_000 : 5_000);
@@ -136,6 +146,9 @@ export class Synchronizer {
     );
     loops.start("drain the agents of lost masters", 1_000, async (signal) => {
       if (this.#isReady) await drainLostAgents(master, signal);
+    });
+    loops.start("reactivate the agents of returned masters", 1_000, async (signal) => {
+      if (this.#isReady) await reactivateReturnedAgents(master, signal);
     });
     const lacksAgentId = (): boolean => store.current.machines.some(({ agentId }) => agentId === undefined);
     let refreshedMs = -Infinity;

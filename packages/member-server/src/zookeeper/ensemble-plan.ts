@@ -1,6 +1,6 @@
 /** Pure decisions about the members of the managed ensemble. */
 import type { Machine } from "@mesolite/api";
-import type { ClusterState } from "@mesolite/membership";
+import { type ClusterState, nextVoters } from "@mesolite/membership";
 import type { EnsembleConfig, EnsembleServer } from "@mesolite/zookeeper";
 
 export type Master = Pick<Machine, "ip" | "ports" | "zookeeperId" | "state">;
@@ -21,23 +21,14 @@ export function votersOf({ servers }: Pick<EnsembleConfig, "servers">): number[]
   return servers.filter(({ role }) => role === "participant").map(({ id }) => id);
 }
 
-/**
- * Returns the ensemble's next list of servers, or undefined if the server `ownId` has nothing to change.
- *
- * Removals come first, so that a replacement can use the address of a dead server. An ID from `nextZooKeeperId` upwards was
- * assigned after `membership` was read, so it is never removed. A server adds only itself, which proves that it is running, and
- * only after its join is complete, so that an abandoned join never counts towards the quorum.
- */
+/** Returns the ensemble's next list of servers, or undefined if the server `ownId` has nothing to change. */
 export function nextServers(
   { servers }: Pick<EnsembleConfig, "servers">,
-  { machines, nextZooKeeperId }: Membership,
+  membership: Membership,
   ownId: number,
 ): EnsembleServer[] | undefined {
-  const kept = servers.filter(({ id }) => id >= nextZooKeeperId || machines.some(({ zookeeperId }) => zookeeperId === id));
-  if (kept.length < servers.length && votersOf({ servers: kept }).length > 0) return kept;
-  const own = machines.find(({ zookeeperId }) => zookeeperId === ownId);
-  if (own?.state !== "member" || votersOf({ servers }).includes(ownId)) return undefined;
-  return [...servers.filter(({ id }) => id !== ownId), ...serversOf(own)];
+  const known = [...servers.filter(({ role }) => role === "participant"), ...membership.machines.flatMap(serversOf)];
+  return nextVoters(votersOf({ servers }), membership, ownId)?.flatMap((id) => known.find((server) => server.id === id) ?? []);
 }
 
 /**

@@ -1,0 +1,22 @@
+/** Changes to the daemon flags that a machine has stored. */
+import type { MachineConfig } from "../machine/machine-config.ts";
+
+type Flags = MachineConfig["flags"];
+
+/** Returns the stored flags that `next` does not set, as they are typed after `--`. */
+export function droppedFlags(stored: Flags, next: Flags): string[] {
+  const nameOf = (word: string): string => word.replace(/^--(no-|disable_)?|=.*/gs, "").toLowerCase();
+  return (Object.keys(stored) as (keyof Flags)[]).flatMap((daemon) => {
+    const kept = new Set(next[daemon]?.map(nameOf));
+    return (stored[daemon] ?? []).filter((word) => !kept.has(nameOf(word))).map((word) => `--${daemon}.${word.slice(2)}`);
+  });
+}
+
+/** Replaces the machine's address in flags such as `--proxy.admin_ip`, because a daemon could not listen on the previous one. */
+export function withAddress(flags: Flags, previous: string, next: string): Flags {
+  const update = (word: string): string => {
+    const [, name, values] = /^(--(?:\w+_)?(?:ip|address|hostname)=)(.*)$/i.exec(word) ?? [];
+    return values === undefined ? word : name + String(values.split(",").map((value) => (value === previous ? next : value)));
+  };
+  return Object.fromEntries(Object.entries(flags).map(([daemon, words]) => [daemon, words.map(update)]));
+}
