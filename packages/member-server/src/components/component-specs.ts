@@ -12,6 +12,7 @@ import type { MachineConfig } from "../machine/machine-config.ts";
 import { failoverSettings } from "./failover-settings.ts";
 import { operatorFlag } from "./operator-flags.ts";
 import type { ProcessSpec } from "./process-spec.ts";
+import { nodePath } from "./stable-path.ts";
 
 export type ServiceComponent = Exclude<ComponentName, "zookeeper">;
 export type ComponentSpecs = Readonly<Record<ServiceComponent, ProcessSpec>>;
@@ -48,7 +49,7 @@ export function componentSpecs(machine: Machine): ComponentSpecs {
 
 /** Runs `mesolite` from the installed package, with the Node.js that runs this process. */
 export function mesoliteCommand(...args: readonly string[]): Pick<ProcessSpec, "command" | "args"> {
-  return { command: process.execPath, args: [releasedFile("mesolite.js"), ...args] };
+  return { command: nodePath(), args: [releasedFile("mesolite.js"), ...args] };
 }
 
 /** Whether the address is in 127.0.0.0/8. Several machines with such addresses can share one host. */
