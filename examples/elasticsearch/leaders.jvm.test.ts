@@ -17,7 +17,7 @@ test("an index survives the failover of the master and Marathon", async (context
   need(context, "netns", "maven", "curlAndJq", "zookeeper");
   await download("elasticsearch");
   let leaders: readonly Program[] = [];
-  const startLocal = async (machine: Machine, cgroupsRoot: string) => (leaders = await startReplicated(machine, cgroupsRoot));
+  const startLocal = async (machine: Machine) => (leaders = await startReplicated(machine));
   const cluster = await openExampleCluster("elasticsearch", { isLocal: true, startLocal });
   onTestFinished(() => cluster.close(), serverTimeoutMs);
   const taskIds = async (): Promise<readonly string[]> => (await instancesOf(cluster, app)).map(({ id }) => id);
@@ -37,7 +37,7 @@ test("an index survives the failover of the master and Marathon", async (context
 });
 
 /** Starts ZooKeeper, three masters, two Marathons, a DNS server and three agents. Returns the leading master and Marathon. */
-async function startReplicated(machine: Machine, cgroupsRoot: string): Promise<readonly Program[]> {
+async function startReplicated(machine: Machine): Promise<readonly Program[]> {
   const until = async (condition: string): Promise<void> => {
     await machine.start(`until ${condition}; do sleep 1; done`).exited(serverTimeoutMs);
   };
@@ -69,7 +69,7 @@ async function startReplicated(machine: Machine, cgroupsRoot: string): Promise<r
       `--work_dir=${machine.home}/agent-${ip}`,
       `--runtime_dir=${machine.home}/run-${ip}`,
       `--fetcher_cache_dir=${machine.home}/fetch-${ip}`,
-      `--cgroups_root=${cgroupsRoot}-${ip}`,
+      `--cgroups_root=mesos-${ip}`,
       "--resources=cpus:4;mem:2048;disk:4096",
     ]);
   await until(`[ -e /run/mesolite/dns/resolv.conf ] && curl -sf 127.0.0.1:8080/v2/info | grep -q '"frameworkId":"'`);

@@ -7,7 +7,6 @@ import { logFilesOf, openTestMachines, parseInitOutput, type TestMachine } from 
 import type { ChaosCluster, LoadAccess, Member } from "./cluster.ts";
 import type { Role } from "./history.ts";
 
-const version = "0.1.0";
 const portOf: Readonly<Record<Role, number>> = { zookeeper: 2281, master: 5050, marathon: 8443, agent: 5051 };
 const roles = Object.keys(portOf) as Role[];
 
@@ -18,7 +17,6 @@ export async function addManagedCluster(directory: string, run: string): Promise
   const machines = await openTestMachines({
     directory: root,
     names: ["a", "b", "c", "load"],
-    versions: [version],
     shared: [join(directory, "worked")],
     env: { CHAOS_RUN: run },
   });
@@ -34,7 +32,7 @@ export async function addManagedCluster(directory: string, run: string): Promise
     sharesHosts: true,
     addresses: (role) => masters.map(({ ip }) => `${ip}:${portOf[role]}`),
     start: async () => {
-      await Promise.all(masters.map((machine) => machine.install(version)));
+      await Promise.all(masters.map((machine) => machine.install()));
       const { masterToken, password } = parseInitOutput(await a.setUp("init"));
       await Promise.all([b, c].map((machine) => machine.setUp(`join ${masterToken}`)));
       return accessOf(a, password);
@@ -66,7 +64,7 @@ function member(machine: TestMachine, role: Role, kills: Map<string, number>): M
     start: () => {}, // The member daemon restarts a daemon that was killed.
     signal: (signal) => {
       if (signal === "SIGKILL") kills.set(key, (kills.get(key) ?? 0) + 1);
-      process.kill(Number.parseInt(readFileSync(join(machine.dirOnHost, `run/${role}.pid`), "utf8"), 10), signal);
+      machine.signal(role, signal);
     },
     setLink: (up) => machine.setLink(up),
   };

@@ -5,10 +5,11 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { AddressInfo } from "node:net";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { children, isAlive, startCluster, type TestCluster } from "../support/cluster.ts";
+import { isAlive, startCluster, type TestCluster } from "../support/cluster.ts";
 import { eventually } from "../support/eventually.ts";
 import { TestFramework } from "../support/framework.ts";
 import { json } from "../support/http.ts";
+import { childrenOf } from "../support/program.ts";
 
 describe("an agent that is killed with its launch helper", () => {
   let cluster: TestCluster;
@@ -40,7 +41,7 @@ describe("an agent that is killed with its launch helper", () => {
     });
     await framework.reaches(id, "TASK_RUNNING");
     const pid = await pidIn(file);
-    const helpers = children(cluster.agent.pid);
+    const helpers = childrenOf(cluster.agent.pid);
     cluster.killAgent();
     await eventually("the helpers are gone", () => helpers.every((helper) => !isAlive(helper)), 5_000);
     expect(isAlive(pid)).toBe(true);
@@ -125,7 +126,7 @@ describe("an agent that is killed with its launch helper", () => {
     const id = await framework.launch({ name: "kept", command: `echo $$ > ${file}; exec sleep 1000` });
     await framework.reaches(id, "TASK_RUNNING");
     const pid = await pidIn(file);
-    const helpers = children(cluster.agent.pid);
+    const helpers = childrenOf(cluster.agent.pid);
     expect(helpers.length).toBeGreaterThan(0);
     expect(await cluster.agent.stop()).toBe(0);
     await eventually("no helper is left", () => helpers.every((helper) => !isAlive(helper)), 5_000);

@@ -1,12 +1,10 @@
-import { randomBytes } from "node:crypto";
 import { existsSync, mkdirSync } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
-import { cgroupMount, removeCgroups } from "../support/cgroups.ts";
 import type { Program } from "../support/program.ts";
 import { scratchDir } from "../support/scratch.ts";
 import { installPackage } from "./installation.ts";
-import { addMachines, type Machine, type Machines } from "../support/machines/machines.ts";
+import { addMachines, Machine, type Machines } from "../support/machines/machines.ts";
 
 /** A cluster of three agent machines, and a fourth machine on which a user runs the commands of an example's README. */
 export interface ExampleCluster {
@@ -33,8 +31,8 @@ export interface ExampleCluster {
 export interface ExampleClusterOptions {
   /** Runs `mesolite up` with three agents on the submitter's machine instead, which is then the only entry in `agents`. */
   readonly isLocal?: boolean;
-  /** With `isLocal`, starts the daemons in place of `mesolite up`. Agents must use `cgroupsRoot` as a prefix of their own. */
-  readonly startLocal?: (machine: Machine, cgroupsRoot: string) => Promise<readonly Program[]>;
+  /** With `isLocal`, starts the daemons in place of `mesolite up`. */
+  readonly startLocal?: (machine: Machine) => Promise<readonly Program[]>;
   /** The first three bytes of the machines' addresses. The default is `192.168.150`. */
   readonly network?: string;
   readonly masterFlags?: readonly string[];
@@ -56,14 +54,12 @@ const packageDirectory = `${prefix}/lib/node_modules/mesolite`;
 /** Needs root and iproute2. The machines have no internet access, so fill the download cache first. */
 export async function openExampleCluster(example: string, options: ExampleClusterOptions = {}): Promise<ExampleCluster> {
   const scratch = scratchDir(`example-${example}`);
-  const cgroup = `mesolite-test-${randomBytes(4).toString("hex")}`;
   const addresses = addressesIn(options.network ?? "192.168.150");
   const { master, marathon } = addresses;
   let machines: Machines | undefined;
   const close = async (): Promise<void> => {
     await machines?.remove();
     machines = undefined;
-    await removeCgroups(cgroup);
     scratch.remove();
   };
   try {
@@ -74,8 +70,8 @@ export async function openExampleCluster(example: string, options: ExampleCluste
     const dnsFlags = [`--master=${master}`, `--marathon=${marathon}`, "--work_dir=dns"];
     if (!options.isLocal) for (const agent of agents) startDaemon(agent, "dns", dnsFlags);
     const launch = async (): Promise<readonly Program[]> => {
-      if (options.isLocal) return (options.startLocal ?? startUp)(submitter, `${cgroup}-local`);
-      const started = startDaemons(agents, master, cgroup, options);
+      if (options.isLocal) return (options.startLocal ?? startUp)(submitter);
+      const started = startDaemons(agents, master, options);
       await waitUntilReady(agents, addresses);
       return started;
     };
@@ -119,7 +115,7 @@ async function addExampleMachines(directory: string, { agentIps, submitterIp, ma
     agentIps.length > 0 ? { MESOLITE_MASTER: `http://${master}`, MESOLITE_MARATHON: marathon } : {};
   // Spark replaces a loopback address with the address of another interface, which would be docker0.
   const spark: Record<string, string> = submitterIp.startsWith("127.") ? { SPARK_LOCAL_IP: submitterIp } : {};
-  return addMachines(directory, [
+  const specs = [
     ...agentIps.map((ip, index) => ({ name: `agent${index + 1}`, ip, mounts, env })),
     {
       name: "submitter",
@@ -127,18 +123,14 @@ async function addExampleMachines(directory: string, { agentIps, submitterIp, ma
       mounts: { ...mounts, "/home/submitter/.cache/mesolite-examples": cache },
       env: { ...env, ...addresses, ...spark, npm_config_prefix: prefix },
     },
-  ]);
+  ];
+  return addMachines(directory, specs, Machine);
 }
 
-function startDaemons(
-  agents: readonly Machine[],
-  master: string,
-  cgroup: string,
-  options: ExampleClusterOptions,
-): readonly Program[] {
+function startDaemons(agents: readonly Machine[], master: string, options: ExampleClusterOptions): readonly Program[] {
   const first = agents[0] as Machine;
   const { masterFlags = [], agentFlags = [], marathonFlags = [] } = options;
-  const hasCgroups = existsSync(`${cgroupMount}/memory`);
+  const hasCgroups = existsSync("/sys/fs/cgroup/memory");
   return [
     startDaemon(first, "master", [`--ip=${first.ip}`, `--work_dir=${first.home}/master`, ...masterFlags]),
     startDaemon(first, "marathon", [`--master=${master}`, `--artifact_store=file://${first.home}/artifacts`, ...marathonFlags]),
@@ -148,15 +140,15 @@ function startDaemons(
         `--ip=${agent.ip}`,
         `--work_dir=${agent.home}/agent`,
         "--resources=cpus:4;mem:6144;disk:16384",
-        ...(hasCgroups ? ["--isolation=cgroups/cpu,cgroups/mem", `--cgroups_root=${cgroup}-${agent.name}`] : []),
+        ...(hasCgroups ? ["--isolation=cgroups/cpu,cgroups/mem"] : []),
         ...agentFlags,
       ]),
     ),
   ];
 }
 
-async function startUp(machine: Machine, cgroupsRoot: string): Promise<readonly Program[]> {
-  const flags = `--agents 3 --resources cpus:4 --artifact_store "$PWD/var/artifacts" --cgroups_root ${cgroupsRoot}`;
+async function startUp(machine: Machine): Promise<readonly Program[]> {
+  const flags = `--agents 3 --resources cpus:4 --artifact_store "$PWD/var/artifacts"`;
   const up = machine.start(`exec mesolite up ${flags}`);
   await up.waitForOutput("Ctrl-C ends it", 300_000);
   return [up];

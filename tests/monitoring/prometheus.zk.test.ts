@@ -1,6 +1,5 @@
 /** Runs Prometheus with the configuration from the manual against a cluster from `mesolite init` on two hosts. */
 import { writeFileSync } from "node:fs";
-import { dirname } from "node:path";
 import type { NewUser } from "@mesolite/api";
 import { expect, onTestFinished, test } from "vitest";
 import { readPage } from "../docs/markdown.ts";
@@ -39,25 +38,25 @@ test(
     need(context, "root", "netns", "cgroupV1", "zookeeper", "curlAndJq", "prometheus");
     const scratch = scratchDir("prometheus");
     onTestFinished(() => scratch.remove());
-    const machines = await openTestMachines({ directory: scratch.path, names: ["a", "b"], versions: ["0.1.0"] });
+    const machines = await openTestMachines({ directory: scratch.path, names: ["a", "b"] });
     onTestFinished(() => machines.close());
     const { a, b } = machines.byName;
-    await Promise.all([a.install("0.1.0"), b.install("0.1.0")]);
+    await Promise.all([a.install(), b.install()]);
     const { agentToken } = parseInitOutput(await a.setUp("init"));
     await b.setUp(`join ${agentToken}`, `--proxy.admin_ip=${b.ip} --dns.http_ip=${b.ip}`);
-    const onA = `export MESOLITE_DIR=${a.dir}\n`;
-    for (const app of apps) await a.run(`${onA}echo '${JSON.stringify(app)}' | mesolite apply - --no-wait`);
+    for (const app of apps) await a.run(`echo '${JSON.stringify(app)}' | mesolite apply - --no-wait`);
 
-    const { password } = JSON.parse(await a.run(`${onA}mesolite user add prometheus --role viewer --json`)) as NewUser;
-    await a.run(`${onA}mesolite context show --ca > ca.pem; cp /run/npm/lib/node_modules/mesolite/monitoring/* .`);
+    const { password } = JSON.parse(await a.run(`mesolite user add prometheus --role viewer --json`)) as NewUser;
+    await a.run(`mesolite context show --ca > ca.pem; cp /run/npm/lib/node_modules/mesolite/monitoring/* .`);
     const { blocks } = readPage("docs/operations/monitoring.md");
     const example = blocks.find(({ heading, language }) => heading === "Clusters from mesolite init" && language === "yaml");
     const config = `global: { scrape_interval: 3s }\n${example?.code.replaceAll("10.0.0.1", a.ip).replaceAll("15s", "3s")}`;
-    const home = dirname(a.dirOnHost);
+    const home = a.root + a.home;
     writeFileSync(`${home}/prometheus.yml`, config);
     writeFileSync(`${home}/mesolite-password`, `${password}\n`);
     const flags = ["--config.file=prometheus.yml", "--storage.tsdb.path=data", "--web.listen-address=127.0.0.1:9999"];
     const prometheus = start("/usr/bin/env", [...a.host.prefix, "prometheus", ...flags], { cwd: home });
+    onTestFinished(async () => void (await prometheus.stop()));
     context.onTestFailed(() => console.log(prometheus.output()));
     await prometheus.waitForOutput("Server is ready", soon.timeout);
     const query = async (expression: string, ...labels: string[]): Promise<string[]> => {
@@ -86,9 +85,7 @@ test(
     const names = await query('{__name__=~".+"}', "__name__");
     expect(queriedMetrics().filter((name) => !names.includes(name) && !unmeasured.test(name))).toEqual([]);
 
-    expect(await a.run(`${onA}mesolite top tasks /shop/web`)).toMatch(
-      new RegExp(`^APP .*\n/shop/web .* ${b.ip} +0\\.\\d\\d +0\\.05 `),
-    );
-    expect(await a.run(`${onA}mesolite top agents --sort name`)).toMatch(new RegExp(`^HOST .*\n${a.ip} .*\n${b.ip} +1 `));
+    expect(await a.run(`mesolite top tasks /shop/web`)).toMatch(new RegExp(`^APP .*\n/shop/web .* ${b.ip} +0\\.\\d\\d +0\\.05 `));
+    expect(await a.run(`mesolite top agents --sort name`)).toMatch(new RegExp(`^HOST .*\n${a.ip} .*\n${b.ip} +1 `));
   },
 );

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { eventually } from "./eventually.ts";
 import { json } from "./http.ts";
-import { type Program, start } from "./program.ts";
+import { childrenOf, type Program, start } from "./program.ts";
 import { freePorts, scratchDir } from "./scratch.ts";
 
 /** A master and an agent as separate processes, with ports and directories that are private to the test. */
@@ -80,7 +80,7 @@ export async function startCluster(
     },
     killAgent: () => {
       // Kill the helper first, so that it cannot react to the agent's exit.
-      for (const pid of children(cluster.agent.pid)) process.kill(pid, "SIGKILL");
+      for (const pid of childrenOf(cluster.agent.pid)) process.kill(pid, "SIGKILL");
       process.kill(cluster.agent.pid, "SIGKILL");
     },
     stop: async () => {
@@ -108,15 +108,6 @@ export async function registered(masterAddress: string, count = 1): Promise<void
 async function killTasks(flags: readonly string[]): Promise<void> {
   const cleaner = start("mesos-agent", [...flags, "--recover=cleanup"]);
   await cleaner.exited(20_000);
-}
-
-/** Returns the direct children of a process. */
-export function children(pid: number): number[] {
-  const text = readFileSync(`/proc/${pid}/task/${pid}/children`, "utf8");
-  return text
-    .split(" ")
-    .filter((part) => part !== "")
-    .map(Number);
 }
 
 export function isAlive(pid: number): boolean {

@@ -63,6 +63,10 @@ const missing = {
       ? undefined
       : "needs Prometheus and promtool (package prometheus)",
   rsyslog: () => (existsSync("/usr/sbin/rsyslogd") ? undefined : "needs rsyslog (package rsyslog)"),
+  postgresql: () => (existsSync("/usr/lib/postgresql") ? undefined : "needs PostgreSQL (package postgresql)"),
+  redis: () => (existsSync("/usr/bin/redis-server") ? undefined : "needs Redis (package redis-server)"),
+  nginx: () => (existsSync("/usr/sbin/nginx") ? undefined : "needs nginx (package nginx-light)"),
+  ufw: () => (existsSync("/usr/sbin/ufw") ? undefined : "needs ufw (package ufw)"),
   python3: () => (spawnSync("python3", ["--version"]).status === 0 ? undefined : "needs python3"),
 } satisfies Record<string, () => string | undefined>;
 

@@ -1,5 +1,6 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { eventually } from "./eventually.ts";
 
@@ -26,6 +27,8 @@ interface Options {
   readonly cwd?: string;
   /** Lets `mesolite up` start its DNS server and proxy. Most tests need neither, and as root they change the machine's network. */
   readonly withServiceDiscovery?: boolean;
+  /** The program runs another one and forwards no signals, as `nsenter --pid` does. `stop` then signals that child. */
+  readonly isWrapper?: boolean;
 }
 
 /** Starts a program from the repository's `bin/`, or any program by absolute path. */
@@ -55,6 +58,15 @@ export function start(program: string, args: readonly string[], options: Options
     });
     return Promise.race([ended, late]).finally(() => clearTimeout(timer));
   };
+  const kill = (signal: NodeJS.Signals): void => {
+    try {
+      const [wrapped] = options.isWrapper ? childrenOf(child.pid ?? -1) : [];
+      if (wrapped === undefined) child.kill(signal);
+      else process.kill(wrapped, signal);
+    } catch {
+      // The process has already exited.
+    }
+  };
   return {
     child,
     pid: child.pid ?? -1,
@@ -69,11 +81,16 @@ export function start(program: string, args: readonly string[], options: Options
     },
     stop: async (signal = "SIGTERM") => {
       if (child.exitCode !== null || child.signalCode !== null) return child.exitCode;
-      child.kill(signal);
-      const force = setTimeout(() => child.kill("SIGKILL"), 10_000);
+      kill(signal);
+      const force = setTimeout(() => kill("SIGKILL"), 10_000);
       return exited(20_000).finally(() => clearTimeout(force));
     },
   };
+}
+
+/** Returns the direct children of a process. */
+export function childrenOf(pid: number): number[] {
+  return readFileSync(`/proc/${pid}/task/${pid}/children`, "utf8").split(" ").filter(Boolean).map(Number);
 }
 
 /** Runs a program to completion. */

@@ -13,6 +13,8 @@ export interface Host {
   curl(...args: readonly string[]): Promise<string>;
   /** Disconnects or reconnects the host's network link. */
   setLink(up: boolean): void;
+  /** Replaces the namespace with an empty one, as a reboot does. The MAC address stays the same. */
+  replace(ip: string): Host;
 }
 
 export interface Hosts {
@@ -40,18 +42,26 @@ export function addHosts(ips: readonly string[]): Hosts {
     addNamespace(bridge);
     ip("-n", bridge, "link", "add", "br0", "type", "bridge");
     ip("-n", bridge, "link", "set", "br0", "up");
-    const all = ips.map((address, index) => {
+    const addHost = (address: string, index: number): Host => {
       const netns = `mlt-${id}-${index}`;
       addNamespace(netns);
       // Both ends of the veth pair are created inside the namespaces, so they never appear on the host.
-      ip("-n", netns, "link", "add", "eth0", "type", "veth", "peer", "name", `h${index}`, "netns", bridge);
+      const mac = `02:00:00:00:00:${(index + 1).toString(16)}`;
+      ip("-n", netns, "link", "add", "eth0", "address", mac, "type", "veth", "peer", "name", `h${index}`, "netns", bridge);
       ip("-n", bridge, "link", "set", `h${index}`, "master", "br0", "up");
       if (address.startsWith("127.")) routeLoopbackRange(netns);
       ip("-n", netns, "addr", "add", `${address}/24`, "dev", "eth0", "scope", "global");
       ip("-n", netns, "link", "set", "eth0", "up");
-      return host(address, netns, (up) => ip("-n", bridge, "link", "set", `h${index}`, up ? "up" : "down"));
-    });
-    return { all, remove };
+      return host(address, netns, {
+        setLink: (up) => ip("-n", bridge, "link", "set", `h${index}`, up ? "up" : "down"),
+        replace: (next) => {
+          ip("-n", bridge, "link", "delete", `h${index}`);
+          ip("netns", "delete", ...added.splice(added.indexOf(netns), 1));
+          return addHost(next, index);
+        },
+      });
+    };
+    return { all: ips.map(addHost), remove };
   } catch (error) {
     remove();
     throw error;
@@ -65,13 +75,13 @@ function routeLoopbackRange(netns: string): void {
   ip("netns", "exec", netns, "sh", "-c", "echo 1 > /proc/sys/net/ipv4/conf/eth0/route_localnet");
 }
 
-function host(address: string, netns: string, setLink: (up: boolean) => void): Host {
+function host(address: string, netns: string, controls: Pick<Host, "setLink" | "replace">): Host {
   const prefix = netnsPrefix(netns);
   return {
     ip: address,
     netns,
     prefix,
-    setLink,
+    ...controls,
     curl: async (...args) => {
       const [program = "", ...words] = prefix;
       const { stdout } = await promisify(execFile)(program, [...words, "curl", "-sS", "--max-time", "20", ...args], {

@@ -1,0 +1,22 @@
+// The life of one cluster from `mesolite init`, with the commands of the manual. The scenarios run in this order, and each
+// continues where the previous one stopped. They print times instead of asserting targets, which a busy machine would miss.
+import { describe } from "vitest";
+import { useMachines } from "./cluster.ts";
+import { access } from "./scenarios/access.ts";
+import { disasters } from "./scenarios/disasters.ts";
+import { mistakes } from "./scenarios/mistakes.ts";
+import { newCluster } from "./scenarios/new-cluster.ts";
+import { operations } from "./scenarios/operations.ts";
+import { repairs } from "./scenarios/repairs.ts";
+import { upgrade } from "./scenarios/upgrade.ts";
+
+useMachines();
+
+describe("upgrade", upgrade);
+describe("access", access);
+describe("repairs", repairs);
+describe("mistakes", mistakes);
+describe("operations", operations);
+// Add scenarios above this line. The following ones destroy machines.
+describe("disasters", disasters);
+describe("a new cluster", newCluster);

@@ -1,0 +1,135 @@
+// The machines that all scenarios share. Every server has its own disk, Docker Engine and default-deny firewall. The laptop is not
+// a member. It has the contexts `admin`, which is current, and `ann`, a deployer.
+import { loadavg } from "node:os";
+import type { ClusterStatus } from "@mesolite/api";
+import { expect, test } from "vitest";
+import { readPage } from "../docs/markdown.ts";
+import { eventually } from "../support/eventually.ts";
+import { openTestMachines, type TestMachine, type TestMachines, testNetwork } from "../support/machines/cluster-machines.ts";
+import { onMachineWith } from "../support/needs.ts";
+import { scratchDir } from "../support/scratch.ts";
+import { importImages } from "./images.ts";
+
+const names = ["a", "b", "c", "worker", "replacement", "rescue", "solo", "laptop"] as const;
+export type Name = (typeof names)[number];
+
+export interface Task {
+  readonly id: string;
+  readonly host: string;
+  readonly state: string;
+  readonly health?: string;
+  readonly unconfirmedSinceMs?: number;
+}
+
+/** The release that creates the cluster. */
+export const release = "4ebc1bbc";
+/** Far below the ten minutes after which a master with the default flags removes an agent. */
+export const waitMs = 150_000;
+
+export const on = {} as Record<Name, TestMachine>;
+/** What the first `init` printed. */
+export const welcome = { masterToken: "", agentToken: "", login: "", password: "" };
+
+let machines: TestMachines<Name> | undefined;
+let failedStep: string | undefined;
+
+export function useMachines(): void {
+  const programs = ["docker", "zookeeper", "curlAndJq", "dig", "postgresql", "redis", "nginx", "ufw"] as const;
+  const { beforeAll, afterAll } = onMachineWith("root", "netns", "cgroupV1", ...programs);
+  let scratch: ReturnType<typeof scratchDir> | undefined;
+  beforeAll(async () => {
+    scratch = scratchDir("acceptance");
+    machines = await openTestMachines({ directory: scratch.path, names, releases: [release], diskGiB: 8 });
+    Object.assign(on, machines.byName);
+    await on.laptop.powerOff();
+    await on.laptop.boot(`${testNetwork}.100`); // Outside the range that the firewalls open to machines.
+  }, 900_000);
+  afterAll(async () => {
+    await machines?.close();
+    scratch?.remove();
+  });
+}
+
+/** Declares a test that changes the cluster. After a failure, the remaining steps fail immediately. */
+export function step(title: string, run: () => Promise<void>): void {
+  test(title, async ({ onTestFailed }) => {
+    if (failedStep !== undefined) throw new Error(`Not run, because this step failed: ${failedStep}`);
+    onTestFailed(async () => {
+      console.log(machines?.logTails());
+      console.log((await on.laptop.attempt("mesolite cluster status || true; mesolite ps")).output);
+    });
+    failedStep = title;
+    await run();
+    failedStep = undefined;
+  });
+}
+
+/** Installs the package, the firewall of the production guide, a Docker Engine and the images. */
+export async function provision(machine: TestMachine, commit?: string): Promise<void> {
+  const rules = readPage("docs/operations/production.md").blocks.find(({ heading }) => heading === "Firewall")?.code ?? "";
+  await machine.install(commit);
+  await machine.run(rules.replace(/^MACHINES=.*/, `MACHINES=${testNetwork}.0/26 USERS=${on.laptop.ip}`).replaceAll("sudo ", ""));
+  await startServices(machine);
+  importImages(machine.pathOf("/run/docker.sock"));
+}
+
+/** Boots a server that is powered off, but does not start Mesolite. */
+export async function powerOn(machine: TestMachine, ip?: string): Promise<void> {
+  await machine.boot(ip);
+  await machine.run("/lib/ufw/ufw-init start");
+  await startServices(machine);
+}
+
+async function startServices(machine: TestMachine): Promise<void> {
+  expect(await machine.run("ip route add default dev eth0; iptables -S INPUT")).toContain("-P INPUT DROP");
+  const engine = machine.start("exec dockerd --storage-driver overlay2");
+  await engine.waitForOutput("API listen on", waitMs);
+}
+
+export function printTime(what: string, sinceMs: number, target = ""): void {
+  const notes = [target && `target ${target}`, `load average ${loadavg()[0]?.toFixed(1)}`].filter(Boolean);
+  console.log(`${what}: ${((Date.now() - sinceMs) / 1_000).toFixed(1)} s (${notes.join(", ")})`);
+}
+
+export const poll = <T>(read: () => Promise<T>) => expect.poll(read, { interval: 1_000, timeout: waitMs });
+export const asAdmin = (words: string): Promise<string> => on.laptop.run(`mesolite ${words}`);
+export const asDeployer = (words: string): Promise<string> => on.laptop.run(`MESOLITE_CONTEXT=ann mesolite ${words}`);
+export const applyLines = (app: object, options = ""): string =>
+  `mesolite apply - ${options} <<'JSON'\n${JSON.stringify(app)}\nJSON`;
+export const status = (): Promise<ClusterStatus> => on.laptop.json("mesolite cluster status --json");
+export const warnings = async (): Promise<string> => (await status()).warnings.map(({ text }) => text).join("\n");
+export const ipsOf = (...wanted: readonly Name[]): string[] => wanted.map((name) => on[name].ip).sort();
+export const joinToken = async (role: string): Promise<string> => (await asAdmin(`join-token ${role} --quiet`)).trim();
+
+export async function runningTasks(app = ""): Promise<Task[]> {
+  const tasks = await on.laptop.json<Task[]>(`mesolite ps ${app} --json`);
+  return tasks.filter((task) => task.state === "running" && task.unconfirmedSinceMs === undefined);
+}
+
+export const runningIds = async (app = ""): Promise<string[]> => (await runningTasks(app)).map(({ id }) => id).sort();
+
+export async function healthyHosts(app: string): Promise<string[]> {
+  return (await runningTasks(app)).flatMap(({ health, host }) => (health === "healthy" ? [host] : [])).sort();
+}
+
+/** Waits until exactly these machines respond, and all masters among them are in ZooKeeper's quorum. */
+export async function expectMembers(masters: readonly Name[], agents: readonly Name[] = []): Promise<void> {
+  const summary = async (): Promise<object> => {
+    const { machines: listed, quorum } = await status();
+    const roles = listed.map(({ name, role, state, report }) => [name, report && state === "member" ? role : "not ready"]);
+    return { roles: Object.fromEntries(roles), voters: quorum.voters, available: quorum.available };
+  };
+  const roles = Object.fromEntries([...masters.map((name) => [name, "master"]), ...agents.map((name) => [name, "agent"])]);
+  await poll(summary).toEqual({ roles, voters: masters.length, available: masters.length });
+}
+
+export function logIn(command: string, principal: string, password: string): Promise<string> {
+  return on.laptop.run(`echo ${password} | ${command} --principal ${principal} --password-stdin`);
+}
+
+/** Adds a user, and a context of the same name on the laptop. */
+export async function addUser(name: string, options: string): Promise<void> {
+  const { password } = await on.laptop.json<{ password: string }>(`mesolite user add ${name} ${options} --json`);
+  await eventually(`${name} logs in`, () => logIn(`${welcome.login} --name ${name}`, name, password));
+  await asAdmin("context use admin");
+}

@@ -1,0 +1,53 @@
+// Images of PostgreSQL, Redis and nginx, made from Debian's packages. They run as the deployer's Unix user.
+import { readdirSync } from "node:fs";
+import { importImage } from "../docker/image.ts";
+
+export const unixUser = "2001:2001";
+
+/** Like the official image, it creates a database in an empty volume. The settings keep the log small beside the tables. */
+const startPostgres = `set -e
+if [ ! -e "$PGDATA/PG_VERSION" ]; then
+  initdb --username=postgres --auth=trust --data-checksums
+  echo "host all all all trust" >> "$PGDATA/pg_hba.conf"
+fi
+exec postgres -c listen_addresses='*' -c unix_socket_directories=/tmp -c wal_level=minimal -c max_wal_senders=0
+`;
+
+const nginxConfig = `daemon off;
+pid /tmp/nginx.pid;
+events {}
+http {
+  access_log off;
+  ${["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map((name) => `${name}_temp_path /tmp/${name};`).join(" ")}
+  server { listen 8080; root /usr/share/nginx/html; }
+}
+`;
+
+export function importImages(socket: string): void {
+  const version = readdirSync("/usr/lib/postgresql").at(-1);
+  const postgres = `/usr/lib/postgresql/${version}`;
+  const add = (tag: string, command: string[], programs: string[], copies: string[] = [], files = {}): void =>
+    importImage(socket, tag, {
+      programs: ["/usr/bin/dash", "/usr/bin/sleep", "/usr/bin/cat", "/usr/bin/getent", ...programs],
+      copies,
+      files: { "/etc/passwd": `root:x:0:0::/:/bin/sh\nshop:x:${unixUser}::/tmp:/bin/sh\n`, ...files },
+      links: { "/bin/sh": "/usr/bin/dash" },
+      changes: [`CMD ${JSON.stringify(command)}`, `ENV PATH=${postgres}/bin:/usr/sbin:/usr/bin:/bin`],
+    });
+  add(
+    "postgres:debian",
+    ["sh", "/start"],
+    ["/usr/bin/locale", ...["postgres", "initdb", "psql", "pg_isready"].map((name) => `${postgres}/bin/${name}`)],
+    [
+      `${postgres}/lib/plpgsql.so`,
+      `${postgres}/lib/dict_snowball.so`,
+      `/usr/share/postgresql/${version}`,
+      "/usr/share/zoneinfo/UTC",
+    ],
+    { "/start": startPostgres },
+  );
+  add("redis:debian", ["redis-server"], ["/usr/bin/redis-server", "/usr/bin/redis-cli"]);
+  add("nginx:debian", ["nginx", "-e", "stderr"], ["/usr/sbin/nginx"], ["/usr/share/nginx/html"], {
+    "/etc/nginx/nginx.conf": nginxConfig,
+  });
+}

@@ -1,0 +1,164 @@
+import { readFileSync } from "node:fs";
+import { expect } from "vitest";
+import { eventually } from "../../support/eventually.ts";
+import {
+  applyLines,
+  asAdmin,
+  expectMembers,
+  healthyHosts,
+  ipsOf,
+  joinToken,
+  logIn,
+  type Name,
+  on,
+  poll,
+  powerOn,
+  printTime,
+  provision,
+  runningIds,
+  runningTasks,
+  status,
+  step,
+  welcome,
+} from "../cluster.ts";
+import { expectEveryRow, expectPrivate, whileOrdering } from "../shop.ts";
+import { expectResponses, expectServed, requestsOf, startLoad } from "../web.ts";
+
+const withPassphrase = "export MESOLITE_BACKUP_PASSPHRASE='correct horse battery'";
+const healthyWebHosts = (): Promise<string[]> => healthyHosts("/web");
+
+/** Each task adds a line to a file in its volume, and prints the file. */
+const db = {
+  id: "/db",
+  cmd: "echo started $MESOS_TASK_ID >> data/starts; cat data/starts; exec sleep 100000",
+  cpus: 0.1,
+  mem: 32,
+  constraints: [["machine", "IS", "worker"]],
+  container: { type: "MESOS", volumes: [{ containerPath: "data", persistent: { size: 10 } }] },
+};
+
+/** Takes a backup on the laptop, and returns the words that restore it on the machine. */
+async function backUpFor(name: Name): Promise<string> {
+  await on.laptop.run(`${withPassphrase}; mesolite backup ${name}.backup`);
+  on[name].write("cluster.backup", readFileSync(on.laptop.pathOf(`${on.laptop.home}/${name}.backup`)));
+  await on[name].run(`${withPassphrase}; echo "$MESOLITE_BACKUP_PASSPHRASE" > passphrase`);
+  return "init --restore cluster.backup --passphrase-file passphrase";
+}
+
+export function disasters(): void {
+  /** The task on the agent machine, which must survive every step. */
+  let dbTasks: string[];
+
+  step("when the leading machine dies under load, its instance is shown as unconfirmed and is then replaced", async () => {
+    await on.laptop.run(applyLines(db));
+    dbTasks = await runningIds("/db");
+    expect(dbTasks).toHaveLength(1);
+    expect(await status()).toMatchObject({ masterLeader: "a", marathonLeader: "a" });
+    const survivors = (await runningTasks()).filter((task) => task.host !== on.a.ip).map(({ id }) => id);
+    const load = await startLoad("web.test", "b", "c", "worker");
+
+    const diedMs = Date.now();
+    await on.a.powerOff();
+    const ps = (): Promise<string> => on.laptop.run("mesolite ps /web");
+    await poll(ps).toContain(`Agent ${on.a.ip} has been missing`);
+    printTime("From the failure until ps shows the agent as missing", diedMs, "15 s");
+    await poll(healthyWebHosts).toEqual(ipsOf("b", "c", "worker"));
+    printTime("From the failure until the replacement is healthy", diedMs, "60 s");
+
+    const replacedMs = Date.now();
+    const later = (): string[] => requestsOf(load).flatMap(({ startedMs, outcome }) => (startedMs > replacedMs ? [outcome] : []));
+    await eventually("the load continues", () => later().length >= 100);
+    await load.stop();
+    const requests = requestsOf(load);
+    const failed = requests.filter(({ outcome }) => outcome !== "200");
+    const slowestMs = Math.max(...requests.map(({ durationMs }) => durationMs));
+    console.log(`${failed.length} of ${requests.length} requests failed, and the slowest took ${slowestMs} ms`);
+    expect(new Set(later())).toEqual(new Set(["200"]));
+    // A proxy that kept using the dead instance would fail a third of the requests.
+    expect(failed.length).toBeLessThan(requests.length / 20);
+    expect(await runningIds()).toEqual(expect.arrayContaining(survivors));
+  });
+
+  step("the dead machine is removed, and a replacement joins as a master", async () => {
+    await on.laptop.run("mesolite cluster remove a --yes");
+    await provision(on.replacement);
+    await on.replacement.setUp(`join ${await joinToken("master")}`);
+    await expectMembers(["b", "c", "replacement"], ["worker"]);
+    await expectServed("replacement", "b", "c", "worker");
+  });
+
+  step("a restore brings back a deleted app, secret and user, and a truncated backup is rejected", async () => {
+    await on.laptop.run(`${withPassphrase}; mesolite backup first.backup`);
+    await on.laptop.run("mesolite remove /web; mesolite secret remove greeting; mesolite user remove vera");
+    const truncated = await on.laptop.attempt("head -c 1000 first.backup > cut.backup; mesolite restore cut.backup --yes");
+    expect(truncated).toEqual({ status: 1, output: expect.stringContaining("Nothing was changed") });
+    expect(await on.laptop.run("mesolite restore first.backup --dry-run")).toContain("/web");
+    expect(await runningIds("/web")).toEqual([]);
+
+    await on.laptop.run("mesolite restore first.backup --yes");
+    await poll(healthyWebHosts).toHaveLength(3);
+    await poll(() => on.laptop.run(`curl -fsS --max-time 5 -H 'Host: web.test' http://${on.b.ip}`)).toMatch(/ hello$/);
+    expect(await on.laptop.run("mesolite user list")).toContain("vera");
+    expect(await runningIds("/db")).toEqual(dbTasks);
+  });
+
+  step("without a quorum, a virtual IP stops sending to the dead machines", async () => {
+    await asAdmin("scale /web 4");
+    const address = (await on.worker.run("dig +short @198.18.0.1 web.mesolite.internal")).trim();
+    await expectResponses("worker", address, ["b", "c", "replacement", "worker"]);
+    await whileOrdering(() => Promise.all([on.b.powerOff(), on.replacement.powerOff()]));
+    const diedMs = Date.now();
+    await expectResponses("worker", address, ["c", "worker"]);
+    printTime("From the failure until the virtual IP avoids the dead machines", diedMs);
+    await poll(() => on.c.attempt("mesolite cluster status --json")).toEqual({
+      status: 1,
+      output: expect.stringContaining('"hasQuorum":false'),
+    });
+  });
+
+  step("cluster recover restores the quorum from one surviving master", async () => {
+    const startedMs = Date.now();
+    await on.c.run("mesolite cluster recover --yes");
+    await expectMembers(["c"], ["worker"]);
+    await poll(() => on.laptop.attempt("mesolite scale /web 2 --force --no-wait")).toMatchObject({ status: 0 });
+    printTime("From cluster recover to the first change", startedMs);
+    await poll(healthyWebHosts).toEqual(ipsOf("c", "worker"));
+    await poll(() => runningIds("/db")).toEqual(dbTasks);
+  });
+
+  step("a master that cluster recover left out returns with PostgreSQL and every committed row", async () => {
+    await powerOn(on.b);
+    await on.b.setUp(`join ${await joinToken("master")}`);
+    await poll(() => healthyHosts("/shop/db")).toEqual(ipsOf("b"));
+    await expectEveryRow();
+    await expectPrivate();
+  });
+
+  step("init --restore on the database's own machine keeps its volume", async () => {
+    const restore = await backUpFor("b");
+    await whileOrdering(() => Promise.all([on.b.powerOff(), on.c.powerOff()]));
+    await powerOn(on.b);
+    await on.b.setUp(restore);
+    await expectMembers(["b"], ["worker"]);
+    await expectEveryRow();
+    await expectPrivate(on.worker);
+  });
+
+  step("after the loss of all masters, init --restore rebuilds the cluster, and the agent returns with its volume", async () => {
+    await provision(on.rescue);
+    const restore = await backUpFor("rescue");
+    await on.b.powerOff();
+
+    const startedMs = Date.now();
+    await on.rescue.setUp(restore);
+    // The CA and the administrator's password are those of the lost cluster.
+    await logIn(`${welcome.login.replace(on.a.ip, on.rescue.ip)} --name rescued`, "admin", welcome.password);
+    await expectMembers(["rescue"], ["worker"]);
+    await poll(() => runningIds("/db")).toEqual(dbTasks);
+    printTime("From init --restore until the agent has returned", startedMs);
+
+    await on.laptop.run("mesolite restart /db");
+    await poll(() => on.laptop.run("mesolite logs /db")).toMatch(new RegExp(`started ${dbTasks[0]}\\n.*started `));
+    await expectServed("worker", "rescue", "worker");
+  });
+}

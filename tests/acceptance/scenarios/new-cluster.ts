@@ -1,0 +1,28 @@
+import { expect } from "vitest";
+import { parseInitOutput } from "../../support/machines/cluster-machines.ts";
+import { asAdmin, logIn, on, poll, provision, step, warnings } from "../cluster.ts";
+import { composeFile, expectPrivate } from "../shop.ts";
+
+/** The shared cluster comes from the last release, so one more machine runs the current `init`. */
+export function newCluster(): void {
+  step("init and doctor print the firewall rules that containers lack, and those rules work", async () => {
+    await Promise.all([on.rescue.powerOff(), on.worker.powerOff(), provision(on.solo)]);
+    await on.solo.run("ufw show added | sed -n '/docker0/ s/^ufw/ufw delete/p' | sh -e");
+    await on.solo.setUp("init");
+    await on.solo.member?.waitForOutput("Containers cannot");
+    const { login, password } = parseInitOutput(on.solo.member?.output() ?? "");
+    await logIn(`${login} --name solo`, "admin", password);
+    const report = await on.laptop.attempt("mesolite doctor");
+    expect(report).toEqual({ status: 1, output: expect.stringContaining("Containers cannot") });
+    await on.solo.run((report.output.match(/ufw allow .*/g) ?? []).join("\n"));
+    await poll(() => asAdmin("doctor")).toContain("Containers reach DNS and virtual IPs");
+  });
+
+  step("the Compose project runs there, and its databases are closed to the laptop", async () => {
+    on.laptop.write("compose.yaml", composeFile.replaceAll(/, constraints: .*\]\]/g, ""));
+    await asAdmin("apply compose.yaml --timeout 150secs");
+    await poll(() => asAdmin("exec /shop/client -- pg_isready -h db")).toContain("accepting connections");
+    await expectPrivate(on.solo, on.solo);
+    await poll(warnings).toBe("");
+  });
+}

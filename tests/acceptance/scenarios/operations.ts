@@ -1,0 +1,79 @@
+import { expect } from "vitest";
+import { eventually } from "../../support/eventually.ts";
+import {
+  asAdmin,
+  asDeployer,
+  expectMembers,
+  healthyHosts,
+  joinToken,
+  type Name,
+  on,
+  poll,
+  provision,
+  status,
+  step,
+  waitMs,
+  welcome,
+} from "../cluster.ts";
+import { expectPrivate } from "../shop.ts";
+import { expectServed, requestsOf, startLoad } from "../web.ts";
+
+const shopHosts = (): Promise<string[]> => healthyHosts("/shop/web");
+
+/** Restarts the leading daemon at least once, and until the one on machine a leads. */
+async function failOverToA(daemon: "master" | "marathon"): Promise<void> {
+  const leader = async (): Promise<Name | undefined> => (await status())[`${daemon}Leader`] as Name | undefined;
+  let current = await eventually(`the ${daemon} has a leader`, leader, waitMs);
+  for (let count = 0; count === 0 || (current !== "a" && count < 6); count++) {
+    const previous = current;
+    on[previous].signal(daemon, "SIGTERM");
+    current = await eventually(`the ${daemon} fails over`, () => leader().then((name) => name !== previous && name), waitMs);
+  }
+  expect(current).toBe("a");
+}
+
+/** Adds the agent machine `worker`, and leaves both leaders on machine a. */
+export function operations(): void {
+  step("a revoked token is rejected", async () => {
+    await provision(on.worker);
+    await asAdmin(`join-token revoke ${welcome.agentToken}`);
+    await expect(on.worker.setUp(`join ${welcome.agentToken}`)).rejects.toThrow(/Exit status 1 [^]*revoked/);
+    expect((await status()).machines).toHaveLength(3);
+  });
+
+  step("under load, nginx scales up and moves to a new machine, and no request fails", async () => {
+    const load = await startLoad("shop.test", "a", "b", "c");
+    try {
+      await poll(shopHosts).toHaveLength(4);
+      expect(await asDeployer("explain /shop/web")).toMatch(/^\s*Autoscaling/m);
+      await asDeployer("apply compose.yaml");
+      expect(await shopHosts()).toHaveLength(4);
+
+      await on.worker.setUp(`join ${await joinToken("agent")}`);
+      await poll(() => asAdmin("rebalance /shop/web --dry-run")).toContain(on.worker.ip);
+      await asAdmin("rebalance /shop/web --yes");
+      expect(await shopHosts()).toContain(on.worker.ip);
+      expect(await asAdmin("rebalance /shop/web --dry-run")).toContain("Nothing to move");
+    } finally {
+      await load.stop();
+    }
+    expect(requestsOf(load).filter(({ outcome }) => outcome !== "200")).toEqual([]);
+  });
+
+  step("the new machine serves apps and reaches the databases, and nginx scales down without load", async () => {
+    await expectMembers(["a", "b", "c"], ["worker"]);
+    await expectServed("worker", "a", "b", "c");
+    await expectPrivate(on.worker);
+    await poll(shopHosts).toHaveLength(1);
+  });
+
+  step("the history and the log of a crash are found after the master and Marathon have failed over", async () => {
+    await asDeployer("exec /shop/cache -- redis-cli debug segfault || true");
+    await poll(() => asDeployer("history /shop/cache")).toMatch(/status 139|segmentation/i);
+    await poll(() => asDeployer("exec /shop/cache -- redis-cli ping")).toBe("PONG\n");
+    await failOverToA("master");
+    await failOverToA("marathon");
+    await poll(() => asDeployer("history /shop/cache")).toMatch(/status 139|segmentation/i);
+    await poll(() => asDeployer("logs /shop/cache --previous --timestamps")).toMatch(/^\d{4}-\d\d-\d\dT\S+ .*REDIS BUG REPORT/m);
+  });
+}
