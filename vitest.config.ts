@@ -46,7 +46,26 @@ const needTheMachine = [
   "packages/containers/test/{limits.cgroup,process-survival.cgroup,docker-limits.docker,docker-engine-crash.docker}.test.ts",
 ];
 
-const tags = [{ name: "slow", description: "Run by `npm run test:slow` instead of `npm test`." }];
+const tags = [{ name: "slow", description: "Run only by `npm run test:slow`." }];
+
+/** With the fast unit tests, these make up `npm test`: a few seeds, and a real `up` with an app and the proxy. */
+const smokeTests = ["packages/sim/test/few-seeds.test.ts", "tests/install/ordinary-user.cluster.test.ts"];
+
+const longUnitTests = readFileSync("tests/long-unit-tests.txt", "utf8").match(/^[^#\s].*/gm) ?? [];
+
+const unit = {
+  tags,
+  // Test files share one process per core and its module cache, because loading the modules takes longer than most tests.
+  isolate: false,
+  maxWorkers: availableParallelism(),
+  // Unit tests use no external server, and with this variable every Node process that they start parses all certificates.
+  env: { NODE_EXTRA_CA_CERTS: "" },
+  // The timeouts are generous, so that a busy machine does not fail tests.
+  testTimeout: 60_000,
+  hookTimeout: 60_000,
+  expect: { poll: { timeout: 20_000 } },
+  setupFiles: ["tests/support/wait-timeout.ts", "tests/support/seed.ts"],
+};
 
 const realServers = {
   tags,
@@ -71,27 +90,18 @@ export default defineConfig({
         ssr,
         plugins,
         test: {
+          ...unit,
           name: "unit",
-          tags,
           include: [
             "packages/*/src/**/*.test.ts",
             "packages/*/test/**/*.test.ts",
             "tests/{chaos,docs,scripts,stored,support}/*.test.ts",
           ],
-          exclude: [`**/*.${suffixes}.test.ts`, ...simulations],
-          // Test files share one process per core and its module cache. Loading the modules again for each file took most of the
-          // time.
-          isolate: false,
-          maxWorkers: availableParallelism(),
-          // Unit tests use no external server, and with this variable every Node process that they start parses all certificates.
-          env: { NODE_EXTRA_CA_CERTS: "" },
-          // The timeouts are generous, so that a busy machine does not fail tests.
-          testTimeout: 60_000,
-          hookTimeout: 60_000,
-          expect: { poll: { timeout: 20_000 } },
-          setupFiles: ["tests/support/wait-timeout.ts", "tests/support/seed.ts"],
+          exclude: [`**/*.${suffixes}.test.ts`, ...simulations, ...longUnitTests],
         },
       },
+      { resolve, ssr, plugins, test: { ...unit, name: "unit-long", include: longUnitTests } },
+      { resolve, ssr, plugins, test: { name: "smoke", tags, include: smokeTests, maxWorkers: availableParallelism() } },
       {
         resolve,
         ssr,
@@ -100,6 +110,7 @@ export default defineConfig({
           name: "sim",
           tags,
           include: simulations,
+          exclude: smokeTests,
           // Each file can use all cores, so files run one at a time, with one concurrent test per core.
           fileParallelism: false,
           // The files share one process, so that the simulator is loaded and optimized only once.
@@ -118,7 +129,7 @@ export default defineConfig({
           ...realServers,
           name: "system",
           include: ["tests", "packages/*/{src,test}"].map((folder) => `${folder}/**/*.${suffixes}.test.ts`),
-          exclude: needTheMachine,
+          exclude: [...needTheMachine, ...smokeTests],
           // These tests mostly wait, and each has its own servers, engines and namespaces.
           maxWorkers: 3,
           sequence: { groupOrder: 1 },
@@ -134,6 +145,20 @@ export default defineConfig({
           include: needTheMachine,
           fileParallelism: false,
           sequence: { groupOrder: 2 },
+        },
+      },
+      {
+        resolve,
+        ssr,
+        plugins,
+        // A step changes the shared cluster, so it cannot be retried.
+        test: {
+          ...realServers,
+          name: "acceptance",
+          include: ["tests/acceptance/*.test.ts"],
+          retry: 0,
+          testTimeout: 500_000,
+          sequence: { groupOrder: 3 },
         },
       },
     ],

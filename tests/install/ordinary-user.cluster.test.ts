@@ -8,7 +8,6 @@ import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { eventually } from "../support/eventually.ts";
 import { json } from "../support/http.ts";
-import { need } from "../support/needs.ts";
 import { repository, runProgram, start } from "../support/program.ts";
 import { freePorts, scratchDir } from "../support/scratch.ts";
 
@@ -19,13 +18,13 @@ afterAll(() => {
   scratch.remove();
 });
 
+const isRoot = process.getuid?.() === 0;
 const setpriv = "/usr/bin/setpriv";
-/** A UID without a passwd entry, as is common in containers. */
+/** Root changes to a UID without a passwd entry, as is common in containers. */
 const uid = 54_321;
-const asUser = ["--reuid", `${uid}`, "--regid", `${uid}`, "--clear-groups", process.execPath];
+const asUser = [...(isRoot ? ["--reuid", `${uid}`, "--regid", `${uid}`, "--clear-groups"] : []), process.execPath];
 
 test("a non-root user can run and stop tasks, and is warned about missing features", async (context) => {
-  need(context, "root");
   if (spawnSync(setpriv, [...asUser, "--version"]).status !== 0)
     context.skip("needs setpriv, and a Node that every user can run");
   // Copy the programs, because other users may be unable to read the checkout.
@@ -34,7 +33,7 @@ test("a non-root user can run and stop tasks, and is warned about missing featur
     cpSync(join(repository, directory), join(scratch.path, directory), { recursive: true });
   const cwd = join(scratch.path, "home");
   mkdirSync(cwd);
-  chownSync(cwd, uid, uid);
+  if (isRoot) chownSync(cwd, uid, uid);
   await new Promise<void>((resolve) => files.listen(0, "127.0.0.1", resolve));
   const options = { cwd, env: { HOME: "/nonexistent" }, withServiceDiscovery: true };
   const typed = (...args: string[]) => [...asUser, join(scratch.path, "bin/mesolite"), ...args];
@@ -83,7 +82,7 @@ test("a non-root user can run and stop tasks, and is warned about missing featur
       options,
     );
     expect(logs.output).toContain("fetched");
-    expect(logs.output).toContain(`requested user "root" but runs as the agent's user "uid ${uid}"`);
+    expect(logs.output).toContain(`requested user "root" but runs as the agent's user "${isRoot ? `uid ${uid}"` : ""}`);
   } finally {
     await up.stop("SIGINT");
     const down = await runProgram(setpriv, typed("down"), options);

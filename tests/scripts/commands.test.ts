@@ -25,7 +25,6 @@ const probes: Readonly<Record<string, Probe>> = {
   test: { args: "unit tests/chaos/rules.test.ts", output: /^[1-9]\d* passed, 0 failed/m },
   // Without QEMU the script reports a skip, and with QEMU the unknown check.
   "test:debian": { args: "no-such-check", output: /^skipped: cgroup v2|^No file of tests\/debian\/checks/m, statuses: [0, 1] },
-  "test:managed": { args: "--testNamePattern no-such-test", output: /Tests +[1-9]\d* skipped/ },
   "test:slow": { args: "sim packages/sim/test/no-such-file", output: /^0 passed, 0 failed/m, statuses: [1] },
   reference: { args: "--no-such-option", output: /Unknown option/, statuses: [1] },
   generate: { args: "--check", output: /^/ },
@@ -37,14 +36,14 @@ const probes: Readonly<Record<string, Probe>> = {
   sim: { args: "--seeds 0", output: /expected a whole number of at least 1/, statuses: [1] },
 };
 
-/** These scripts write the build that other tests are using, so `.ci/run` starts them instead. */
-const startedByCi = ["build", "check"];
+/** These scripts write the build that other tests are using, or run these tests, so `.ci/run` starts them instead. */
+const startedByCi = ["build", "check", "test:system", "test:acceptance"];
 
 describe("npm scripts", () => {
   test("every script that the manual names exists, and every script is started here or by CI", () => {
     expect(Object.keys(scripts)).toEqual(expect.arrayContaining(named(/npm run ([\w:]+)/g)));
     expect(Object.keys(scripts).toSorted()).toEqual([...Object.keys(probes), ...startedByCi, "prepare"].toSorted());
-    for (const name of startedByCi) expect(read(".ci/run")).toContain(`npm run --silent ${name}\n`);
+    for (const name of startedByCi) expect(read(".ci/run")).toContain(`npm run --silent ${name}`);
     expect(scripts["prepare"]).toBe(scripts["build"]);
   });
 
@@ -63,6 +62,8 @@ describe("npm scripts", () => {
     const parts = named(/`(?:npm test )?-- (unit|sim|system)`/g);
     expect(parts).toHaveLength(3);
     for (const part of parts) expect(output).toContain(`[${part}] `);
+    for (const file of read("tests/long-unit-tests.txt").match(/^[^#\s].*/gm) ?? [])
+      expect(output).toContain(`[unit-long] ${file}`);
   });
 });
 

@@ -128,7 +128,7 @@ export function disasters(): void {
 
   step("a master that cluster recover left out returns with PostgreSQL and every committed row", async () => {
     await powerOn(on.b);
-    await on.b.setUp(`join ${await joinToken("master")}`);
+    await on.b.setUp("join");
     await poll(() => healthyHosts("/shop/db")).toEqual(ipsOf("b"));
     await expectEveryRow();
     await expectPrivate();
