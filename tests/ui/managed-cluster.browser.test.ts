@@ -38,12 +38,28 @@ const status: ClusterStatus = {
     machine("birch", 2, { zookeeper: "follower" }),
     machine("cedar", 3),
     machine("elm", 4, { components: [{ name: "proxy", isRunning: false, restarts: 3 }] }),
+    { ...machine("fir", 5, {}), health: "failing" },
+    { ...machine("oak", 6, {}), health: "degraded" },
   ],
   masterLeader: "alder",
   marathonLeader: "birch",
   quorum: { isManaged: true, hasQuorum: true, voters: 3, available: 2 },
   caExpiresAtMs: nowMs + 3_650 * dayMs,
-  warnings: [{ code: "machineDown", text: "cedar does not respond. If it is lost, run: mesolite cluster remove cedar" }],
+  warnings: [
+    { code: "machineDown", text: "cedar does not respond. If it is lost, run: mesolite cluster remove cedar" },
+    {
+      code: "daemonUnresponsive",
+      machine: "fir",
+      part: "dns",
+      text: "dns on fir has not responded for 14 s: it hangs, or the machine is overloaded. Check `journalctl -u mesolite@dns.service`",
+    },
+    {
+      code: "diskLow",
+      machine: "oak",
+      part: "disk",
+      text: "oak: The disk is nearly full: /var/lib/mesolite/machine has 1.5 GiB of 40.0 GiB free",
+    },
+  ],
 };
 
 const backups: BackupList = {
@@ -94,6 +110,8 @@ test("shows the machines to everybody, and lets an administrator manage join tok
   const row = (table: string, hasText: string) => page.getByRole("table", { name: table }).getByRole("row").filter({ hasText });
   await row("Machines", "cedar").getByText("Not responding").waitFor();
   await row("Machines", "elm").getByText("Not running: proxy").waitFor();
+  await row("Machines", "fir").getByText("Failing: dns").waitFor();
+  await row("Machines", "oak").getByText("Degraded: disk").waitFor();
   await row("Machines", "alder").getByText("Mesos, ZooKeeper").waitFor();
   await page.getByText("2 of 3 servers").waitFor();
 
@@ -131,6 +149,7 @@ test("shows the machines to everybody, and lets an administrator manage join tok
 
   api.role = "viewer";
   await page.getByRole("button", { name: "中文" }).click();
+  await row("机器", "oak").getByText("降级：磁盘").waitFor();
   await row("机器", "cedar").getByText("无响应").waitFor();
   problems.push(...(await checkAppearance(page, "managed-cluster-viewer", row("机器", "cedar"))));
   expect(await page.getByRole("table").count()).toBe(1);

@@ -96,20 +96,28 @@ export const clusterAddressesSchema = object(
 );
 export type ClusterAddresses = Infer<typeof clusterAddressesSchema>;
 
+const warningSchema = object({
+  code: string("The kind of problem."),
+  text: string("The problem and its remedy."),
+  machine: string("The name of the machine that has the problem.").optional(),
+  part: string("The part of that machine: the name of a daemon, `docker` or `disk`.").optional(),
+});
+export type ClusterWarning = Infer<typeof warningSchema>;
+
 const componentSchema = object(
   {
     name: enumOf(["zookeeper", "master", "marathon", "agent", "dns", "proxy"], "The daemon."),
     isRunning: boolean("Whether its process is running."),
     restarts: integer("How often it has been restarted after a failure."),
     lastError: string("The reason for its last failure.").optional(),
+    isStarting: boolean("Whether it has not responded since its recent start.").optional(),
+    uptimeMs: integer("The time since the member daemon saw it start, or since the member daemon's own start.").optional(),
+    problem: warningSchema.describe("Present if the daemon does not work.").optional(),
   },
   "A daemon on a machine.",
 );
 export type ComponentStatus = Infer<typeof componentSchema>;
 export type ComponentName = ComponentStatus["name"];
-
-const warningSchema = object({ code: string("The kind of problem."), text: string("The problem and its remedy.") });
-export type ClusterWarning = Infer<typeof warningSchema>;
 
 export const machineReportSchema = object(
   {
@@ -129,12 +137,21 @@ export const machineReportSchema = object(
 );
 export type MachineReport = Infer<typeof machineReportSchema>;
 
+const healthSchema = enumOf(
+  ["ready", "joining", "starting", "degraded", "failing", "missing"],
+  "The result of all checks of the machine. The warnings have the causes. Absent if the responding master runs an older release.",
+);
+export type MachineHealth = Infer<typeof healthSchema>;
+
 export const clusterStatusSchema = object(
   {
     clusterId: string("The random ID of the cluster."),
     name: string("The name of the cluster."),
     machines: array(
-      machineSchema.extend({ report: machineReportSchema.describe("Absent if the machine does not respond.").optional() }),
+      machineSchema.extend({
+        report: machineReportSchema.describe("Absent if the machine does not respond.").optional(),
+        health: healthSchema.optional(),
+      }),
       "All machines.",
     ),
     masterLeader: string("The name of the machine with the leading master.").optional(),

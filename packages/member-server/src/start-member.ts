@@ -10,6 +10,7 @@ import { backupRoutes } from "./backup/backup-routes.ts";
 import { scheduleBackups } from "./backup/schedule-backups.ts";
 import { openRunner } from "./components/open-runner.ts";
 import { type Runner, serialQueue } from "./components/runner.ts";
+import { HealthMonitor } from "./health/health-monitor.ts";
 import { Callers } from "./http/callers.ts";
 import { ClusterApi } from "./http/cluster-api.ts";
 import { evacuationRoutes } from "./http/evacuation-routes.ts";
@@ -78,18 +79,23 @@ async function open({ dir, log, ...options }: MemberOptions, cleanup: Cleanup): 
   const backups = master && scheduleBackups(master, backupSettings.value, () => sync.isReady);
   cleanup.add(() => backups?.close());
 
+  const monitor = new HealthMonitor(identity, () => daemons.status(), log);
+  cleanup.add(() => monitor.close());
   const release = releaseInfo();
-  const report = async (): Promise<MachineReport> => ({
-    ...release,
-    machineId: config.id,
-    isReady: sync.isReady,
-    certificateExpiresAtMs: certificate.expiresAtMs,
-    components: daemons.status(),
-    zookeeper: (await master?.ensemble?.status())?.state,
-    zookeeperPlainPort: master?.ensemble && zookeeperFlags.ok ? zookeeperFlags.value.plainPort : undefined,
-    warnings: [...sync.warnings(), ...(backups?.warnings() ?? [])],
-    nowMs: Date.now(),
-  });
+  const report = async (): Promise<MachineReport> => {
+    const [{ components, warnings }, zookeeper] = await Promise.all([monitor.report(), master?.ensemble?.status()]);
+    return {
+      ...release,
+      machineId: config.id,
+      isReady: sync.isReady,
+      certificateExpiresAtMs: certificate.expiresAtMs,
+      components,
+      zookeeper: zookeeper?.state,
+      zookeeperPlainPort: master?.ensemble && zookeeperFlags.ok ? zookeeperFlags.value.plainPort : undefined,
+      warnings: [...warnings, ...sync.warnings(), ...(backups?.warnings() ?? [])],
+      nowMs: Date.now(),
+    };
+  };
   const audit = new AuditLog(program, join(layout.logs, "member-audit.log"), (line) => log.error(line));
   cleanup.add(() => audit.close());
   const api = new ClusterApi(config.ip, new Callers(identity, replica), audit, log);

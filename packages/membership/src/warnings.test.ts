@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import type { ClusterStatus, MachineReport } from "@mesolite/api";
+import type { ClusterStatus, ComponentStatus, MachineReport } from "@mesolite/api";
 import { defaultPorts } from "./cluster-state.ts";
-import { clusterWarnings } from "./warnings.ts";
+import { type AgentObservation, diagnoseCluster } from "./warnings.ts";
 
 const dayMs = 86_400_000;
 type Row = ClusterStatus["machines"][number];
@@ -18,10 +18,15 @@ function machine(name: string, more: Partial<MachineReport> = {}): Row {
     warnings: [],
     ...more,
   };
-  return { id: name, name, role: "master", ip: "10.0.0.1", ports: defaultPorts, state: "member", joinedAtMs: 0, report };
+  return { id: name, name, role: "master", ip: "10.0.0.1", ports: defaultPorts, state: "member", joinedAtMs: -dayMs, report };
 }
 
-function codes(machines: readonly Row[], more: Partial<ClusterStatus> = {}, skewMs = 0): string[] {
+function diagnose(
+  machines: readonly Row[],
+  more: Partial<ClusterStatus> = {},
+  skewMs = 0,
+  agents?: ReadonlyMap<string, AgentObservation>,
+): ClusterStatus {
   const quorum = { isManaged: true, hasQuorum: true };
   const status = {
     clusterId: "c",
@@ -33,7 +38,11 @@ function codes(machines: readonly Row[], more: Partial<ClusterStatus> = {}, skew
     caExpiresAtMs: 999 * dayMs,
     ...more,
   };
-  return clusterWarnings(status, new Map([["a", skewMs]]), 0).map(({ code }) => code);
+  return diagnoseCluster(status, new Map([["a", skewMs]]), agents, 0);
+}
+
+function codes(...args: Parameters<typeof diagnose>): string[] {
+  return diagnose(...args).warnings.map(({ code }) => code);
 }
 
 test("each problem has its warning, and a healthy cluster has none", () => {
@@ -52,4 +61,48 @@ test("each problem has its warning, and a healthy cluster has none", () => {
   ]);
   expect(codes([a], { masterLeader: undefined })).toEqual(["noLeader"]);
   expect(codes([a], { quorum: { isManaged: true, hasQuorum: false } })).toEqual(["noQuorum"]);
+});
+
+const hung = { code: "daemonUnresponsive", part: "agent", text: "" };
+
+test.each<[string, Partial<ComponentStatus>, Partial<AgentObservation> | undefined, string[]]>([
+  ["is connected", { uptimeMs: 1 }, {}, ["ready"]],
+  ["is connected, on an older release", {}, {}, ["ready"]],
+  ["is unknown to the master", { uptimeMs: dayMs }, undefined, ["failing", "agentLost"]],
+  ["is unknown to the master, on an older release", {}, undefined, ["failing", "agentLost"]],
+  ["has just started", { uptimeMs: 5_000 }, undefined, ["starting"]],
+  ["starts slowly", { uptimeMs: 40_000, isStarting: true }, undefined, ["starting"]],
+  ["returns from a reboot", { uptimeMs: 5_000 }, { state: "lost", missingSinceMs: -60_000 }, ["starting"]],
+  ["was lost soon after its start", { uptimeMs: 9_000 }, { state: "lost", missingSinceMs: -1_000 }, ["failing", "agentLost"]],
+  ["follows an election", { uptimeMs: dayMs }, { state: "recovered", missingSinceMs: -5_000 }, ["starting"]],
+  ["has missed an election", { uptimeMs: dayMs }, { state: "recovered", missingSinceMs: -25_000 }, ["failing", "agentLost"]],
+  ["hangs", { uptimeMs: dayMs, problem: hung }, { state: "lost" }, ["failing", "daemonUnresponsive"]],
+  ["has a full disk", {}, { attributes: { mesolite_disk: "full" } }, ["failing", "diskFull"]],
+  ["is overcommitted", {}, { attributes: { mesolite_overcommitted: "mem:8" } }, ["degraded", "overcommitted"]],
+])("the health of a machine whose agent %s", (_title, component, agent, expected) => {
+  const a = machine("a", { components: [{ name: "agent", isRunning: true, restarts: 0, ...component }] });
+  const agents = new Map<string, AgentObservation>(agent && [["a", { state: "connected", attributes: {}, ...agent }]]);
+  const { machines, warnings } = diagnose([a], {}, 0, agents);
+  expect([machines[0]?.health, ...warnings.map(({ code }) => code)]).toEqual(expected);
+});
+
+test("a warning changes the health only of its own machine", () => {
+  const machines = ["diskLow", "dockerFailing", "backupFailed"].map((code) => machine(code, { warnings: [{ code, text: "" }] }));
+  expect(diagnose(machines).machines.map(({ health }) => health)).toEqual(["degraded", "failing", "ready"]);
+});
+
+test("a disconnected proxy is reported only while there is a leader to connect to", () => {
+  const problem = { code: "daemonDisconnected", text: "" };
+  const a = machine("a", { components: [{ name: "proxy", isRunning: true, restarts: 0, problem }] });
+  expect(codes([a])).toEqual(["daemonDisconnected"]);
+  expect(codes([a], { marathonLeader: undefined })).toEqual(["noLeader"]);
+});
+
+test("a recovery is suggested only if too few master machines are running", () => {
+  const remedy = (running: number) => {
+    const machines = ["a", "b", "c"].map((name, i) => ({ ...machine(name), ...(i >= running && { report: undefined }) }));
+    return diagnose(machines, { quorum: { isManaged: true, hasQuorum: false } }).warnings[0]?.text;
+  };
+  expect(remedy(1)).toContain("cluster recover");
+  expect(remedy(2)).not.toContain("cluster recover");
 });

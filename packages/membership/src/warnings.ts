@@ -1,5 +1,8 @@
 import type { ClusterStatus, ClusterWarning, Machine, MachineReport } from "@mesolite/api";
 import { spanText } from "@mesolite/base";
+import { type AgentLink, agentLinkOf, type AgentObservation, machineHealth } from "./machine-health.ts";
+
+export { type AgentObservation, machineHealth };
 
 const dayMs = 86_400_000;
 const skewWarningMs = 5_000;
@@ -8,18 +11,64 @@ const certificateWarningMs = 30 * dayMs;
 const caWarningMs = 365 * dayMs;
 
 /**
- * Returns the problems that `mesolite cluster status` shows.
+ * Adds the health of each machine, and the problems that `mesolite cluster status` shows.
  * @param skewsMs by machine ID, how far the machine's clock is ahead of the clock of the reporting master
+ * @param agents by machine name. Undefined if no master leads
  */
-export function clusterWarnings(
+export function diagnoseCluster(
   status: Omit<ClusterStatus, "warnings">,
   skewsMs: ReadonlyMap<string, number>,
+  agents: ReadonlyMap<string, AgentObservation> | undefined,
   nowMs: number,
-): readonly ClusterWarning[] {
-  const perMachine = status.machines.flatMap((machine) =>
-    machineWarnings(machine, machine.report, skewsMs.get(machine.id) ?? 0, nowMs),
-  );
-  return [...quorumWarnings(status), ...versionWarnings(status), ...caWarnings(status, nowMs), ...perMachine];
+): ClusterStatus {
+  const leader = status.machines.find(({ name }) => name === status.masterLeader);
+  const leaderNowMs = nowMs + (skewsMs.get(leader?.id ?? "") ?? 0);
+  const hasLeaders = leader !== undefined && status.marathonLeader !== undefined;
+  const warnings = [...quorumWarnings(status), ...versionWarnings(status), ...caWarnings(status, nowMs)];
+  const machines = status.machines.map((machine) => {
+    const { id, name, report } = machine;
+    const link = agents && agentLinkOf(machine, agents.get(name), leaderNowMs);
+    // Without a leader, the DNS server and the proxy of every machine are disconnected, and none of them needs a repair.
+    const own = machineWarnings(machine, report, skewsMs.get(id) ?? 0, nowMs).filter(
+      ({ code }) => hasLeaders || code !== "daemonDisconnected",
+    );
+    // The machine knows more about the cause than the master.
+    const isExplained = ({ code, part }: ClusterWarning): boolean =>
+      own.some((one) => one.code === code || (code === "agentLost" && one.part === part));
+    if (report) own.push(...agentWarnings(machine, link, agents?.get(name), leader).filter((one) => !isExplained(one)));
+    warnings.push(...own.map((warning) => ({ ...warning, machine: name })));
+    return { ...machine, health: machineHealth(machine, own, link) };
+  });
+  return { ...status, machines, warnings };
+}
+
+function agentWarnings(
+  { name, ip, ports }: Machine,
+  link: AgentLink | undefined,
+  agent: AgentObservation | undefined,
+  leader: Machine | undefined,
+): ClusterWarning[] {
+  if (link === "lost") {
+    const theirs = leader?.ports ?? ports;
+    const firewall = `Check that the masters reach port ${ports.agent} of ${ip}, and that ${name} reaches their port ${theirs.master} and ZooKeeper`;
+    const text = `The master has lost the agent of ${name}, so no task can start there. ${firewall}. Then check the agent's log. The agent reconnects automatically, and keeps its volumes`;
+    return [{ code: "agentLost", part: "agent", text }];
+  }
+  const warnings: ClusterWarning[] = [];
+  const { mesolite_disk: disk, mesolite_overcommitted: excess } = agent?.attributes ?? {};
+  if (disk === "full")
+    warnings.push({
+      code: "diskFull",
+      part: "disk",
+      text: `${name}: The agent starts no tasks, because its disk is full. Enlarge the disk, or free space on it`,
+    });
+  if (excess !== undefined)
+    warnings.push({
+      code: "overcommitted",
+      part: "agent",
+      text: `${name}: The reservations exceed the machine's resources by ${excess}. Restore the resources, or lower those of its apps with volumes`,
+    });
+  return warnings;
 }
 
 /** @param pause the leading master's pause of removals, if there is one */
@@ -33,9 +82,7 @@ export function pauseWarnings(
 
 function quorumWarnings({ quorum, machines, masterLeader, marathonLeader }: Omit<ClusterStatus, "warnings">): ClusterWarning[] {
   if (!quorum.hasQuorum) {
-    const remedy = quorum.isManaged
-      ? "Start the other master machines. If they are lost for good, run `mesolite cluster recover` on a surviving master"
-      : "Repair the ZooKeeper ensemble";
+    const remedy = quorum.isManaged ? quorumRemedy(machines) : "Repair the ZooKeeper ensemble";
     return [{ code: "noQuorum", text: `ZooKeeper has no quorum. Tasks keep running, but nothing can be changed. ${remedy}` }];
   }
   const warnings: ClusterWarning[] = [];
@@ -53,6 +100,14 @@ function quorumWarnings({ quorum, machines, masterLeader, marathonLeader }: Omit
   if (masterLeader === undefined) warnings.push({ code: "noLeader", text: "No master is the leader" });
   if (marathonLeader === undefined) warnings.push({ code: "noLeader", text: "No Marathon instance is the leader" });
   return warnings;
+}
+
+/** A recovery drops masters, so it is suggested only if the remaining ones cannot form a quorum. */
+function quorumRemedy(machines: ClusterStatus["machines"]): string {
+  const masters = machines.filter(({ role, state }) => role === "master" && state === "member");
+  return masters.filter(({ report }) => report).length > masters.length / 2
+    ? "Enough master machines are running. If no other warning names the cause, check ZooKeeper's log, and its ports in the firewall"
+    : "Start the other master machines. If they are lost for good, run `mesolite cluster recover` on a surviving master";
 }
 
 /** Every release has the same package version, so the commit is part of the displayed version. */
@@ -81,7 +136,7 @@ function machineWarnings(machine: Machine, report: MachineReport | undefined, sk
   else if (!report)
     warn(
       "machineMissing",
-      `${name} (${machine.ip}) does not respond. If it is lost for good, run \`mesolite cluster remove ${name}\``,
+      `${name} (${machine.ip}) does not respond on port ${machine.ports.cluster}. Check the machine, its member daemon and the firewall. If its address has changed, run \`mesolite join --ip ADDRESS\` on it. If it is lost for good, run \`mesolite cluster remove ${name}\``,
     );
   if (!report) return warnings;
   if (Math.abs(skewMs) > skewWarningMs) {
@@ -95,10 +150,13 @@ function machineWarnings(machine: Machine, report: MachineReport | undefined, sk
       `The certificate of ${name} ${expiry}, and has not been renewed. Check the log of its member daemon`,
     );
   }
-  for (const { name: daemon, isRunning, lastError } of report.components)
-    if (!isRunning)
-      warn("daemonFailing", `${daemon} is not running on ${name}${lastError === undefined ? "" : `: ${lastError}`}`);
-  for (const { code, text } of report.warnings) warn(code, `${name}: ${text}`);
+  // A full disk comes before the failures that it causes.
+  for (const { code, part, text } of report.warnings) warnings.push({ code, part, text: `${name}: ${text}` });
+  for (const { name: part, isRunning, lastError, problem } of report.components) {
+    // Older releases report no `problem`.
+    const text = `${part} is not running on ${name}${lastError === undefined ? "" : `: ${lastError}`}`;
+    if (problem || !isRunning) warnings.push(problem ?? { code: "daemonFailing", part, text });
+  }
   return warnings;
 }
 

@@ -1,5 +1,5 @@
 import type { ClusterStatus } from "@mesolite/api";
-import { versionText } from "@mesolite/membership";
+import { machineHealth, versionText } from "@mesolite/membership";
 import { columns } from "../terminal/columns.ts";
 import { cleanText } from "../terminal/print.ts";
 
@@ -19,7 +19,8 @@ export function statusText(status: ClusterStatus): string {
     const details = report
       ? [report.zookeeper ?? "-", versionText(report), dayOf(report.certificateExpiresAtMs)]
       : ["-", "-", "-"];
-    return [name, role, ip, stateText(machine), ...details];
+    // A master of an older release reports no health.
+    return [name, role, ip, machine.health ?? machineHealth(machine, report?.warnings ?? []), ...details];
   });
   const header = ["NAME", "ROLE", "ADDRESS", "STATE", "ZOOKEEPER", "VERSION", "CERTIFICATE EXPIRES"];
   const tables = [summary, [header, ...rows]].map((table) => columns(table.map((row) => row.map(cleanText))));
@@ -30,13 +31,6 @@ export function statusText(status: ClusterStatus): string {
 function quorumText({ isManaged, hasQuorum, voters, available }: ClusterStatus["quorum"]): string {
   const servers = isManaged ? `${available} of ${voters} ZooKeeper servers in the quorum` : "existing ZooKeeper ensemble";
   return `${hasQuorum ? "yes" : "NO"} (${servers})`;
-}
-
-function stateText({ state, report }: ClusterStatus["machines"][number]): string {
-  if (state === "joining") return "joining";
-  if (!report) return "missing";
-  if (report.components.some(({ isRunning }) => !isRunning)) return "failing";
-  return report.isReady ? "ready" : "starting";
 }
 
 function dayOf(ms: number): string {

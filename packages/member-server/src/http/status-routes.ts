@@ -1,6 +1,7 @@
 import { clusterOpenApiDocument, type ClusterStatus, type Machine, type MachineReport } from "@mesolite/api";
-import { addressesOf, clusterWarnings, hostAndPort, pauseWarnings, publicMachine } from "@mesolite/membership";
+import { addressesOf, diagnoseCluster, hostAndPort, pauseWarnings, publicMachine } from "@mesolite/membership";
 import { jsonResponse } from "@mesolite/net";
+import { surveyAgents } from "../health/survey-agents.ts";
 import { expiryMs } from "../machine/certificates.ts";
 import { releaseInfo } from "../machine/release-info.ts";
 import type { MasterContext } from "../sync/open-master.ts";
@@ -29,23 +30,21 @@ export function isInQuorum(report: MachineReport | undefined): boolean {
 async function clusterStatus(context: MasterContext): Promise<ClusterStatus> {
   const { store, ensemble, keys } = context;
   const { clusterId, name, machines: records } = store.current;
-  const signal = AbortSignal.timeout(timeoutMs);
-  const [canRead, observations, local, master, marathon, missing] = await Promise.all([
+  // If a daemon of this machine hangs, there is time left to ask another master.
+  const signal = AbortSignal.timeout(1.5 * timeoutMs);
+  const [canRead, observations, local, master, marathon, survey] = await Promise.all([
     store.read(timeoutMs).then(Boolean, () => false),
     context.machines.survey(records),
     ensemble?.status(),
     context
-      .master(timeoutMs / 2)
+      .master(timeoutMs)
       .call({ type: "GET_MASTER" }, { signal })
       .catch(() => undefined),
     context
-      .marathon(timeoutMs / 2)
+      .marathon(timeoutMs)
       .leader({ signal })
       .catch(() => undefined),
-    context
-      .master(timeoutMs / 2)
-      .missingAgents({ signal })
-      .catch(() => undefined),
+    surveyAgents(context.master(timeoutMs), signal).catch(() => undefined),
   ]);
   const machines = records.map((record) => ({ ...publicMachine(record), report: observations.get(record.id)?.report }));
   const masters = machines.filter(({ role }) => role === "master");
@@ -64,7 +63,8 @@ async function clusterStatus(context: MasterContext): Promise<ClusterStatus> {
     caExpiresAtMs: expiryMs(keys.ca.certificate),
   };
   const skewsMs = new Map([...observations].map(([id, { skewMs }]) => [id, skewMs]));
-  return { ...status, warnings: [...clusterWarnings(status, skewsMs, Date.now()), ...pauseWarnings(missing?.removal_pause)] };
+  const diagnosed = diagnoseCluster(status, skewsMs, survey?.agents, Date.now());
+  return { ...diagnosed, warnings: [...diagnosed.warnings, ...pauseWarnings(survey?.pause)] };
 }
 
 function addressesOfDaemon({ ip, name, ports }: Machine, daemon: "master" | "marathon"): readonly string[] {

@@ -28,8 +28,8 @@ export function ClusterPage(): ReactNode {
       <Problem error={error} what={messages.requestFailed} />
       {data && (
         <MaybeStale isOld={error !== null} sinceMs={dataUpdatedAt}>
-          {data.warnings.map(({ text }) => (
-            <Banner key={text} isBad={!data.quorum.hasQuorum}>
+          {data.warnings.map(({ text }, index) => (
+            <Banner key={index} isBad={!data.quorum.hasQuorum}>
               <span>{withCode(text)}</span>
             </Banner>
           ))}
@@ -103,7 +103,7 @@ function Summary({ status: { quorum, ...rest }, nowMs }: { status: ClusterStatus
   );
 }
 
-function columns({ masterLeader, marathonLeader }: ClusterStatus, nowMs: number): CellColumn<Member>[] {
+function columns({ masterLeader, marathonLeader, warnings }: ClusterStatus, nowMs: number): CellColumn<Member>[] {
   const leads = ({ name, report }: Member): string =>
     [name === masterLeader && "Mesos", name === marathonLeader && "Marathon", report?.zookeeper === "leader" && "ZooKeeper"]
       .filter(Boolean)
@@ -113,8 +113,10 @@ function columns({ masterLeader, marathonLeader }: ClusterStatus, nowMs: number)
     {
       key: "state",
       title: messages.machineState,
-      value: (machine) => machineState(machine).text,
-      cell: (machine) => <StateLabel tone={machineState(machine).tone}>{machineState(machine).text}</StateLabel>,
+      value: (machine) => machineState(machine, warnings).text,
+      cell: (machine) => (
+        <StateLabel tone={machineState(machine, warnings).tone}>{machineState(machine, warnings).text}</StateLabel>
+      ),
     },
     { key: "role", title: messages.role, value: ({ role }) => messages.machineRoles[role] },
     { key: "leads", title: messages.leaderOf, isOptional: true, value: leads },

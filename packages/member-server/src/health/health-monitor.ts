@@ -1,0 +1,188 @@
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { createSecureContext } from "node:tls";
+import type { ClusterWarning, ComponentName, ComponentStatus, MachineReport } from "@mesolite/api";
+import { parseJsonText, spanText } from "@mesolite/base";
+import type { Log } from "@mesolite/runtime";
+import { operatorFlag } from "../components/operator-flags.ts";
+import { stopOrder } from "../components/runner.ts";
+import type { Identity } from "../machine/identity.ts";
+import { listenersOf } from "../setup/ports.ts";
+import { Loops } from "../sync/loops.ts";
+import { DaemonHistory } from "./daemon-history.ts";
+import { daemonProblem } from "./daemon-problem.ts";
+import { diskWarnings } from "./disk-warnings.ts";
+import { probe, type ProbeTarget } from "./probe.ts";
+
+const intervalMs = 4_000;
+const retryIntervalMs = 1_000;
+/** The time for which a report waits for fresh results. A hung daemon or disk must not make the machine look missing. */
+const refreshTimeoutMs = 1_000;
+
+const health = { method: "GET", path: "/health" };
+/** The request that tests each daemon, and the flag of its port. None needs credentials, and a standby forwards none. */
+const probes: Readonly<Record<ComponentName, Pick<ProbeTarget, "send"> & { readonly flag: string; readonly hasTls?: true }>> = {
+  zookeeper: { flag: "port", send: "srvr", hasTls: true },
+  master: { flag: "port", send: health, hasTls: true },
+  marathon: { flag: "https_port", send: { method: "OPTIONS", path: "/ping?https_port" }, hasTls: true },
+  agent: { flag: "port", send: health, hasTls: true },
+  dns: { flag: "http_port", send: health },
+  proxy: { flag: "admin_port", send: health },
+};
+
+type Machine = Pick<Identity, "layout" | "config" | "ca">;
+
+/** Checks that the daemons, the Docker Engine and the disks of this machine work. It only reports, and restarts nothing. */
+export class HealthMonitor {
+  readonly #machine: Machine;
+  readonly #components: () => readonly ComponentStatus[];
+  readonly #loops: Loops;
+  readonly #secureContext;
+  readonly #histories = new Map<ComponentName, DaemonHistory>();
+  readonly #inProgress = new Map<string, Promise<void>>();
+  readonly #docker = new DaemonHistory(performance.now());
+  readonly #dockerSocket: string | undefined;
+  #dockerRoot: string | undefined;
+  #diskWarnings: readonly ClusterWarning[] = [];
+
+  /** @param components returns the supervisor's view of the daemons */
+  constructor(machine: Machine, components: () => readonly ComponentStatus[], log: Log) {
+    const { flags, hasDocker } = machine.config;
+    this.#machine = machine;
+    this.#components = components;
+    this.#secureContext = createSecureContext({ ca: machine.ca });
+    if (operatorFlag(flags, "agent", "containerizers")?.includes("docker") ?? hasDocker)
+      this.#dockerSocket = operatorFlag(flags, "agent", "docker_socket")?.replace(/^unix:\/\//, "") ?? "/var/run/docker.sock";
+    this.#loops = new Loops(log);
+    const pauseMs = (history: DaemonHistory | undefined): number => (history?.isResponding ? intervalMs : retryIntervalMs);
+    for (const name of stopOrder)
+      this.#loops.start(
+        `check ${name}`,
+        () => pauseMs(this.#histories.get(name)),
+        () => this.#checkDaemon(name),
+      );
+    this.#loops.start(
+      "check the Docker Engine",
+      () => pauseMs(this.#docker),
+      () => this.#checkDocker(),
+    );
+  }
+
+  async report(): Promise<Pick<MachineReport, "components" | "warnings">> {
+    // A daemon that has just started, or has just been repaired, is reported as working without a delay.
+    const doubtful = this.#components().filter((component) => !this.#historyOf(component).isResponding);
+    const checks = [...doubtful.map(({ name }) => this.#checkDaemon(name)), this.#checkDisks()];
+    if (!this.#docker.isResponding) checks.push(this.#checkDocker());
+    await Promise.race([Promise.allSettled(checks), sleep(refreshTimeoutMs, undefined, { ref: false })]);
+    const components = this.#components().map((component) => {
+      const history = this.#historyOf(component);
+      const verdict = history.verdict(performance.now());
+      return {
+        ...component,
+        isStarting: verdict.kind === "starting",
+        uptimeMs: Math.round(performance.now() - history.startedMs),
+        problem: daemonProblem(this.#machine, component, verdict, this.#addressOf(component.name)?.port),
+      };
+    });
+    return { components, warnings: [...this.#diskWarnings, ...this.#dockerWarnings(), ...this.#checkpointWarnings()] };
+  }
+
+  close(): Promise<void> {
+    return this.#loops.stop();
+  }
+
+  #historyOf({ name, restarts }: ComponentStatus): DaemonHistory {
+    const history = this.#histories.get(name) ?? new DaemonHistory(performance.now());
+    this.#histories.set(name, history);
+    history.countRestarts(restarts, performance.now());
+    return history;
+  }
+
+  /** @returns undefined if the operating system chooses the port */
+  #addressOf(name: ComponentName): { readonly host: string; readonly port: number } | undefined {
+    const listener = listenersOf({ ...this.#machine.config, runsZooKeeper: true }).find(
+      ({ flag }) => flag === `--${name}.${probes[name].flag}`,
+    );
+    return listener && { host: listener.ip === "0.0.0.0" ? "127.0.0.1" : listener.ip, port: listener.port };
+  }
+
+  #checkDaemon(name: ComponentName): Promise<void> {
+    return this.#shared(name, async () => {
+      const component = this.#components().find((one) => one.name === name);
+      if (!component) return void this.#histories.delete(name);
+      const [history, address, { send, hasTls }] = [this.#historyOf(component), this.#addressOf(name), probes[name]];
+      if (address) await this.#probe(history, { address, send, secureContext: hasTls && this.#secureContext });
+      else history.responded(undefined, performance.now());
+    });
+  }
+
+  #checkDocker(): Promise<void> {
+    return this.#shared("docker", async () => {
+      if (this.#dockerSocket === undefined) return;
+      // /info starts several programs, so it is requested only once for each start of the engine.
+      const path = this.#docker.isResponding ? "/_ping" : "/info";
+      const { DockerRootDir: root } = await this.#probe(this.#docker, {
+        address: { path: this.#dockerSocket },
+        send: { method: "GET", path },
+      });
+      if (typeof root === "string") this.#dockerRoot = root;
+    });
+  }
+
+  #checkDisks(): Promise<void> {
+    return this.#shared("disks", async () => {
+      const { layout, config } = this.#machine;
+      const workDirs = stopOrder.map((name) => operatorFlag(config.flags, name, "work_dir") ?? layout.workDir(name));
+      this.#diskWarnings = await diskWarnings([
+        layout.dir,
+        ...workDirs,
+        layout.logs,
+        layout.backups,
+        this.#dockerRoot ?? layout.dir,
+      ]);
+    });
+  }
+
+  /** Records the result of a probe, and returns the fields of its response. */
+  async #probe(history: DaemonHistory, target: ProbeTarget): Promise<Readonly<Record<string, unknown>>> {
+    const sentMs = performance.now();
+    const result = await probe(target, this.#loops.signal);
+    if (result.kind !== "responded") {
+      history.failed(result, sentMs, performance.now());
+      return {};
+    }
+    const parsed = result.body.startsWith("{") ? parseJsonText(result.body) : undefined;
+    const fields = parsed?.ok ? (parsed.value as Record<string, unknown>) : {};
+    history.responded(lostSourceOf(fields), performance.now());
+    return fields;
+  }
+
+  /** Runs a check unless it is in progress, so that requests cannot pile up on a hung daemon or disk. */
+  #shared(key: string, check: () => Promise<void>): Promise<void> {
+    const running = this.#inProgress.get(key) ?? check().finally(() => this.#inProgress.delete(key));
+    this.#inProgress.set(key, running);
+    return running;
+  }
+
+  #dockerWarnings(): ClusterWarning[] {
+    const verdict = this.#docker.verdict(performance.now());
+    if (verdict.kind !== "unresponsive") return [];
+    const problem = `The Docker Engine at ${this.#dockerSocket} has not responded for ${spanText(verdict.forMs)}, so no image can be started`;
+    const repair = `Check \`journalctl -u docker\`, and run \`sudo systemctl ${verdict.failure.kind === "closed" ? "start" : "restart"} docker\`, which keeps all volumes`;
+    return [{ code: "dockerFailing", part: "docker", text: `${problem}. ${repair}` }];
+  }
+
+  #checkpointWarnings(): ClusterWarning[] {
+    const directory = join(this.#machine.layout.workDir("agent"), "damaged-checkpoints");
+    const text = `The agent has repaired a damaged checkpoint. Its volumes were kept, and its tasks were restarted. Check the disk, and then delete ${directory}`;
+    return existsSync(directory) ? [{ code: "checkpointRepaired", text }] : [];
+  }
+}
+
+/** Reads the /health response of the DNS server or the proxy. */
+function lostSourceOf({ master, marathon, marathonConnected }: Readonly<Record<string, unknown>>): string | undefined {
+  const isLost = (state: unknown): boolean => state === "stale" || state === "waiting";
+  if (marathonConnected === false || isLost(marathon)) return "Marathon";
+  return isLost(master) ? "the master" : undefined;
+}

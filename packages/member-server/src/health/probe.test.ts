@@ -1,0 +1,28 @@
+import { once } from "node:events";
+import { type AddressInfo, createServer, type Socket } from "node:net";
+import { expect, onTestFinished, test } from "vitest";
+import { probe } from "./probe.ts";
+
+/** @param respond undefined for a closed port */
+async function probeServer(respond?: (socket: Socket, timeOut: () => void) => void) {
+  const deadline = new AbortController();
+  const server = createServer((socket) =>
+    socket.on("error", () => {}).once("data", () => respond?.(socket, () => deadline.abort())),
+  );
+  onTestFinished(() => void server.close());
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  const address = { host: "127.0.0.1", port: (server.address() as AddressInfo).port };
+  if (!respond) server.close();
+  return probe({ address, send: { method: "GET", path: "/health" } }, deadline.signal);
+}
+
+test("a probe distinguishes a response, a hung daemon, another program and a closed port", async () => {
+  expect(await probeServer((socket) => socket.end("HTTP/1.1 503 No\r\n\r\n{}"))).toEqual({ kind: "responded", body: "{}" });
+  expect(await probeServer((_socket, timeOut) => timeOut())).toEqual({ kind: "hung" });
+  expect(await probeServer((socket) => socket.end("SSH-2.0\r\n"))).toMatchObject({ kind: "failed" });
+  expect(await probeServer()).toEqual({ kind: "closed" });
+});
+
+test("a probe does not wait for the end of an oversized response", async () => {
+  expect((await probeServer((socket) => socket.write(`HTTP/1.1 200 OK\r\n\r\n${"x".repeat(500_000)}`))).kind).toBe("responded");
+});

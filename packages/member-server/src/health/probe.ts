@@ -1,0 +1,57 @@
+/** The requests that test the daemons of this machine. Each opens a new connection, as a new client would. */
+import { request } from "node:http";
+import { connect, type Socket } from "node:net";
+import { connect as connectTls, type SecureContext } from "node:tls";
+
+export interface ProbeTarget {
+  readonly address: { readonly host: string; readonly port: number } | { readonly path: string };
+  /** Has the cluster's CA. Absent for a port without TLS. */
+  readonly secureContext?: SecureContext;
+  /** An HTTP request, or a command of ZooKeeper. */
+  readonly send: { readonly method: string; readonly path: string } | "srvr";
+}
+
+export type ProbeResult =
+  | { readonly kind: "responded"; readonly body: string }
+  /** `closed`: nothing listens. `blocked`: connecting has timed out. `hung`: the connection was accepted, but got no response. */
+  | { readonly kind: "closed" | "blocked" | "hung" }
+  | { readonly kind: "failed"; readonly message: string };
+
+const timeoutMs = 5_000;
+/** The largest response is the Docker Engine's /info, with about 20 kB. The rest of a longer one is ignored. */
+const maxBodyLength = 256 * 1024;
+
+/** Any response counts, because a daemon that lacks a leader or a quorum is not the one to repair. Never rejects. */
+export function probe({ address, secureContext, send }: ProbeTarget, signal: AbortSignal): Promise<ProbeResult> {
+  return new Promise((resolve) => {
+    const socket: Socket = secureContext ? connectTls({ ...address, secureContext }) : connect(address);
+    const finish = (result: ProbeResult): void => {
+      resolve(result);
+      clearTimeout(timer);
+      signal.removeEventListener("abort", timeOut);
+      socket.destroy();
+    };
+    const timeOut = (): void => finish({ kind: socket.connecting ? "blocked" : "hung" });
+    const fail = ({ code, message }: NodeJS.ErrnoException): void =>
+      finish(code === "ECONNREFUSED" || code === "ENOENT" ? { kind: "closed" } : { kind: "failed", message });
+    const read = (stream: NodeJS.ReadableStream): void => {
+      let body = "";
+      const end = (): void => finish({ kind: "responded", body });
+      stream.setEncoding("utf8").on("error", fail).on("end", end);
+      stream.on("data", (chunk: string) => {
+        body += chunk;
+        if (body.length > maxBodyLength) end();
+      });
+    };
+    const timer = setTimeout(timeOut, timeoutMs);
+    signal.addEventListener("abort", timeOut);
+    socket.on("error", fail);
+    if (send === "srvr") {
+      socket.write(send);
+      read(socket);
+    } else
+      request({ ...address, ...send, createConnection: () => socket }, read)
+        .on("error", fail)
+        .end();
+  });
+}
