@@ -22,10 +22,11 @@ import { statusRoutes } from "./http/status-routes.ts";
 import { userRoutes } from "./http/user-routes.ts";
 import { type Identity, readIdentity } from "./machine/identity.ts";
 import { type Layout, layoutOf } from "./machine/layout.ts";
-import { lockDirectory, makeMachineDirectories, readMachineConfig, writeMachineConfig } from "./machine/machine-files.ts";
+import { lockDirectory, makeMachineDirectories, readMachineConfig } from "./machine/machine-files.ts";
 import { releaseInfo } from "./machine/release-info.ts";
 import { Replica } from "./store/replica.ts";
 import { Daemons } from "./sync/daemons.ts";
+import { checkMayStart, retireMachine } from "./sync/lifecycle.ts";
 import { MachineCertificate } from "./sync/machine-certificate.ts";
 import { MasterLink } from "./sync/master-link.ts";
 import { openMaster } from "./sync/open-master.ts";
@@ -118,12 +119,8 @@ async function open({ dir, log, ...options }: MemberOptions, cleanup: Cleanup): 
   cleanup.add(async () => void (await Promise.all([sync.stop(), master?.store.close()])));
 
   const retire = async (): Promise<Failure> => {
-    const stopped = sync.stop();
-    await writeMachineConfig(layout, { ...((await readMachineConfig(layout)) ?? config), isRemoved: true });
-    await daemons.stopAll(() => (config.isRemoved ? Promise.resolve() : sync.leaveEnsemble()));
-    await stopped;
+    const message = await retireMachine({ identity, link, sync, daemons, runner });
     await server.close(settleTimeoutMs); // The request that removed this machine may still be in progress.
-    const message = `${config.name} was removed from the cluster. Its daemons are stopped, and its data remains in ${dir}`;
     return { message, reason: message, exitStatus: 0 };
   };
   let stopping: Promise<void> | undefined;
@@ -142,6 +139,7 @@ async function open({ dir, log, ...options }: MemberOptions, cleanup: Cleanup): 
 async function lockMachine(layout: Layout, cleanup: Cleanup): Promise<Identity> {
   const config = await readMachineConfig(layout);
   if (!config) throw new StartError(`${program}: ${layout.dir} is not set up. Run \`mesolite init\` or \`mesolite join\` first`);
+  await checkMayStart(config);
   const lock = await lockDirectory(dirname(layout.machine), `${program}: another member daemon is running in ${layout.dir}`);
   cleanup.add(() => lock.release());
   await makeMachineDirectories(layout);
