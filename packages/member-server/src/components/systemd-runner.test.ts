@@ -90,7 +90,8 @@ test("the status comes from systemd, and keeps the last failure after the unit r
     await current.poll();
     return current.status();
   };
-  const lastError = "has failed (exit-code, status 1); see journalctl -u mesolite@master.service";
+  writeFileSync(join(dir, "journalctl"), "#!/bin/sh\necho starting; echo port in use; echo '  at main'\n", { mode: 0o755 });
+  const lastError = "has failed (exit-code, status 1): port in use; see journalctl -u mesolite@master.service";
   expect(await poll("SubState=auto-restart NRestarts=1 Result=exit-code ExecMainStatus=1")).toEqual([
     { name: "master", isRunning: false, restarts: 1, lastError },
   ]);

@@ -111,7 +111,11 @@ export class SystemdRunner implements Runner {
       const failure = result === "success" ? "has exited" : `has failed (${result}, status ${unit?.get("ExecMainStatus")})`;
       const previous = this.#statuses.get(name)?.lastError;
       const isNew = result !== "success" || (previous === undefined && (restarts > 0 || !isRunning));
-      const lastError = isNew ? `${failure}; see journalctl -u ${unitOf(name)}` : previous;
+      const output = result === "exit-code" ? await this.#systemd.lastOutput(name) : undefined;
+      if (!this.#started.has(name)) continue;
+      const lastError = isNew
+        ? `${failure}${output === undefined ? "" : `: ${output}`}; see journalctl -u ${unitOf(name)}`
+        : previous;
       this.#statuses.set(name, { name, isRunning, restarts, ...(lastError !== undefined && { lastError }) });
     }
   }

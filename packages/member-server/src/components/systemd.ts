@@ -1,6 +1,6 @@
 import { execFile } from "node:child_process";
 import { renameSync, rmSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 import type { ComponentName } from "@mesolite/api";
 import { oneLine } from "@mesolite/base";
@@ -48,6 +48,15 @@ export class Systemd {
       .split("\n\n")
       .map((block) => new Map([...block.matchAll(/^(\w+)=(.*)$/gm)].map(([, key = "", value = ""]) => [key, value])));
     return new Map(blocks.map((block) => [block.get("Id") ?? "", block]));
+  }
+
+  /** Returns the daemon's last line of output that is not part of a stack trace, if the journal has one. */
+  async lastOutput(name: ComponentName): Promise<string | undefined> {
+    const args = ["--boot", `--identifier=mesolite-${name}`, "--lines=50", "--output=cat", "--quiet"];
+    const journalctl = join(dirname(this.#systemctl), "journalctl");
+    const { stdout } = await promisify(execFile)(journalctl, args, { timeout: 2_000 }).catch(() => ({ stdout: "" }));
+    const line = stdout.split("\n").findLast((each) => /^\S/.test(each));
+    return line && oneLine(line, 400);
   }
 
   async install(unit: string, text: string): Promise<void> {
