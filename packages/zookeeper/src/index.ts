@@ -10,6 +10,7 @@ export type {
 export { ZooKeeper } from "./client/zookeeper.ts";
 export { isZooKeeperError, type ServerErrorCode, ZooKeeperError, type ZooKeeperErrorCode } from "./errors.ts";
 export { type Acl, creatorAcl, digestAcl, openAcl, readAcl } from "./protocol/acl.ts";
+export { adler32 } from "./protocol/adler32.ts";
 export {
   type EnsembleConfig,
   type EnsembleServer,

@@ -3,12 +3,17 @@ import { type BackupList, backupRequestSchema } from "@mesolite/api";
 import { type HttpRequest, type HttpResponse, jsonResponse } from "@mesolite/net";
 import { booleanParameter, readJsonBody, type Routes } from "../http/route.ts";
 import type { MemberContext } from "../member-context.ts";
+import type { Daemons } from "../sync/daemons.ts";
 import { archivePrefix, decodeArchive, encodeArchive, maxArchiveBytes } from "./archive.ts";
 import { BackupError } from "./backup-error.ts";
 import { encryptKeys, recoveryPassphrase } from "./encrypted-keys.ts";
 import { previewRestore, restore } from "./restore.ts";
 import { listBackups, readSavedBackup } from "./saved-backups.ts";
 import { takeSnapshot } from "./stores.ts";
+
+interface BackupContext extends MemberContext {
+  readonly daemons?: Daemons;
+}
 
 export const backupRoutes = {
   async createBackup(request, { principal }, context) {
@@ -28,13 +33,25 @@ export const backupRoutes = {
     return jsonResponse({ passphrase: recoveryPassphrase(keys) });
   },
   restoreBackup(request, { principal }, context) {
-    const perform: typeof restore = booleanParameter(request, "dryRun") ? previewRestore : restore;
+    const dryRun = booleanParameter(request, "dryRun");
     const planId = request.query.get("planId") ?? undefined;
-    return limited(context, async () =>
-      jsonResponse(await perform(context, await decodeArchive(await readArchive(request)), principal, planId)),
-    );
+    return limited(context, async () => {
+      const backup = await decodeArchive(await readArchive(request));
+      const { daemons } = context;
+      const recovery = daemons?.lossRecovery;
+      if (!recovery || !(await recovery.hasLoss()))
+        return jsonResponse(
+          await (dryRun ? previewRestore(context, backup, principal) : restore(context, backup, principal, planId)),
+        );
+      const report = await recovery.previewRestore(backup);
+      if (!dryRun) {
+        await daemons.withZooKeeperStopped(() => recovery.restore(backup));
+        await recovery.waitForMarathon();
+      }
+      return jsonResponse(report);
+    });
   },
-} satisfies Routes;
+} satisfies Routes<BackupContext>;
 
 /** Each of these requests holds a copy of the cluster's state in memory. */
 const maxConcurrent = 3;

@@ -30,6 +30,22 @@ export async function previewRestore(context: MemberContext, backup: Backup, cal
   return (await planOf(await takeSnapshot(context), backup, caller)).report;
 }
 
+/** Reports what a restore would create after ZooKeeper has lost its data. */
+export async function previewRebuild(context: MemberContext, backup: Backup): Promise<RestoreReport> {
+  checkCluster(context, backup);
+  const changes: RestoreChange[] = [
+    // Clients skip a restore without changes, but even a backup without apps repairs the cluster.
+    { kind: "group", id: "/", action: "create" },
+    ...(await marathonChanges(new Map(), backup.marathon)),
+    ...masterPlan(new Map(), backup.master).changes,
+  ];
+  const notes = [
+    "The backup replaces the damaged data of ZooKeeper, whose files are kept. Machines and users stay as they are",
+    "Tasks that were launched since the backup are killed. No persistent volume is destroyed; see `mesolite volumes`",
+  ];
+  return { createdAtMs: backup.createdAtMs, changes, notes, planId: await planIdOf(changes) };
+}
+
 /**
  * Saves a backup of the current state, and then restores Marathon, the master's settings and the users. Each part is skipped if it
  * equals the backup, so repeating a restore that failed finishes it.

@@ -71,12 +71,18 @@ async function keepPreviousIfEmptied({ layout, log }: MemberContext, snapshot: S
   const before = await buffer(createReadStream(path, { end: maxHeaderBytes })).then(recordedDefinitions, () => undefined);
   const now = await countDefinitions(snapshot.marathon);
   if (!before || now > before / 2) return;
-  const name = previous.name.replace("scheduled", "before-deletion");
-  await writeFileAtomically(join(layout.backups, name), await readFile(path));
+  const name = await keepBackup(layout, previous.name);
   log.warn(
     `The number of apps, pods, jobs and secrets has dropped from ${before} to ${now}. The previous backup is kept as ${name}`,
   );
+}
+
+/** Copies a scheduled backup, so that later ones do not displace it. Returns the name of the copy. */
+export async function keepBackup(layout: Layout, scheduled: string): Promise<string> {
+  const name = scheduled.replace("scheduled", "before-deletion");
+  await writeFileAtomically(join(layout.backups, name), await readFile(join(layout.backups, scheduled)));
   await deleteExpired(layout, "before-deletion", beforeDeletionRetention, name);
+  return name;
 }
 
 /** @param newName a backup that is kept in any case. It is not the most recent one if the clock was set back */

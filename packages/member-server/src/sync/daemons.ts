@@ -1,5 +1,6 @@
 import { existsSync } from "node:fs";
 import type { ComponentName, ComponentStatus } from "@mesolite/api";
+import type { LossRecovery } from "../backup/loss-recovery.ts";
 import { componentSpecs } from "../components/component-specs.ts";
 import { type Runner, serialQueue, stopOrder } from "../components/runner.ts";
 import type { Identity } from "../machine/identity.ts";
@@ -9,6 +10,8 @@ import { writeConfigFiles } from "./config-files.ts";
 
 /** Keeps the configuration files and the daemons of this machine in line with the replica. */
 export class Daemons {
+  /** Undefined if this machine runs no ZooKeeper server. */
+  readonly lossRecovery: LossRecovery | undefined;
   readonly #identity: Identity;
   readonly #replica: Replica;
   readonly #runner: Runner;
@@ -17,11 +20,18 @@ export class Daemons {
   #writtenView: Replica["view"] | undefined;
   #specs: ReturnType<typeof componentSpecs> | undefined;
 
-  constructor(identity: Identity, replica: Replica, runner: Runner, zookeeper: ManagedZooKeeper | undefined) {
+  constructor(
+    identity: Identity,
+    replica: Replica,
+    runner: Runner,
+    zookeeper: ManagedZooKeeper | undefined,
+    lossRecovery?: LossRecovery,
+  ) {
     this.#identity = identity;
     this.#replica = replica;
     this.#runner = runner;
     this.#zookeeper = zookeeper;
+    this.lossRecovery = lossRecovery;
   }
 
   status(): ComponentStatus[] {
@@ -52,14 +62,27 @@ export class Daemons {
       const fail = (error: unknown): void => void failures.push(error);
       // No machine knows the addresses of a forgotten master, so it must not become the leader. Its tasks keep running.
       const { isForgottenMaster } = this.#replica;
+      let runsLeaders = keys !== undefined && !isForgottenMaster;
       if (isForgottenMaster) {
         fail(new Error("the cluster does not know this master. Run `mesolite join` again, with a new token"));
         await this.#stopMasterDaemons().catch(fail);
+      } else if (await this.lossRecovery?.mustWait(() => this.#runner.stop("zookeeper")).catch(fail)) {
+        // Another master may restore a backup at any time. The only master keeps Marathon, which serves the web UI and logins.
+        runsLeaders = this.#replica.view.masters.length === 1;
+        await (runsLeaders ? this.#runner.stop("zookeeper") : this.#stopMasterDaemons()).catch(fail);
       } else await this.#ensureZooKeeper().catch(fail);
       const specs = (this.#specs ??= componentSpecs(this.#identity));
-      const names = [...(keys && !isForgottenMaster ? (["master", "marathon"] as const) : []), "dns", "proxy", "agent"] as const;
       // The master and Marathon must not see ZooKeeper before it has the content of a restored cluster.
-      if (!existsSync(layout.seed)) for (const name of names) await this.#runner.ensure(name, specs[name]).catch(fail);
+      if (!existsSync(layout.seed)) {
+        await this.lossRecovery?.restoreFrameworkId().catch((error: unknown) => {
+          runsLeaders = false;
+          fail(error);
+        });
+        const names = [...(runsLeaders ? (["master", "marathon"] as const) : []), "dns", "proxy", "agent"] as const;
+        for (const name of names) await this.#runner.ensure(name, specs[name]).catch(fail);
+        if (runsLeaders) void this.lossRecovery?.recordFrameworkId();
+      }
+      await this.#zookeeper?.recordProgress();
       if (failures.length > 0) throw failures[0];
     });
   }

@@ -1,11 +1,23 @@
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
+import { fileURLToPath } from "node:url";
 import { isDeepStrictEqual } from "node:util";
+import { programBeside } from "@mesolite/base";
 import type { Log } from "@mesolite/runtime";
-import { type EnsembleConfig, type EnsembleServer, isZooKeeperError, type ServerAddress, ZooKeeper } from "@mesolite/zookeeper";
+import {
+  encodeEmptySnapshot,
+  type EnsembleConfig,
+  type EnsembleServer,
+  isZooKeeperError,
+  type ServerAddress,
+  ZooKeeper,
+} from "@mesolite/zookeeper";
 import type { ProcessSpec } from "../components/process-spec.ts";
+import { nodePath } from "../components/stable-path.ts";
 import type { Layout } from "../machine/layout.ts";
 import type { ClusterKeys, MachineConfig } from "../machine/machine-config.ts";
+import { noDataLoss } from "./damage/plan-repair.ts";
+import { ServerData } from "./damage/server-data.ts";
 import {
   firstZxidOf,
   freshEpoch,
@@ -19,8 +31,8 @@ import {
 import { findZooKeeper, type ZooKeeperInstallation } from "./find-zookeeper.ts";
 import { rootAcl, superuserLogin } from "./logins.ts";
 import { ensureCertificates } from "./server-certificates.ts";
-import { ServerFiles, type Settings } from "./server-files.ts";
-import { isServing, readServerMode, type ServerMode } from "./server-mode.ts";
+import { ServerFiles, type Settings, timeSuffix } from "./server-files.ts";
+import { isServing, readServerState, type ServerMode } from "./server-mode.ts";
 import { serverProcess, serverSettings } from "./server-settings.ts";
 import { parseZooKeeperFlags, type ZooKeeperFlags } from "./zookeeper-flags.ts";
 
@@ -41,9 +53,12 @@ export interface ZooKeeperStatus {
 const requestTimeoutMs = 5000;
 /** One removal and one promotion, and retries after concurrent changes by other servers. */
 const maxReconfigsPerCall = 5;
+const progressIntervalMs = 1000;
+const checkProgram = fileURLToPath(programBeside(import.meta.url, "check-zookeeper-program"));
 
 /** Configures the ZooKeeper server of a master machine, and keeps the ensemble's voters in line with the cluster's masters. */
 export class ManagedZooKeeper {
+  readonly data: ServerData;
   readonly #options: ManagedZooKeeperOptions;
   readonly #files: ServerFiles;
   readonly #own: EnsembleServer;
@@ -51,6 +66,7 @@ export class ManagedZooKeeper {
   readonly #settings: Settings;
   #installation: ZooKeeperInstallation | undefined;
   #lastProblem: string | undefined;
+  #progressAtMs = -Infinity;
 
   /** @throws if the machine has no server ID, or if its ZooKeeper flags or its directory are invalid */
   constructor(options: ManagedZooKeeperOptions) {
@@ -70,6 +86,7 @@ export class ManagedZooKeeper {
     this.#own = own;
     this.#flags = flags.value;
     this.#files = new ServerFiles(dir);
+    this.data = new ServerData(layout, own.id);
     this.#settings = serverSettings(this.#files, config, keys, flags.value);
   }
 
@@ -88,9 +105,20 @@ export class ManagedZooKeeper {
     await files.create(this.#own.id);
     await ensureCertificates(files, config, keys);
     const hasData = await files.hasData();
-    if (!hasData && existsSync(layout.seed)) await this.#createEnsemble();
+    if (!hasData && existsSync(layout.seed)) await this.#createEnsemble(await this.#freshEpoch());
     else await this.#refreshConfig(masters, hasData);
-    return serverProcess(this.#installation, files, this.#flags, await files.revision());
+    const check = { command: nodePath(), args: [checkProgram, resolve(layout.dir), String(this.#own.id)] };
+    return { ...serverProcess(this.#installation, files, this.#flags, await files.revision()), check };
+  }
+
+  /** Records the server's last transaction, which the check before its next start must find in its files. Call this regularly. */
+  async recordProgress(): Promise<void> {
+    if (performance.now() - this.#progressAtMs < progressIntervalMs) return;
+    this.#progressAtMs = performance.now();
+    const { config, keys, log } = this.#options;
+    const { zxid } = await readServerState(clientAddressOf(config), keys.ca.certificate);
+    // On a full disk, the previous record stays valid.
+    if (zxid !== undefined) await this.data.recordCommitted(zxid).catch((error: Error) => log.debug(error.message));
   }
 
   /**
@@ -125,27 +153,38 @@ export class ManagedZooKeeper {
 
   /**
    * Makes this server the only voter, with the data that it has. The server must be stopped.
+   * @param options `acceptsLoss`: also let a server start that has lost data
    * @returns the directory with a copy of the server's previous files
    */
-  async recover(): Promise<string> {
+  async recover({ acceptsLoss = false } = {}): Promise<string> {
     const files = this.#files;
     await files.create(this.#own.id);
-    if (!(await files.hasData())) {
+    if (!acceptsLoss && !(await files.hasData())) {
       const remedy = "Recover on another master, or rebuild the cluster with `mesolite init --restore FILE`";
       throw new Error(`ZooKeeper has no data in ${files.dataDir}. ${remedy}`);
     }
-    const copy = await files.copy(`before-recovery-${new Date().toISOString().replace(/[-:]/g, "")}`);
-    const epoch = freshEpoch(Date.now(), await files.readEpoch());
+    const copy = await files.copy(`before-recovery-${timeSuffix()}`);
+    const epoch = await this.#freshEpoch();
     await files.writeEpoch(epoch);
     await this.#replaceEnsemble({ servers: [this.#own], version: firstZxidOf(epoch) });
+    // This comes last, so that the incomplete data can never take part in an election of the previous ensemble.
+    if (acceptsLoss) await this.data.acceptLoss();
+    if (!(await files.hasData())) await this.#createEnsemble(epoch);
     this.#options.log.warn(`This ZooKeeper server is now the only voter. Its previous files are in ${copy}`);
     return copy;
   }
 
-  async #createEnsemble(): Promise<void> {
-    const epoch = freshEpoch(Date.now());
+  async #freshEpoch(): Promise<number> {
+    return freshEpoch(Date.now(), await this.data.lastEpoch());
+  }
+
+  /** The snapshot comes last, so that an interrupted call can be repeated. */
+  async #createEnsemble(epoch: number): Promise<void> {
+    const origin = { zxid: firstZxidOf(epoch), snapshot: encodeEmptySnapshot(rootAcl(this.#options.keys)) };
     await this.#replaceEnsemble({ servers: [this.#own], version: firstZxidOf(epoch) });
-    await this.#files.createDatabase(epoch, rootAcl(this.#options.keys));
+    await this.#files.writeEpoch(epoch);
+    await this.data.resetHistory(origin);
+    await this.#files.writeSnapshot(origin.zxid, origin.snapshot);
     this.#options.log.info("Created a new ZooKeeper ensemble");
   }
 
@@ -153,6 +192,8 @@ export class ManagedZooKeeper {
     const stored = await this.#files.readEnsemble();
     const joining = joiningConfig(this.#own, masters);
     if (!joining && !(hasData && stored)) {
+      // A running server still has the data in its memory.
+      if (!hasData && (await this.#mode()) === "stopped") await this.data.recordLoss({ reason: noDataLoss });
       const problem = hasData
         ? `The configuration of ZooKeeper in ${this.#files.dir} is missing, and no other master can supply it`
         : `The data of ZooKeeper in ${this.#files.dataDir} is missing, and no other master can supply it`;
@@ -219,8 +260,8 @@ export class ManagedZooKeeper {
     }
   }
 
-  #mode(): Promise<ServerMode> {
-    return readServerMode(clientAddressOf(this.#options.config), this.#options.keys.ca.certificate);
+  async #mode(): Promise<ServerMode> {
+    return (await readServerState(clientAddressOf(this.#options.config), this.#options.keys.ca.certificate)).mode;
   }
 
   #connect(servers: readonly ServerAddress[], credentials?: string): ZooKeeper {

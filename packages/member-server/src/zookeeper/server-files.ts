@@ -1,15 +1,9 @@
 import { randomBytes } from "node:crypto";
 import { cp, mkdir, readdir, readFile, rename, rm } from "node:fs/promises";
 import { basename, join } from "node:path";
-import {
-  type Acl,
-  encodeEmptySnapshot,
-  type EnsembleConfig,
-  formatEnsembleServer,
-  parseEnsembleConfig,
-} from "@mesolite/zookeeper";
+import { type EnsembleConfig, formatEnsembleServer, parseEnsembleConfig } from "@mesolite/zookeeper";
 import { writeIfChanged } from "../machine/machine-files.ts";
-import { firstZxidOf } from "./ensemble-plan.ts";
+import type { Epochs } from "./damage/plan-repair.ts";
 
 export type Settings = Readonly<Record<string, string | number | boolean>>;
 
@@ -23,13 +17,13 @@ export class ServerFiles {
   readonly dir: string;
   readonly dataDir: string;
   readonly configFile: string;
-  readonly #database: string;
+  readonly database: string;
 
   constructor(dir: string) {
     this.dir = dir;
     this.dataDir = join(dir, "data");
     this.configFile = join(dir, "zoo.cfg");
-    this.#database = join(this.dataDir, "version-2");
+    this.database = join(this.dataDir, "version-2");
   }
 
   path(name: string): string {
@@ -37,12 +31,12 @@ export class ServerFiles {
   }
 
   async create(serverId: number): Promise<void> {
-    await mkdir(this.#database, { recursive: true, mode: 0o700 });
+    await mkdir(this.database, { recursive: true, mode: 0o700 });
     await writeIfChanged(join(this.dataDir, "myid"), `${serverId}\n`);
   }
 
   async hasData(): Promise<boolean> {
-    return (await readdir(this.#database)).some((name) => /^(snapshot|log)\.[0-9a-f]+$/.test(name));
+    return (await readdir(this.database)).some((name) => /^(snapshot|log)\.[0-9a-f]+$/.test(name));
   }
 
   async readSettings(): Promise<Record<string, string>> {
@@ -54,7 +48,8 @@ export class ServerFiles {
   async readEnsemble(): Promise<EnsembleConfig | undefined> {
     const name = basename((await this.readSettings())["dynamicConfigFile"] ?? "");
     const text = name.startsWith(dynamicPrefix) ? await readOptional(this.path(name)) : undefined;
-    return text === undefined ? undefined : parseEnsembleConfig(`${text}\nversion=${name.slice(dynamicPrefix.length)}`);
+    const ensemble = parseEnsembleConfig(`${text ?? ""}\nversion=${name.slice(dynamicPrefix.length)}`);
+    return ensemble.servers.length > 0 ? ensemble : undefined;
   }
 
   /** Writes the configuration and changes the revision. */
@@ -80,19 +75,25 @@ export class ServerFiles {
     await writeIfChanged(this.path("revision"), randomBytes(8).toString("hex"));
   }
 
-  /** Creates the database of a new ensemble. The snapshot comes last, so that an interrupted call can be repeated. */
-  async createDatabase(epoch: number, rootAcl: readonly Acl[]): Promise<void> {
-    await this.writeEpoch(epoch);
-    await writeIfChanged(join(this.#database, `snapshot.${firstZxidOf(epoch).toString(16)}`), encodeEmptySnapshot(rootAcl));
+  /** @returns the name of the file */
+  async writeSnapshot(zxid: bigint, content: Uint8Array): Promise<string> {
+    const name = `snapshot.${zxid.toString(16)}`;
+    await writeIfChanged(join(this.database, name), content);
+    return name;
   }
 
-  async readEpoch(): Promise<number> {
-    return Number(await readOptional(join(this.#database, "acceptedEpoch"))) || 0;
+  /** A missing or invalid file gives NaN. */
+  async readEpochs(): Promise<Epochs> {
+    const read = async (name: keyof Epochs): Promise<number> => {
+      const epoch = Number(/^\d+\n?$/.exec((await readOptional(join(this.database, name))) ?? "")?.[0]);
+      return epoch < 2 ** 31 ? epoch : Number.NaN;
+    };
+    return { acceptedEpoch: await read("acceptedEpoch"), currentEpoch: await read("currentEpoch") };
   }
 
   /** The server does not start if the accepted epoch is below the current one, so the order matters. */
   async writeEpoch(epoch: number): Promise<void> {
-    for (const name of ["acceptedEpoch", "currentEpoch"]) await writeIfChanged(join(this.#database, name), String(epoch));
+    for (const name of ["acceptedEpoch", "currentEpoch"]) await writeIfChanged(join(this.database, name), String(epoch));
   }
 
   /** Copies the whole directory to a new directory next to it, and returns the path of the copy. */
@@ -104,6 +105,11 @@ export class ServerFiles {
     await rename(partial, target);
     return target;
   }
+}
+
+/** The current time, for the name of a file. */
+export function timeSuffix(): string {
+  return new Date().toISOString().replace(/[-:]/g, "");
 }
 
 export async function readOptional(path: string): Promise<string | undefined> {

@@ -11,8 +11,14 @@ export function isServing(mode: ServerMode): boolean {
   return mode !== "down" && mode !== "stopped";
 }
 
+export interface ServerState {
+  readonly mode: ServerMode;
+  /** The last transaction that a serving server has applied. */
+  readonly zxid?: bigint | undefined;
+}
+
 /** Sends the `srvr` command to a TLS port. */
-export function readServerMode(server: ServerAddress, ca: string): Promise<ServerMode> {
+export function readServerState(server: ServerAddress, ca: string): Promise<ServerState> {
   return new Promise((resolve) => {
     const socket = connect({ ...server, ca }, () => socket.write("srvr"));
     const timer = setTimeout(() => socket.destroy(), timeoutMs);
@@ -22,11 +28,13 @@ export function readServerMode(server: ServerAddress, ca: string): Promise<Serve
       response += chunk;
       if (response.length > maxResponseChars) socket.destroy();
     });
-    socket.on("error", ({ code }: NodeJS.ErrnoException) => code === "ECONNREFUSED" && resolve("stopped"));
+    socket.on("error", ({ code }: NodeJS.ErrnoException) => code === "ECONNREFUSED" && resolve({ mode: "stopped" }));
     socket.on("close", () => {
       clearTimeout(timer);
       const mode = /^Mode: (\w+)$/m.exec(response)?.[1];
-      resolve(mode === "leader" || mode === "follower" || mode === "observer" ? mode : "down");
+      if (mode !== "leader" && mode !== "follower" && mode !== "observer") return resolve({ mode: "down" });
+      const zxid = /^Zxid: (0x[0-9a-f]+)$/m.exec(response)?.[1];
+      resolve({ mode, zxid: zxid === undefined ? undefined : BigInt(zxid) });
     });
   });
 }

@@ -34,6 +34,8 @@ export function serverSettings(
     snapCount: 20_000,
     snapSizeLimitInKb: 256 * 1024,
     preAllocSize: 4096,
+    // A follower that is far behind gets a snapshot. The leader would otherwise send its old logs, even if one of them is missing.
+    snapshotSizeFactor: -1,
 
     "admin.enableServer": false,
     "4lw.commands.whitelist": "srvr",

@@ -1,5 +1,6 @@
 import { JuteWriter } from "../jute/writer.ts";
 import { type Acl, readAcl, writeAcl } from "./acl.ts";
+import { adler32 } from "./adler32.ts";
 import { configPath } from "./ensemble-config.ts";
 
 /** "ZKSN" */
@@ -45,13 +46,4 @@ function writeZeroStat(writer: JuteWriter): void {
   for (let field = 0; field < 4; field++) writer.long(0n);
   for (let field = 0; field < 3; field++) writer.int(0);
   for (let field = 0; field < 2; field++) writer.long(0n);
-}
-
-function adler32(bytes: Uint8Array): number {
-  let [low, high] = [1, 0];
-  for (const byte of bytes) {
-    low = (low + byte) % 65_521;
-    high = (high + low) % 65_521;
-  }
-  return high * 0x1_0000 + low;
 }
