@@ -28,6 +28,11 @@ export const repairSteps = {
   restore: ["suspend", "setZooKeeperAside", "saveBackup", "saveState", "resume"],
 } as const satisfies Record<Repair, readonly RepairStep[]>;
 
+/** Returns the revision that a machine reports to the masters. An interrupted repair may have stored one that they never had. */
+export function trustedRevision(suspension: Suspension | undefined, storedRevision: number): number {
+  return suspension === "recover" || suspension === "restore" ? -1 : storedRevision;
+}
+
 export interface RerunFacts {
   /** The settings on the machine's disk. */
   readonly machine: Pick<Machine, "id" | "name" | "role" | "ip"> & { readonly suspension?: Suspension | undefined };

@@ -11,6 +11,7 @@ import {
   type MachineView,
   type Standing,
   standingOfCode,
+  trustedRevision,
   validateClusterState,
   validateMachineView,
 } from "@mesolite/membership";
@@ -50,8 +51,7 @@ export async function observeSituation(identity: Identity, token?: JoinToken): P
   ]);
   const isHere = await hasAddress(config.ip);
   if (isHere) urls.delete(machineUrl(config, "cluster"));
-  // An interrupted repair may have stored a revision that the cluster has never had.
-  const after = config.suspension === undefined ? revision : -1;
+  const after = trustedRevision(config.suspension, revision);
   const [isRunningElsewhere, reports] = await Promise.all([
     !isHere && isRunning({ ...config, keySha256: keySha256(createPublicKey(key)) }),
     Promise.all([...urls].map((url) => askMaster(identity, url, after))),
