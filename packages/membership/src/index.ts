@@ -2,6 +2,7 @@ export * from "./access.ts";
 export * from "./cluster-state.ts";
 export * from "./addresses.ts";
 export * from "./join-token.ts";
+export * from "./machine-health.ts";
 export * from "./machines.ts";
 export * from "./refusal.ts";
 export * from "./rejoin.ts";

@@ -29,6 +29,7 @@ import { readJsonFile, required, writeMachineConfig } from "../machine/machine-f
 import { viewOf } from "../machine/machine-view.ts";
 import { moveAside } from "../machine/move-aside.ts";
 import { ManagedZooKeeper } from "../zookeeper/managed-zookeeper.ts";
+import { ServerFiles, timeSuffix } from "../zookeeper/server-files.ts";
 import { type ClusterFiles, saveClusterFiles } from "./enrollment.ts";
 import { asClusterError, understood } from "./join-cluster.ts";
 import { rejoinRequest } from "./protocol.ts";
@@ -118,11 +119,15 @@ export async function recoverAlone(identity: Identity, { ip, flags }: Target): P
   const config = { ...identity.config, ip, flags };
   const before = required(layout.state, await readJsonFile(layout.state, validateClusterState));
   const state = orThrow(recoverAt(before, config, Date.now()));
-  const isFirst = existsSync(layout.seed);
-  const files = await filesOfOnlyMaster(identity, keys, state, isFirst);
+  const files = await filesOfOnlyMaster(identity, keys, state, existsSync(layout.seed));
   await runRepair("recover", identity, config, {
     makeOnlyVoter: async () => {
-      if (config.zookeeperId === undefined || (isFirst && !existsSync(layout.workDir("zookeeper")))) return;
+      if (config.zookeeperId === undefined) return;
+      // A server without data has nothing to recover, and the member daemon reports that. It must not replace other masters.
+      const mayBeEmpty = before.machines.length === state.machines.length || config.suspension === "recover";
+      const server = new ServerFiles(layout.workDir("zookeeper"));
+      await server.create(config.zookeeperId);
+      if (mayBeEmpty && !(await server.hasData())) return;
       await makeOnlyVoter(identity, new ManagedZooKeeper({ layout, config, keys, log: silentLog }));
     },
     saveState: () => saveClusterFiles(layout, files),
@@ -132,7 +137,7 @@ export async function recoverAlone(identity: Identity, { ip, flags }: Target): P
 /** If ZooKeeper cannot be recovered, the machine gets its previous settings back, so that it can still start. */
 export async function makeOnlyVoter(
   { layout, config }: Pick<Identity, "layout" | "config">,
-  ensemble: ManagedZooKeeper,
+  ensemble: Pick<ManagedZooKeeper, "recover">,
 ): Promise<void> {
   try {
     await ensemble.recover();
@@ -190,7 +195,7 @@ async function setZooKeeperAside(layout: Layout): Promise<void> {
   for (const name of await readdir(dirname(layout.machine)))
     if (/^zookeeper-\d+\.json$/.test(name)) await rm(join(dirname(layout.machine), name));
   if (!existsSync(dir)) return;
-  const name = `replaced-${new Date().toISOString().replace(/[-:]/g, "")}`;
+  const name = `replaced-${timeSuffix()}`;
   moveAside(dir, `${dir}-${name}`, name);
   await nodeDisk().syncDir(layout.dir);
 }

@@ -109,7 +109,8 @@ async function recover(request: HttpRequest, caller: Caller, context: RemovalCon
     ),
     survey(others, context),
   ]);
-  const removal = orThrow(planRecovery(store.current, config.id, { responding, inQuorum: [...own, ...inQuorum] }));
+  const plan = orThrow(planRecovery(store.current, config.id, { responding, inQuorum: [...own, ...inQuorum] }));
+  const removal = { ...plan, warnings: [...plan.warnings, ...((await daemons.lossRecovery?.recoveryWarnings()) ?? [])] };
   if (dryRun) return removal;
   await daemons.withZooKeeperStopped(() =>
     runRepair(
@@ -117,7 +118,7 @@ async function recover(request: HttpRequest, caller: Caller, context: RemovalCon
       context,
       {},
       {
-        makeOnlyVoter: () => makeOnlyVoter(context, ensemble),
+        makeOnlyVoter: () => makeOnlyVoter(context, daemons.lossRecovery ?? ensemble),
         saveState: () => {
           replica.adoptState(orThrow(keepOnlyMaster(store.current, config.id, Date.now())));
           return replica.save();

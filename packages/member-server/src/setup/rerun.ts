@@ -16,6 +16,7 @@ import { certificateSha256 } from "../machine/certificates.ts";
 import { type Identity, readIdentity } from "../machine/identity.ts";
 import type { MachineConfig } from "../machine/machine-config.ts";
 import { hasAddress, missingAddressError } from "../machine/presence.ts";
+import { ServerData } from "../zookeeper/damage/server-data.ts";
 import { addressInNetworkOf, checkAddress } from "./default-address.ts";
 import { localClients } from "./local-clients.ts";
 import { changedPortFlag } from "./ports.ts";
@@ -167,8 +168,8 @@ async function planRestore(
   const isRepeated = last
     ? last.path === backup.path || last.createdAtMs === summary?.createdAtMs
     : isOldestMaster && config.zookeeperId !== 1 && (summary?.createdAtMs ?? 0) < config.joinedAtMs;
-  const hasLostData = config.zookeeperId !== undefined && !existsSync(layout.seed) && !existsSync(layout.workDir("zookeeper"));
   const isServing = await hasLeader(identity);
+  const hasLostData = !isServing && (await isDataLost(identity));
   if (!shouldRestore({ suspension, isRepeated, hasLostData, isServing, hasOtherMasters: others.length > 0 })) {
     const reason = isRepeated ? "this machine is already set up from a backup" : "the cluster is running";
     if (!existsSync(layout.seed))
@@ -189,6 +190,12 @@ async function planRestore(
     runsZooKeeper: (await storedView(identity)).externalZooKeeper === undefined,
     apply: () => withUnitsStopped(request, () => restoreInPlace(identity, target, restored)),
   };
+}
+
+async function isDataLost({ layout, config: { zookeeperId } }: Identity): Promise<boolean> {
+  if (zookeeperId === undefined || existsSync(layout.seed)) return false;
+  const { loss, lastZxid } = await new ServerData(layout, zookeeperId).plan();
+  return loss !== undefined || lastZxid === undefined;
 }
 
 async function hasLeader({ layout, config }: Identity): Promise<boolean> {

@@ -78,11 +78,15 @@ export class MachineLink {
     });
   }
 
-  async #observe(machine: Machine): Promise<Observation | undefined> {
+  clientOf(machine: Machine): ClusterClient {
     // The request carries the machine's own credentials, so that a compromised machine learns nothing from it.
     const secret = derivedPassword(this.#context.keys, `machine/${machine.id}`);
     const credential = { principal: machinePrincipal(machine.name), secret };
-    const client = new ClusterClient({ url: machineUrl(machine, "cluster"), credential, transport: this.#transport });
+    return new ClusterClient({ url: machineUrl(machine, "cluster"), credential, transport: this.#transport });
+  }
+
+  async #observe(machine: Machine): Promise<Observation | undefined> {
+    const client = this.clientOf(machine);
     const sentMs = Date.now();
     const report = validate(machineReportSchema, await client.machine({ signal: AbortSignal.timeout(reportTimeoutMs) }));
     if (!report.ok || report.value.machineId !== machine.id) return undefined;
