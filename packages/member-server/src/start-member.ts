@@ -18,6 +18,7 @@ import { joinTokenRoutes } from "./http/join-token-routes.ts";
 import { localRoutes } from "./http/local-routes.ts";
 import { machineRoutes } from "./http/machine-routes.ts";
 import { removalRoutes, settleTimeoutMs } from "./http/removal-routes.ts";
+import { bindRoutes } from "./http/route.ts";
 import { statusRoutes } from "./http/status-routes.ts";
 import { userRoutes } from "./http/user-routes.ts";
 import { type Identity, readIdentity } from "./machine/identity.ts";
@@ -100,19 +101,22 @@ async function open({ dir, log, ...options }: MemberOptions, cleanup: Cleanup): 
   const audit = new AuditLog(program, join(layout.logs, "member-audit.log"), (line) => log.error(line));
   cleanup.add(() => audit.close());
   const api = new ClusterApi(config.ip, new Callers(identity, replica), audit, log);
-  api.add(localRoutes, { replica, link, report, isAgent: !master, hinters: new Set<string>() });
+  const local = bindRoutes(localRoutes, { replica, link, report, isAgent: !master, hinters: new Set<string>() });
   if (master) {
-    api.add(machineRoutes, {
+    const context = {
       ...master,
-      authenticate: (request) => api.authenticate(request),
+      authenticate: api.authenticate.bind(api),
       stopping: sync.signal,
-      polls: new Map(),
+      polls: new Map<string, AbortController>(),
       enqueue: serialQueue(),
+      daemons,
+    };
+    api.serveMaster({
+      ...local,
+      ...bindRoutes({ ...machineRoutes, ...removalRoutes }, context),
+      ...bindRoutes({ ...statusRoutes, ...joinTokenRoutes, ...evacuationRoutes, ...userRoutes, ...backupRoutes }, master),
     });
-    api.add(removalRoutes, { ...master, daemons });
-    api.add({ ...statusRoutes, ...joinTokenRoutes, ...evacuationRoutes, ...userRoutes }, master);
-    api.add(backupRoutes, master);
-  } else api.rejectMasterRoutes(config.name);
+  } else api.serveAgent(local, config.name);
   const server = await listen(identity, api, log);
   cleanup.add(() => server.close());
   // Closing the store ends the requests that the loops are waiting for.

@@ -17,7 +17,7 @@ import { startMarathon } from "../../marathon-server/src/server.ts";
 import { startMaster } from "../../master-server/src/server.ts";
 import { backupRoutes } from "../src/backup/backup-routes.ts";
 import { orThrow } from "../src/cluster-error.ts";
-import { resolveRoutes } from "../src/http/route.ts";
+import { bindRoutes, resolveRoutes } from "../src/http/route.ts";
 import { layoutOf } from "../src/machine/layout.ts";
 import type { ClusterKeys } from "../src/machine/machine-config.ts";
 import { makeMachineDirectories } from "../src/machine/machine-files.ts";
@@ -75,9 +75,9 @@ export async function backupCluster(caller = "admin") {
   };
   await makeMachineDirectories(context.layout);
   const app = createHttpApp({ errorPage: ({ message, status }) => jsonResponse({ message }, status) });
-  for (const route of resolveRoutes<MemberContext>(backupRoutes))
+  for (const route of resolveRoutes(bindRoutes(backupRoutes, context)))
     app.route(route.method, clusterApiPath + route.path, (request) =>
-      route.handle(request, { principal: caller, role: "admin", groups: [] }, context),
+      route.handle(request, { principal: caller, role: "admin", groups: [] }),
     );
   const server = createServer(app.listener);
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));

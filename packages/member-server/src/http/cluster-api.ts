@@ -16,7 +16,7 @@ import type { Log } from "@mesolite/runtime";
 import { type AuditLog, HttpAuthenticator } from "@mesolite/service";
 import { ClusterError } from "../cluster-error.ts";
 import type { Callers } from "./callers.ts";
-import { type Caller, resolveRoutes, type Route, type Routes } from "./route.ts";
+import { type BoundRoutes, type Caller, resolveRoutes } from "./route.ts";
 
 /** Marathon's default realm, so that a browser reuses its login for the requests that Marathon forwards. */
 const realm = "Mesosphere";
@@ -52,7 +52,20 @@ export class ClusterApi {
     };
   }
 
-  add<Context>(routes: Routes<Context> | readonly Route<Context>[], context: Context): void {
+  /** A master machine serves the whole route table, so a route without a handler does not compile. */
+  serveMaster(routes: BoundRoutes): void {
+    this.#add(routes);
+  }
+
+  /** An agent machine rejects the requests that none of its routes matches. */
+  serveAgent(routes: Partial<BoundRoutes>, name: string): void {
+    this.#add(routes);
+    this.#app.route("*", `${clusterApiPath}/*`, () => {
+      throw new ClusterError("notMaster", `${name} is an agent machine. Send the request to a master machine`);
+    });
+  }
+
+  #add(routes: Partial<BoundRoutes>): void {
     for (const route of resolveRoutes(routes))
       this.#app.route(route.method, clusterApiPath + route.path, (request) => {
         const caller = route.access === "public" ? anonymous : this.authenticate(request);
@@ -61,15 +74,8 @@ export class ClusterApi {
             "forbidden",
             `Only administrators may do this, and ${caller.principal} has the role ${caller.role}`,
           );
-        return route.handle(request, caller, context);
+        return route.handle(request, caller);
       });
-  }
-
-  /** Rejects the requests that no other route matches, on a machine that is not a master. */
-  rejectMasterRoutes(name: string): void {
-    this.#app.route("*", `${clusterApiPath}/*`, () => {
-      throw new ClusterError("notMaster", `${name} is an agent machine. Send the request to a master machine`);
-    });
   }
 
   /** @throws HttpError 401, or 429 after repeated wrong passwords */

@@ -7,8 +7,6 @@ import { ClusterError } from "../cluster-error.ts";
 import type { MemberContext } from "../member-context.ts";
 import { booleanParameter, type Caller, type Routes } from "./route.ts";
 
-export type EvacuationResponse = MachineEvacuation;
-
 interface ReservedDisk {
   readonly persistence?: object;
   readonly source?: Readonly<Partial<Record<"path" | "mount", { readonly root?: string }>>>;

@@ -1,4 +1,11 @@
-import { type AnySchema, clusterApiOperations, type ClusterOperationId, type Infer, type Whoami } from "@mesolite/api";
+import {
+  type AnySchema,
+  clusterApiOperations,
+  type ClusterOperation,
+  type ClusterOperationId,
+  type Infer,
+  type Whoami,
+} from "@mesolite/api";
 import { parseJsonText } from "@mesolite/base";
 import { validate } from "@mesolite/membership";
 import type { Handler, HttpRequest } from "@mesolite/net";
@@ -14,24 +21,25 @@ type RouteHandler<Context> = (request: HttpRequest, caller: Caller, context: Con
 /** Handlers for some rows of `clusterApiOperations`. The default context exists only on master machines. */
 export type Routes<Context = MemberContext> = Readonly<Partial<Record<ClusterOperationId, RouteHandler<Context>>>>;
 
-/** Pairs handlers with their rows of the route table. The paths are in the router's syntax. */
-export function resolveRoutes<Context>(routes: Routes<Context> | readonly Route<Context>[]): readonly Route<Context>[] {
-  if (Array.isArray(routes)) return routes;
-  return Object.entries(routes as Routes<Context>).map(([id, handle]) => {
-    const { method, path, access } = clusterApiOperations[id as ClusterOperationId];
-    return { method, path: path.replace(/\{(\w+)\}/g, ":$1"), access, handle };
-  });
+export type BoundRoutes<Id extends ClusterOperationId = ClusterOperationId> = Readonly<Record<Id, RouteHandler<void>>>;
+
+export function bindRoutes<Id extends ClusterOperationId, Context>(
+  routes: Readonly<Record<Id, RouteHandler<NoInfer<Context>>>>,
+  context: Context,
+): BoundRoutes<Id> {
+  const bound = Object.entries<RouteHandler<Context>>(routes).map(([id, handle]) => [
+    id,
+    (request: HttpRequest, caller: Caller) => handle(request, caller, context),
+  ]);
+  return Object.fromEntries(bound) as BoundRoutes<Id>;
 }
 
-/** An endpoint of the cluster API. The default context exists only on master machines. */
-export interface Route<Context = MemberContext> {
-  readonly method: "GET" | "POST" | "DELETE";
-  /** The path below /v2/cluster, such as `/users/:name`. */
-  readonly path: string;
-  /** The clients that reach the handler: all, all authenticated ones, or only administrators. */
-  readonly access: "public" | "principal" | "admin";
-  /** @throws ClusterError to respond with an error */
-  handle(request: HttpRequest, caller: Caller, context: Context): ReturnType<Handler>;
+/** Pairs handlers with their rows of the route table. The paths are in the router's syntax. */
+export function resolveRoutes(routes: Partial<BoundRoutes>): (ClusterOperation & { readonly handle: RouteHandler<void> })[] {
+  return Object.entries(routes).map(([id, handle]) => {
+    const operation = clusterApiOperations[id as ClusterOperationId];
+    return { ...operation, path: operation.path.replace(/\{(\w+)\}/g, ":$1"), handle };
+  });
 }
 
 /**

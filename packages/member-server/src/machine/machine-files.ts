@@ -28,8 +28,6 @@ const configSchema = object({
   isRemoved: boolean().optional(),
 });
 
-export { clusterKeysSchema };
-
 /** Creates the machine's directory, and the subdirectories that only its owner can read. */
 export async function makeMachineDirectories(layout: Layout): Promise<void> {
   makeDirectory(layout.dir);
