@@ -110,7 +110,9 @@ const componentSchema = object(
     isRunning: boolean("Whether its process is running."),
     restarts: integer("How often it has been restarted after a failure."),
     lastError: string("The reason for its last failure.").optional(),
-    isStarting: boolean("Whether it has not responded since its recent start.").optional(),
+    isStarting: boolean(
+      "Whether it has not responded since its recent start. The agent also waits for the Docker Engine.",
+    ).optional(),
     uptimeMs: integer("The time since the member daemon saw it start, or since the member daemon's own start.").optional(),
     problem: warningSchema.describe("Present if the daemon does not work.").optional(),
   },

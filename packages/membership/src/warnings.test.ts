@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { ClusterStatus, ComponentStatus, MachineReport } from "@mesolite/api";
 import { defaultPorts } from "./cluster-state.ts";
-import { type AgentObservation, diagnoseCluster } from "./warnings.ts";
+import { type AgentObservation, diagnoseCluster, droppedWarnings } from "./warnings.ts";
 
 const dayMs = 86_400_000;
 type Row = ClusterStatus["machines"][number];
@@ -105,4 +105,11 @@ test("a recovery is suggested only if too few master machines are running", () =
   };
   expect(remedy(1)).toContain("cluster recover");
   expect(remedy(2)).not.toContain("cluster recover");
+});
+
+test("a dropped master is reported only if it has volumes", () => {
+  const dropped = ["b", "c"].map((name) => ({ ...machine(name), agentId: name }));
+  expect(droppedWarnings(dropped, [{ agentId: "c", appId: "/db" }])).toMatchObject([
+    { machine: "c", text: expect.stringContaining("/db") },
+  ]);
 });

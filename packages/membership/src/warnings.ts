@@ -1,4 +1,4 @@
-import type { ClusterStatus, ClusterWarning, Machine, MachineReport } from "@mesolite/api";
+import type { ClusterStatus, ClusterWarning, Machine, MachineReport, Volume } from "@mesolite/api";
 import { spanText } from "@mesolite/base";
 import { type AgentLink, agentLinkOf, type AgentObservation, machineHealth } from "./machine-health.ts";
 
@@ -69,6 +69,20 @@ function agentWarnings(
       text: `${name}: The reservations exceed the machine's resources by ${excess}. Restore the resources, or lower those of its apps with volumes`,
     });
   return warnings;
+}
+
+/** @param dropped the masters that a recovery or a restore has dropped */
+export function droppedWarnings(
+  dropped: readonly Machine[],
+  volumes: readonly Pick<Volume, "agentId" | "appId">[],
+): ClusterWarning[] {
+  return dropped.flatMap(({ name, agentId }) => {
+    const [app, ...others] = new Set(volumes.filter((volume) => volume.agentId === agentId).map(({ appId }) => appId));
+    if (app === undefined) return [];
+    const problem = `${name} was dropped by a recovery or a restore, and has volumes of ${app}${others.length > 0 ? ` and ${others.length} more` : ""}`;
+    const repair = `Run \`mesolite join\` on it to return it with its volumes. If it is lost for good, run \`mesolite cluster remove ${name}\``;
+    return [{ code: "machineDropped", machine: name, text: `${problem}. ${repair}` }];
+  });
 }
 
 /** @param pause the leading master's pause of removals, if there is one */

@@ -75,12 +75,13 @@ export class HealthMonitor {
     const checks = [...doubtful.map(({ name }) => this.#checkDaemon(name)), this.#checkDisks()];
     if (!this.#docker.isResponding) checks.push(this.#checkDocker());
     await Promise.race([Promise.allSettled(checks), sleep(refreshTimeoutMs, undefined, { ref: false })]);
+    const awaitsDocker = this.#dockerSocket !== undefined && this.#docker.verdict(performance.now()).kind === "starting";
     const components = this.#components().map((component) => {
       const history = this.#historyOf(component);
       const verdict = history.verdict(performance.now());
       return {
         ...component,
-        isStarting: verdict.kind === "starting",
+        isStarting: verdict.kind === "starting" || (component.name === "agent" && awaitsDocker),
         uptimeMs: Math.round(performance.now() - history.startedMs),
         problem: daemonProblem(this.#machine, component, verdict, this.#addressOf(component.name)?.port),
       };

@@ -1,5 +1,5 @@
 import { clusterOpenApiDocument, type ClusterStatus, type Machine, type MachineReport } from "@mesolite/api";
-import { addressesOf, diagnoseCluster, hostAndPort, pauseWarnings, publicMachine } from "@mesolite/membership";
+import { addressesOf, diagnoseCluster, droppedWarnings, hostAndPort, pauseWarnings, publicMachine } from "@mesolite/membership";
 import { jsonResponse } from "@mesolite/net";
 import { surveyAgents } from "../health/survey-agents.ts";
 import { expiryMs } from "../machine/certificates.ts";
@@ -29,10 +29,10 @@ export function isInQuorum(report: MachineReport | undefined): boolean {
 
 async function clusterStatus(context: MasterContext): Promise<ClusterStatus> {
   const { store, ensemble, keys } = context;
-  const { clusterId, name, machines: records } = store.current;
+  const { clusterId, name, machines: records, droppedMachines = [] } = store.current;
   // If a daemon of this machine hangs, there is time left to ask another master.
   const signal = AbortSignal.timeout(1.5 * timeoutMs);
-  const [canRead, observations, local, master, marathon, survey] = await Promise.all([
+  const [canRead, observations, local, master, marathon, survey, volumes] = await Promise.all([
     store.read(timeoutMs).then(Boolean, () => false),
     context.machines.survey(records),
     ensemble?.status(),
@@ -45,6 +45,12 @@ async function clusterStatus(context: MasterContext): Promise<ClusterStatus> {
       .leader({ signal })
       .catch(() => undefined),
     surveyAgents(context.master(timeoutMs), signal).catch(() => undefined),
+    droppedMachines.length === 0
+      ? []
+      : context
+          .marathon(timeoutMs)
+          .volumes.list({ signal })
+          .catch(() => []),
   ]);
   const machines = records.map((record) => ({ ...publicMachine(record), report: observations.get(record.id)?.report }));
   const masters = machines.filter(({ role }) => role === "master");
@@ -64,7 +70,13 @@ async function clusterStatus(context: MasterContext): Promise<ClusterStatus> {
   };
   const skewsMs = new Map([...observations].map(([id, { skewMs }]) => [id, skewMs]));
   const diagnosed = diagnoseCluster(status, skewsMs, survey?.agents, Date.now());
-  return { ...diagnosed, warnings: [...diagnosed.warnings, ...pauseWarnings(survey?.pause)] };
+  const warnings = [...diagnosed.warnings, ...pauseWarnings(survey?.pause), ...droppedWarnings(droppedMachines, volumes)];
+  if (info && !survey)
+    warnings.push({
+      code: "agentsUnknown",
+      text: "The leading master has not listed its agents in time, so lost agents are not shown. Retry later",
+    });
+  return { ...diagnosed, warnings };
 }
 
 function addressesOfDaemon({ ip, name, ports }: Machine, daemon: "master" | "marathon"): readonly string[] {
