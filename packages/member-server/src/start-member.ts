@@ -7,6 +7,7 @@ import { type Log, StartError } from "@mesolite/runtime";
 import { AuditLog, Cleanup, type Daemon, type Failure, ThrottledLog } from "@mesolite/service";
 import { parseBackupFlags } from "./backup/backup-flags.ts";
 import { backupRoutes } from "./backup/backup-routes.ts";
+import { LossRecovery } from "./backup/loss-recovery.ts";
 import { scheduleBackups } from "./backup/schedule-backups.ts";
 import { openRunner } from "./components/open-runner.ts";
 import { type Runner, serialQueue } from "./components/runner.ts";
@@ -68,7 +69,8 @@ async function open({ dir, log, ...options }: MemberOptions, cleanup: Cleanup): 
   const master = keys && openMaster(identity, keys, replica, log);
   const runner = options.runner ?? openRunner({ layout, config, log });
   cleanup.add(() => runner.close());
-  const daemons = new Daemons(identity, replica, runner, master?.ensemble);
+  const lossRecovery = master?.ensemble && new LossRecovery(master, master.ensemble);
+  const daemons = new Daemons(identity, replica, runner, master?.ensemble, lossRecovery);
   await daemons.writeFiles().catch((error: unknown) => {
     // On a full disk, the daemons start with their previous files, of which the context is written last. A loop retries.
     if (!existsSync(layout.context)) throw error;
@@ -94,7 +96,7 @@ async function open({ dir, log, ...options }: MemberOptions, cleanup: Cleanup): 
       components,
       zookeeper: zookeeper?.state,
       zookeeperPlainPort: master?.ensemble && zookeeperFlags.ok ? zookeeperFlags.value.plainPort : undefined,
-      warnings: [...warnings, ...sync.warnings(), ...(backups?.warnings() ?? [])],
+      warnings: [...warnings, ...(lossRecovery?.warnings() ?? []), ...sync.warnings(), ...(backups?.warnings() ?? [])],
       nowMs: Date.now(),
     };
   };
@@ -113,8 +115,8 @@ async function open({ dir, log, ...options }: MemberOptions, cleanup: Cleanup): 
     };
     api.serveMaster({
       ...local,
-      ...bindRoutes({ ...machineRoutes, ...removalRoutes }, context),
-      ...bindRoutes({ ...statusRoutes, ...joinTokenRoutes, ...evacuationRoutes, ...userRoutes, ...backupRoutes }, master),
+      ...bindRoutes({ ...machineRoutes, ...removalRoutes, ...backupRoutes }, context),
+      ...bindRoutes({ ...statusRoutes, ...joinTokenRoutes, ...evacuationRoutes, ...userRoutes }, master),
     });
   } else api.serveAgent(local, config.name);
   const server = await listen(identity, api, log);

@@ -28,7 +28,15 @@ export function agentLinkOf({ report, joinedAtMs }: Row, agent: AgentObservation
 }
 
 /** The warnings that keep a machine from being ready. */
-const failingCodes = ["daemonFailing", "daemonUnresponsive", "agentLost", "dockerFailing", "diskFull", "diskFailing"];
+const failingCodes = [
+  "daemonFailing",
+  "daemonUnresponsive",
+  "agentLost",
+  "dockerFailing",
+  "diskFull",
+  "diskFailing",
+  "zookeeperDamaged",
+];
 const degradedCodes = ["diskLow", "daemonDisconnected", "memberFailing", "containerNetwork", "overcommitted"];
 
 /** @param warnings those of this machine @param link undefined if no master leads */

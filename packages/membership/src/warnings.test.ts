@@ -1,7 +1,8 @@
 import { expect, test } from "vitest";
 import type { ClusterStatus, ComponentStatus, MachineReport } from "@mesolite/api";
 import { defaultPorts } from "./cluster-state.ts";
-import { type AgentObservation, diagnoseCluster, droppedWarnings } from "./warnings.ts";
+import type { AgentObservation } from "./machine-health.ts";
+import { diagnoseCluster, droppedWarnings } from "./warnings.ts";
 
 const dayMs = 86_400_000;
 type Row = ClusterStatus["machines"][number];
@@ -112,4 +113,14 @@ test("a dropped master is reported only if it has volumes", () => {
   expect(droppedWarnings(dropped, [{ agentId: "c", appId: "/db" }])).toMatchObject([
     { machine: "c", text: expect.stringContaining("/db") },
   ]);
+});
+
+test("the repair of damaged ZooKeeper data replaces the general advice", () => {
+  const a = machine("a", {
+    warnings: [{ code: "zookeeperDamaged", text: "" }],
+    components: [{ name: "zookeeper", isRunning: false, restarts: 0 }],
+  });
+  const { warnings } = diagnose([a, { ...machine("b"), report: undefined }], { quorum: { isManaged: true, hasQuorum: false } });
+  expect(warnings.map(({ code }) => code)).toEqual(["noQuorum", "zookeeperDamaged", "machineMissing"]);
+  expect(warnings[0]?.text).not.toContain("cluster recover");
 });

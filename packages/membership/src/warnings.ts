@@ -2,8 +2,6 @@ import type { ClusterStatus, ClusterWarning, Machine, MachineReport, Volume } fr
 import { spanText } from "@mesolite/base";
 import { type AgentLink, agentLinkOf, type AgentObservation, machineHealth } from "./machine-health.ts";
 
-export { type AgentObservation, machineHealth };
-
 const dayMs = 86_400_000;
 const skewWarningMs = 5_000;
 /** Certificates are renewed 45 days before they expire, so one with less time than this has missed its renewal. */
@@ -119,9 +117,14 @@ function quorumWarnings({ quorum, machines, masterLeader, marathonLeader }: Omit
 /** A recovery drops masters, so it is suggested only if the remaining ones cannot form a quorum. */
 function quorumRemedy(machines: ClusterStatus["machines"]): string {
   const masters = machines.filter(({ role, state }) => role === "master" && state === "member");
+  if (masters.some(({ report }) => hasDamagedZooKeeper(report))) return "See the warning about its data";
   return masters.filter(({ report }) => report).length > masters.length / 2
     ? "Enough master machines are running. If no other warning names the cause, check ZooKeeper's log, and its ports in the firewall"
     : "Start the other master machines. If they are lost for good, run `mesolite cluster recover` on a surviving master";
+}
+
+function hasDamagedZooKeeper(report: MachineReport | undefined): boolean {
+  return report?.warnings.some(({ code }) => code === "zookeeperDamaged") ?? false;
 }
 
 /** Every release has the same package version, so the commit is part of the displayed version. */
@@ -167,6 +170,7 @@ function machineWarnings(machine: Machine, report: MachineReport | undefined, sk
   // A full disk comes before the failures that it causes.
   for (const { code, part, text } of report.warnings) warnings.push({ code, part, text: `${name}: ${text}` });
   for (const { name: part, isRunning, lastError, problem } of report.components) {
+    if (hasDamagedZooKeeper(report) && ["zookeeper", "master", "marathon"].includes(part)) continue; // A restart would not help.
     // Older releases report no `problem`.
     const text = `${part} is not running on ${name}${lastError === undefined ? "" : `: ${lastError}`}`;
     if (problem || !isRunning) warnings.push(problem ?? { code: "daemonFailing", part, text });
