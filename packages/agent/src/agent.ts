@@ -38,7 +38,13 @@ import {
   onRegistrationDue,
   onReregistered,
 } from "./registration/registration.ts";
-import { onCheckpointResources, onVolumeRemoved, onVolumesArranged, retryVolumeSteps } from "./resources/checkpoint.ts";
+import {
+  onCheckpointResources,
+  onVolumeRemoved,
+  onVolumesArranged,
+  refreshInfo,
+  retryVolumeSteps,
+} from "./resources/checkpoint.ts";
 import { onAgentDirectoriesFound } from "./sandboxes/former-agents.ts";
 import { onDiskUsage, onDiskWatchDue, onPathRemoved } from "./sandboxes/sandbox-gc.ts";
 import { exitWhenDone, onShutdown, onShutdownGraceExpired, onUnregisterRequested } from "./lifecycle/shutdown.ts";
@@ -154,6 +160,7 @@ function handle(turn: Turn, event: Exclude<AgentEvent, AgentStarted>): void {
     case "checkDue":
       return withContainer(turn, event.containerId, (run) => onCheckDue(turn, run, event.check));
     case "diskWatchDue":
+      refreshInfo(turn);
       return onDiskWatchDue(turn);
     case "usageDue":
       return onUsageDue(turn);

@@ -18,3 +18,5 @@ export * from "./api/index.ts";
 export * from "./sandboxes/files-path.ts";
 export { agentCapabilities, agentVersion, isAtMaster } from "./registration/registration.ts";
 export { dockerImageNames } from "./api/operator/docker-image-names.ts";
+export * from "./store/identity-records.ts";
+export { agentInfoKey } from "./store/store-keys.ts";

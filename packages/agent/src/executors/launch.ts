@@ -4,6 +4,7 @@ import { assignGpus } from "../gpus/assign-gpus.ts";
 import { requestLaunch } from "../gpus/request-launch.ts";
 import { reregister } from "../registration/registration.ts";
 import { usesUnknownResources } from "../resources/checkpoint.ts";
+import { memoryProblem } from "../state/advertised-info.ts";
 import { agentIdOf } from "../state/agent-state.ts";
 import { acceptsTasks } from "../state/executor-record.ts";
 import { type FrameworkRecord, hasCapability, newFramework, schedulerPid } from "../state/framework-record.ts";
@@ -178,6 +179,11 @@ function start(turn: Turn, request: Launch): Result<undefined> {
   // Reject launches while the disk is full. A launch writes a large checkpoint, and the store's reserved disk space must remain
   // available for killing tasks.
   if (diskShortage !== undefined) return err(`the agent's disk is full: ${diskShortage}`);
+  const tooLarge = memoryProblem(
+    turn.state,
+    tasks.flatMap(({ resources = [] }) => resources),
+  );
+  if (tooLarge !== undefined) return err(tooLarge);
   const prepared = launchContextOf(turn, request);
   if (!prepared.ok) return prepared;
   const context = prepared.value;

@@ -70,7 +70,10 @@ export function exitWhenDone(turn: Turn): void {
     turn.effects.push({
       kind: "exit",
       code: 0,
-      message: "Recovery with --recover=cleanup has killed all containers: restart without that flag to register as a new agent",
+      message:
+        state.config.recover === "endTasks"
+          ? "Recovery has killed all containers, and the agent keeps its ID"
+          : "Recovery with --recover=cleanup has killed all containers: restart without that flag to register as a new agent",
     });
   }
 }

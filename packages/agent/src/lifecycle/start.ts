@@ -10,6 +10,7 @@ import { beginRegistration, defaultPingTimeoutMs } from "../registration/registr
 import { resumeVolumes } from "../resources/checkpoint.ts";
 import { armDiskWatch, scheduleSandboxGc, maxAgeMs } from "../sandboxes/sandbox-gc.ts";
 import { indexSandboxes, summarizeAbandoned } from "../sandboxes/sandbox-summary.ts";
+import { advertisedInfo, withoutClaimed } from "../state/advertised-info.ts";
 import { type AgentState, notAuthenticated } from "../state/agent-state.ts";
 import { newCounters } from "../state/counters.ts";
 import type { AgentEffect } from "../state/effect.ts";
@@ -65,7 +66,7 @@ export function initialize(event: AgentStarted, nowMs: number): StartResult {
     };
   }
   const { kept } = store.value;
-  const fits = withCheckpointed(event.agentInfo.resources ?? [], kept.resources);
+  const fits = withCheckpointed(advertisedInfo(infoSources(event, store.value)).resources ?? [], kept.resources);
   if (!fits.ok)
     return {
       random,
@@ -110,17 +111,24 @@ function reconfigurationMessage(change: string, wider: readonly string[], { conf
   );
 }
 
+function infoSources(event: AgentStarted, { kept }: Recovered): Parameters<typeof advertisedInfo>[0] {
+  const { config, agentInfo, volumeDirectories = [] } = event;
+  // The other policies do not allow the attribute that lists these volumes to come and go.
+  const unclaimedVolumes = config.reconfigurationPolicy === "any" ? withoutClaimed(volumeDirectories, kept) : [];
+  return { config, configuredInfo: agentInfo, kept, unclaimedVolumes };
+}
+
 function newState(event: AgentStarted, nowMs: number, random: Random, recovered: Recovered): AgentState {
   const owners = [...recovered.frameworks.values()].flatMap(({ executors, runs }) => [
     ...executors.values(),
     ...[...runs.values()].filter((run) => run.kind !== "hosted"),
   ]);
+  const sources = infoSources(event, recovered);
   return {
     phase: "recovering",
-    config: event.config,
-    info: { ...event.agentInfo, checkpoint: true, id: recovered.info?.id },
+    ...sources,
+    info: { ...advertisedInfo(sources), checkpoint: true, id: recovered.info?.id },
     previousHostname: recovered.info?.hostname,
-    kept: recovered.kept,
     pid: event.pid,
     hostNetworks: hostNetworks(event.pid),
     bootId: event.bootId,

@@ -80,13 +80,15 @@ describe("reservations and volumes of an agent", () => {
     expect(world.of("arrangeVolumes")).toEqual([]);
   });
 
-  it("prevent the agent from starting with too few resources for them", () => {
+  it("prevent the agent from starting with too few resources for them, unless any reconfiguration is allowed", () => {
     const world = up();
     checkpoint(world, volume("data", 900));
     world.overrides = { agentInfo: { ...agentInfo, resources: [free("cpus", 4), free("disk", 500)] } };
-    world.overrides = { ...world.overrides, config: { ...world.agent.state.config, reconfigurationPolicy: "any" } };
+    world.bootId = "boot-2";
     world.crash().start();
     expect(world.of("exit")[0]?.message).toContain("do not cover its reservations and volumes");
+    world.overrides = { ...world.overrides, config: { ...world.agent.state.config, reconfigurationPolicy: "any" } };
+    expect(world.crash().up().sent("ReregisterSlaveMessage")[0]?.agent.attributes?.[0]?.text?.value).toBe("disk:400");
   });
 
   it("are not changed by a master with a stale view, and the agent reregisters instead", () => {

@@ -11,14 +11,15 @@ import {
   validateResources,
   withCheckpointed,
 } from "@mesolite/resources";
-import type { internal } from "@mesolite/wire";
+import { AgentInfo, type internal } from "@mesolite/wire";
 import { destroyedPath, isMount, volumePath } from "../containers/task-volumes.ts";
 import { reregister } from "../registration/registration.ts";
+import { advertisedInfo, withoutClaimed } from "../state/advertised-info.ts";
 import type { AgentState } from "../state/agent-state.ts";
 import type { CheckpointedResources, VolumeStep } from "../state/checkpointed-resources.ts";
-import { log, put, type Turn } from "../state/turn.ts";
+import { log, put, setTimer, type Turn } from "../state/turn.ts";
 import { encodeCheckpointedResources } from "../store/agent-checkpoint.ts";
-import { isUsableId, checkpointedResourcesKey } from "../store/store-keys.ts";
+import { agentInfoKey, isUsableId, checkpointedResourcesKey } from "../store/store-keys.ts";
 
 /** Returns the agent's total resources, with reservations and volumes applied. */
 export function totalOf({ info, kept }: Pick<AgentState, "info" | "kept">): Resources {
@@ -54,7 +55,28 @@ export function checkpointResources(turn: Turn, resources: Resources): string | 
   const steps = volumeSteps(turn, kept.resources, resources);
   saveCheckpointed(turn, { ...kept, resources, steps: [...kept.steps, ...steps] });
   if (steps.length > 0) turn.effects.push({ kind: "arrangeVolumes", steps });
+  turn.state.unclaimedVolumes = withoutClaimed(turn.state.unclaimedVolumes, turn.state.kept);
+  if (changedInfo(turn.state)) setTimer(turn, "diskWatch", turn.nowMs + refreshDelayMs, { kind: "diskWatchDue" });
   return undefined;
+}
+
+/** Reregistering immediately would invalidate the launch that usually follows an operation. */
+const refreshDelayMs = 1_000;
+
+/** Reregisters if overcommitted resources have been unreserved, or if unclaimed volumes have been claimed. */
+export function refreshInfo(turn: Turn): void {
+  const info = turn.state.phase === "running" ? changedInfo(turn.state) : undefined;
+  if (!info) return;
+  turn.state.info = info;
+  put(turn, agentInfoKey, AgentInfo.encode(info));
+  reregister(turn);
+}
+
+function changedInfo(state: AgentState): AgentInfo | undefined {
+  const { resources, attributes } = advertisedInfo(state);
+  return JSON.stringify(attributes) === JSON.stringify(state.info.attributes)
+    ? undefined
+    : { ...state.info, resources, attributes };
 }
 
 /**

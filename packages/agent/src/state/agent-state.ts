@@ -83,6 +83,10 @@ export interface AgentState {
   /** An index of `gc`: maps the virtual directory of an executor to the path of its newest completed sandbox. */
   readonly newestSandboxes: Map<string, string>;
   gcMaxAgeMs: number;
+  /** The agent info from the flags, from which `advertisedInfo` derives `info`. */
+  readonly configuredInfo: AgentInfo;
+  /** The volume directories that are not in the checkpoint, as ROLE/ID. A framework gets one back by creating it again. */
+  unclaimedVolumes: readonly string[];
   /** The hostname in the checkpoint when the agent started. */
   readonly previousHostname: string | undefined;
   /** Why the disk of the work directory counts as full. Launches are rejected while this is set. */

@@ -25,6 +25,8 @@ export interface AgentStarted {
    * Whether the operator has removed the agent's identity. The agent then kills the old containers and registers as a new agent.
    */
   readonly isForgotten?: boolean;
+  /** The volume directories in the work directory, as ROLE/ID. Absent with --strict. */
+  readonly volumeDirectories?: readonly string[] | undefined;
 }
 
 /** The result of `recoverContainers`. A container that is not listed counts as gone. */

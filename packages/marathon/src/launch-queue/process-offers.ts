@@ -13,6 +13,7 @@ import { specOf } from "../state/spec-of.ts";
 import { recordOffer } from "../state/spread-state.ts";
 import { setTimer, type Turn } from "../turn.ts";
 import { launchedFrom } from "../versions/canaries.ts";
+import { reclaimVolumes } from "../volumes/reclaim-volumes.ts";
 import { discoverInOffer } from "../volumes/unowned-reservations.ts";
 import { type LaunchCandidate, candidatesWithVolumes } from "../volumes/reserved-launch.ts";
 import { coverAgent } from "./cover-agent.ts";
@@ -62,6 +63,7 @@ export function addOffers(turn: Turn, offers: readonly Offer[]): void {
     discoverInOffer(turn, offer);
     if (!state.agents.byId.has(offer.agent_id.value)) addKnownAgent(state.agents, agentOfOffer(offer));
     recordOffer(state.spread, offer, offer.allocation_info?.role ?? state.config.mesosRole);
+    if (reclaimVolumes(turn, offer)) continue;
     if (state.evacuations.has(offer.agent_id.value)) evacuated.push(offer);
     else if (state.offers.size < maxQueuedOffers) {
       state.offers.set(offer.id.value, offer);

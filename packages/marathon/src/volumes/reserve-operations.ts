@@ -16,7 +16,7 @@ export interface Claim extends Holder {
  * @param volumes one for each disk of the match, in the same order
  */
 export function reserveFor(
-  app: App,
+  app: Pick<App, "id" | "role">,
   match: Match,
   volumes: readonly ReservedVolume[],
   claim: Claim,
@@ -78,7 +78,7 @@ export function releaseOperations(resources: readonly Resource[]): readonly Offe
 
 /** Reserves and creates volumes for an instance that already has a reservation. */
 export function addVolumes(
-  app: App,
+  app: Pick<App, "id" | "role">,
   disks: readonly Resource[],
   volumes: readonly ReservedVolume[],
   claim: Claim,

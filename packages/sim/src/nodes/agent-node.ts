@@ -1,4 +1,12 @@
-import { Agent, type AgentEffect, type AgentEvent, type AgentInbound, defaultAgentConfig, gpuCount } from "@mesolite/agent";
+import {
+  Agent,
+  type AgentEffect,
+  type AgentEvent,
+  type AgentInbound,
+  type AgentStarted,
+  defaultAgentConfig,
+  gpuCount,
+} from "@mesolite/agent";
 import { type CheckProbe, InvariantError, must, type Random, unreachable } from "@mesolite/base";
 import { AuthenticationClient, type AuthenticatorMessage, isAuthenticationClient } from "@mesolite/http-api";
 import { parseResources } from "@mesolite/resources";
@@ -63,6 +71,8 @@ export class AgentNode {
   lateAttempt: () => void = () => {};
   /** Set while the disk is full and the store writes to its reserved space. */
   diskShortage: string | undefined;
+  /** Changes what the agent finds at its next starts, such as its hostname or its resources. */
+  reconfigure: (started: AgentStarted) => AgentStarted = (started) => started;
   readonly #parts: AgentNodeParts;
   readonly #beforeKill = new CommandsBeforeKill();
   /** Replaced whenever the process restarts. */
@@ -80,7 +90,7 @@ export class AgentNode {
     this.process = new SimulatedProcess(
       {
         name: `agent-${parts.index}`,
-        boot: (recovered) => ({ core: new Agent(), first: this.#firstEvent(recovered) }),
+        boot: (recovered) => ({ core: new Agent(), first: this.reconfigure(this.#firstEvent(recovered)) }),
         perform: (effect) => this.#perform(effect),
         observe: () => parts.observe(this),
         before: (event) => parts.before?.(event, this),
@@ -188,7 +198,7 @@ export class AgentNode {
     });
   }
 
-  #firstEvent(recovered: ReadonlyMap<string, Uint8Array>): AgentEvent {
+  #firstEvent(recovered: ReadonlyMap<string, Uint8Array>): AgentStarted {
     const { random, index, resources } = this.#parts;
     const parsed = parseResources(resources);
     if (!parsed.ok) throw new InvariantError(`bad resources in a scenario: ${resources}`);
