@@ -6,6 +6,7 @@ export * from "./disk/sim-disk.ts";
 export * from "./embedded/embedded-election.ts";
 export * from "./embedded/embedded-store.ts";
 export { decodeFrame, encodeFrame, type Frame } from "./embedded/frame.ts";
+export { type InspectedStore, inspectStore } from "./embedded/inspect-store.ts";
 export * from "./interfaces.ts";
 export { type Candidate, rankCandidates } from "./zookeeper/rank-candidates.ts";
 export { readZkSnapshot } from "./zookeeper/read-snapshot.ts";

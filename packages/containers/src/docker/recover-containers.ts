@@ -92,7 +92,11 @@ async function removeOrphan({ containerId, name, inspected }: KnownContainer, pa
   if (inspected.State.Running) {
     if (!parts.killOrphans) return;
     parts.log(`Docker container ${name} is unknown to this agent; killing it (--docker_kill_orphans)`);
-    await signalContainer(parts.engine, name, "SIGKILL").catch(() => undefined);
+    await signalContainer(parts.engine, name, "SIGKILL").catch(async (error: unknown) => {
+      // The agent must not offer a persistent volume that the orphan still writes to.
+      const hasVolume = JSON.stringify(inspected.HostConfig).includes("/volumes/roles/");
+      if (hasVolume && (await inspect(parts.engine, name))?.State.Running) throw error;
+    });
   }
   await parts.release(containerId);
   const endedMs = inspected.State.Running ? Date.now() : Date.parse(inspected.State.FinishedAt);
