@@ -1,7 +1,8 @@
 /** A file that identifies a process by its PID, its start time and the boot, so that a reused PID is never mistaken for it. */
-import { linkSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { linkSync, readFileSync, readlinkSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { isOutOfSpace } from "@mesolite/base";
 import { makeDirectory } from "@mesolite/runtime";
 
 const pollIntervalMs = 50;
@@ -11,12 +12,21 @@ export const stopTimeoutMs = 15_000;
 
 export function writePidFile(path: string, pid: number): void {
   makeDirectory(dirname(path));
-  writeFileSync(path, identityOf(pid) ?? "");
+  const identity = identityOf(pid) ?? "";
+  rmSync(path, { force: true });
+  try {
+    writeFileSync(path, identity);
+  } catch (error) {
+    if (!isOutOfSpace(error)) throw error;
+    // A short symlink is stored in its inode, so it can be created on a full disk.
+    rmSync(path, { force: true });
+    symlinkSync(identity, path);
+  }
 }
 
 /** Returns the PID in the file if that process is still running. */
 export function runningPid(path: string): number | undefined {
-  const recorded = readOrEmpty(path);
+  const recorded = readRecorded(path);
   const pid = Number.parseInt(recorded, 10);
   return pid > 0 && identityOf(pid) === recorded ? pid : undefined;
 }
@@ -27,8 +37,8 @@ export function runningPid(path: string): number | undefined {
  */
 export function claimPidFile(path: string): number | undefined {
   const draft = `${path}.${process.pid}`;
-  writePidFile(draft, process.pid);
   try {
+    writePidFile(draft, process.pid);
     for (let attempt = 0; ; attempt++) {
       try {
         linkSync(draft, path); // Unlike a rename, a link fails if the file exists.
@@ -40,6 +50,9 @@ export function claimPidFile(path: string): number | undefined {
       if (holder !== undefined) return holder === process.pid ? undefined : holder;
       rmSync(path, { force: true });
     }
+  } catch (error) {
+    if (!isOutOfSpace(error)) throw error;
+    return runningPid(path); // There is not even a free inode. The machine must start anyway.
   } finally {
     rmSync(draft, { force: true });
   }
@@ -73,6 +86,14 @@ export function identityOf(pid: number): string | undefined {
   // The main thread of a process can be a zombie while its other threads still hold its ports.
   const hasExited = stat === "" || (fields[0] === "Z" && fields[17] === "1");
   return hasExited ? undefined : `${pid} ${fields[19]} ${readOrEmpty("/proc/sys/kernel/random/boot_id")}`;
+}
+
+function readRecorded(path: string): string {
+  try {
+    return readlinkSync(path, "utf8");
+  } catch {
+    return readOrEmpty(path);
+  }
 }
 
 function readOrEmpty(path: string): string {
