@@ -96,6 +96,8 @@ export async function agentOptionsFromFlags(flags: AgentServerFlags, log: Logger
     },
     credential,
     runtimeDir,
+    repairsCheckpoint: !flags.strict,
+    minFreeDiskBytes: flags.min_free_disk,
     auth: withExecutorAuthentication(flags, operatorAuth, tokens),
     httpCredentials,
     executorTokens: tokens,
@@ -189,7 +191,7 @@ function configOf(flags: AgentServerFlags, workDir: string): AgentConfig {
     gcDiskHeadroom: flags.gc_disk_headroom,
     diskWatchIntervalMs: flags.disk_watch_interval,
     reconfigurationPolicy: flags.reconfiguration_policy,
-    recover: flags.recover,
+    recover: flags.recover === "kill_tasks" ? "endTasks" : flags.recover,
     executorEnvironment: environmentOf(flags.executor_environment_variables),
   };
 }

@@ -31,6 +31,10 @@ export interface AgentOptions {
   /** The credential that the agent presents to masters. If it is set, `core.authentication` is also set. */
   readonly credential?: Credential | undefined;
   readonly runtimeDir: string;
+  /** `--no-strict` */
+  readonly repairsCheckpoint?: boolean;
+  /** `--min_free_disk` */
+  readonly minFreeDiskBytes?: number | undefined;
   readonly logDir?: string | undefined;
   /** The parsed flags, for settings that need no conversion. Absent if a program builds the options directly. */
   readonly flags?: AgentServerFlags;

@@ -3,6 +3,7 @@ import { parseBytes } from "@mesolite/base";
 import { agentCoreFlags } from "@mesolite/agent/core-flags";
 import { coreFlagTable, flag, type FlagMeaning, type Flags, inRange, notNegative, oneOf } from "@mesolite/runtime";
 import { auditLogFlag, loggingFlags, tokenFlags, zookeeperFlags } from "@mesolite/service/common-flags";
+import { privatePortsFlags } from "./private-ports-flags.ts";
 import { ignoredFlags } from "./ignored-flags.ts";
 
 const atLeastOneMs = inRange(1, Infinity, "1ms or more");
@@ -110,15 +111,21 @@ export const agentFlags = [
     "recover",
     "string",
     "reconnect",
-    "What to do with running tasks after an agent restart. With reconnect, the agent reconnects to them. With cleanup, it kills them so that it can start as a new agent",
-    { meaning: oneOf("reconnect", "cleanup") },
+    "What to do with running tasks after an agent restart. With reconnect, the agent reconnects to them. With cleanup, it kills them so that it can start as a new agent. With kill_tasks, it kills them and exits, but keeps its ID",
+    { meaning: oneOf("reconnect", "cleanup", "kill_tasks") },
   ),
   flag("recovery_timeout", "duration", "15mins", "Time that executors wait for a disconnected agent before they exit"),
+  flag(
+    "strict",
+    "bool",
+    "true",
+    "Exit if the checkpoint is corrupt. With --no-strict, the agent sets a damaged checkpoint aside, kills its tasks, and keeps its ID and volumes",
+  ),
   flag(
     "reconfiguration_policy",
     "string",
     "equal",
-    "Controls which changes to resources and attributes are allowed when the agent restarts: equal (no changes), additive (only additions) or any (all changes)",
+    "Controls which changes to resources and attributes are allowed when the agent restarts: equal (no changes), additive (only additions) or any (all changes, including a new address and fewer resources than are reserved)",
     { meaning: oneOf("equal", "additive", "any") },
   ),
   flag(
@@ -128,6 +135,8 @@ export const agentFlags = [
     "Move executors out of the agent's systemd unit, so that they survive a restart of the unit",
   ),
   flag("systemd_runtime_directory", "path", "/run/systemd/system", "Runtime directory of systemd"),
+
+  ...privatePortsFlags,
 
   // Name resolution
   flag(
@@ -286,6 +295,12 @@ export const agentFlags = [
     "15secs",
     "Interval at which the disk/du isolator measures the disk usage of sandboxes",
     { meaning: watchInterval },
+  ),
+  flag(
+    "min_free_disk",
+    "bytes",
+    undefined,
+    "Space to keep free on the disk of --work_dir, up to 10% of its size. With less, the agent starts no tasks, and kills those that are filling the disk. Disabled by default and with 0B",
   ),
   flag(
     "default_container_disk",

@@ -18,7 +18,6 @@ export const ignoredFlags = [
     "false",
     "Also garbage-collect the sandboxes of nested and standalone containers",
   ),
-  ignoredFlag("strict", "bool", "true", "Exit if recovery finds corrupt state"),
   ignoredFlag("agent_features", "content", undefined, "Agent capabilities to advertise, as JSON"),
   ignoredFlag("authorizer", "string", "local", "Authorizer module. The built-in authorizer (--acls) is always used"),
   ignoredFlag("hooks", "list", undefined, "Native hook modules"),

@@ -23,6 +23,7 @@ import {
   OutageLog,
   readAuthenticator,
   type ServerContext,
+  StartError,
   startServer,
   watchMasters,
 } from "@mesolite/service";
@@ -42,6 +43,10 @@ import { restrictVolumes } from "./volumes/restrict-volumes.ts";
 import { openContainerizer } from "./containers/open-containerizer.ts";
 import { removeSandbox } from "./work-dir/remove-sandbox.ts";
 import { withSpaceReclamation } from "./work-dir/reclaim-space.ts";
+import { withIdentityCopy } from "./work-dir/identity-copy.ts";
+import { repairCheckpoint, volumeDirectories } from "./work-dir/repair-checkpoint.ts";
+import { DiskGuard } from "./disk-guard/disk-guard.ts";
+import { evictableContainers } from "./disk-guard/evictable-containers.ts";
 
 const messageNames: ReadonlySet<string> = new Set(agentInboundNames);
 /** The messages of executor drivers, and the one that a scheduler driver may send directly. */
@@ -80,7 +85,13 @@ export function startAgent(options: AgentOptions): Promise<AgentDaemon> {
 async function start(options: AgentOptions, server: ServerContext): Promise<Omit<AgentDaemon, "failed" | "stop">> {
   const { log, core: config } = options;
   const env = nodeEnv();
-  const store = await server.openStore(`${config.workDir}/meta`, "work_dir");
+  const warn = (message: string): void => log.warn(message);
+  const { workDir } = config;
+  const { repairsCheckpoint, minFreeDiskBytes: minFreeBytes = 0 } = options;
+  if (repairsCheckpoint) await repair(options);
+  const store = await server.openStore(`${workDir}/meta`, "work_dir");
+  const checkpoint = repairsCheckpoint ? withIdentityCopy(store, workDir, warn) : store;
+  if (repairsCheckpoint) server.onStop(() => checkpoint.close());
   const {
     containerizer: backends,
     fetches,
@@ -91,19 +102,27 @@ async function start(options: AgentOptions, server: ServerContext): Promise<Omit
   } = await openContainerizer(options);
   server.onStop(() => backends.close());
   const secrets = agentSecrets(options);
-  const containerizer = secrets.containers(backends);
+  const evictable = minFreeBytes > 0 ? evictableContainers(backends, warn) : undefined;
+  const guard = evictable && new DiskGuard({ workDir, minFreeBytes, containers: evictable, warn });
+  server.onStop(() => guard?.stop());
+  const containerizer = secrets.containers(evictable ?? backends);
   const nested = new NestedContainers(containerizer, { runtimeDir: options.runtimeDir, owner: config.workDir });
   const ownContainers: Containerizer = {
     ...containerizer,
     onExit: (listener) => nested.onExit(listener),
-    recover: (specs) => nested.recover(specs, config.recover === "reconnect"),
+    recover: async (specs) => {
+      const found = await nested.recover(specs, config.recover === "reconnect");
+      guard?.start(() => disk.reportChange()); // An earlier baseline would count all data of the recovered containers as growth.
+      return found;
+    },
   };
-  const recovered = await store.load();
+  const recovered = await checkpoint.load();
+  const volumes = repairsCheckpoint ? await volumeDirectories(workDir) : undefined;
 
   const core = new Agent();
   let runner: CoreRunner<AgentEvent> | undefined;
   const feed = (event: AgentEvent): void => runner?.dispatchFact(event);
-  const disk = new DiskReporter(config.workDir, () => store.space.shortage(), feed);
+  const disk = new DiskReporter(config.workDir, () => store.space.shortage() ?? guard?.shortage(), feed);
   /**
    * Whether the core is blocked by a full disk. This happens when the last state change cannot be persisted, even after the store
    * has used its reserved disk space.
@@ -186,7 +205,7 @@ async function start(options: AgentOptions, server: ServerContext): Promise<Omit
   const running = runCore<AgentEvent, AgentEffect>({
     core,
     isUrgent,
-    store: withSpaceReclamation(store, sandboxes, log),
+    store: withSpaceReclamation(checkpoint, sandboxes, log),
     env,
     log,
     onFatal: (error) => server.crash(error.message),
@@ -233,6 +252,7 @@ async function start(options: AgentOptions, server: ServerContext): Promise<Omit
     config,
     pid: node.pid(processId),
     bootId,
+    volumeDirectories: volumes,
     isForgotten: isIdentityRemoved(config.workDir),
   });
   await running.idleOrFull();
@@ -253,6 +273,14 @@ async function start(options: AgentOptions, server: ServerContext): Promise<Omit
     redetectMaster: () => finder.refresh(),
     runningTasks: () => countTasks(core.state),
   };
+}
+
+async function repair({ core, info, advertisePort, port, log }: AgentOptions): Promise<void> {
+  const aside = await repairCheckpoint(core.workDir, { ...info, port: advertisePort ?? port }).catch((error: Error) => {
+    throw new StartError(`agent: cannot check or repair the checkpoint in ${core.workDir}: ${error.message}`, 1, "storeFailed");
+  });
+  if (aside !== undefined)
+    log.error(`The checkpoint was damaged, and was moved to ${aside}. The agent keeps its ID and volumes, and kills its tasks`);
 }
 
 /**

@@ -69,6 +69,10 @@ export function composeContainerizers(backends: Backends): Containerizer {
       owners.delete(containerId);
     },
     usage: async (containerId: string): Promise<ContainerUsage | undefined> => owners.get(containerId)?.usage(containerId),
+    storage: async (containerId) => owners.get(containerId)?.storage?.(containerId),
+    async removeExited(): Promise<void> {
+      for (const backend of all) await backend.removeExited?.();
+    },
     async runProbe(containerId: string, probe: CheckProbe, timeoutMs: number): Promise<CheckResult> {
       return (
         (await owners.get(containerId)?.runProbe(containerId, probe, timeoutMs)) ?? {

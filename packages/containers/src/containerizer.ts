@@ -59,6 +59,15 @@ export interface ContainerThrottled {
   readonly message: string;
 }
 
+/** What a container engine stores for a container outside its sandbox. */
+export interface EngineStorage {
+  /** The engine's directory for the container, which holds its log and is on the same disk as its writable layer. */
+  readonly dir: string;
+  readonly layerBytes: number;
+  /** The engine's own writable volumes, such as those that the image declares. */
+  readonly volumePaths: readonly string[];
+}
+
 export type ContainerSignal = "SIGTERM" | "SIGKILL";
 
 export interface Containerizer {
@@ -114,6 +123,10 @@ export interface Containerizer {
   destroy(containerId: string): Promise<void>;
   /** Returns undefined if the container is not running. */
   usage(containerId: string): Promise<ContainerUsage | undefined>;
+  /** Measures a running container's storage, which is expensive. @throws if the engine does not respond */
+  storage?(containerId: string): Promise<EngineStorage | undefined>;
+  /** Removes the destroyed containers that are being kept for inspection, to free disk space. */
+  removeExited?(): Promise<void>;
   /** Runs one check. Resolves within `timeoutMs` (0 means no timeout) plus the time needed to kill the check's processes. */
   runProbe(containerId: string, probe: CheckProbe, timeoutMs: number): Promise<CheckResult>;
   /** Runs an interactive command inside a running container. The session ends when the container or the agent exits. */

@@ -81,6 +81,18 @@ describe("the app lifecycle", () => {
     expect(c.http("GET", "/v2/deployments").json).toEqual([]);
   });
 
+  it("waits five minutes before it replaces a task that filled its agent's disk", () => {
+    const c = cluster();
+    c.http("POST", "/v2/apps", sleepApp("/a", 1));
+    c.advance(10_000);
+    const status = { reason: "REASON_CONTAINER_LIMITATION_DISK", message: "Killed because the agent's disk is full" } as const;
+    c.update(c.running("/a")[0]?.info.task_id.value ?? "", "TASK_FAILED", status);
+    c.advance(290_000);
+    expect(c.running("/a")).toHaveLength(0);
+    c.advance(30_000);
+    expect(c.running("/a")).toHaveLength(1);
+  });
+
   it("stops and removes a deleted app", () => {
     const c = cluster();
     c.http("POST", "/v2/apps", sleepApp("/a", 2));

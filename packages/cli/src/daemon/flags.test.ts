@@ -291,7 +291,7 @@ describe("Marathon-style flags", () => {
 
 test.each([
   ["master", masterFlags, 78 + 16],
-  ["agent", agentFlags, 170 + 10],
+  ["agent", agentFlags, 170 + 14],
   ["execute", executeFlags, 31 + 2],
   ["marathon", marathonFlags, 156 + 18],
 ] as const)("the flag table of %s is complete, has no duplicate names, and has only valid defaults", (_name, specs, count) => {

@@ -22,6 +22,7 @@ import type {
   ContainerThrottled,
   Containerizer,
   ContainerSignal,
+  EngineStorage,
   LaunchOutcome,
   LaunchProgress,
 } from "../containerizer.ts";
@@ -50,6 +51,7 @@ import { probeNetwork } from "./network-probe.ts";
 import { ImagePuller } from "./pull.ts";
 import { recoverContainers } from "./recover-containers.ts";
 import type { DockerConfig } from "./registry-auth.ts";
+import { engineStorage } from "./engine-storage.ts";
 import { RemoveLater } from "./remove-later.ts";
 import { readHomeConfig } from "./sandbox-config.ts";
 import { SharedCalls } from "./shared-calls.ts";
@@ -156,6 +158,15 @@ export class DockerContainerizer implements Containerizer {
   /** Removes the unused images that this agent has pulled. @throws EngineError */
   async pruneImages(excludedImages: readonly string[]): Promise<void> {
     await this.#imageGc?.prune(excludedImages);
+  }
+
+  async storage(containerId: string): Promise<EngineStorage | undefined> {
+    const container = this.#containers.get(containerId);
+    return container?.phase === "running" ? engineStorage(this.#engine, container.engineId) : undefined;
+  }
+
+  removeExited(): Promise<void> {
+    return this.#removeLater.flush();
   }
 
   onExit(listener: (exited: ContainerExited) => void): () => void {

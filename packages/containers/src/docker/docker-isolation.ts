@@ -3,6 +3,7 @@ import type { ContainerSpec, Limitation } from "@mesolite/base";
 import { type Isolator, notifyStarted, recoverLimits, type RunningContainer } from "../isolators/isolator.ts";
 import type { ContainerThrottled } from "../containerizer.ts";
 import type { DockerContainer } from "./docker-container.ts";
+import { engineStorage } from "./engine-storage.ts";
 import type { Engine } from "./engine.ts";
 
 export interface DockerIsolationOptions {
@@ -53,7 +54,7 @@ export class DockerIsolation {
 
   #track({ containerId, engineId, pid }: DockerContainer): RunningContainer {
     this.#running.set(containerId, undefined);
-    const bytes = (): Promise<number> => writableLayerBytes(this.#options.engine, engineId);
+    const bytes = async (): Promise<number> => (await engineStorage(this.#options.engine, engineId)).layerBytes;
     return { pid, writableLayer: { bytes, onLimit: (limitation) => this.#kill(containerId, limitation) } };
   }
 
@@ -78,11 +79,4 @@ export class DockerIsolation {
       }
     }
   }
-}
-
-/** Returns the size of a container's writable layer. This is expensive, because the engine visits every file in the layer. */
-async function writableLayerBytes(engine: Engine, engineId: string): Promise<number> {
-  const query = { size: "1" };
-  const { SizeRw = 0 } = await engine.call<{ SizeRw?: number }>({ method: "GET", path: `/containers/${engineId}/json`, query });
-  return SizeRw;
 }

@@ -39,6 +39,13 @@ export class RemoveLater {
     await this.add(name, -Infinity);
   }
 
+  /** Removes all waiting containers without their delay. */
+  async flush(): Promise<void> {
+    const waiting = [...this.#dueMs].filter(([, dueMs]) => dueMs > 0).map(([name]) => name);
+    for (const name of waiting) this.#dueMs.set(name, 0); // The sweep retries those that fail.
+    for (const name of waiting.toReversed()) if (!(await this.#remove(name))) break;
+  }
+
   /** Returns whether the container is waiting for its removal. */
   has(name: string): boolean {
     return this.#dueMs.has(name);

@@ -120,7 +120,7 @@ function settle(turn: Turn, before: Instance, next: Instance, status: TaskStatus
     // Draining an agent is not a failure of the app, so its tasks are relaunched immediately, regardless of earlier failures.
     if (isDrained(status)) resetDelay(turn, next.appId);
     // A kill is intentional and does not count as a failure.
-    else if (before.condition !== next.condition && next.condition !== "Killed") addDelay(turn, next);
+    else if (before.condition !== next.condition && next.condition !== "Killed") addDelay(turn, next, status);
     recordTermination(turn, next, status);
     // With `onEveryAgent`, the agent's next offer creates a new instance.
     if (hasLostReservation(next, status) || turn.state.coverage.has(next.appId))
