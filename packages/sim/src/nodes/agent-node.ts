@@ -30,6 +30,8 @@ export interface AgentNodeParts {
   readonly network: SimulatedNetwork;
   readonly index: number;
   readonly resources: string;
+  /** Whether the machine has Docker at this start of its agent, counted from 1. */
+  readonly hasDocker?: ((start: number) => boolean) | undefined;
   /** Whether the agent authenticates to masters with a secret. */
   readonly authenticates?: boolean | undefined;
   /** Returns the PID of the current leading master, or undefined if there is none. */
@@ -216,6 +218,7 @@ export class AgentNode {
         recoveryTimeoutMs,
         oversubscription: this.#parts.usage?.config,
         gpus,
+        ...(this.#parts.hasDocker?.(this.#starts) && { containerizers: ["mesos", "docker"] }),
         ...(this.#parts.authenticates && { authentication }),
       },
       pid: this.pid,
