@@ -173,6 +173,9 @@ function agentSettings(machine: Machine): Settings {
     systemd_enable_support: String(config.supervisor === "systemd"),
     // The operator changes resources and attributes by running `init` or `join` again.
     reconfiguration_policy: "any",
+    // The agent repairs a damaged checkpoint, and stops a task that fills the disk.
+    strict: "false",
+    min_free_disk: "1GB",
     // A master that is still recovering drops the first attempt.
     authentication_timeout_min: "2secs",
     authentication_timeout_max: "10secs",
