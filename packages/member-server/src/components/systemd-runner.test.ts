@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { silentLog } from "@mesolite/runtime";
@@ -79,6 +79,21 @@ test("a restart that fails after the unit was written is reported, and repeated 
   rmSync(join(dir, "restart.err"));
   await runner().ensure("dns", { ...spec, env: {} });
   expect(takeCalls()).toContain("restart mesolite@dns.service");
+});
+
+test("on a full disk, the previous unit is started, and updated when there is space again", async () => {
+  const { units, runner, takeCalls } = host();
+  await runner().ensure("dns", spec);
+  takeCalls();
+  const draft = join(units, "mesolite@dns.service.new");
+  symlinkSync("/dev/full", draft);
+  const upgraded = runner("2");
+  await upgraded.ensure("dns", { ...spec, env: {} });
+  expect(takeCalls()).toEqual(["start mesolite@dns.service"]);
+  expect(upgraded.status()).toMatchObject([{ isRunning: true }]);
+  rmSync(draft);
+  await upgraded.ensure("dns", { ...spec, env: {} });
+  expect(takeCalls()).toEqual(["daemon-reload", "restart mesolite@dns.service"]);
 });
 
 test("the status comes from systemd, and keeps the last failure after the unit runs again", async () => {

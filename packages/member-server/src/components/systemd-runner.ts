@@ -2,6 +2,7 @@ import { createHash } from "node:crypto";
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { ComponentName, ComponentStatus } from "@mesolite/api";
+import { isOutOfSpace } from "@mesolite/base";
 import { makeDirectory } from "@mesolite/runtime";
 import { OutageLog, releasedFile } from "@mesolite/service";
 import type { Address } from "./is-listening.ts";
@@ -50,14 +51,16 @@ export class SystemdRunner implements Runner {
       const isCurrent = hasText && readOrEmpty(record) === fingerprint;
       try {
         if (!isCurrent && !(hasText && this.#installed.get(name) === text)) {
-          this.#options.log.info(`Installing and starting ${unit}`);
-          await this.#systemd.install(unit, text);
+          if (!(await unlessDiskIsFull(() => this.#systemd.install(unit, text)))) return await this.#startPrevious(name);
+          this.#options.log.info(`Starting ${unit}`);
           this.#installed.set(name, text);
         }
         await this.#systemd.run(isCurrent ? "start" : "restart", unit);
         // Written last, so that the next member daemon repeats an interrupted restart.
-        makeDirectory(this.#options.layout.run);
-        writeFileSync(record, fingerprint);
+        await unlessDiskIsFull(() => {
+          makeDirectory(this.#options.layout.run);
+          if (!isCurrent) writeFileSync(record, fingerprint);
+        });
         this.#started.set(name, fingerprint);
         this.#outage.clear();
         this.#statuses.set(name, { name, isRunning: true, restarts: 0 });
@@ -120,6 +123,15 @@ export class SystemdRunner implements Runner {
     }
   }
 
+  /** Starts the unit as it is. The empty fingerprint makes the next `ensure` try to update it again. */
+  async #startPrevious(name: ComponentName): Promise<void> {
+    if (this.#started.has(name)) return;
+    this.#outage.report(`Cannot write ${this.#systemd.pathOf(unitOf(name))}, because the disk is full`);
+    await this.#systemd.run("start", unitOf(name));
+    this.#started.set(name, "");
+    this.#statuses.set(name, { name, isRunning: true, restarts: 0 });
+  }
+
   async #pollUnlessBusy(): Promise<void> {
     if (this.#isPolling) return;
     this.#isPolling = true;
@@ -129,6 +141,17 @@ export class SystemdRunner implements Runner {
 
   #recordOf(name: ComponentName): string {
     return join(this.#options.layout.run, `${name}.started`);
+  }
+}
+
+/** @returns whether the write has succeeded */
+async function unlessDiskIsFull(write: () => Promise<void> | void): Promise<boolean> {
+  try {
+    await write();
+    return true;
+  } catch (error) {
+    if (!isOutOfSpace(error)) throw error;
+    return false;
   }
 }
 
