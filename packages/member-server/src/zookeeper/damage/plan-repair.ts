@@ -78,13 +78,19 @@ export interface Epochs {
   readonly currentEpoch: number;
 }
 
+/** More elections than can pass without a transaction. */
+const maxEpochLead = 100_000;
+
 /**
  * Returns epochs with which the server starts. Elections compare the current epoch first, so a doubtful one is replaced by the
  * lowest that fits the data.
  * @param stored NaN stands for a missing or invalid file
+ * @param configVersion the version of the ensemble's configuration, which is ahead of the data after a recovery
  */
-export function repairedEpochs(stored: Epochs, lastZxid: bigint): Epochs {
-  const isPlausible = stored.currentEpoch >= epochOf(lastZxid) && !(stored.currentEpoch > stored.acceptedEpoch);
+export function repairedEpochs(stored: Epochs, lastZxid: bigint, configVersion: bigint): Epochs {
+  const limit = Math.max(epochOf(lastZxid), epochOf(configVersion)) + maxEpochLead;
+  const accepted = stored.acceptedEpoch <= limit ? stored.acceptedEpoch : undefined;
+  const isPlausible = stored.currentEpoch >= epochOf(lastZxid) && stored.currentEpoch <= (accepted ?? limit);
   const currentEpoch = isPlausible ? stored.currentEpoch : epochOf(lastZxid);
-  return { acceptedEpoch: Math.max(stored.acceptedEpoch || 0, currentEpoch), currentEpoch };
+  return { acceptedEpoch: Math.max(accepted ?? 0, currentEpoch), currentEpoch };
 }

@@ -83,6 +83,7 @@ test.each<[string, Files, Files]>([
   ["a log that a snapshot covers", { [oldLog]: "x".repeat(99) }, { [oldLog]: undefined }],
   ["invalid epochs", { acceptedEpoch: "", currentEpoch: "\0" }, {}],
   ["old epochs", { acceptedEpoch: "1", currentEpoch: "3" }, {}],
+  ["epochs that would reject every leader", { acceptedEpoch: "999999999", currentEpoch: "999999999" }, {}],
   ["an epoch that would win every election", { currentEpoch: "900" }, {}],
 ])("the check repairs %s", async (_title, damage, result) => {
   const { data, read } = server(damage);

@@ -1,4 +1,4 @@
-import { copyFile, mkdir, readdir, rename, rm, stat, truncate } from "node:fs/promises";
+import { copyFile, mkdir, readdir, rename, rm, stat, statfs, truncate } from "node:fs/promises";
 import { basename, dirname, join, resolve } from "node:path";
 import type { Layout } from "../../machine/layout.ts";
 import { writeIfChanged, writeJson } from "../../machine/machine-files.ts";
@@ -16,6 +16,8 @@ export interface DataLoss {
 const maxEpochs = 64;
 const maxKeptFiles = 5;
 const maxKeptDatabases = 3;
+/** The disk space that a copy of a damaged file must leave for the daemons. */
+const reservedBytes = 256 * 2 ** 20;
 
 /**
  * Checks and repairs the database of a server. ZooKeeper starts without an error if a log is missing, so the member daemon records
@@ -122,7 +124,8 @@ export class ServerData {
     for (const { name, length } of cuts.toReversed()) await (length === 0 ? rm(pathOf(name)) : truncate(pathOf(name), length));
     if (origin) changed.add(await files.writeSnapshot(origin.zxid, origin.snapshot));
     const stored = await files.readEpochs();
-    const epochs = lastZxid === undefined ? undefined : repairedEpochs(stored, lastZxid);
+    const configVersion = (await files.readEnsemble())?.version ?? 0n;
+    const epochs = lastZxid === undefined ? undefined : repairedEpochs(stored, lastZxid, configVersion);
     for (const name of ["acceptedEpoch", "currentEpoch"] as const) {
       if (!epochs) await rm(pathOf(name), { force: true });
       else if (epochs[name] !== stored[name]) {
@@ -136,8 +139,11 @@ export class ServerData {
   /** The copy has no transaction that the repaired files lack, so a full disk or a bad sector must not prevent the repair. */
   async #keepCopy(name: string): Promise<void> {
     const prefix = this.#files.path("damaged-");
+    const path = join(this.#files.database, name);
+    const [{ size }, { bavail, bsize }] = [await stat(path), await statfs(path)];
+    if (bavail * bsize < size + reservedBytes) return;
     await keepNewest(prefix, maxKeptFiles - 1);
-    await copyFile(join(this.#files.database, name), `${prefix}${timeSuffix()}-${name}`).catch(() => {});
+    await copyFile(path, `${prefix}${timeSuffix()}-${name}`).catch(() => {});
   }
 
   async #fingerprint(): Promise<string> {
