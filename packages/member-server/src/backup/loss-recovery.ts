@@ -28,6 +28,8 @@ type Peers = Readonly<Record<"serving" | "intact" | "damaged" | "silent", string
  * other way forward may lose changes, so the operator chooses it.
  */
 export class LossRecovery {
+  /** While the server waits, the last transaction that it had committed, for the machine's report. */
+  lostZxid: string | undefined;
   readonly #context: MasterContext;
   readonly #ensemble: ManagedZooKeeper;
   /** Marathon recognizes its volumes by its framework ID, so the ID must survive the loss of ZooKeeper's data. */
@@ -66,6 +68,7 @@ export class LossRecovery {
         const warning = `ZooKeeper has lost data: ${loss.reason}. It stays stopped, and tasks and volumes are left as they are. ${await this.#remedy(loss, peers)}`;
         if (warning !== this.#warning) log.warn(warning);
         this.#warning = warning;
+        this.lostZxid = (await data.lastCommitted())?.toString();
         return true;
       }
       await stopServer();
@@ -74,7 +77,7 @@ export class LossRecovery {
         `ZooKeeper has lost data: ${loss.reason}. It copies the data from the other masters. Its previous files are in ${kept}`,
       );
     }
-    this.#warning = undefined;
+    this.#warning = this.lostZxid = undefined;
     return false;
   }
 

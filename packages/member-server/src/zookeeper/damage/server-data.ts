@@ -86,10 +86,14 @@ export class ServerData {
     await rm(this.#lossFile, { force: true });
   }
 
+  async lastCommitted(): Promise<bigint | undefined> {
+    return (await this.#readHistory())?.committed.at(-1);
+  }
+
   /** The highest epoch that the server is known to have had. */
   async lastEpoch(): Promise<number> {
     const { acceptedEpoch } = await this.#files.readEpochs();
-    return Math.max(acceptedEpoch || 0, epochOf((await this.#readHistory())?.committed.at(-1) ?? 0n));
+    return Math.max(acceptedEpoch || 0, epochOf((await this.lastCommitted()) ?? 0n));
   }
 
   /** Continues with the transactions that remain. The caller must have copied the files. */
