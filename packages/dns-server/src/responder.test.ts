@@ -1,7 +1,7 @@
 import { Random } from "@mesolite/base";
 import packet from "dns-packet";
-import { describe, expect, it } from "vitest";
-import { queryOf } from "../test/dns-client.ts";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { queryOf, summaryOf } from "../test/dns-client.ts";
 import { task } from "../test/fake-master.ts";
 import { testCatalog } from "../test/test-catalog.ts";
 
@@ -157,4 +157,18 @@ it("forwards only for allowed clients, and answers its own names for every clien
   expect(await rcodeOf(dns.send(queryOf("example.test"), "udp", "10.0.0.1"))).toBe("SERVFAIL");
   expect(await rcodeOf(dns.responder.localExchange(queryOf("example.test"), "172.30.0.2", "udp"))).toBe("SERVFAIL");
   expect([dns.responder.counts.forwarded, dns.warnings]).toEqual([2, [expect.stringContaining("--forward_clients")]]);
+});
+
+it("lets the query of a task wait for the first data, but not for ever", async () => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const dns = testCatalog();
+  const resolve = async () => summaryOf(await dns.responder.localExchange(queryOf(web), "172.17.0.2", "udp"));
+  const early = resolve();
+  await vi.advanceTimersByTimeAsync(2_000);
+  const late = resolve();
+  await vi.advanceTimersByTimeAsync(1_500);
+  dns.load({ tasks: [task("a", "web")] });
+  await vi.advanceTimersByTimeAsync(200);
+  expect([await early, await late]).toEqual(["SERVFAIL", ["10.0.0.1"]]);
 });

@@ -64,10 +64,13 @@ describe("the DNS server", () => {
     expect(await dns.resolve("leader.mesos")).toEqual(["10.0.1.1"]);
     await poll(() => dns.resolve("web.mesolite.internal")).toEqual(["10.0.0.1", "10.0.0.2"]);
     await poll(() => dns.get("/health")).toEqual({ master: "stale", marathon: "stale" });
+    // These apps may have been created while the server was down.
+    for (const name of ["new.mesolite.internal", "new.marathon.mesos"]) expect(await dns.resolve(name)).toBe("SERVFAIL");
 
     Object.assign(master, { leader: "10.0.1.2", state: { agents: [], recovered: [agent(1), agent(2)], frameworks: [] } });
     await poll(async () => (await dns.get("/health")).master).toBe("connected");
     expect(await dns.resolve("leader.mesos")).toEqual(["10.0.1.2"]);
+    expect(await dns.resolve("new.marathon.mesos")).toBe("NXDOMAIN");
     expect(await dns.resolve("web.marathon.mesos")).toEqual(["10.0.0.1", "10.0.0.2"]);
     master.send({ type: "AGENT_ADDED", agent_added: { agent: agent(1) } });
     await poll(() => dns.resolve("web.marathon.mesos")).toEqual(["10.0.0.2"]);
@@ -180,8 +183,17 @@ describe("the DNS server", () => {
     expect(dns.logged).toEqual([expect.stringContaining("has no name server other than this one")]);
     writeFileSync(resolv_conf, `# comment\nsearch test\nnameserver 127.0.0.1:${port}\nnameserver ${upstream.text} # mock\n`);
     await poll(() => dns.resolve("example.test")).toEqual(["192.0.2.1"]);
-    expect((await sendTcp(dns.port, queryOf("example.test"))).map(summaryOf)).toEqual([["192.0.2.1"]]);
+    expect((await sendTcp(dns.port, queryOf("other.test"))).map(summaryOf)).toEqual([["192.0.2.1"]]);
+    expect(await dns.resolve("other.test")).toEqual(["192.0.2.1"]);
     expect(upstream.queries.map(({ transport }) => transport)).toEqual(["udp", "tcp"]);
+  });
+
+  it("checks containers only for valid requests of local programs", async () => {
+    const { url } = await testServer({ master: (await fakeMaster({})).address });
+    const post = (query, headers) => fetch(`${url}/v1/container-check${query}`, { method: "POST", headers });
+    expect(await (await post("")).json()).toMatchObject({ outcome: "skipped", text: "the resolver for tasks is disabled" });
+    for (const ports of ["x", "0-5", "9-8", "1-70000"]) expect((await post(`?ports=${ports}`)).status).toBe(400);
+    expect((await post("", { origin: "http://site.test" })).status).toBe(403);
   });
 
   it("names the flag if its port is in use", async () => {

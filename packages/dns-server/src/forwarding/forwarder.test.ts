@@ -1,7 +1,7 @@
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import packet from "dns-packet";
-import { expect, it, onTestFinished } from "vitest";
+import { expect, it, onTestFinished, vi } from "vitest";
 import { queryOf, summaryOf } from "../../test/dns-client.ts";
 import { answering, mockResolver, poll } from "../../test/test-server.ts";
 import { readQuery } from "../protocol/read-query.ts";
@@ -51,9 +51,9 @@ it.each(["udp", "tcp"])(
   async (transport) => {
     const silent = await mockResolver(() => new Promise(() => {}));
     const resolvers = [silent, await mockResolver(() => ({ flags: 5 })), await mockResolver(answering("192.0.2.1"))];
-    const { forward } = forwarderWith({ timeoutMs: 500 });
+    const { forward } = forwarderWith({ timeoutMs: 200 });
     for (const _ of [1, 2]) expect(summaryOf(await forward(resolvers, { transport }))).toEqual(["192.0.2.1"]);
-    expect(silent.queries).toHaveLength(1);
+    expect(silent.queries.filter(({ questions }) => questions[0].name === "example.test")).toHaveLength(1);
   },
 );
 
@@ -80,4 +80,61 @@ it("cancels pending queries when it is closed", async () => {
   const response = forward([await mockResolver(() => undefined)]);
   forwarder.close();
   expect(await response).toBeUndefined();
+});
+
+it("accepts the late response of a slow resolver after the next one has refused", async () => {
+  const refusing = await mockResolver(() => ({ flags: 5 }));
+  const slow = await mockResolver(async (query) => {
+    await vi.waitUntil(() => refusing.queries.length > 0, { interval: 5, timeout: 20_000 });
+    return answering("192.0.2.1")(query);
+  });
+  expect(summaryOf(await forwarderWith({ timeoutMs: 10 }).forward([slow, refusing]))).toEqual(["192.0.2.1"]);
+});
+
+it("repeats a lost query, and stops waiting for a dead resolver", async () => {
+  const resolver = await boundSocket();
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "setInterval", "clearInterval"] });
+  onTestFinished(() => void vi.useRealTimers());
+  const response = forwarderWith({ timeoutMs: 2_000 }).forward([resolver.address()]);
+  const [first] = await once(resolver, "message");
+  vi.advanceTimersByTime(1_500);
+  expect((await once(resolver, "message"))[0]).toEqual(first);
+  await vi.advanceTimersByTimeAsync(7_500);
+  expect(await response).toBeUndefined();
+});
+
+it("shares a cached response between spellings and cookies, but not between types or DNSSEC settings", async () => {
+  const resolver = await mockResolver(answering("192.0.2.1"));
+  const { forwarder } = forwarderWith({ maxCacheTtlSeconds: 60 });
+  const send = async (name, type, id, flags = 0) => {
+    const opt = { flags, options: [{ code: 10, data: Buffer.alloc(8, id) }] };
+    return packet.decode(
+      await forwarder.forward(readQuery(queryOf(name, type, { id, edns: 1232, opt })), "a", "udp", [resolver]),
+    );
+  };
+  await send("a.test", "A", 1);
+  expect(await send("A.tEst", "A", 2)).toMatchObject({
+    id: 2,
+    questions: [{ name: "A.tEst" }],
+    answers: [{ data: "192.0.2.1" }],
+  });
+  expect(resolver.queries).toMatchObject([{ additionals: [{ options: [] }] }]);
+  await send("a.test", "AAAA", 3);
+  await send("a.test", "A", 4, packet.DNSSEC_OK);
+  expect(forwarder.cacheHits).toBe(1);
+});
+
+it("detects a resolver that forwards back, and then neither waits for it nor prefers it", async () => {
+  const notes = [];
+  const { forward } = forwarderWith({ timeoutMs: 20, maxWaitMs: 600_000, note: (_, line) => notes.push(line) });
+  const looping = await mockResolver(async ({ questions: [{ name }] }) => {
+    const response = await forward([looping], { name, client: "192.0.2.53" });
+    return { flags: response ? response[3] & 15 : 2 };
+  });
+  void forward([looping]);
+  await poll(() => notes.join()).toContain(`Forwarding loop: the resolver ${looping.text}`);
+  expect(summaryOf(await forward([looping], { name: "b.test" }))).toBe("SERVFAIL");
+  const resolvers = [{ ...looping }, await mockResolver(answering("192.0.2.1"))];
+  expect(summaryOf(await forward(resolvers, { name: "c.test" }))).toEqual(["192.0.2.1"]);
+  expect(looping.queries.map(({ questions }) => questions[0].name)).not.toContain("c.test");
 });

@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { linkSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { must } from "@mesolite/base";
 import { expect, test } from "vitest";
 import { tempDir } from "../../test/test-server.ts";
@@ -7,25 +7,20 @@ import { publishedRange, publishResolver, taskNsswitchConf, taskResolvConf, unpu
 
 const range = must(parseRange("198.18.0.0/16"), "the range");
 
-const lines = (machine: string, upstream = ""): string[] => taskResolvConf(range, machine, upstream).split("\n").slice(1, -1);
+const lines = (machine: string): string[] => taskResolvConf(range, machine).split("\n").slice(1, -1);
 
-test("the machine's settings follow the cluster's name server", () => {
+test("tasks get the machine's search domains and options, but none of its name servers", () => {
   const machine =
-    "domain old\nnameserver 10.0.0.1 # a\n;x\nnameserver ::2\nnameserver 10.0.0.3\nsearch a b\noptions rotate ndots:2";
-  expect(lines(machine, "nameserver 10.9.9.9")).toEqual([
-    "nameserver 198.18.0.1",
-    "nameserver 10.0.0.1",
-    "nameserver ::2",
-    "search a b",
-    "options ndots:2",
-  ]);
+    "domain old\nnameserver 10.0.0.1 # a\n;x\nnameserver ::2\nsearch a b\noptions rotate ndots:2 timeout:1 attempts:3";
+  expect(lines(machine)).toEqual(["nameserver 198.18.0.1", "search a b", "options ndots:2 attempts:3"]);
 });
 
-test("the server behind systemd-resolved is added for containers", () => {
-  expect(lines("nameserver 127.0.0.53", "nameserver 10.9.9.9").slice(1)).toEqual([
-    "nameserver 127.0.0.53",
-    "nameserver 10.9.9.9",
-  ]);
+test("a running command gets the machine's name servers when the resolver is removed", () => {
+  const [dir, mounted] = [tempDir(), `${tempDir()}/resolv.conf`];
+  publishResolver(dir, range);
+  linkSync(`${dir}/resolv.conf`, mounted);
+  unpublishResolver(dir);
+  expect(readFileSync(mounted, "utf8").replace(/.*\n/, "")).toBe(readFileSync("/etc/resolv.conf", "utf8"));
 });
 
 test.each([
