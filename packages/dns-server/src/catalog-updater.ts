@@ -1,7 +1,7 @@
 import { hostname } from "node:os";
 import { join } from "node:path";
 import { setImmediate as nextTurn } from "node:timers/promises";
-import type { ServiceWatcher } from "@mesolite/api";
+import { serviceDomain, type ServiceWatcher, vipDomain } from "@mesolite/api";
 import type { MarathonClient } from "@mesolite/client";
 import type { Log } from "@mesolite/runtime";
 import { ThrottledLog } from "@mesolite/service";
@@ -25,6 +25,8 @@ export interface CatalogUpdaterParts {
 type OwnListeners = Pick<ServiceWatcher, "port" | "adminHost" | "adminPort">;
 
 const tickMs = 1_000;
+/** After this time the cached records count as complete, because an error keeps clients from trying their next search domain. */
+const maxCatchUpMs = 120_000;
 
 /** Keeps the catalog and the virtual IPs in line with the master and Marathon, and with their caches while they are down. */
 export class CatalogUpdater {
@@ -43,8 +45,8 @@ export class CatalogUpdater {
   /** The changes of virtual IPs that the next flush must also wait for. */
   #pendingVips = new Set<Promise<void>>();
   #timer: NodeJS.Timeout | undefined;
-  #hasServiceChanges = false;
-  #hasFollowedMarathon = false;
+  readonly #startedAtMs = performance.now();
+  readonly #hasConnected = { master: false, marathon: false };
   #hasRemovedStaleVips = false;
 
   constructor(parts: CatalogUpdaterParts) {
@@ -114,6 +116,24 @@ export class CatalogUpdater {
     await this.#cache?.close();
   }
 
+  /** Whether the master and Marathon are connected, and the master is in contact with all agents. */
+  get isCurrent(): boolean {
+    return (this.master?.isConnected ?? false) && !this.catalog.cluster.awaitsAgents && (this.marathon?.isConnected ?? true);
+  }
+
+  /** Whether the server has just started, and the source of a domain has not confirmed the cached records yet. */
+  isCatchingUp(domain: string): boolean {
+    if (performance.now() - this.#startedAtMs > maxCatchUpMs) return false;
+    this.#noteConnections();
+    const { master, marathon } = this.#hasConnected;
+    return domain === serviceDomain ? !marathon : !master || (domain === vipDomain && !marathon);
+  }
+
+  #noteConnections(): void {
+    this.#hasConnected.master ||= this.master?.isConnected ?? false;
+    this.#hasConnected.marathon ||= this.marathon?.isConnected ?? this.#parts.marathon === undefined;
+  }
+
   #pathOf(file: string): string | undefined {
     const { workDir } = this.#parts.settings;
     return workDir === undefined ? undefined : join(workDir, file);
@@ -128,7 +148,6 @@ export class CatalogUpdater {
       watcher: { kind: "dns", host: hostname(), ...listeners },
       cacheFile: this.#pathOf("services.jsonl"),
       onChange: (id, service, endpointIds) => {
-        this.#hasServiceChanges = true;
         catalog.serial = nowSeconds();
         for (const promise of catalog.setService(id, service, this.marathon?.frameworkId, endpointIds))
           this.#pendingVips.add(promise);
@@ -142,17 +161,13 @@ export class CatalogUpdater {
   }
 
   #hasServices(): boolean {
-    return this.#parts.marathon === undefined || (this.#hasFollowedMarathon ||= this.marathon?.isConnected ?? false);
+    return this.#parts.marathon === undefined || (this.marathon?.isLoaded ?? false);
   }
 
   #tick(): void {
-    const { marathon, master } = this;
-    // The follower does not report when it has applied its cache, but a tick without changes shows that it has.
-    if (marathon && marathon.services.size > 0 && !this.#hasServiceChanges) this.#hasFollowedMarathon = true;
-    this.#hasServiceChanges = false;
+    this.#noteConnections();
     void this.#hosts.refresh();
-    const isComplete = master?.isConnected && !this.catalog.cluster.awaitsAgents && (marathon?.isConnected ?? true);
-    if (!isComplete || this.#hasRemovedStaleVips) return;
+    if (!this.isCurrent || this.#hasRemovedStaleVips) return;
     this.#hasRemovedStaleVips = true;
     void this.#flushVips().then(() => this.#parts.vips.removeStale());
   }

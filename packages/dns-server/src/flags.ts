@@ -42,7 +42,7 @@ export const dnsFlags = [
   flag("ttl", "int", "60", "TTL of the mesos-dns records, in seconds", { meaning: inRange(0, 2 ** 31 - 1, "0 or more seconds") }),
 
   // Forwarding
-  flag("forward", "bool", "true", "Forward queries for other domains"),
+  flag("forward", "bool", "true", "Forward queries for other domains. The resolver for tasks always does"),
   flag(
     "resolvers",
     "list",
@@ -50,9 +50,15 @@ export const dnsFlags = [
     "Resolvers for other domains, as IP or IP:PORT. The default is the name servers in --resolv_conf",
   ),
   flag("resolv_conf", "path", "/etc/resolv.conf", "File that lists this machine's resolvers. Changes apply without a restart"),
-  flag("forward_timeout", "duration", "2secs", "Time to wait for one resolver before trying the next", {
+  flag("forward_timeout", "duration", "2secs", "Time to wait for one resolver before also trying the next", {
     meaning: positiveDuration,
   }),
+  flag(
+    "max_cache_ttl",
+    "duration",
+    "5mins",
+    "Longest time for which a response of another resolver is cached. 0secs disables the cache",
+  ),
   flag(
     "forward_clients",
     "list",

@@ -1,4 +1,5 @@
-import type { Forwarder, Resolver } from "./forwarding/forwarder.ts";
+import type { Forwarder } from "./forwarding/forwarder.ts";
+import type { Resolver } from "./forwarding/resolvers.ts";
 import { type AnswerContext, answerQuery } from "./protocol/answer-query.ts";
 import { type Query, type Rcode, rcodes, readQuery, recordTypes } from "./protocol/read-query.ts";
 import { emptyResponse, headerFlags, maxTcpBytes } from "./protocol/response-writer.ts";
@@ -11,6 +12,7 @@ export interface Forwarding {
   /** The resolvers for particular domains. */
   readonly zoneResolvers: ReadonlyMap<string, () => readonly Resolver[]>;
   readonly defaultResolvers: () => readonly Resolver[];
+  readonly isForTasksOnly: boolean;
   readonly allowsClient: (address: string) => boolean;
 }
 
@@ -30,6 +32,9 @@ interface Client {
 
 type Route = { readonly domain: string } & ({ readonly zone: Zone } | { readonly resolvers: () => readonly Resolver[] });
 
+/** A task's query waits up to 3 s for the first data after a start. Docker's embedded DNS server times out after 4 s. */
+const waitForData = { polls: 15, pollIntervalMs: 200, maxQueries: 1_024 };
+
 /** Decides for each message whether to answer, forward, reject or ignore it. */
 export class Responder {
   readonly counts = { queries: 0, forwarded: 0, ignored: 0, truncated: 0 };
@@ -39,6 +44,7 @@ export class Responder {
   readonly #parts: ResponderParts;
   /** The longest domain comes first. */
   readonly #routes: readonly Route[];
+  #waitingQueries = 0;
 
   constructor(parts: ResponderParts) {
     this.#parts = parts;
@@ -79,14 +85,30 @@ export class Responder {
       if (name === undefined) continue;
       if ("resolvers" in route) return this.#forward(query, client, route.resolvers());
       if (!query.isInternetClass) return this.#reject(query, rcodes.refused);
-      return answerQuery(query, route.zone, name, client.transport === "udp" ? query.udpBytes : maxTcpBytes, this.#parts);
+      const maxBytes = client.transport === "udp" ? query.udpBytes : maxTcpBytes;
+      const answer = (): Buffer => answerQuery(query, route.zone, name, maxBytes, this.#parts);
+      const response = answer();
+      const mayWait = client.isLocal && this.#waitingQueries < waitForData.maxQueries;
+      return mayWait && lacksData(response) ? this.#awaitData(answer).catch(() => response) : response;
     }
     return this.#forward(query, client, this.#parts.forwarding?.defaultResolvers() ?? []);
   }
 
+  /** Many programs exit if a lookup fails at their start, even with a temporary error. */
+  async #awaitData(answer: () => Buffer): Promise<Buffer> {
+    for (let poll = 1; ; poll++) {
+      this.#waitingQueries++;
+      await new Promise((resolve) => void setTimeout(resolve, waitForData.pollIntervalMs).unref());
+      this.#waitingQueries--;
+      const response = answer();
+      if (!lacksData(response) || poll === waitForData.polls) return response;
+    }
+  }
+
   #forward(query: Query, client: Client, resolvers: readonly Resolver[]): Buffer | Promise<Buffer> {
     const { forwarding, note } = this.#parts;
-    if (!forwarding || resolvers.length === 0) return this.#reject(query, rcodes.refused);
+    if (!forwarding || resolvers.length === 0 || (forwarding.isForTasksOnly && !client.isLocal))
+      return this.#reject(query, rcodes.refused);
     if (!client.isLocal && !forwarding.allowsClient(client.address)) {
       note(
         client.address,
@@ -110,4 +132,8 @@ export class Responder {
     if (flags & headerFlags.truncated) this.counts.truncated++;
     return response;
   }
+}
+
+function lacksData(response: Buffer): boolean {
+  return (response.readUInt8(3) & 15) === rcodes.servFail;
 }

@@ -9,17 +9,19 @@ import { type Daemon, type ServerContext, startServer } from "@mesolite/service"
 import type { StartOverrides } from "@mesolite/service/define-service";
 import { marathonClientFromFlags } from "@mesolite/service/discovery";
 import { CatalogUpdater } from "./catalog-updater.ts";
+import { ContainerChecker } from "./container-check/container-checker.ts";
 import type { DnsFlags } from "./flags.ts";
 import { openForwarding } from "./forwarding/open-forwarding.ts";
 import { dnsHttp } from "./http/dns-http.ts";
 import { dnsMetrics } from "./http/dns-metrics.ts";
 import { headerFlags } from "./protocol/response-writer.ts";
-import { startTaskResolver } from "./resolver/task-resolver.ts";
+import { prepareAndExit, startTaskResolver } from "./resolver/task-resolver.ts";
 import { Responder } from "./responder.ts";
 import { dnsSettingsOf } from "./settings/dns-settings.ts";
 import { ConfiguredListeners, listInterfaces } from "./transport/configured-listeners.ts";
 import { DnsListeners } from "./transport/dns-listeners.ts";
 import { cleanUpAndExit, openVirtualIps } from "./vips/open-virtual-ips.ts";
+import { probeTcp, type Probing } from "./vips/probing-balancer.ts";
 
 export interface DnsDaemon extends Daemon {
   /** The DNS port. `url` is that of the HTTP API, if it is enabled. */
@@ -32,14 +34,23 @@ const refreshIntervalMs = 2_000;
 /** @throws StartError */
 export async function startDns(flags: DnsFlags, log: Log, overrides?: StartOverrides): Promise<DnsDaemon> {
   if (flags.cleanup) return cleanUpAndExit(flags);
+  if (flags.prepare) return prepareAndExit(flags, log);
   const settings = dnsSettingsOf(flags, log);
   for (const [name, path] of Object.entries(settings.tlsEnvironment)) if (path !== undefined) process.env[name] ??= path;
   const daemon = await startServer({ name: "dns", subject: "The DNS server", tls: { listens: false }, log }, async (server) => {
     const marathon = flags.marathon.length > 0 ? marathonClientFromFlags(flags, server.tls, { program: "dns", log }) : undefined;
     if (!marathon) log.info("--marathon is not set, so there are no names below mesolite.internal");
-    const vips = await openVirtualIps({ flags, workDir: settings.workDir, log });
+    // The updater needs the virtual IPs, so it does not exist yet while they are restored.
+    const sources: { updater?: CatalogUpdater } = {};
+    const probing: Probing = {
+      probe: probeTcp,
+      agentPortOf: (address) => sources.updater?.catalog.agentPortOf(address),
+      isInformed: () => sources.updater?.isCurrent ?? false,
+    };
+    const vips = await openVirtualIps({ flags, workDir: settings.workDir, probing, log });
     server.onStop(() => vips.stop());
     const updater = new CatalogUpdater({ settings, marathon, vips, log });
+    sources.updater = updater;
     server.onStop(() => updater.stop());
     const { catalog } = updater;
 
@@ -62,6 +73,7 @@ export async function startDns(flags: DnsFlags, log: Log, overrides?: StartOverr
       flags: settings.announcesRecursion ? headerFlags.recursionAvailable : 0,
       setsTruncateBit: settings.setsTruncateBit,
       random: new Random(randomInt(2 ** 32)),
+      isCatchingUp: ({ domain }) => updater.isCatchingUp(domain),
       serial: () => catalog.serial,
       nowMs: () => performance.now(),
       note,
@@ -80,7 +92,12 @@ export async function startDns(flags: DnsFlags, log: Log, overrides?: StartOverr
       await forwarding?.refresh();
       catalog.mesosZone.ownAddresses = configured.addresses;
     };
+    const listen = async (address: string): Promise<void> => void (await listeners.add(address, 53, responder.localExchange));
     await refresh();
+    const resolver = settings.ips.length > 0 ? await startTaskResolver({ flags, log, listen }) : undefined;
+    server.onStop(() => resolver?.stop());
+    const checker = new ContainerChecker({ flags, vips, resolver, ownAddresses: () => configured.addresses });
+    server.onStop(() => checker.stop());
     repeatUntilStop(server, refresh);
     const { http } = settings;
     const metrics = () => dnsMetrics(updater, responder, listeners, forwarding?.forwarder);
@@ -88,16 +105,11 @@ export async function startDns(flags: DnsFlags, log: Log, overrides?: StartOverr
       adminHost: http.ip || "0.0.0.0",
       adminPort: await server.listenHttp(
         { host: http.ip, port: http.port, flags: { address: "--http_ip", port: "--http_port" } },
-        dnsHttp({ settings, updater, metrics, port, guardOrigin: overrides?.guardOrigin, log }),
+        dnsHttp({ settings, updater, checker, metrics, port, guardOrigin: overrides?.guardOrigin, log }),
       ),
     };
     await updater.start({ port, ...admin });
-    if (settings.ips.length > 0) {
-      log.info(`Serving DNS on ${settings.ips.map((ip) => hostAndPort(ip, port)).join(", ")}`);
-      const listen = async (address: string): Promise<void> => void (await listeners.add(address, 53, responder.localExchange));
-      const resolver = await startTaskResolver({ flags, log, listen });
-      server.onStop(() => resolver.stop());
-    }
+    if (settings.ips.length > 0) log.info(`Serving DNS on ${settings.ips.map((ip) => hostAndPort(ip, port)).join(", ")}`);
 
     if (!admin) return { port, url: `dns://${hostAndPort(configured.addresses[0] ?? "", port)}` };
     return { port, url: `http://${hostAndPort(admin.adminHost === "0.0.0.0" ? "127.0.0.1" : admin.adminHost, admin.adminPort)}` };

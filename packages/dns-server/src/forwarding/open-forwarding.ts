@@ -3,8 +3,8 @@ import type { Forwarding } from "../responder.ts";
 import type { ForwardingSettings } from "../settings/dns-settings.ts";
 import { listInterfaces } from "../transport/configured-listeners.ts";
 import { clientPolicy } from "./client-policy.ts";
-import { Forwarder, type Resolver } from "./forwarder.ts";
-import { SystemResolvers } from "./resolvers.ts";
+import { Forwarder } from "./forwarder.ts";
+import { type Resolver, resolverText, SystemResolvers } from "./resolvers.ts";
 
 export interface ForwardingParts {
   readonly isClusterMachine: (address: string) => boolean;
@@ -19,6 +19,11 @@ export interface OpenForwarding extends Forwarding {
   refresh(): Promise<void>;
 }
 
+/** As in the C library, which ignores further `nameserver` lines. */
+const maxSystemResolvers = 3;
+/** The address of systemd-resolved, and the file in which it lists its own name servers. */
+const systemdResolved = { stub: "127.0.0.53", resolvConf: "/run/systemd/resolve/resolv.conf" };
+
 export function openForwarding(
   settings: ForwardingSettings,
   { isClusterMachine, isOwnListener, note, log }: ForwardingParts,
@@ -27,10 +32,20 @@ export function openForwarding(
   // Linux delivers packets for 0.0.0.0 to 127.0.0.1.
   const withoutSelf = (resolvers: readonly Resolver[]): Resolver[] =>
     resolvers.filter(({ address, port }) => !isOwnListener(address === "0.0.0.0" ? "127.0.0.1" : address, port));
-  const defaultResolvers = (): Resolver[] => withoutSelf(settings.resolvers ?? system?.current ?? []);
+  const behindStub = new SystemResolvers(systemdResolved.resolvConf);
+  // If this server is among its global name servers, systemd-resolved sends it all queries, whatever `Domains=` says.
+  const bypassStub = (resolver: Resolver): readonly Resolver[] => {
+    const others = resolver.address === systemdResolved.stub ? withoutSelf(behindStub.current) : behindStub.current;
+    return others.length < behindStub.current.length ? others : [resolver];
+  };
+  const defaultResolvers = (): Resolver[] =>
+    withoutSelf(settings.resolvers ?? system?.current.flatMap(bypassStub).slice(0, maxSystemResolvers) ?? []);
+  const { timeoutMs, maxCacheTtlSeconds, isForTasksOnly } = settings;
+  const forwarder = new Forwarder({ timeoutMs, maxCacheTtlSeconds, note });
   let logged: string | undefined;
   return {
-    forwarder: new Forwarder({ timeoutMs: settings.timeoutMs, note }),
+    forwarder,
+    isForTasksOnly,
     zoneResolvers: new Map([...settings.zoneResolvers].map(([domain, resolvers]) => [domain, () => withoutSelf(resolvers)])),
     defaultResolvers,
     allowsClient: clientPolicy({
@@ -40,12 +55,11 @@ export function openForwarding(
       nowMs: () => performance.now(),
     }),
     async refresh() {
-      await system?.refresh();
-      const text = defaultResolvers()
-        .map(({ address, port }) => `${address}:${port}`)
-        .join(", ");
+      if (system) await Promise.all([system.refresh(), behindStub.refresh()]);
+      const text = defaultResolvers().map(resolverText).join(", ");
       if (text === logged) return;
       logged = text;
+      forwarder.cache.clear();
       const source = system ? settings.resolvConf : "the list of resolvers";
       if (text === "")
         log.warn(`Queries for other domains are refused: ${source} has no name server other than this one. Set --resolvers`);

@@ -1,10 +1,15 @@
 import { readFile } from "node:fs/promises";
 import { isIP } from "node:net";
 import { parseResolvConf } from "@mesolite/base";
-import type { Resolver } from "./forwarder.ts";
 
-/** As in the C library, which ignores further `nameserver` lines. */
-const maxSystemResolvers = 3;
+export interface Resolver {
+  readonly address: string;
+  readonly port: number;
+}
+
+export function resolverText({ address, port }: Resolver): string {
+  return `${address}:${port}`;
+}
 
 /** Parses `IP`, `IP:PORT` or `[IPV6]:PORT`. */
 export function parseResolver(text: string): Resolver | undefined {
@@ -30,6 +35,6 @@ export class SystemResolvers {
     if (text === this.#text) return;
     this.#text = text;
     const { nameservers } = parseResolvConf(text);
-    this.current = nameservers.flatMap((address) => parseResolver(address) ?? []).slice(0, maxSystemResolvers);
+    this.current = nameservers.flatMap((address) => parseResolver(address) ?? []);
   }
 }

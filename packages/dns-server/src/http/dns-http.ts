@@ -12,6 +12,7 @@ import {
 import { type Log, mesosVersion } from "@mesolite/runtime";
 import type { StartOverrides } from "@mesolite/service/define-service";
 import type { CatalogUpdater } from "../catalog-updater.ts";
+import type { ContainerChecker } from "../container-check/container-checker.ts";
 import { relativeName } from "../records/dns-names.ts";
 import { noRecords, type RecordSet } from "../records/record-set.ts";
 import type { DnsSettings } from "../settings/dns-settings.ts";
@@ -21,6 +22,7 @@ import { enumeration, zoneTransfer } from "./record-listings.ts";
 export interface DnsHttpParts {
   readonly settings: DnsSettings;
   readonly updater: CatalogUpdater;
+  readonly checker: ContainerChecker;
   readonly metrics: () => DnsMetrics;
   /** The DNS port, which differs from the setting if that is 0. */
   readonly port: number;
@@ -32,7 +34,7 @@ export interface DnsHttpParts {
 const maxListings = 4;
 
 /** The HTTP API of mesos-dns, with `/health` and `/metrics`. */
-export function dnsHttp({ settings, updater, metrics, port, guardOrigin, log }: DnsHttpParts): RequestListener {
+export function dnsHttp({ settings, updater, checker, metrics, port, guardOrigin, log }: DnsHttpParts): RequestListener {
   const { catalog } = updater;
   const app = createHttpApp({
     errorPage: ({ status, message, headers }) => textResponse(status, `${message}\n`, headers),
@@ -91,6 +93,13 @@ export function dnsHttp({ settings, updater, metrics, port, guardOrigin, log }: 
       listing(() => zoneTransfer(catalog, settings)),
     );
   }
+  app.route(["POST"], "/v1/container-check", async ({ query, raw: { socket, headers } }) => {
+    if (socket.remoteAddress !== socket.localAddress || headers.origin !== undefined)
+      throw new HttpError(403, "Only programs on this machine may start the check");
+    const [, begin = 0, end = 0] = /^(\d+)-(\d+)$/.exec(query.get("ports") ?? "31000-32000")?.map(Number) ?? [];
+    if (begin < 1 || begin > end || end > 65_535) throw new HttpError(400, "ports must be a range such as 31000-32000");
+    return jsonResponse(await checker.check({ begin, end }));
+  });
   get("/health", () => {
     const master = sourceState(updater.master?.isConnected, catalog.cluster.isLoaded);
     const marathon = updater.marathon ? sourceState(updater.marathon.isConnected, catalog.hasServices()) : "disabled";

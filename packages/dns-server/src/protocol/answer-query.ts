@@ -1,5 +1,5 @@
 import type { Random } from "@mesolite/base";
-import { noRecords, type RecordSet, type Soa, type SrvRecord, type Zone } from "../records/record-set.ts";
+import { hasRecords, noRecords, type RecordSet, type Soa, type SrvRecord, type Zone } from "../records/record-set.ts";
 import * as codecs from "./codecs.ts";
 import { headerBytes, type Query, rcodes, recordTypes } from "./read-query.ts";
 import { headerFlags, ResponseWriter, sections } from "./response-writer.ts";
@@ -10,6 +10,8 @@ export interface AnswerContext {
   readonly flags: number;
   readonly setsTruncateBit: boolean;
   readonly random: Random;
+  /** Whether the zone has only the records of the previous run, which may lack the newest names. */
+  readonly isCatchingUp?: (zone: Zone) => boolean;
   readonly serial: () => number;
   readonly nowMs: () => number;
 }
@@ -27,6 +29,8 @@ export function answerQuery(query: Query, zone: Zone, name: string, maxBytes: nu
   const writer = new ResponseWriter(query, maxBytes);
   const found = name === "" ? noRecords : zone.lookup(zone.isMesosDns ? name.replaceAll(".*", "") : name);
   if (found === "unknown") return writer.finish(rcodes.servFail, flags);
+  if (name !== "" && (found === "absent" || !hasRecords(found)) && context.isCatchingUp?.(zone))
+    return writer.finish(rcodes.servFail, flags);
 
   if (found !== "absent") addAnswers(writer, type, found, zone.ttlSeconds, context);
   const isZoneQuery = type === recordTypes.SOA || type === recordTypes.NS;

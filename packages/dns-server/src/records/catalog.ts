@@ -42,8 +42,8 @@ export class Catalog {
   readonly #draining = new Map<string, Map<string, DrainingEndpoint>>();
   /** The tasks of draining endpoints. The master reports them as running until they are killed. */
   readonly #hiddenTasks = new TaskMap<true>();
-  /** The number of agents at each address. */
-  readonly #agentAddresses = new Map<string, number>();
+  /** The agents at each address, with the newest last. */
+  readonly #agentAddresses = new Map<string, readonly ClusterAgent[]>();
 
   constructor({ settings, vips, onVipsDirty, hasServices, warn }: CatalogParts) {
     const cluster = new ClusterTable({
@@ -65,6 +65,10 @@ export class Catalog {
       dcosVipZone(virtualServices, () => hasServices() && cluster.isLoaded),
       zookeeperZone(cluster, () => settings.zookeeperHosts),
     ];
+  }
+
+  agentPortOf(address: string): number | undefined {
+    return this.#agentAddresses.get(address)?.at(-1)?.port;
   }
 
   /** Whether an address belongs to an agent or a master. */
@@ -145,15 +149,15 @@ export class Catalog {
   }
 
   #agentChanged(before: ClusterAgent | undefined, after: ClusterAgent | undefined): void {
-    if (before) this.#countAgent(before.address, -1);
-    if (after) this.#countAgent(after.address, 1);
+    if (before) this.#forgetAgent(before);
+    if (after) this.#agentAddresses.set(after.address, [...(this.#agentAddresses.get(after.address) ?? []), after]);
     if (before && after) this.virtualServices.refreshAll();
     else if (after) this.virtualServices.refreshIncomplete();
   }
 
-  #countAgent(address: string, change: number): void {
-    const count = (this.#agentAddresses.get(address) ?? 0) + change;
-    if (count > 0) this.#agentAddresses.set(address, count);
+  #forgetAgent({ id, address }: ClusterAgent): void {
+    const others = this.#agentAddresses.get(address)?.filter((agent) => agent.id !== id) ?? [];
+    if (others.length > 0) this.#agentAddresses.set(address, others);
     else this.#agentAddresses.delete(address);
   }
 

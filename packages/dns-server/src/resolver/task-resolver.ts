@@ -1,9 +1,13 @@
-import type { Log } from "@mesolite/runtime";
+import { type Log, StartError } from "@mesolite/runtime";
 import { OutageLog } from "@mesolite/service";
-import { addRoutes, checkRangeIsFree } from "../vips/range-state.ts";
+import type { Ipv4Range } from "../vips/ipv4-range.ts";
+import { removePreviousRange } from "../vips/open-virtual-ips.ts";
+import { addRoutes, checkRangeIsFree, type Lock, tryLock } from "../vips/range-state.ts";
+import { runTool } from "../vips/run-tool.ts";
 import { resolverAddress } from "../vips/vip-addresses.ts";
 import type { VipFlags } from "../vips/vip-flags.ts";
-import { publishResolver } from "./resolver-files.ts";
+import { publishResolver, suspendResolver } from "./resolver-files.ts";
+import { restartGraceScript } from "./restart-grace.ts";
 
 export interface TaskResolverOptions {
   readonly flags: VipFlags;
@@ -16,45 +20,112 @@ export interface TaskResolverOptions {
 }
 
 export interface TaskResolver {
-  /** The name server of tasks. Undefined if the resolver is disabled or unavailable. */
-  readonly address: string | undefined;
+  /** Why tasks do not get the resolver. */
+  readonly problem: string | undefined;
   /** The route and the files stay in place, so that tasks use the resolver again after a restart. */
   stop(): Promise<void>;
 }
 
-/** How often changes of the machine's resolver configuration are copied to the published files. */
+/** How often changes of the machine's resolver configuration are copied to the published files, and a failed start is retried. */
 const refreshIntervalMs = 2000;
 
-/** Gives the DNS server an address that tasks can reach, and publishes a resolv.conf for the agent. A failure is only logged. */
-export async function startTaskResolver({ flags, log, listen }: TaskResolverOptions): Promise<TaskResolver> {
+/**
+ * Gives the DNS server an address that tasks can reach, and publishes a resolv.conf for the agent. A failure is logged and retried.
+ * @returns undefined if the resolver is disabled
+ */
+export async function startTaskResolver({ flags, log, listen }: TaskResolverOptions): Promise<TaskResolver | undefined> {
   const { resolver_dir: dir, vip_range: range } = flags;
-  const disabled = { address: undefined, stop: async () => {} };
-  if (dir === "") return disabled;
+  if (dir === "") return undefined;
   const address = resolverAddress(range);
-  try {
-    if (process.getuid?.() !== 0) throw new Error("the DNS server does not run as root");
-    const free = await checkRangeIsFree(range);
-    const routed = free.ok ? await addRoutes(range, "resolver") : free;
-    if (!routed.ok) throw new Error(routed.error);
-    await listen(address);
-    publishResolver(dir, range);
-  } catch (error) {
-    log.warn(`Tasks cannot resolve cluster names unless they query this server directly: ${(error as Error).message}`);
-    return disabled;
-  }
-  log.info(`Tasks resolve names through ${address}, which is published in ${dir}/resolv.conf`);
   const outage = new OutageLog((message) => log.warn(message));
-  const timer = setInterval(() => {
+  let lock: Lock | undefined;
+  let isListening = false;
+  let problem: string | undefined = "the DNS server is starting";
+
+  const open = async (): Promise<void> => {
+    if (!isRoot()) throw new Error("the DNS server does not run as root");
+    lock ??= await tryLock("resolver", range);
+    if (!lock) throw new Error(`another DNS server on this machine uses --vip_range=${range.text}`);
+    if (!isListening) {
+      await addResolverRoute(range);
+      await listen(address);
+      isListening = true;
+      await allowRestart(range, log);
+    }
+    publishResolver(dir, range);
+    problem = undefined;
+    log.info(`Tasks resolve names through ${address}, which is published in ${dir}/resolv.conf`);
+  };
+  const onFailure = ({ message }: Error): void => {
+    if (message !== problem) log.warn(`Tasks cannot resolve cluster names unless they query this server directly: ${message}`);
+    problem = message;
+    // A file that was published earlier would leave tasks without any name server.
+    if (lock && !isListening) suspendResolver(dir);
+  };
+  const refresh = async (): Promise<void> => {
     try {
-      publishResolver(dir, range);
+      if (problem === undefined) publishResolver(dir, range);
+      else await open().catch(onFailure);
       outage.clear();
     } catch (error) {
       outage.report(`Failed to update ${dir}/resolv.conf: ${(error as Error).message}`);
     }
-  }, refreshIntervalMs).unref();
-  const stop = async (): Promise<void> => {
-    clearInterval(timer);
-    outage.clear();
   };
-  return { address, stop };
+
+  await refresh();
+  let refreshing: Promise<unknown> | undefined;
+  const timer = setInterval(
+    () => void (refreshing ??= refresh().then(() => (refreshing = undefined))),
+    refreshIntervalMs,
+  ).unref();
+  return {
+    get problem() {
+      return problem;
+    },
+    async stop() {
+      clearInterval(timer);
+      await refreshing;
+      outage.clear();
+      if (isListening) await allowRestart(range, log); // A firewall reload may have removed the table.
+      await lock?.release();
+    },
+  };
+}
+
+/**
+ * Publishes the resolver for a DNS server that is about to start, because a container keeps the name servers that it was created with.
+ * @throws StartError, with exit status 0 on success
+ */
+export async function prepareAndExit(flags: VipFlags, log: Log): Promise<never> {
+  const { resolver_dir: dir, vip_range: range } = flags;
+  if (dir === "") throw new StartError("The resolver for tasks is disabled", 0);
+  if (!isRoot()) throw new StartError("dns: --prepare needs root");
+  const lock = await tryLock("resolver", range);
+  if (!lock) throw new StartError("The DNS server is already running", 0);
+  try {
+    await removePreviousRange({ flags, log });
+    await addResolverRoute(range);
+    publishResolver(dir, range);
+    await allowRestart(range, log);
+  } catch (error) {
+    throw new StartError(`dns: --prepare: ${(error as Error).message}`);
+  } finally {
+    await lock.release();
+  }
+  throw new StartError(`Published ${dir}/resolv.conf`, 0);
+}
+
+function isRoot(): boolean {
+  return process.getuid?.() === 0;
+}
+
+async function addResolverRoute(range: Ipv4Range): Promise<void> {
+  const free = await checkRangeIsFree(range);
+  const routed = free.ok ? await addRoutes(range, "resolver") : free;
+  if (!routed.ok) throw new Error(routed.error);
+}
+
+async function allowRestart(range: Ipv4Range, log: Log): Promise<void> {
+  const loaded = await runTool("nft", [restartGraceScript(range)]);
+  if (!loaded.ok) log.info(`Lookups in tasks fail instead of waiting while the DNS server restarts: ${loaded.error}`);
 }

@@ -16,8 +16,7 @@ import { ipSources } from "../cluster/cluster-task.ts";
 import type { MasterSource } from "../cluster/master-follower.ts";
 import type { DnsFlags } from "../flags.ts";
 import { isRange } from "../forwarding/client-policy.ts";
-import type { Resolver } from "../forwarding/forwarder.ts";
-import { parseResolver } from "../forwarding/resolvers.ts";
+import { parseResolver, type Resolver } from "../forwarding/resolvers.ts";
 import { isDnsName } from "../records/dns-names.ts";
 import type { MesosZoneSettings } from "../records/mesos-zone.ts";
 import { type MesosDnsConfig, parseMesosDnsConfig } from "./mesos-dns-config.ts";
@@ -28,6 +27,9 @@ export interface ForwardingSettings {
   readonly resolvConf: string;
   readonly zoneResolvers: ReadonlyMap<string, readonly Resolver[]>;
   readonly timeoutMs: number;
+  readonly maxCacheTtlSeconds: number;
+  /** With `--no-forward`, the queries of tasks are still forwarded, because tasks have no other name server. */
+  readonly isForTasksOnly: boolean;
   readonly clientRanges: readonly string[];
 }
 
@@ -117,6 +119,8 @@ export function dnsSettingsOf(flags: DnsFlags, log: Log): DnsSettings {
       ]),
     ),
     timeoutMs,
+    maxCacheTtlSeconds: Math.floor(flags.max_cache_ttl / 1_000),
+    isForTasksOnly: !forwards,
     clientRanges: each(
       { value: flags.forward_clients, source: "--forward_clients" },
       "a CIDR range such as 10.0.0.0/8",
@@ -150,7 +154,7 @@ export function dnsSettingsOf(flags: DnsFlags, log: Log): DnsSettings {
     ),
     srvWeight: config.SRVRecordDefaultWeight,
     enforcesRfc952: config.EnforceRFC952,
-    forwarding: forwards ? forwarding : undefined,
+    forwarding: forwards || flags.resolver_dir !== "" ? forwarding : undefined,
     announcesRecursion: forwards && config.RecurseOn,
     setsTruncateBit: config.SetTruncateBit,
     tlsEnvironment: {

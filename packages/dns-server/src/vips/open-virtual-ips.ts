@@ -5,6 +5,7 @@ import { publishedRange, unpublishResolver } from "../resolver/resolver-files.ts
 import { type Balancer, usablePorts } from "./balancer.ts";
 import { LoopbackBalancer } from "./loopback-balancer.ts";
 import { openNftablesBalancer } from "./nftables-balancer.ts";
+import { type Probing, ProbingBalancer } from "./probing-balancer.ts";
 import { removeRange } from "./range-state.ts";
 import { forEachInSlices } from "./for-each-in-slices.ts";
 import { VipAddresses } from "./vip-addresses.ts";
@@ -16,6 +17,8 @@ export interface VirtualIpsOptions {
   readonly flags: VipFlags;
   /** The daemon's `--work_dir`. Without it, the addresses are not persisted. */
   readonly workDir: string | undefined;
+  /** Without it, backends are not probed. */
+  readonly probing?: Probing;
   readonly log: Log;
 }
 
@@ -52,7 +55,7 @@ export async function cleanUpAndExit(flags: VipFlags): Promise<never> {
   throw new StartError(`Removed the virtual IPs and the resolver in ${flags.vip_range.text}`, 0);
 }
 
-async function removePreviousRange({ flags, log }: VirtualIpsOptions): Promise<void> {
+export async function removePreviousRange({ flags, log }: Pick<VirtualIpsOptions, "flags" | "log">): Promise<void> {
   const previous = publishedRange(flags.resolver_dir);
   if (!previous || previous.text === flags.vip_range.text || process.getuid?.() !== 0) return;
   const removed = await removeRange(previous);
@@ -73,9 +76,9 @@ class BalancedVirtualIps implements VirtualIps {
   readonly #rejected = new Set<string>();
   #isStopped = false;
 
-  constructor(mode: VirtualIps["mode"], balancer: Balancer, { flags, workDir, log }: VirtualIpsOptions) {
+  constructor(mode: VirtualIps["mode"], balancer: Balancer, { flags, workDir, probing, log }: VirtualIpsOptions) {
     this.mode = mode;
-    this.#balancer = balancer;
+    this.#balancer = probing ? new ProbingBalancer(balancer, probing, log) : balancer;
     this.#addresses = new VipAddresses(flags.vip_range, flags.vip_allowed_ranges);
     this.#store = workDir === undefined ? undefined : new VipStore(`${workDir}/vips`, log);
     this.#warnings = new ThrottledLog((line) => log.warn(line));

@@ -6,6 +6,7 @@
  */
 import { createServer } from "node:net";
 import { err, ok, type Result } from "@mesolite/base";
+import { deleteRestartGraceScript } from "../resolver/restart-grace.ts";
 import { allowInDockerFirewall, routeToLoopback } from "./container-networks.ts";
 import { type Ipv4Range, parseRange, rangesOverlap } from "./ipv4-range.ts";
 import { deleteTableScript, sentinelChain, tableName } from "./nft-script.ts";
@@ -76,7 +77,7 @@ export interface Lock {
  * Takes a lock that the kernel releases when the process exits. Like routes and tables, it is private to the network namespace.
  * @returns undefined if another process holds the lock
  */
-export function tryLock(purpose: "daemon" | "up", range: Ipv4Range): Promise<Lock | undefined> {
+export function tryLock(purpose: "daemon" | "resolver" | "up", range: Ipv4Range): Promise<Lock | undefined> {
   const server = createServer((socket) => socket.destroy()).unref();
   const release = (): Promise<void> => new Promise((resolve) => server.close(() => resolve()));
   return new Promise((resolve) => {
@@ -98,6 +99,7 @@ export async function removeRange(range: Ipv4Range): Promise<Result<void>> {
       const removed = await removeFirewallState(range, routes.value);
       if (!removed.ok) return removed;
     }
+    await runTool("nft", [deleteRestartGraceScript(range)]); // The resolver also works on a machine without nftables.
     // The range's route goes first, because its source address is the resolver's.
     const ordered = own.toSorted((a, b) => b.destination.size - a.destination.size);
     const commands = ordered.map(({ destination }) => `route delete local ${destination.text} ${routeOptions}\n`);

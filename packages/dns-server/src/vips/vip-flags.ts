@@ -40,6 +40,7 @@ export const vipFlags = [
     "/run/mesolite/dns",
     "Directory in which the resolv.conf for tasks is published. It must match the agent's --resolver_dir. An empty value disables the resolver for tasks",
   ),
+  flag("prepare", "bool", "false", "Publish the resolv.conf for tasks, and exit. An agent can then start before the DNS server"),
   flag("cleanup", "bool", "false", "Remove the routes, firewall rules and files that a stopped DNS server has left, and exit"),
 ] as const;
 

@@ -1,0 +1,38 @@
+/**
+ * Hides a restart of the DNS server from tasks. While no socket is open, the kernel responds to a query with "port unreachable",
+ * and the lookup fails immediately. This table drops those responses at the start of an outage, so that clients retry instead.
+ */
+import type { Ipv4Range } from "../vips/ipv4-range.ts";
+import { resolverAddress } from "../vips/vip-addresses.ts";
+
+/**
+ * Shorter than the 5 s after which glibc retries. If its retry timed out too, glibc would skip the search domain, and a server
+ * that has started meanwhile would deny the bare name.
+ */
+const graceSeconds = 4;
+
+function tableOf(range: Ipv4Range): string {
+  return `table ip mesolite_resolver_${range.text.replaceAll(/\D/g, "_")}`;
+}
+
+export function deleteRestartGraceScript(range: Ipv4Range): string {
+  return `add ${tableOf(range)}\ndelete ${tableOf(range)}\n`;
+}
+
+/** The grace period starts with the first query that finds no socket. Running the script again allows another period. */
+export function restartGraceScript(range: Ipv4Range): string {
+  // The raw expression is the destination port of the packet that the ICMP message quotes.
+  return `${deleteRestartGraceScript(range)}${tableOf(range)} {
+  set down { type ipv4_addr; flags dynamic; size 4; }
+  set restarting { type ipv4_addr; flags dynamic, timeout; size 4; timeout ${graceSeconds}s; }
+  chain refused {
+    ip saddr != @down add @restarting { ip saddr } add @down { ip saddr }
+    ip saddr @restarting drop
+  }
+  chain output {
+    type filter hook output priority -10;
+    ip saddr ${resolverAddress(range)} icmp type destination-unreachable @th,240,16 53 jump refused
+  }
+}
+`;
+}

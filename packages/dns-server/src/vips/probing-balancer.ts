@@ -1,0 +1,238 @@
+/**
+ * Keeps new connections away from dead machines, also while no master can report them.
+ *
+ * Machines are probed at their agent's port, so that apps see no probes while all is well. If a machine stops accepting
+ * connections, its backends are probed themselves, because only the agent may be down. A backend that fails is excluded until it
+ * accepts a connection. The return of its machine is not enough, because a reboot ends all tasks.
+ */
+import { connect } from "node:net";
+import type { Log } from "@mesolite/runtime";
+import { ThrottledLog } from "@mesolite/service";
+import type { Balancer } from "./balancer.ts";
+import { forEachInSlices } from "./for-each-in-slices.ts";
+import type { Protocol, VipBackend, VipPort } from "./virtual-ips.ts";
+
+type ProbeResult = "accepted" | "refused" | "silent";
+
+export interface Probing {
+  /** Resolves with undefined if this machine is unable to probe, for example because it has no free file descriptors. */
+  readonly probe: (address: string, port: number) => Promise<ProbeResult | undefined>;
+  /** A machine whose agent is unknown is not probed. */
+  readonly agentPortOf: (address: string) => number | undefined;
+  /** Whether the master and Marathon are able to report dead machines. */
+  readonly isInformed: () => boolean;
+}
+
+const roundIntervalMs = 1_000;
+/** Long enough for the kernel to resend a lost SYN once. */
+const probeTimeoutMs = 1_300;
+/** The probes of one round, for any size of cluster. Further machines and backends take turns. */
+const maxProbes = { machinesWhileInformed: 4, machines: 64, suspected: 64, excluded: 32 };
+/** How often the working backends of a machine are probed while its agent does not accept connections. */
+const recheckIntervalMs = 30_000;
+/** Collects the results of a round, so that a large service is not updated once for each of its backends. */
+const batchDelayMs = 50;
+
+interface Machine {
+  readonly address: string;
+  /** By protocol, address and port. */
+  readonly targets: Map<string, Target>;
+  result: ProbeResult;
+  suspectedAtMs: number;
+}
+
+/** A backend, which several virtual IPs can share. */
+interface Target {
+  readonly key: string;
+  readonly machine: Machine;
+  readonly protocol: Protocol;
+  readonly backend: VipBackend;
+  readonly vips: Set<string>;
+}
+
+export class ProbingBalancer implements Balancer {
+  readonly #inner: Balancer;
+  readonly #probing: Probing;
+  readonly #log: ThrottledLog;
+  readonly #timer: NodeJS.Timeout;
+  readonly #vips = new Map<string, { readonly ports: readonly VipPort[]; readonly targets: ReadonlySet<Target> }>();
+  readonly #machines = new Map<string, Machine>();
+  /** These three sets are queues: the item that has waited longest for a probe comes first. */
+  readonly #watched = new Set<Machine>();
+  readonly #suspected = new Set<Target>();
+  readonly #excluded = new Set<Target>();
+  readonly #inProgress = new Set<Machine | Target>();
+  readonly #changedVips = new Set<string>();
+  #applyTimer: NodeJS.Timeout | undefined;
+  #isStopped = false;
+
+  constructor(inner: Balancer, probing: Probing, log: Log) {
+    this.#inner = inner;
+    this.#probing = probing;
+    this.#log = new ThrottledLog((line) => log.warn(line));
+    this.#timer = setInterval(() => this.#round(), roundIntervalMs).unref();
+  }
+
+  clientAddress(address: string): string | undefined {
+    return this.#inner.clientAddress(address);
+  }
+
+  update(address: string, ports: readonly VipPort[]): void {
+    const targets = new Set<Target>();
+    for (const { protocol, backends } of ports) {
+      const serving = backends.filter(({ weight }) => weight > 0);
+      // Without a second machine, there is nowhere else to send connections.
+      if (new Set(serving.map(machineAddressOf)).size < 2) continue;
+      for (const backend of serving) targets.add(this.#find(protocol, backend) ?? this.#add(protocol, backend));
+    }
+    for (const target of targets) target.vips.add(address);
+    for (const target of this.#vips.get(address)?.targets ?? []) if (!targets.has(target)) this.#release(target, address);
+    if (targets.size > 0) this.#vips.set(address, { ports, targets });
+    else this.#vips.delete(address);
+    this.#inner.update(address, this.#withoutExcluded(ports));
+  }
+
+  flush(): Promise<void> {
+    return this.#inner.flush();
+  }
+
+  isBusy(endpointId: string): boolean {
+    return this.#inner.isBusy(endpointId);
+  }
+
+  stop(): Promise<void> {
+    this.#isStopped = true;
+    clearInterval(this.#timer);
+    clearTimeout(this.#applyTimer);
+    return this.#inner.stop();
+  }
+
+  #find(protocol: Protocol, backend: VipBackend): Target | undefined {
+    return this.#machines.get(machineAddressOf(backend))?.targets.get(keyOf(protocol, backend));
+  }
+
+  #add(protocol: Protocol, backend: VipBackend): Target {
+    const address = machineAddressOf(backend);
+    const machine: Machine = this.#machines.get(address) ?? { address, targets: new Map(), result: "accepted", suspectedAtMs: 0 };
+    this.#machines.set(address, machine);
+    this.#watched.add(machine);
+    const target: Target = { key: keyOf(protocol, backend), machine, protocol, backend, vips: new Set() };
+    machine.targets.set(target.key, target);
+    if (machine.result !== "accepted") this.#suspected.add(target);
+    return target;
+  }
+
+  #release(target: Target, vip: string): void {
+    const { machine, vips } = target;
+    vips.delete(vip);
+    if (vips.size > 0) return;
+    this.#suspected.delete(target);
+    this.#excluded.delete(target);
+    machine.targets.delete(target.key);
+    if (machine.targets.size > 0) return;
+    this.#machines.delete(machine.address);
+    this.#watched.delete(machine);
+  }
+
+  /** A port whose backends have all failed keeps them all, because the fault may be in the probes. */
+  #withoutExcluded(ports: readonly VipPort[]): readonly VipPort[] {
+    if (this.#excluded.size === 0) return ports;
+    return ports.map((port) => {
+      const backends = port.backends.map((backend) => {
+        const target = this.#find(port.protocol, backend);
+        return target && this.#excluded.has(target) ? { ...backend, weight: 0 } : backend;
+      });
+      return backends.some(({ weight }) => weight > 0) ? { ...port, backends } : port;
+    });
+  }
+
+  #round(): void {
+    const machines = this.#probing.isInformed() ? maxProbes.machinesWhileInformed : maxProbes.machines;
+    this.#probeNext(this.#watched, machines, (machine) => this.#probeMachine(machine));
+    this.#probeNext(this.#suspected, maxProbes.suspected, (target) => this.#probeTarget(target));
+    this.#probeNext(this.#excluded, maxProbes.excluded, (target) => this.#probeTarget(target));
+  }
+
+  /** Probes the first items of a queue, and moves them to its end. */
+  #probeNext<Item extends Machine | Target>(queue: Set<Item>, count: number, probe: (item: Item) => Promise<void>): void {
+    const due: Item[] = [];
+    for (const item of queue) if (!this.#inProgress.has(item) && due.push(item) === count) break;
+    for (const item of due) {
+      queue.delete(item);
+      queue.add(item);
+      this.#inProgress.add(item);
+      void probe(item).finally(() => this.#inProgress.delete(item));
+    }
+  }
+
+  async #probeAgent({ address }: Machine): Promise<ProbeResult | undefined> {
+    const port = this.#probing.agentPortOf(address);
+    return port === undefined ? undefined : this.#probing.probe(address, port);
+  }
+
+  async #probeMachine(machine: Machine): Promise<void> {
+    const result = await this.#probeAgent(machine);
+    if (result === undefined) return;
+    const isRecheckDue = result !== "accepted" && performance.now() - machine.suspectedAtMs >= recheckIntervalMs;
+    if (result === machine.result && !isRecheckDue) return;
+    machine.result = result;
+    machine.suspectedAtMs = performance.now();
+    for (const target of machine.targets.values()) this.#suspected.add(target);
+  }
+
+  async #probeTarget(target: Target): Promise<void> {
+    const { protocol, backend, machine, vips } = target;
+    // A UDP server need not respond, so it counts as working while its machine is up.
+    const result = await (protocol === "tcp" ? this.#probing.probe(backend.address, backend.port) : this.#probeAgent(machine));
+    if (result === undefined || vips.size === 0 || this.#isStopped) return;
+    this.#suspected.delete(target);
+    const hasFailed = result === "silent" || (result === "refused" && protocol === "tcp");
+    if (hasFailed === this.#excluded.has(target)) return;
+    if (hasFailed) this.#excluded.add(target);
+    else this.#excluded.delete(target);
+    const message = hasFailed ? `avoid ${target.key}, which does not accept connections` : `use ${target.key} again`;
+    this.#log.write(machine.address, `Virtual IPs ${message}`);
+    for (const address of vips) this.#changedVips.add(address);
+    this.#applyTimer ??= setTimeout(() => void this.#applyChanges(), batchDelayMs).unref();
+  }
+
+  async #applyChanges(): Promise<void> {
+    this.#applyTimer = undefined;
+    await forEachInSlices(this.#changedVips, (address) => {
+      this.#changedVips.delete(address);
+      const ports = this.#vips.get(address)?.ports;
+      if (ports && !this.#isStopped) this.#inner.update(address, this.#withoutExcluded(ports));
+    });
+    if (!this.#isStopped) await this.#inner.flush();
+  }
+}
+
+function machineAddressOf({ agentAddress, address }: VipBackend): string {
+  return agentAddress ?? address;
+}
+
+function keyOf(protocol: Protocol, { address, port }: VipBackend): string {
+  return `${address}:${port}/${protocol}`;
+}
+
+const resultsOfErrors: Readonly<Record<string, ProbeResult>> = {
+  ECONNREFUSED: "refused",
+  EHOSTUNREACH: "silent",
+  EHOSTDOWN: "silent",
+  ENETUNREACH: "silent",
+};
+
+/** Opens a TCP connection, and closes it without sending anything. */
+export function probeTcp(host: string, port: number): Promise<ProbeResult | undefined> {
+  return new Promise((resolve) => {
+    const socket = connect({ host, port, timeout: probeTimeoutMs }).unref();
+    const finish = (result: ProbeResult | undefined): void => {
+      socket.destroy();
+      resolve(result);
+    };
+    socket.on("connect", () => finish("accepted"));
+    // After this process has been paused, timers fire before the connections that have completed meanwhile.
+    socket.on("timeout", () => setImmediate(finish, "silent"));
+    socket.on("error", ({ code = "" }: NodeJS.ErrnoException) => finish(resultsOfErrors[code]));
+  });
+}
