@@ -1,6 +1,7 @@
 /** The settings outside the nftables table that containers on a bridge need in order to use virtual IPs. */
 import { readdir, readFile, writeFile } from "node:fs/promises";
 import { ok, type Result } from "@mesolite/base";
+import { forEachInSlices } from "./for-each-in-slices.ts";
 import { type Ipv4Range, isLoopback, parseIpv4 } from "./ipv4-range.ts";
 import { tableName } from "./nft-script.ts";
 import { runTool } from "./run-tool.ts";
@@ -26,6 +27,14 @@ export function targetOf(backend: VipBackend, local: LocalAddresses): { readonly
   const isLocalContainer = isLocal(backend.agentAddress ?? backend.address) && !isLocal(address);
   const bridge = isLocalContainer ? deviceFor(address, local) : undefined;
   return bridge === undefined ? { target: `${backend.address}:${backend.port}` } : { target: `${address}:${port}`, bridge };
+}
+
+/** Returns the devices that have a default route, or whose subnet has one of the agents. */
+export async function readUplinks(agentAddresses: Iterable<string>, local: LocalAddresses): Promise<readonly string[]> {
+  const routes = await readFile("/proc/net/route", "utf8").catch(() => "");
+  const devices = new Set(Array.from(routes.matchAll(/^(\S+)\t0{8}\t/gm), ([, device = ""]) => device));
+  await forEachInSlices(agentAddresses, (address) => void devices.add(deviceFor(address, local) ?? ""));
+  return [...devices].filter((device) => /^[\w.-]+$/.test(device) && !containerBridge.test(device));
 }
 
 function deviceFor(address: string, local: LocalAddresses): string | undefined {

@@ -44,13 +44,14 @@ export function emptyTableScript(range: Ipv4Range): string {
   ${backendMap("tcp")}
   ${backendMap("udp")}
   set outside_range { type ipv4_addr . inet_proto . inet_service; }
+  set uplinks { type ifname; }
   chain nat_output {
     type nat hook output priority -110;
     ${destination} vmap @services
   }
   chain nat_prerouting {
     type nat hook prerouting priority -110;
-    meta iifkind "bridge" ${destination} vmap @services
+    meta iifkind "bridge" iifname != @uplinks ${destination} vmap @services
   }
   chain local_backend {
     meta l4proto udp ct status dnat ct original ip daddr ${range.text} snat to ip daddr
@@ -94,6 +95,11 @@ export function emptyTableScript(range: Ipv4Range): string {
   }
 }
 `;
+}
+
+/** Marks a device as a connection to other machines. It can be a bridge too, such as `br0` on a host of virtual machines. */
+export function uplinkScript(range: Ipv4Range, device: string): string {
+  return `add element ip ${tableName(range)} uplinks { "${device}" }\n`;
 }
 
 export function pickChainScript(range: Ipv4Range, slotCount: number): string {

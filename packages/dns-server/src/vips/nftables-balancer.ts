@@ -9,12 +9,13 @@ import {
   enableHairpin,
   type LocalAddresses,
   readLocalAddresses,
+  readUplinks,
   routeToLoopback,
   targetOf,
 } from "./container-networks.ts";
 import { DrainingConnections, flowName } from "./draining-connections.ts";
 import { type Ipv4Range, isLoopback, rangeContains } from "./ipv4-range.ts";
-import { changeScript, emptyTableScript, pickChainScript, type PortRule, tableName } from "./nft-script.ts";
+import { changeScript, emptyTableScript, pickChainScript, type PortRule, tableName, uplinkScript } from "./nft-script.ts";
 import { addRoutes, checkRangeIsFree, hasRangeRoutes, type Lock, readRoutes, tableState, tryLock } from "./range-state.ts";
 import { runTool } from "./run-tool.ts";
 import { forEachInSlices } from "./for-each-in-slices.ts";
@@ -158,17 +159,21 @@ class NftablesBalancer implements Balancer {
     const script = isRebuild ? [emptyTableScript(this.#range)] : [];
     const changes = new Map<string, AddressRules>();
     const bridges = new Set<string>();
+    const agents = new Set<string>();
     let hasUdp = false;
     await forEachInSlices(addresses, (address) => {
       const before = isRebuild ? [] : (this.#applied.get(address)?.ports ?? []);
       const rules = rulesOf(address, this.#wanted.get(address) ?? [], local.value);
       changes.set(address, rules);
+      for (const { backends } of this.#wanted.get(address) ?? [])
+        for (const { agentAddress } of backends) if (agentAddress) agents.add(agentAddress);
       for (const bridge of rules.bridges) bridges.add(bridge);
       hasUdp ||= [...before, ...rules.ports].some(({ protocol }) => protocol === "udp");
       script.push(this.#missingChains(rules.ports) + changeScript(this.#range, address, before, rules.ports));
     });
+    for (const device of await readUplinks(agents, local.value)) script.push(uplinkScript(this.#range, device));
     for (const bridge of bridges) this.#warnOnError(`enable hairpin mode on ${bridge}`, await enableHairpin(bridge));
-    const loaded = script.some((part) => part !== "") ? await runTool("nft", ["-f", "/dev/stdin"], script) : ok("");
+    const loaded = await runTool("nft", ["-f", "/dev/stdin"], script);
     if (!loaded.ok) return loaded;
     this.#table = "current";
     await forEachInSlices(changes, ([address, rules]) => {
