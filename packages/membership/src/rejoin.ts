@@ -2,7 +2,15 @@
 import type { Machine } from "@mesolite/api";
 import { err, ok, type Result } from "@mesolite/base";
 import type { ClusterState, MachineRecord } from "./cluster-state.ts";
-import { addMachine, type Applicant, keepOnlyMaster, knownMachines, unlisted, withoutLostMachines } from "./machines.ts";
+import {
+  addMachine,
+  type Applicant,
+  forgetAgent,
+  keepOnlyMaster,
+  knownMachines,
+  unlisted,
+  withoutLostMachines,
+} from "./machines.ts";
 import { type Refusal, refuse } from "./refusal.ts";
 import { standingRefusals } from "./standing.ts";
 
@@ -68,17 +76,21 @@ export function restoredState(backup: ClusterState, nowMs: number): ClusterState
  * Makes a machine of the cluster the only master of a {@link restoredState}. Its agent is not drained, so its tasks keep running.
  * @param knownRevision the revision that the machine has on its disk
  */
-export function restoreOn(state: ClusterState, own: Omit<MachineRecord, "role" | "state">, knownRevision: number): Change {
-  const agentId = knownMachines(state).find(({ id }) => id === own.id)?.agentId;
-  const lost = state.lostAgentIds ?? [];
-  // If the machine was dropped before the backup, its agent is already drained.
-  const wasDrained = state.droppedMachines?.some(({ id }) => id === own.id) === true && !lost.includes(agentId ?? "");
+export function restoreOn(
+  { state, lostMasters }: { readonly state: ClusterState; readonly lostMasters: readonly Machine[] },
+  { id, name, ip, ports, keySha256, joinedAtMs, zookeeperId = 0 }: Omit<MachineRecord, "role" | "state">,
+  knownRevision: number,
+): Change {
+  const agentId = knownMachines(state).find((one) => one.id === id)?.agentId;
+  // If the machine was dropped before the backup, its agent may already be drained.
+  const wasListed = [...state.machines, ...lostMasters].some((one) => one.id === id);
   const kept = {
-    ...(wasDrained ? withReturnedAgent(state, { agentId }) : state),
+    ...(wasListed ? state : withReturnedAgent(state, { agentId })),
     revision: Math.max(state.revision, knownRevision + 1),
-    lostAgentIds: lost.filter((id) => id !== agentId),
+    nextZooKeeperId: Math.max(state.nextZooKeeperId, zookeeperId + 1),
+    lostAgentIds: state.lostAgentIds?.filter((lost) => lost !== agentId),
   };
-  return relist(kept, { ...own, agentId, role: "master", state: "member" });
+  return relist(kept, { id, name, ip, ports, keySha256, joinedAtMs, agentId, role: "master", state: "member" });
 }
 
 export interface AgentCondition {
@@ -99,6 +111,11 @@ export function nextReturnStep(
   if (!state.machines.some((machine) => machine.agentId === agentId)) return "forget";
   if (!agent || agent.isDraining || state.lostAgentIds?.includes(agentId)) return "wait";
   return agent.isDeactivated ? "reactivate" : "forget";
+}
+
+/** Records that a step is done. The machine may have returned since the step was chosen, so the choice is checked again. */
+export function finishReturn(state: ClusterState, agentId: string, agent: AgentCondition | undefined): ClusterState {
+  return nextReturnStep(state, agentId, agent) === "wait" ? state : forgetAgent(state, "returnedAgentIds", agentId);
 }
 
 function withReturnedAgent(state: ClusterState, { agentId }: Pick<Machine, "agentId">): ClusterState {

@@ -29,7 +29,11 @@ export function standingOf(state: ClusterState, { id, ip, zookeeperId }: Claim):
  */
 export function reportedStanding(state: ClusterState, claim: Claim, machineRevision: number): Standing | undefined {
   const standing = standingOf(state, claim);
-  return state.revision < machineRevision && standing !== "listed" && standing !== "unknown" ? undefined : standing;
+  if (state.revision >= machineRevision || standing === "listed" || standing === "unknown") return standing;
+  // A return gives a master a new server ID. One that still has the dropped ID has its revision from a recovery of its own.
+  const { id, zookeeperId } = claim;
+  const isSameServer = state.droppedMachines?.some((one) => one.id === id && one.zookeeperId === zookeeperId);
+  return zookeeperId !== undefined && isSameServer ? standing : undefined;
 }
 
 /** The errors with which a master reports a standing. */

@@ -154,10 +154,9 @@ export async function restoreInPlace(
   restored: RestoredCluster,
 ): Promise<void> {
   const { layout, config, key } = identity;
-  const { id, name, ports, joinedAtMs } = config;
   const { revision, externalZooKeeper } = await storedView(identity);
-  const own = { id, name, ports, joinedAtMs, ip: target.ip, keySha256: keySha256(createPublicKey(key)) };
-  const state = orThrow(restoreOn({ ...restored.state, externalZooKeeper }, own, revision));
+  const own = { ...config, ip: target.ip, keySha256: keySha256(createPublicKey(key)) };
+  const state = orThrow(restoreOn({ ...restored, state: { ...restored.state, externalZooKeeper } }, own, revision));
   const files = await filesOfOnlyMaster(identity, identity.keys ?? restored.keys, state, true);
   await runRepair(
     "restore",

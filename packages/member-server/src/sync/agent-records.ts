@@ -4,7 +4,7 @@
  */
 import { ok } from "@mesolite/base";
 import { type AgentList, ClientError } from "@mesolite/client";
-import { forgetAgent, nextReturnStep, recordAgentIds } from "@mesolite/membership";
+import { finishReturn, forgetAgent, nextReturnStep, recordAgentIds } from "@mesolite/membership";
 import type { MemberContext } from "../member-context.ts";
 
 const timeoutMs = 3_000;
@@ -64,6 +64,6 @@ export async function reactivateReturnedAgents(context: MemberContext, signal: A
     const step = nextReturnStep(state, value, condition);
     if (step === "reactivate")
       await master.call({ type: "REACTIVATE_AGENT", reactivate_agent: { agent_id: { value } } }, { signal });
-    if (step !== "wait") await context.store.change((latest) => ok(forgetAgent(latest, "returnedAgentIds", value)));
+    if (step !== "wait") await context.store.change((latest) => ok(finishReturn(latest, value, condition)));
   }
 }
