@@ -80,3 +80,17 @@ test("the last master leaves only with --force and --yes, and keeps the cluster'
   const kept = /kept in (\S+), including the cluster's keys/.exec(output)?.[1] ?? "";
   expect([status, existsSync(join(kept, "private/cluster-keys.json"))]).toEqual([0, true]);
 });
+
+test("leave on an outdated copy resets only that copy, even with --force", { timeout: 90_000 }, async () => {
+  const { cluster, a } = await withFakeZooKeeper();
+  const b = await cluster.add("b", "agent", a);
+  const changes = withAgent(cluster, b);
+  await stopWithoutTasks(b);
+  const { ip } = await b.copy().setUpAgain();
+  expect(await leave(b)).toMatchObject({ status: 1, output: expect.stringMatching(/"mesolite join" instead.*--yes/s) });
+  expect(await leave(b, "--force", "--yes")).toMatchObject({
+    status: 0,
+    output: expect.stringContaining("cluster is unchanged"),
+  });
+  expect([changes, (await a.client().status()).machines[1]?.ip, existsSync(b.layout.machine)]).toEqual([[], ip, false]);
+});

@@ -32,4 +32,19 @@ test("masters join, leave and recover without an unplanned loss of the quorum", 
   expect(await d.client().joinTokens()).toHaveLength(3);
   expect(await (await b.start()).failed).toMatchObject({ exitStatus: 0 });
   expect(await d.client().status()).toMatchObject({ quorum: { hasQuorum: true, voters: 1 }, machines: [{ name: "d" }] });
+
+  // The only master changes its address, and the dropped master returns to it.
+  expect(b.hasKilledTasks).toBe(false);
+  await Promise.all([b.stop(), d.stop()]);
+  const moved = d.copy();
+  await moved.setUpAgain();
+  await (
+    await moved.start()
+  ).ready;
+  const { id } = JSON.parse(b.read("machine")) as { id: string };
+  await b.setUpAgain({ goal: { command: "join", token: await moved.token("master"), hasExternalZooKeeper: false } });
+  await (
+    await b.start()
+  ).ready;
+  expect(await status()).toMatchObject({ quorum: { voters: 2 }, machines: [{ id }, { name: "d", ip: moved.options.ip }] });
 });

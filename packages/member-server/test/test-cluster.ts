@@ -1,7 +1,7 @@
 /** Runs member daemons in the test's process, on loopback addresses. Stand-ins replace the master and Marathon. */
 import { randomInt } from "node:crypto";
 import { once } from "node:events";
-import { readFileSync } from "node:fs";
+import { cpSync, readFileSync } from "node:fs";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { createServer } from "node:https";
 import { join } from "node:path";
@@ -16,11 +16,15 @@ import { FakeZooKeeper } from "@mesolite/zookeeper/testing";
 import { freePorts, scratchDir } from "../../../tests/support/scratch.ts";
 import { ChildRunner } from "../src/components/child-runner.ts";
 import type { Runner } from "../src/components/runner.ts";
+import { Systemd } from "../src/components/systemd.ts";
 import { createCluster, type CreateClusterOptions } from "../src/enrollment/create-cluster.ts";
 import type { Enrollment, EnrollmentOptions } from "../src/enrollment/enrollment.ts";
 import { joinCluster, type JoinClusterOptions } from "../src/enrollment/join-cluster.ts";
 import { clusterTransport } from "../src/machine/cluster-transport.ts";
 import { type Layout, layoutOf } from "../src/machine/layout.ts";
+import type { MachineConfig } from "../src/machine/machine-config.ts";
+import { setUpMachine } from "../src/setup/set-up-machine.ts";
+import type { SetupRequest } from "../src/setup/setup-request.ts";
 import { type Member, startMember } from "../src/start-member.ts";
 
 export const admin: Credential = { principal: "admin", secret: "0123456789abcdef0123456789abcdef" };
@@ -129,6 +133,33 @@ class TestMachine {
 
   join(token: string, options: Partial<JoinClusterOptions> = {}): Promise<Enrollment> {
     return joinCluster({ ...this.options, token, ...options });
+  }
+
+  /** Returns a host at another address with a copy of this machine's disk. */
+  copy(): TestMachine {
+    const copy = this.#cluster.machine(this.options.name);
+    cpSync(this.layout.dir, copy.layout.dir, { recursive: true, filter: (path) => !/\.(draft|pid)$|\/lock[^/]*$/i.test(path) });
+    return copy;
+  }
+
+  /** Runs `join --ip` with this host's address, up to the start of the member daemon. */
+  setUpAgain(request: Partial<SetupRequest> = {}): Promise<MachineConfig> {
+    return setUpMachine({
+      goal: { command: "join", token: undefined, hasExternalZooKeeper: false },
+      layout: this.layout,
+      ip: this.options.ip,
+      supervisor: "foreground",
+      flags: {
+        agent: ["--docker_socket=/dev/null"],
+        dns: ["--port=0", "--http_port=0"],
+        proxy: ["--port=0", "--https_port=0", "--admin_port=0"],
+      },
+      systemd: new Systemd(this.layout.dir, "false"),
+      report: () => {},
+      mayInstall: async () => false,
+      confirmDroppedFlags: async () => {},
+      ...request,
+    });
   }
 
   async start(): Promise<Member> {

@@ -63,6 +63,11 @@ test("a run that would change the machine's identity is refused until the machin
   const summary = async () => ({ clusterId: "another", createdAtMs: 0 });
   const backup = { path: "/backup", summary, open: unexpected, confirmInPlace: unexpected };
   await expect(run({ goal: { command: "init", backup } })).rejects.toThrow("the backup is of another cluster");
+  // Older releases did not record the backup from which they created a master. It precedes the master.
+  writeFileSync(common.layout.machine, JSON.stringify({ ...config, zookeeperId: 2 }));
+  const earlier = { ...backup, summary: async () => ({ clusterId: config.clusterId, createdAtMs: config.joinedAtMs - 1 }) };
+  expect(await run({ goal: { command: "init", backup: earlier } })).toEqual({ ...config, zookeeperId: 2 });
+  writeFileSync(common.layout.machine, JSON.stringify(config));
   await expect(run({ name: "b" })).rejects.toThrow("--name b");
   await expect(run({ flags: { master: ["--port=5050"] } })).rejects.toThrow("--master.port cannot be changed");
   expect(await run()).toEqual(config);
