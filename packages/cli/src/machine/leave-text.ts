@@ -36,11 +36,6 @@ export function resetLines({ name, ip }: MachineConfig, reason: LocalLeaveReason
   ];
 }
 
-/** A master keeps the cluster's keys with its data, unless another master is known to have them. */
-export function keepsKeys(outcome: Outcome): boolean {
-  return outcome.kind === "reset" ? outcome.reason === "otherAddress" : outcome.kind !== "removed";
-}
-
 /** Describes the effect of `--force`, before the confirmation. */
 export function forceLines({ name, role, zookeeperId }: MachineConfig, expected: Outcome): readonly string[] {
   const tasks = `The tasks on ${name} are killed.`;
@@ -53,6 +48,7 @@ export function forceLines({ name, role, zookeeperId }: MachineConfig, expected:
   return [
     `${name} is the last master, so the cluster stops with it. ${tasks}`,
     ...(others === "" ? [] : [`These machines keep running their tasks without a master: ${others}.`]),
+    'To return to a backup and keep the volumes, run "mesolite init --restore FILE" instead.',
   ];
 }
 
@@ -62,7 +58,7 @@ export function summaryLines(
   kept: string,
   volumes: readonly string[],
 ): readonly string[] {
-  const keys = keepsKeys(outcome) && config.role === "master" ? ", including the cluster's keys" : "";
+  const keys = outcome.kind !== "removed" && config.role === "master" ? ", including the cluster's keys" : "";
   return [
     outcomeText(config, outcome),
     `Its data is kept in ${kept}${keys}. Delete that directory when you no longer need it.`,

@@ -21,7 +21,7 @@ import { type ConfirmOptions, requireConfirmation } from "../terminal/confirm.ts
 import { typedDurationMs } from "../terminal/parse-duration.ts";
 import { print, writeErr } from "../terminal/print.ts";
 import { withProgress } from "../terminal/progress.ts";
-import { forceLines, keepsKeys, type Outcome, resetLines, summaryLines, volumeLines } from "./leave-text.ts";
+import { forceLines, type Outcome, resetLines, summaryLines, volumeLines } from "./leave-text.ts";
 import { asCommandError } from "./set-up.ts";
 
 export interface LeaveOptions extends ConfirmOptions {
@@ -61,7 +61,7 @@ export async function leave(options: LeaveOptions): Promise<void> {
         ...machine,
         systemd: new Systemd(),
         isRemoved: outcome.kind === "removed",
-        keepsKeys: keepsKeys(outcome),
+
         report,
       }),
     );

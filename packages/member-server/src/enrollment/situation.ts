@@ -93,6 +93,8 @@ async function askMaster({ config, ca }: Identity, url: string, after: number): 
     return { url, standing: "listed", hasQuorum };
   } catch (error) {
     if (!(error instanceof ClientError)) throw error;
-    return { url, standing: standingOfCode(error.code), hasQuorum: false };
+    // Without a server ID, an interrupted return under another name shows only in the rejection of the previous name.
+    const isRenamed = error.code === "unauthenticated" && config.role === "master" && zookeeperId === undefined;
+    return { url, standing: isRenamed ? "moved" : standingOfCode(error.code), hasQuorum: false };
   }
 }

@@ -4,6 +4,7 @@ export { claimPidFile, runningPid } from "../components/pid-file.ts";
 export { Systemd } from "../components/systemd.ts";
 export { observeBeforeLeaving } from "../enrollment/situation.ts";
 export { certificateSha256 } from "../machine/certificates.ts";
+export { DiskReserve } from "../machine/disk-reserve.ts";
 export { type LocalClients, localClients } from "./local-clients.ts";
 export { otherMachines, volumeDirs } from "./local-data.ts";
 export { startMemberUnit } from "./member-unit.ts";

@@ -1,37 +1,31 @@
 /** The local part of `mesolite leave`. Each step can be repeated. */
-import { execFile } from "node:child_process";
 import { existsSync, readdirSync, rmdirSync, rmSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { promisify } from "node:util";
-import { oneLine } from "@mesolite/base";
 import { makeDirectory, silentLog } from "@mesolite/runtime";
-import { inheritedVariables, stopLeftoverChildren } from "../components/child-runner.ts";
+import { stopLeftoverChildren } from "../components/child-runner.ts";
 import { cgroupsRootOf, componentSpecs } from "../components/component-specs.ts";
 import { runningPid, stopRecorded } from "../components/pid-file.ts";
-import type { ProcessSpec } from "../components/process-spec.ts";
 import { stopOrder } from "../components/runner.ts";
 import type { Systemd } from "../components/systemd.ts";
 import type { Layout } from "../machine/layout.ts";
 import type { MachineConfig } from "../machine/machine-config.ts";
 import { moveAside } from "../machine/move-aside.ts";
+import { runCleanup } from "../machine/run-cleanup.ts";
 import { removeUnits, runsOtherMachine } from "./member-unit.ts";
 
 export interface TearDownOptions {
   readonly layout: Layout;
   readonly config: MachineConfig;
   readonly systemd: Systemd;
-  /** Whether the cluster has removed the machine. */
+  /** Whether the cluster has removed the machine. If not, this may be the last master, so its keys are kept. */
   readonly isRemoved: boolean;
-  /** By default, a machine that was not removed keeps its keys, because it may be the last master. */
-  readonly keepsKeys?: boolean;
   readonly report: (line: string) => void;
 }
 
 /** The member daemon of a removed machine kills the tasks, waits for ZooKeeper's reconfiguration, and exits. */
 const retireTimeoutMs = 90_000;
 const memberStopTimeoutMs = 45_000;
-const cleanupTimeoutMs = 120_000;
 
 /**
  * Stops the machine's daemons and tasks, and moves its data aside, so that the directory can be set up again.
@@ -42,7 +36,7 @@ export async function tearDown({
   config,
   systemd,
   isRemoved,
-  keepsKeys = !isRemoved,
+
   report,
 }: TearDownOptions): Promise<string> {
   const deadlineMs = performance.now() + (isRemoved ? retireTimeoutMs : 0);
@@ -55,25 +49,15 @@ export async function tearDown({
     const { agent, dns } = componentSpecs({ layout, config });
     const warn = (what: string) => (error: Error) => report(`Warning: cannot ${what}: ${error.message}`);
     await Promise.all([
-      runToEnd(agent, "--recover=cleanup")
+      runCleanup(agent, "--recover=cleanup")
         // The machine may be leaving because it has lost its address.
-        .catch(() => runToEnd(agent, "--recover=cleanup", { MESOS_IP: "127.0.0.1", MESOS_PORT: "0" }))
+        .catch(() => runCleanup(agent, "--recover=cleanup", { MESOS_IP: "127.0.0.1", MESOS_PORT: "0" }))
         .catch(warn("stop the remaining tasks")),
-      process.getuid?.() === 0 && runToEnd(dns, "--cleanup").catch(warn("remove the routes of the virtual IPs")),
+      process.getuid?.() === 0 && runCleanup(dns, "--cleanup").catch(warn("remove the routes of the virtual IPs")),
     ]);
   }
   removeCgroups(cgroupsRootOf(config));
-  return moveData(layout, config, keepsKeys);
-}
-
-async function runToEnd({ command, args, env }: ProcessSpec, flag: string, overrides: ProcessSpec["env"] = {}): Promise<void> {
-  const name = flag.replace(/=.*/, "=");
-  const options = { env: { ...inheritedVariables(), ...env, ...overrides }, timeout: cleanupTimeoutMs, maxBuffer: 16 * 2 ** 20 };
-  await promisify(execFile)(command, [...args.filter((word) => !word.startsWith(name)), flag], options).catch(
-    ({ stderr, message }: Error & { stderr?: string }) => {
-      throw new Error(oneLine(stderr?.trim().split("\n").at(-1) || message, 500));
-    },
-  );
+  return moveData(layout, config, isRemoved);
 }
 
 /** Removes the empty parent cgroup of the tasks from the unified hierarchy, or from each hierarchy of cgroup v1. */
@@ -88,7 +72,7 @@ function removeCgroups(root: string, hierarchy = "/sys/fs/cgroup"): void {
 }
 
 /** The directory itself stays, because it may be a mount point. The settings move last, so that a rerun finds them. */
-function moveData(layout: Layout, config: MachineConfig, keepsKeys: boolean): string {
+function moveData(layout: Layout, config: MachineConfig, isRemoved: boolean): string {
   const target = join(layout.dir, `left-${config.name}-${config.id.slice(0, 8)}`);
   makeDirectory(target);
   rmSync(dirname(layout.credential), { recursive: true, force: true });
@@ -100,6 +84,6 @@ function moveData(layout: Layout, config: MachineConfig, keepsKeys: boolean): st
   );
   const paths = [...stopOrder.map(layout.workDir), ...replaced, layout.backups, layout.logs, layout.ca, dirname(layout.machine)];
   for (const path of paths.filter((each) => existsSync(each))) moveAside(path, join(target, basename(path)), basename(target));
-  if (!keepsKeys) rmSync(join(target, basename(dirname(layout.machine))), { recursive: true, force: true });
+  if (isRemoved) rmSync(join(target, basename(dirname(layout.machine))), { recursive: true, force: true });
   return target;
 }

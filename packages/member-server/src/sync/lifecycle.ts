@@ -1,11 +1,14 @@
 /** The conditions under which a machine runs no daemons. */
+import { existsSync } from "node:fs";
 import { suspensionText } from "@mesolite/membership";
 import { StartError } from "@mesolite/runtime";
+import { componentSpecs } from "../components/component-specs.ts";
 import { type Runner, stopOrder } from "../components/runner.ts";
 import type { Identity } from "../machine/identity.ts";
 import type { MachineConfig } from "../machine/machine-config.ts";
 import { readMachineConfig, writeMachineConfig } from "../machine/machine-files.ts";
 import { hasAddress, missingAddressError } from "../machine/presence.ts";
+import { runCleanup } from "../machine/run-cleanup.ts";
 import type { Daemons } from "./daemons.ts";
 import type { MasterLink } from "./master-link.ts";
 import type { Synchronizer } from "./synchronizer.ts";
@@ -40,6 +43,9 @@ export async function retireMachine({ identity, link, sync, daemons, runner }: P
     await writeMachineConfig(layout, { ...stored, suspension: standing });
     await stopped;
     for (const name of stopOrder) await runner.stop(name);
+    // The cluster has replaced the tasks of a dropped master.
+    if (standing === "dropped" && existsSync(layout.workDir("agent")))
+      await runCleanup(componentSpecs(identity).agent, "--recover=kill_tasks");
     return suspensionText(config.name, standing);
   }
   await writeMachineConfig(layout, { ...stored, isRemoved: true });
