@@ -132,6 +132,9 @@ export const machineReportSchema = object(
     nowMs: integer("The time on the machine's clock, in milliseconds since the epoch."),
     components: array(componentSchema, "The machine's daemons."),
     zookeeper: enumOf(["leader", "follower", "observer", "down"], "The state of the machine's ZooKeeper server.").optional(),
+    zookeeperLostZxid: string(
+      "While the ZooKeeper server has lost data: the ID of the last transaction that it had committed, in decimal.",
+    ).optional(),
     zookeeperPlainPort: integer("The port on which ZooKeeper accepts clients without TLS, if there is one.").optional(),
     warnings: array(warningSchema, "Problems that the member daemon has found on this machine."),
   },

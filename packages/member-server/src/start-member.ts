@@ -95,6 +95,7 @@ async function open({ dir, log, ...options }: MemberOptions, cleanup: Cleanup): 
       certificateExpiresAtMs: certificate.expiresAtMs,
       components,
       zookeeper: zookeeper?.state,
+      zookeeperLostZxid: lossRecovery?.lostZxid,
       zookeeperPlainPort: master?.ensemble && zookeeperFlags.ok ? zookeeperFlags.value.plainPort : undefined,
       warnings: [...warnings, ...(lossRecovery?.warnings() ?? []), ...sync.warnings(), ...(backups?.warnings() ?? [])],
       nowMs: Date.now(),
