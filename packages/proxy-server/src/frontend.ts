@@ -44,7 +44,8 @@ export class Frontend {
 
   acceptHttp(socket: Socket): void {
     const client = this.clients.admit(socket);
-    if (client) this.#http1.accept(socket, { client, isTls: false, localPort: socket.localPort ?? 0, isDedicated: false });
+    if (client)
+      this.#http1.accept(socket, { client, socket, isTls: false, localPort: socket.localPort ?? 0, isDedicated: false });
   }
 
   acceptHttps(socket: Socket): void {
@@ -57,7 +58,7 @@ export class Frontend {
     const claim = this.#context.routes.atPort(localPort)?.primary;
     if (!client || !claim) socket.destroy();
     else if (modeOf(claim.rule) === "tcp") this.#tunnels.accept(socket, client, claim.balancer);
-    else this.#http1.accept(socket, { client, isTls: false, localPort, isDedicated: true });
+    else this.#http1.accept(socket, { client, socket, isTls: false, localPort, isDedicated: true });
   }
 
   /** Lets the requests in flight finish, and closes all connections. The ports must already be closed. */
@@ -81,7 +82,7 @@ export class Frontend {
   #onSecure(socket: TLSSocket): void {
     const client = this.clients.of(socket);
     if (!client) return void socket.destroy();
-    const connection = { client, isTls: true, localPort: socket.localPort ?? 0, isDedicated: false };
+    const connection = { client, socket, isTls: true, localPort: socket.localPort ?? 0, isDedicated: false };
     if (socket.alpnProtocol === "h2") this.#http2.accept(socket, connection);
     else this.#http1.accept(socket, connection);
   }

@@ -94,6 +94,7 @@ export class Backend {
   #nextProbeMs = 0;
   /** The most recently used connection is last. */
   readonly #idle: BackendConnection[] = [];
+  #privateIdle: Set<BackendConnection> | undefined;
   #isPooling = true;
   #avoidMs = 0;
   #avoidUntilMs = 0;
@@ -109,7 +110,7 @@ export class Backend {
   }
 
   get idleConnections(): number {
-    return this.#idle.length;
+    return this.#idle.length + (this.#privateIdle?.size ?? 0);
   }
 
   /** Whether the last connection attempt got no response, and no connection has received data since it began. */
@@ -131,7 +132,9 @@ export class Backend {
   /** Without pooling, idle connections are closed now, and the others when their requests finish. */
   setPooling(isPooling: boolean): void {
     this.#isPooling = isPooling;
-    if (!isPooling) while (this.#idle.length > 0) this.#idle.at(-1)!.close();
+    if (isPooling) return;
+    while (this.#idle.length > 0) this.#idle.at(-1)!.close();
+    for (const connection of this.#privateIdle ?? []) connection.close();
   }
 
   /** @param canRepeat whether the request can be sent again if the server has just closed the connection */
@@ -174,14 +177,16 @@ export class Backend {
   }
 
   addIdle(connection: BackendConnection): void {
-    this.#idle.push(connection);
+    if (connection.isPrivate) (this.#privateIdle ??= new Set()).add(connection);
+    else this.#idle.push(connection);
     allIdle.add(connection);
     expiryTimer ??= setInterval(closeExpired, 1_000).unref();
     if (allIdle.size > maxIdleConnections) closeExpired();
   }
 
   removeIdle(connection: BackendConnection): void {
-    if (this.#idle.at(-1) === connection) this.#idle.pop();
+    if (connection.isPrivate) this.#privateIdle?.delete(connection);
+    else if (this.#idle.at(-1) === connection) this.#idle.pop();
     else this.#idle.splice(this.#idle.indexOf(connection), 1);
     allIdle.delete(connection);
   }
@@ -220,6 +225,10 @@ export class BackendConnection {
   readonly socket: Socket;
   user: ConnectionUser | undefined;
   isReused = false;
+  /** Whether the connection belongs to one client, so that `takeIdle` never returns it. */
+  isPrivate = false;
+  /** Whether the last response asked a client that was signing in for further credentials. */
+  isChallenged = false;
   idleSinceMs = 0;
   /** The neighbors in the list of idle connections. */
   olderIdle: BackendConnection | undefined;
@@ -244,6 +253,10 @@ export class BackendConnection {
     socket.on("drain", () => this.user?.onBackendDrain());
     socket.on("error", (error: NodeJS.ErrnoException) => this.#onLost(error.code ?? error.message));
     socket.on("close", () => this.#onLost("ECONNRESET"));
+  }
+
+  get isIdle(): boolean {
+    return this.#state === "idle";
   }
 
   reuse(): void {

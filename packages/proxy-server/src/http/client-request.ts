@@ -3,14 +3,17 @@ import type { ServerResponse } from "node:http";
 import { constants, type ServerHttp2Stream } from "node:http2";
 import type { Socket } from "node:net";
 import type { Readable } from "node:stream";
+import type { SignedInConnections } from "../backends/signed-in-connections.ts";
 import type { Client } from "../clients.ts";
 
 export interface ClientConnection {
   readonly client: Client;
+  readonly socket: Socket;
   readonly isTls: boolean;
   readonly localPort: number;
   /** Whether the port belongs to one service, so that the host and the path are ignored. */
   readonly isDedicated: boolean;
+  signedIn?: SignedInConnections;
 }
 
 export interface ClientRequest {
@@ -127,16 +130,24 @@ export class Http2Response implements ClientResponse {
   }
 
   start(status: number, headers: string[]): void {
-    // Node.js rejects some repeated headers, so they are joined. Only `Set-Cookie` cannot be joined.
+    // Node.js rejects some repeated headers, so they are joined. Browsers need each cookie and each challenge separately.
     const joined = new Map<string, string>();
     const cookies: string[] = [];
+    const challenges: string[] = [];
     for (let i = 0; i < headers.length; i += 2) {
       const name = headers[i]!.toLowerCase();
       const value = headers[i + 1]!;
       if (name === "set-cookie") cookies.push(value);
+      else if (name === "www-authenticate") challenges.push(value);
       else joined.set(name, joined.has(name) ? `${joined.get(name)}, ${value}` : value);
     }
-    if (this.#isOpen) this.#stream.respond({ ":status": status, ...Object.fromEntries(joined), "set-cookie": cookies });
+    if (this.#isOpen)
+      this.#stream.respond({
+        ":status": status,
+        ...Object.fromEntries(joined),
+        "set-cookie": cookies,
+        "www-authenticate": challenges,
+      });
   }
 
   flush(): void {}

@@ -1,7 +1,8 @@
 /** Sends one request to an instance and streams the response back, with backpressure in both directions. */
 import type { Backend, BackendConnection, ConnectionUser } from "../backends/backend.ts";
-import { type DialClient, Dialer } from "../backends/dialer.ts";
+import { type DialClient, Dialer, type Reuse } from "../backends/dialer.ts";
 import { type ResponseHandler, type ResponseHead, ResponseParser } from "../backends/response-parser.ts";
+import { SignedInConnections } from "../backends/signed-in-connections.ts";
 import type { ProxyContext } from "../proxy-context.ts";
 import type { Reason } from "../reasons.ts";
 import { type Balancer, cookieValue, type Instance } from "../routing/balancer.ts";
@@ -87,10 +88,19 @@ export class Forwarder implements DialClient, ConnectionUser, ResponseHandler {
   }
 
   start(): void {
-    const { isChunked, contentLength = 0 } = this.#parsed.headers;
+    const { request, traffic } = this.#owner;
+    const { isChunked, contentLength = 0, signsIn } = this.#parsed.headers;
     this.#setCounted(true);
-    if (this.#owner.request.takeSocket) this.#dialer.dial("tunnel");
-    else this.#dialer.dial(this.#replay && !isChunked && contentLength <= maxReplayBytes ? "any" : "recent");
+    const own = request.connection.signedIn?.take(this.#balancer, signsIn);
+    if (!own) return this.#dial(this.#replay && !isChunked && contentLength <= maxReplayBytes ? "any" : "recent");
+    traffic.instance = own.instance;
+    traffic.attempts++;
+    this.onConnected(own.connection, own.instance);
+  }
+
+  /** A later request on a signed-in connection may upgrade it. */
+  #dial(reuse: Reuse): void {
+    this.#dialer.dial(this.#owner.request.takeSocket || this.#parsed.headers.signsIn ? "tunnel" : reuse);
   }
 
   /** Stops using the instance. The rest of the request body is discarded. */
@@ -113,6 +123,8 @@ export class Forwarder implements DialClient, ConnectionUser, ResponseHandler {
     this.#connection = connection;
     this.#parser = new ResponseParser(this, request.method === "HEAD");
     connection.user = this;
+    if (headers.signsIn && !connection.isPrivate)
+      (request.connection.signedIn ??= new SignedInConnections(request.connection.socket)).add(connection);
     const prefix = barePrefix(claim.rule.stripPrefix ?? "");
     const stripped = withoutPrefix(target.path, prefix);
     const url = (stripped ?? target.path) + target.query;
@@ -158,7 +170,7 @@ export class Forwarder implements DialClient, ConnectionUser, ResponseHandler {
     if (this.#body === "streaming") this.#owner.request.body.pause();
     // The loss of a pooled connection says nothing about the health of the instance.
     if (!connection.isReused) this.#dialer.exclude(connection.backend);
-    this.#dialer.dial(this.#owner.request.takeSocket ? "tunnel" : "none");
+    this.#dial("none");
   }
 
   /**
@@ -281,6 +293,7 @@ export class Forwarder implements DialClient, ConnectionUser, ResponseHandler {
     const connection = this.#connection;
     if (connection && canReuseConnection && this.#body === "ended" && connection.socket.writableLength === 0) {
       this.#connection = undefined;
+      connection.isChallenged = this.#parsed.headers.signsIn && this.#owner.traffic.status === 401;
       connection.release(performance.now());
     }
     this.stop();

@@ -3,6 +3,7 @@
  * cannot disagree with the proxy about where a request ends.
  */
 import { invalidValueCharacter, listItems, maxConnectionOptions, type ResponseHead, token } from "../backends/response-parser.ts";
+import { connectionCredentials } from "../backends/signed-in-connections.ts";
 import type { ClientRequest } from "./client-request.ts";
 
 /** The limit is high because browsers send each cookie as a separate header over HTTP/2. */
@@ -24,6 +25,8 @@ export interface RequestHeaders {
   contentLength: number | undefined;
   isChunked: boolean;
   expectsContinue: boolean;
+  /** Whether the request has credentials that authenticate the whole connection. */
+  signsIn: boolean;
   upgrade: string | undefined;
   /** The forwarding headers by lowercase name, if the client is a trusted proxy. */
   forwarded: Map<string, string> | undefined;
@@ -41,6 +44,7 @@ export function readRequestHeaders(request: ClientRequest): RequestHeaders | "ba
     contentLength: undefined,
     isChunked: false,
     expectsContinue: false,
+    signsIn: false,
     upgrade: undefined,
     forwarded: request.connection.client.isTrusted ? new Map() : undefined,
   };
@@ -79,6 +83,7 @@ export function readRequestHeaders(request: ClientRequest): RequestHeaders | "ba
         break;
       default:
         if (name.startsWith(":") || hopByHop.has(lowerName) || connectionOptions.includes(lowerName)) break;
+        if (lowerName === "authorization" && connectionCredentials.test(value)) headers.signsIn = true;
         if (!forwardingHeader.test(lowerName)) headers.lines += `${name}: ${value}\r\n`;
         else if (headers.forwarded && !lowerName.includes("_")) append(headers.forwarded, lowerName, value);
     }

@@ -110,6 +110,13 @@ export class Balancer {
     );
   }
 
+  /** Returns undefined if the backend may not receive new traffic of this route. */
+  instanceOf(backend: Backend): Instance | undefined {
+    return this.#current().instances.find(
+      (one) => one.port === backend.port && findBackend(one.claim.service, one.endpoint.id, one) === backend,
+    );
+  }
+
   /** Whether a request could go to another backend that has not failed recently. */
   hasAlternativeTo(backend: Backend, nowMs: number): boolean {
     const excluded = [backend];
