@@ -71,6 +71,15 @@ export const serviceProblemSchema = union(
       },
       "Another app or pod holds a route or listen port of this service.",
     ),
+    object(
+      {
+        code: literal("reservedPort"),
+        port: integer("The listen port."),
+        hosts: array(string(), "Up to three of the proxies."),
+        text,
+      },
+      "Proxies do not open a listen port, because it belongs to SSH or a daemon on their machines.",
+    ),
     object({ code: literal("ignoredLabel"), ...labelIssueFields, text }, "A load balancer label has no effect."),
     object(
       { code: literal("noHostPort"), port: string("The name or index of the port."), text },

@@ -2,6 +2,7 @@
  * Services: how each app and pod is reached, and which of its instances may receive traffic. Marathon derives them from the
  * definitions and the instances. DNS servers and proxies follow them through a stream (ADR 25).
  */
+import { defaultProxyGroup } from "./expose.ts";
 import {
   array,
   boolean,
@@ -20,11 +21,7 @@ import {
 /** The DNS domain of services. The app `/shop/db` is `db.shop.mesolite.internal`. */
 export const serviceDomain = "mesolite.internal";
 
-/**
- * The label of an app that was converted from a Compose service. Its containers resolve the other apps of their group by their bare
- * names, get no `HOST` and `PORT` variables from Marathon, and need no shell for a simple health check.
- */
-export const composeServiceLabel = "MESOLITE_COMPOSE_SERVICE";
+export { composeServiceLabel } from "@mesolite/base/compose-labels";
 
 /** The label of a Compose service's port that has both protocols, but publishes only this one on its fixed host port. */
 export const publishedProtocolLabel = "MESOLITE_PUBLISHED_PROTOCOL";
@@ -45,7 +42,20 @@ export const watchProtocol = {
   maxBusyEndpoints: 10_000,
   /** The maximum number of `requestRates` in a report. Marathon treats the rates of further services as missing. */
   maxRequestRates: 2_000,
+  /** The maximum number of `reservedPorts` that a proxy reports. A master machine has 13. */
+  maxReservedPorts: 100,
 } as const;
+
+/**
+ * Returns undefined if a proxy serves none of the groups of a route or listener. If services claim one host or port in different groups,
+ * a proxy that serves both prefers the rank that sorts first: the order of its `--group` flag, and within `*`, `external` and then the name.
+ */
+export function proxyGroupRank(served: readonly string[], claimed: readonly string[]): string | undefined {
+  const index = served.findIndex((group) => group === "*" || claimed.includes(group) || claimed.includes("*"));
+  if (index < 0) return undefined;
+  const name = served[index] === "*" && !claimed.includes(defaultProxyGroup) ? claimed.toSorted()[0] : "";
+  return `${String(index).padStart(4, "0")} ${name}`;
+}
 
 const portIndex = integer("The index in the service's `ports`.");
 const groups = array(string(), "The proxy groups that serve it. A proxy serves the groups in its `--group` flag.");
@@ -191,6 +201,10 @@ export const serviceWatcherSchema = object(
     port: integer("The daemon's DNS or HTTP port.").optional(),
     httpsPort: integer("The HTTPS port of a proxy.").optional(),
     groups: array(string(), "The groups that a proxy serves.").optional(),
+    reservedPorts: array(
+      integer(),
+      "The ports of SSH and of the daemons on a proxy's machine, which it does not open.",
+    ).optional(),
     adminHost: string("The address that `adminPort` is bound to, such as `127.0.0.1` or `0.0.0.0`.").optional(),
     adminPort: integer("The port of a DNS server's HTTP API, or the admin port of a proxy.").optional(),
   },

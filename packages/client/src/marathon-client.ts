@@ -371,7 +371,11 @@ export class MarathonClient {
    * connection starts with a new snapshot.
    */
   async *watchServices({ watcher, idleTimeoutMs, signal }: WatchOptions = {}): AsyncGenerator<api.ServiceWatchEvent, void> {
-    const request = { signal, query: { ...watcher }, bodyTimeoutMs: idleTimeoutMs };
+    const request = {
+      signal,
+      query: { ...watcher, reservedPorts: watcher?.reservedPorts?.map(String) },
+      bodyTimeoutMs: idleTimeoutMs,
+    };
     yield* jsonLines(await this.connection.open("GET", "/v2/services::watch", request));
   }
 

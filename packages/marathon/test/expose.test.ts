@@ -151,9 +151,7 @@ describe("claims", () => {
   it("of another app are rejected, whether they come from expose or from labels", () => {
     const c = running(sleepApp("/a", 1, { expose: [shop, { listenPort: 5432 }] }));
     const post = (fields: object) => errorsOf(c.http("POST", "/v2/apps", sleepApp("/b", 1, fields))).join();
-    expect(post({ expose: { host: "SHOP.example.com", group: "internal" } })).toMatch(
-      /^\/expose\/host: shop.example.com\/ .* by \/a/,
-    );
+    expect(post({ expose: { host: "SHOP.example.com" } })).toMatch(/^\/expose\/host: shop.example.com\/ .* by \/a/);
     expect(post(vhost(shop.host))).toMatch(/^\/labels\/HAPROXY_0_VHOST: shop.example.com\/ is already claimed by \/a/);
     expect(post(vhost("b", { HAPROXY_0_PORT: "5432" }))).toMatch(/^\/labels\/HAPROXY_0_PORT: the listen port 5432 is already/);
     expect(c.http("POST", "/v2/pods", pod("/p", { expose: shop })).status).toBe(422);

@@ -6,16 +6,25 @@ const host = "shop.example.com";
 const inGroups = (groups: string, more: object = {}) => ({
   labels: { HAPROXY_GROUP: groups, HAPROXY_0_VHOST: host, HAPROXY_0_PORT: "7000", ...more },
 });
-const put = (c: FakeCluster, id: string, fields: object) => c.http("PUT", `/v2/apps${id}?force=true`, sleepApp(id, 1, { ...fields })).status;
+const put = (c: FakeCluster, id: string, fields: object) =>
+  c.http("PUT", `/v2/apps${id}?force=true`, sleepApp(id, 1, { ...fields })).status;
 const serviceOf = (c: FakeCluster, id: string) => c.http("GET", `/v2/services${id}`).json.service;
 
 it("apps share a host and a port unless they have a proxy group in common", () => {
   const c = cluster();
   expect(put(c, "/a", inGroups("external,edge"))).toBe(201);
   expect(put(c, "/b", inGroups("external", { HAPROXY_0_GROUP: "internal" }))).toBe(201);
-  expect(put(c, "/c", { expose: [{ host, group: "lab" }, { listenPort: 7000, group: "lab" }] })).toBe(201);
+  expect(
+    put(c, "/c", {
+      expose: [
+        { host, group: "lab" },
+        { listenPort: 7000, group: "lab" },
+      ],
+    }),
+  ).toBe(201);
   c.restart();
-  for (const id of ["/a", "/b", "/c"]) expect(serviceOf(c, id)).toMatchObject({ routes: [{ host }], listeners: [{ port: 7000 }] });
+  for (const id of ["/a", "/b", "/c"])
+    expect(serviceOf(c, id)).toMatchObject({ routes: [{ host }], listeners: [{ port: 7000 }] });
   expect([put(c, "/d", inGroups("other,edge")), put(c, "/a", inGroups("external,internal"))]).toEqual([422, 422]);
 });
 
@@ -25,7 +34,10 @@ it.each([
 ])("one app routes a host to a different port in each group: %j", (fields) => {
   const c = cluster();
   expect(put(c, "/a", { portDefinitions: [{}, {}], ...fields })).toBe(201);
-  expect(serviceOf(c, "/a").routes).toMatchObject([{ portIndex: 0, groups: ["external"] }, { portIndex: 1, groups: ["internal"] }]);
+  expect(serviceOf(c, "/a").routes).toMatchObject([
+    { portIndex: 0, groups: ["external"] },
+    { portIndex: 1, groups: ["internal"] },
+  ]);
 });
 
 it("a proxy that serves both groups causes a conflict for the app that it does not prefer", () => {

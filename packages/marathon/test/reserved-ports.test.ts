@@ -10,7 +10,10 @@ const bridged = (mapping: object, docker: object = {}) => ({
 });
 const post = (c: FakeCluster, fields: object, id = "/a") => c.http("POST", "/v2/apps", sleepApp(id, 1, { ...fields }));
 const connectProxy = (c: FakeCluster) =>
-  c.dispatch({ kind: "watchOpened", watcher: { id: "p", kind: "proxy", host: "edge", groups: ["external"], reservedPorts: [2222] } });
+  c.dispatch({
+    kind: "watchOpened",
+    watcher: { id: "p", kind: "proxy", host: "edge", groups: ["external"], reservedPorts: [2222] },
+  });
 
 it.each([
   { expose: { listenPort: 8443 } },

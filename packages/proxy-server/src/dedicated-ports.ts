@@ -35,6 +35,7 @@ export class DedicatedPorts {
   readonly #accept: (socket: Socket, port: number) => void;
   readonly #log: Log;
   readonly #ports = new Map<number, Port>();
+  #reserved: readonly number[] = [];
   #listening = 0;
   #isStopped = false;
 
@@ -54,12 +55,30 @@ export class DedicatedPorts {
     return { listening: port?.server !== undefined, error: port?.error };
   }
 
+  get reserved(): readonly number[] {
+    return this.#reserved;
+  }
+
+  /** Sets the ports that must stay free. Claimed ports open or close accordingly. */
+  reserve(numbers: readonly number[]): void {
+    const changed = [...this.#reserved, ...numbers].filter(
+      (number) => this.#reserved.includes(number) !== numbers.includes(number),
+    );
+    this.#reserved = numbers;
+    for (const number of changed.filter((one) => this.#ports.has(one))) {
+      this.close(number);
+      this.open(number);
+    }
+  }
+
   /** Opens a port, and keeps retrying if that fails. */
   open(number: number): void {
     if (this.#isStopped) return;
     const port: Port = {};
     this.#ports.set(number, port);
-    void this.#listen(number, port);
+    if (!this.#reserved.includes(number)) return void this.#listen(number, port);
+    port.error = "the port is reserved for SSH or a daemon on this machine";
+    this.#log.warn(`Not opening the dedicated port ${number}: ${port.error}. Change the service's listenPort`);
   }
 
   /** Established connections stay open. */

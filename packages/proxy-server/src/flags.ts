@@ -1,5 +1,5 @@
 /** The flags of `mesolite proxy`. This module must not load daemon code. */
-import { flag, type Flags, inRange, notNegative } from "@mesolite/runtime";
+import { flag, type Flags, inRange, notNegative, portNumbers } from "@mesolite/runtime";
 import { loggingFlags, marathonClientFlags } from "@mesolite/service/common-flags";
 
 const port = { meaning: inRange(0, 65_535, "0 to 65535") };
@@ -33,6 +33,13 @@ export const proxyFlags = [
   flag("default_key", "path", undefined, "PEM file with the key of --default_certificate. Default: the same file"),
   flag("admin_ip", "string", "127.0.0.1", "IP address of the admin port, which requires no authentication"),
   flag("admin_port", "int", "9090", "Port for health checks, metrics and the list of routes", port),
+  flag(
+    "daemon_ports",
+    "list",
+    undefined,
+    "Ports of this machine's daemons, which the proxy never opens for a service. Set by mesolite init, join and up",
+    { meaning: portNumbers },
+  ),
   flag(
     "trusted_proxies",
     "list",

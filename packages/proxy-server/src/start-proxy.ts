@@ -1,6 +1,7 @@
 import type { AddressInfo, Server, Socket } from "node:net";
 import { hostname } from "node:os";
 import { join } from "node:path";
+import { watchProtocol } from "@mesolite/api";
 import { listenFault } from "@mesolite/net";
 import type { Log } from "@mesolite/runtime";
 import { type Daemon, makeDir, portHolderText, type ServerContext, StartError, startServer } from "@mesolite/service";
@@ -17,6 +18,7 @@ import { RouteMetrics } from "./monitoring/route-metrics.ts";
 import type { Limits, ProxyContext } from "./proxy-context.ts";
 import { reasons } from "./reasons.ts";
 import { RouteTable } from "./routing/route-table.ts";
+import { SshPorts } from "./ssh-ports.ts";
 import { openTlsExtension } from "./tls/tls-extension.ts";
 import { traefikExtension } from "./traefik/traefik-extension.ts";
 import type { Traffic } from "./traffic.ts";
@@ -50,6 +52,7 @@ export function startProxy(flags: ProxyFlags, log: Log, moreExtensions: readonly
       (socket, port) => frontend.acceptDedicated(socket, port),
       log,
     );
+    await keepPortsReserved(dedicatedPorts, flags.daemon_ports, server);
     const routes = new RouteTable(flags.group, {
       onPortClaimed: (port) => dedicatedPorts.open(port),
       onPortReleased: (port) => dedicatedPorts.close(port),
@@ -120,6 +123,9 @@ export function startProxy(flags: ProxyFlags, log: Log, moreExtensions: readonly
         groups: [...flags.group],
         adminHost: flags.admin_ip || "0.0.0.0",
         adminPort,
+        get reservedPorts() {
+          return dedicatedPorts.reserved.slice(0, watchProtocol.maxReservedPorts);
+        },
       },
       cacheFile: flags.work_dir === undefined ? undefined : join(flags.work_dir, "services.jsonl"),
       onChange(id, service, endpointIds) {
@@ -139,6 +145,17 @@ export function startProxy(flags: ProxyFlags, log: Log, moreExtensions: readonly
     );
     return { url, port, httpsPort, adminPort };
   });
+}
+
+/** An operator who moves SSH to a port that the proxy has opened waits this long for it. */
+const sshCheckIntervalMs = 3_000;
+
+async function keepPortsReserved(ports: DedicatedPorts, daemonPorts: readonly number[], server: ServerContext): Promise<void> {
+  const ssh = new SshPorts();
+  const update = async (): Promise<void> => ports.reserve([...new Set([...(await ssh.read()), ...daemonPorts])]);
+  await update();
+  const timer = setInterval(() => void update(), sshCheckIntervalMs).unref();
+  server.onStop(() => clearInterval(timer));
 }
 
 function limitsOf(flags: ProxyFlags): Limits {

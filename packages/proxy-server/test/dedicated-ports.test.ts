@@ -75,3 +75,10 @@ test("an HTTP port ignores the host, and two services share it", async () => {
   await lab.synced();
   expect(await lab.distribution(2, { port })).toEqual({ green: 2 });
 });
+
+test("the port of a daemon stays free while that daemon is down", async () => {
+  const port = await closedPort();
+  const lab = await ProxyLab.start([tcpService("/web", port, [])], [`--daemon_ports=${port}`]);
+  expect(await lab.routes()).toMatchObject([{ listening: false, error: expect.stringContaining("reserved") }]);
+  expect((await tcpBackend(() => {}, port)).port).toBe(port);
+});

@@ -69,6 +69,7 @@ export const serverHandledOperations = {
       port: integer("The watcher's DNS or HTTP port.").optional(),
       httpsPort: integer("The HTTPS port of a proxy.").optional(),
       groups: array(string(), "The groups that a proxy serves.").optional(),
+      reservedPorts: array(integer(), "The ports that a proxy does not open for services.").optional(),
       adminHost: optionalText("The address that `adminPort` is bound to."),
       adminPort: integer("The watcher's HTTP port without authentication, which `mesolite doctor` checks.").optional(),
     },

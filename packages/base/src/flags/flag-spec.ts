@@ -133,6 +133,11 @@ export function inRange(min: number, max: number, expected: string): FlagMeaning
   return { expected, convert: (value) => (value >= min && value <= max ? value : undefined) };
 }
 
+export const portNumbers: FlagMeaning<readonly string[], readonly number[]> = {
+  expected: "ports from 1 to 65535, separated by commas",
+  convert: (words) => (words.every((word) => /^[1-9]\d*$/.test(word) && Number(word) <= 65_535) ? words.map(Number) : undefined),
+};
+
 export const notNegative = inRange(0, Infinity, "0 or more");
 
 export const positiveDuration = inRange(Number.MIN_VALUE, Infinity, "more than 0secs");

@@ -29,12 +29,22 @@ export type ComponentStart = ComponentData & ThreadStart;
 export async function startComponent(start: ComponentStart): Promise<RunningComponent> {
   const { options } = start;
   const service = serviceNamed(start.service);
-  const flags = readFlags(service, service.up.env(placeOf(options, service.name)), start.flags);
+  const flags = readFlags(
+    service,
+    { ...service.up.env(placeOf(options, service.name)), ...daemonPortsEnv(options) },
+    start.flags,
+  );
   // The cast is safe because every daemon's flag table includes the logging flags.
   const log = openComponentLog(service.programs[0], flags as Flags & LogFlags, start);
   reportCrashes(service.programs[0], log, start);
   const daemon = await service.start(flags, log, overridesOf(options));
   return { ready: { urls: [daemon.url], notes: flags.warnings }, failed: daemon.failed, stop: () => daemon.stop() };
+}
+
+/** Keeps apps off the ports of the other threads, which are free while those restart. */
+export function daemonPortsEnv(options: UpOptions): Readonly<Record<string, string>> {
+  const ports = [...new Set(fixedAddresses(options).map(({ port }) => port))].filter((port) => port > 0).join();
+  return { MARATHON_DAEMON_PORTS: ports, MESOS_DAEMON_PORTS: ports };
 }
 
 export function placeOf(options: UpOptions, service: ServiceName, index = 0): UpPlace {

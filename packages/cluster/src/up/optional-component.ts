@@ -5,6 +5,7 @@ import { type LogFlags, StartError } from "@mesolite/service";
 import { type ServiceName, serviceNamed, services } from "../services.ts";
 import {
   type ComponentStart,
+  daemonPortsEnv,
   openComponentLog,
   overridesOf,
   placeOf,
@@ -84,7 +85,7 @@ async function startOne(start: MemberStart, onLogOpened: (log: Logger) => void):
     marathon: start.marathon ?? usual.marathon,
   });
   const flagsWith = (ports: Ports): Flags =>
-    readFlags(service, { ...service.up.env(placeWith(ports)), ...start.env }, [
+    readFlags(service, { ...service.up.env(placeWith(ports)), ...daemonPortsEnv(options), ...start.env }, [
       ...Object.entries(ports).map(([flag, port]) => `--${flag}=${port}`),
       ...start.flags,
     ]);

@@ -1,5 +1,6 @@
 import { watchProtocol, type WatchReport } from "@mesolite/api";
 import { err, ok, type Result, unreachable } from "@mesolite/base";
+import { portNumbers } from "@mesolite/base/flags";
 import { type Caller, forbiddenToWatch, type IdentifiedWatcher, type MarathonState } from "@mesolite/marathon";
 import { type HttpRequest, type HttpResponse, taken } from "@mesolite/net";
 import { errorResponse } from "../http/error-response.ts";
@@ -56,7 +57,18 @@ function watcherOf(query: URLSearchParams): Result<IdentifiedWatcher | undefined
     if (!/^\d{1,5}$/.test(text) || Number(text) > 65_535) return err(`${name}: expected a port number`);
     ports[name] = Number(text);
   }
-  return ok({ id, kind, host, ...ports, ...(groups.length > 0 && { groups }), ...(adminHost !== null && { adminHost }) });
+  const reservedPorts = portNumbers.convert(query.getAll("reservedPorts"));
+  if (!reservedPorts || reservedPorts.length > watchProtocol.maxReservedPorts)
+    return err(`reservedPorts: expected at most ${watchProtocol.maxReservedPorts} port numbers`);
+  return ok({
+    id,
+    kind,
+    host,
+    ...ports,
+    ...(reservedPorts.length > 0 && { reservedPorts }),
+    ...(groups.length > 0 && { groups }),
+    ...(adminHost !== null && { adminHost }),
+  });
 }
 
 /** Needs no permission of its own, because only the principal that opened a stream can report for it. */

@@ -4,7 +4,8 @@ import type { CancelReason } from "../outbox/deployment-events.ts";
 import type { Refusal } from "../refusal.ts";
 import type { App } from "../runspec/app/app.ts";
 import { putApp, revertChange, type RootChange, type RootDraft } from "../runspec/root.ts";
-import { claimsOf, sharesClaims } from "../runspec/service/claims.ts";
+import { claimsOf, overlaps, sharesClaims } from "../runspec/service/claims.ts";
+import { claimKeyOf, outsideGroupsOf } from "../runspec/service/service-definition.ts";
 import { withoutClaims } from "../runspec/service/without-claims.ts";
 import type { Sliced } from "../slices.ts";
 import { log, type ReadContext, type Turn } from "../turn.ts";
@@ -96,11 +97,15 @@ function* releaseTakenClaims(draft: RootDraft, reverted: RootChange["apps"]): Sl
   for (const { before: app } of Object.values(reverted)) {
     if (!app) continue;
     const isRival = (id: string): boolean => reverted[id] === undefined && !sharesClaims(app, apps.get(id)!);
-    const taken = [...claimsOf(app).keys()].filter((key) => {
-      const claimants = tally.claims.get(key) ?? [];
-      return !claimants.includes(app.id) && claimants.some(isRival);
+    const current = apps.get(app.id);
+    const released = withoutClaims(app, (claim) => {
+      const key = claimKeyOf(claim.value);
+      const restored = outsideGroupsOf((current && claimsOf(current).get(key)) ?? [], claim);
+      return (
+        restored !== undefined && (tally.claims.get(key) ?? []).some((id) => isRival(id) && overlaps(apps.get(id)!, restored))
+      );
     });
-    if (taken.length > 0) putApp(draft, asVersion(withoutClaims(app, new Set(taken)), draft.version));
+    if (released !== app) putApp(draft, asVersion(released, draft.version));
     yield 0.05;
   }
 }

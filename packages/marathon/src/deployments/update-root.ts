@@ -16,6 +16,7 @@ import { groupByPath, violation, type Violation } from "../runspec/failure.ts";
 import { tallyAfter } from "../runspec/root-tally.ts";
 import { changeOf, draftOf, type Root, type RootChange, type RootDraft, rootOf } from "../runspec/root.ts";
 import { claimsOf, listenerKey } from "../runspec/service/claims.ts";
+import { ReservedPorts } from "../runspec/service/reserved-ports.ts";
 import { msOfTimestamp, timestampOf } from "../runspec/timestamp.ts";
 import { validateRoot } from "../runspec/validate-root.ts";
 import type { Sliced } from "../slices.ts";
@@ -117,7 +118,8 @@ function* prepare(now: ReadContext, edit: Edit, options: UpdateOptions): Sliced<
   if (!edited.ok) return edited;
   const named = newApps(draft).map(({ id }) => id);
   yield* keepAutoscaledCounts(draft);
-  const ports = yield* assignPorts(state, draft);
+  const reserved = new ReservedPorts(state.config.daemonPorts, state.services.watchers);
+  const ports = yield* assignPorts(state, draft, reserved);
   yield* setVersions(before, draft);
   yield* deriveClaims(draft);
   const diff = changeOf(draft);
@@ -135,7 +137,10 @@ function* prepare(now: ReadContext, edit: Edit, options: UpdateOptions): Sliced<
   if (refusal) return err(refusal);
   yield changed;
   const access = options.by === "marathon" ? undefined : accessOf(state, options.by);
-  const violations = groupByPath([...ports, ...(yield* validateRoot(before, after, diff, newApps(draft), state.config, access))]);
+  const violations = groupByPath([
+    ...ports,
+    ...(yield* validateRoot(before, after, diff, newApps(draft), state.config, reserved, access)),
+  ]);
   if (violations.length > 0) return err(invalid(violations));
   const restarting = unfinishedRestarts(conflicting, after);
   // A new deployment normally finishes the rolling updates that it interrupts. A rollback finishes them only for the apps that the
@@ -249,7 +254,7 @@ function* deriveClaims(draft: RootDraft): Sliced<void> {
 }
 
 /** Assigns service ports to the apps that the draft adds or changes. */
-function* assignPorts({ root, config, random }: MarathonState, draft: RootDraft): Sliced<Violation[]> {
+function* assignPorts({ root, config, random }: MarathonState, draft: RootDraft, reserved: ReservedPorts): Sliced<Violation[]> {
   const open = newApps(draft).filter((app) => servicePortsOf(app).includes(0));
   if (open.length === 0) return [];
   yield* deriveClaims(draft);
@@ -258,7 +263,7 @@ function* assignPorts({ root, config, random }: MarathonState, draft: RootDraft)
   yield open.length / appsPerWorkUnit;
   const assigned = new Set<number>();
   const taken: PortsInUse = {
-    has: (port) => assigned.has(port) || servicePorts.has(port) || claims.has(listenerKey(port)),
+    has: (port) => assigned.has(port) || servicePorts.has(port) || claims.has(listenerKey(port)) || reserved.has(port),
     add: (port) => assigned.add(port),
   };
   const range = { min: config.localPortMin, max: config.localPortMax };

@@ -28,6 +28,8 @@ function problemText(problem: WithoutText<ServiceProblem>): string {
       const claim = problem.claim.startsWith(":") ? `the listen port ${problem.claim.slice(1)}` : problem.claim;
       return `${problem.holder ?? "another app or pod"} also claims ${claim} and receives its traffic: remove the claim from one of the two`;
     }
+    case "reservedPort":
+      return `the listen port ${problem.port} is not served on ${problem.hosts.join(", ")}, because it is reserved for SSH or a daemon there: choose another port`;
     case "ignoredLabel":
       return labelIssueText(problem);
     case "noHostPort":

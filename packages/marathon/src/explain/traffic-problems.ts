@@ -1,11 +1,11 @@
 /** Finds the reasons why a service receives no traffic, or only a part of it. */
-import type { ServiceDefinition, ServiceProblem, ServiceStatus, WithoutText } from "@mesolite/api";
+import { proxyGroupRank, type ServiceDefinition, type ServiceProblem, type ServiceStatus, type WithoutText } from "@mesolite/api";
 import { endpointStateOf } from "../endpoints/endpoint-state.ts";
 import { hasLiveTask } from "../model/instance.ts";
 import type { CanView } from "../permissions/permissions.ts";
 import { portsOf } from "../runspec/app/app-ports.ts";
 import type { App } from "../runspec/app/app.ts";
-import { lostClaimsOf, servedDefinitionOf } from "../runspec/service/claims.ts";
+import { claimedGroups, claimsOf, lostClaimsOf, servedDefinitionOf } from "../runspec/service/claims.ts";
 import { derivedServiceOf } from "../runspec/service/service-definition.ts";
 import { addressesOf, type Watchers, watchersOf } from "../services/service-addresses.ts";
 import { certificateId } from "../state/certificate-state.ts";
@@ -24,13 +24,14 @@ export function diagnoseTraffic(
   watchers = watchersOf(state.services),
 ): Pick<ServiceStatus, "addresses" | "problems"> {
   const service = servedDefinitionOf(state.root, app);
-  const conflicts = [...lostClaimsOf(state.root, app)].map(([claim, holder]): Problem => ({
+  const conflicts = [...holdersOf(state, app, watchers)].map(([claim, holder]): Problem => ({
     code: "conflict",
     claim,
     ...(canView(holder) && { holder }),
   }));
   const problems = [
     conflicts,
+    reservedPorts(service, watchers),
     missingWatchers(service, watchers),
     missingInstances(state, app, service),
     certificateProblems(state, service),
@@ -41,6 +42,30 @@ export function diagnoseTraffic(
     addresses: addressesOf(service, watchers, state.config.frameworkName),
     problems: problems.flatMap((list) => list.slice(0, maxPerCode)).map(renderServiceProblem),
   };
+}
+
+/** Returns the app that receives the traffic of each claim instead, within a group or on a proxy that serves several groups. */
+function holdersOf({ root }: MarathonState, app: App, { combinedGroups }: Watchers): ReadonlyMap<string, string> {
+  const holders = new Map<string, string>();
+  for (const served of combinedGroups) {
+    for (const key of claimsOf(app).keys()) {
+      const own = proxyGroupRank(served, claimedGroups(app, key));
+      if (own === undefined) continue;
+      const holder = root.tally.claims
+        .get(key)
+        ?.find((id) => (proxyGroupRank(served, claimedGroups(root.apps.get(id)!, key)) ?? own) < own);
+      if (holder !== undefined) holders.set(key, holder);
+    }
+  }
+  for (const [key, byGroup] of lostClaimsOf(root, app)) for (const holder of byGroup.values()) holders.set(key, holder);
+  return holders;
+}
+
+function reservedPorts({ listeners }: ServiceDefinition, watchers: Watchers): Problem[] {
+  return listeners.flatMap(({ port, groups }): Problem[] => {
+    const hosts = watchers.proxiesOf(groups).atPort(port).reserving;
+    return hosts.length === 0 ? [] : [{ code: "reservedPort", port, hosts }];
+  });
 }
 
 function missingWatchers({ routes, listeners, ports }: ServiceDefinition, watchers: Watchers): Problem[] {

@@ -3,8 +3,8 @@ import { appPolicyOf } from "@mesolite/http-api";
 import type { MarathonConfig } from "../config.ts";
 import type { Forbidden } from "../refusal.ts";
 import type { App } from "../runspec/app/app.ts";
-import { claimsOf } from "../runspec/service/claims.ts";
-import { serviceDefinitionOf } from "../runspec/service/service-definition.ts";
+import { newClaimsOf } from "../runspec/service/claims.ts";
+import { claimKeyOf, serviceDefinitionOf } from "../runspec/service/service-definition.ts";
 import { ruleText } from "./app-policies.ts";
 
 /**
@@ -24,10 +24,10 @@ export function forbiddenClaim(
     const message = `'${after.id}' is not allowed: ${subject}, but ${ruleText(found, rule)} ${limit}`;
     return { kind: "forbidden", message };
   };
-  for (const [key, { value, field }] of claimsOf(after)) {
-    if (before && claimsOf(before).has(key)) continue;
+  for (const { value, field } of newClaimsOf(before, after)) {
     if ("host" in value) {
-      if (hosts && !hosts.some((entry) => allowsRoute(entry, value))) return denial(`${field} claims ${key}`, "hosts", hosts);
+      if (hosts && !hosts.some((entry) => allowsRoute(entry, value)))
+        return denial(`${field} claims ${claimKeyOf(value)}`, "hosts", hosts);
     } else if (listen_ports && !listen_ports.some((entry) => allowsPort(entry, value.port)))
       return denial(`${field} claims the listen port ${value.port}`, "listen_ports", listen_ports);
   }

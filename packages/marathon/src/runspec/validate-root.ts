@@ -10,6 +10,7 @@ import type { App } from "./app/app.ts";
 import { withPodPaths, validatePod } from "./pod/validate-pod.ts";
 import { validateApp, type ValidationRules } from "./app/validate-app.ts";
 import { validateResidentUpdate } from "./app/validate-resident.ts";
+import type { ReservedPorts } from "./service/reserved-ports.ts";
 import { type AppAccess, validateClaims } from "./service/validate-claims.ts";
 
 /**
@@ -23,6 +24,7 @@ export function* validateRoot(
   change: RootChange,
   changed: readonly App[],
   config: MarathonConfig,
+  reserved: ReservedPorts,
   access: AppAccess | undefined,
 ): Sliced<readonly Violation[]> {
   const isVisible = access?.canView ?? (() => true);
@@ -42,7 +44,7 @@ export function* validateRoot(
     if (previous) own.push(...updateProblems(previous, app));
     if (exclusiveVolumeNames(app).length > 0)
       own.push(...heldByOthers(app, previous, (holders ??= holdersOf(after.apps.values())), isVisible));
-    if (access) own.push(...validateClaims(after, previous, app, access));
+    if (access) own.push(...validateClaims(after, previous, app, access), ...reserved.validate(previous, app));
     for (const one of changed.length === 1 ? own : nested(`/${app.pod ? "pods" : "apps"}(${i})`, own)) found.push(one);
     yield 1;
   }

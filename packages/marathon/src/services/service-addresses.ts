@@ -15,6 +15,8 @@ export interface Watchers {
   readonly hasDnsServer: boolean;
   /** Returns the proxies that serve at least one of the groups, sorted by host. */
   readonly proxiesOf: (groups: readonly string[]) => Proxies;
+  /** The distinct `--group` flags of the proxies that serve several groups. */
+  readonly combinedGroups: readonly (readonly string[])[];
 }
 
 /** A sample of proxies. Each list is limited to `maxPerRoute` entries. */
@@ -23,6 +25,8 @@ interface Proxies {
   /** One proxy for each distinct HTTP port. */
   readonly http: readonly Address[];
   readonly https: readonly Address[];
+  /** Returns the hosts of the proxies that open a listen port, and of those that do not. */
+  readonly atPort: (port: number) => { readonly serving: readonly string[]; readonly reserving: readonly string[] };
 }
 
 /** A proxy may run on every machine. A few examples are enough to reach a service. */
@@ -40,7 +44,9 @@ export function watchersOf({ watchers }: ServiceState): Watchers {
     byGroups.set(key, found);
     return found;
   };
-  return { hasDnsServer: identities.some(({ kind }) => kind === "dns"), proxiesOf };
+  const combined = proxies.flatMap(({ groups = [] }) => (groups.length > 1 || groups[0] === "*" ? [groups] : []));
+  const combinedGroups = [...new Map(combined.map((groups) => [groups.join(), groups])).values()];
+  return { combinedGroups, hasDnsServer: identities.some(({ kind }) => kind === "dns"), proxiesOf };
 }
 
 function summarize(proxies: readonly ServiceWatcher[]): Proxies {
@@ -49,7 +55,22 @@ function summarize(proxies: readonly ServiceWatcher[]): Proxies {
     for (const { host, [name]: port } of proxies) if (port !== undefined && !hostByPort.has(port)) hostByPort.set(port, host);
     return [...hostByPort].slice(0, maxPerRoute).map(([port, host]) => ({ host, port }));
   };
-  return { all: proxies.slice(0, maxPerRoute), http: distinct("port"), https: distinct("httpsPort") };
+  let reserved: ReadonlySet<number | undefined> | undefined;
+  const atPort: Proxies["atPort"] = (port) => {
+    reserved ??= new Set(proxies.flatMap(unavailablePorts));
+    const candidates = reserved.has(port) ? proxies : proxies.slice(0, maxPerRoute);
+    const hosts = (isReserving: boolean): string[] =>
+      candidates
+        .filter((proxy) => unavailablePorts(proxy).includes(port) === isReserving)
+        .slice(0, maxPerRoute)
+        .map(({ host }) => host);
+    return { serving: hosts(false), reserving: hosts(true) };
+  };
+  return { atPort, all: proxies.slice(0, maxPerRoute), http: distinct("port"), https: distinct("httpsPort") };
+}
+
+function unavailablePorts({ port, httpsPort, reservedPorts = [] }: ServiceWatcher): readonly (number | undefined)[] {
+  return [port, httpsPort, ...reservedPorts];
 }
 
 export function addressesOf(
@@ -90,7 +111,8 @@ function listenerAddresses({ port, mode, portIndex }: ServiceListener, proxies: 
     mode === "http"
       ? { kind: "url", address: urlOf("http", host, port, "/"), portIndex }
       : { kind: "tcp", address: `${bracketed(host)}:${port}`, portIndex };
-  return proxies.all.length === 0 ? [{ ...at("*"), unserved: true }] : proxies.all.map(({ host }) => at(host));
+  const { serving } = proxies.atPort(port);
+  return serving.length === 0 ? [{ ...at("*"), unserved: true }] : serving.map(at);
 }
 
 const defaultPorts = { http: 80, https: 443 } as const;

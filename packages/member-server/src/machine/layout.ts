@@ -56,6 +56,8 @@ export function layoutOf(dir: string) {
     marathons: config("marathons"),
     /** The addresses of all machines, which can reach the agent's private ports. */
     members: config("members"),
+    /** The ports of this machine's daemons, separated by commas. */
+    daemonPorts: config("daemon-ports"),
     /** Marathon's password for the master. Only on masters. */
     marathonSecret: config("marathon-secret"),
     /** The key that encrypts Marathon's secrets. Only on masters. */

@@ -18,6 +18,7 @@ import { derivedKey, derivedPassword } from "../machine/derived-secrets.ts";
 import { type Identity, machineCredential, rootCredential } from "../machine/identity.ts";
 import { writeIfChanged, writeJson } from "../machine/machine-files.ts";
 import { serviceVerifiers } from "../machine/passwords.ts";
+import { listenersOf } from "../setup/ports.ts";
 import type { Replica } from "../store/replica.ts";
 import { loginOf } from "../store/zookeeper-access.ts";
 
@@ -51,6 +52,8 @@ export async function writeConfigFiles({ layout, config, ca, keys }: Identity, r
   await writeIfChanged(layout.credential, `${own.principal} ${own.secret}\n`);
   await writeIfChanged(layout.zk, addresses.zookeeper);
   await writeIfChanged(layout.marathons, addresses.marathon.join(","));
+  const listeners = listenersOf({ ...config, runsZooKeeper: config.role === "master" && view.externalZooKeeper === undefined });
+  await writeIfChanged(layout.daemonPorts, [...new Set(listeners.map(({ port }) => port))].sort((a, b) => a - b).join(","));
   // The key stays the same, because running executors have tokens that it has signed.
   if (!existsSync(layout.executorKey)) await writeIfChanged(layout.executorKey, randomBytes(32).toString("hex"));
   await writeJson(layout.context, { ...addresses, ca, ...(keys ? rootCredential(config, keys) : own) });

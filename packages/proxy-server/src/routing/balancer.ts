@@ -18,6 +18,8 @@ export interface Claim {
   readonly service: ServiceEntry;
   readonly balancer: Balancer;
   rule: Rule;
+  /** See `proxyGroupRank`. Only the claims with the first rank receive traffic. */
+  rank: string;
 }
 
 export interface Address {
@@ -50,7 +52,7 @@ export class Balancer {
   readonly name: string;
   /** The requests in flight, without long-lived connections. */
   requests = 0;
-  /** Sorted by service ID, so that all proxies agree on the primary claim. */
+  /** Sorted by rank and service ID, so that all proxies agree on the primary claim. */
   #claims: readonly Claim[] = [];
   #rotation: Rotation | undefined;
   #turn = 0;
@@ -77,8 +79,8 @@ export class Balancer {
   /** Adds a claim, or notes that its rule or its endpoints have changed. */
   put(claim: Claim): void {
     this.#rotation = undefined;
-    if (!this.#claims.includes(claim))
-      this.#claims = [...this.#claims, claim].toSorted((a, b) => (a.service.id < b.service.id ? -1 : 1));
+    const claims = this.#claims.includes(claim) ? this.#claims : [...this.#claims, claim];
+    this.#claims = claims.toSorted((a, b) => ((a.rank === b.rank ? a.service.id < b.service.id : a.rank < b.rank) ? -1 : 1));
   }
 
   remove(claim: Claim): void {
@@ -142,7 +144,7 @@ export class Balancer {
     const instances: Instance[] = [];
     let weightSum = 0;
     for (const claim of this.#claims) {
-      if (modeOf(claim.rule) !== modeOf(this.#claims[0]!.rule)) continue;
+      if (claim.rank !== this.#claims[0]!.rank || modeOf(claim.rule) !== modeOf(this.#claims[0]!.rule)) continue;
       for (const endpoint of claim.service.endpoints.values()) {
         const address = endpoint.state === "serving" && endpoint.weight > 0 && addressOf(endpoint, claim.rule.portIndex);
         if (!address) continue;

@@ -106,3 +106,15 @@ test("an endpoint stays busy if its route is removed while it has a request", ()
   put("/web", []);
   expect(table.services.size).toBe(0);
 });
+
+test.for([
+  [["*"], "b"],
+  [["admin", "external"], "a"],
+] as const)("a proxy of the groups %j never mixes services that claim a host in different groups", ([groups, preferred]) => {
+  const { table, put, picks } = newTable([...groups]);
+  put("/a", [{ groups: ["admin"] }], [fakeEndpoint("a", 1)]);
+  put("/b", [{ groups: ["external"] }], [fakeEndpoint("b", 2)]);
+  expect(picks(4)).toEqual({ [preferred]: 4 });
+  table.update(`/${preferred}`, undefined);
+  expect(picks(4)).toEqual({ [preferred === "a" ? "b" : "a"]: 4 });
+});

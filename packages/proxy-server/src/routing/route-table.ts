@@ -1,5 +1,5 @@
 /** Maps hosts, paths and dedicated ports to the services that claim them. An update touches only the routes of one service. */
-import type { ServiceEndpoint } from "@mesolite/api";
+import { proxyGroupRank, type ServiceEndpoint } from "@mesolite/api";
 import type { FollowedService } from "@mesolite/service/discovery";
 import type { Backend } from "../backends/backend.ts";
 import { Balancer, type Claim, type Rule, type ServiceEntry } from "./balancer.ts";
@@ -88,7 +88,7 @@ export class RouteTable {
   }
 
   #serves(rule: Rule): boolean {
-    return this.#groups.includes("*") || rule.groups.some((group) => group === "*" || this.#groups.includes(group));
+    return proxyGroupRank(this.#groups, rule.groups) !== undefined;
   }
 
   #matchPath(host: string, path: string): Balancer | undefined {
@@ -107,8 +107,11 @@ export class RouteTable {
     const current = new Map<Balancer, Claim>();
     for (const rule of rules) {
       const balancer = this.#balancerFor(rule);
-      if (current.has(balancer)) continue;
-      const claim = previous.get(balancer) ?? { service: entry, balancer, rule };
+      const rank = proxyGroupRank(this.#groups, rule.groups)!;
+      const earlier = current.get(balancer);
+      if (earlier && earlier.rank <= rank) continue;
+      const claim = earlier ?? previous.get(balancer) ?? { service: entry, balancer, rule, rank };
+      claim.rank = rank;
       claim.rule = rule;
       balancer.put(claim);
       current.set(balancer, claim);

@@ -63,6 +63,7 @@ async function buildDocument(routes: RouteTable, names: TraefikNames): Promise<r
   const claimsByRoute = new Map<Balancer, [Claim, ...Claim[]]>();
   for (const { claims } of routes.services.values())
     for (const claim of claims) {
+      if (claim.rank !== claim.balancer.primary?.rank) continue;
       const known = claimsByRoute.get(claim.balancer);
       if (!known) claimsByRoute.set(claim.balancer, [claim]);
       else if (claim === claim.balancer.primary) known.unshift(claim);

@@ -20,6 +20,7 @@ import { WatchReporter } from "./watch-reporter.ts";
 export interface FollowOptions {
   readonly marathon: MarathonClient;
   readonly log: Log;
+  /** If its `reservedPorts` change, the follower registers again. */
   readonly watcher: ServiceWatcher;
   /** The file in which the last services survive a restart of the daemon while Marathon is down. */
   readonly cacheFile?: string | undefined;
@@ -164,6 +165,8 @@ class Follower implements ServiceFollower {
     const request = { watcher: { ...watcher, id: this.#id }, idleTimeoutMs: watchProtocol.idleTimeoutMs, signal };
     for await (const event of marathon.watchServices(request)) {
       this.lastContactMs = Date.now();
+      if (watcher.reservedPorts?.join() !== request.watcher.reservedPorts?.join())
+        throw new Error("the reserved ports have changed");
       // A later update yields only after its first change has been applied, so that a new instance gets traffic without delay.
       if (snapshot && this.#slices.isOver) await this.#slices.next();
       if (event.type === "subscribed") {

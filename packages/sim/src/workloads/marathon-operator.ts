@@ -65,7 +65,8 @@ function podBody({ id, instances, commands, isUnhealthy, upgrade }: PodScript): 
 
 /** There are fewer routes than apps, so that apps often claim a route that another app has, or has just released. */
 function drawRoutes(random: Random): Record<string, unknown> {
-  return { expose: [{ host: "shop.example.com" }, { listenPort: 8080 }].filter(() => random.chance(0.5)) };
+  const host = "shop.example.com";
+  return { expose: [[{ host }], [{ listenPort: 8080 }, { host, group: "internal" }]].filter(() => random.chance(0.5)).flat() };
 }
 
 interface OptionalFeatures {

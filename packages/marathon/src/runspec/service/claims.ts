@@ -1,12 +1,19 @@
 /**
- * A claim is a host and path, or a listen port, that an app wants from the proxies. Validation rejects a new claim that another
- * app has. Conflicts still arise from definitions that were stored earlier, imported or restored by a rollback. The claimant with
- * the smallest ID then holds the claim, so that the result depends only on the definitions.
+ * A claim is a host and path, or a listen port, that an app wants from the proxies of some groups. Validation rejects a new claim
+ * that another app has in one of those groups. Conflicts still arise from definitions that were stored earlier, imported or restored by
+ * a rollback. In each group, the claimant with the smallest ID then holds the claim, so that the result depends only on the definitions.
  */
 import type { ServiceDefinition } from "@mesolite/api";
 import type { App } from "../app/app.ts";
 import { deploymentGroupOf, hasHaproxyLabels } from "./haproxy-labels.ts";
-import { claimKeyOf, type DerivedService, derivedServiceOf, serviceDefinitionOf } from "./service-definition.ts";
+import {
+  type Claim,
+  claimKeyOf,
+  type DerivedService,
+  derivedServiceOf,
+  outsideGroupsOf,
+  serviceDefinitionOf,
+} from "./service-definition.ts";
 
 /** The parts of a root group that decide who holds a claim. */
 interface ClaimIndex {
@@ -29,12 +36,41 @@ export function sharesClaims(a: App, b: App): boolean {
   return deploymentGroupOf(a) !== undefined && deploymentGroupOf(a) === deploymentGroupOf(b);
 }
 
-/** Returns the claims of an app that another app holds, each with the ID of that app. */
-export function lostClaimsOf(root: ClaimIndex, app: App): ReadonlyMap<string, string> {
-  const lost = new Map<string, string>();
+/** Returns the proxy groups in which an app claims a host and path, or a port. */
+export function claimedGroups(app: App, key: string): readonly string[] {
+  return (
+    claimsOf(app)
+      .get(key)
+      ?.flatMap(({ value }) => value.groups) ?? []
+  );
+}
+
+/** Whether an app makes the same claim in one of the claim's proxy groups. */
+export function overlaps(app: App, { value }: Claim): boolean {
+  return claimedGroups(app, claimKeyOf(value)).some((group) => value.groups.includes(group));
+}
+
+/** Returns the claims of `app`, each with only the proxy groups in which `previous` did not have it. */
+export function newClaimsOf(previous: App | null | undefined, app: App): readonly Claim[] {
+  const existing = previous ? claimsOf(previous) : noClaims;
+  return [...claimsOf(app)].flatMap(([key, claims]) =>
+    claims.flatMap((claim) => outsideGroupsOf(existing.get(key) ?? [], claim) ?? []),
+  );
+}
+
+/** Returns the claims of an app that other apps hold: for each claim key, the ID of the holder by proxy group. */
+export function lostClaimsOf(root: ClaimIndex, app: App): ReadonlyMap<string, ReadonlyMap<string, string>> {
+  const lost = new Map<string, Map<string, string>>();
   for (const key of claimsOf(app).keys()) {
-    const holder = root.apps.get(root.tally.claims.get(key)?.[0] ?? app.id);
-    if (holder && holder.id !== app.id && !sharesClaims(holder, app)) lost.set(key, holder.id);
+    let undecided: Set<string> | undefined;
+    for (const id of root.tally.claims.get(key) ?? []) {
+      if (id === app.id || undecided?.size === 0) break;
+      undecided ??= new Set(claimedGroups(app, key));
+      const holder = root.apps.get(id)!;
+      for (const group of claimedGroups(holder, key))
+        if (undecided.delete(group) && !sharesClaims(holder, app))
+          lost.set(key, (lost.get(key) ?? new Map<string, string>()).set(group, id));
+    }
   }
   return lost;
 }
@@ -49,14 +85,14 @@ export function servedDefinitionOf(root: ClaimIndex, app: App): ServiceDefinitio
   const wanted = serviceDefinitionOf(app);
   const lostClaims = lostClaimsOf(root, app);
   if (lostClaims.size === 0) return wanted;
-  const lost = [...lostClaims.keys()].join(" ");
+  const lost = [...lostClaims].map(([key, holders]) => `${key} ${[...holders.keys()].join()}`).join(" ");
   const cached = withoutLostClaims.get(app);
   if (cached?.lost === lost) return cached.definition;
-  const definition = {
-    ...wanted,
-    routes: wanted.routes.filter((route) => !lostClaims.has(claimKeyOf(route))),
-    listeners: wanted.listeners.filter((listener) => !lostClaims.has(claimKeyOf(listener))),
+  const held = <Rule extends Claim["value"]>(rule: Rule): Rule[] => {
+    const groups = rule.groups.filter((group) => !lostClaims.get(claimKeyOf(rule))?.has(group));
+    return groups.length === 0 ? [] : [{ ...rule, groups }];
   };
+  const definition = { ...wanted, routes: wanted.routes.flatMap(held), listeners: wanted.listeners.flatMap(held) };
   withoutLostClaims.set(app, { lost, definition });
   return definition;
 }

@@ -3,7 +3,7 @@ import type { App } from "../app/app.ts";
 import { normaliseApp } from "../app/normalise-app.ts";
 import { claimsOf } from "./claims.ts";
 import { endpointPortsOf } from "./endpoint-ports.ts";
-import { derivedServiceOf, serviceDefinitionOf } from "./service-definition.ts";
+import { claimKeyOf, derivedServiceOf, serviceDefinitionOf } from "./service-definition.ts";
 import { withoutClaims } from "./without-claims.ts";
 
 const twoPorts = [
@@ -192,5 +192,9 @@ describe("the ports of an endpoint", () => {
 
 it("withoutClaims removes a claim from the expose field and from the labels", () => {
   const web = labelled({ "0_VHOST": "A, b" }, { expose: [{ host: "a" }, { host: "c" }, { listenPort: 80 }] });
-  expect(keysOf(withoutClaims(web, new Set(["a/", ":80", ":10001"])))).toEqual(["c/", "b/", ":10000"]);
+  expect(keysOf(withoutClaims(web, ({ value }) => ["a/", ":80", ":10001"].includes(claimKeyOf(value))))).toEqual([
+    "c/",
+    "b/",
+    ":10000",
+  ]);
 });

@@ -17,10 +17,13 @@ import { labelRoutingOf, type Sourced } from "./haproxy-labels.ts";
 import { normaliseHost, normaliseRoutePath } from "./route-syntax.ts";
 import { virtualIpsOf } from "./vip-labels.ts";
 
+/** A route or listener, with the path of the field that defines it. */
+export type Claim = Sourced<ServiceRoute | ServiceListener>;
+
 export interface DerivedService {
   readonly definition: ServiceDefinition;
-  /** The routes and listeners by claim key, each with the path of the field that defines it. */
-  readonly claims: ReadonlyMap<string, Sourced<ServiceRoute | ServiceListener>>;
+  /** By claim key. The claims of one key have no proxy group in common. */
+  readonly claims: ReadonlyMap<string, readonly Claim[]>;
   readonly labelIssues: readonly LabelIssue[];
 }
 
@@ -52,17 +55,27 @@ export function claimKeyOf(claim: Pick<ServiceRoute, "host" | "path"> | Pick<Ser
   return "host" in claim ? `${claim.host}${claim.path}` : `:${claim.port}`;
 }
 
+/** Returns the claim without the proxy groups of `others`, or undefined if it has no other group. */
+export function outsideGroupsOf(others: readonly Claim[], claim: Claim): Claim | undefined {
+  if (others.length === 0) return claim;
+  const taken = new Set(others.flatMap(({ value }) => value.groups));
+  const groups = claim.value.groups.filter((group) => !taken.has(group));
+  return groups.length === 0 ? undefined : { ...claim, value: { ...claim.value, groups } };
+}
+
 function derive(app: App): DerivedService {
   const appPorts = portsOf(app);
   const labelIssues: LabelIssue[] = [];
   const labelled = labelRoutingOf(app, appPorts, labelIssues);
-  const claims = new Map<string, Sourced<ServiceRoute | ServiceListener>>();
-  // The first definition of a claim wins, so `expose` overrides the labels.
+  const claims = new Map<string, readonly Claim[]>();
+  // The first definition of a claim in a group wins, so `expose` overrides the labels.
   for (const claim of [...exposedClaims(app, appPorts), ...labelled.routes, ...labelled.listeners]) {
     const key = claimKeyOf(claim.value);
-    if (!claims.has(key) && !labelled.restrictedPorts.has(claim.value.portIndex)) claims.set(key, claim);
+    const earlier = claims.get(key) ?? [];
+    const rest = outsideGroupsOf(earlier, claim);
+    if (rest && !labelled.restrictedPorts.has(claim.value.portIndex)) claims.set(key, [...earlier, rest]);
   }
-  const values = [...claims.values()].map(({ value }) => value);
+  const values = [...claims.values()].flat().map(({ value }) => value);
   const definition = {
     id: app.id,
     dnsName: `${hostnameOf(app.id)}.${serviceDomain}`,
@@ -83,7 +96,7 @@ function servicePortOf(port: AppPort, issues: LabelIssue[]): ServicePort {
 }
 
 /** Skips entries without a port or a target. Such an entry exists only in a definition that validation is about to reject. */
-function exposedClaims(app: App, ports: readonly AppPort[]): Sourced<ServiceRoute | ServiceListener>[] {
+function exposedClaims(app: App, ports: readonly AppPort[]): Claim[] {
   return exposuresOf(app).flatMap((exposure, i) => {
     const port = exposedPort(exposure, ports);
     const value = port && claimOf(exposure, port.index);

@@ -1,8 +1,9 @@
 import type { App } from "../app/app.ts";
 import { violation, type Violation } from "../failure.ts";
 import type { Root } from "../root.ts";
-import { claimsOf, sharesClaims } from "./claims.ts";
+import { newClaimsOf, overlaps, sharesClaims } from "./claims.ts";
 import { deploymentGroupOf } from "./haproxy-labels.ts";
+import { claimKeyOf } from "./service-definition.ts";
 
 /** What the caller may do with other apps. */
 export interface AppAccess {
@@ -19,12 +20,14 @@ const maxReported = 10;
  * that an existing conflict blocks no other change.
  */
 export function validateClaims(after: Root, previous: App | undefined, app: App, access: AppAccess): Violation[] {
-  const existing = previous && deploymentGroupOf(previous) === deploymentGroupOf(app) ? claimsOf(previous) : undefined;
+  const existing = previous && deploymentGroupOf(previous) === deploymentGroupOf(app) ? previous : undefined;
   // Any caller can copy the label of a deployment group, so joining one requires permission to change its other apps.
   const isRival = (id: string): boolean => id !== app.id && !(sharesClaims(app, after.apps.get(id)!) && access.canUpdate(id));
   const found: Violation[] = [];
-  for (const [key, { value, field }] of claimsOf(app)) {
-    const rival = existing?.has(key) ? undefined : after.tally.claims.get(key)?.find(isRival);
+  for (const claim of newClaimsOf(existing, app)) {
+    const { value, field } = claim;
+    const key = claimKeyOf(value);
+    const rival = after.tally.claims.get(key)?.find((id) => isRival(id) && overlaps(after.apps.get(id)!, claim));
     if (rival === undefined) continue;
     const holder = access.canView(rival) ? rival : "another app or pod";
     const error =

@@ -1,5 +1,5 @@
 /** Validates the `expose` and `clusterPort` fields of one app or pod. Labels are never rejected: see `haproxy-labels.ts`. */
-import type { Exposure } from "@mesolite/api";
+import { defaultProxyGroup, type Exposure } from "@mesolite/api";
 import { type AppPort, portsOf } from "../app/app-ports.ts";
 import type { App } from "../app/app.ts";
 import { nested, violation, type Violation } from "../failure.ts";
@@ -83,8 +83,9 @@ function validateTls(exposure: Exposure): Violation[] {
   return problem === undefined ? [] : [violation("/tls/secret", problem)];
 }
 
-function validateAgainstEarlier(exposure: Exposure, earlier: readonly Exposure[]): Violation[] {
-  const { host, listenPort, path = "/", tls } = exposure;
+function validateAgainstEarlier(exposure: Exposure, all: readonly Exposure[]): Violation[] {
+  const { host, listenPort, path = "/", tls, group = defaultProxyGroup } = exposure;
+  const earlier = all.filter((other) => (other.group ?? defaultProxyGroup) === group);
   if (host === undefined) {
     const isRepeated = listenPort !== undefined && earlier.some((other) => other.listenPort === listenPort);
     return isRepeated ? [violation("/listenPort", `an earlier entry already has port ${listenPort}`)] : [];

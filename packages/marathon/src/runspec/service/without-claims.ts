@@ -2,13 +2,14 @@ import type { App } from "../app/app.ts";
 import { claimsOf } from "./claims.ts";
 import { exposurePath, exposuresOf, normaliseExpose } from "./exposures.ts";
 import { normaliseHost } from "./route-syntax.ts";
+import type { Claim } from "./service-definition.ts";
 
 /**
  * Returns a copy of a definition that no longer makes the given claims. It removes their `expose` entries, removes their hosts
  * from the `VHOST` labels, and disables the labels of a port whose listen port is among them.
  */
-export function withoutClaims(app: App, keys: ReadonlySet<string>): App {
-  const claims = [...claimsOf(app)].flatMap(([key, claim]) => (keys.has(key) ? [claim] : []));
+export function withoutClaims(app: App, isTaken: (claim: Claim) => boolean): App {
+  const claims = [...claimsOf(app).values()].flat().filter(isTaken);
   if (claims.length === 0) return app;
   const isKept = (index: number): boolean => !claims.some(({ field }) => field.startsWith(`${exposurePath(app, index)}/`));
   const kept = exposuresOf(app).filter((_, index) => isKept(index));
@@ -23,5 +24,5 @@ export function withoutClaims(app: App, keys: ReadonlySet<string>): App {
     } else labels[`${prefix}ENABLED`] = "false";
   }
   // A label may define the same claim as a removed entry, so repeat until no such claim is left.
-  return withoutClaims({ ...app, expose, labels, ...(app.pod && { pod: { ...app.pod, expose, labels } }) }, keys);
+  return withoutClaims({ ...app, expose, labels, ...(app.pod && { pod: { ...app.pod, expose, labels } }) }, isTaken);
 }

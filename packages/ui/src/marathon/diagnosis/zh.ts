@@ -305,6 +305,8 @@ export const serviceProblem = renderer<ServiceProblem, "code">("code", {
   conflict: ({ claim, holder }) =>
     `${holder === undefined ? "另一个应用或 Pod" : holder} 也声明了${claim.startsWith(":") ? `监听端口 ${claim.slice(1)}` : ` ${claim}`}，并接收其流量：请删除其中一方的声明`,
   ignoredLabel,
+  reservedPort: ({ port, hosts }) =>
+    `${hosts.join("、")} 上的代理不会打开监听端口 ${port}，因为该端口保留给 SSH 或守护进程：请选择其他端口`,
   noHostPort: ({ port }) =>
     `端口 ${port} 没有主机端口，只有能路由到容器网络的机器才能访问。如需从所有机器访问，请设置 "hostPort": 0`,
   certificate: ({ host, status, problem }) => `${host} 的证书${certificateStatuses[status]}${quoted("详情", problem)}`,

@@ -1,0 +1,72 @@
+/** Keeps apps off the ports of the cluster's daemons and of SSH, which could not start again if an app took them during a restart. */
+import { proxyGroupRank, type ServiceWatcher } from "@mesolite/api";
+import { portsOf } from "../app/app-ports.ts";
+import type { App } from "../app/app.ts";
+import { violation, type Violation } from "../failure.ts";
+import { newClaimsOf } from "./claims.ts";
+
+export class ReservedPorts {
+  readonly #daemonPorts: readonly number[];
+  readonly #watchers: ReadonlyMap<string, { readonly identity: ServiceWatcher }>;
+  #proxiesByPort: Map<number, ServiceWatcher[]> | undefined;
+
+  /** @param daemonPorts reserved on every machine. Each proxy also reports the ports of its own machine. */
+  constructor(daemonPorts: readonly number[], watchers: ReadonlyMap<string, { readonly identity: ServiceWatcher }>) {
+    this.#daemonPorts = daemonPorts;
+    this.#watchers = watchers;
+  }
+
+  has(port: number): boolean {
+    return this.#daemonPorts.includes(port) || this.#proxiesReserving(port).length > 0;
+  }
+
+  /** A port that the app already had is accepted, so that a stored definition blocks no change. */
+  validate(previous: App | undefined, app: App): Violation[] {
+    const found: Violation[] = [];
+    const ofDaemon = `a daemon of the cluster. Choose a port other than ${this.#daemonPorts.join(", ")}`;
+    for (const { value, field } of newClaimsOf(previous, app)) {
+      // Definitions for marathon-lb often have these service ports next to a virtual host. The proxy opens its own ports first.
+      if ("host" in value || (field.startsWith("/labels/") && [80, 443].includes(value.port))) continue;
+      const proxy = this.#proxiesReserving(value.port).find(({ groups = [] }) => proxyGroupRank(groups, value.groups));
+      const owner = this.#daemonPorts.includes(value.port)
+        ? ofDaemon
+        : proxy && `SSH or a daemon on ${proxy.host}. Choose another port`;
+      if (owner) found.push(violation(field, `the listen port ${value.port} is reserved for ${owner}`));
+    }
+    const path = app.pod ? "/containers" : app.portDefinitions ? "/portDefinitions" : "/container";
+    for (const port of this.#hostPortsOf(app))
+      if (!previous || !this.#hostPortsOf(previous).includes(port))
+        found.push(violation(path, `the host port ${port} is reserved for ${ofDaemon}`));
+    return found;
+  }
+
+  /** Returns the daemons' ports that an app's tasks would open on their agents. Only the DNS server uses UDP. */
+  #hostPortsOf(app: App): readonly number[] {
+    if (this.#daemonPorts.length === 0) return [];
+    const published = (app.container?.docker?.parameters ?? []).filter(({ key }) => key === "publish");
+    const ranges = [
+      ...portsOf(app).map(({ hostPort = 0, protocol }) => ({ first: hostPort, last: hostPort, isUdp: protocol === "udp" })),
+      ...published.map(({ value }) => {
+        const [first = 0, last = first] = value.split(":").at(-2)?.split("-").map(Number) ?? [];
+        return { first, last, isUdp: value.endsWith("/udp") };
+      }),
+    ];
+    return this.#daemonPorts.filter((port) =>
+      ranges.some(({ first, last, isUdp }) => first <= port && port <= last && (!isUdp || port === 53)),
+    );
+  }
+
+  #proxiesReserving(port: number): readonly ServiceWatcher[] {
+    if (!this.#proxiesByPort) {
+      this.#proxiesByPort = new Map();
+      for (const { identity } of this.#watchers.values()) {
+        for (const reserved of identity.reservedPorts ?? []) {
+          const proxies = this.#proxiesByPort.get(reserved);
+          if (proxies) proxies.push(identity);
+          else this.#proxiesByPort.set(reserved, [identity]);
+        }
+      }
+    }
+    return this.#proxiesByPort.get(port) ?? [];
+  }
+}
