@@ -29,6 +29,7 @@ export const agentService = defineService({
       MESOS_WORK_DIR: dir,
       // Disable systemd support, because a temporary cluster does not run as a system service.
       MESOS_SYSTEMD_ENABLE_SUPPORT: "false",
+      MESOS_PRIVATE_PORTS: "compose",
       MESOS_ENFORCE_CONTAINER_DISK_QUOTA: "true",
       // A short backoff is safe here: there are too few agents to overload the master by registering at the same time.
       MESOS_REGISTRATION_BACKOFF_FACTOR: "20ms",

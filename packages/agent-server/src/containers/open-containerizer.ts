@@ -10,12 +10,14 @@ import {
   type DockerConfig,
   executorsSlice,
   type FetchStatistics,
+  isAddressOrRange,
   measuresDisk,
   readEngineGpuSupport,
   releaseLink,
   LinkShares,
   ownerTag,
   parseDockerConfig,
+  PrivatePortsIsolator,
   ProcessContainerizer,
   shareLink,
   sharesLink,
@@ -53,6 +55,7 @@ export async function openContainerizer(options: AgentOptions): Promise<OpenedCo
   const owner = core.workDir;
   const note = (message: string): void => log.warn(message);
   const shared = { runtimeDir, owner, log: note };
+  const privatePorts = core.containerizers.includes("docker") ? privatePortsOf(options) : undefined;
   const shares = await openLink(options);
   const chosen = core.containerizers.includes("mesos")
     ? await restoreLinkOnError(shares, () => chooseIsolation(options.isolation, log))
@@ -112,14 +115,20 @@ export async function openContainerizer(options: AgentOptions): Promise<OpenedCo
     throw new StartError(`agent: ${error instanceof Error ? error.message : String(error)}`);
   }
   const all = shares ? shareLink(composeContainerizers(backends), shares) : composeContainerizers(backends);
+  const recover: Containerizer["recover"] = async (specs) => {
+    const recovered = await all.recover(specs);
+    await privatePorts?.start();
+    return recovered;
+  };
   const close = async (): Promise<void> => {
     await all.close();
+    await privatePorts?.close();
     disk?.close();
     await launching.close();
   };
   const { limitsWarning } = chosen ?? {};
   return {
-    containerizer: { ...all, close },
+    containerizer: { ...all, recover, close },
     fetches: () => launching.fetcher.statistics,
     pruneImages: async (excludedImages) => backends.docker?.pruneImages(excludedImages),
     isolation: chosen?.names,
@@ -134,7 +143,7 @@ export async function openContainerizer(options: AgentOptions): Promise<OpenedCo
     // limits.
     const { isolation = options.isolation.defaultIsolation, hierarchy } = options.isolation;
     const parts = { hierarchy, enableCfs, pidsLimit, disk, shares, dns, gpus, runner: launching.runner };
-    const isolators = chooseIsolators(isolation, { ...parts, containerizer: "docker" });
+    const isolators = chooseIsolators(isolation, { ...parts, containerizer: "docker" }).concat(privatePorts ?? []);
     const imageGc = {
       ...options.docker.imageGc,
       file: `${core.workDir}/pulled-images.json`,
@@ -155,6 +164,22 @@ export async function openContainerizer(options: AgentOptions): Promise<OpenedCo
       launching,
     );
   }
+}
+
+function privatePortsOf({ flags, ip, core, log }: AgentOptions): PrivatePortsIsolator | undefined {
+  if (!flags) return undefined;
+  const { private_ports: scope, private_ports_clients: clients, cluster_members_file: membersFile } = flags;
+  const invalid = clients.find((client) => !isAddressOrRange(client));
+  if (invalid !== undefined)
+    throw new StartError(`agent: --private_ports_clients: ${invalid} is not an IP address or a CIDR range`);
+  return new PrivatePortsIsolator({
+    scope,
+    clients,
+    membersFile,
+    ip,
+    ownerTag: ownerTag(core.workDir),
+    log: (line) => log.warn(line),
+  });
 }
 
 function dockerConfigOf(text: string): DockerConfig {

@@ -14,6 +14,7 @@ export function viewOf(state: ClusterState, keys: ClusterKeys): MachineView {
     ...(externalZooKeeper !== undefined && { externalZooKeeper }),
     users: users.map((user) => ({ ...userOf(user), publicKey: user.publicKey })),
     masters,
+    addresses: state.machines.map(({ ip }) => ip),
     serviceKeys: serviceVerifiers(state, keys, publicKeyOf),
   };
 }

@@ -15,7 +15,7 @@ export class Replica {
   readonly #enqueue = serialQueue();
   #view: MachineView;
   #state: ClusterState | undefined;
-  #savedRevision = -1;
+  #savedView: MachineView | undefined;
   #isRemoved: boolean;
   /** Whether a master has confirmed to this agent machine that its join is complete. Undefined until a master has responded. */
   #isConfirmed: boolean | undefined;
@@ -73,7 +73,10 @@ export class Replica {
   }
 
   adoptView(view: MachineView): void {
-    if (this.#state || !this.#isNewer(view)) return;
+    // An upgrade of the masters adds the addresses to the view without changing its revision.
+    const { clusterId, revision, addresses } = this.#view;
+    const addsAddresses = !addresses && view.addresses && view.clusterId === clusterId && view.revision === revision;
+    if (this.#state || !(this.#isNewer(view) || addsAddresses)) return;
     this.#view = view;
     this.#notify();
   }
@@ -115,10 +118,10 @@ export class Replica {
     const { layout } = this.#identity;
     return this.#enqueue(async () => {
       const [state, view] = [this.#state, this.#view];
-      if (view.revision === this.#savedRevision) return;
+      if (view === this.#savedView) return;
       if (state) await writeJson(layout.state, state);
       await writeJson(layout.view, view);
-      this.#savedRevision = view.revision;
+      this.#savedView = view;
     });
   }
 

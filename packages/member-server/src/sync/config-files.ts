@@ -52,6 +52,9 @@ export async function writeConfigFiles({ layout, config, ca, keys }: Identity, r
   await writeIfChanged(layout.credential, `${own.principal} ${own.secret}\n`);
   await writeIfChanged(layout.zk, addresses.zookeeper);
   await writeIfChanged(layout.marathons, addresses.marathon.join(","));
+  if (view.addresses) await writeIfChanged(layout.members, `${view.addresses.join("\n")}\n`);
+  // Masters of an earlier release do not list the machines. Closing the ports before their upgrade would cut off the other agents.
+  else if (!existsSync(layout.members)) await writeIfChanged(layout.members, "0.0.0.0/0\n");
   const listeners = listenersOf({ ...config, runsZooKeeper: config.role === "master" && view.externalZooKeeper === undefined });
   await writeIfChanged(layout.daemonPorts, [...new Set(listeners.map(({ port }) => port))].sort((a, b) => a - b).join(","));
   // The key stays the same, because running executors have tokens that it has signed.

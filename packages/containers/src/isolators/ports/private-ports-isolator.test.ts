@@ -1,0 +1,88 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { type ContainerSpec, err, ok } from "@mesolite/base";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { PrivatePortsIsolator } from "./private-ports-isolator.ts";
+
+const portMappings = [
+  { hostPort: 31_001, containerPort: 53, protocol: "tcp" },
+  { hostPort: 31_001, containerPort: 53, protocol: "udp" },
+  { hostPort: 31_002, containerPort: 31_002, protocol: "tcp" },
+];
+const specWith = (environment: object) =>
+  ({ containerId: "a", environment, docker: { portMappings } }) as unknown as ContainerSpec;
+const spec = specWith({ MESOLITE_PUBLISHED_PORTS: "" });
+
+function setUp(options: Partial<ConstructorParameters<typeof PrivatePortsIsolator>[0]> = {}) {
+  vi.useFakeTimers({ toFake: ["setInterval", "clearInterval"] });
+  const dir = mkdtempSync(join(tmpdir(), "private-ports-"));
+  const membersFile = join(dir, "members");
+  writeFileSync(membersFile, "10.0.0.2\n");
+  const kernel = { rules: "", isBroken: false };
+  const logged: string[] = [];
+  const defaults = { scope: "compose", clients: [], membersFile, ip: "10.0.0.1", ownerTag: "t" } as const;
+  const isolator = new PrivatePortsIsolator({ ...defaults, log: (line) => logged.push(line), ...options }, async (script) => {
+    if (kernel.isBroken) return err("nft was not found");
+    if (!script.startsWith("list")) kernel.rules = script.includes("delete table") ? "" : script.replaceAll(",\n", ",");
+    return ok(kernel.rules);
+  });
+  onTestFinished(async () => {
+    await isolator.close();
+    vi.useRealTimers();
+    rmSync(dir, { recursive: true });
+  });
+  return { isolator, kernel, membersFile, logged, closed: () => kernel.rules.match(/\w+ dport \{.*?\}/g)?.join(" ") };
+}
+
+test.for([
+  ["compose", { MESOLITE_PUBLISHED_PORTS: "31001/udp" }, "tcp dport { 31001,31002 }"],
+  ["compose", { MARATHON_APP_LABEL_MESOLITE_COMPOSE_SERVICE: "db" }, "tcp dport { 31001 } udp dport { 31001 }"],
+  ["compose", {}, undefined],
+  ["all", {}, "tcp dport { 31001,31002 } udp dport { 31001 }"],
+  ["none", { MESOLITE_PUBLISHED_PORTS: "" }, undefined],
+] as const)("the scope %s selects the ports of a task with %j before its launch", async ([scope, environment, expected]) => {
+  const { isolator, closed } = setUp({ scope });
+  await isolator.start();
+  await isolator.prepare({ spec: specWith(environment) });
+  expect(closed()).toBe(expected);
+  await isolator.release("a");
+  expect(closed()).toBeUndefined();
+});
+
+test("without nft, only a launch with private ports fails", async () => {
+  const { isolator, kernel } = setUp();
+  kernel.isBroken = true;
+  expect(await isolator.prepare({ spec })).toEqual(err(expect.stringContaining("nft was not found")));
+  expect(await isolator.prepare({ spec: specWith({}) })).toEqual(ok({}));
+});
+
+test("an agent on loopback binds the ports to its address", async () => {
+  const { isolator } = setUp({ ip: "127.0.0.2" });
+  expect(await isolator.prepare({ spec })).toEqual(ok({ portBinding: { address: "127.0.0.2", ports: portMappings } }));
+});
+
+test("the rules stay during a recovery and after a stop", async () => {
+  const { isolator, kernel, closed } = setUp();
+  kernel.rules = "previous";
+  isolator.recover(spec);
+  await isolator.release("orphan");
+  expect(kernel.rules).toBe("previous");
+  await isolator.start();
+  await isolator.close();
+  expect(closed()).toContain("31001");
+});
+
+test("follows the members, and restores deleted rules even if the members file is damaged", async () => {
+  const { isolator, kernel, membersFile, logged } = setUp();
+  isolator.recover(spec);
+  await isolator.start();
+  writeFileSync(membersFile, "10.0.0.3\n");
+  vi.advanceTimersToNextTimer();
+  await vi.waitFor(() => expect(kernel.rules).toContain("saddr { 10.0.0.3 }"));
+  writeFileSync(membersFile, "10.0.0.4 }");
+  kernel.rules = "";
+  vi.advanceTimersToNextTimer();
+  await vi.waitFor(() => expect(kernel.rules).toContain("saddr { 10.0.0.3 }"));
+  expect(logged).toEqual([expect.stringContaining("cannot read"), expect.stringContaining("Restoring")]);
+});
