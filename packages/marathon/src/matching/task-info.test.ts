@@ -79,6 +79,17 @@ describe("taskInfo", () => {
     expect(build({ ...service, env: { PORT: "80" } }).env["PORT"]).toBe("80");
   });
 
+  it.each([
+    [{ hostPort: 0 }, ""],
+    [{ hostPort: 31_003 }, "31003/udp,31003/tcp"],
+    [{ hostPort: 31_003, labels: { MESOLITE_PUBLISHED_PROTOCOL: "udp" } }, "31003/udp"],
+  ])("lists the published ports of a Compose service with the mapping %j", (mapping, expected) => {
+    const container = { docker: { image: "dns" }, portMappings: [{ containerPort: 53, protocol: "udp,tcp", ...mapping }] };
+    const plain = { networks: [{ mode: "container/bridge" }], container };
+    expect(build({ ...plain, labels: { MESOLITE_COMPOSE_SERVICE: "dns" } }).env["MESOLITE_PUBLISHED_PORTS"]).toBe(expected);
+    expect(build(plain).env).not.toHaveProperty("MESOLITE_PUBLISHED_PORTS");
+  });
+
   it.each<[string, string[] | undefined]>([
     [`exec /probe --url=a:1 'it'\\''s $A' ''`, ["/probe", "--url=a:1", "it's $A", ""]],
     ["exec /probe $PORT", undefined],
