@@ -16,9 +16,9 @@ export function mistakes(): void {
   });
 
   step("an app cannot publish the port of a daemon", async () => {
-    for (const listenPort of [8443, 5051, 2281]) {
+    for (const listenPort of [8443, 5051, 2281, 22]) {
       const result = await on.laptop.attempt(applyLines({ ...app, id: "/shop/port", expose: { listenPort } }, "--context ann"));
-      expect(result).toEqual({ status: 1, output: expect.stringContaining(`${listenPort}`) });
+      expect(result).toEqual({ status: 1, output: expect.stringContaining(`${listenPort} is reserved`) });
     }
     expect(await asDeployer("apps")).not.toContain("/shop/port");
   });

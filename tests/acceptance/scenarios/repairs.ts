@@ -47,9 +47,11 @@ export function repairs(): void {
   step("a machine with damaged ZooKeeper data and a damaged agent checkpoint repairs itself, and keeps its volume", async () => {
     await whileOrdering(() => on.b.powerOff());
     await powerOn(on.b);
-    await on.b.run(`cd ${on.b.dir}; ls zookeeper/data/version-2/snapshot.*; truncate --size=20 zookeeper/data/version-2/snapshot.*
-      find agent/meta -type f -print -exec shred --iterations=1 {} + | grep .`);
+    await on.b.run(`cd ${on.b.dir}; truncate --size=20 $(ls zookeeper/data/version-2/snapshot.*)
+      shred --iterations=1 agent/meta/*.log`);
     await on.b.setUp("join");
     await expectRepaired();
+    expect(await on.b.run(`ls ${on.b.dir}`)).toContain("zookeeper.damaged-");
+    expect(await warnings()).toContain("repaired a damaged checkpoint");
   });
 }

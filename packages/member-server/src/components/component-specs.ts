@@ -148,6 +148,7 @@ function marathonSettings({ layout, config }: Machine): Settings {
     mesos_authentication_secret_file: layout.marathonSecret,
     secret_key_file: layout.secretKey,
     cluster_api: `https://${ip}:${ports.cluster}`,
+    daemon_ports: `file://${layout.daemonPorts}`,
     ...failoverSettings.marathon,
   };
 }
@@ -176,6 +177,8 @@ function agentSettings(machine: Machine): Settings {
     // The agent repairs a damaged checkpoint, and stops a task that fills the disk.
     strict: "false",
     min_free_disk: "1GB",
+    private_ports: "compose",
+    cluster_members_file: layout.members,
     // A master that is still recovering drops the first attempt.
     authentication_timeout_min: "2secs",
     authentication_timeout_max: "10secs",
@@ -206,6 +209,7 @@ function proxySettings({ layout, config }: Machine): Settings {
     marathon: `file://${layout.marathons}`,
     marathon_credential: layout.credential,
     work_dir: layout.workDir("proxy"),
+    daemon_ports: `file://${layout.daemonPorts}`,
   };
 }
 
