@@ -1,6 +1,6 @@
 import { rmSync } from "node:fs";
 import { type Layout, startMember } from "@mesolite/member-server";
-import { claimPidFile, runningPid } from "@mesolite/member-server/setup";
+import { claimPidFile, DiskReserve, runningPid } from "@mesolite/member-server/setup";
 import { logUncaughtErrors, openLog, stopInTime } from "@mesolite/service";
 import { ignoreHangup, ignoreOutputErrors } from "../daemon/ignore-terminal-loss.ts";
 import { showProcessName } from "../daemon/program-name.ts";
@@ -29,6 +29,8 @@ export async function runMember(layout: Layout, announce: () => Promise<void>): 
   const signal = new Promise<undefined>((resolve) => {
     for (const name of ["SIGINT", "SIGTERM"] as const) process.on(name, () => resolve(undefined));
   });
+  const reserve = new DiskReserve(`${layout.run}/disk-reserve`, log);
+  await reserve.start();
   const member = await startMember({ dir: layout.dir, log });
   announce().catch((error: Error) => log.error(error.message));
   const failure = await Promise.race([signal, member.failed]);
@@ -36,6 +38,7 @@ export async function runMember(layout: Layout, announce: () => Promise<void>): 
   const isLeaving = runningPid(layout.pidFile("setup")) !== undefined;
   if (!failure) log.info(isLeaving ? "Stopping, because this machine is leaving the cluster" : "Stopping; tasks keep running");
   await stopInTime(member.stop(), (line) => log.warn(line), stopTimeoutMs);
+  await reserve.stop();
   if (failure) log[failure.exitStatus === 0 ? "info" : "error"](failure.message);
   return process.exit(failure?.exitStatus ?? 0);
 }
