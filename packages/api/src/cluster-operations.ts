@@ -75,6 +75,22 @@ export const clusterApiOperations = {
     summary: "Get the state of the machine that receives the request; an agent machine accepts only its own principal",
     response: cluster.machineReportSchema,
   },
+  checkOwnContainers: {
+    method: "POST",
+    path: "/machine/container-check",
+    access: "principal",
+    summary: "Test DNS and virtual IPs from a container on the machine that receives the request",
+    response: cluster.containerCheckSchema,
+  },
+  checkContainers: {
+    method: "POST",
+    path: "/machines/{name}/container-check",
+    access: "principal",
+    summary: "Test DNS and virtual IPs from a container on a machine",
+    params: machine,
+    response: cluster.containerCheckSchema,
+    errors: ["machineNotFound"],
+  },
 
   listJoinTokens: {
     method: "GET",

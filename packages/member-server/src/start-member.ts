@@ -9,6 +9,7 @@ import { parseBackupFlags } from "./backup/backup-flags.ts";
 import { backupRoutes } from "./backup/backup-routes.ts";
 import { LossRecovery } from "./backup/loss-recovery.ts";
 import { scheduleBackups } from "./backup/schedule-backups.ts";
+import { ContainerNetwork } from "./components/container-network.ts";
 import { openRunner } from "./components/open-runner.ts";
 import { type Runner, serialQueue } from "./components/runner.ts";
 import { HealthMonitor } from "./health/health-monitor.ts";
@@ -85,6 +86,7 @@ async function open({ dir, log, ...options }: MemberOptions, cleanup: Cleanup): 
 
   const monitor = new HealthMonitor(identity, () => daemons.status(), log);
   cleanup.add(() => monitor.close());
+  const containers = new ContainerNetwork(config);
   const release = releaseInfo();
   const report = async (): Promise<MachineReport> => {
     const [{ components, warnings }, zookeeper] = await Promise.all([monitor.report(), master?.ensemble?.status()]);
@@ -97,14 +99,20 @@ async function open({ dir, log, ...options }: MemberOptions, cleanup: Cleanup): 
       zookeeper: zookeeper?.state,
       zookeeperLostZxid: lossRecovery?.lostZxid,
       zookeeperPlainPort: master?.ensemble && zookeeperFlags.ok ? zookeeperFlags.value.plainPort : undefined,
-      warnings: [...warnings, ...(lossRecovery?.warnings() ?? []), ...sync.warnings(), ...(backups?.warnings() ?? [])],
+      warnings: [
+        ...warnings,
+        ...(lossRecovery?.warnings() ?? []),
+        ...sync.warnings(),
+        ...containers.warnings(),
+        ...(backups?.warnings() ?? []),
+      ],
       nowMs: Date.now(),
     };
   };
   const audit = new AuditLog(program, join(layout.logs, "member-audit.log"), (line) => log.error(line));
   cleanup.add(() => audit.close());
   const api = new ClusterApi(config.ip, new Callers(identity, replica), audit, log);
-  const local = bindRoutes(localRoutes, { replica, link, report, isAgent: !master, hinters: new Set<string>() });
+  const local = bindRoutes(localRoutes, { replica, link, containers, report, isAgent: !master, hinters: new Set<string>() });
   if (master) {
     const context = {
       ...master,

@@ -13,3 +13,13 @@ test("the status names a machine whose agent the master has lost, but not one wh
     { machine: "a", text: expect.stringContaining(`port ${cluster.ports.agent}`) },
   ]);
 });
+
+test("a master forwards a container check to the machine", async () => {
+  const { cluster, a } = await withFakeZooKeeper();
+  const b = await cluster.add("b", "agent", a);
+  const check = (name: string) => a.client().call("POST /machines/{name}/container-check", { params: { name } });
+  expect(await check("b")).toMatchObject({ outcome: "skipped", text: expect.stringContaining("no Docker Engine") });
+  await b.stop();
+  expect(await check("b")).toMatchObject({ outcome: "skipped", text: "the machine does not respond" });
+  await expect(check("c")).rejects.toMatchObject({ code: "machineNotFound" });
+});

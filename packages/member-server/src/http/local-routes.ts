@@ -3,6 +3,7 @@ import { hintSchema, type MachineReport } from "@mesolite/api";
 import { hostAndPort, memberMasters } from "@mesolite/membership";
 import { jsonResponse } from "@mesolite/net";
 import { ClusterError } from "../cluster-error.ts";
+import type { ContainerNetwork } from "../components/container-network.ts";
 import type { Replica } from "../store/replica.ts";
 import type { MasterLink } from "../sync/master-link.ts";
 import { readJsonBody, type Routes } from "./route.ts";
@@ -13,6 +14,7 @@ const maxConcurrentHints = 8;
 export interface LocalContext {
   readonly replica: Replica;
   readonly link: MasterLink;
+  readonly containers: ContainerNetwork;
   readonly isAgent: boolean;
   /** The senders whose hints are being verified. */
   readonly hinters: Set<string>;
@@ -21,6 +23,7 @@ export interface LocalContext {
 
 export const localRoutes = {
   getMachineReport: async (_request, _caller, context) => jsonResponse(await context.report()),
+  checkOwnContainers: async (_request, _caller, { containers }) => jsonResponse(await containers.check()),
   async sendHint(request, _caller, { replica, link, isAgent, hinters }) {
     const { ip, port } = await readJsonBody(request, hintSchema, 1_000);
     // Otherwise any client could make this machine connect to a third host.

@@ -1,6 +1,23 @@
-import { clusterOpenApiDocument, type ClusterStatus, type Machine, type MachineReport } from "@mesolite/api";
-import { addressesOf, diagnoseCluster, droppedWarnings, hostAndPort, pauseWarnings, publicMachine } from "@mesolite/membership";
+import {
+  clusterOpenApiDocument,
+  type ClusterStatus,
+  type ContainerCheck,
+  containerCheckSchema,
+  type Machine,
+  type MachineReport,
+} from "@mesolite/api";
+import { ClientError, type ClusterClient } from "@mesolite/client";
+import {
+  addressesOf,
+  diagnoseCluster,
+  droppedWarnings,
+  hostAndPort,
+  pauseWarnings,
+  publicMachine,
+  validate,
+} from "@mesolite/membership";
 import { jsonResponse } from "@mesolite/net";
+import { ClusterError } from "../cluster-error.ts";
 import { surveyAgents } from "../health/survey-agents.ts";
 import { expiryMs } from "../machine/certificates.ts";
 import { releaseInfo } from "../machine/release-info.ts";
@@ -8,6 +25,8 @@ import type { MasterContext } from "../sync/open-master.ts";
 import type { Routes } from "./route.ts";
 
 const timeoutMs = 4_000;
+/** A machine waits up to 18 s for its DNS server. */
+const containerCheckTimeoutMs = 20_000;
 
 /** A status contacts every machine, so concurrent requests share one. */
 const inProgress = new WeakMap<MasterContext, Promise<ClusterStatus>>();
@@ -21,7 +40,24 @@ export const statusRoutes = {
     inProgress.set(context, status);
     return jsonResponse(await status);
   },
+  async checkContainers({ params: { name = "" } }, _caller, { store, machines }) {
+    const machine = store.current.machines.find((one) => one.name === name);
+    if (!machine) throw new ClusterError("machineNotFound", `The cluster has no machine named ${name.slice(0, 100)}`);
+    return jsonResponse(await checkContainersAt(machines.clientOf(machine)));
+  },
 } satisfies Routes<MasterContext>;
+
+async function checkContainersAt(machine: ClusterClient): Promise<ContainerCheck> {
+  const skipped = (text: string): ContainerCheck => ({ outcome: "skipped", text, commands: [] });
+  try {
+    const signal = AbortSignal.timeout(containerCheckTimeoutMs);
+    const checked = validate(containerCheckSchema, await machine.call("POST /machine/container-check", { signal }));
+    return checked.ok ? checked.value : skipped(`the machine's response is invalid: ${checked.error}`);
+  } catch (error) {
+    const lacksRoute = error instanceof ClientError && (error.code === "routeNotFound" || error.code === "notMaster");
+    return skipped(lacksRoute ? "the machine runs an older version of Mesolite" : "the machine does not respond");
+  }
+}
 
 export function isInQuorum(report: MachineReport | undefined): boolean {
   return report?.zookeeper === "leader" || report?.zookeeper === "follower";
