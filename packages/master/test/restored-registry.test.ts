@@ -40,3 +40,22 @@ test("a restored registry neither drains an agent nor keeps a machine down", () 
   expect(world.state.recoveredAgents.get(id)).toMatchObject({ deactivated: true, drain: undefined });
   expect(modes()).toEqual(["DRAINING"]);
 });
+
+test.each([[[]], [["host"]]])(
+  "a framework learns which tasks an agent has when it returns after a restore (lost: %j)",
+  (lost) => {
+    const world = new World();
+    const agent = world.newAgent("cpus:2;mem:256", "host").register();
+    const framework = world.newScheduler().subscribe();
+    const { agent_id } = framework.launchOne("since-backup");
+    agent.update("since-backup", "TASK_RUNNING");
+    restore(world, lost);
+    framework.subscribe().call({ type: "RECONCILE", reconcile: { tasks: [{ task_id: { value: "in-backup" }, agent_id }] } });
+    framework.events = [];
+    agent.reregister();
+    expect(framework.statuses.slice(-2)).toMatchObject([
+      { task_id: { value: "since-backup" }, state: "TASK_RUNNING" },
+      { task_id: { value: "in-backup" }, message: "Reconciliation: Task is unknown to the agent" },
+    ]);
+  },
+);
