@@ -5,7 +5,7 @@ import { allocatorQuota } from "./operator-calls/update-quota.ts";
 import { openMigrationWindow } from "./registry/migration-window.ts";
 import { recoverRegistry } from "./registry/recover.ts";
 import { putMaster, putWeight } from "./registry/registry.ts";
-import { recoveryTimeoutMs } from "./registry/restored-registry.ts";
+import { expectOutdatedFrameworks, recoveryTimeoutMs } from "./registry/restored-registry.ts";
 import { reviewIntervalMs, scheduleReview } from "./sharing/requests.ts";
 import { log, persist, setTimer, type Turn } from "./turn.ts";
 import { recoverUsage } from "./usage/ledger.ts";
@@ -21,6 +21,7 @@ export function start(turn: Turn, event: Started): void {
   recoverRegistry(state, event.recovered);
   recoverUsage(turn, event.recovered);
   openMigrationWindow(turn, event.recovered);
+  expectOutdatedFrameworks(turn, event.recovered);
   applyInitialWeights(turn, event.flags.weights);
   allocator.updateWeights(state.weights);
   for (const [role, config] of state.quotas) allocator.updateQuota(role, allocatorQuota(config));

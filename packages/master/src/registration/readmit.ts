@@ -12,6 +12,7 @@ import { completedKey } from "../state/framework-tasks.ts";
 import { lastKnown, statusOf } from "../state/task-status.ts";
 import type { TaskRecord } from "../state/task.ts";
 import { killToResend } from "../tasks/kill.ts";
+import { repeatEarlyReconciliations } from "../tasks/reconcile.ts";
 import { count, log, persist, type Turn } from "../turn.ts";
 import { countFailoverGap } from "../usage/failover-gap.ts";
 import { admitAgent, replaceAgentAt } from "./register.ts";
@@ -55,6 +56,7 @@ export function readmitAgent(
   if (!recovered)
     reportReturnedTasks(turn, id, tasks, unreachable ? "Unreachable agent reregistered" : "Unknown agent reregistered");
   importCompletedTasks(turn, message);
+  repeatEarlyReconciliations(turn, id, tasks);
   count(turn, "slave_reregistrations");
   log(turn, "info", `Agent ${id} at ${pid} (${description.info.hostname}) reregistered with ${tasks.length} tasks`);
   return [...kills, ...resentKills];

@@ -33,6 +33,11 @@ export function restoredEntry(key: string, value: Uint8Array, lostHosts: Readonl
 /** The entry that marks a registry as restored. The first master replaces the 0 with the end of the grace period. */
 export const restoredMark: Put = { key: keys.restored, value: encodeUtf8("0") };
 
+/** The frameworks' state is as old as the registry, so they must learn what each returning agent runs by now. */
+export function expectOutdatedFrameworks({ state }: Turn, recovered: Contents): void {
+  if (recovered.has(keys.restored)) state.reconciledEarly = { count: 0, byAgent: new Map() };
+}
+
 /** Returns how long a new leader waits for the agents in the registry: --agent_reregister_timeout, or longer after a restore. */
 export function recoveryTimeoutMs(turn: Turn, recovered: Contents): number {
   const { agentReregisterTimeoutMs } = turn.state.flags;

@@ -46,6 +46,8 @@ export interface MasterState {
 
   readonly agents: Map<string, AgentRecord>;
   readonly recoveredAgents: Map<string, RecoveredAgent>;
+  /** Only after a restore: the IDs of the tasks that were reconciled while their agent was absent, by agent and framework. */
+  reconciledEarly?: { count: number; readonly byAgent: Map<string, Map<string, Set<string>>> };
   /** The number of agents in the registry at the election. The removal limit is a fraction of this. */
   recoveredAgentCount: number;
   migration?: MigrationWindow | undefined;

@@ -115,9 +115,38 @@ function sendTaskState(turn: Turn, framework: FrameworkRecord, taskId: string, a
   const status = task ? latest(turn, task) : unknownTaskStatus(turn, framework, taskId, agentId);
   const isMigrating = !task && status.state === "TASK_UNKNOWN" && mayBeMigrating(turn.state, framework.id, agentId);
   if (isMigrating && agentId !== undefined) awaitMigratingAgent(turn.state, framework.id, agentId);
+  if (!task && agentId !== undefined) rememberIfEarly(turn, framework.id, taskId, agentId);
   if (isMigrating || (!task && isAwaited(turn, agentId))) return false;
   sendStatus(turn, framework, status);
   return true;
+}
+
+/** These limits bound the memory of the remembered tasks. Other tasks wait for their framework's next reconciliation. */
+const earlyLimits = { tasks: 200_000, idLength: 255 } as const;
+
+function rememberIfEarly({ state }: Turn, frameworkId: string, taskId: string, agentId: string): void {
+  const early = state.reconciledEarly;
+  if (!early || early.count >= earlyLimits.tasks || taskId.length > earlyLimits.idLength) return;
+  if (!state.recoveredAgents.has(agentId) && !state.unreachableAgents.has(agentId)) return;
+  const byFramework = early.byAgent.get(agentId) ?? new Map<string, Set<string>>();
+  const taskIds = byFramework.get(frameworkId) ?? new Set<string>();
+  if (!taskIds.has(taskId)) early.count++;
+  early.byAgent.set(agentId, byFramework.set(frameworkId, taskIds.add(taskId)));
+}
+
+/**
+ * Repeats the reconciliations that preceded an agent's return after a restore. The agent sends no update for a task that has
+ * started or terminated since the backup. Its current tasks come first, so that a framework does not reuse their IDs.
+ */
+export function repeatEarlyReconciliations(turn: Turn, agentId: string, tasks: readonly TaskRecord[]): void {
+  const { reconciledEarly, frameworks } = turn.state;
+  for (const [frameworkId, taskIds] of reconciledEarly?.byAgent.get(agentId) ?? []) {
+    const framework = frameworks.get(frameworkId);
+    const ids = new Set([...tasks.filter((task) => task.frameworkId === frameworkId).map(({ id }) => id), ...taskIds]);
+    const requested = [...ids].map((value) => ({ task_id: { value }, agent_id: { value: agentId } }));
+    if (framework) queueReconciliation(turn, framework, requested);
+  }
+  reconciledEarly?.byAgent.delete(agentId);
 }
 
 function isAwaited(turn: Turn, agentId: string | undefined): boolean {
