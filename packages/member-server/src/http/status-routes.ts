@@ -19,6 +19,7 @@ import {
 import { jsonResponse } from "@mesolite/net";
 import { ClusterError } from "../cluster-error.ts";
 import { surveyAgents } from "../health/survey-agents.ts";
+import { surveyMachines } from "../health/survey-machines.ts";
 import { expiryMs } from "../machine/certificates.ts";
 import { releaseInfo } from "../machine/release-info.ts";
 import type { MasterContext } from "../sync/open-master.ts";
@@ -68,9 +69,10 @@ async function clusterStatus(context: MasterContext): Promise<ClusterStatus> {
   const { clusterId, name, machines: records, droppedMachines = [] } = store.current;
   // If a daemon of this machine hangs, there is time left to ask another master.
   const signal = AbortSignal.timeout(1.5 * timeoutMs);
+  const tryRead = (): Promise<boolean> => store.read(timeoutMs).then(Boolean, () => false);
   const [canRead, observations, local, master, marathon, survey, volumes] = await Promise.all([
-    store.read(timeoutMs).then(Boolean, () => false),
-    context.machines.survey(records),
+    tryRead(),
+    surveyMachines(context.machines, records),
     ensemble?.status(),
     context
       .master(timeoutMs)
@@ -95,13 +97,15 @@ async function clusterStatus(context: MasterContext): Promise<ClusterStatus> {
   const info = master?.response.get_master?.master_info;
   const voters = local?.voters.length || masters.filter(({ state }) => state === "member").length;
   const available = masters.filter(({ report }) => isInQuorum(report)).length;
+  // If most servers report a quorum, the session of this daemon may only have been moving to another server.
+  const hasQuorum = canRead || (available > voters / 2 && (await tryRead()));
   const status = {
     clusterId,
     name,
     machines,
     masterLeader: leaderName("master", info && hostAndPort(info.address?.ip ?? info.hostname ?? "", info.port ?? 0)),
     marathonLeader: leaderName("marathon", marathon?.leader),
-    quorum: { isManaged: ensemble !== undefined, hasQuorum: canRead, ...(ensemble && { voters, available }) },
+    quorum: { isManaged: ensemble !== undefined, hasQuorum, ...(ensemble && { voters, available }) },
     caExpiresAtMs: expiryMs(keys.ca.certificate),
   };
   const skewsMs = new Map([...observations].map(([id, { skewMs }]) => [id, skewMs]));
