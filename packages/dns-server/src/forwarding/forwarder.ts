@@ -100,6 +100,11 @@ export class Forwarder {
     return response && responseFor(query, transport, response);
   }
 
+  /** Whether the resolver is known to forward back to this server. */
+  hasLoop(resolver: Resolver): boolean {
+    return this.#loops.has(resolver);
+  }
+
   close(): void {
     this.#isClosed = true;
     for (const receive of this.#receivers) receive(new Error("the server is stopping"));

@@ -31,6 +31,10 @@ export class LoopDetector {
     this.#parts = parts;
   }
 
+  has(resolver: Resolver): boolean {
+    return this.#loops.has(resolverText(resolver));
+  }
+
   async probe(resolver: Resolver): Promise<void> {
     const key = resolverText(resolver);
     if (performance.now() - (this.#probedAtMs.get(key) ?? -Infinity) < probeIntervalMs) return;
@@ -58,7 +62,7 @@ export class LoopDetector {
 
   /** Leaves out the resolvers with a loop, and probes them again. If none would remain, all are kept: they may have other servers. */
   select(resolvers: readonly Resolver[]): readonly Resolver[] {
-    const looping = resolvers.filter((resolver) => this.#loops.has(resolverText(resolver)));
+    const looping = resolvers.filter((resolver) => this.has(resolver));
     for (const resolver of looping) void this.probe(resolver);
     return looping.length === resolvers.length ? resolvers : resolvers.filter((resolver) => !looping.includes(resolver));
   }

@@ -28,6 +28,8 @@ export function openForwarding(
   settings: ForwardingSettings,
   { isClusterMachine, isOwnListener, note, log }: ForwardingParts,
 ): OpenForwarding {
+  const { timeoutMs, maxCacheTtlSeconds, isForTasksOnly } = settings;
+  const forwarder = new Forwarder({ timeoutMs, maxCacheTtlSeconds, note });
   const system = settings.resolvers ? undefined : new SystemResolvers(settings.resolvConf);
   // Linux delivers packets for 0.0.0.0 to 127.0.0.1.
   const withoutSelf = (resolvers: readonly Resolver[]): Resolver[] =>
@@ -35,13 +37,13 @@ export function openForwarding(
   const behindStub = new SystemResolvers(systemdResolved.resolvConf);
   // If this server is among its global name servers, systemd-resolved sends it all queries, whatever `Domains=` says.
   const bypassStub = (resolver: Resolver): readonly Resolver[] => {
-    const others = resolver.address === systemdResolved.stub ? withoutSelf(behindStub.current) : behindStub.current;
-    return others.length < behindStub.current.length ? others : [resolver];
+    if (resolver.address !== systemdResolved.stub) return [resolver];
+    const others = withoutSelf(behindStub.current);
+    // The file omits servers on other ports than 53, such as that of `mesolite up`, so only a probe finds such a loop.
+    return others.length < behindStub.current.length || forwarder.hasLoop(resolver) ? others : [resolver];
   };
   const defaultResolvers = (): Resolver[] =>
     withoutSelf(settings.resolvers ?? system?.current.flatMap(bypassStub).slice(0, maxSystemResolvers) ?? []);
-  const { timeoutMs, maxCacheTtlSeconds, isForTasksOnly } = settings;
-  const forwarder = new Forwarder({ timeoutMs, maxCacheTtlSeconds, note });
   let logged: string | undefined;
   return {
     forwarder,
