@@ -19,12 +19,12 @@ import { checkZooKeeper } from "./zookeeper-access.ts";
 export function addDoctorCommand(program: Command): void {
   const command = program
     .command("doctor")
-    .description("Check a cluster for missing authentication, TLS and ACLs, and list the flags to set");
+    .description("Check a cluster for missing authentication, TLS and ACLs, and for firewalls that block containers");
   addOpenPortOptions(command);
   addAddresses(command)
     .addHelpText(
       "after",
-      "\nThe exit status is 1 if something is open to unauthenticated clients, or if the master's flags cannot be read.\nWarnings about ACLs and app policies do not change the exit status.",
+      "\nThe exit status is 1 if something is open to unauthenticated clients, if containers cannot reach DNS or virtual IPs,\nor if the master's flags cannot be read. Warnings about ACLs and app policies do not change the exit status.",
     )
     .action((addresses: Addresses) =>
       report(async () => {
@@ -36,7 +36,8 @@ export function addDoctorCommand(program: Command): void {
         const unchecked = [...(reported?.unchecked ?? []), ...(others.unchecked ?? []), ...managed.unchecked];
         const { text, hasRisks } = diagnose([...daemons, ...others.daemons], unchecked, managed);
         await print(text + (await appPolicyWarning(marathon)) + (await missingAclsWarning(marathon, daemons)));
-        if (hasRisks) process.exitCode = 1;
+        if (managed.containers) await print(managed.containers.text);
+        if (hasRisks || managed.containers?.hasFailures) process.exitCode = 1;
       }),
     );
 }

@@ -8,6 +8,7 @@ import { targetOf } from "../cluster/addresses.ts";
 import { agentTimeoutMs, queryAgents } from "../cluster/query-agents.ts";
 import { attempt } from "../cluster/request.ts";
 import { clusterClientOf } from "../contexts/cluster-client.ts";
+import { checkContainerNetworks, type ContainerFindings } from "./container-network.ts";
 import { checkDowngrade } from "./plain-text.ts";
 import { headOf, type OtherServer, type Risk } from "./unauthenticated-access.ts";
 import { checkZooKeeper } from "./zookeeper-access.ts";
@@ -19,6 +20,7 @@ export interface ManagedFindings {
   readonly checked: readonly string[];
   /** Whether the findings cover the ZooKeeper nodes of the master and Marathon. */
   readonly coversZooKeeper: boolean;
+  readonly containers?: ContainerFindings;
 }
 
 type Member = ClusterStatus["machines"][number];
@@ -56,6 +58,10 @@ export async function checkManagedCluster(command: Command): Promise<ManagedFind
       ...(isEnsembleChecked ? [quorum.isManaged ? "ZooKeeper (over TLS)" : "ZooKeeper"] : []),
     ],
     coversZooKeeper: true,
+    containers: await checkContainerNetworks(
+      client,
+      machines.filter(({ report }) => report).map(({ name }) => name),
+    ),
   };
 }
 

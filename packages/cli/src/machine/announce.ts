@@ -6,6 +6,7 @@ import { defaultMachineDir } from "@mesolite/member-server/layout";
 import { certificateSha256, type LocalClients, readWelcome } from "@mesolite/member-server/setup";
 import { machineUrl } from "@mesolite/membership";
 import { registerMachineContext } from "../contexts/machine-context.ts";
+import { containerNetworkWarnings } from "../doctor/container-network.ts";
 import { CommandError } from "../report.ts";
 import { writeErr, writeOut } from "../terminal/print.ts";
 
@@ -21,6 +22,7 @@ export async function announce(layout: Layout, config: MachineConfig, clients: L
     ...(welcome ? [await joinCommands(config, clients)] : []),
     ...(config.role === "master" ? [accessText(layout, config, welcome?.adminPassword)] : []),
     ...(config.zookeeperId !== undefined && clients.addresses.master.length === 2 ? [twoMasters] : []),
+    ...(await containerNetworkWarnings(clients.member)),
     readyLine(config, clients),
   ];
   const isPrinted = await new Promise((resolve) => writeOut(`\n${paragraphs.join("\n")}`, (error) => resolve(!error)));
