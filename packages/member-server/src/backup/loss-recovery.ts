@@ -17,6 +17,7 @@ import { seedStore } from "./seed.ts";
 
 const code = "zookeeperDamaged";
 const frameworkIdIntervalMs = 60_000;
+const surveyIntervalMs = 5_000;
 const restoreTimeoutMs = 180_000;
 
 /** The names of the other masters, by the state of their data. */
@@ -24,8 +25,8 @@ type Peers = Readonly<Record<"serving" | "intact" | "damaged" | "silent", string
 
 /**
  * Handles a ZooKeeper server that has lost transactions. The server stays stopped, so it cannot vote, no leader can kill the tasks
- * that its data lacks, and no backup of that data is saved. It copies the data as soon as the other servers have a quorum. Every
- * other way forward may lose changes, so the operator chooses it.
+ * that its data lacks, and no backup of that data is saved. It copies the data as soon as the other servers have a quorum. The
+ * operator chooses any way forward that loses a recorded transaction.
  */
 export class LossRecovery {
   /** While the server waits, the last transaction that it had committed, for the machine's report. */
@@ -37,6 +38,8 @@ export class LossRecovery {
   /** The framework ID that must be written to ZooKeeper before Marathon starts. */
   readonly #pendingIdFile: string;
   #nextIdRequestMs = 0;
+  #nextSurveyMs = 0;
+  #hasDamagedPeer = false;
   #warning: string | undefined;
 
   constructor(context: MasterContext, ensemble: ManagedZooKeeper) {
@@ -79,6 +82,31 @@ export class LossRecovery {
     }
     this.#warning = this.lostZxid = undefined;
     return false;
+  }
+
+  /**
+   * Makes this server the only voter if all other masters have lost data, and it has every transaction that they have recorded.
+   * They cannot form a quorum, and get their votes back when they have copied the data.
+   */
+  async leadIfOnlyIntact(stopDaemons: () => Promise<void>): Promise<void> {
+    const { store, log } = this.#context;
+    if (store.hasQuorum) return;
+    // A survey waits for machines that are off, which must not delay the start of the daemons.
+    if (performance.now() >= this.#nextSurveyMs) {
+      this.#nextSurveyMs = performance.now() + surveyIntervalMs;
+      void this.#survey().then((peers) => (this.#hasDamagedPeer = peers.some(({ report }) => conditionOf(report) === "damaged")));
+    }
+    if (!this.#hasDamagedPeer) return;
+    this.#hasDamagedPeer = false;
+    const [peers, { state, voters }] = [await this.#survey(), await this.#ensemble.status()];
+    const lost = peers.map(({ report }) => report?.zookeeperLostZxid ?? "");
+    if (state !== "down" || voters.length < 2 || voters.length > peers.length + 1 || !lost.every((zxid) => /^\d+$/.test(zxid)))
+      return;
+    const { loss, lastZxid } = await this.#ensemble.data.plan();
+    if (loss !== undefined || lastZxid === undefined || lost.some((zxid) => BigInt(zxid) > lastZxid)) return;
+    log.warn("ZooKeeper has lost data on all other masters. They will copy it from this one");
+    await stopDaemons();
+    await this.#ensemble.recover();
   }
 
   /**
@@ -171,12 +199,16 @@ export class LossRecovery {
     return (await listBackups(this.#context.layout)).find(({ kind }) => kind === "scheduled")?.name;
   }
 
-  async #peers(): Promise<Peers> {
+  async #survey(): Promise<{ readonly name: string; readonly report: MachineReport | undefined }[]> {
     const { store, config, machines } = this.#context;
     const others = mastersOf(store.current).filter(({ id, state }) => id !== config.id && state === "member");
     const observations = await machines.survey(others);
+    return others.map(({ id, name }) => ({ name, report: observations.get(id)?.report }));
+  }
+
+  async #peers(): Promise<Peers> {
     const peers: Peers = { serving: [], intact: [], damaged: [], silent: [] };
-    for (const { id, name } of others) peers[conditionOf(observations.get(id)?.report)].push(name);
+    for (const { name, report } of await this.#survey()) peers[conditionOf(report)].push(name);
     return peers;
   }
 
@@ -191,7 +223,7 @@ export class LossRecovery {
     const better = [...serving, ...intact, ...silent];
     if (better.length > 0) {
       const start = silent.length > 0 ? ` Start ${silent.join(" and ")}.` : "";
-      return `It copies the data when the other masters have a quorum.${start} If they cannot form one, run ${recover} on ${better[0]}`;
+      return `It copies the data when the other masters have a quorum.${start} If they have none after a few minutes, run ${recover} on ${better[0]}`;
     }
     const last = await this.#lastBackup();
     // With several masters, the command may reach one that does not have this backup.

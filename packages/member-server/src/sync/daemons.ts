@@ -70,7 +70,10 @@ export class Daemons {
         // Another master may restore a backup at any time. The only master keeps Marathon, which serves the web UI and logins.
         runsLeaders = this.#replica.view.masters.length === 1;
         await (runsLeaders ? this.#runner.stop("zookeeper") : this.#stopMasterDaemons()).catch(fail);
-      } else await this.#ensureZooKeeper().catch(fail);
+      } else {
+        await this.lossRecovery?.leadIfOnlyIntact(() => this.#stopMasterDaemons()).catch(fail);
+        await this.#ensureZooKeeper().catch(fail);
+      }
       const specs = (this.#specs ??= componentSpecs(this.#identity));
       // The master and Marathon must not see ZooKeeper before it has the content of a restored cluster.
       if (!existsSync(layout.seed)) {
