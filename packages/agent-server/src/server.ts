@@ -228,7 +228,11 @@ async function start(options: AgentOptions, server: ServerContext): Promise<Omit
       ),
       arrangeVolumes: ({ steps }) => feed({ kind: "volumesArranged", ...arrangeVolumes(steps) }),
       removePath: ({ path }) =>
-        void removeSandbox(path).then((error) => feed({ kind: "pathRemoved", path, ...(error === undefined ? {} : { error }) })),
+        evictable?.hasRecentLogs(path)
+          ? feed({ kind: "pathRemoved", path, error: "it has the logs of a task that filled the disk" })
+          : void removeSandbox(path).then((error) =>
+              feed({ kind: "pathRemoved", path, ...(error === undefined ? {} : { error }) }),
+            ),
       showIdentity: ({ agentId }) => {
         try {
           writeIdentityLink(config.workDir, agentId);

@@ -2,7 +2,8 @@
 import { statfsSync } from "node:fs";
 import { formatBytes } from "@mesolite/base";
 import type { EvictableContainers } from "./evictable-containers.ts";
-import { type DiskSample, findFillers } from "./find-fillers.ts";
+import { type DiskSample, findFillers, type Growth } from "./find-fillers.ts";
+import { measureOpenFiles } from "./measure-open-files.ts";
 import { type DiskUnit, measureStores } from "./measure-stores.ts";
 
 export interface DiskGuardOptions {
@@ -102,11 +103,15 @@ export class DiskGuard {
     watch.volumePaths = new Set(this.#volumePaths());
     if (before.free < before.min) void containers.removeExited?.();
     const startedMs = performance.now();
-    const stores = await measureStores(containers.running(), unit, workDir, containers);
+    const [directories, files] = await Promise.all([
+      measureStores(containers.running(), unit, workDir, containers),
+      unit === "bytes" ? measureOpenFiles(containers.running(), workDir, watch.baseline?.atMs ?? Infinity) : [],
+    ]);
+    const stores = new Map([...directories, ...files]);
     watch.measuredAtMs = nowMs;
     watch.notBeforeMs = nowMs + Math.max(minPauseMs, (1 + idlePerCost) * (performance.now() - startedMs));
     // The sizes may not include what was written during the measurement, so that loss is left for the next one.
-    const sample = { free: Math.max(before.free, this.#space(unit).free), stores };
+    const sample = { free: Math.max(before.free, this.#space(unit).free), stores, atMs: Date.now() };
     if (!watch.baseline || sample.free >= before.min) {
       // If the disk became full in the meantime, the sizes may already include the growth that caused it.
       if (!watch.baseline || this.#space(unit).free > sample.free / 2) watch.baseline = sample;
@@ -114,8 +119,8 @@ export class DiskGuard {
     }
     const { fillers, baseline } = findFillers(watch.baseline, sample, minGrowth[unit]);
     watch.baseline = baseline;
-    const message = (growth: number): string =>
-      `Killed because the agent's disk is full and this task was filling it: it added ${amountText(growth, unit)}, and ${amountText(sample.free, unit)} were left. Its volumes are kept`;
+    const message = ({ amount, openFile }: Growth): string =>
+      `Killed because the agent's disk is full and this task was filling it: it added ${amountText(amount, unit)}${openFile ? ` to ${openFile}` : ""}, and ${amountText(sample.free, unit)} were left. Its sandbox was emptied except for the logs, and its volumes are kept`;
     await Promise.all([...fillers].map(([containerId, growth]) => containers.evict(containerId, message(growth))));
   }
 

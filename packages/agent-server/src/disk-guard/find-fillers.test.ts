@@ -6,7 +6,8 @@ type Sizes = Readonly<Record<string, number | undefined>> & { readonly free: num
 function sample({ free, ...sizes }: Sizes): DiskSample {
   return {
     free,
-    stores: new Map(Object.entries(sizes).map(([id, used]) => [id, { containerId: id, used, isVolume: id === "db" }])),
+    atMs: 0,
+    stores: new Map(Object.entries(sizes).map(([id, used]) => [id, { containerId: id, used, mayBeOld: id === "db" }])),
   };
 }
 

@@ -9,6 +9,7 @@ export type DiskUnit = "bytes" | "inodes";
 /** What is needed to measure a running container. */
 export interface GuardedContainer extends Pick<ContainerSpec, "containerId" | "sandboxDir" | "taskId"> {
   readonly rootId: string;
+  readonly pid: number | undefined;
   readonly volumePaths: readonly string[];
 }
 
@@ -30,12 +31,12 @@ export async function measureStores(
   const paths = new Map<string, Omit<MeasuredStore, "used">>();
   for (const { containerId: ownId, rootId: containerId, sandboxDir, volumePaths } of containers) {
     // The sandbox of a nested container is inside its parent's.
-    if (ownId === containerId) paths.set(sandboxDir, { containerId, isVolume: false });
+    if (ownId === containerId) paths.set(sandboxDir, { containerId, mayBeOld: false });
     const engine = await containerizer.storage?.(ownId).catch(() => undefined);
     const layerBytes = engine && unit === "bytes" && (await isOnDisk(engine.dir)) ? engine.layerBytes : undefined;
-    stores.set(ownId, { containerId, used: layerBytes, isVolume: false });
+    stores.set(ownId, { containerId, used: layerBytes, mayBeOld: false });
     for (const path of [...volumePaths, ...(engine ? [engine.dir, ...engine.volumePaths] : [])])
-      if (await isOnDisk(path)) paths.set(path, { containerId, isVolume: true });
+      if (await isOnDisk(path)) paths.set(path, { containerId, mayBeOld: true });
   }
   for (const all = [...paths]; all.length > 0;) {
     const batch = new Map(all.splice(0, pathsPerCall));

@@ -3,10 +3,12 @@
  * Containers whose launch failed are removed immediately. A removal is retried until the engine confirms it, because nothing else
  * would clean up the container.
  */
+import { engineStorage } from "./engine-storage.ts";
 import { type Engine, EngineError } from "./engine.ts";
 
 /** How often to remove the containers whose removal delay has expired. Removal is not urgent, so once per minute is enough. */
 const sweepMs = 60_000;
+const smallLayerBytes = 2 ** 20;
 
 export class RemoveLater {
   readonly #engine: Engine;
@@ -19,6 +21,8 @@ export class RemoveLater {
   readonly #dueMs = new Map<string, number>();
   readonly #sweeper: NodeJS.Timeout;
   #sweeping = false;
+  /** The containers that the last `flush` has handled. */
+  #flushed = new Set<string>();
 
   constructor(engine: Engine, delayMs: number, log: (message: string) => void) {
     this.#engine = engine;
@@ -39,11 +43,18 @@ export class RemoveLater {
     await this.add(name, -Infinity);
   }
 
-  /** Removes all waiting containers without their delay. */
+  /**
+   * Removes the waiting containers without their delay, but never their volumes. A container with volumes and a small layer keeps
+   * waiting, because its volumes would otherwise stay for ever.
+   */
   async flush(): Promise<void> {
-    const waiting = [...this.#dueMs].filter(([, dueMs]) => dueMs > 0).map(([name]) => name);
-    for (const name of waiting) this.#dueMs.set(name, 0); // The sweep retries those that fail.
-    for (const name of waiting.toReversed()) if (!(await this.#remove(name))) break;
+    const waiting = [...this.#dueMs.keys()].filter((name) => !this.#flushed.has(name));
+    this.#flushed = new Set(this.#dueMs.keys());
+    for (const name of waiting.toReversed()) {
+      const storage = await engineStorage(this.#engine, name).catch(() => undefined);
+      if (storage && storage.volumePaths.length > 0 && storage.layerBytes < smallLayerBytes) continue;
+      if (!(await this.#remove(name, false))) return this.#flushed.clear();
+    }
   }
 
   /** Returns whether the container is waiting for its removal. */
@@ -68,9 +79,13 @@ export class RemoveLater {
   }
 
   /** Returns false if the engine did not respond. */
-  async #remove(name: string): Promise<boolean> {
+  async #remove(name: string, withVolumes = true): Promise<boolean> {
     try {
-      await this.#engine.call({ method: "DELETE", path: `/containers/${name}`, query: { v: "1", force: "1" } });
+      await this.#engine.call({
+        method: "DELETE",
+        path: `/containers/${name}`,
+        query: { v: withVolumes ? "1" : "0", force: "1" },
+      });
     } catch (error) {
       const status = error instanceof EngineError ? error.status : undefined;
       if (status !== 404) {
