@@ -124,7 +124,8 @@ function withReturnedAgent(state: ClusterState, { agentId }: Pick<Machine, "agen
     : { ...state, returnedAgentIds: [...new Set([...(state.returnedAgentIds ?? []), agentId])] };
 }
 
-function relist(state: ClusterState, { zookeeperId: _, ...machine }: MachineRecord): Change {
+function relist(state: ClusterState, record: MachineRecord): Change {
+  const { zookeeperId: _, ...machine } = record;
   const rest = unlisted(state, [machine.id]);
   const other = rest.machines.find(({ ip }) => ip === machine.ip);
   if (other) return addressInUse(other);

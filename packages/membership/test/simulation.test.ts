@@ -98,7 +98,7 @@ class Simulation {
     if (!host) {
       const { disk, key } = random.pick(world.hosts);
       if (random.chance(0.05)) Object.assign(any, { key, disk: disk && { ...disk }, ip: world.newAddress() });
-      else if (random.chance(0.05)) yield* joinNew(world, any, random.pick(["master", "agent"] as const));
+      else if (random.chance(0.06)) yield* joinNew(world, any, random.pick(["master", "agent"] as const));
     } else if (random.chance(0.03)) yield* leave(world, host);
     else if (host.runningSinceMs === undefined) {
       if (random.chance(0.02)) yield* this.#restore(host);
@@ -106,7 +106,7 @@ class Simulation {
       else yield* joinAgain(world, host, { hasToken: random.chance(0.5), mayDropMasters: random.chance(0.1) });
     } else if (random.chance(0.05)) yield* remove(world, host, random.pick(knownMachines(host.disk.state)).id);
     else if (random.chance(0.1)) yield* recover(world, host);
-    else if (random.chance(0.1)) this.#backup = this.#takeBackup();
+    else if (random.chance(0.08)) this.#backup = this.#takeBackup();
     else yield* synchronize(world, host);
   }
 

@@ -65,7 +65,7 @@ export class Synchronizer {
     const loops = this.#loops;
     replica.onChange(loops.start("write the configuration files", 2_000, () => daemons.writeFiles()));
     // An outdated copy of a machine must learn that before its daemons contact the cluster.
-    const firstCheck = link.checkPeers(AbortSignal.any([loops.signal, AbortSignal.timeout(firstCheckTimeoutMs)]));
+    const firstCheck = link.checkPeers(AbortSignal.timeout(firstCheckTimeoutMs));
     replica.onChange(
       loops.start("start the daemons", this.#interval(2_000), async (signal) => {
         await firstCheck;
