@@ -147,6 +147,10 @@ const serviceFields = {
   ports: array(servicePort, "The ports, in the order of the definition."),
   routes: array(route, "The HTTP routes."),
   listeners: array(listener, "The dedicated ports on the proxies."),
+  publishedPorts: array(
+    string(),
+    "The host ports that a Compose service publishes on its agents, such as `31053/udp`.",
+  ).optional(),
   countsRequests: boolean(
     "Whether the proxies report the request rate of this service, because it is autoscaled by it.",
   ).optional(),

@@ -367,3 +367,6 @@ export const noNewPrivilegesLabel = "MESOLITE_NO_NEW_PRIVILEGES";
  * other port mappings are private.
  */
 export const publishedPortsVariable = "MESOLITE_PUBLISHED_PORTS";
+
+/** The file in `--resolver_dir` that has the same information for tasks without the variable, in lines such as `/shop/dns 31053/udp`. */
+export const publishedPortsFileName = "published-ports";

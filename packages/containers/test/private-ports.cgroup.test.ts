@@ -60,6 +60,7 @@ test("only listed clients reach a private port, by DNAT, over IPv6 or by a route
   const targets = protocols.flatMap((protocol) => addresses.map((address) => `${protocol} ${address}`));
   const reachable = (clients: string[]): string[] => {
     run(host, "nft", "--", filterScript("test", { ports, clients, interfaces: ["eth0", "docker0"] }).script);
+    run(host, "sh", "-c", "{ echo flush ruleset; nft list ruleset; } | nft -f -"); // An operator may save and reload all rules.
     return run(outside, process.execPath, "-e", client, ...targets)
       .trim()
       .split("\n")

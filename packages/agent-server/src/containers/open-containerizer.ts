@@ -166,7 +166,7 @@ export async function openContainerizer(options: AgentOptions): Promise<OpenedCo
   }
 }
 
-function privatePortsOf({ flags, ip, core, log }: AgentOptions): PrivatePortsIsolator | undefined {
+function privatePortsOf({ flags, ip, dns, core, log }: AgentOptions): PrivatePortsIsolator | undefined {
   if (!flags) return undefined;
   const { private_ports: scope, private_ports_clients: clients, cluster_members_file: membersFile } = flags;
   const invalid = clients.find((client) => !isAddressOrRange(client));
@@ -176,6 +176,7 @@ function privatePortsOf({ flags, ip, core, log }: AgentOptions): PrivatePortsIso
     scope,
     clients,
     membersFile,
+    resolverDir: dns?.resolverDir,
     ip,
     ownerTag: ownerTag(core.workDir),
     log: (line) => log.warn(line),

@@ -1,9 +1,10 @@
-import { composeServiceLabel, publishedProtocolLabel } from "@mesolite/api";
+import { composeServiceLabel } from "@mesolite/api";
 import { publishedPortsVariable } from "@mesolite/base";
 import type { Environment } from "@mesolite/wire";
 import type { App, EnvValue } from "../runspec/app/app.ts";
 import { portsOf } from "../runspec/app/app-ports.ts";
 import { secretName } from "../runspec/secret-uses.ts";
+import { publishedPortsOf } from "../runspec/service/service-definition.ts";
 import { secretReference } from "../secrets/secret-values.ts";
 
 export interface TaskPlacement {
@@ -39,13 +40,6 @@ export function environmentOf(
   }
   const own = Object.entries(app.env).filter((entry): entry is [string, string] => typeof entry[1] === "string");
   return own.length === 0 ? variables : { ...variables, ...Object.fromEntries(own) };
-}
-
-/** A Compose service has a fixed host port only if its file publishes the port on the agent. */
-function publishedPortsOf(app: App): readonly string[] {
-  return portsOf(app).flatMap(({ hostPort, protocol, labels }) =>
-    hostPort ? (labels[publishedProtocolLabel] ?? protocol).split(",").map((one) => `${hostPort}/${one}`) : [],
-  );
 }
 
 /**

@@ -11,6 +11,8 @@ export interface Filter {
   readonly interfaces: readonly string[];
 }
 
+const protocols = ["tcp", "udp"];
+
 /** Podman creates its bridge only when the first container starts. */
 const defaultBridges = ["docker0", "podman0", "cni-podman0"];
 
@@ -27,13 +29,16 @@ export function isAddressOrRange(text: string): boolean {
  * The input hook covers docker-proxy, which serves IPv6. The forward hook covers Docker's DNAT and routes to the default bridge.
  */
 export function filterScript(table: string, { ports, clients, interfaces }: Filter): { script: string; digest: string } {
+  // nft 1.0 lists an anonymous set of original ports in a form that it cannot load, which would break a saved ruleset.
+  const sets = protocols
+    .flatMap((protocol) => {
+      const set = `inet ${table} ${protocol}_ports`;
+      const numbers = ports.filter((port) => port.protocol === protocol).map(({ hostPort }) => String(hostPort));
+      return [`add set ${set} { type inet_service; }`, `flush set ${set}`, rule(`add element ${set}`, numbers, "")];
+    })
+    .join("\n");
   const portRules = (match: (protocol: string) => string): string =>
-    ["tcp", "udp"]
-      .map((protocol) => {
-        const numbers = ports.filter((port) => port.protocol === protocol).map(({ hostPort }) => String(hostPort));
-        return rule(match(protocol), numbers, "goto restrict");
-      })
-      .join("\n");
+    protocols.map((protocol) => `${match(protocol)} @${protocol}_ports goto restrict`).join("\n");
   const local = ["lo", ...defaultBridges, ...interfaces.filter((name) => containerBridge.test(name))];
   const [ipv4, ipv6] = [clients.filter((one) => !one.includes(":")), clients.filter((one) => one.includes(":"))];
   const chains = `
@@ -55,10 +60,12 @@ export function filterScript(table: string, { ports, clients, interfaces }: Filt
     ct status dnat accept
     ${rule("oifname", defaultBridges.map(quoted), "goto restrict")}
   }`;
-  const digest = createHash("sha256").update(chains).digest("hex");
+  const digest = createHash("sha256")
+    .update(sets + chains)
+    .digest("hex");
   const version = `chain version {\n    return comment "${digest}"\n  }`;
   return {
-    script: `add table inet ${table}\nflush table inet ${table}\ntable inet ${table} {${chains}\n  ${version}\n}\n`,
+    script: `add table inet ${table}\nflush table inet ${table}\n${sets}\ntable inet ${table} {${chains}\n  ${version}\n}\n`,
     digest,
   };
 }

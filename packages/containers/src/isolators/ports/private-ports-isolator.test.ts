@@ -8,7 +8,7 @@ import { PrivatePortsIsolator } from "./private-ports-isolator.ts";
 const portMappings = [
   { hostPort: 31_001, containerPort: 53, protocol: "tcp" },
   { hostPort: 31_001, containerPort: 53, protocol: "udp" },
-  { hostPort: 31_002, containerPort: 31_002, protocol: "tcp" },
+  { hostPort: 31_002, containerPort: 80, protocol: "tcp" },
 ];
 const specWith = (environment: object) =>
   ({ containerId: "a", environment, docker: { portMappings } }) as unknown as ContainerSpec;
@@ -19,9 +19,10 @@ function setUp(options: Partial<ConstructorParameters<typeof PrivatePortsIsolato
   const dir = mkdtempSync(join(tmpdir(), "private-ports-"));
   const membersFile = join(dir, "members");
   writeFileSync(membersFile, "10.0.0.2\n");
+  writeFileSync(join(dir, "published-ports"), "/dns 31001/udp\n");
   const kernel = { rules: "", isBroken: false };
   const logged: string[] = [];
-  const defaults = { scope: "compose", clients: [], membersFile, ip: "10.0.0.1", ownerTag: "t" } as const;
+  const defaults = { scope: "compose", clients: [], membersFile, resolverDir: dir, ip: "10.0.0.1", ownerTag: "t" } as const;
   const isolator = new PrivatePortsIsolator({ ...defaults, log: (line) => logged.push(line), ...options }, async (script) => {
     if (kernel.isBroken) return err("nft was not found");
     if (!script.startsWith("list")) kernel.rules = script.includes("delete table") ? "" : script.replaceAll(",\n", ",");
@@ -32,14 +33,19 @@ function setUp(options: Partial<ConstructorParameters<typeof PrivatePortsIsolato
     vi.useRealTimers();
     rmSync(dir, { recursive: true });
   });
-  return { isolator, kernel, membersFile, logged, closed: () => kernel.rules.match(/\w+ dport \{.*?\}/g)?.join(" ") };
+  return { isolator, kernel, membersFile, logged, closed: () => kernel.rules.match(/\w+_ports \{ \d.*?\}/g)?.join(" ") };
 }
 
 test.for([
-  ["compose", { MESOLITE_PUBLISHED_PORTS: "31001/udp" }, "tcp dport { 31001,31002 }"],
-  ["compose", { MARATHON_APP_LABEL_MESOLITE_COMPOSE_SERVICE: "db" }, "tcp dport { 31001 } udp dport { 31001 }"],
+  ["compose", { MESOLITE_PUBLISHED_PORTS: "31001/udp" }, "tcp_ports { 31001,31002 }"],
+  [
+    "compose",
+    { MARATHON_APP_LABEL_MESOLITE_COMPOSE_SERVICE: "db", MARATHON_APP_ID: "/db" },
+    "tcp_ports { 31001,31002 } udp_ports { 31001 }",
+  ],
+  ["compose", { MARATHON_APP_LABEL_MESOLITE_COMPOSE_SERVICE: "dns", MARATHON_APP_ID: "/dns" }, "tcp_ports { 31001,31002 }"],
   ["compose", {}, undefined],
-  ["all", {}, "tcp dport { 31001,31002 } udp dport { 31001 }"],
+  ["all", {}, "tcp_ports { 31001,31002 } udp_ports { 31001 }"],
   ["none", { MESOLITE_PUBLISHED_PORTS: "" }, undefined],
 ] as const)("the scope %s selects the ports of a task with %j before its launch", async ([scope, environment, expected]) => {
   const { isolator, closed } = setUp({ scope });

@@ -3,7 +3,15 @@
  * and stay there while the agent is down.
  */
 import { readdir, readFile } from "node:fs/promises";
-import { type ContainerSpec, type DockerPortMapping, err, ok, publishedPortsVariable, type Result } from "@mesolite/base";
+import {
+  type ContainerSpec,
+  type DockerPortMapping,
+  err,
+  ok,
+  publishedPortsFileName,
+  publishedPortsVariable,
+  type Result,
+} from "@mesolite/base";
 import type { LaunchPlan } from "../../launch-plan.ts";
 import type { Isolator, PreparedContainer } from "../isolator.ts";
 import { run } from "../network/tools.ts";
@@ -16,6 +24,8 @@ interface PrivatePortsOptions {
   readonly clients: readonly string[];
   /** `--cluster_members_file` */
   readonly membersFile: string | undefined;
+  /** `--resolver_dir` */
+  readonly resolverDir?: string | undefined;
   /** The agent's address. */
   readonly ip: string;
   /** Separates the tables of agents that share a machine. */
@@ -32,7 +42,9 @@ export class PrivatePortsIsolator implements Isolator {
   readonly #options: PrivatePortsOptions;
   readonly #nft: Nft;
   readonly #table: string;
-  readonly #ports = new Map<string, readonly DockerPortMapping[]>();
+  readonly #containers = new Map<string, ContainerSpec>();
+  /** The lines of the DNS server's list of published ports. */
+  #published = new Set<string>();
   readonly #problems = new Map<"rules" | "members", string | undefined>();
   #members: readonly string[] = [];
   /** The digest of the rules that were applied last. Undefined while the kernel may have those of a previous process. */
@@ -56,7 +68,7 @@ export class PrivatePortsIsolator implements Isolator {
     const ports = this.#privatePortsOf(spec);
     if (ports.length === 0) return ok({});
     if (this.#isOnLoopback) return ok({ portBinding: { address: this.#options.ip, ports } });
-    this.#ports.set(spec.containerId, ports);
+    this.#containers.set(spec.containerId, spec);
     const updated = await this.#update();
     return updated.ok ? ok({}) : updated;
   }
@@ -64,7 +76,7 @@ export class PrivatePortsIsolator implements Isolator {
   recover(spec: ContainerSpec): void {
     const ports = this.#privatePortsOf(spec);
     const isBound = this.#isOnLoopback && !isOfEarlierRelease(spec);
-    if (ports.length > 0 && !isBound) this.#ports.set(spec.containerId, ports);
+    if (ports.length > 0 && !isBound) this.#containers.set(spec.containerId, spec);
   }
 
   /** Call this when all containers are recovered. An earlier update would open the ports of the remaining ones. */
@@ -74,7 +86,7 @@ export class PrivatePortsIsolator implements Isolator {
   }
 
   async release(containerId: string): Promise<void> {
-    if (this.#ports.delete(containerId) && this.#timer) await this.#update();
+    if (this.#containers.delete(containerId) && this.#timer) await this.#update();
   }
 
   /** Leaves the rules in place, because the containers keep running. */
@@ -89,8 +101,10 @@ export class PrivatePortsIsolator implements Isolator {
     const published = spec.environment[publishedPortsVariable]?.split(",");
     if (scope === "all") return mappings;
     if (published) return mappings.filter(({ hostPort, protocol }) => !published.includes(`${hostPort}/${protocol}`));
-    // The only sign that such a task publishes a port on its agent is that the port has kept its number.
-    return isOfEarlierRelease(spec) ? mappings.filter(({ hostPort, containerPort }) => hostPort !== containerPort) : [];
+    const appId = spec.environment["MARATHON_APP_ID"];
+    return isOfEarlierRelease(spec)
+      ? mappings.filter(({ hostPort, protocol }) => !this.#published.has(`${appId} ${hostPort}/${protocol}`))
+      : [];
   }
 
   /** Updates run one at a time, and all callers that arrive during one share the next. */
@@ -108,7 +122,8 @@ export class PrivatePortsIsolator implements Isolator {
   }
 
   async #apply(): Promise<Result<unknown>> {
-    const ports = [...this.#ports.values()].flat();
+    if ([...this.#containers.values()].some(isOfEarlierRelease)) await this.#readPublished();
+    const ports = [...this.#containers.values()].flatMap((spec) => this.#privatePortsOf(spec));
     if (ports.length === 0) return ok(await this.#deleteTable());
     await this.#readMembers();
     const interfaces = await readdir("/proc/sys/net/ipv4/conf").catch(() => []);
@@ -134,6 +149,12 @@ export class PrivatePortsIsolator implements Isolator {
     const isOwn = this.#applied !== undefined;
     const deleted = await this.#nft(`${isOwn ? `add table inet ${this.#table}\n` : ""}delete table inet ${this.#table}`);
     if (deleted.ok || !isOwn) this.#applied = "";
+  }
+
+  async #readPublished(): Promise<void> {
+    const { resolverDir } = this.#options;
+    const text = resolverDir && (await readFile(`${resolverDir}/${publishedPortsFileName}`, "utf8").catch(() => ""));
+    this.#published = new Set(text?.split("\n"));
   }
 
   async #readMembers(): Promise<void> {

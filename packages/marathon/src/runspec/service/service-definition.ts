@@ -1,8 +1,10 @@
 /** Derives how an app or pod is reached from its `expose` field, its ports and its labels. */
 import {
+  composeServiceLabel,
   defaultProxyGroup,
   type Exposure,
   type LabelIssue,
+  publishedProtocolLabel,
   type ServiceDefinition,
   serviceDomain,
   type ServiceListener,
@@ -76,18 +78,27 @@ function derive(app: App): DerivedService {
     if (rest && !labelled.restrictedPorts.has(claim.value.portIndex)) claims.set(key, [...earlier, rest]);
   }
   const values = [...claims.values()].flat().map(({ value }) => value);
+  const publishedPorts = app.labels[composeServiceLabel] === undefined ? [] : publishedPortsOf(app);
   const definition = {
     id: app.id,
     dnsName: `${hostnameOf(app.id)}.${serviceDomain}`,
     ports: appPorts.map((port) => servicePortOf(port, labelIssues)),
     routes: values.filter((value) => "host" in value),
     listeners: values.filter((value) => "port" in value),
+    ...(publishedPorts.length > 0 && { publishedPorts }),
     ...(app.autoscale?.requestsPerSecond !== undefined && { countsRequests: true }),
   };
   // Lists of issues are truncated, so those that stop traffic come first.
   const stopsTraffic = ({ reason }: LabelIssue): number => Number(reason === "restrictsPort" || reason === "restrictsListener");
   labelIssues.sort((a, b) => stopsTraffic(b) - stopsTraffic(a));
   return { definition, claims, labelIssues: labelIssues.slice(0, maxLabelIssues) };
+}
+
+/** A Compose service has a fixed host port only if its file publishes the port on the agent. */
+export function publishedPortsOf(app: App): readonly string[] {
+  return portsOf(app).flatMap(({ hostPort, protocol, labels }) =>
+    hostPort ? (labels[publishedProtocolLabel] ?? protocol).split(",").map((one) => `${hostPort}/${one}`) : [],
+  );
 }
 
 function servicePortOf(port: AppPort, issues: LabelIssue[]): ServicePort {

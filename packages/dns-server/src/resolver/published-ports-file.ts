@@ -1,0 +1,44 @@
+/**
+ * Lists the host ports that Compose services publish, in `--resolver_dir`. The agent needs the list for containers that an earlier
+ * release has launched, because their tasks do not distinguish these ports from private ones.
+ */
+import { rename, writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { publishedPortsFileName } from "@mesolite/base";
+import type { Log } from "@mesolite/runtime";
+
+/** Collects the services of a snapshot into one write. */
+const delayMs = 500;
+
+export class PublishedPortsFile {
+  readonly #dir: string;
+  readonly #log: Log;
+  readonly #lines = new Map<string, string>();
+  #timer: NodeJS.Timeout | undefined;
+  #writing = Promise.resolve();
+
+  constructor(resolverDir: string, log: Log) {
+    this.#dir = resolverDir;
+    this.#log = log;
+  }
+
+  update(appId: string, ports: readonly string[] | undefined): void {
+    const lines = ports?.map((port) => `${appId} ${port}\n`).join("");
+    if (this.#dir === "" || lines === this.#lines.get(appId)) return;
+    if (lines === undefined) this.#lines.delete(appId);
+    else this.#lines.set(appId, lines);
+    if (this.#timer) return;
+    this.#timer = setTimeout(() => void (this.#writing = this.#writing.then(() => this.#write())), delayMs).unref();
+  }
+
+  async #write(): Promise<void> {
+    this.#timer = undefined;
+    const path = join(this.#dir, publishedPortsFileName);
+    try {
+      await writeFile(`${path}.new`, [...this.#lines.values()].join(""));
+      await rename(`${path}.new`, path);
+    } catch (error) {
+      this.#log.warn(`Cannot list the published ports of Compose services for the agent: ${(error as Error).message}`);
+    }
+  }
+}
