@@ -25,13 +25,15 @@ export interface SeedReport {
   readonly autoscalings: { readonly up: number; readonly down: number };
   /** The number of instances that were moved to another agent on request. */
   readonly moved: number;
+  /** The hosts that have received a task with an image. */
+  readonly imageHosts: readonly string[];
   /** The state and event pairs that were reached, as `machine: state x event`. */
   readonly cells: readonly string[];
   /** A hash of all messages and faults with their times. Identical runs have the same hash. */
   readonly traceHash: number;
 }
 
-type Variant = Pick<Shape, "onDrivers" | "requiresAuthentication" | "autoscales" | "movesInstances">;
+type Variant = Pick<Shape, "onDrivers" | "requiresAuthentication" | "autoscales" | "movesInstances" | "runsImages">;
 
 const faultPhaseMs = 15 * 60_000;
 /**
@@ -65,6 +67,7 @@ export function runSeed(seed: number, variant: Variant = {}): SeedReport {
     world.heal();
     world.run(60_000);
     world.clients.canaries?.stop();
+    world.clients.stopImages?.();
     world.clients.autoscale?.settle();
     const upToDate = world.clients.operators.marathon.settle();
     world.clients.operators.master.settle();
@@ -99,6 +102,7 @@ export function runSeed(seed: number, variant: Variant = {}): SeedReport {
     operations: { ...world.clients.operators.marathon.counts, ...world.clients.operators.master.counts },
     running: world.marathonTasks().length,
     autoscalings: world.watch.autoscaling.scalings,
+    imageHosts: [...world.images.hosts],
     moved: world.clients.moves?.moved.size ?? 0,
     cells: [...world.coverage.cells],
     traceHash: world.trace.hash,

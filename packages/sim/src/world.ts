@@ -12,6 +12,7 @@ import { InvariantWatch } from "./invariant-watch.ts";
 import { amounts } from "./invariants/amounts.ts";
 import { DrainedEndpoints } from "./invariants/drained-endpoints.ts";
 import { KeptVolumes } from "./invariants/kept-volumes.ts";
+import { PlacedImages } from "./invariants/placed-images.ts";
 import { RecordedUsage } from "./invariants/recorded-usage.ts";
 import { reservationsAt, ResidentData } from "./invariants/resident-data.ts";
 import { Evictions } from "./invariants/revocable-resources.ts";
@@ -37,6 +38,7 @@ import { Slowness } from "./platform/slowness.ts";
 import { type MessageBody, subjectOf, Trace } from "./platform/trace.ts";
 import { guestRules } from "./workloads/guest.ts";
 import type { GpuDemand } from "./workloads/gpu-demand.ts";
+import { hasDocker } from "./workloads/image-operator.ts";
 import { drawClients, type Clients } from "./workloads/operators.ts";
 import { drawFrameworkBehavior, ScriptedFramework } from "./workloads/scripted-framework.ts";
 import { drawSharingFlags, Tenants } from "./workloads/tenants.ts";
@@ -55,6 +57,8 @@ export interface Shape {
   readonly autoscales?: boolean;
   /** Whether an operator moves instances between agents, as a rebalance does. */
   readonly movesInstances?: boolean;
+  /** Adds an app with an image, and Docker on some machines. */
+  readonly runsImages?: boolean;
   /** Agents must authenticate. */
   readonly requiresAuthentication?: boolean;
   /** A single master runs standalone with a local disk. Several masters elect a leader and keep their state in the ensemble. */
@@ -102,6 +106,7 @@ export class World {
     this.clients.operators.marathon.restored();
   });
   readonly usage = new RecordedUsage(this.queue.nowMs);
+  readonly images = new PlacedImages();
   readonly coverage = new CoverageRecorder();
   readonly trace: Trace;
   steps = 0;
@@ -142,7 +147,7 @@ export class World {
     this.schedulers = new ElectedMasters(this.masters, (client) => this.#leaders.knownTo(client), random);
     const { gpuDemand } = shape;
     const machines = gpuDemand ? [...shape.agents, gpuDemand.machine] : shape.agents;
-    this.agents = machines.map((agent, index) => this.#machine(agent, index, shape.requiresAuthentication));
+    this.agents = machines.map((agent, index) => this.#machine(agent, index, shape));
     // Revocable tasks are evicted only on full agents, so in odd seeds their framework also takes half of the regular CPUs.
     const borrows = (index: number): boolean => this.#usageRandom !== undefined && index === 0;
     const totalCpus = Math.ceil(machines.reduce((sum, { cpus }) => sum + cpus, 0));
@@ -177,6 +182,7 @@ export class World {
       hasRules,
       podsRandom: hasPods ? podsRandom : undefined,
       autoscales: shape.autoscales ?? false,
+      runsImages: shape.runsImages,
       movesInstances: shape.movesInstances,
     });
     const { serviceWatchers, operators } = this.clients;
@@ -287,7 +293,7 @@ export class World {
     return node?.host.alive().some((spec) => spec.environment["PORT0"] === String(port)) ?? false;
   }
 
-  #machine({ cpus, memMiB, gpus = 0 }: Shape["agents"][number], index: number, authenticates?: boolean): AgentNode {
+  #machine({ cpus, memMiB, gpus = 0 }: Shape["agents"][number], index: number, shape: Shape): AgentNode {
     const resources = `cpus:${cpus};mem:${memMiB};disk:10000;ports:[31000-32000]${gpus > 0 ? `;gpus:${gpus}` : ""}`;
     const parsed = parseResources(resources);
     if (!parsed.ok) throw new InvariantError(parsed.error);
@@ -299,7 +305,8 @@ export class World {
       network: this.network,
       index,
       resources,
-      authenticates,
+      authenticates: shape.requiresAuthentication,
+      hasDocker: shape.runsImages ? (start) => hasDocker(index, start) : undefined,
       usage: this.#usageRandom && new ChangingUsage(this.queue, this.#usageRandom),
       leader: () => this.#leaders.knownTo(agent)?.pid,
       note: (text) => this.trace.note(text),
@@ -307,6 +314,7 @@ export class World {
       extraMs: (kind) => this.slowness.extraMs(kind),
       before: (event, { agent }) => {
         this.coverage.agent(agent, event);
+        this.images.before(event, () => agent?.state);
         evictions.before(event, () => agent?.state);
         if (event.kind === "messageReceived" && event.message.name === "mesos.internal.ShutdownMessage")
           this.watch.history.agentShutDown(agent?.state.info.id?.value ?? "");

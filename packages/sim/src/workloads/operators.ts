@@ -10,6 +10,7 @@ import { BatchOperator } from "./batch-operator.ts";
 import { CanaryOperator } from "./canary-operator.ts";
 import { EvacuationOperator } from "./evacuation-operator.ts";
 import { guest } from "./guest.ts";
+import { startImageOperator } from "./image-operator.ts";
 import { JobOperator } from "./job-operator.ts";
 import { MachineOperator } from "./machine-operator.ts";
 import { MarathonOperator } from "./marathon-operator.ts";
@@ -34,6 +35,7 @@ export interface Clients {
   readonly evacuations: EvacuationOperator | undefined;
   readonly moves: MoveOperator | undefined;
   readonly canaries: CanaryOperator | undefined;
+  readonly stopImages: (() => void) | undefined;
   readonly autoscale: AutoscaleOperator | undefined;
   readonly jobs: JobOperator | undefined;
   readonly batch: BatchOperator | undefined;
@@ -65,6 +67,7 @@ interface Chances {
   /** Undefined if the cluster has no pods. */
   readonly podsRandom: Random | undefined;
   readonly autoscales: boolean;
+  readonly runsImages?: boolean | undefined;
   readonly movesInstances?: boolean | undefined;
 }
 
@@ -72,7 +75,7 @@ interface Chances {
 export function drawClients(
   seed: number,
   cluster: Cluster,
-  { rulesRandom, hasRules, podsRandom, autoscales, movesInstances }: Chances,
+  { rulesRandom, hasRules, podsRandom, autoscales, movesInstances, runsImages }: Chances,
 ): Clients {
   const { queue, random, masters, agents, frameworks, marathons, backups } = cluster;
   const leader = (): MarathonNode => cluster.leadingMarathon ?? random.pick(marathons);
@@ -121,6 +124,7 @@ export function drawClients(
     canaries: canariesRandom.chance(0.1)
       ? new CanaryOperator(queue, canariesRandom, () => cluster.leadingMarathon, operators.marathon)
       : undefined,
+    stopImages: runsImages ? startImageOperator(queue, new Random(seed ^ 0x01a6e5), () => cluster.leadingMarathon, operators.marathon) : undefined,
     autoscale: autoscales
       ? new AutoscaleOperator(queue, new Random(seed ^ 0x0a5ca1e), () => cluster.leadingMarathon, operators.marathon)
       : undefined,
