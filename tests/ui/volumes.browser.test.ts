@@ -133,3 +133,21 @@ test("a missing volume is reached from its app and deleted; the page handles a m
   await rowOf(page, "/db-4321").waitFor();
   expect(errors.filter((trouble) => !/\b40[34]\b/.test(trouble))).toEqual([]);
 });
+
+test("an edit that would stop a database for good needs the user's consent", async (context) => {
+  need(context, "chromium");
+  await using cluster = await startCluster();
+  await using browser = await openBrowser();
+  const { page } = browser;
+  await startApps(cluster.marathonUrl, [residentApp("/db")]);
+  await page.goto(`${cluster.marathonUrl}/ui/#/apps/%2Fdb/configuration`);
+  await page.getByLabel("JSON of the application").fill(JSON.stringify({ ...residentApp("/db"), cpus: 999 }));
+  await page.getByRole("button", { name: "See the plan" }).click();
+  await page.getByText("/db: this stops 1 running instance").waitFor();
+  const deploy = page.getByRole("button", { name: "Deploy", exact: true });
+  expect(await deploy.isDisabled()).toBe(true);
+  await page.getByLabel("Accept the downtime").check();
+  await deploy.click();
+  await page.getByText("which cannot run the task").first().waitFor();
+  await page.getByRole("heading", { name: "Why 1 instance is not running" }).waitFor();
+});

@@ -12,13 +12,16 @@ export function Funnel({ app, why }: { app: App; why: Explanation }): ReactNode 
   const all = rows[0]?.left ?? 0;
   if (all === 0) return null;
   const last = rows.at(-1);
+  // Marathon reports the need for Docker as a constraint, but the app does not define it.
+  const needsDocker = why.agents.some(({ mismatches }) => mismatches.some((mismatch) => "needsDocker" in mismatch));
+  const isOnlyDocker = needsDocker && last?.rule === "UnfulfilledConstraint" && !app.constraints?.length;
   return (
     <>
-      {last?.left === 0 && <p className="muted">{messages.noneLeft(all, last.rule)}</p>}
+      {last?.left === 0 && <p className="muted">{messages.noneLeft(all, isOnlyDocker ? "docker" : last.rule)}</p>}
       <div className="funnel">
         {rows.map(({ rule, left }) => (
           <Fragment key={rule}>
-            <span className={left === 0 ? "cut" : ""}>{ruleText(rule, app)}</span>
+            <span className={left === 0 ? "cut" : ""}>{ruleText(rule, app, needsDocker)}</span>
             <div>
               <i style={{ width: `${(100 * left) / all}%` }} />
             </div>
@@ -30,10 +33,10 @@ export function Funnel({ app, why }: { app: App; why: Explanation }): ReactNode 
   );
 }
 
-function ruleText(rule: FunnelRow["rule"], app: App): string {
+function ruleText(rule: FunnelRow["rule"], app: App, needsDocker: boolean): string {
   switch (rule) {
     case "UnfulfilledConstraint":
-      return (app.constraints ?? []).map(constraintText).join(", ") || messages.rules.UnfulfilledConstraint;
+      return [...(needsDocker ? ["Docker"] : []), ...(app.constraints ?? []).map(constraintText)].join(", ") || messages.rules.UnfulfilledConstraint;
     case "InsufficientCpus":
       return `${trim(app.cpus)} CPU`;
     case "InsufficientMemory":
