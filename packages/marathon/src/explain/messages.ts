@@ -295,6 +295,9 @@ export function jobHeadline(
   return `${jobId}: run ${run.id}${others} has been ${run.isWaiting ? "waiting" : "active"} for ${spanText(run.ageMs)}`;
 }
 
+const freeDiskText =
+  "free up disk space on the agent: enlarge the disk, or delete files or volumes. To start a database so that you can delete rows, lower the agent's --min_free_disk";
+
 const scalarNames = {
   InsufficientCpus: "cpus",
   InsufficientMemory: "mem",
@@ -365,7 +368,7 @@ export function fitText(change: WithoutText<FitChange>): string {
         ? 'install Docker, and run "mesolite init", "join" or "up" again, or start the agent with --containerizers=mesos,docker'
         : "upgrade the agent to a release that supports persistent volumes";
     case "freeDisk":
-      return "free up disk space in the agent's work directory";
+      return freeDiskText;
     case "label":
       return `set the label ${change.name} to ${change.value}`;
     default:
@@ -409,7 +412,7 @@ function constraintText({ drop, instead }: ChangeOf<"constraint">): string {
 }
 
 const failureAdvice: Readonly<Record<TaskFailureKind, string>> = {
-  diskFull: "free up disk space on the agent",
+  diskFull: freeDiskText,
   memoryLimit: "raise mem: the tasks exceed their memory limit",
   diskLimit: "raise disk: the tasks exceed their disk limit",
   commandNotFound: "fix the command: the program was not found on the agent or in the image",
