@@ -144,6 +144,8 @@ test("an edit that would stop a database for good needs the user's consent", asy
   await page.getByLabel("JSON of the application").fill(JSON.stringify({ ...residentApp("/db"), cpus: 999 }));
   await page.getByRole("button", { name: "See the plan" }).click();
   await page.getByText("/db: this stops 1 running instance").waitFor();
+  await page.getByText("1 old instance stops without waiting for a replacement").waitFor();
+  await page.getByText("at most 1 running").waitFor();
   const deploy = page.getByRole("button", { name: "Deploy", exact: true });
   expect(await deploy.isDisabled()).toBe(true);
   await page.getByLabel("Accept the downtime").check();

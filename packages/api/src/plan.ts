@@ -104,6 +104,7 @@ const appPlanSchema = object(
     volumes: array(volumeChangeSchema, "The affected persistent volumes.").optional(),
     warnings: array(string(), "The warnings in English.").optional(),
     warningDetails: array(planWarningSchema, "The same warnings as in `warnings`, with codes and parameters.").optional(),
+    stopsFirst: boolean("True if the update stops old instances before their replacements are ready.").optional(),
     start: integer("The number of instances that would start."),
     stop: integer("The number of instances that would stop."),
     keep: integer("The number of instances that would keep running."),

@@ -75,3 +75,10 @@ it("names missing secrets only if they are the only cause", () => {
   const { outage, causes } = planOf(c, { ...secret, mem: 5000 });
   expect([outage, causes[0].kind]).toEqual([{ instances: 1 }, "waitsForData"]);
 });
+
+it("reports whether old instances stop first", () => {
+  expect([resident("/db"), sleepApp("/db")].map((app) => planOf(running(app), { cmd: "new" }).stopsFirst)).toEqual([
+    true,
+    undefined,
+  ]);
+});

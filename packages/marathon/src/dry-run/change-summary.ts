@@ -2,6 +2,7 @@ import type { AppPlan, GroupPlan } from "@mesolite/api";
 import { conflictsOf, type PreparedUpdate } from "../deployments/update-root.ts";
 import type { DeploymentStep } from "../model/deployment.ts";
 import { counts, hasLiveTask, isNew, type Instance } from "../model/instance.ts";
+import { capacityBounds, strategyOf } from "../model/replace.ts";
 import type { App } from "../runspec/app/app.ts";
 import { ancestorsOf } from "../runspec/path-id.ts";
 import type { GroupNode, RootChange } from "../runspec/root.ts";
@@ -49,6 +50,7 @@ export function* summarizeChange(
       change: changeOf(before, after),
       differences: before && after ? differencesOf(before, after) : [],
       restarts,
+      stopsFirst: restarts && after && stopsFirst(sized(state, after)) ? true : undefined,
       canary: canaries === undefined ? undefined : { ...after?.upgradeStrategy.canary, instances: canaries },
       volumes: volumes.length > 0 ? volumes : undefined,
       ...(warnings.length > 0 && { warnings: warnings.map(({ text }) => text), warningDetails: warnings }),
@@ -62,6 +64,10 @@ export function* summarizeChange(
   }
   const groups = yield* groupPlans(plan.change);
   return { steps: plan.steps, lockedBy: conflictsOf(state, plan.change).map((conflict) => conflict.plan.id), apps, groups };
+}
+
+function stopsFirst(app: App): boolean {
+  return capacityBounds(app.instances, strategyOf(app), Infinity).minHealthy < app.instances;
 }
 
 function* groupPlans({ apps, groups }: RootChange): Sliced<readonly GroupPlan[]> {

@@ -14,7 +14,12 @@ export function hasDocker(machineIndex: number, start: number): boolean {
  * Keeps deploying new images of one app, with both container types.
  * @returns a function that stops the operator
  */
-export function startImageOperator(queue: EventQueue, random: Random, leader: () => MarathonNode | undefined, operator: MarathonOperator): () => void {
+export function startImageOperator(
+  queue: EventQueue,
+  random: Random,
+  leader: () => MarathonNode | undefined,
+  operator: MarathonOperator,
+): () => void {
   let isStopped = false;
   function act(): void {
     if (isStopped) return;

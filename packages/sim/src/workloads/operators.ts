@@ -124,7 +124,9 @@ export function drawClients(
     canaries: canariesRandom.chance(0.1)
       ? new CanaryOperator(queue, canariesRandom, () => cluster.leadingMarathon, operators.marathon)
       : undefined,
-    stopImages: runsImages ? startImageOperator(queue, new Random(seed ^ 0x01a6e5), () => cluster.leadingMarathon, operators.marathon) : undefined,
+    stopImages: runsImages
+      ? startImageOperator(queue, new Random(seed ^ 0x01a6e5), () => cluster.leadingMarathon, operators.marathon)
+      : undefined,
     autoscale: autoscales
       ? new AutoscaleOperator(queue, new Random(seed ^ 0x0a5ca1e), () => cluster.leadingMarathon, operators.marathon)
       : undefined,

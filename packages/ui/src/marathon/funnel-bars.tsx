@@ -36,7 +36,10 @@ export function Funnel({ app, why }: { app: App; why: Explanation }): ReactNode 
 function ruleText(rule: FunnelRow["rule"], app: App, needsDocker: boolean): string {
   switch (rule) {
     case "UnfulfilledConstraint":
-      return [...(needsDocker ? ["Docker"] : []), ...(app.constraints ?? []).map(constraintText)].join(", ") || messages.rules.UnfulfilledConstraint;
+      return (
+        [...(needsDocker ? ["Docker"] : []), ...(app.constraints ?? []).map(constraintText)].join(", ") ||
+        messages.rules.UnfulfilledConstraint
+      );
     case "InsufficientCpus":
       return `${trim(app.cpus)} CPU`;
     case "InsufficientMemory":

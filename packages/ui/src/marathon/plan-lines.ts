@@ -17,10 +17,12 @@ export function planLines(plan: AppPlan): PlanLine[] {
   return [...instanceLines(plan), ...warningTexts(plan).map((warning) => line("wait", rolloutMessages.warning(warning)))];
 }
 
-function instanceLines({ change, restarts, canary, start, stop, keep }: AppPlan): PlanLine[] {
+function instanceLines({ change, restarts, stopsFirst, canary, start, stop, keep }: AppPlan): PlanLine[] {
   if (change === "remove") return [line("bad", stop > 0 ? messages.planStops(stop) : messages.planRemoves)];
   if (canary) return canaryLines(canary, start, keep);
   const kept = keep > 0 ? [line("idle", messages.planKeeps(keep))] : [];
+  if (stopsFirst && stop > 0 && start > 0)
+    return [line("bad", messages.planStopsFirst(stop)), line("ok", messages.planStarts(start)), ...kept];
   if (restarts && stop > 0 && start > 0)
     return [line("ok", messages.planStartsNew(start)), line("bad", messages.planStopsOld(stop)), ...kept];
   return [

@@ -33,7 +33,7 @@ export function PlanSteps({ plan, change }: { plan: Plan; change: Change | undef
 function BoundsLine({ app }: { app: AppPlan }): ReactNode {
   const { data } = useApp(app.id);
   if (!data || app.differences.some(({ path }) => /^\/(upgradeStrategy|scheduling\/upgrade)/.test(path))) return null;
-  const { minHealthy, maxRunning } = replaceBounds({ ...data, instances: app.keep + app.start });
+  const { minHealthy, maxRunning } = replaceBounds({ ...data, instances: app.keep + app.start }, app.stopsFirst);
   return <Line tone="idle" text={messages.bounds(Math.min(minHealthy, data.tasksRunning), maxRunning)} />;
 }
 

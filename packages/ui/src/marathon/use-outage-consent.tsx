@@ -17,14 +17,12 @@ export function useOutageConsent(shown: Plan | undefined): OutageConsent {
     blocks: (plan) => !isAccepted && warningsOf(plan).length > 0,
     prompt:
       warnings.length === 0 ? null : (
-        <div className="field flag" role="alert">
+        <div className="planned-outage" role="alert">
           {warnings.map((warning) => (
-            <p key={warning} className="bad">
-              {warning}
-            </p>
+            <p key={warning}>{warning}</p>
           ))}
           <label>
-            <input type="checkbox" checked={isAccepted} onChange={({ currentTarget }) => setAccepted(currentTarget.checked)} />
+            <input type="checkbox" checked={isAccepted} onChange={({ currentTarget }) => setAccepted(currentTarget.checked)} />{" "}
             {messages.acceptOutage}
           </label>
         </div>

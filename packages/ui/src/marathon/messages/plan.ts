@@ -19,6 +19,7 @@ export const planMessages = catalogue({
     planStartsNew: (n: number) => `${plural(n, "new instance")} ${n === 1 ? "starts" : "start"} alongside the old ones`,
     planStopsOld: (n: number) =>
       `${plural(n, "old instance")} ${n === 1 ? "stops" : "stop"}, each after its replacement is ready`,
+    planStopsFirst: (n: number) => `${plural(n, "old instance")} ${n === 1 ? "stops" : "stop"} without waiting for a replacement`,
     bounds: (min: number, max: number) => `At least ${min} ready at all times; at most ${max} running`,
     planStarts: (n: number) => `${plural(n, "instance")} ${n === 1 ? "starts" : "start"}`,
     planStops: (n: number) => `${plural(n, "instance")} ${n === 1 ? "stops" : "stop"}`,
@@ -49,6 +50,7 @@ export const planMessages = catalogue({
     stopsDeployment: "将先取消正在进行的部署。",
     planStartsNew: (n) => `启动 ${n} 个新实例，与旧实例并行运行`,
     planStopsOld: (n) => `停止 ${n} 个旧实例：每就绪一个新实例，停止一个旧实例`,
+    planStopsFirst: (n) => `停止 ${n} 个旧实例，不等待替代实例就绪`,
     bounds: (min, max) => `始终至少有 ${min} 个实例就绪，最多同时运行 ${max} 个`,
     planStarts: (n) => `启动 ${n} 个实例`,
     planStops: (n) => `停止 ${n} 个实例`,
