@@ -16,7 +16,7 @@ import type { ProcessSpec } from "../components/process-spec.ts";
 import { nodePath } from "../components/stable-path.ts";
 import type { Layout } from "../machine/layout.ts";
 import type { ClusterKeys, MachineConfig } from "../machine/machine-config.ts";
-import { noDataLoss } from "./damage/plan-repair.ts";
+import { counterOf, noDataLoss } from "./damage/plan-repair.ts";
 import { ServerData } from "./damage/server-data.ts";
 import {
   firstZxidOf,
@@ -67,6 +67,7 @@ export class ManagedZooKeeper {
   #installation: ZooKeeperInstallation | undefined;
   #lastProblem: string | undefined;
   #progressAtMs = -Infinity;
+  #hasProgress = false;
 
   /** @throws if the machine has no server ID, or if its ZooKeeper flags or its directory are invalid */
   constructor(options: ManagedZooKeeperOptions) {
@@ -113,12 +114,17 @@ export class ManagedZooKeeper {
 
   /** Records the server's last transaction, which the check before its next start must find in its files. Call this regularly. */
   async recordProgress(): Promise<void> {
-    if (performance.now() - this.#progressAtMs < progressIntervalMs) return;
+    if (performance.now() - this.#progressAtMs >= progressIntervalMs) await this.#recordProgressNow();
+  }
+
+  async #recordProgressNow(): Promise<void> {
     this.#progressAtMs = performance.now();
     const { config, keys, log } = this.#options;
     const { zxid } = await readServerState(clientAddressOf(config), keys.ca.certificate);
+    if (zxid === undefined) return;
     // On a full disk, the previous record stays valid.
-    if (zxid !== undefined) await this.data.recordCommitted(zxid).catch((error: Error) => log.debug(error.message));
+    await this.data.recordCommitted(zxid).catch((error: Error) => log.debug(error.message));
+    this.#hasProgress ||= counterOf(zxid) > 0;
   }
 
   /**
@@ -134,6 +140,8 @@ export class ManagedZooKeeper {
       if (!known || known.version === 0n) return false;
       const isSettled = !nextServers(known, await readMembership(), this.#own.id) || (await this.#reconfigure(readMembership));
       this.#lastProblem = undefined;
+      // The machine becomes ready next. From then on, the loss of the log that this start has created must be detected.
+      if (isSettled && !this.#hasProgress) await this.#recordProgressNow();
       return isSettled;
     } catch (error) {
       const problem = (error as Error).message;
