@@ -1,6 +1,7 @@
 /** Checks the parts that only a cluster from `mesolite init` has: the cluster API, and the ZooKeeper that it manages. */
+import { once } from "node:events";
 import { readFileSync } from "node:fs";
-import { isIPv6 } from "node:net";
+import { connect, isIPv6 } from "node:net";
 import type { ClusterStatus } from "@mesolite/api";
 import { clusterTls, fetchText } from "@mesolite/net";
 import type { Command } from "commander";
@@ -41,7 +42,10 @@ export async function checkManagedCluster(command: Command): Promise<ManagedFind
   const count = machines.length - silent.length;
   const { caFile } = clusterTls().settings;
   const ca = context?.ca ?? (caFile && readFileSync(caFile.path, "utf8"));
-  const ensemble = await checkEnsemble(zookeeper, quorum.isManaged ? ca : undefined);
+  const isFirewalled = quorum.isManaged && quorum.hasQuorum && !(await reachesZooKeeper(machines));
+  const ensemble = isFirewalled
+    ? { risks: [], unchecked: [firewalledText] }
+    : await checkEnsemble(zookeeper, quorum.isManaged ? ca : undefined);
   const isEnsembleChecked = ensemble.unchecked.length === 0;
   return {
     servers: [
@@ -87,6 +91,18 @@ function plainPortRisks({ report }: Member): readonly Risk[] {
   const port = report?.zookeeperPlainPort;
   if (port === undefined) return [];
   return [{ risk: `connect to port ${port} without TLS`, remedy: "run init or join again without --zookeeper.plain_port" }];
+}
+
+const firewalledText = "ZooKeeper is not reachable from this computer, as recommended. To check it, run doctor on a master.";
+
+async function reachesZooKeeper(machines: readonly Member[]): Promise<boolean> {
+  const reaches = ({ ip, ports }: Member): Promise<boolean> => {
+    const socket = connect(ports.zookeeper, ip);
+    return once(socket, "connect", { signal: AbortSignal.timeout(agentTimeoutMs) })
+      .then(Boolean, () => false)
+      .finally(() => socket.destroy());
+  };
+  return (await Promise.all(machines.filter(({ role }) => role === "master").map(reaches))).includes(true);
 }
 
 /** @param masters the zk:// address of the masters' nodes, beside which the others are */
