@@ -11,6 +11,7 @@ import type { ClusterState } from "./cluster/cluster-table.ts";
 import { HostLookups } from "./cluster/host-lookups.ts";
 import { MasterFollower } from "./cluster/master-follower.ts";
 import { Catalog } from "./records/catalog.ts";
+import type { PublishedPortsFile } from "./resolver/published-ports-file.ts";
 import type { DnsSettings } from "./settings/dns-settings.ts";
 import type { VirtualIps } from "./vips/virtual-ips.ts";
 
@@ -18,6 +19,7 @@ export interface CatalogUpdaterParts {
   readonly settings: DnsSettings;
   readonly marathon: MarathonClient | undefined;
   readonly vips: VirtualIps;
+  readonly publishedPorts: PublishedPortsFile;
   readonly log: Log;
 }
 
@@ -148,6 +150,7 @@ export class CatalogUpdater {
       watcher: { kind: "dns", host: hostname(), ...listeners },
       cacheFile: this.#pathOf("services.jsonl"),
       onChange: (id, service, endpointIds) => {
+        this.#parts.publishedPorts.update(id, service?.publishedPorts);
         catalog.serial = nowSeconds();
         for (const promise of catalog.setService(id, service, this.marathon?.frameworkId, endpointIds))
           this.#pendingVips.add(promise);

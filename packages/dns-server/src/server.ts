@@ -15,6 +15,7 @@ import { openForwarding } from "./forwarding/open-forwarding.ts";
 import { dnsHttp } from "./http/dns-http.ts";
 import { dnsMetrics } from "./http/dns-metrics.ts";
 import { headerFlags } from "./protocol/response-writer.ts";
+import { PublishedPortsFile } from "./resolver/published-ports-file.ts";
 import { prepareAndExit, startTaskResolver } from "./resolver/task-resolver.ts";
 import { Responder } from "./responder.ts";
 import { dnsSettingsOf } from "./settings/dns-settings.ts";
@@ -49,7 +50,8 @@ export async function startDns(flags: DnsFlags, log: Log, overrides?: StartOverr
     };
     const vips = await openVirtualIps({ flags, workDir: settings.workDir, probing, log });
     server.onStop(() => vips.stop());
-    const updater = new CatalogUpdater({ settings, marathon, vips, log });
+    const publishedPorts = new PublishedPortsFile(flags.resolver_dir, log);
+    const updater = new CatalogUpdater({ settings, marathon, vips, publishedPorts, log });
     sources.updater = updater;
     server.onStop(() => updater.stop());
     const { catalog } = updater;
