@@ -47,10 +47,11 @@ it("stops reading from a connection that has too many pending queries", async ()
 it("closes the connection of a client that never completes a query, or never reads", async () => {
   let handled = 0;
   const { listeners, open } = await listening(() => (handled++, Buffer.alloc(60_000)), { idleTimeoutMs: 300 });
+  const queries = Buffer.concat(Array.from({ length: 5_000 }, () => frame(Buffer.from("q"))));
   const [trickling, stalled] = [await open(), await open()];
   const timer = setInterval(() => trickling.write("\xff", "latin1"), 20);
   onTestFinished(() => clearInterval(timer));
-  stalled.write(Buffer.concat(Array.from({ length: 5_000 }, () => frame(Buffer.from("q")))));
+  stalled.write(queries);
   await poll(() => [handled > 0, listeners.tcpConnections]).toEqual([true, 0]);
   expect(handled).toBeLessThan(1_000);
 });
