@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { setFlagsFromString } from "node:v8";
 import { programBeside } from "@mesolite/base";
-import { claimUpNetwork } from "@mesolite/dns-server/up-network";
+import { claimUpNetwork, withdrawUpResolver } from "@mesolite/dns-server/up-network";
 import { Cleanup, makeDir } from "@mesolite/service";
 import { mapServices, type ServiceName, serviceNamed, services } from "../services.ts";
 import { hasTasks } from "./has-tasks.ts";
@@ -91,6 +91,7 @@ async function start(given: UpOptions, notify: (line: string) => void, cleanup: 
   const [[network], optionalReady] = await Promise.all([required, optional, context]).catch((error: unknown) => {
     throw withAllPorts(inUse, error);
   });
+  if (network && !optionalReady.dns?.ports) withdrawUpResolver(options.dir);
   const ready = await Promise.all(services.map(async ({ name }) => (await started.get(name)) ?? optionalReady[name]));
   return {
     urls: mapServices((service) => ready[services.indexOf(service)]?.urls ?? []),

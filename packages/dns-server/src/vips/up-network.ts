@@ -7,7 +7,7 @@ import { createHash } from "node:crypto";
 import { existsSync, readlinkSync, rmSync, statSync, symlinkSync } from "node:fs";
 import { must, ok, type Result } from "@mesolite/base";
 import { makeDirectory } from "@mesolite/runtime";
-import { publishedRange, publishResolver, unpublishResolver } from "../resolver/resolver-files.ts";
+import { publishedRange, publishResolver, suspendResolver, unpublishResolver } from "../resolver/resolver-files.ts";
 import { type Ipv4Range, parseRange, rangesOverlap } from "./ipv4-range.ts";
 import { addRoutes, type Lock, readRoutes, removeRange, tryLock } from "./range-state.ts";
 
@@ -31,6 +31,11 @@ export type HasTasks = (clusterDir: string) => boolean | Promise<boolean>;
 /** The `--resolver_dir` of a cluster's DNS server and agents. */
 export function upResolverDir(clusterDir: string): string {
   return `${clusterDir}/run/dns`;
+}
+
+/** Gives tasks the machine's name servers, for a cluster that runs although its DNS server has failed to start. */
+export function withdrawUpResolver(clusterDir: string): void {
+  suspendResolver(upResolverDir(clusterDir));
 }
 
 /** @param clusterDir an absolute path */
