@@ -1,4 +1,4 @@
-/** Runs member daemons in the test's process, on loopback addresses. Stand-ins replace the master and Marathon. */
+/** Runs member daemons in the test's process, on loopback addresses. Stand-ins replace the master, Marathon and the agent. */
 import { randomInt } from "node:crypto";
 import { once } from "node:events";
 import { cpSync, readFileSync } from "node:fs";
@@ -96,7 +96,9 @@ class TestMachine {
   constructor(cluster: TestCluster, name: string, host: number) {
     const [dir, ip] = [join(cluster.dir.path, String(host)), `${cluster.subnet}.${host}`];
     this.#cluster = cluster;
-    this.options = { dir, name, ip, ports: cluster.ports, supervisor: "foreground", flags: {} };
+    // The DNS server and the proxy have no stand-ins. Without fixed ports, the member daemon does not probe them.
+    const flags = { dns: ["--http_port=0"], proxy: ["--admin_port=0"] };
+    this.options = { dir, name, ip, ports: cluster.ports, supervisor: "foreground", flags };
     this.layout = layoutOf(dir);
     this.url = `https://${ip}:${cluster.ports.cluster}`;
   }
@@ -166,7 +168,7 @@ class TestMachine {
     const member = await startMember({ dir: this.layout.dir, log: silentLog, runner: this.#runner() });
     const { ports } = this.#cluster;
     const identity = { cert: this.read("certificate"), key: this.read("key") };
-    const servers = [ports.master, ports.marathon].map((port) =>
+    const servers = [ports.master, ports.marathon, ports.agent].map((port) =>
       createServer(identity, (request, response) => void this.#respond(request, response)).listen(port, this.options.ip),
     );
     await Promise.all(servers.map((server) => once(server, "listening")));
@@ -204,6 +206,8 @@ class TestMachine {
 
   /** Each stand-in is its own leader, and knows a volume on every machine, and an agent on each that runs one. */
   async #respond(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    // The CLI tries Marathon if the member daemon is slow, but the stand-in does not forward requests.
+    if (request.url?.startsWith("/v2/cluster/")) return void response.destroy();
     const { ports, machines, goneAgents } = this.#cluster;
     const { ip } = this.options;
     type Call = { readonly type?: string; readonly mark_agent_gone?: { readonly agent_id: { readonly value: string } } };
