@@ -1,6 +1,6 @@
 /** The files in `--resolver_dir`, which the agent gives to tasks in place of the machine's own. */
 import { chmodSync, closeSync, constants, ftruncateSync, openSync, readFileSync, rmSync, writeSync } from "node:fs";
-import { parseResolvConf } from "@mesolite/base";
+import { parseResolvConf, publishedPortsFileName } from "@mesolite/base";
 import { makeDirectory } from "@mesolite/runtime";
 import { type Ipv4Range, parseRange } from "../vips/ipv4-range.ts";
 import { resolverAddress } from "../vips/vip-addresses.ts";
@@ -58,6 +58,7 @@ export function suspendResolver(dir: string): void {
 export function unpublishResolver(dir: string): void {
   if (dir === "") return;
   suspendResolver(dir); // Running commands keep the deleted file.
+  rmSync(`${dir}/${publishedPortsFileName}`, { force: true });
   for (const path of fileNames.map((name) => `${dir}/${name}`))
     if (readOrEmpty(path).startsWith(marker)) rmSync(path, { force: true });
 }
