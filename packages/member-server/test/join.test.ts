@@ -49,8 +49,8 @@ test(
       response.setHeader("Date", new Date(Date.now() + 86_400_000).toUTCString()).end(a.read("ca")),
     );
     onTestFinished(() => void skewed.close());
-    await once(skewed.listen(cluster.ports.agent, a.options.ip), "listening");
-    await rejects(b.join(changed(token, { addresses: [{ ip: a.options.ip, port: cluster.ports.agent }] })), "clockSkew");
+    await once(skewed.listen(cluster.ports.zookeeper, a.options.ip), "listening");
+    await rejects(b.join(changed(token, { addresses: [{ ip: a.options.ip, port: cluster.ports.zookeeper }] })), "clockSkew");
 
     expect(existsSync(b.layout.key)).toBe(false);
 
