@@ -60,8 +60,9 @@ export function upgrade(): void {
   step("the release serves the databases to the laptop, and kills PostgreSQL at 1 GiB", async () => {
     await poll(() => servicesOpenTo(on.laptop)).toEqual(["postgres", "redis"]);
     await whileOrdering(async () => {
-      for (let count = 0; count < 10; count++) await addBatch();
-      await addBatch().catch(() => {}); // This batch crosses the limit, so the kill may interrupt it.
+      for (let count = 0; count < 9; count++) await addBatch();
+      // These batches cross the limit, so the kill may interrupt them.
+      for (let count = 0; count < 2; count++) await addBatch().catch(() => {});
       await poll(() => asDeployer("history /shop/db")).toMatch(/limit exceeded/);
     });
   });
@@ -85,7 +86,7 @@ export function upgrade(): void {
 
   step("without another apply, PostgreSQL is back with every row, grows, and is closed to the laptop", async () => {
     await expectEveryRow();
-    await addBatch();
+    for (let count = 0; count < 2; count++) await addBatch();
     expect(await databaseGiB()).toBeGreaterThan(1);
     await expectPrivate();
   });
