@@ -130,9 +130,7 @@ describe("virtual IPs and cluster names", { tags: ["slow"], retry: 0 }, () => {
         await poll(async () => `UDP ${client}: ${await udpFrom(client, server)}`).toContain(`${client}: ${server}.`);
       }
     }
-    expect(await request("command", "/resolv.conf")).toContain(
-      "nameserver 198.18.0.1\nsearch corp.example",
-    );
+    expect(await request("command", "/resolv.conf")).toContain("nameserver 198.18.0.1\nsearch corp.example");
     expect(await request("bridge", "/resolv.conf")).toMatch(/^search corp.example\nnameserver 198.18.0.1\n$/);
     expect(await machine(0).run("cat /etc/resolv.conf")).toBe("nameserver 127.0.0.53\nsearch corp.example\n");
   });

@@ -6,7 +6,7 @@ import { composeFile, expectPrivate } from "../shop.ts";
 /** The shared cluster comes from the last release, so one more machine runs the current `init`. */
 export function newCluster(): void {
   step("init and doctor print the firewall rules that containers lack, and those rules work", async () => {
-    await Promise.all([on.rescue.powerOff(), on.worker.powerOff(), provision(on.solo)]);
+    await Promise.all([on.rescue.powerOff(), on.worker.powerOff(), on.laptop.install(), provision(on.solo)]);
     await on.solo.run("ufw show added | sed -n '/docker0/ s/^ufw/ufw delete/p' | sh -e");
     await on.solo.setUp("init");
     await on.solo.member?.waitForOutput("Containers cannot");
