@@ -4,7 +4,9 @@ import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { serve } from "../../test/serve.ts";
 import { apply } from "../apply/apply.ts";
+import { restart } from "../change/change.ts";
 import { rollBack } from "../rollout/rollout.ts";
+import { outageErrors } from "./outage-errors.ts";
 
 /** Starts a mock Marathon whose plans stop one instance, and writes a Compose file that has the secret shop/key. */
 async function setUp(secrets?: string[], deployments: object[] = []) {
@@ -60,4 +62,26 @@ test("rollback changes nothing without --force", async () => {
   expect(writes).toEqual([]);
   await rollBack("/shop/db", { ...options, force: true });
   expect(writes).toEqual(["/v2/apps/shop/db/rollback"]);
+});
+
+test("restart changes nothing without --force", async () => {
+  const { writes, options } = await setUp();
+  await expect(restart("/shop/db", options)).rejects.toThrow(refusal);
+  expect(writes).toEqual([]);
+  await restart("/shop/db", { ...options, force: true });
+  expect(writes).toEqual(["/v2/apps/shop/db/restart?force=true"]);
+});
+
+test.each([
+  [true, {}, {}],
+  [false, { volumes: undefined }, {}],
+  [false, {}, { waiting: 0 }],
+  [false, {}, { id: "/other/redis" }],
+  [false, {}, { causes: [{ kind: "waitsForSecrets" }] }],
+])("refusing to rename a service is %s for %j and %j", (isRefused, before, after) => {
+  const apps = [
+    { id: "/shop/db", change: "remove", stop: 1, volumes: [{}], ...before },
+    { id: "/shop/redis", change: "create", start: 1, waiting: 1, ...after },
+  ];
+  expect(refusal.test(outageErrors({ apps } as never).join("\n"))).toBe(isRefused);
 });
