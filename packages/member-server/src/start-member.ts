@@ -27,6 +27,7 @@ import { type Identity, readIdentity } from "./machine/identity.ts";
 import { type Layout, layoutOf } from "./machine/layout.ts";
 import { lockDirectory, makeMachineDirectories, readMachineConfig } from "./machine/machine-files.ts";
 import { releaseInfo } from "./machine/release-info.ts";
+import { repairedFileWarnings, repairFromSpareCopies } from "./machine/spare-copies.ts";
 import { Replica } from "./store/replica.ts";
 import { Daemons } from "./sync/daemons.ts";
 import { checkMayStart, retireMachine } from "./sync/lifecycle.ts";
@@ -102,6 +103,7 @@ async function open({ dir, log, ...options }: MemberOptions, cleanup: Cleanup): 
       warnings: [
         ...warnings,
         ...(lossRecovery?.warnings() ?? []),
+        ...repairedFileWarnings(layout),
         ...sync.warnings(),
         ...containers.warnings(),
         ...(backups?.warnings() ?? []),
@@ -152,6 +154,7 @@ async function open({ dir, log, ...options }: MemberOptions, cleanup: Cleanup): 
 }
 
 async function lockMachine(layout: Layout, cleanup: Cleanup): Promise<Identity> {
+  await repairFromSpareCopies(layout);
   const config = await readMachineConfig(layout);
   if (!config) throw new StartError(`${program}: ${layout.dir} is not set up. Run \`mesolite init\` or \`mesolite join\` first`);
   await checkMayStart(config);

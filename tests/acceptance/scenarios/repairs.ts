@@ -44,11 +44,11 @@ export function repairs(): void {
     await expectServed("c", "a", "b", "c");
   });
 
-  step("a machine with damaged ZooKeeper data and a damaged agent checkpoint repairs itself, and keeps its volume", async () => {
+  step("a machine with damaged ZooKeeper data, agent checkpoint and settings repairs itself, and keeps its volume", async () => {
     await whileOrdering(() => on.b.powerOff());
     await powerOn(on.b);
     await on.b.run(`cd ${on.b.dir}; truncate --size=20 $(ls zookeeper/data/version-2/snapshot.*)
-      shred --iterations=1 agent/meta/*.log`);
+      shred --iterations=1 agent/meta/*.log private/machine.json`);
     await on.b.setUp("join");
     await expectRepaired();
     expect(await on.b.run(`ls ${on.b.dir}`)).toContain("zookeeper.damaged-");

@@ -5,6 +5,7 @@ import { createInterface } from "node:readline/promises";
 import { ClusterError, decodeArchive, type Layout, layoutOf, readMachineConfig, seedFromBackup } from "@mesolite/member-server";
 import {
   type BackupFile,
+  repairFromSpareCopies,
   type SetupRequest,
   setUpMachine,
   startMemberUnit,
@@ -62,6 +63,7 @@ export async function join(typed: string | undefined, options: JoinOptions): Pro
 
 export async function member({ dir }: Pick<SetupOptions, "dir">): Promise<void> {
   const layout = layoutOf(machineDirOf(dir));
+  await repairFromSpareCopies(layout);
   const config = await readMachineConfig(layout);
   if (!config) throw new CommandError(`${layout.dir} is not set up. Run "mesolite init" or "mesolite join", or set --dir`);
   await runMember(layout, async () => writeOut(readyLine(config, await waitUntilServing({ layout, config, report }))));

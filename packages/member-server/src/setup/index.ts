@@ -5,6 +5,7 @@ export { Systemd } from "../components/systemd.ts";
 export { observeBeforeLeaving } from "../enrollment/situation.ts";
 export { certificateSha256 } from "../machine/certificates.ts";
 export { DiskReserve } from "../machine/disk-reserve.ts";
+export { repairFromSpareCopies } from "../machine/spare-copies.ts";
 export { type LocalClients, localClients } from "./local-clients.ts";
 export { otherMachines, volumeDirs } from "./local-data.ts";
 export { startMemberUnit } from "./member-unit.ts";

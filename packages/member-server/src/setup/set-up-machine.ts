@@ -24,6 +24,7 @@ import {
   writeJson,
   writeMachineConfig,
 } from "../machine/machine-files.ts";
+import { repairFromSpareCopies } from "../machine/spare-copies.ts";
 import { installZooKeeper } from "../zookeeper/install-zookeeper.ts";
 import { checkAddress, defaultAddress } from "./default-address.ts";
 import { preflight } from "./preflight.ts";
@@ -44,6 +45,7 @@ export async function setUpMachine(request: SetupRequest): Promise<MachineConfig
     throw new StartError(`${goal.command} installs systemd units, which needs root. Use sudo, or add --foreground --dir DIR`);
   const isNewDirectory = !existsSync(layout.dir);
   const change = async (): Promise<MachineConfig> => {
+    await repairFromSpareCopies(layout);
     const before = await readMachineConfig(layout);
     const plan = before ? await planSetUpAgain(request, before, token) : await planNewMachine(request, token);
     const { machine } = plan;

@@ -4,6 +4,7 @@ import type { LossRecovery } from "../backup/loss-recovery.ts";
 import { componentSpecs } from "../components/component-specs.ts";
 import { type Runner, serialQueue, stopOrder } from "../components/runner.ts";
 import type { Identity } from "../machine/identity.ts";
+import { saveSpareCopies } from "../machine/spare-copies.ts";
 import type { Replica } from "../store/replica.ts";
 import type { ManagedZooKeeper } from "../zookeeper/managed-zookeeper.ts";
 import { writeConfigFiles } from "./config-files.ts";
@@ -50,6 +51,7 @@ export class Daemons {
     if (view === this.#writtenView) return;
     await this.#replica.save();
     await writeConfigFiles(this.#identity, this.#replica);
+    await saveSpareCopies(this.#identity.layout);
     this.#writtenView = view;
   }
 
