@@ -320,6 +320,8 @@ export class MarathonClient {
     /** Plans the rollback of an app or pod. Like `apply`, this is safe with any Marathon. */
     rollBack: (kind: "apps" | "pods", id: string, { version, ...options }: RollbackOptions = {}): Promise<api.Plan> =>
       this.#dryRun("POST", `/v2/${kind}${encodeId(id)}/rollback`, { ...options, query: { version }, body: {} }),
+    restart: (kind: "apps" | "pods", id: string, options?: CallOptions): Promise<api.Plan> =>
+      this.#dryRun("POST", `/v2/${kind}${encodeId(id)}/restart`, { ...options, body: {} }),
   };
 
   /** The stored events and task failures of apps and pods, oldest first. Unlike `recentEvents`, they survive a failover. */

@@ -9,9 +9,13 @@ const app = { cmd: "exec sleep 100000", user: unixUser, cpus: 0.1, mem: 64 };
 export function mistakes(): void {
   step("apply refuses a version of the database that cannot run", async () => {
     const before = await runningIds("/shop/db");
-    on.laptop.write("moved.yaml", composeFile.replace("[machine, IS, b]", "[machine, IS, c]"));
-    const result = await on.laptop.attempt("mesolite apply moved.yaml --context ann --timeout 20secs");
-    expect(result).toEqual({ status: 1, output: expect.stringMatching(/Nothing was changed[^]*--force/) });
+    const moved = composeFile.replace("[machine, IS, b]", "[machine, IS, c]");
+    const renamed = composeFile.replace("[machine, IS, b]", "[machine, IS, typo]").replace("  db:", "  postgres:");
+    for (const file of [moved, renamed]) {
+      on.laptop.write("changed.yaml", file);
+      const result = await on.laptop.attempt("mesolite apply changed.yaml --context ann --timeout 20secs");
+      expect(result).toEqual({ status: 1, output: expect.stringMatching(/Nothing was changed[^]*--force/) });
+    }
     expect(await runningIds("/shop/db")).toEqual(before);
   });
 

@@ -3,6 +3,9 @@ import type { Group, Plan } from "@mesolite/api";
 import { change, marathonAt, optional } from "../cluster/request.ts";
 import { print } from "../terminal/print.ts";
 import { jobRequest } from "../job/jobs-api.ts";
+import { supportsDryRuns } from "../plan/dry-run.ts";
+import { outageErrors } from "../plan/outage-errors.ts";
+import { planReport } from "../plan/plan-report.ts";
 import { CommandError } from "../report.ts";
 import { deployChange, type Options } from "./deploy-change.ts";
 import { find, findApp, type Found } from "./find-app.ts";
@@ -23,7 +26,16 @@ export async function scale(name: string, instances: number, options: Options): 
 
 export async function restart(name: string, options: Options): Promise<void> {
   const { kind, id } = await findApp(name, options.marathon);
-  await deployChange({ id }, marathonAt(options.marathon)[kind].restart(id, { force: options.force }), options);
+  const client = marathonAt(options.marathon);
+  if (!options.force && (await supportsDryRuns(options.marathon))) {
+    const plan = await change(id, client.plans.restart(kind, id));
+    const outages = outageErrors(plan);
+    if (outages.length > 0) {
+      await print(planReport(plan));
+      throw new CommandError(outages.join("\n"));
+    }
+  }
+  await deployChange({ id }, client[kind].restart(id, { force: options.force }), options);
 }
 
 /** Removes an app, a pod or a job. With `recursive`, also removes a group and its contents. */
