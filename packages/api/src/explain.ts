@@ -598,6 +598,7 @@ const failureKindSchema = enumOf(
     "commandNotExecutable",
     "fetchFailed",
     "unknownUser",
+    "volumeUnusable",
     "imageFailed",
     "healthCheckFailed",
     "other",

@@ -15,6 +15,7 @@ const failuresByMessage: readonly (readonly [RegExp, TaskFailureKind])[] = [
   [/^Memory limit exceeded/, "memoryLimit"],
   [/exited with status 127\b/, "commandNotFound"],
   [/exited with status 126\b/, "commandNotExecutable"],
+  [/cannot use the persistent volume/, "volumeUnusable"],
   [/fetch/i, "fetchFailed"],
   [/\b(as|no) user\b/, "unknownUser"],
   [/\b(image|pull)/i, "imageFailed"],

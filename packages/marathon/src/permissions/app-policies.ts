@@ -1,5 +1,5 @@
 /** Enforces `app_policies`. A policy is selected by the ID of the definition, so it applies regardless of the caller. */
-import { noNewPrivilegesLabel, oneLine } from "@mesolite/base";
+import { composeServiceLabel, noNewPrivilegesLabel, oneLine } from "@mesolite/base";
 import { type AppPolicy, appPolicyOf } from "@mesolite/http-api";
 import type { MarathonConfig } from "../config.ts";
 import type { Forbidden } from "../refusal.ts";
@@ -29,7 +29,11 @@ export function forbiddenByPolicy(
   const is = value === "" ? "is not set" : `is ${JSON.stringify(oneLine(value, 200))}`;
   const limit = allowed.length > 0 ? `allows only: ${allowed.join(", ")}` : "does not allow it";
   const message = `'${after.id}' is not allowed: ${fieldName(field)} ${is}, but ${ruleText(found, rule)} ${limit}`;
-  return { kind: "forbidden", message };
+  const lacksComposeUser = rule === "users" && value === "" && after.labels[composeServiceLabel] !== undefined;
+  return {
+    kind: "forbidden",
+    message: lacksComposeUser ? `${message}. Add "x-mesolite: { user: USER }" to the service` : message,
+  };
 }
 
 /** Names the rule of a policy in an error message. */

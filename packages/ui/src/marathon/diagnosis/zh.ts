@@ -266,6 +266,7 @@ export const failureAdvice: Readonly<Record<TaskFailureKind, string>> = {
   commandNotFound: "节点或镜像中找不到该程序，请检查命令",
   commandNotExecutable: "该程序不可执行，请检查命令",
   fetchFailed: "文件下载失败，请检查 fetch 中的地址",
+  volumeUnusable: "请检查节点上的卷目录：挂载其磁盘，或从备份恢复该目录",
   unknownUser: "请将 user 设为节点上存在的用户",
   imageFailed: "请检查镜像名称和镜像仓库的凭据",
   healthCheckFailed: "请修正健康检查的配置，或解决它发现的问题",
