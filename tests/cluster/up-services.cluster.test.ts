@@ -119,7 +119,7 @@ test("a restarted proxy keeps its port, although the default port has become fre
 
 test("down removes the virtual IPs of its own cluster only", async () => {
   const tables = async (): Promise<number> => (await run("nft list tables")).match(/^table/gm)?.length ?? 0;
-  expect(await tables()).toBe(2);
+  expect(await tables()).toBe(4); // Each cluster has one table for its virtual IPs, and one for its resolver.
   await run("mesolite down --dir first");
-  expect(await tables()).toBe(1);
+  expect(await tables()).toBe(2);
 });
