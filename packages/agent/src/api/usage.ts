@@ -24,11 +24,11 @@ export function resourceStatistics(view: ExecutorView, usage: ContainerUsage | u
  * of a resource is 0, no limit is reported for that resource.
  */
 export function measuredStatistics(
-  given: Pick<ContainerResources, "cpus" | "memMiB" | "memLimitMiB"> | undefined,
+  given: Pick<ContainerResources, "cpus" | "memMiB" | "memLimitMiB" | "diskMiB"> | undefined,
   usage: ContainerUsage | undefined,
   nowMs: number,
 ): ResourceStatistics {
-  const { cpus = 0, memMiB = 0, memLimitMiB = memMiB } = given ?? {};
+  const { cpus = 0, memMiB = 0, memLimitMiB = memMiB, diskMiB = 0 } = given ?? {};
   const finite = Number.isFinite(memLimitMiB) && memLimitMiB > 0;
   return {
     timestamp: (usage?.timestampMs ?? nowMs) / 1000,
@@ -42,7 +42,8 @@ export function measuredStatistics(
     mem_limit_bytes: finite ? Math.round(memLimitMiB * 2 ** 20) : usage?.memLimitBytes,
     mem_soft_limit_bytes: memMiB > 0 ? Math.round(memMiB * 2 ** 20) : undefined,
     mem_rss_bytes: usage?.memRssBytes,
-    disk_limit_bytes: usage?.diskLimitBytes,
+    // As in Mesos, this is the allocation even if it is not enforced.
+    disk_limit_bytes: usage?.diskLimitBytes ?? (diskMiB > 0 ? Math.round(diskMiB * 2 ** 20) : undefined),
     disk_used_bytes: usage?.diskUsedBytes,
     disk_statistics: usage?.volumes?.map(({ id, limitBytes, usedBytes }) => ({
       persistence: { id },
