@@ -94,7 +94,8 @@ export function upgrade(): void {
   step("the upgraded laptop applies the same file", async () => {
     await on.laptop.install();
     await asDeployer("apply compose.yaml --timeout 150secs");
-    expect(await asDeployer("apps")).toMatch(/^\/shop\/db +Running[^]*^\/shop\/web +Running/m);
+    // An app counts as crashing until its task has run for a while.
+    await poll(() => asDeployer("apps")).toMatch(/^\/shop\/db +Running[^]*^\/shop\/web +Running/m);
     await poll(() => asDeployer("top")).toContain("/shop/web");
     await poll(warnings).toBe("");
   });

@@ -140,7 +140,7 @@ export class Machine {
 }
 
 function writeFiles(root: string, { name, diskGiB }: MachineSpec, all: readonly MachineSpec[]): void {
-  const layers = ["etc", "lib"].flatMap((layer) => [`/upper/${layer}`, `/work/${layer}`]);
+  const layers = ["etc", "lib"].flatMap((layer) => [`/upper/${layer}`, `/staging/${layer}`]);
   for (const path of ["/tmp", "/root", "/run", `/home/${name}`, dataPath, "/var/lib/docker", ...layers])
     mkdirSync(root + path, { recursive: true });
   chmodSync(`${root}/tmp`, 0o1777);
@@ -165,8 +165,8 @@ function bootScript({ name, mounts, diskGiB }: MachineSpec, cgroups: MachineCgro
       `mount --bind '${source}' '.${target}'`,
     ]),
     "mount --bind boot_id /proc/sys/kernel/random/boot_id",
-    "mount -t overlay etc -o lowerdir=/etc,upperdir=upper/etc,workdir=work/etc /etc",
-    "mount -t overlay lib -o lowerdir=/var/lib,upperdir=upper/lib,workdir=work/lib /var/lib",
+    "mount -t overlay etc -o lowerdir=/etc,upperdir=upper/etc,workdir=staging/etc /etc",
+    "mount -t overlay lib -o lowerdir=/var/lib,upperdir=upper/lib,workdir=staging/lib /var/lib",
     ...[dataPath, "/var/lib/docker", "/run", "/home", "/root", "/tmp"].map(
       (path) => `mkdir -p ${path}; mount --no-mtab --no-canonicalize --rbind .${path} ${path}`,
     ),
