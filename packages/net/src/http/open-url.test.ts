@@ -1,8 +1,9 @@
+import dns from "node:dns";
 import { once } from "node:events";
 import { createServer as createHttpServer } from "node:http";
 import { createServer, type Server, type Socket } from "node:net";
 import type { AddressInfo } from "node:net";
-import { afterEach, expect, test } from "vitest";
+import { afterEach, expect, onTestFinished, test, vi } from "vitest";
 import { fetchText } from "./open-url.ts";
 
 const servers: Server[] = [];
@@ -76,4 +77,10 @@ test("sends credentials only to the original host, unless redirects are trusted"
   await fetchText(url);
   await fetchText(url, { trustsRedirects: true });
   expect(seen.map((request) => /Authorization: (.*)\r/.exec(request)?.[1])).toEqual([undefined, `Basic ${btoa("ann:s@")}`]);
+});
+
+test("the time limit also applies while connecting, as to a port that a firewall drops", async () => {
+  const lookup = vi.spyOn(dns, "lookup").mockImplementation(() => {});
+  onTestFinished(() => lookup.mockRestore());
+  await expect(fetchText("http://localhost:1/", { silenceMs: 20 })).rejects.toThrow("no response within 0.02 s");
 });
