@@ -189,6 +189,7 @@ function post({ origin, authorization }: Endpoint, types: OutgoingHttpHeaders, b
     protocol: "http:",
     method: "POST",
     headers,
+    timeout: connectTimeoutMs,
     ...nodeConnection(url, connectTimeoutMs),
   });
   // The timeout only covers connecting, because a session may be idle for hours.

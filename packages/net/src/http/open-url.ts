@@ -100,6 +100,7 @@ async function send(
     port: url.port,
     path: `${url.pathname}${url.search}`,
     headers: { Accept: "application/json", ...type, ...authorization, ...headers },
+    timeout: silenceMs, // `setTimeout` alone would start only after connecting.
     ...(signal && { signal }),
     ...(url.protocol === "https:"
       ? (await import("../tls/client-connections.ts")).nodeConnection(url, silenceMs, signal, undefined, isForMasters)
