@@ -34,10 +34,8 @@ export interface AllocateRequest extends Selection {
  * source; the caller decides when an allocation round runs.
  *  A "client" is a framework in one of its roles. With random sorters, the clients are shuffled again for every agent.
  *  There are two deliberate differences from Mesos. First, a round evaluates only the agents that are affected by a change.
- * Second, resources allocated in a sub-role count against the parent role's quota immediately, whereas Mesos counts them from the
- * next round.
- *  Three rules are the same as in Mesos: quota applies to top-level roles; a role's limit is not enforced on frameworks in its
- * sub-roles; and shared volumes count once per framework and agent.
+ * Second, a role's limit and guarantee apply to the offers of its sub-roles, whereas Mesos only counts what sub-roles consume.
+ *  Two rules are the same as in Mesos: only top-level roles have a quota, and shared volumes count once per framework and agent.
  */
 export class Allocator {
   private readonly pool: Pool;

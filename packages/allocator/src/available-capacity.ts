@@ -1,6 +1,6 @@
-import { fromMillis, isWithinRoles, type Resources } from "@mesolite/resources";
+import { fromMillis, isWithinRoles, type Resources, topLevelRole } from "@mesolite/resources";
 import { consider, makeEvaluation, type QuotaHolder, type QuotaState, surplus, type Verdict, type PoolView } from "./consider.ts";
-import { missingOf, requiredHeadroom } from "./guarantees.ts";
+import { limitLeftOf, missingOf, requiredHeadroom } from "./guarantees.ts";
 import type { Pool } from "./pool.ts";
 import type { AmountsByName } from "./smallest-changes.ts";
 import { joinAllocated } from "./split.ts";
@@ -52,7 +52,7 @@ export function availableCapacity(
   const world: PoolView = {
     ...pool,
     holds: undefined,
-    clients: { node: [{ ...node, limit: [] }], framework: [framework], minAllocatable: [[]] },
+    clients: { node: [{ ...node, parent: undefined, limit: [] }], framework: [framework], minAllocatable: [[]] },
     filters: { blocking: () => undefined },
   };
   const quota: QuotaState = { stage: "everything", required: [] };
@@ -75,7 +75,17 @@ export function availableCapacity(
 /** Returns the role's node, or an empty one if the role is not in use. */
 export function quotaHolderOf({ roles, options }: Pool, role: string): QuotaHolder {
   const isPreemptible = isWithinRoles(role, options.preemptibleRoles ?? []);
-  return roles.get(role) ?? { path: role, reserved: [], spent: [], limit: [], guarantee: [], isPreemptible };
+  return (
+    roles.get(role) ?? {
+      path: role,
+      parent: roles.get(topLevelRole(role)),
+      reserved: [],
+      spent: [],
+      limit: [],
+      guarantee: [],
+      isPreemptible,
+    }
+  );
 }
 
 /** The reasons for not offering an agent that do not depend on its free resources. */
@@ -92,7 +102,7 @@ function quotaLeft(pool: Pool, node: QuotaHolder): Pick<AvailableCapacity, "limi
   const limitLeft: Record<string, number> = {};
   const headroomLeft: Record<string, number> = {};
   for (const [r, name] of pool.names.names.entries()) {
-    const limit = (node.limit[r] ?? Infinity) - (node.reserved[r] ?? 0) - (node.spent[r] ?? 0);
+    const limit = limitLeftOf(node, r);
     if (limit < Infinity) limitLeft[name] = fromMillis(Math.max(0, limit));
     const missing = missingOf(node, r);
     const beside = (quota.required[r] ?? 0) > missing ? missing + surplus(pool, quota, node, r) : Infinity;

@@ -1,3 +1,4 @@
+import { limitLeftOf } from "./guarantees.ts";
 import type { Pool } from "./pool.ts";
 import type { RoleNode } from "./role-tree.ts";
 import type { QuotaState } from "./consider.ts";
@@ -59,6 +60,5 @@ export class Closing {
 }
 
 function remainingQuota(pool: Pool, quota: QuotaState, node: RoleNode, r: number): number {
-  const consumed = (node.reserved[r] ?? 0) + (node.spent[r] ?? 0);
-  return Math.min((node.limit[r] ?? Number.POSITIVE_INFINITY) - consumed, surplus(pool, quota, node, r));
+  return Math.min(limitLeftOf(node, r), surplus(pool, quota, node, r));
 }

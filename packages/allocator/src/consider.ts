@@ -8,6 +8,7 @@ import {
   resourcesHaveQuantities,
   subtractResources,
   toMillis,
+  topLevelRole,
   withScalarMillis,
   type Resource,
   type Resources,
@@ -15,10 +16,11 @@ import {
 import type { AgentTraits } from "./agent-table.ts";
 import type { MinAllocatable } from "./client-table.ts";
 import type { FrameworkSpec, FrameworkTraits } from "./framework.ts";
+import { limitLeftOf, missingOf } from "./guarantees.ts";
 import type { OfferFilter } from "./offer-filters.ts";
 import type { AllocatorOptions } from "./options.ts";
 import type { Hold } from "./pool.ts";
-import type { RoleNode } from "./role-tree.ts";
+import { quotaOwnerOf, type RoleNode } from "./role-tree.ts";
 import { isQuotaScalar } from "./split.ts";
 
 /**
@@ -76,7 +78,9 @@ export interface PoolView {
 }
 
 /** The fields of a role that an evaluation reads. */
-export type QuotaHolder = Readonly<Pick<RoleNode, "path" | "reserved" | "spent" | "limit" | "guarantee" | "isPreemptible">>;
+export type QuotaHolder = Readonly<
+  Pick<RoleNode, "path" | "reserved" | "spent" | "limit" | "guarantee" | "isPreemptible"> & Partial<Pick<RoleNode, "parent">>
+>;
 
 /**
  * The current stage of an allocation round, and the resources that must stay free for unsatisfied quota guarantees (in
@@ -141,7 +145,11 @@ function loadFree(pool: PoolView, agent: number, evaluation: Evaluation): boolea
 
 /** Removes the held resources from `evaluation`. */
 function withhold(hold: Hold | undefined, quota: QuotaState, node: QuotaHolder, { want }: Evaluation): void {
-  if (hold === undefined || (quota.stage === "guarantees" && !hold.isGuaranteed && hold.role !== node.path)) return;
+  if (
+    hold === undefined ||
+    (quota.stage === "guarantees" && !hold.isGuaranteed && topLevelRole(hold.role) !== topLevelRole(node.path))
+  )
+    return;
   for (let r = 0; r < want.length; r++) want[r] = Math.max(0, (want[r] as number) - (hold.amounts[r] ?? 0));
 }
 
@@ -197,17 +205,17 @@ function isAllZero(want: Float64Array): boolean {
  * satisfies guarantees, the function returns false if none of these scalars counts toward the role's guarantee.
  */
 function clip(pool: PoolView, quota: QuotaState, node: QuotaHolder, evaluation: Evaluation): boolean {
-  const limited = node.limit.length > 0;
+  const owner = quotaOwnerOf(node);
+  const limited = owner.limit.length > 0;
   if (quota.stage === "everything" && !limited && quota.required.length === 0) return true;
   let useful = quota.stage === "everything";
   for (let r = 0; r < evaluation.want.length; r++) {
     const available = (evaluation.want[r] as number) + extraAmount(evaluation.extras, pool.names.names[r] as string);
     if (available === 0) continue;
-    const consumed = (node.reserved[r] ?? 0) + (node.spent[r] ?? 0);
-    const missing = quota.stage === "guarantees" ? Math.max(0, (node.guarantee[r] ?? 0) - consumed) : 0;
+    const missing = quota.stage === "guarantees" ? missingOf(owner, r) : 0;
     const given = Math.min(available, missing);
     if (given > 0) useful = true;
-    const byLimit = Math.max(0, (node.limit[r] ?? Number.POSITIVE_INFINITY) - consumed - given);
+    const byLimit = Math.max(0, limitLeftOf(owner, r) - given);
     const byHeadroom = surplus(pool, quota, node, r);
     const allowed = given + Math.min(available - given, byLimit, byHeadroom);
     if (allowed >= available) continue;

@@ -4,7 +4,7 @@ import { queuePositionOf, type QueuePosition } from "./queue-position.ts";
 import { consider, type Evaluation, makeEvaluation, type QuotaState, type Verdict, type PoolView } from "./consider.ts";
 import type { Framework } from "./framework.ts";
 import type { Pool } from "./pool.ts";
-import type { RoleNode } from "./role-tree.ts";
+import { quotaOwnerOf, type RoleNode } from "./role-tree.ts";
 import { isUnsatisfied, requiredBesideHolds } from "./guarantees.ts";
 import { type OfferChange, smallestChanges } from "./smallest-changes.ts";
 import { joinAllocated } from "./split.ts";
@@ -235,8 +235,10 @@ function detail(context: ExplainContext, row: number, kind: AgentReason["kind"])
       };
     case "region":
       return { kind, agentRegion: pool.agents.traits[row]!.region ?? "", masterRegion: pool.options.region };
-    case "quotaLimit":
-      return { kind, role: node.path, limit: limitOf(pool, node), consumed: numbersOf(pool, consumedOf(node)) };
+    case "quotaLimit": {
+      const owner = quotaOwnerOf(node);
+      return { kind, role: owner.path, limit: limitOf(pool, owner), consumed: numbersOf(pool, consumedOf(owner)) };
+    }
     case "headroom":
       return { kind, required: numbersOf(pool, quota.required) };
     case "filtered":

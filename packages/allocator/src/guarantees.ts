@@ -1,7 +1,7 @@
 import type { Pool } from "./pool.ts";
-import type { RoleNode } from "./role-tree.ts";
+import { quotaOwnerOf, type RoleNode } from "./role-tree.ts";
 
-type GuaranteeHolder = Readonly<Pick<RoleNode, "guarantee" | "reserved" | "spent">>;
+type GuaranteeHolder = Readonly<Pick<RoleNode, "guarantee" | "reserved" | "spent"> & Partial<Pick<RoleNode, "parent">>>;
 
 /**
  * Returns the resources that must stay free: the sum of all unsatisfied guarantees, minus what preemption can reclaim. Empty if
@@ -43,12 +43,20 @@ export function requiredBesideHolds(pool: Pool): number[] {
   return required;
 }
 
-/** Returns the unsatisfied part of the role's guarantee for one resource. */
+/** Returns the unsatisfied part of the top-level role's guarantee for one resource. */
 export function missingOf(node: GuaranteeHolder, r: number): number {
-  return Math.max(0, (node.guarantee[r] ?? 0) - (node.reserved[r] ?? 0) - (node.spent[r] ?? 0));
+  const { guarantee, reserved, spent } = quotaOwnerOf(node);
+  return Math.max(0, (guarantee[r] ?? 0) - (reserved[r] ?? 0) - (spent[r] ?? 0));
+}
+
+/** Returns how far the top-level role is below its limit for one resource. Negative if the role exceeds the limit. */
+export function limitLeftOf(node: GuaranteeHolder & Pick<RoleNode, "limit">, r: number): number {
+  const { limit, reserved, spent } = quotaOwnerOf(node);
+  return (limit[r] ?? Infinity) - (reserved[r] ?? 0) - (spent[r] ?? 0);
 }
 
 export function isUnsatisfied(node: GuaranteeHolder): boolean {
-  for (let r = 0; r < node.guarantee.length; r++) if (missingOf(node, r) > 0) return true;
+  const owner = quotaOwnerOf(node);
+  for (let r = 0; r < owner.guarantee.length; r++) if (missingOf(owner, r) > 0) return true;
   return false;
 }

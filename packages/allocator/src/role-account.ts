@@ -1,7 +1,7 @@
 import type { Limits, Quantities } from "@mesolite/resources";
 import { quotaHolderOf } from "./available-capacity.ts";
 import { type QuotaHolder, surplus } from "./consider.ts";
-import { missingOf, requiredHeadroom } from "./guarantees.ts";
+import { limitLeftOf, missingOf, requiredHeadroom } from "./guarantees.ts";
 import type { Pool } from "./pool.ts";
 import { accumulate } from "./resource-index.ts";
 
@@ -48,9 +48,7 @@ function headroomOf(pool: Pool, node: QuotaHolder): number[] {
 
 /** Returns how much more of each resource the role may be allocated, under both its limit and the guarantees of other roles. */
 export function allowanceOf(pool: Pool, node: QuotaHolder): number[] {
-  return headroomOf(pool, node).map((millis, r) =>
-    Math.max(0, Math.min(millis, (node.limit[r] ?? Infinity) - (node.reserved[r] ?? 0) - (node.spent[r] ?? 0))),
-  );
+  return headroomOf(pool, node).map((millis, r) => Math.max(0, Math.min(millis, limitLeftOf(node, r))));
 }
 
 export function allocatedTo(pool: Pool, frameworkId: string, role: string): Quantities {

@@ -42,6 +42,13 @@ export interface RoleNode {
   readonly isPreemptible?: boolean | undefined;
 }
 
+/** Returns the top-level role, whose quota and consumption apply to all its sub-roles. */
+export function quotaOwnerOf<Node extends { readonly parent?: RoleNode | undefined }>(node: Node): Node | RoleNode {
+  let owner: Node | RoleNode = node;
+  while (owner.parent?.parent !== undefined) owner = owner.parent;
+  return owner;
+}
+
 /** The tree of roles that have frameworks, reservations or quota, together with their ancestors. */
 export class RoleTree {
   readonly table: ShareTable;

@@ -8,7 +8,7 @@ import { noteGrowth, noteQuotaChange, type Pool } from "./pool.ts";
 import { PREFETCH_AGENTS, prefetchAgents } from "./prefetch-agents.ts";
 import { isUnsatisfied, missingOf, requiredBesideHolds } from "./guarantees.ts";
 import { hasBit } from "./refusals.ts";
-import type { RoleNode } from "./role-tree.ts";
+import { quotaOwnerOf, type RoleNode } from "./role-tree.ts";
 import { ShareOrder } from "./share-order.ts";
 import type { ShareTable } from "./share-table.ts";
 import { hasScalars, joinAllocated, makeSplit } from "./split.ts";
@@ -35,11 +35,8 @@ interface Round {
   readonly version: number;
   readonly quota: QuotaState;
   readonly unsatisfied: Set<RoleNode>;
-  /**
-   * The rows of the roles with an unsatisfied guarantee, lowest share first. Undefined if any of them is a sub-role, because a
-   * sub-role must be reached through its parents.
-   */
-  readonly needy: ShareOrder | undefined;
+  /** The rows of the roles with an unsatisfied guarantee, lowest share first. */
+  readonly needy: ShareOrder;
   readonly evaluation: Evaluation;
   readonly allocations: Allocation[];
   /** For each agent, the indexes in `allocations` of its first-stage allocations. The second stage may add resources to them. */
@@ -119,12 +116,9 @@ function startRound(pool: Pool, nowMs: number, maxEvaluations = Number.POSITIVE_
   };
 }
 
-function unsatisfiedOrder({ roles }: Pool, unsatisfied: ReadonlySet<RoleNode>): ShareOrder | undefined {
+function unsatisfiedOrder({ roles }: Pool, unsatisfied: ReadonlySet<RoleNode>): ShareOrder {
   const order = new ShareOrder(roles.table);
-  for (const node of unsatisfied) {
-    if (node.parent !== roles.root) return undefined;
-    order.insert(node.row);
-  }
+  for (const node of unsatisfied) order.insert(node.row);
   return order;
 }
 
@@ -156,7 +150,7 @@ function visitAgent(round: Round, agent: number): void {
   if (round.closing.any) pool.agents.heldBack[agent] = true;
   pool.pass++;
   round.refused = pool.filters.refusals.coveringFree(agent, pool.agents.free.columns, pool.agents.extras[agent] as Resources);
-  if (round.quota.stage === "guarantees" && round.needy !== undefined) visitUnsatisfiedRoles(round, round.needy);
+  if (round.quota.stage === "guarantees") visitUnsatisfiedRoles(round, round.needy);
   else visitRole(round, pool.roles.root);
 }
 
@@ -178,7 +172,7 @@ function visitUnsatisfiedRoles(round: Round, order: ShareOrder): void {
     round.evaluations++;
     const before = table.count[row];
     const node = roles.nodeOfRow[row] as RoleNode;
-    const done = visitClients(round, node);
+    const done = node.children.size === 0 ? visitClients(round, node) : visitRole(round, node);
     if (table.count[row] !== before) {
       roles.markStale(node);
       if (round.unsatisfied.has(node)) order.moveRight(i);
@@ -226,7 +220,7 @@ function settleOrder(round: Round, order: ShareOrder, { random }: ShareTable): v
 
 function visitClients(round: Round, node: RoleNode): boolean {
   const { pool, quota } = round;
-  if (quota.stage === "guarantees" && !round.unsatisfied.has(node)) return false;
+  if (quota.stage === "guarantees" && !round.unsatisfied.has(quotaOwnerOf(node))) return false;
   const { clients } = pool;
   const order = node.clients;
   settleOrder(round, order, clients);
@@ -249,7 +243,7 @@ function visitClients(round: Round, node: RoleNode): boolean {
       offer(round, client, node);
       order.moveRight(i);
       if (isExhausted(pool, round.agent)) return true;
-      if (quota.stage === "guarantees" && !round.unsatisfied.has(node)) return false;
+      if (quota.stage === "guarantees" && !round.unsatisfied.has(quotaOwnerOf(node))) return false;
     } else if (verdict === "nothingFree") return isExhausted(pool, round.agent);
     else if (!noteClipped(round) || !round.closing.tryClose(quota, client)) i++;
   }
@@ -274,7 +268,7 @@ function offer(round: Round, client: number, node: RoleNode): void {
   noteShared(pool, agent, evaluation.extras);
   if (round.quota.stage === "guarantees") noteGuarantee(round, node, split.quota);
   take(pool, agent, client, resources, split, round.nowMs);
-  if (round.unsatisfied.size > 0 && !isUnsatisfied(node)) round.unsatisfied.delete(node);
+  if (round.unsatisfied.size > 0 && !isUnsatisfied(node)) round.unsatisfied.delete(quotaOwnerOf(node));
   record(round, client, node, resources);
 }
 

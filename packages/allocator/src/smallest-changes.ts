@@ -1,4 +1,4 @@
-import { fromMillis, quantitiesOf, type Resources } from "@mesolite/resources";
+import { fromMillis, quantitiesOf, type Resources, topLevelRole } from "@mesolite/resources";
 import type { AgentTraits } from "./agent-table.ts";
 import {
   consider,
@@ -13,6 +13,7 @@ import type { FrameworkSpec, FrameworkTraits } from "./framework.ts";
 import { isUnsatisfied, missingOf } from "./guarantees.ts";
 import type { Hold, Pool } from "./pool.ts";
 import { ResourceIndex } from "./resource-index.ts";
+import { quotaOwnerOf } from "./role-tree.ts";
 
 /** Amounts of resources by name, in their own unit: CPUs, MiB, GPUs, ports. */
 export type AmountsByName = Readonly<Record<string, number>>;
@@ -113,7 +114,8 @@ function decide(scenario: Scenario): Verdict {
 function makeScenario(pool: Pool, nowMs: number, quota: QuotaState, row: number, client: number): Scenario {
   const { agents, clients, filters, names, options } = pool;
   const node = clients.node[client] as QuotaHolder;
-  const { path, reserved, spent, guarantee, isPreemptible } = node;
+  const { path, isPreemptible } = node;
+  const { reserved, spent, guarantee, limit } = quotaOwnerOf(node);
   // The hypothetical pool also needs columns for resources that the client requires but that no agent has yet.
   const scenarioNames = new ResourceIndex(names.names);
   const minAllocatable = clients.minAllocatable[client]!.map((least) =>
@@ -140,7 +142,7 @@ function makeScenario(pool: Pool, nowMs: number, quota: QuotaState, row: number,
         offeredShared: [agents.offeredShared[row]],
       },
       clients: {
-        node: [{ path, reserved, spent, guarantee, isPreemptible, limit: [...node.limit] }],
+        node: [{ path, reserved, spent, guarantee, isPreemptible, limit: [...limit] }],
         framework: [{ spec: clients.framework[client]!.spec }],
         minAllocatable: [minAllocatable],
       },
@@ -324,7 +326,7 @@ function raiseLimit(scenario: Scenario, wanted: Needs): OfferChange[] {
     limit[r]! += shortfall;
     return [{ r, name, millis: shortfall }];
   });
-  return raised.length === 0 ? [] : [{ kind: "raiseLimit", role: node.path, amounts: byName(raised) }];
+  return raised.length === 0 ? [] : [{ kind: "raiseLimit", role: topLevelRole(node.path), amounts: byName(raised) }];
 }
 
 function lowerGuarantees(scenario: Scenario, wanted: Needs): OfferChange[] {

@@ -48,7 +48,10 @@ export function oracleRound(world: World, nowMs: number, arrange: (agents: strin
           const resources = wanted(world, stage, required, { frameworkId, role, agentId });
           if (resources === undefined) continue;
           for (const [name, millis] of required) {
-            const given = Math.min(amount(resources.filter(isQuotaScalar), name), missing(world, role, name));
+            const given = Math.min(
+              amount(resources.filter(isQuotaScalar), name),
+              missing(world, algebra.topLevelRole(role), name),
+            );
             if (stage === 1) required.set(name, Math.max(0, millis - given));
           }
           offers.push(give(world, { frameworkId, role, agentId, resources }));
@@ -70,8 +73,9 @@ function give(world: World, held: Held): Held {
 /** What would be offered, or undefined. */
 function wanted(world: World, stage: number, required: Quantities, place: Omit<Held, "resources">): Resources | undefined {
   const { role, frameworkId, agentId } = place;
-  const quota = world.quotas.get(role);
-  if (stage === 1 && ![...(quota?.guarantees.keys() ?? [])].some((name) => missing(world, role, name) > 0)) return undefined;
+  const top = algebra.topLevelRole(role);
+  const quota = world.quotas.get(top);
+  if (stage === 1 && ![...(quota?.guarantees.keys() ?? [])].some((name) => missing(world, top, name) > 0)) return undefined;
   const free = freeOf(world, agentId).filter((r) => algebra.isAllocatableTo(r, role));
   if (!isAllocatable(world, free)) return undefined;
   let useful = stage === 2;
@@ -80,9 +84,9 @@ function wanted(world: World, stage: number, required: Quantities, place: Omit<H
     if (!world.frameworks.get(frameworkId)!.refinement && algebra.hasRefinedReservations(r)) return [];
     if (!isQuotaScalar(r)) return [r];
     const there = amount([r], r.name);
-    const given = stage === 1 ? Math.min(there, missing(world, role, r.name)) : 0;
+    const given = stage === 1 ? Math.min(there, missing(world, top, r.name)) : 0;
     if (given > 0) useful = true;
-    const limit = (quota?.limits.get(r.name) ?? Number.POSITIVE_INFINITY) - consumed(world, role, r.name) - given;
+    const limit = (quota?.limits.get(r.name) ?? Number.POSITIVE_INFINITY) - consumed(world, top, r.name) - given;
     const surplus = keepsHeadroom ? headroom(world, r.name) - (required.get(r.name) ?? 0) : Number.POSITIVE_INFINITY;
     const millis = given + Math.min(there - given, Math.max(0, limit), Math.max(0, surplus));
     return millis > 0 ? [algebra.withScalarMillis(r, millis)] : [];

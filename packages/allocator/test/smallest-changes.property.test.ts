@@ -1,5 +1,5 @@
 import { Random } from "@mesolite/base";
-import { limitsFromNumbers, type Quantities, quantitiesFromNumbers } from "@mesolite/resources";
+import { limitsFromNumbers, topLevelRole, type Quantities, quantitiesFromNumbers } from "@mesolite/resources";
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import { Allocator } from "../src/allocator.ts";
@@ -89,7 +89,7 @@ function build(shape: Shape): Cluster {
   allocator.setAgentActive("agent", shape.active);
   const limits: Record<string, number> = shape.limitCpus === undefined ? {} : { cpus: shape.limitCpus };
   const guarantees: Record<string, number> = shape.guaranteeCpus === 0 ? {} : { cpus: shape.guaranteeCpus };
-  allocator.updateQuota(shape.role, { guarantees: ownGuarantee(shape), limits: limitsFromNumbers(limits) });
+  allocator.updateQuota(topLevelRole(shape.role), { guarantees: ownGuarantee(shape), limits: limitsFromNumbers(limits) });
   allocator.updateQuota("guaranteed", { guarantees: quantitiesFromNumbers(guarantees), limits: new Map() });
   return { allocator, total, spec: excluding, traits, limits, guarantees, nowMs: 1000 };
 }
@@ -125,7 +125,10 @@ function apply(cluster: Cluster, shape: Shape, change: OfferChange): void {
       return allocator.updateAgent("agent", { traits: cluster.traits });
     case "raiseLimit":
       add(cluster.limits, change.amounts, 1);
-      return allocator.updateQuota(shape.role, { guarantees: ownGuarantee(shape), limits: limitsFromNumbers(cluster.limits) });
+      return allocator.updateQuota(topLevelRole(shape.role), {
+        guarantees: ownGuarantee(shape),
+        limits: limitsFromNumbers(cluster.limits),
+      });
     case "lowerGuarantees":
       add(cluster.guarantees, change.amounts, -1);
       return allocator.updateQuota("guaranteed", { guarantees: quantitiesFromNumbers(cluster.guarantees), limits: new Map() });

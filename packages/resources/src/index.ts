@@ -58,7 +58,7 @@ export {
 export { limitsProblem } from "./limits.ts";
 export { coalesce, formatRanges, subtractRanges } from "./ranges.ts";
 export { resourceToPostRefinement, toEndpoint, toPostRefinement, toPreRefinement } from "./refinement.ts";
-export { isStrictSubrole, isWithinRoles, roleAncestors, validateRole } from "./roles.ts";
+export { isStrictSubrole, isWithinRoles, roleAncestors, topLevelRole, validateRole } from "./roles.ts";
 export { formatScalar, fromMillis, toMillis } from "./scalar.ts";
 export { formatSet } from "./sets.ts";
 export type { Range, Resource, Resources } from "./types.ts";

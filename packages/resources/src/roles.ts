@@ -17,6 +17,12 @@ export function roleAncestors(role: string): readonly string[] {
   return result;
 }
 
+/** Returns "a" for "a/b/c". Only top-level roles have a quota, which they share with their sub-roles. */
+export function topLevelRole(role: string): string {
+  const end = role.indexOf("/");
+  return end < 0 ? role : role.slice(0, end);
+}
+
 // Whitespace and DEL, which Apache Mesos rejects in a component of a role name.
 const FORBIDDEN = /[\t\n\v\f\r \x7f]/;
 

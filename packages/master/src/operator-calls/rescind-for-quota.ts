@@ -7,6 +7,7 @@ import {
   quantitiesContain,
   quantitiesFromNumbers,
   toMillis,
+  topLevelRole,
   withinLimits,
 } from "@mesolite/resources";
 import type { quota, Value_Scalar } from "@mesolite/wire";
@@ -48,7 +49,7 @@ export function rescindForQuota(turn: Turn, configs: readonly quota.QuotaConfig[
     const guarantees = guaranteesOf(config);
     for (const offer of offers) {
       if (quantitiesContain(held, guarantees)) break;
-      if (taken.has(offer) || topLevelOf(offer.role) === config.role) continue;
+      if (taken.has(offer) || topLevelRole(offer.role) === config.role) continue;
       taken.add(offer);
       count(held, offer, 1);
     }
@@ -60,7 +61,7 @@ export function rescindForQuota(turn: Turn, configs: readonly quota.QuotaConfig[
 export function consumedBy({ state, allocator }: Turn, role: string): Quantities {
   const consumed = new Map(allocator.chargedTo(role));
   for (const offer of state.offers.values()) {
-    if (!offer.accepted && topLevelOf(offer.role) === role) count(consumed, offer, -1);
+    if (!offer.accepted && topLevelRole(offer.role) === role) count(consumed, offer, -1);
   }
   return new Map([...consumed].filter(([, millis]) => millis > 0));
 }
@@ -69,17 +70,12 @@ export function consumedBy({ state, allocator }: Turn, role: string): Quantities
 function byTopLevelRole(offers: readonly OfferRecord[]): ReadonlyMap<string, readonly OfferRecord[]> {
   const found = new Map<string, OfferRecord[]>();
   for (const offer of offers) {
-    const role = topLevelOf(offer.role);
+    const role = topLevelRole(offer.role);
     const known = found.get(role);
     if (known) known.push(offer);
     else found.set(role, [offer]);
   }
   return found;
-}
-
-function topLevelOf(role: string): string {
-  const end = role.indexOf("/");
-  return end < 0 ? role : role.slice(0, end);
 }
 
 /**

@@ -1,4 +1,11 @@
-import { addQuantities, isWithinRoles, type Quantities, quantitiesOf, quantitiesToNumbers } from "@mesolite/resources";
+import {
+  addQuantities,
+  isWithinRoles,
+  type Quantities,
+  quantitiesOf,
+  quantitiesToNumbers,
+  topLevelRole,
+} from "@mesolite/resources";
 import { isOverdue } from "../../sharing/survey.ts";
 import { type FreeCapacity, only, positive } from "./free-capacity.ts";
 import type { FactData, SharingQuery } from "./sharing-query.ts";
@@ -62,6 +69,6 @@ export function holderFacts(query: SharingQuery, holdings: readonly Holding[], {
 
 /** Only top-level roles have a quota. Returns false if the caller may not view that quota. */
 export function isWithinGuarantee({ context, shares }: SharingQuery, { role, amounts }: Holding): boolean {
-  const [top = role] = role.split("/");
+  const top = topLevelRole(role);
   return context.viewer.may("get_quotas", top) && shares.entitlement(top, [...amounts.keys()]) === "guarantee";
 }

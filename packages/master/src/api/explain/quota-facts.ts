@@ -1,4 +1,4 @@
-import { isPlainScalar, isWithinRoles, type Quantities, quantitiesToNumbers, toMillis } from "@mesolite/resources";
+import { isPlainScalar, isWithinRoles, type Quantities, quantitiesToNumbers, toMillis, topLevelRole } from "@mesolite/resources";
 import { type Need, only, positive } from "./free-capacity.ts";
 import type { FactData, Findings, RemedyData, SharingQuery } from "./sharing-query.ts";
 
@@ -15,9 +15,10 @@ export function unmetGuarantee(query: SharingQuery, role: string): Quantities {
   return positive([...guarantees].map(([name, millis]) => [name, millis - query.used.consumed(role, name)]));
 }
 
-/** Describes the quota of the role that is explained. */
+/** Describes the quota that applies to the role that is explained. */
 export function ownQuotaFacts(query: SharingQuery): FactData[] {
-  const { role, used } = query;
+  const { used } = query;
+  const role = topLevelRole(query.role);
   const { guarantees, limits } = used.account(role);
   if (guarantees.size + limits.size === 0 || !seesQuota(query, role)) return [];
   const names = new Set([...guarantees.keys(), ...limits.keys()]);
@@ -39,7 +40,9 @@ export function idleGuaranteeFact({ context }: SharingQuery, role: string, amoun
 }
 
 /** Returns by how much the tasks would exceed the role's limit. */
-export function limitRemedies(query: SharingQuery, { role, amounts, tasks }: Need): RemedyData[] {
+export function limitRemedies(query: SharingQuery, need: Need): RemedyData[] {
+  const { amounts, tasks } = need;
+  const role = topLevelRole(need.role);
   const { limits } = query.used.account(role);
   const excess = positive(
     [...amounts].map(([name, millis]) => [
@@ -57,7 +60,7 @@ export function headroomFindings(query: SharingQuery, need: Need): Findings {
   const remedies: RemedyData[] = [];
   if (lacking.size === 0) return { facts, remedies };
   const idle = [...query.context.state.quotas.keys()]
-    .filter((role) => role !== need.role)
+    .filter((role) => role !== topLevelRole(need.role))
     .map((role) => ({ role, amounts: only([...lacking.keys()], unmetGuarantee(query, role)) }))
     .filter(({ amounts }) => amounts.size > 0)
     .map((one) => ({ ...one, size: query.shares.dominant((name) => one.amounts.get(name) ?? 0) }))

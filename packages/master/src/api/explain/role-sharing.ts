@@ -1,5 +1,5 @@
 import type { RoleSharing } from "@mesolite/api";
-import { isStrictSubrole, isWithinRoles, type Quantities, quantitiesToNumbers } from "@mesolite/resources";
+import { isStrictSubrole, isWithinRoles, type Quantities, quantitiesToNumbers, topLevelRole } from "@mesolite/resources";
 import { isWaiting } from "../../sharing/review.ts";
 import type { WaitingRequest } from "../../state/sharing.ts";
 import { fitsEmptyAgents, type FreeCapacity, freeCapacity, type Need, only, positive } from "./free-capacity.ts";
@@ -193,16 +193,18 @@ function preemptionRemedies(query: SharingQuery, need: Need, holdings: readonly 
   if (!unprotected) {
     const [holder] = preemptible;
     const amounts = holder && quantitiesToNumbers(only([...holder.amounts.keys()], need.amounts));
-    return holder && amounts ? [{ kind: "lowerGuarantees", role: holder.role.split("/")[0] ?? "", amounts }] : [];
+    return holder && amounts ? [{ kind: "lowerGuarantees", role: topLevelRole(holder.role), amounts }] : [];
   }
-  if (role === "*" || role.includes("/") || !viewer.may("get_quotas", role)) return [];
-  const { guarantees } = shares.account(role);
+  const top = topLevelRole(role);
+  // A guarantee gives no precedence among the roles that share it.
+  if (top === "*" || top === topLevelRole(unprotected.role) || !viewer.may("get_quotas", top)) return [];
+  const { guarantees } = shares.account(top);
   const missing = positive(
     [...need.amounts]
       .filter(([name]) => unprotected.amounts.has(name) || guarantees.has(name))
-      .map(([name, millis]) => [name, shares.consumed(role, name) + need.tasks * millis - (guarantees.get(name) ?? 0)]),
+      .map(([name, millis]) => [name, shares.consumed(top, name) + need.tasks * millis - (guarantees.get(name) ?? 0)]),
   );
-  return missing.size > 0 ? [{ kind: "raiseGuarantee", role, amounts: quantitiesToNumbers(missing) }] : [];
+  return missing.size > 0 ? [{ kind: "raiseGuarantee", role: top, amounts: quantitiesToNumbers(missing) }] : [];
 }
 
 function holderRemedies(query: SharingQuery, need: Need, capacity: FreeCapacity, holdings: readonly Holding[]): RemedyData[] {
