@@ -13,13 +13,18 @@ export {
   type HmacMd5,
 } from "./auth/cram-md5/messages.ts";
 export * from "./auth/changed-permissions.ts";
+export * from "./auth/confine-task.ts";
 export * from "./auth/credentials.ts";
 export * from "./auth/decide.ts";
 export * from "./auth/executor-token.ts";
+export { deniedAccess, harmlessVolumeOptions, type HostAccess, isLocalFetch } from "./auth/host-access.ts";
 export * from "./auth/login-throttle.ts";
 export type { UncheckedToken } from "./auth/json-web-token.ts";
 export * from "./auth/operator-token.ts";
 export * from "./auth/parse-acls.ts";
+export { policyProblem } from "./auth/parse-app-policies.ts";
+export * from "./auth/policy-denial.ts";
+export * from "./auth/policy-labels.ts";
 export * from "./auth/visible-resources.ts";
 export * from "./auth/users.ts";
 export * from "./auth/viewer.ts";

@@ -25,6 +25,11 @@ test.each<[unknown, string]>([
   [[{ ...valid, local_fetches: ["/srv/../etc"] }], '"local_fetches" contains the invalid value "/srv/../etc"'],
   [[{ ...valid, external_volumes: ["eng-*"] }], '"external_volumes" contains the invalid value "eng-*"'],
   [[{ ...valid, privileged: "no" }], '"privileged" must be true or false'],
+  [[{ ...valid, role: "*" }], '"role" must be the name of a role'],
+  [[{ ...valid, preemptible: true }], '"preemptible" requires "role"'],
+  [[{ ...valid, default_user: "root" }], '"default_user" must be one of "users"'],
+  [[{ ...valid, container_root: true }], '"container_root" requires "default_user"'],
+  [[{ ...valid, task_limits: { cpus: "8" } }], '"task_limits" must give an amount'],
   [[{ ...valid, unrestricted: true }], '"unrestricted" cannot be combined with "users"'],
 ])("app_policies %j is rejected", (app_policies, error) => {
   expect(() => aclsOf({ app_policies })).toThrow(error);

@@ -1,13 +1,26 @@
 /** `app_policies` in the ACL file restricts what the apps, pods and jobs of a group may use on an agent. */
 import { type AclRule, type Acls, allMachines, type AppPolicy, coversApp, coversPrincipal, decide } from "./decide.ts";
 
-/** Returns the first policy that covers an ID, and its 1-based position in the file. An ID without a policy is unrestricted. */
-export function appPolicyOf(
-  acls: Acls | undefined,
-  id: string,
-): { readonly policy: AppPolicy; readonly number: number } | undefined {
+export interface FoundPolicy {
+  readonly policy: AppPolicy;
+  /** The 1-based position in the file. */
+  readonly number: number;
+}
+
+/** Returns the first policy that covers an ID. An ID without a policy is unrestricted. */
+export function appPolicyOf(acls: Acls | undefined, id: string): FoundPolicy | undefined {
+  return findPolicy(acls, ({ apps }) => coversApp(apps, id));
+}
+
+/** Returns the policy whose `role` is this role or an ancestor. Of several, it is the last, because subgroups come first. */
+export function policyOfRole(acls: Acls | undefined, role: string): FoundPolicy | undefined {
+  const last = acls?.appPolicies?.findLast((policy) => policy.role !== undefined && `${role}/`.startsWith(`${policy.role}/`));
+  return findPolicy(acls, (policy) => policy === last);
+}
+
+function findPolicy(acls: Acls | undefined, isWanted: (policy: AppPolicy) => boolean): FoundPolicy | undefined {
   const policies = acls?.appPolicies ?? [];
-  const index = policies.findIndex(({ apps }) => coversApp(apps, id));
+  const index = policies.findIndex(isWanted);
   const policy = policies[index];
   return policy && { policy, number: index + 1 };
 }

@@ -26,7 +26,19 @@ export interface AppPolicy {
   /** Replaces the policy's position and rule in error messages. */
   readonly name?: string;
   readonly apps: readonly string[];
+  /** The team that `mesolite team set` changes. Error messages then name that command. */
+  readonly team?: string;
+  /** The role that new apps must use. The policy also applies to the frameworks in this role and its sub-roles. */
+  readonly role?: string;
+  /** Whether the tasks of `role` and its sub-roles may be preempted. */
+  readonly preemptible?: boolean;
   readonly unrestricted?: boolean;
+  /** The user of a task that sets none. It is one of `users`. */
+  readonly default_user?: string;
+  /** Whether an image may run as any user, including root, in a container that is isolated from the agent. */
+  readonly container_root?: boolean;
+  /** The highest resource limits of one task, by resource name. Higher limits are lowered at launch. */
+  readonly task_limits?: Readonly<Record<string, number>>;
   readonly users?: readonly string[];
   readonly host_paths?: readonly string[];
   readonly read_only_host_paths?: readonly string[];
@@ -35,6 +47,8 @@ export interface AppPolicy {
   readonly docker_parameters?: readonly string[];
   readonly networks?: readonly string[];
   readonly hosts?: readonly string[];
+  /** The hosts on which the apps may add routes although another team uses them. */
+  readonly shared_hosts?: readonly string[];
   readonly listen_ports?: readonly string[];
   readonly virtual_ips?: readonly string[];
   readonly privileged?: boolean;

@@ -1,4 +1,5 @@
 import { err, ok, type Result } from "@mesolite/base";
+import { validateRole } from "@mesolite/resources";
 import { appProblem, isRecord, isStringArray, unknownMemberIn } from "./acl-syntax.ts";
 import type { AppPolicy } from "./decide.ts";
 
@@ -37,10 +38,12 @@ const lists: Readonly<Record<string, Check>> = {
   docker_parameters: nameProblem,
   networks: nameProblem,
   hosts: hostProblem,
+  shared_hosts: hostProblem,
   listen_ports: portProblem,
   virtual_ips: nameProblem,
 };
-const switches: readonly string[] = ["privileged", "custom_executors", "unrestricted"];
+const switches: readonly string[] = ["privileged", "custom_executors", "container_root", "preemptible", "unrestricted"];
+const texts: readonly string[] = ["name", "team", "role", "default_user"];
 
 /** Parses the `app_policies` field of an ACL file. */
 export function parseAppPolicies(listed: unknown): Result<readonly AppPolicy[]> {
@@ -52,23 +55,48 @@ export function parseAppPolicies(listed: unknown): Result<readonly AppPolicy[]> 
   return ok(listed as AppPolicy[]);
 }
 
-function policyProblem(policy: unknown): string | undefined {
+/** Returns the reason why a value is not a valid policy. */
+export function policyProblem(policy: unknown): string | undefined {
   if (!isRecord(policy)) return 'expected an object, such as {"apps":["/eng/%"],"users":["eng"]}';
   const problem =
-    unknownMemberIn(policy, [...Object.keys(lists), ...switches, "name"]) ??
+    unknownMemberIn(policy, [...Object.keys(lists), ...switches, ...texts, "task_limits"]) ??
     Object.entries(policy)
       .map(([name, value]) => memberProblem(name, value))
       .find((found) => found !== undefined);
   if (problem !== undefined) return problem;
-  const { name: _, apps, unrestricted, ...limits } = policy as Partial<AppPolicy>;
+  const {
+    name: _name,
+    team: _team,
+    shared_hosts: _shared,
+    role,
+    preemptible,
+    apps,
+    unrestricted,
+    ...limits
+  } = policy as Partial<AppPolicy>;
   if (!apps?.length) return '"apps" must list at least one id, such as "/eng/%"';
-  if (!unrestricted) return limits.users?.length ? undefined : '"users" must list at least one user, or "%" for any';
+  if (role !== undefined && (role === "*" || validateRole(role) !== undefined))
+    return `"role" must be the name of a role, not ${JSON.stringify(role)}`;
+  if (preemptible && role === undefined) return '"preemptible" requires "role"';
+  if (!unrestricted) return usersProblem(limits);
   const [limit] = Object.keys(limits);
   return limit === undefined ? undefined : `"unrestricted" cannot be combined with "${limit}"`;
 }
 
+function usersProblem({ users = [], default_user, container_root }: Partial<AppPolicy>): string | undefined {
+  if (users.length === 0) return '"users" must list at least one user, or "%" for any';
+  if (default_user === undefined) return container_root ? '"container_root" requires "default_user"' : undefined;
+  const isAllowed = !/[%*\s]/.test(default_user) && (users.includes(default_user) || users.includes("%"));
+  return isAllowed ? undefined : '"default_user" must be one of "users"';
+}
+
 function memberProblem(name: string, value: unknown): string | undefined {
-  if (name === "name") return typeof value === "string" && value !== "" ? undefined : '"name" must be a string that is not empty';
+  if (texts.includes(name))
+    return typeof value === "string" && value !== "" ? undefined : `"${name}" must be a string that is not empty`;
+  if (name === "task_limits")
+    return isRecord(value) && Object.values(value).every((limit) => typeof limit === "number" && limit >= 0)
+      ? undefined
+      : '"task_limits" must give an amount for each resource, such as {"cpus":8,"mem":4096}';
   const check = lists[name];
   if (!check) return typeof value === "boolean" ? undefined : `"${name}" must be true or false`;
   if (!isStringArray(value)) return `"${name}" must be a list of strings`;

@@ -1,11 +1,10 @@
 /** Enforces the rules of `app_policies` that limit the hosts, listen ports and virtual IPs of a group. */
-import { appPolicyOf } from "@mesolite/http-api";
+import { appPolicyOf, limitText } from "@mesolite/http-api";
 import type { MarathonConfig } from "../config.ts";
 import type { Forbidden } from "../refusal.ts";
 import type { App } from "../runspec/app/app.ts";
 import { newClaimsOf } from "../runspec/service/claims.ts";
 import { claimKeyOf, serviceDefinitionOf } from "../runspec/service/service-definition.ts";
-import { ruleText } from "./app-policies.ts";
 
 /**
  * Rejects a new claim that the policy does not allow. An app keeps the claims that it had before the rule existed. An absent rule
@@ -19,22 +18,21 @@ export function forbiddenClaim(
   const found = after && appPolicyOf(acls, after.id);
   if (!found) return undefined;
   const { hosts, listen_ports, virtual_ips } = found.policy;
-  const denial = (subject: string, rule: string, allowed: readonly string[]): Forbidden => {
-    const limit = allowed.length > 0 ? `allows only: ${allowed.join(", ")}` : "does not allow it";
-    const message = `'${after.id}' is not allowed: ${subject}, but ${ruleText(found, rule)} ${limit}`;
-    return { kind: "forbidden", message };
-  };
+  const denial = (subject: string, rule: "hosts" | "listen_ports" | "virtual_ips", value: string): Forbidden => ({
+    kind: "forbidden",
+    message: `'${after.id}' is not allowed: ${subject}, but ${limitText(found, rule, found.policy[rule] ?? [], value)}`,
+  });
   for (const { value, field } of newClaimsOf(before, after)) {
     if ("host" in value) {
       if (hosts && !hosts.some((entry) => allowsRoute(entry, value)))
-        return denial(`${field} claims ${claimKeyOf(value)}`, "hosts", hosts);
+        return denial(`${field} claims ${claimKeyOf(value)}`, "hosts", value.host.replace("*", "%"));
     } else if (listen_ports && !listen_ports.some((entry) => allowsPort(entry, value.port)))
-      return denial(`${field} claims the listen port ${value.port}`, "listen_ports", listen_ports);
+      return denial(`${field} claims the listen port ${value.port}`, "listen_ports", String(value.port));
   }
   if (!virtual_ips) return undefined;
   const existing = new Set(before ? labelledVipsOf(before) : []);
   const denied = labelledVipsOf(after).find((vip) => !existing.has(vip) && !virtual_ips.some((entry) => allowsVip(entry, vip)));
-  return denied === undefined ? undefined : denial(`a VIP label claims ${denied}`, "virtual_ips", virtual_ips);
+  return denied === undefined ? undefined : denial(`a VIP label claims ${denied}`, "virtual_ips", denied);
 }
 
 /** An entry is `HOST` or `HOST/PATH`. The host `%.DOMAIN` matches every name below the domain, including wildcards. */

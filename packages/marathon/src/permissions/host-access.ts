@@ -1,26 +1,9 @@
 /** Lists the access that a definition needs on an agent beyond its own sandbox. Policies are checked against this list. */
 import type { LinuxInfo } from "@mesolite/api";
+import { harmlessVolumeOptions, type HostAccess, isLocalFetch } from "@mesolite/http-api";
 import type { App, Network, Volume } from "../runspec/app/app.ts";
 import { externalOptionsOf } from "../runspec/app/external-volumes.ts";
 import type { Pod } from "../runspec/pod/pod.ts";
-
-export interface HostAccess {
-  /** The policy rule that can allow this access. */
-  readonly rule:
-    | "users"
-    | "host_paths"
-    | "read_only_host_paths"
-    | "local_fetches"
-    | "external_volumes"
-    | "docker_parameters"
-    | "networks"
-    | "privileged"
-    | "custom_executors";
-  /** The path of the field, as in validation errors. */
-  readonly field: string;
-  /** Empty if the field is not set. */
-  readonly value: string;
-}
 
 export function hostAccessOf(app: App): readonly HostAccess[] {
   return app.pod ? accessOfPod(app.pod) : accessOfApp(app);
@@ -63,12 +46,6 @@ function accessOfPod({ user, containers, volumes, networks, linuxInfo }: Pod): H
   ];
 }
 
-/**
- * The volume options that are always safe, because they only set the size and file system of a volume. Other options can be
- * dangerous: for example, the `device` option of Docker's local driver can mount any path on the agent.
- */
-const harmlessVolumeOptions: ReadonlySet<string> = new Set(["size", "volumetype", "iops", "newfstype", "overwritefs"]);
-
 /** @param persistent the paths of the app's persistent volumes; a relative host path may refer to one of them */
 function accessOfVolume({ hostPath, mode, external }: Volume, field: string, persistent: ReadonlySet<string>): HostAccess[] {
   const isOwn = hostPath !== undefined && !hostPath.startsWith("/") && persistent.has(hostPath);
@@ -84,14 +61,8 @@ function accessOfHostPath(path: string | undefined, isReadOnly: boolean, field: 
   return path === undefined ? [] : [{ rule: isReadOnly ? "read_only_host_paths" : "host_paths", field, value: path }];
 }
 
-/**
- * Finds the fetch URIs that refer to the agent's own disk. This follows the agent's logic: after whitespace is trimmed, a URI is
- * a local file if its scheme is `file` or it has no scheme.
- */
 function accessOfFetches(artifacts: readonly { readonly uri: string }[], field: string): HostAccess[] {
-  return artifacts.flatMap(({ uri }, i) =>
-    when(!/^(?!file:)[a-z][a-z0-9+.-]*:\/\//i.test(uri.trim()), "local_fetches", `${field}(${i})/uri`, uri.trim()),
-  );
+  return artifacts.flatMap(({ uri }, i) => when(isLocalFetch(uri), "local_fetches", `${field}(${i})/uri`, uri.trim()));
 }
 
 /** A network is identified by its name, or by its mode if it has none. */

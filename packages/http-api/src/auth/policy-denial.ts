@@ -1,0 +1,69 @@
+/** The error messages of policies. For a team, they end with the command that grants the missing permission. */
+import { oneLine } from "@mesolite/base";
+import type { FoundPolicy } from "./app-policy.ts";
+import type { AppPolicy } from "./decide.ts";
+import { allowedValues, choosesContainerUser, type HostAccess } from "./host-access.ts";
+
+type Rule = HostAccess["rule"] | "container_root" | "hosts" | "shared_hosts" | "listen_ports" | "virtual_ips";
+
+/** What each rule permits, and its option of `mesolite team set`. */
+const permissions: Readonly<Record<Rule, readonly [action: string, option: string]>> = {
+  users: ["run tasks as this user", "--run-as"],
+  container_root: ["choose the user inside a container", "--container-root"],
+  host_paths: ["mount this path of the machine", "--host-path"],
+  read_only_host_paths: ["read this path of the machine", "--read-only-host-path"],
+  local_fetches: ["fetch this file from the machine's disk", "--local-fetch"],
+  external_volumes: ["use this external volume", "--external-volume"],
+  docker_parameters: ["use this Docker option, which reaches beyond the container", "--docker-parameter"],
+  networks: ["join this network", "--network"],
+  privileged: ["run privileged containers", "--privileged"],
+  custom_executors: ["run custom executors", "--custom-executors"],
+  hosts: ["use this host name", "--host"],
+  shared_hosts: ["share this host name", "--shared-host"],
+  listen_ports: ["use this port of the proxies", "--listen-port"],
+  virtual_ips: ["use this virtual IP", "--virtual-ip"],
+};
+
+/** Explains the result of `deniedAccess`. The text starts with the field. */
+export function accessDenialText(found: FoundPolicy, access: HostAccess): string {
+  const { policy } = found;
+  const { rule, field, value } = access;
+  const subject = `${field} ${value === "" ? "is not set" : `is ${JSON.stringify(oneLine(value, 200))}`}`;
+  if (choosesContainerUser(access) && policy.container_root)
+    return (
+      `${subject}, but a container that shares the machine's network, namespaces or directories can run only as ` +
+      `${policy.users?.join(", ")}. Use a bridge network and persistent volumes, or remove the setting`
+    );
+  if (choosesContainerUser(access) && policy.team !== undefined)
+    return `${subject}, but ${limitText(found, "container_root", policy.users ?? [], value)}`;
+  return `${subject}, but ${limitText(found, rule, allowedValues(policy, rule), value)}`;
+}
+
+/** Says that a rule does not allow a value. */
+export function limitText(found: FoundPolicy, rule: Rule, allowed: readonly string[], value: string): string {
+  const { name = `"${rule}" of policy ${found.number} in app_policies`, team } = found.policy;
+  const list = allowed.join(", ");
+  if (team === undefined) return `${name} ${list === "" ? "does not allow it" : `allows only: ${list}`}`;
+  return `the team ${team} may not ${permissions[rule][0]}${list && ` (allowed: ${list})`}. ${grantText(found, rule, value)}`;
+}
+
+/** Says how an administrator adds a value to a rule. */
+export function grantText({ policy, number }: FoundPolicy, rule: Rule, value: string): string {
+  return policy.team === undefined
+    ? `An administrator can allow it with "${rule}" in ${policy.name ?? `policy ${number} of app_policies`}`
+    : `An administrator can allow it with: mesolite team set ${policy.team} ${optionsOf(policy, rule, value)}`;
+}
+
+/** An option replaces the whole list, so the command repeats the current entries. */
+function optionsOf(policy: AppPolicy, rule: Rule, value: string): string {
+  const [, option] = permissions[rule];
+  if (rule === "container_root" || rule === "privileged" || rule === "custom_executors") return option;
+  const current = rule === "networks" ? allowedValues(policy, rule) : (policy[rule] ?? []);
+  const added = rule === "local_fetches" ? value.replace(/^file:\/\/(localhost)?/i, "") : value;
+  return [...current, oneLine(added, 200)].map((entry) => `${option} ${shellWord(entry)}`).join(" ");
+}
+
+/** An administrator pastes the command, and a deployer chose the value. */
+function shellWord(text: string): string {
+  return /^[\w%/.:=,@-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
+}
