@@ -2,6 +2,8 @@
 import { evacuationSchema } from "./evacuations.ts";
 import { array, boolean, enumOf, type Infer, integer, object, string } from "./schema.ts";
 
+export * from "./teams.ts";
+
 const machineRole = enumOf(["master", "agent"], "A master machine also runs a master, Marathon and ZooKeeper.");
 export type MachineRole = Infer<typeof machineRole>;
 
@@ -38,8 +40,11 @@ export type Machine = Infer<typeof machineSchema>;
 export const userSchema = object(
   {
     name: string("The user name, which is the principal in ACLs and logs."),
-    role: enumOf(["admin", "deployer", "viewer"], "The user's role."),
-    groups: array(string(), "The groups in which a deployer may change apps, such as /shop."),
+    role: enumOf(["admin", "deployer", "viewer", "framework"], "The user's role."),
+    groups: array(
+      string(),
+      "The groups in which a deployer may change apps, such as /shop, or those of a framework account's teams.",
+    ),
     runAs: array(string(), "The Unix users as which the tasks of those groups may run."),
   },
   "A user account.",
@@ -128,6 +133,7 @@ export const machineReportSchema = object(
     protocol: integer("The version of the protocol between member daemons."),
     machineId: string("The ID of the machine."),
     isReady: boolean("Whether the machine has joined, and the member daemon has started all daemons."),
+    writtenRevision: integer("The revision of the cluster state from which the daemons' files were written.").optional(),
     certificateExpiresAtMs: integer("The expiry time of the machine's certificate, in milliseconds since the epoch."),
     nowMs: integer("The time on the machine's clock, in milliseconds since the epoch."),
     components: array(componentSchema, "The machine's daemons."),
@@ -180,8 +186,12 @@ export type ClusterStatus = Infer<typeof clusterStatusSchema>;
 export const whoamiSchema = object(
   {
     principal: string("The authenticated principal."),
-    role: enumOf(["admin", "deployer", "viewer", "machine"], "The role. Machines and Marathon have the role `machine`."),
-    groups: array(string(), "The groups in which a deployer may change apps."),
+    role: enumOf(
+      ["admin", "deployer", "viewer", "machine", "framework"],
+      "The role. Machines and Marathon have the role `machine`.",
+    ),
+    groups: array(string(), "The groups in which a deployer may change apps, or those of a framework account's teams."),
+    teams: array(string(), "The teams of those groups. Absent if the responding master runs an older release.").optional(),
   },
   "The caller's identity.",
 );

@@ -1,11 +1,15 @@
 /** Converts the cluster's users and roles to the ACL and credentials files of its daemons. */
 import type { Machine, User } from "@mesolite/api";
-import { type AclAction, aclActionNames, aclActions, type AclEntity, type AppPolicy } from "@mesolite/http-api";
+import { type AclAction, aclActionNames, aclActions, type AclEntity } from "@mesolite/http-api";
+import { userOf } from "./accounts.ts";
 import { machinePrincipal, type MachineView, marathonPrincipal, rootPrincipal, type UserRecord } from "./cluster-state.ts";
 import { maxClockSkewMs } from "./machines.ts";
+import { appPoliciesOf, patternsOf, teamNamesOf, teamsOf } from "./team-groups.ts";
 
 /** The objects on which each action is allowed. */
 type Permissions = { readonly [A in AclAction]?: AclEntity };
+
+type Grant = readonly [principals: readonly string[], Permissions];
 
 function onEverything(actions: readonly AclAction[]): Permissions {
   return Object.fromEntries(actions.map((action) => [action, "ANY"]));
@@ -40,6 +44,8 @@ const marathonPermissions: Permissions = {
 const machinePermissions: Permissions = {
   ...onEverything(["register_agents", "view_frameworks", "view_tasks", "fetch_certificate_keys"]),
   watch_services: ["dns", "proxy"],
+  // The agent fetches artifacts for its tasks.
+  view_marathon: ["artifacts"],
 };
 
 /** Every user can see the cluster as a whole. Tasks belong to Marathon's framework, so they are hidden unless it is visible. */
@@ -56,60 +62,61 @@ const viewerPermissions: Permissions = {
   access_sandboxes: "NONE",
 };
 
-/** Masters and agents know nothing about groups, so they recognize a deployer's tasks by their Unix users. */
-function deployerPermissions({ groups, runAs }: User): Permissions {
-  const apps = groups.flatMap(patternsOf);
+/** The deployer of a subgroup has no role, because a framework gets the policy and the volumes of the whole team. */
+function rolesOf(user: User): readonly string[] {
+  return teamNamesOf(user).filter((team) => user.groups.includes(`/${team}`));
+}
+
+/**
+ * The master derives the permissions for tasks, reservations and volumes from the policy of the role. Rules for them would also
+ * apply to the operator API, which ignores quota.
+ */
+function frameworkPermissions(user: User): Permissions {
+  const roles = rolesOf(user);
+  if (roles.length === 0) return {};
   return {
+    register_frameworks: roles.flatMap(patternsOf),
+    teardown_frameworks: [user.name],
+    ...readingTasks(roles.map((role) => `role:${role}`)),
+  };
+}
+
+function deployerPermissions(user: User): Permissions {
+  const apps = user.groups.flatMap(patternsOf);
+  const tasks = [...user.groups.map((group) => `group:${group}`), ...rolesOf(user).map((role) => `role:${role}`)];
+  return {
+    ...frameworkPermissions(user),
     view_apps: apps,
     create_apps: apps,
     update_apps: apps,
     delete_apps: apps,
-    view_tasks: runAs,
-    view_executors: runAs,
-    view_containers: runAs,
-    access_sandboxes: runAs,
-    launch_nested_container_sessions_as_user: runAs,
-    launch_nested_container_sessions_under_parent_with_user: runAs,
-    attach_containers_input: runAs,
-    wait_nested_containers: runAs,
+    ...readingTasks(tasks),
+    launch_nested_container_sessions_as_user: tasks,
+    launch_nested_container_sessions_under_parent_with_user: tasks,
+    attach_containers_input: tasks,
+    wait_nested_containers: tasks,
   };
 }
 
-function patternsOf(group: string): readonly string[] {
-  return [group, `${group}/%`];
-}
-
-/**
- * Returns one policy for each group that has a deployer. It allows only the Unix users that all deployers of the group and of its
- * ancestors have, because any other user would give one of them access to another team's tasks. The first matching policy
- * applies, so subgroups come before their parents.
- */
-export function appPolicies(users: readonly User[]): readonly AppPolicy[] {
-  const byGroup = new Map<string, (readonly string[])[]>();
-  for (const { groups, runAs } of users) for (const group of groups) byGroup.set(group, [...(byGroup.get(group) ?? []), runAs]);
-  return [...byGroup.keys()]
-    .sort()
-    .reverse()
-    .map((group) => {
-      const withAncestors = group.split("/").map((_, index, segments) => segments.slice(0, index + 1).join("/"));
-      const lists = withAncestors.flatMap((id) => byGroup.get(id) ?? []);
-      const shared = lists.reduce((common, list) => common.filter((user) => list.includes(user)));
-      return { name: `the role deployer in the group ${group}`, apps: patternsOf(group), users: shared.toSorted() };
-    });
+function readingTasks(tasks: readonly string[]): Permissions {
+  return { view_tasks: tasks, view_executors: tasks, view_containers: tasks, access_sandboxes: tasks };
 }
 
 /** Returns the `--acls` file of the masters, the agents and Marathon. */
-export function renderAcls({ users, masters }: Pick<MachineView, "users" | "masters">): string {
+export function renderAcls(view: Pick<MachineView, "users" | "teams" | "masters">): string {
+  const [users, teams] = [view.users.map(userOf), teamsOf(view)];
   const namesWith = (role: User["role"]): string[] => users.filter((user) => user.role === role).map(({ name }) => name);
   const deployers = users.filter(({ role }) => role === "deployer");
-  const grants: readonly (readonly [principals: readonly string[], Permissions])[] = [
-    [[...namesWith("admin"), ...masters.map(({ name }) => rootPrincipal(name))], adminPermissions],
+  const grants: readonly Grant[] = [
+    [[...namesWith("admin"), ...view.masters.map(({ name }) => rootPrincipal(name))], adminPermissions],
     [[marathonPrincipal], marathonPermissions],
     [[machinePrincipal("%")], machinePermissions],
     [namesWith("viewer"), viewerPermissions],
     // One rule for all deployers keeps the file, which every daemon parses after each change, a third smaller.
     [namesWith("deployer"), clusterOverview],
     ...deployers.map((deployer) => [[deployer.name], deployerPermissions(deployer)] as const),
+    [namesWith("framework"), onEverything(["view_frameworks", "view_roles", "get_quotas"])],
+    ...users.filter(({ role }) => role === "framework").map((user) => [[user.name], frameworkPermissions(user)] as const),
   ];
   const rulesOf = (action: AclAction): readonly object[] =>
     grants.flatMap(([principals, { [action]: objects }]) => {
@@ -118,7 +125,7 @@ export function renderAcls({ users, masters }: Pick<MachineView, "users" | "mast
       return [{ principals: { values: principals }, [aclActions[action].member]: entity }];
     });
   const rules = Object.fromEntries(aclActionNames.map((action) => [action, rulesOf(action)]));
-  return `${JSON.stringify({ permissive: false, app_policies: appPolicies(deployers), ...rules })}\n`;
+  return `${JSON.stringify({ permissive: false, app_policies: teams.flatMap(appPoliciesOf), ...rules })}\n`;
 }
 
 interface Accounts {

@@ -1,4 +1,5 @@
-import type { JoinTokenInfo, Machine, MachinePorts, User } from "@mesolite/api";
+import type { JoinTokenInfo, Machine, MachinePorts, Team, User } from "@mesolite/api";
+import type { MachineSettings, SettingsState } from "./settings/settings-state.ts";
 
 export const defaultPorts: MachinePorts = {
   cluster: 8444,
@@ -10,7 +11,7 @@ export const defaultPorts: MachinePorts = {
   zookeeperElection: 3888,
 };
 
-/** The cluster's machines, users and join tokens. It is one document in ZooKeeper, and contains no secret in plain text. */
+/** The cluster's machines, users, teams and join tokens. It is one document in ZooKeeper, and contains no secret in plain text. */
 export interface ClusterState {
   readonly format: 1;
   /** Grows with every change, also across a restore, so that a machine can recognize a stale copy. */
@@ -35,7 +36,10 @@ export interface ClusterState {
   /** The agents of masters that have returned, and that the master has not reactivated yet. */
   readonly returnedAgentIds?: readonly string[];
   readonly users: readonly UserRecord[];
+  /** Read them with `teamsOf`, because an earlier release stores deployers without a team. */
+  readonly teams?: readonly TeamRecord[];
   readonly joinTokens: readonly JoinTokenRecord[];
+  readonly settings?: SettingsState;
 }
 
 export interface MachineRecord extends Machine {
@@ -51,7 +55,23 @@ export interface PasswordVerifiers {
   readonly publicKey?: string | undefined;
 }
 
-export interface UserRecord extends User, PasswordVerifiers {}
+/** Read it with `userOf`. */
+export interface StoredUser extends User {
+  readonly role: Exclude<User["role"], "framework">;
+  /** Marks a framework account. Earlier releases reject a state with that role, so they see a deployer without groups. */
+  readonly framework?: Pick<User, "groups" | "runAs">;
+}
+
+export interface UserRecord extends StoredUser, PasswordVerifiers {}
+
+/** The settings of a team that the master also stores, and that its operator API can change. */
+export const shareFields = ["guarantee", "limit", "weight"] as const;
+export type ShareField = (typeof shareFields)[number];
+
+export interface TeamRecord extends Team {
+  /** The fields whose new values the master has yet to receive. The other ones follow the master. */
+  readonly pending?: readonly ShareField[];
+}
 
 export interface JoinTokenRecord extends JoinTokenInfo {
   readonly secretSha256: string;
@@ -62,12 +82,16 @@ export interface JoinTokenRecord extends JoinTokenInfo {
 /** The part of the state that every machine keeps on disk, and from which it writes its daemons' configuration files. */
 export interface MachineView extends Pick<ClusterState, "revision" | "clusterId" | "name" | "externalZooKeeper"> {
   readonly users: readonly Omit<UserRecord, "passwordSha256">[];
+  /** Absent in a view from a master of an earlier release. */
+  readonly teams?: readonly TeamRecord[];
   /** All master machines, including those that are still joining. */
   readonly masters: readonly Machine[];
   /** The IP addresses of all machines. Absent in a view from a master of an earlier release. */
   readonly addresses?: readonly string[];
   /** The public keys of Marathon and of the masters' local administrators, by principal. */
   readonly serviceKeys: Readonly<Record<string, string>>;
+  /** The settings of the machine that receives or stores the view. They may contain secrets. */
+  readonly settings?: MachineSettings | undefined;
 }
 
 /** The principal with which a machine's member daemon, agent, DNS server and proxy authenticate. */

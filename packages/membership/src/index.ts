@@ -1,4 +1,5 @@
 export * from "./access.ts";
+export * from "./accounts.ts";
 export * from "./cluster-state.ts";
 export * from "./addresses.ts";
 export * from "./join-token.ts";
@@ -9,7 +10,10 @@ export * from "./rejoin.ts";
 export * from "./removal.ts";
 export * from "./repair-plan.ts";
 export * from "./standing.ts";
+export { isWithinGroup, teamNamesOf, teamsOf } from "./team-groups.ts";
+export * from "./teams.ts";
 export * from "./voters.ts";
 export * from "./users.ts";
 export * from "./validate.ts";
 export * from "./warnings.ts";
+export * from "./settings/index.ts";

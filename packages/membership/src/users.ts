@@ -1,35 +1,64 @@
 /** The changes to the cluster's user accounts. */
 import type { User, UserRequest } from "@mesolite/api";
 import { ok, oneLine, type Result } from "@mesolite/base";
-import { appPolicies } from "./access.ts";
-import { type ClusterState, marathonPrincipal, type PasswordVerifiers, rootPrincipal, type UserRecord } from "./cluster-state.ts";
+import { storedUser, userOf } from "./accounts.ts";
+import { type ClusterState, marathonPrincipal, type PasswordVerifiers, rootPrincipal, type TeamRecord } from "./cluster-state.ts";
+import { groupProblem, quoted, unixUsersProblem } from "./names.ts";
 import { type Refusal, refuse } from "./refusal.ts";
+import {
+  defaultUnixUser,
+  isWithinGroup,
+  newTeamPolicy,
+  sharedUnixUsers,
+  strictPolicy,
+  teamNameOf,
+  teamsOf,
+  unixUsersBelow,
+  unixUsersIn,
+  withUnixUsers,
+} from "./team-groups.ts";
+import { withTeams } from "./teams.ts";
 
 /** Every daemon parses the ACLs of all users in one step after each change. These limits keep that step short. */
-export const userLimits = { users: 200, groupsInTotal: 400, groupsPerUser: 20, unixUsersPerUser: 10 } as const;
+export const userLimits = { users: 200, groupsInTotal: 400, groupsPerUser: 20 } as const;
 
-const defaultUnixUser = "nobody";
-
-const quoted = (text: string): string => JSON.stringify(oneLine(text, 100));
-
-export function userOf({ name, role, groups, runAs }: UserRecord): User {
-  return { name, role, groups, runAs };
-}
-
+/**
+ * Also creates the teams of the user's groups. Without `runAs`, the user gets the Unix users of its groups. With it, those groups
+ * allow the Unix users that all their accounts have.
+ */
 export function addUser(state: ClusterState, request: UserRequest, password: PasswordVerifiers): Result<ClusterState, Refusal> {
   const user = withDefaults(request);
   const problem = nameProblem(user.name) ?? scopeProblem(user);
   if (problem !== undefined) return refuse("invalidField", problem);
   if (state.users.some(({ name }) => name === user.name))
     return refuse("alreadyExists", `The user ${user.name} already exists. To change its role, remove it and add it again`);
-  const users = [...state.users, { ...user, ...password }];
-  if (users.length > userLimits.users)
+  const others = state.users.map(userOf);
+  if (others.length >= userLimits.users)
     return refuse("limitReached", `A cluster can have at most ${userLimits.users} users. Remove one first`);
-  if (users.flatMap(({ groups }) => groups).length > userLimits.groupsInTotal)
+  if ([...others, user].flatMap(({ groups }) => groups).length > userLimits.groupsInTotal)
     return refuse("limitReached", `All deployers together can have at most ${userLimits.groupsInTotal} groups`);
-  const unusable = appPolicies(users).find((policy) => policy.users?.length === 0)?.apps[0];
-  if (unusable !== undefined) return refuse("conflict", noSharedUserText(unusable, state.users));
-  return ok({ ...state, users });
+  const [ownGroup] = request.groups?.length ? [] : user.groups;
+  if (ownGroup !== undefined && others.some(({ groups }) => groups.some((group) => isWithinGroup(group, ownGroup))))
+    return refuse("conflict", `The team ${teamNameOf(ownGroup)} has other members. To join it, add --group ${ownGroup}`);
+
+  const previous = teamsOf(state);
+  const unixUsers = user.runAs.length > 0 ? narrowedGroups(user, others) : newGroups(user, previous);
+  const teams = withUnixUsers(previous, unixUsers, ownGroup === undefined ? newTeamPolicy : strictPolicy);
+  const added = user.runAs.length > 0 ? user : { ...user, runAs: unixUsersBelow(teams, user.groups) };
+  const [unusable] = [...sharedUnixUsers([...others, added])].find(([, shared]) => shared.length === 0) ?? [];
+  if (unusable !== undefined) return refuse("conflict", noSharedUserText(unusable, others));
+  return withTeams({ ...state, users: [...state.users, { ...storedUser(added), ...password }] }, teams);
+}
+
+type UnixUsersByGroup = Parameters<typeof withUnixUsers>[1];
+
+function narrowedGroups(user: User, others: readonly User[]): UnixUsersByGroup {
+  return [...sharedUnixUsers([...others, user])].filter(([group]) => user.groups.some((own) => isWithinGroup(group, own)));
+}
+
+function newGroups({ groups }: User, teams: readonly TeamRecord[]): UnixUsersByGroup {
+  const teamOf = (group: string): TeamRecord | undefined => teams.find(({ name }) => name === teamNameOf(group));
+  return groups.filter((group) => unixUsersIn(teamOf(group), group).length === 0).map((group) => [group, [defaultUnixUser]]);
 }
 
 export function removeUser(state: ClusterState, name: string): Result<ClusterState, Refusal> {
@@ -38,7 +67,8 @@ export function removeUser(state: ClusterState, name: string): Result<ClusterSta
   const users = state.users.filter((one) => one !== user);
   if (user.role === "admin" && !users.some(({ role }) => role === "admin"))
     return refuse("conflict", `${name} is the last user with the role admin. Add another one first`);
-  return ok({ ...state, users });
+  // A team that only this user implied is stored now, so that its policy stays.
+  return ok({ ...state, users, teams: teamsOf(state) });
 }
 
 export function setPassword(
@@ -51,9 +81,9 @@ export function setPassword(
 }
 
 function noSharedUserText(group: string, users: readonly User[]): string {
-  const others = users.filter(({ groups }) => groups.some((own) => `${group}/`.startsWith(`${own}/`)));
+  const others = users.filter(({ groups }) => groups.some((own) => isWithinGroup(group, own)));
   const listed = oneLine(others.map(({ name, runAs }) => `${name} has ${runAs.join(",")}`).join("; "), 300);
-  return `All deployers that can change ${group} need a Unix user in common (${listed}). Add that user to --run-as`;
+  return `All deployers that can change ${group} need a Unix user in common (${listed}). Add that user to --run-as, or omit the option`;
 }
 
 function unknownUser(name: string): Result<never, Refusal> {
@@ -61,11 +91,17 @@ function unknownUser(name: string): Result<never, Refusal> {
 }
 
 function withDefaults({ name, role, groups = [], runAs = [] }: UserRequest): User {
+  // A user name can have characters that a group cannot.
+  const ownGroup = name
+    .slice(0, 64)
+    .replace(/[_@]/g, "-")
+    .replace(/[.-]+$/, "");
+  const named = role === "framework" && groups.length === 0 ? [ownGroup] : groups;
   return {
     name,
     role,
-    groups: [...new Set(groups.map((group) => `/${group.replace(/^\/|\/$/g, "")}`))],
-    runAs: role === "deployer" && runAs.length === 0 ? [defaultUnixUser] : [...new Set(runAs)],
+    groups: [...new Set(named.map((group) => `/${group.replace(/^\/|\/$/g, "")}`))],
+    runAs: [...new Set(runAs)],
   };
 }
 
@@ -78,25 +114,14 @@ function nameProblem(name: string): string | undefined {
 }
 
 function scopeProblem({ role, groups, runAs }: User): string | undefined {
-  if (role !== "deployer")
-    return groups.length + runAs.length > 0 ? `Only a deployer has groups and Unix users, but the role is ${role}` : undefined;
+  if (role !== "deployer" && role !== "framework")
+    return groups.length + runAs.length > 0
+      ? `Only a deployer or a framework account has groups and Unix users, but the role is ${role}`
+      : undefined;
   if (groups.length === 0) return "A deployer needs at least one group, such as /shop";
   if (groups.length > userLimits.groupsPerUser) return `A deployer can have at most ${userLimits.groupsPerUser} groups`;
-  if (runAs.length > userLimits.unixUsersPerUser) return `A deployer can have at most ${userLimits.unixUsersPerUser} Unix users`;
-  return [...groups.map(groupProblem), ...runAs.map(unixUserProblem)].find((problem) => problem !== undefined);
-}
-
-function groupProblem(group: string): string | undefined {
-  if (group === "/") return "A deployer cannot have the root group. Name a group such as /shop, or use the role admin";
-  const isSegment = (segment: string): boolean => /^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$/.test(segment);
-  if (group.length <= 100 && group.slice(1).split("/").every(isSegment)) return undefined;
-  return `${quoted(group)} is not a valid group. Use up to 100 lowercase letters, digits, hyphens, dots and slashes, as in /shop/api`;
-}
-
-/** A UID alone is rejected, because an image would choose its groups. */
-function unixUserProblem(user: string): string | undefined {
-  if (/^(root|0+)(:|$)|:0+$/.test(user))
-    return "The tasks of a deployer cannot run as root. Name another Unix user, or use the role admin";
-  if (/^([a-z_][a-z0-9_-]{0,31}|[1-9]\d{0,8}:[1-9]\d{0,8})$/.test(user)) return undefined;
-  return `${quoted(user)} is not a valid Unix user. Use a name, or UID:GID as in 1001:1001`;
+  const problem = groups.map(groupProblem).find((found) => found !== undefined) ?? unixUsersProblem(runAs);
+  const subgroup = role === "framework" ? groups.find((group) => group !== `/${teamNameOf(group)}`) : undefined;
+  if (problem !== undefined || subgroup === undefined) return problem;
+  return `A framework account belongs to a whole team. Use the group /${teamNameOf(subgroup)} instead of ${subgroup}`;
 }

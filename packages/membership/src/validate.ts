@@ -2,10 +2,11 @@
  * Validates documents and requests. Unknown fields are accepted and kept, so that during an upgrade an older member daemon does
  * not erase the fields that a newer one has written.
  */
-import { type AnySchema, type Infer, joinTokenSchema, machineSchema, userSchema } from "@mesolite/api";
-import { array, boolean, integer, literal, object, record, string, unknown } from "@mesolite/api/schema";
+import { type AnySchema, type Infer, joinTokenSchema, machineSchema, teamSchema, userSchema } from "@mesolite/api";
+import { array, boolean, enumOf, integer, literal, object, record, string, unknown } from "@mesolite/api/schema";
 import { err, ok, type Result, unreachable } from "@mesolite/base";
 import type { ClusterState, MachineView } from "./cluster-state.ts";
+import { machineSettingsSchema, settingsStateSchema } from "./settings/settings-state.ts";
 
 const sha256 = string(undefined, { pattern: /^[\da-f]{64}$/ });
 const publicKey = string(undefined, { pattern: /^[\w-]{43}$/ });
@@ -15,7 +16,14 @@ const commonFields = {
   clusterId: string().min(1),
   name: string().min(1),
   externalZooKeeper: string(undefined, { pattern: /^zk:\/\/[^@]+$/ }).optional(),
+  teams: array(teamSchema.extend({ pending: array(string()).optional() })).optional(),
 };
+
+const storedUserSchema = userSchema.extend({
+  role: enumOf(["admin", "deployer", "viewer"]),
+  framework: object({ groups: array(string()), runAs: array(string()) }).optional(),
+  publicKey: publicKey.optional(),
+});
 
 const machineRecordSchema = machineSchema.extend({ keySha256: sha256 });
 /** Checking this many machines takes a few milliseconds, even before the code is optimized. */
@@ -25,7 +33,7 @@ const machinesPerStep = 100;
 const stateSchema = object({
   format: literal(1),
   ...commonFields,
-  users: array(userSchema.extend({ passwordSha256: sha256, publicKey: publicKey.optional() })),
+  users: array(storedUserSchema.extend({ passwordSha256: sha256 })),
   nextZooKeeperId: integer().min(1),
   machines: array(unknown()),
   removedIds: array(string()),
@@ -34,14 +42,16 @@ const stateSchema = object({
   droppedMachines: array(machineRecordSchema).optional(),
   returnedAgentIds: array(string()).optional(),
   joinTokens: array(joinTokenSchema.extend({ secretSha256: sha256, isRevoked: boolean().optional() })),
+  settings: settingsStateSchema.optional(),
 });
 
 const viewSchema = object({
   ...commonFields,
-  users: array(userSchema.extend({ publicKey: publicKey.optional() })),
+  users: array(storedUserSchema),
   masters: array(machineSchema).min(1),
   addresses: array(string()).optional(),
   serviceKeys: record(publicKey),
+  settings: machineSettingsSchema.optional(),
 });
 
 /** Checks the structure and the invariants of a stored cluster state. */
@@ -75,7 +85,14 @@ export function validate<S extends AnySchema>(schema: S, value: unknown): Result
   return problem === undefined ? ok(value) : err(problem);
 }
 
-function brokenInvariant({ machines, removedIds, users, joinTokens, nextZooKeeperId }: ClusterState): string | undefined {
+function brokenInvariant({
+  machines,
+  removedIds,
+  users,
+  teams = [],
+  joinTokens,
+  nextZooKeeperId,
+}: ClusterState): string | undefined {
   const zookeeperIds = machines.flatMap(({ zookeeperId }) => zookeeperId ?? []);
   const unique: Readonly<Record<string, readonly unknown[]>> = {
     "machine ID": [...machines.map(({ id }) => id), ...new Set(removedIds)],
@@ -84,6 +101,7 @@ function brokenInvariant({ machines, removedIds, users, joinTokens, nextZooKeepe
     "machine key": machines.map(({ keySha256 }) => keySha256),
     "ZooKeeper ID": zookeeperIds,
     "user name": users.map(({ name }) => name),
+    "team name": teams.map(({ name }) => name),
     "join token ID": joinTokens.map(({ id }) => id),
   };
   const duplicate = Object.entries(unique).find(([, values]) => new Set(values).size < values.length);

@@ -3,20 +3,21 @@ import { addAddresses } from "../cluster/addresses.ts";
 import { report } from "../report.ts";
 import { addListingOptions } from "../terminal/listing.ts";
 import { exitOnBrokenPipe } from "../terminal/print.ts";
-import { addUser, listUsers, printAgentPassword, removeUser, resetPassword } from "./users.ts";
+import { addUser, listUsers, printAgentPassword, printIdentity, removeUser, resetPassword } from "./users.ts";
 
 const rolesHelp = `
 Roles
   admin     may do everything
   viewer    may read apps, tasks, events and metrics, but no logs or secrets
-  deployer  may read and change the apps, pods, jobs and secrets of its groups, and use logs and exec on their tasks
+  deployer  may change the apps, pods, jobs and secrets of its groups, use logs and exec on their tasks, and run frameworks
+  framework may only run frameworks in its team's role, and use the team's files; without --group, it gets its own team
 
-The apps in a deployer's groups must set "user" to one of the Unix users in --run-as, and cannot use host paths or privileged
-containers. Give each team its own Unix user: a deployer can use logs and exec on every task that runs as one of its users.
+A top-level group is a team, which is created if it does not exist. "mesolite team" sets its quota and what its tasks may use.
 
 Examples
   mesolite user add vera --role viewer
-  mesolite user add ann --role deployer --group /shop --run-as shop
+  mesolite user add ann --role deployer --group /shop
+  mesolite user add spark --role framework --group /data
 `;
 
 const collect = (value: string, previous: readonly string[] = []): readonly string[] => [
@@ -28,7 +29,7 @@ const collect = (value: string, previous: readonly string[] = []): readonly stri
 export function addUserCommand(program: Command): void {
   const user = program
     .command("user")
-    .usage("[list] | add NAME --role ROLE | remove NAME | reset [NAME] | agent-password IP")
+    .usage("[list] | add NAME --role ROLE | remove NAME | reset [NAME] | whoami | agent-password IP")
     .description("Manage the user accounts of a cluster from mesolite init. Changes apply without a restart");
   const subcommand = (name: string, description: string, run: (command: Command) => Promise<void>): Command => {
     const command = addAddresses(user.command(name).description(description));
@@ -47,13 +48,19 @@ export function addUserCommand(program: Command): void {
         "admin",
         "deployer",
         "viewer",
+        "framework",
       ]),
     )
-    .option("--group <ids>", "the groups of a deployer, separated by commas", collect)
-    .option("--run-as <users>", "the Unix users of a deployer's tasks, separated by commas (default: nobody)", collect)
+    .option("--group <ids>", "the groups of a deployer or framework account, separated by commas", collect)
+    .option(
+      "--run-as <users>",
+      "the Unix users of the tasks in those groups, separated by commas (default: the team's, or nobody)",
+      collect,
+    )
     .addHelpText("after", rolesHelp);
   subcommand("remove <name>", "remove a user, and close its open streams and terminals", removeUser);
   subcommand("reset [name]", "replace a user's password with a generated one; without a name, your own", resetPassword);
+  subcommand("whoami", "print your user name, role, groups and teams", printIdentity);
   subcommand(
     "agent-password <ip>",
     "print your password for the agent at an IP address, for curl or Prometheus",

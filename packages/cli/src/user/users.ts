@@ -20,8 +20,12 @@ interface UserOptions {
   readonly runAs?: readonly string[];
 }
 
-/** The daemons reload their credentials within this time. The commands wait for it, so that a script can use the change next. */
 const reloadMs = 1_000;
+
+/** A master of an earlier release responds before its daemons have reloaded their files, but a script may use the change next. */
+async function applied<T>(request: Promise<T>): Promise<T> {
+  return (await Promise.all([clusterRequest(request), sleep(reloadMs)]))[0];
+}
 
 function printResult(command: Command, result: unknown, text: string): Promise<void> {
   return print(command.opts<UserOptions>().json ? `${JSON.stringify(result)}\n` : text);
@@ -41,28 +45,29 @@ export async function addUser(command: Command): Promise<void> {
   if (role === undefined)
     throw new CommandError("The role is missing: add --role admin, --role viewer, or --group ID for a deployer");
   if (role === "deployer" && !groups) throw new CommandError("A deployer needs a group: add --group ID, as in --group /shop");
-  const client = clusterClientOf(command);
-  const others = role === "deployer" ? await clusterRequest(client.users()) : [];
-  const user = await clusterRequest(client.addUser({ name, role, groups, runAs }));
-  const text = `Added the ${role} ${name}.\n${passwordText(user)}${role === "deployer" ? policyText(user, others) : ""}`;
-  await printResult(command, user, text);
-  await sleep(reloadMs);
+  const user = await applied(clusterClientOf(command).addUser({ name, role, groups, runAs }));
+  const kind = role === "framework" ? "framework account" : role;
+  await printResult(command, user, `Added the ${kind} ${name}.\n${passwordText(user)}${policyText(user)}`);
+}
+
+export async function printIdentity(command: Command): Promise<void> {
+  const caller = await clusterRequest(clusterClientOf(command).whoami());
+  const row = [caller.principal, caller.role, caller.groups.join(",") || "-", caller.teams?.join(",") || "-"];
+  await printResult(command, caller, columns([["NAME", "ROLE", "GROUPS", "TEAMS"], row]));
 }
 
 export async function removeUser(command: Command): Promise<void> {
   const [name = ""] = command.args;
-  await clusterRequest(clusterClientOf(command).removeUser(name));
+  await applied(clusterClientOf(command).removeUser(name));
   await printResult(command, { removed: name }, `Removed the user ${name}. The apps that it deployed keep running.\n`);
-  await sleep(reloadMs);
 }
 
 export async function resetPassword(command: Command): Promise<void> {
   const client = clusterClientOf(command);
   const name = command.args[0] ?? (await clusterRequest(client.whoami())).principal;
-  const user = await clusterRequest(client.resetPassword(name));
+  const user = await applied(client.resetPassword(name));
   await printResult(command, user, `Reset the password of ${user.name}.\n${passwordText(user)}`);
   storePassword(command, user);
-  await sleep(reloadMs);
 }
 
 /** Contacts no server, because the result is derived from the caller's own password. */
@@ -94,27 +99,10 @@ function passwordText({ password }: NewUser): string {
   return `Password: ${password}\nThe password is shown only once. Use it with "mesolite login" and in the web UI.\n`;
 }
 
-function policyText({ name, groups, runAs }: User, others: readonly User[]): string {
-  const sharing = others.filter((other) => other.runAs.some((unixUser) => runAs.includes(unixUser)));
-  const unrelated = sharing.filter((other) => other.groups.some((group) => !groups.includes(group)));
-  const overlaps = (a: string): boolean => groups.some((b) => `${a}/`.startsWith(`${b}/`) || `${b}/`.startsWith(`${a}/`));
-  const neighbours = others
-    .filter((other) => other.groups.some(overlaps) && other.runAs.toSorted().join() !== runAs.toSorted().join())
-    .map((other) => other.name);
-  const lines = [
-    "",
-    `Apps, pods and jobs in ${groups.join(", ")} must now set "user", as in "user": "${runAs[0]}", and cannot use host paths or`,
-    "privileged containers. This also applies to changes by administrators. Running tasks are not affected.",
-    `${name} can use logs and exec on every task that runs as ${runAs.join(" or ")}, in any group.`,
-    ...(neighbours.length > 0
-      ? [`Where a group is shared with ${neighbours.join(", ")}, only the Unix users that all its deployers have are allowed.`]
-      : []),
-    ...(unrelated.length > 0
-      ? [`These deployers of other groups have the same Unix user: ${unrelated.map((other) => other.name).join(", ")}.`]
-      : []),
-    ...(runAs.includes("nobody") || unrelated.length > 0
-      ? ["To separate teams, give each its own Unix user with --run-as."]
-      : []),
-  ];
-  return `${lines.join("\n")}\n`;
+function policyText({ groups, runAs }: User): string {
+  if (groups.length === 0) return "";
+  return `
+Tasks in ${groups.join(", ")} run as ${runAs.join(" or ")}, under the quota and policy that "mesolite team list NAME" shows.
+The policy also applies to changes by administrators. Running tasks are not affected.
+`;
 }

@@ -1,6 +1,6 @@
 import { timingSafeEqual } from "node:crypto";
 import type { Secrets } from "@mesolite/http-api";
-import { machinePrincipal, marathonPrincipal, rootPrincipal } from "@mesolite/membership";
+import { machinePrincipal, marathonPrincipal, rootPrincipal, teamNamesOf, userOf } from "@mesolite/membership";
 import { sha256 } from "../machine/certificates.ts";
 import { derivedPassword } from "../machine/derived-secrets.ts";
 import type { Identity } from "../machine/identity.ts";
@@ -25,7 +25,8 @@ export class Callers implements Secrets {
 
   callerOf(principal: string): Caller | undefined {
     const found = this.#find(principal);
-    return found && { principal, role: found.role, groups: found.groups ?? [] };
+    const groups = found?.groups ?? [];
+    return found && { principal, role: found.role, groups, teams: teamNamesOf({ groups }) };
   }
 
   #find(principal: string): (Pick<Caller, "role"> & Partial<Caller> & { readonly hash: string }) | undefined {
@@ -39,6 +40,6 @@ export class Callers implements Secrets {
     const machine = machines.find(({ name }) => machinePrincipal(name) === principal);
     if (machine) return { role: "machine", hash: sha256(derivedPassword(keys, `machine/${machine.id}`)) };
     const user = users.find(({ name }) => name === principal);
-    return user && { role: user.role, groups: user.groups, hash: user.passwordSha256 };
+    return user && { ...userOf(user), hash: user.passwordSha256 };
   }
 }

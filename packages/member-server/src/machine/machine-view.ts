@@ -1,4 +1,4 @@
-import { type ClusterState, type MachineView, mastersOf, userOf } from "@mesolite/membership";
+import { type ClusterState, type MachineView, mastersOf, storedUser, teamsOf, userOf } from "@mesolite/membership";
 import { publicKeyOf } from "@mesolite/net";
 import type { ClusterKeys } from "./machine-config.ts";
 import { serviceVerifiers } from "./passwords.ts";
@@ -12,7 +12,8 @@ export function viewOf(state: ClusterState, keys: ClusterKeys): MachineView {
     clusterId,
     name,
     ...(externalZooKeeper !== undefined && { externalZooKeeper }),
-    users: users.map((user) => ({ ...userOf(user), publicKey: user.publicKey })),
+    users: users.map((user) => ({ ...storedUser(userOf(user)), publicKey: user.publicKey })),
+    teams: teamsOf(state),
     masters,
     addresses: state.machines.map(({ ip }) => ip),
     serviceKeys: serviceVerifiers(state, keys, publicKeyOf),

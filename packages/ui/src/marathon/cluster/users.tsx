@@ -72,8 +72,9 @@ function AddUser({ close }: { close: () => void }): ReactNode {
   const [groups, setGroups] = useState("");
   const [runAs, setRunAs] = useState("");
   const [password, setPassword] = useState<string>();
+  const hasGroups = role === "deployer" || role === "framework";
   const add = useAction(async () => {
-    const scope = role === "deployer" && { groups: wordsOf(groups), ...(runAs.trim() !== "" && { runAs: wordsOf(runAs) }) };
+    const scope = hasGroups && { groups: wordsOf(groups), ...(runAs.trim() !== "" && { runAs: wordsOf(runAs) }) };
     setPassword((await cluster.addUser({ name: name.trim(), role, ...scope })).password);
   });
   if (password !== undefined)
@@ -96,9 +97,15 @@ function AddUser({ close }: { close: () => void }): ReactNode {
           change={setRole}
           hint={messages.roleHints[role]}
         />
-        {role === "deployer" && (
+        {hasGroups && (
           <>
-            <TextField label={messages.userGroups} value={groups} change={setGroups} placeholder={messages.groupsHint} required />
+            <TextField
+              label={messages.userGroups}
+              value={groups}
+              change={setGroups}
+              placeholder={messages.groupsHint}
+              required={role === "deployer"}
+            />
             <TextField label={messages.runAs} value={runAs} change={setRunAs} placeholder={messages.runAsHint} />
           </>
         )}
