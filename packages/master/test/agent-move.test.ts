@@ -61,3 +61,14 @@ test("two agents can swap their addresses", () => {
   }
   expect([pidOf(a.id), pidOf(b.id)]).toEqual([a.pid, b.pid]);
 });
+
+test("subscribers, such as the DNS servers, learn the new address of an agent that was never removed", () => {
+  const { world, original, copy } = start();
+  world.step({ kind: "operatorSubscribed", streamId: "dns" });
+  original.answersPings = false;
+  world.advance(46_000);
+  claim(copy);
+  claim(copy);
+  const added = world.published.flatMap(({ agent_added }) => agent_added ?? []);
+  expect(added.map(({ agent }) => agent.pid)).toEqual([copy.pid]);
+});

@@ -16,7 +16,12 @@ const framework = {
   connected: true,
   recovered: false,
 };
-const agent = { agent_info: { hostname: "h", id: { value: "a" } }, active: true, version: "1.12.0" };
+const agent = {
+  agent_info: { hostname: "h", id: { value: "a" } },
+  pid: "slave(1)@10.0.0.1:5051",
+  active: true,
+  version: "1.12.0",
+};
 const added: readonly master.Event[] = [
   { type: "AGENT_ADDED", agent_added: { agent } },
   { type: "FRAMEWORK_ADDED", framework_added: { framework } },

@@ -8,7 +8,8 @@ type TaskRecord = NonNullable<ReturnType<FrameworkTasks["active"]["get"]>>;
 
 /** The cluster state that an operator API subscriber reconstructs from the initial snapshot and all later events. */
 export class OperatorView {
-  readonly #agents = new Set<string>();
+  /** The IP address and hostname of each agent. */
+  readonly #agents = new Map<string, string>();
   readonly #recovered = new Set<string>();
   readonly #frameworks = new Map<string, string>();
   /** Keyed by framework, task and agent, because a task ID may be reused on another agent. */
@@ -25,7 +26,7 @@ export class OperatorView {
   receive(event: master.Event): void {
     const { subscribed, agent_added, agent_removed, framework_added, framework_updated, framework_removed } = event;
     if (subscribed?.get_state) this.#begin(subscribed.get_state);
-    if (agent_added) this.#agentAdded(agent_added.agent.agent_info.id?.value ?? "");
+    if (agent_added) this.#agentAdded(agent_added.agent);
     if (agent_removed) this.#agentRemoved(agent_removed.agent_id.value);
     for (const { framework } of [framework_added, framework_updated].flatMap((change) => change ?? []))
       this.#frameworks.set(idOf(framework), phaseOf(framework));
@@ -53,7 +54,10 @@ export class OperatorView {
    * @throws Violation if GET_STATE would differ from this view
    */
   check(state: MasterState): void {
-    same("agents", this.#agents, state.agents);
+    same("agents", new Set(this.#agents.keys()), state.agents);
+    for (const { id, pid, info } of state.agents.values())
+      if (this.#agents.get(id) !== addressOf(pid, info.hostname))
+        throw new Violation("events", `agent ${id} is at ${pid}, but a subscriber has ${this.#agents.get(id)}`);
     same("recovered agents", this.#recovered, state.recoveredAgents);
     for (const framework of state.frameworks.values()) {
       const [received, phase] = [this.#frameworks.get(framework.id), this.#sees(framework.info) ? framework.phase : undefined];
@@ -88,17 +92,18 @@ export class OperatorView {
   }
 
   #begin({ get_agents, get_frameworks, get_tasks }: master.Response_GetState): void {
-    for (const { agent_info } of get_agents?.agents ?? []) this.#agents.add(agent_info.id?.value ?? "");
+    for (const agent of get_agents?.agents ?? []) this.#agentAdded(agent);
     for (const { id } of get_agents?.recovered_agents ?? []) this.#recovered.add(id?.value ?? "");
     for (const framework of get_frameworks?.frameworks ?? []) this.#frameworks.set(idOf(framework), phaseOf(framework));
     for (const task of [...(get_tasks?.tasks ?? []), ...(get_tasks?.unreachable_tasks ?? [])])
       this.receive({ type: "TASK_ADDED", task_added: { task } });
   }
 
-  #agentAdded(id: string): void {
+  #agentAdded({ agent_info, pid = "" }: master.Response_GetAgents_Agent): void {
+    const [id, address] = [agent_info.id?.value ?? "", addressOf(pid, agent_info.hostname)];
     this.#recovered.delete(id);
-    if (this.#agents.has(id)) throw new Violation("events", `agent ${id} is added twice`);
-    this.#agents.add(id);
+    if (this.#agents.get(id) === address) throw new Violation("events", `agent ${id} is added twice`);
+    this.#agents.set(id, address);
   }
 
   #agentRemoved(id: string): void {
@@ -126,6 +131,10 @@ function keyOf(task: TaskRecord): string {
   const key = `${task.frameworkId}/${task.id}/${task.agentId}`;
   keys.set(task, key);
   return key;
+}
+
+function addressOf(pid: string, hostname: string): string {
+  return `${pid.slice(pid.indexOf("@") + 1, pid.lastIndexOf(":"))} (${hostname})`;
 }
 
 function idOf({ framework_info }: Framework): string {
