@@ -12,6 +12,7 @@ import { sendFrameworkUpdate, shutDownFramework } from "../frameworks/agent-mess
 import { rescindOffer } from "../offers/recover-offers.ts";
 import { supportsOperations, possibleOf, sendCheckpointedResources } from "../operations/convert.ts";
 import { settleMissed, recordListedOperations, withMissedOperations } from "../operations/report.ts";
+import { publishAgentAdded } from "../outbox/operator-events.ts";
 import { putAgent, sameInfo } from "../registry/registry.ts";
 import { advertisedInfo } from "../state/agent-markers.ts";
 import { type AgentRecord, adminStateOf } from "../state/agent.ts";
@@ -50,6 +51,8 @@ export function reregisterAgent(turn: Turn, from: string, message: internal.Rere
   const { missing, kills } = known
     ? reconcileKnownAgent(turn, id, message)
     : { missing: [], kills: readmitAgent(turn, from, id, description.value, message) };
+  // Mesos has no event for a changed agent. Without one, the DNS servers would keep the previous address.
+  if (known && describeMove(known, from, message.agent) !== undefined) publishAgentAdded(turn, id);
   recordListedOperations(turn, id, listed);
   acknowledge(turn, from, id, missing);
   const agent = turn.state.agents.get(id);
