@@ -54,3 +54,4 @@ export * from "./services.ts";
 export * from "./sharing.ts";
 export * from "./tasks.ts";
 export * from "./usage.ts";
+export * from "./cluster-settings.ts";
