@@ -1,4 +1,5 @@
 import { type IncomingHttpHeaders, type IncomingMessage, request } from "node:http";
+import type { Tls } from "../tls/tls.ts";
 import { hasClusterPassword } from "../tokens/cluster-password.ts";
 
 /** A request times out after this long without data. */
@@ -20,6 +21,8 @@ export interface OpenUrlOptions {
   /** The maximum number of redirects to follow. Default 5. */
   readonly maxRedirects?: number | undefined;
   readonly signal?: AbortSignal | undefined;
+  /** Default: the TLS settings of the process. */
+  readonly tls?: Tls | undefined;
 }
 
 interface FetchTextOptions extends Omit<OpenUrlOptions, "signal"> {
@@ -89,7 +92,7 @@ export async function openUrl(url: string, options: OpenUrlOptions = {}): Promis
 async function send(
   url: URL,
   authorization: { readonly Authorization?: string },
-  { json, method = json === undefined ? "GET" : "POST", silenceMs = defaultSilenceMs, signal, headers }: OpenUrlOptions,
+  { json, method = json === undefined ? "GET" : "POST", silenceMs = defaultSilenceMs, signal, headers, tls }: OpenUrlOptions,
 ): Promise<IncomingMessage> {
   const type = json === undefined ? {} : { "Content-Type": "application/json" };
   // A client's list of masters may be stale, and an agent machine may have taken over one of the addresses.
@@ -103,7 +106,7 @@ async function send(
     timeout: silenceMs, // `setTimeout` alone would start only after connecting.
     ...(signal && { signal }),
     ...(url.protocol === "https:"
-      ? (await import("../tls/client-connections.ts")).nodeConnection(url, silenceMs, signal, undefined, isForMasters)
+      ? (await import("../tls/client-connections.ts")).nodeConnection(url, silenceMs, signal, tls, isForMasters)
       : { agent: false }), // No keep-alive: the server could close a pooled connection just as the next request is sent.
   };
   return new Promise((resolve, reject) => {
