@@ -26,6 +26,7 @@ export const commands: Readonly<Record<string, () => Promise<(program: Command) 
   volumes: async () => (await import("./volumes/volumes-command.ts")).addVolumesCommand,
   scale: async () => (await import("./change/change-command.ts")).addChangeCommands,
   restart: async () => (await import("./change/change-command.ts")).addChangeCommands,
+  kill: async () => (await import("./change/change-command.ts")).addChangeCommands,
   remove: async () => (await import("./change/change-command.ts")).addChangeCommands,
   apps: async () => (await import("./apps/apps-command.ts")).addAppsCommand,
   get: async () => (await import("./get/get-command.ts")).addGetCommand,

@@ -37,6 +37,7 @@ Apps
   versions APP        list the versions of an app, and whether each was ever healthy
   scale APP COUNT     change the number of instances
   restart APP         replace all instances
+  kill TASK           replace one instance; --wipe also deletes its persistent volumes
   remove APP          delete an app, pod or job with its persistent volumes; -r deletes a group
   promote APP         promote a canary deployment, replacing the remaining instances
 
@@ -116,7 +117,7 @@ Examples
 Commands connect to the master at --master (or MESOLITE_MASTER; default http://127.0.0.1:5050) and to Marathon at --marathon
 (or MESOLITE_MARATHON; default http://127.0.0.1:8080). If only Marathon is specified, they use the master that Marathon uses.
 Both options accept a comma-separated list or a zk:// address. Without them, commands use the current context, if there is one.
-This does not apply to the daemons, up, down, init, join, leave, can, token, certs, import, convert, example, spark-driver and replay. For https:// addresses,
+This does not apply to the daemons, up, down, init, join, leave, can, token, certs, import, convert, spark-driver and replay. For https:// addresses,
 set MESOLITE_CA_FILE to trust a certificate authority in addition to those of the system.
 
 Every listing accepts --json, and --watch to keep it up to date.

@@ -4,11 +4,12 @@ import { type Addresses, addAddresses } from "../cluster/addresses.ts";
 import { exitOnBrokenPipe } from "../terminal/print.ts";
 import { CommandError, report } from "../report.ts";
 import { remove, restart, scale } from "./change.ts";
+import { kill, type KillOptions } from "./kill.ts";
 import { addYesOption } from "../terminal/confirm.ts";
 
 type Options = WaitOptions & Addresses;
 
-/** Adds `scale`, `restart` and `remove`. */
+/** Adds `scale`, `restart`, `kill` and `remove`. */
 export function addChangeCommands(program: Command): void {
   add(program, "scale <app> <instances>", "Change the number of instances of an app or pod").action(
     (app: string, instances: string, options: Options) => act(() => scale(app, countOf(instances), options)),
@@ -16,6 +17,10 @@ export function addChangeCommands(program: Command): void {
   add(program, "restart <app>", "Replace all instances of an app or pod, following its upgrade strategy").action(
     (app: string, options: Options) => act(() => restart(app, options)),
   );
+  addAddresses(program.command("kill <task>").description("Kill one instance of an app or pod; Marathon replaces it"))
+    .option("--wipe", "also delete its persistent volumes, so that the replacement starts empty on any agent")
+    .option("-y, --yes", "delete the volumes without asking for confirmation")
+    .action((task: string, options: KillOptions) => act(() => kill(task, options)));
   addYesOption(add(program, "remove <name>", "Delete an app or pod with its persistent volumes, or a job with its schedules"))
     .option("-r, --recursive", "delete a group and everything in it")
     .action((name: string, options: Parameters<typeof remove>[1]) => act(() => remove(name, options)));
