@@ -55,3 +55,4 @@ export * from "./sharing.ts";
 export * from "./tasks.ts";
 export * from "./usage.ts";
 export * from "./cluster-settings.ts";
+export * from "./artifacts.ts";
