@@ -149,6 +149,10 @@ function marathonSettings({ layout, config }: Machine): Settings {
     secret_key_file: layout.secretKey,
     cluster_api: `https://${ip}:${ports.cluster}`,
     daemon_ports: `file://${layout.daemonPorts}`,
+    artifact_store: `file://${join(layout.workDir("marathon"), "artifacts")}`,
+    artifact_peers: `file://${layout.marathons}`,
+    artifact_store_size: "50GB",
+    artifact_team_size: "20GB",
     ...failoverSettings.marathon,
   };
 }
@@ -160,6 +164,8 @@ function agentSettings(machine: Machine): Settings {
     ...mesosSettings("agent", machine),
     master: `file://${layout.zk}`,
     credential: layout.credential,
+    marathon: `file://${layout.marathons}`,
+    marathon_credential: layout.credential,
     http_credentials: layout.agentCredentials,
     jwt_secret_key: layout.executorKey,
     authenticate_http_executors: true,

@@ -2,7 +2,17 @@ import { createHmac } from "node:crypto";
 import { clusterPassword } from "@mesolite/net";
 import type { ClusterKeys } from "./machine-config.ts";
 
-type Purpose = "marathon" | "zookeeper" | "zookeeper-admin" | "secrets" | "backups" | `machine/${string}` | `root/${string}`;
+type Purpose =
+  | "marathon"
+  | "zookeeper"
+  | "zookeeper-admin"
+  | "secrets"
+  | "backups"
+  | "settings"
+  | "settings-nonces"
+  | `machine/${string}`
+  | `root/${string}`
+  | `framework/${string}`;
 
 /** Derives 32 bytes from the cluster's root key. The purposes `machine/` and `root/` end in a machine's ID. */
 export function derivedKey({ rootKey }: Pick<ClusterKeys, "rootKey">, purpose: Purpose): Buffer {
