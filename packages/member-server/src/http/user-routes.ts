@@ -4,6 +4,8 @@ import { addUser, type ClusterState, removeUser, setPassword, userOf } from "@me
 import { clusterPassword, type HttpResponse, jsonResponse } from "@mesolite/net";
 import { ClusterError } from "../cluster-error.ts";
 import { verifiersOf } from "../machine/passwords.ts";
+import type { MasterContext } from "../sync/open-master.ts";
+import { awaitReload } from "./await-reload.ts";
 import { readJsonBody, type Routes } from "./route.ts";
 
 function passwordResponse(status: number, { users }: ClusterState, name: string, password: string): HttpResponse {
@@ -16,24 +18,27 @@ function passwordResponse(status: number, { users }: ClusterState, name: string,
 
 export const userRoutes = {
   listUsers: async (_request, _caller, { store }) => jsonResponse({ users: (await store.read()).users.map(userOf) }),
-  async addUser(request, caller, { store, log }) {
+  async addUser(request, caller, context) {
     const user = await readJsonBody(request, userRequestSchema);
     const password = clusterPassword();
-    const state = await store.change((current) => addUser(current, user, verifiersOf(password)));
-    log.info(`${caller.principal} added the user ${user.name} with the role ${user.role}`);
+    const state = await context.store.change((current) => addUser(current, user, verifiersOf(password)));
+    context.log.info(`${caller.principal} added the user ${user.name} with the role ${user.role}`);
+    await awaitReload(context);
     return passwordResponse(201, state, user.name, password);
   },
-  async removeUser({ params: { name = "" } }, caller, { store, log }) {
-    await store.change((current) => removeUser(current, name));
-    log.info(`${caller.principal} removed the user ${name}`);
+  async removeUser({ params: { name = "" } }, caller, context) {
+    await context.store.change((current) => removeUser(current, name));
+    context.log.info(`${caller.principal} removed the user ${name}`);
+    await awaitReload(context);
     return { status: 204 };
   },
-  async resetPassword({ params: { name = "" } }, caller, { store, log }) {
+  async resetPassword({ params: { name = "" } }, caller, context) {
     if (caller.role !== "admin" && caller.principal !== name)
       throw new ClusterError("forbidden", "Only an administrator can reset the password of another user");
     const password = clusterPassword();
-    const state = await store.change((current) => setPassword(current, name, verifiersOf(password)));
-    log.info(`${caller.principal} reset the password of the user ${name}`);
+    const state = await context.store.change((current) => setPassword(current, name, verifiersOf(password)));
+    context.log.info(`${caller.principal} reset the password of the user ${name}`);
+    await awaitReload(context);
     return passwordResponse(200, state, name, password);
   },
-} satisfies Routes;
+} satisfies Routes<MasterContext>;

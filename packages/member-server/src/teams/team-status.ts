@@ -1,0 +1,64 @@
+/** Adds the members, the usage and the warnings to the stored teams. */
+import type { TeamStatus } from "@mesolite/api";
+import type { MasterClient } from "@mesolite/client";
+import { type ClusterState, membersByTeam, teamsOf } from "@mesolite/membership";
+import { defaultShare, type Share, withShare } from "./role-shares.ts";
+
+type Amounts = Share["limit"];
+
+/** An entry of the master's `/roles`. The amounts include the sub-roles. */
+export interface Role {
+  readonly name: string;
+  readonly weight: number;
+  readonly quota: { readonly guarantee: Amounts; readonly limit: Amounts; readonly consumed: Amounts };
+  readonly allocated: Amounts;
+  readonly reserved: Amounts;
+  readonly frameworks: readonly string[];
+}
+
+export async function readRoles({ connection }: MasterClient): Promise<ReadonlyMap<string, Role>> {
+  const { roles } = await connection.get<{ readonly roles: readonly Role[] }>("/roles");
+  return new Map(roles.map((role) => [role.name, role]));
+}
+
+export function shareOf(role: Role | undefined): Share {
+  return role ? { guarantee: role.quota.guarantee, limit: role.quota.limit, weight: role.weight } : defaultShare;
+}
+
+/** Works without a leading master, but then reports no usage. */
+export async function teamStatuses(state: ClusterState, master: MasterClient): Promise<readonly TeamStatus[]> {
+  const [roles, metrics] = await Promise.all([
+    readRoles(master).catch(() => undefined),
+    readMetrics(master).catch(() => undefined),
+  ]);
+  const members = membersByTeam(state);
+  const guaranteed = new Map<string, number>();
+  for (const { quota } of roles?.values() ?? [])
+    for (const [name, amount] of Object.entries(quota.guarantee)) guaranteed.set(name, (guaranteed.get(name) ?? 0) + amount);
+  return teamsOf(state).map((stored) => {
+    const role = roles?.get(stored.name);
+    const { pending = [], ...team } = roles ? withShare(stored, shareOf(role)) : stored;
+    const used = roles && (role?.quota.consumed ?? {});
+    const warnings =
+      pending.length > 0 ? [`The master has not applied the new ${pending.join(" and ")} yet. The cluster keeps trying`] : [];
+    for (const [name, limit] of Object.entries(team.limit))
+      if ((used?.[name] ?? 0) > limit)
+        warnings.push(
+          `The team uses ${name}=${used?.[name]}, above its limit of ${limit}. Its tasks keep running, and new ones wait`,
+        );
+    for (const name of Object.keys(team.guarantee)) {
+      const [sum, capacity] = [Number((guaranteed.get(name) ?? 0).toFixed(3)), metrics?.get(`master/${name}_total`) ?? Infinity];
+      if (sum > capacity)
+        warnings.push(
+          `All guarantees add up to ${name}=${sum}, but the cluster has ${capacity}, so nothing is left for roles without a guarantee. Add machines, or lower a guarantee`,
+        );
+    }
+    return { ...team, members: members.get(team.name) ?? [], used, warnings };
+  });
+}
+
+/** Uses the operator API, because a standby master responds to `/metrics/snapshot` with its own values. */
+async function readMetrics(master: MasterClient): Promise<ReadonlyMap<string, number | undefined>> {
+  const { response } = await master.call({ type: "GET_METRICS", get_metrics: {} });
+  return new Map(response?.get_metrics?.metrics?.map(({ name, value }) => [name, value]));
+}
