@@ -161,6 +161,8 @@ export interface ContainerResources {
 
 /** Linux settings of a process container, other than resources. Docker containers use Docker options instead. */
 export interface LinuxSettings {
+  /** Set for a team's command. It cannot gain privileges, and sees neither the files nor the processes of other containers. */
+  readonly isConfined?: true;
   /** Gives the container a private IPC namespace and a `/dev/shm` of this size. Without a size, the kernel's limit applies. */
   readonly ipc?: { readonly shmMiB?: number | undefined };
   /** The effective and bounding capability sets. Names are lowercase and have no `CAP_` prefix. */
