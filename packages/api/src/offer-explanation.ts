@@ -274,6 +274,15 @@ const frameworkOffersSchema = object(
       },
       "Present while --rate_limits throttles the scheduler's messages.",
     ).optional(),
+    refused: object(
+      {
+        count: integer("The number of refusals."),
+        atMs: number("The time of the latest refusal."),
+        message: string("Its reason."),
+        text: textSchema,
+      },
+      "Present if the ACLs or the policy of its team have denied the framework a launch, an operation or an update.",
+    ).optional(),
     unacknowledged: object(
       { tasks: integer("The number of tasks with unacknowledged status updates."), sinceMs, text: textSchema },
       "Present while the framework has unacknowledged status updates.",

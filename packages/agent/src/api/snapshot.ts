@@ -2,7 +2,7 @@ import { userOf, type Viewer } from "@mesolite/http-api";
 import { tasksOf } from "../state/executor-table.ts";
 import type { ViewOptions, ShownExecutor } from "./executor-view.ts";
 import { executorsOf, type FrameworkRecord } from "../state/framework-record.ts";
-import { userOfExecutor, userOfTask } from "./permissions/users.ts";
+import { scopeOf, userOfExecutor, userOfTask } from "./permissions/users.ts";
 import type { AgentState } from "../state/agent-state.ts";
 import type { FrameworkInfo } from "@mesolite/wire";
 
@@ -32,7 +32,7 @@ export function snapshotAgent(state: AgentState, viewer: Viewer): AgentSnapshot 
   return {
     launcherDir: state.config.launcherDir,
     workDir: state.config.workDir,
-    sees: (task) => viewer.seesAll || viewer.may("view_tasks", userOfTask(state, task)),
+    sees: (task) => viewer.seesAll || viewer.may("view_tasks", userOfTask(state, task), scopeOf(state, task)),
     frameworks: shown(state.frameworks),
     completedFrameworks: shown(state.completedFrameworks),
   };
@@ -41,8 +41,10 @@ export function snapshotAgent(state: AgentState, viewer: Viewer): AgentSnapshot 
 /** Removes the executors that the viewer may not see, together with their tasks. */
 function filterExecutors(state: AgentState, viewer: Viewer, framework: FrameworkSnapshot): FrameworkSnapshot {
   if (viewer.seesAll) return framework;
-  const isVisible = (shown: ShownExecutor): boolean =>
-    viewer.may("view_executors", userOfExecutor(state, "executor" in shown ? shown.executor : shown));
+  const isVisible = (shown: ShownExecutor): boolean => {
+    const owner = "executor" in shown ? shown.executor : shown;
+    return viewer.may("view_executors", userOfExecutor(state, owner), scopeOf(state, owner));
+  };
   return {
     ...framework,
     executors: framework.executors.filter(isVisible),

@@ -8,7 +8,7 @@ import {
   ResourceStatistics,
 } from "@mesolite/wire";
 import { containerResources } from "../containers/container-spec.ts";
-import { userOfExecutor } from "./permissions/users.ts";
+import { scopeOf, userOfExecutor } from "./permissions/users.ts";
 import type { ApiContext } from "./context.ts";
 import { type ExecutorView, type ShownExecutor, viewExecutor } from "./executor-view.ts";
 import { snapshotFramework } from "./snapshot.ts";
@@ -86,7 +86,10 @@ export function measurable({ state, viewer }: Pick<ApiContext, "state" | "viewer
   const viewOptions = { workDir: state.config.workDir, sees: () => true };
   const isShown = (shown: ShownExecutor): boolean => {
     const owner = "executor" in shown ? shown.executor : shown;
-    return owner.phase === "running" && (viewer.seesAll || viewer.may("view_containers", userOfExecutor(state, owner)));
+    return (
+      owner.phase === "running" &&
+      (viewer.seesAll || viewer.may("view_containers", userOfExecutor(state, owner), scopeOf(state, owner)))
+    );
   };
   return [...state.frameworks.values()].flatMap((framework) =>
     snapshotFramework(framework)

@@ -170,9 +170,7 @@ function addCompleted(reader: Reader): void {
 /** Earlier releases stored no summary. It can be derived as long as the executor's details are stored. */
 function withSummary({ frameworks }: Reader, { entry, frameworkId, executor }: Reader["completed"][number]): GcEntry {
   const framework = frameworks.get(frameworkId);
-  return entry.summary || !executor || !framework
-    ? entry
-    : { ...entry, summary: summarizeSandbox(executor, framework.info.user) };
+  return entry.summary || !executor || !framework ? entry : { ...entry, summary: summarizeSandbox(executor, framework.info) };
 }
 
 function streamsOf(reader: Reader): ReadonlyMap<string, UpdateStream> {

@@ -1,18 +1,19 @@
-import { userOf } from "@mesolite/http-api";
-import { isTerminal } from "@mesolite/wire";
+import { appOfScope, type TaskScope, userOf } from "@mesolite/http-api";
+import { type FrameworkInfo, isTerminal } from "@mesolite/wire";
 import type { GcEntry, SandboxSummary, TaskSummary } from "../state/agent-state.ts";
 import { containerOfTask, tasksOf } from "../state/executor-table.ts";
 import type { FrameworkRecord } from "../state/framework-record.ts";
 import type { SandboxOwner } from "../state/sandbox-path.ts";
 import type { TaskRecord, TaskRun } from "../state/task-run.ts";
+import { ownerScope } from "../state/owner-scope.ts";
 
 // An agent keeps up to 50,000 summaries in memory, so each must be small.
 const maxTasks = 20;
 const maxMessageLength = 200;
 
 /** Summarizes a completed executor. The users are the same that ACLs are checked against while the executor runs. */
-export function summarizeSandbox(owner: SandboxOwner, frameworkUser: string | undefined): SandboxSummary {
-  return summarize(owner, frameworkUser, []);
+export function summarizeSandbox(owner: SandboxOwner, framework: FrameworkInfo): SandboxSummary {
+  return { ...summarize(owner, framework.user, []), ...roleOf(owner, framework) };
 }
 
 /** Summarizes an executor that was still active when the agent gave up its ID. The agent kills it without a status update. */
@@ -20,7 +21,21 @@ export function summarizeAbandoned(framework: FrameworkRecord, owner: SandboxOwn
   const active = "task" in owner ? [] : tasksOf(framework, owner.executorId);
   const { users, tasks } = summarize(owner, framework.info.user, active);
   const gone = { state: "TASK_GONE", timestamp: nowMs / 1000, message: "The agent has registered with a new ID" } as const;
-  return { users, tasks: tasks.map((task) => (isTerminal(task.state) ? task : { ...task, ...gone })) };
+  return {
+    users,
+    ...roleOf(owner, framework.info),
+    tasks: tasks.map((task) => (isTerminal(task.state) ? task : { ...task, ...gone })),
+  };
+}
+
+function roleOf(owner: SandboxOwner, framework: FrameworkInfo): Pick<SandboxSummary, "role"> {
+  const scope = ownerScope(framework, owner);
+  const { role = "*" } = scope;
+  return role === "*" || appOfScope(scope) !== undefined ? {} : { role };
+}
+
+export function scopeOfSummary(summary: SandboxSummary | undefined): TaskScope {
+  return summary?.role === undefined ? { id: summary?.tasks[0]?.id } : { role: summary.role };
 }
 
 function summarize(owner: SandboxOwner, frameworkUser: string | undefined, active: readonly TaskRun[]): SandboxSummary {

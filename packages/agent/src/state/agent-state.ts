@@ -151,6 +151,8 @@ export interface GcEntry {
 export interface SandboxSummary {
   /** The users that ACLs for the whole sandbox are checked against. */
   readonly users: readonly string[];
+  /** The role that the sandbox belongs to. Absent for `*`, for Marathon's tasks, and in the entries of earlier releases. */
+  readonly role?: string;
   /** The newest tasks, oldest first. */
   readonly tasks: readonly TaskSummary[];
 }

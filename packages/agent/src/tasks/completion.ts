@@ -68,7 +68,7 @@ function retireWhenIdle(turn: Turn, framework: FrameworkRecord): void {
 function addCompleted(turn: Turn, framework: FrameworkRecord, owner: SandboxOwner): void {
   const { config } = turn.state;
   const details = "agentId" in owner ? encodeCompletedExecutor(owner, config.workDir) : encodeCompleted(owner, config);
-  scheduleSandboxGc(turn, owner, { completedAtMs: turn.nowMs, summary: summarizeSandbox(owner, framework.info.user) }, details);
+  scheduleSandboxGc(turn, owner, { completedAtMs: turn.nowMs, summary: summarizeSandbox(owner, framework.info) }, details);
   evictOldest(turn);
   // If the disk is full, measure it now. The result triggers garbage collection, which then removes the sandbox immediately.
   if (turn.state.diskShortage !== undefined) turn.effects.push({ kind: "measureDisk" });

@@ -20,11 +20,12 @@ function suggestionLines(remedies: RoleSharing["remedies"]): string[] {
   return remedies.length === 0 ? [] : ["Suggestions", ...remedies.flatMap(({ text }) => bullet(text)), ""];
 }
 
-function frameworkLines({ name, frameworkId, phase, held, unacknowledged, roles }: FrameworkOffers): string[] {
+function frameworkLines({ name, frameworkId, phase, held, refused, unacknowledged, roles }: FrameworkOffers): string[] {
   const state = phase === "active" ? "" : `, ${phase}`;
   return [
     `Framework ${name} (${frameworkId})${state}`,
     ...(held ? bullet(held.text) : []),
+    ...(refused ? bullet(refused.text) : []),
     ...(unacknowledged ? bullet(unacknowledged.text) : []),
     ...roles.flatMap((role) => [`Role ${role.role}`, ...roleLines(role)]),
   ];

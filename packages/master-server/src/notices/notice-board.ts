@@ -4,6 +4,7 @@ import {
   type Notice,
   noticeKinds,
   type NoticeReport,
+  teamOf,
   userOf,
   type Viewer,
 } from "@mesolite/http-api";
@@ -17,7 +18,7 @@ const maxTextLength = 256;
 /** Enough for {@link maxNotices} notices of the maximum size. */
 export const maxReportBytes = 524_288;
 
-type Framework = Pick<FrameworkInfo, "user" | "principal">;
+type Framework = Pick<FrameworkInfo, "user" | "principal" | "labels">;
 
 /** The latest notices of each framework. They are not stored, because the frameworks repeat them. */
 export class NoticeBoard {
@@ -56,7 +57,10 @@ export class NoticeBoard {
     return [...this.#reports].flatMap(([frameworkId, { notices, omitted }]) => {
       const framework = this.#frameworkOf(frameworkId);
       if (!framework || !viewer.may("view_frameworks", userOf(framework.user))) return [];
-      const visible = notices.filter(({ user }) => viewer.may("view_tasks", userOf(user, framework.user)));
+      const role = teamOf(framework);
+      const visible = notices.filter(({ id, user }) =>
+        viewer.may("view_tasks", userOf(user, framework.user), role === undefined ? { appId: id } : { role }),
+      );
       return { frameworkId, notices: visible, omitted: viewer.mayAlways("view_tasks") ? omitted : 0 };
     });
   }

@@ -41,7 +41,7 @@ export function driverDisconnected(turn: Turn, pid: string): void {
 }
 
 /** Stops offers to a framework whose scheduler disconnected, and starts its failover timer. */
-function disconnect(turn: Turn, frameworkId: string | undefined): void {
+export function disconnect(turn: Turn, frameworkId: string | undefined): void {
   const framework = turn.state.frameworks.get(frameworkId ?? "");
   // A connection has no framework if the master itself closed the connection, or if a newer subscription has replaced it.
   if (!framework) return;

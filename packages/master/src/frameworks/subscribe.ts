@@ -5,6 +5,7 @@ import { rescindFrameworkInverseOffers } from "../offers/inverse-offers.ts";
 import { deliver, heartbeatIntervalMs, sendEvent } from "../outbox/scheduler-events.ts";
 import { frameworkPermissions } from "../permissions/calls.ts";
 import { permissionProblem } from "../permissions/permission.ts";
+import { assignTeam, foreignIdProblem, frameworkIdSuffix } from "../permissions/team-framework.ts";
 import { describeFramework } from "../state/framework-info.ts";
 import { addressOf, driverPid, type FrameworkRecord, newFrameworkMetrics, type OpenConnection } from "../state/framework.ts";
 import { clearTimer, count, log, logPeer, type Turn } from "../turn.ts";
@@ -26,16 +27,20 @@ export interface Subscription {
  * Handles SUBSCRIBE. There are three cases: the framework is new, this master already knows it, or it was registered with a
  * previous master.
  */
-export function subscribe(turn: Turn, subscription: Subscription): void {
-  const { connection, request } = subscription;
+export function subscribe(turn: Turn, given: Subscription): void {
+  const { connection, request } = given;
   const info = request.framework_info;
-  const id = (subscription.frameworkId ?? info.id?.value) || undefined;
+  const id = (given.frameworkId ?? info.id?.value) || undefined;
   count(turn, id === undefined ? "messages_register_framework" : "messages_reregister_framework");
   const known = id === undefined ? undefined : turn.state.frameworks.get(id);
+  const isOwn = info.principal === undefined || info.principal === known?.info.principal;
+  const assigned = assignTeam(turn.state.flags.acls, request, isOwn ? known?.info : undefined);
+  if (!assigned.ok) return rejectSubscription(turn, connection, info, assigned.error);
+  const subscription = { ...given, request: assigned.value };
   const problem = subscriptionProblem(turn, subscription, id, known);
   if (problem !== undefined) return rejectSubscription(turn, connection, info, problem);
   if (known) failOver(turn, known, subscription);
-  else addFramework(turn, id ?? nextFrameworkId(turn), subscription);
+  else addFramework(turn, id ?? nextFrameworkId(turn) + frameworkIdSuffix(assigned.value.framework_info), subscription);
 }
 
 function subscriptionProblem(
@@ -49,7 +54,10 @@ function subscriptionProblem(
   if (id !== undefined && completedFrameworks.has(id)) return "Framework has been removed";
   const { principal } = request.framework_info;
   const permissions = frameworkPermissions(request.framework_info);
-  const problem = frameworkProblem(flags, request) ?? permissionProblem(flags.acls, principal, permissions);
+  const problem =
+    frameworkProblem(flags, request) ??
+    permissionProblem(flags.acls, principal, permissions) ??
+    (id && foreignIdProblem(request.framework_info, id, known?.info));
   if (problem !== undefined) return problem;
   // A framework may not change its principal, with two exceptions. A framework without a principal may add one. A framework that
   // resubscribes over HTTP without a principal keeps its previous principal. Without these exceptions, enabling or disabling

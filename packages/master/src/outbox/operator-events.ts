@@ -1,7 +1,7 @@
 import { seesEverything, userOf, Viewer } from "@mesolite/http-api";
 import type { master, TaskState, TaskStatus } from "@mesolite/wire";
 import type { OperatorSubscribed } from "../events.ts";
-import { userOfTask } from "../permissions/visibility.ts";
+import { scopeOf, userOfTask } from "../permissions/visibility.ts";
 import { agentMessage } from "../snapshots/agent-message.ts";
 import { snapshotCluster } from "../snapshots/cluster-snapshot.ts";
 import { frameworkEventMessage } from "../snapshots/framework-message.ts";
@@ -23,7 +23,7 @@ function publish({ state, effects }: Turn, make: () => master.Event, usersOf?: (
 function usersOf({ state }: Turn, task: TaskRecord): TaskUsers {
   const id = task.frameworkId;
   const { info } = state.frameworks.get(id) ?? state.completedFrameworks.get(id)?.framework ?? { info: { user: "" } };
-  return { framework: userOf(info.user), task: userOfTask(task, info) };
+  return { framework: userOf(info.user), task: userOfTask(task, info), scope: scopeOf(task, info) };
 }
 
 /** Publishes that an agent joined or rejoined the cluster. Its tasks must have been published first. */

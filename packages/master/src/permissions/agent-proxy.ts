@@ -1,7 +1,7 @@
-import { userOf, type Viewer } from "@mesolite/http-api";
+import { type TaskScope, userOf, type Viewer } from "@mesolite/http-api";
 import type { MasterState } from "../state/master-state.ts";
 import type { TaskRecord } from "../state/task.ts";
-import { userOfTask } from "./visibility.ts";
+import { scopeOf, userOfTask } from "./visibility.ts";
 
 // Authorizes web UI requests that the master proxies to agents. Agents enforce their own ACLs, but that is not enough: an agent
 // may have no ACLs configured if it is reachable only through the master.
@@ -17,9 +17,10 @@ export function terminalRefusal({ state, viewer }: ProxyContext, frameworkId: st
   const framework = state.frameworks.get(frameworkId);
   if (viewer.seesAll || !task || !framework) return undefined;
   const user = userOfTask(task, framework.info);
+  const scope = scopeOf(task, framework.info);
   return (
-    viewer.refusal("launch_nested_container_sessions_under_parent_with_user", user) ??
-    viewer.refusal("launch_nested_container_sessions_as_user", user)
+    viewer.refusal("launch_nested_container_sessions_under_parent_with_user", user, scope) ??
+    viewer.refusal("launch_nested_container_sessions_as_user", user, scope)
   );
 }
 
@@ -36,9 +37,11 @@ export function agentFilesRefusal({ state, viewer }: ProxyContext, agentId: stri
   // The path may or may not be prefixed with the agent's work directory.
   const at = segments.findIndex((_, i) => segments[i] === "frameworks" && segments[i + 2] === "executors");
   const [, frameworkId = "", , executorId = "", , , ...rest] = segments.slice(at);
-  const users = at < 0 ? [] : usersOfSandbox(state, { agentId, frameworkId, executorId }, rest);
-  if (users.length === 0) return viewer.refusalOfAll("access_sandboxes");
-  return users.map((user) => viewer.refusal("access_sandboxes", user)).find((refusal) => refusal !== undefined);
+  const owners = at < 0 ? [] : ownersOfSandbox(state, { agentId, frameworkId, executorId }, rest);
+  if (owners.length === 0) return viewer.refusalOfAll("access_sandboxes");
+  return owners
+    .map(({ user, scope }) => viewer.refusal("access_sandboxes", user, scope))
+    .find((refusal) => refusal !== undefined);
 }
 
 /**
@@ -47,15 +50,16 @@ export function agentFilesRefusal({ state, viewer }: ProxyContext, agentId: stri
  * @param rest the path within the sandbox
  * @returns an empty list if this master does not know the users
  */
-function usersOfSandbox(
+function ownersOfSandbox(
   state: MasterState,
   { agentId, frameworkId, executorId }: Pick<TaskRecord, "agentId" | "frameworkId" | "executorId">,
   [directory, id]: readonly string[],
-): readonly string[] {
+): readonly { readonly user: string; readonly scope: TaskScope }[] {
   const framework = state.frameworks.get(frameworkId) ?? state.completedFrameworks.get(frameworkId)?.framework;
   if (!framework) return [];
   const executor = state.executors.get(agentId)?.get(frameworkId)?.get(executorId);
-  if (executor && executor.info.type !== "DEFAULT") return [userOf(executor.info.command?.user, framework.info.user)];
+  if (executor && executor.info.type !== "DEFAULT")
+    return [{ user: userOf(executor.info.command?.user, framework.info.user), scope: scopeOf(executor, framework.info) }];
   const { active, unreachable, completed } = state.tasks.get(frameworkId) ?? {};
   const tasks: TaskRecord[] = [];
   for (const known of [active?.values(), unreachable?.values(), completed])
@@ -65,7 +69,10 @@ function usersOfSandbox(
   const own = tasks.filter((task) =>
     directory === "tasks" ? task.id === id : directory === "containers" && id !== undefined && containerOf(task) === id,
   );
-  return (own.length > 0 ? own : tasks).map((task) => userOfTask(task, framework.info));
+  return (own.length > 0 ? own : tasks).map((task) => ({
+    user: userOfTask(task, framework.info),
+    scope: scopeOf(task, framework.info),
+  }));
 }
 
 function containerOf({ statuses }: TaskRecord): string | undefined {

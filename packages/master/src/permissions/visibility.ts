@@ -1,8 +1,10 @@
-import { userOf, type Viewer } from "@mesolite/http-api";
+import { type TaskScope, taskScope, userOf, type Viewer } from "@mesolite/http-api";
 import type { FrameworkInfo } from "@mesolite/wire";
 import type { ExecutorRecord } from "../state/executor.ts";
 import type { MasterState } from "../state/master-state.ts";
 import type { TaskRecord } from "../state/task.ts";
+
+type Framework = Pick<FrameworkInfo, "user" | "labels">;
 
 // Whether the viewer may see a framework. Hiding a framework also hides everything that belongs to it.
 
@@ -17,16 +19,22 @@ export function seesFrameworkId(viewer: Viewer, { frameworks, completedFramework
 }
 
 /** The user that task ACLs are checked against. */
-export function userOfTask({ definition }: TaskRecord, framework: Pick<FrameworkInfo, "user">): string {
+export function userOfTask({ definition }: TaskRecord, framework: Framework): string {
   return userOf(definition.user, framework.user);
+}
+
+export function scopeOf({ id, role }: TaskRecord | ExecutorRecord, framework: Framework): TaskScope {
+  return taskScope(framework, id, role);
 }
 
 /**
  * Returns the framework's tasks that the viewer may see. Caches the decision per user, because 100,000 tasks may share a few
  * users.
  */
-export function visibleTasks(viewer: Viewer, tasks: Iterable<TaskRecord>, framework: Pick<FrameworkInfo, "user">): TaskRecord[] {
+export function visibleTasks(viewer: Viewer, tasks: Iterable<TaskRecord>, framework: Framework): TaskRecord[] {
   if (viewer.seesAll) return [...tasks];
+  if (viewer.usesScopes("view_tasks"))
+    return [...tasks].filter((task) => viewer.may("view_tasks", userOfTask(task, framework), scopeOf(task, framework)));
   const known = new Map<string | undefined, boolean>();
   const isVisible = (task: TaskRecord): boolean => {
     const { user } = task.definition;
@@ -39,6 +47,6 @@ export function visibleTasks(viewer: Viewer, tasks: Iterable<TaskRecord>, framew
   return [...tasks].filter(isVisible);
 }
 
-export function seesExecutor(viewer: Viewer, { info }: ExecutorRecord, framework: Pick<FrameworkInfo, "user">): boolean {
-  return viewer.may("view_executors", userOf(info.command?.user, framework.user));
+export function seesExecutor(viewer: Viewer, executor: ExecutorRecord, framework: Framework): boolean {
+  return viewer.may("view_executors", userOf(executor.info.command?.user, framework.user), scopeOf(executor, framework));
 }

@@ -1,4 +1,5 @@
 import { must } from "@mesolite/base";
+import { teamOf } from "@mesolite/http-api";
 import type { scheduler } from "@mesolite/wire";
 import { acceptOffers } from "../accept/accept-offers.ts";
 import { withPrincipal } from "../authentication/admission.ts";
@@ -12,15 +13,17 @@ import { reconcileOperations } from "../operations/reconcile.ts";
 import { sendEvent } from "../outbox/scheduler-events.ts";
 import { frameworkPermissions } from "../permissions/calls.ts";
 import { permissionProblem } from "../permissions/permission.ts";
+import { assignTeam } from "../permissions/team-framework.ts";
 import type { DriverCalled, SchedulerCalled } from "../protocol/inbound.ts";
 import { noteDeclined, noteRevived } from "../sharing/assumed-demand.ts";
 import { setRequests } from "../sharing/requests.ts";
-import { driverPid, type FrameworkRecord, isConnected } from "../state/framework.ts";
+import { driverPid, type FrameworkRecord, isConnected, noteRefusal } from "../state/framework.ts";
 import { messageToExecutor, shutDownExecutor } from "../tasks/executors.ts";
 import { killTask } from "../tasks/kill.ts";
 import { reconcile } from "../tasks/reconcile.ts";
 import { acknowledgeUpdate } from "../tasks/update.ts";
 import { count, logPeer, reply, type Turn } from "../turn.ts";
+import { withTeamRole } from "./with-team-role.ts";
 
 type Called = SchedulerCalled | DriverCalled;
 
@@ -85,16 +88,21 @@ function perform(turn: Turn, framework: FrameworkRecord, event: Called): void {
       return replyToCall(turn, event, 501, `A call of type ${type} is not supported on this connection`);
     default:
       replyToCall(turn, event, 202);
-      return accepted(turn, framework, call, type);
+      return accepted(turn, framework, withTeamRole(call, teamOf(framework.info)), type);
   }
 }
 
 function update(turn: Turn, framework: FrameworkRecord, event: Called): void {
   const requested = field(event.call.update_framework);
   const pid = event.kind === "driverCall" ? event.pid : "";
-  const settings = { ...requested, framework_info: withPrincipal(turn, pid, requested.framework_info) };
   const { acls } = turn.state.flags;
-  const forbidden = permissionProblem(acls, framework.info.principal, frameworkPermissions(settings.framework_info));
+  const { principal = framework.info.principal } = withPrincipal(turn, pid, requested.framework_info);
+  const assigned = assignTeam(acls, { ...requested, framework_info: { ...requested.framework_info, principal } }, framework.info);
+  const settings = assigned.ok ? assigned.value : requested;
+  const forbidden = assigned.ok
+    ? permissionProblem(acls, framework.info.principal, frameworkPermissions(settings.framework_info))
+    : assigned.error;
+  if (forbidden !== undefined) noteRefusal(framework, forbidden, turn.nowMs);
   const problem = forbidden ?? updateFramework(turn, framework, settings);
   if (problem === undefined) return replyToCall(turn, event, 200);
   replyToCall(turn, event, forbidden === undefined ? 400 : 403, problem);

@@ -1,4 +1,4 @@
-import type { Viewer } from "@mesolite/http-api";
+import type { TaskScope, Viewer } from "@mesolite/http-api";
 import type { master } from "@mesolite/wire";
 import { seesFramework } from "../permissions/visibility.ts";
 import { visibleAgent } from "./agent-message.ts";
@@ -7,6 +7,7 @@ import { visibleAgent } from "./agent-message.ts";
 export interface TaskUsers {
   readonly framework: string;
   readonly task: string;
+  readonly scope?: TaskScope;
 }
 
 export interface Published {
@@ -25,5 +26,5 @@ export function visibleEvent(viewer: Viewer, { event, users }: Published): maste
   const framework = (framework_added ?? framework_updated)?.framework.framework_info ?? framework_removed?.framework_info;
   if (framework) return seesFramework(viewer, framework) ? event : undefined;
   if (!users) return event;
-  return viewer.may("view_frameworks", users.framework) && viewer.may("view_tasks", users.task) ? event : undefined;
+  return viewer.may("view_frameworks", users.framework) && viewer.may("view_tasks", users.task, users.scope) ? event : undefined;
 }

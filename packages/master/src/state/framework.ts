@@ -1,3 +1,4 @@
+import { oneLine } from "@mesolite/base";
 import type { FrameworkInfo, scheduler } from "@mesolite/wire";
 
 /** How the master reaches a scheduler: over its open HTTP stream, or at the address of its libprocess driver. */
@@ -54,6 +55,15 @@ export interface FrameworkMetrics {
   readonly operationsByType: Map<string, number>;
   /** The number of tasks that reached each terminal state, by lower-case task state. */
   readonly terminalTasks: Map<string, number>;
+  /** How often the framework lacked a permission, and the latest reason. */
+  refusals?: { readonly count: number; readonly atMs: number; readonly message: string };
+}
+
+/** A message quotes the framework's input, which can be of any size. */
+const maxRefusalLength = 1_000;
+
+export function noteRefusal({ metrics }: FrameworkRecord, message: string, atMs: number): void {
+  metrics.refusals = { count: (metrics.refusals?.count ?? 0) + 1, atMs, message: oneLine(message, maxRefusalLength) };
 }
 
 export function newFrameworkMetrics(): FrameworkMetrics {

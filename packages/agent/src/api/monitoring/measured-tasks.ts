@@ -1,12 +1,13 @@
 /** Selects the containers that are sampled, and names the task and app of each. */
 import { sumAmounts, type UsageAmounts } from "@mesolite/api";
+import type { TaskScope } from "@mesolite/http-api";
 import { type Resource, scalarTotal } from "@mesolite/resources";
 import type { TaskInfo } from "@mesolite/wire";
 import type { AgentState } from "../../state/agent-state.ts";
 import { isOpen } from "../../state/executor-table.ts";
 import type { FrameworkRecord } from "../../state/framework-record.ts";
 import { taskIdOf, type TaskRecord } from "../../state/task-run.ts";
-import { userOfExecutor, userOfTask } from "../permissions/users.ts";
+import { scopeOf, userOfExecutor, userOfTask } from "../permissions/users.ts";
 
 export interface TaskIdentity {
   /** The tasks of a custom executor share its container, so they are measured together, under the executor's ID. */
@@ -15,6 +16,7 @@ export interface TaskIdentity {
   readonly appId: string | undefined;
   /** The user that `view_containers` is checked against. */
   readonly user: string;
+  readonly scope?: TaskScope;
 }
 
 export interface MeasuredTask extends TaskIdentity {
@@ -45,7 +47,7 @@ function* tasksOfFramework(state: AgentState, { id: frameworkId, runs, executors
     yield {
       taskId: taskIdOf(run),
       frameworkId,
-      appId: appIdOf(task.info),
+      ...appAndScope(task.info, scopeOf(state, run)),
       user: userOfExecutor(state, run),
       executorId,
       containerId,
@@ -62,7 +64,7 @@ function* tasksOfFramework(state: AgentState, { id: frameworkId, runs, executors
     yield {
       taskId: executorId,
       frameworkId,
-      appId: appIdOf({ task_id: { value: executorId }, command: executor.info.command }),
+      ...appAndScope({ task_id: { value: executorId }, command: executor.info.command }, scopeOf(state, executor)),
       user: userOfExecutor(state, executor),
       executorId,
       containerId,
@@ -70,6 +72,11 @@ function* tasksOfFramework(state: AgentState, { id: frameworkId, runs, executors
       allocated: amountsOf([...(executor.info.resources ?? []), ...(hosted.get(executorId) ?? [])]),
     };
   }
+}
+
+/** The scope of a team's framework has no ID, which keeps its tasks out of the usage of apps. */
+function appAndScope(task: Pick<TaskInfo, "task_id" | "command">, scope: TaskScope): Pick<TaskIdentity, "appId" | "scope"> {
+  return { appId: scope.id === undefined ? undefined : appIdOf(task), scope };
 }
 
 export function amountsOf(resources: readonly Resource[] = []): UsageAmounts {
@@ -114,7 +121,7 @@ export function oomKilledTasks(state: AgentState, nowMs: number): readonly TaskI
     .map((task) => ({
       taskId: task.info.task_id.value,
       frameworkId: task.frameworkId,
-      appId: appIdOf(task.info),
+      ...appAndScope(task.info, scopeOf(state, task)),
       user: userOfTask(state, task),
     }));
 }

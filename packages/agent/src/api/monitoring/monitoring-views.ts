@@ -5,13 +5,13 @@ import { agentIdOf } from "../../state/agent-state.ts";
 import type { SampleResult } from "../api-result.ts";
 import type { ApiContext } from "../context.ts";
 import { agentMetrics } from "../metrics.ts";
-import { allocatedAmounts, amountsOf, oomKilledTasks } from "./measured-tasks.ts";
+import { allocatedAmounts, amountsOf, oomKilledTasks, type TaskIdentity } from "./measured-tasks.ts";
 import { taskMetricLines } from "./task-metrics.ts";
 import { cpuSecondsOf, type SampledTask, totalUsed, type UsageSample } from "./usage-sample.ts";
 import type { SeriesOwner } from "./usage-store.ts";
 
-function visibleTo({ viewer }: ApiContext): (owner: { readonly user: string }) => boolean {
-  return ({ user }) => viewer.may("view_containers", user);
+function visibleTo({ viewer }: ApiContext): (owner: Pick<TaskIdentity, "user" | "appId" | "scope">) => boolean {
+  return ({ user, appId, scope = { appId } }) => viewer.may("view_containers", user, scope);
 }
 
 /** Handles GET /metrics/prometheus. */

@@ -2,6 +2,7 @@ import { unreachable } from "@mesolite/base";
 import { type AclAction, forbidden, type HttpReply, userOf } from "@mesolite/http-api";
 import type { agent, CommandInfo, ContainerID } from "@mesolite/wire";
 import type { ApiContext } from "../context.ts";
+import { entryRefusal } from "./entry-refusal.ts";
 import { filesRefusal } from "./files-refusal.ts";
 import { userOfContainer } from "./users.ts";
 
@@ -103,7 +104,10 @@ function launchRefusal(
   if (!parent) return viewer.refusal("launch_standalone_containers");
   const parentUser = userOfContainer(context, parent.value);
   if (parentUser === undefined) return undefined; // There is nothing to authorize: the call handler will report that the parent does not exist.
-  return viewer.refusal(underParent, parentUser) ?? viewer.refusal(asUser, userOf(command?.user, parentUser));
+  return (
+    entryRefusal(context, underParent, parent.value, parentUser) ??
+    entryRefusal(context, asUser, parent.value, userOf(command?.user, parentUser))
+  );
 }
 
 /**
@@ -124,5 +128,5 @@ function containerRefusal(
 
 function userRefusal(context: AuthorizationContext, action: AclAction, containerId: string): string | undefined {
   const user = userOfContainer(context, containerId);
-  return user === undefined ? context.viewer.refusalOfAll(action) : context.viewer.refusal(action, user);
+  return user === undefined ? context.viewer.refusalOfAll(action) : entryRefusal(context, action, containerId, user);
 }

@@ -1,7 +1,7 @@
 import type { ApiContext } from "../context.ts";
 import { resolveFilesPath, sandboxOwnerAt } from "../../sandboxes/files-path.ts";
-import { usersOfSummary } from "../../sandboxes/sandbox-summary.ts";
-import { userOfContainer, usersOfSandbox } from "./users.ts";
+import { scopeOfSummary, usersOfSummary } from "../../sandboxes/sandbox-summary.ts";
+import { scopeOf, userOfContainer, usersOfSandbox } from "./users.ts";
 
 const log = "/slave/log";
 
@@ -22,7 +22,8 @@ export function filesRefusal(context: Pick<ApiContext, "state" | "called" | "vie
   const owner = sandboxOwnerAt(state, plain);
   const users = owner ? usersOfSandbox(context, owner, target.nested) : usersWithoutOwner(context, target.root, target.nested);
   if (users.length === 0) return viewer.refusalOfAll("access_sandboxes");
-  return users.map((user) => viewer.refusal("access_sandboxes", user)).find((refusal) => refusal !== undefined);
+  const scope = owner ? scopeOf(state, owner) : scopeOfSummary(state.gc.get(target.root)?.summary);
+  return users.map((user) => viewer.refusal("access_sandboxes", user, scope)).find((refusal) => refusal !== undefined);
 }
 
 /** Returns the users of a standalone container's sandbox, or of a sandbox whose executor the API no longer shows. */

@@ -1,10 +1,11 @@
-import { userOf } from "@mesolite/http-api";
-import type { ExecutorInfo } from "@mesolite/wire";
+import { type TaskScope, userOf } from "@mesolite/http-api";
+import type { ExecutorInfo, FrameworkInfo } from "@mesolite/wire";
 import type { AgentState } from "../../state/agent-state.ts";
 import type { ExecutorRecord } from "../../state/executor-record.ts";
 import { findExecutor, groupTasks } from "../../state/executor-table.ts";
 import type { TaskRecord, TaskRun } from "../../state/task-run.ts";
 import type { ApiContext } from "../context.ts";
+import { ownerScope } from "../../state/owner-scope.ts";
 
 // These functions determine the user that ACLs are checked against. It is the user that the task or executor runs as, according to
 // its framework.
@@ -62,6 +63,30 @@ export function userOfContainer(context: Pick<ApiContext, "state" | "called">, c
   return place.parent === undefined ? userOf() : userOfContainer(context, place.parent);
 }
 
-function userOfFramework({ frameworks, completedFrameworks }: Frameworks, id: string): string | undefined {
-  return (frameworks.get(id) ?? completedFrameworks.get(id))?.info.user;
+export function scopeOf(state: Frameworks, owner: TaskRecord | TaskRun | ExecutorRecord): TaskScope {
+  return ownerScope(frameworkOf(state, owner.frameworkId), owner);
+}
+
+/** Returns the task or executor that a container belongs to or is nested in. */
+export function ownerOfContainer(
+  context: Pick<ApiContext, "state" | "called">,
+  containerId: string,
+): TaskRun | ExecutorRecord | undefined {
+  const owner = context.state.containers.get(containerId);
+  if (owner) return owner;
+  const parent = context.called?.placeOf(containerId)?.parent;
+  return parent === undefined ? undefined : ownerOfContainer(context, parent);
+}
+
+export function scopeOfContainer(context: Pick<ApiContext, "state" | "called">, containerId: string): TaskScope | undefined {
+  const owner = ownerOfContainer(context, containerId);
+  return owner && scopeOf(context.state, owner);
+}
+
+function userOfFramework(state: Frameworks, id: string): string | undefined {
+  return frameworkOf(state, id)?.user;
+}
+
+function frameworkOf({ frameworks, completedFrameworks }: Frameworks, id: string): FrameworkInfo | undefined {
+  return (frameworks.get(id) ?? completedFrameworks.get(id))?.info;
 }

@@ -1,4 +1,4 @@
-import { executorDirectoryOf, usersOfSummary } from "../../sandboxes/sandbox-summary.ts";
+import { executorDirectoryOf, scopeOfSummary, usersOfSummary } from "../../sandboxes/sandbox-summary.ts";
 import type { GcEntry, TaskSummary } from "../../state/agent-state.ts";
 import type { ApiContext } from "../context.ts";
 
@@ -18,7 +18,7 @@ export function* sandboxesParts(context: ApiContext, query: ReadonlyMap<string, 
     const users = usersOfSummary(summary, containerId);
     return users.length === 0
       ? viewer.mayAlways("access_sandboxes")
-      : users.every((user) => viewer.may("access_sandboxes", user));
+      : users.every((user) => viewer.may("access_sandboxes", user, scopeOfSummary(summary)));
   };
   const found: unknown[] = [];
   const entries = [...state.gc.values()].toReversed();

@@ -12,6 +12,7 @@ import { replaceRun } from "../../updates/task-updates.ts";
 import { type LaunchContext, specOf } from "../launch-context.ts";
 import { startExecutor } from "../start-executor.ts";
 import { deliverTasks } from "./deliver.ts";
+import { isConfined } from "../../containers/is-confined.ts";
 
 /** The master offers a task's GPUs again when the task terminates, but the executor's container would keep them. */
 const dockerGpusError =
@@ -40,7 +41,9 @@ export function launchHosted(
     return ok(undefined);
   }
   const resources = [...(info.resources ?? []), ...tasks.flatMap((task) => task.resources ?? [])];
-  const launchable = { command: info.command, container: info.container, resources };
+  // Marathon puts the labels of a policy on the task.
+  const labels = tasks.some(isConfined) && !isConfined(info) ? tasks.find(isConfined)?.labels : info.labels;
+  const launchable = { command: info.command, container: info.container, resources, labels };
   const spec = specOf(turn, context, launchable, { kind: "executor", taskId: executorId, executorId, executor: info });
   if (!spec.ok) return spec;
   const mayChange = !isDocker && turn.state.gpus.length > 0 && ({ gpusMayChange: true } as const);

@@ -2,11 +2,10 @@ import { convertResources } from "@mesolite/resources";
 import type { Offer_Operation } from "@mesolite/wire";
 import { convertAgent, conversionProblem } from "../../operations/convert.ts";
 import { sendEvent } from "../../outbox/scheduler-events.ts";
-import { operationPermissions } from "../../permissions/operations.ts";
-import { permissionProblem } from "../../permissions/permission.ts";
+import { operationDenial } from "../../permissions/team-reservations.ts";
 import type { AcceptedOffers, OperationPortion } from "../../state/accept.ts";
 import type { AgentRecord } from "../../state/agent.ts";
-import { driverPid } from "../../state/framework.ts";
+import { driverPid, noteRefusal } from "../../state/framework.ts";
 import type { Turn } from "../../turn.ts";
 import { completeOperation, type Convert } from "./conversions.ts";
 import { rejectOperation } from "./reject.ts";
@@ -37,8 +36,11 @@ function perform(turn: Turn, accepted: AcceptedOffers, given: Offer_Operation, c
   const requester = { principal: framework.info.principal, role, mayShare: framework.capabilities.has("SHARED_RESOURCES") };
   const conversion = convert(agent, operation, requester);
   if (!conversion.ok) return conversion.error;
-  const forbidden = permissionProblem(turn.state.flags.acls, framework.info.principal, operationPermissions(operation, agent));
-  if (forbidden !== undefined) return forbidden;
+  const forbidden = operationDenial(turn.state.flags.acls, framework, operation, agent);
+  if (forbidden !== undefined) {
+    noteRefusal(framework, `${operation.type}: ${forbidden}`, turn.nowMs);
+    return forbidden;
+  }
   const remaining = convertResources(accepted.remaining, conversion.value);
   if (!remaining.ok) return remaining.error;
   const excess = conversionProblem(turn.state, agent, conversion.value, framework.id);

@@ -1,7 +1,8 @@
 import { taskForAgent } from "../../outbox/downgrade.ts";
-import { launchProblem } from "../../permissions/calls.ts";
+import { authorizeLaunch } from "../../permissions/team-launch.ts";
 import { noteLaunch } from "../../sharing/requests.ts";
 import type { AcceptedOffers, OperationPortion } from "../../state/accept.ts";
+import { noteRefusal } from "../../state/framework.ts";
 import { send, type Turn } from "../../turn.ts";
 import { completeExecutor, completeTask, dropTask, recordExecutor, recordTask, versionsOf } from "./launch.ts";
 import { rejectTask } from "./reject.ts";
@@ -18,16 +19,14 @@ export function launchGroup(turn: Turn, accepted: AcceptedOffers, { operation, t
     for (const task of given) dropTask(turn, accepted, task, agent);
     return;
   }
-  const requestedExecutor = operation.launch_group?.executor;
-  const { acls } = turn.state.flags;
-  const forbidden =
-    acls && given.map((task) => launchProblem(acls, framework, task, requestedExecutor)).find((one) => one !== undefined);
-  if (forbidden !== undefined) {
-    for (const task of given) rejectTask(turn, framework, task, "TASK_ERROR", "REASON_TASK_GROUP_UNAUTHORIZED", forbidden);
+  const allowed = authorizeLaunch(turn.state, framework, { tasks: given, executor: operation.launch_group?.executor });
+  if (!allowed.ok) {
+    noteRefusal(framework, allowed.error, turn.nowMs);
+    for (const task of given) rejectTask(turn, framework, task, "TASK_ERROR", "REASON_TASK_GROUP_UNAUTHORIZED", allowed.error);
     return;
   }
-  const executor = requestedExecutor && completeExecutor(accepted, requestedExecutor);
-  const tasks = given.map((task) => completeTask(accepted, task));
+  const executor = allowed.value.executor && completeExecutor(accepted, allowed.value.executor);
+  const tasks = allowed.value.tasks.map((task) => completeTask(accepted, task));
   const problem =
     operation.id === undefined
       ? groupProblem(turn.state, accepted, agent, executor, tasks)

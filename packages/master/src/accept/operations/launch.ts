@@ -1,3 +1,4 @@
+import { must } from "@mesolite/base";
 import { subtractResources, sumResources, toPostRefinement } from "@mesolite/resources";
 import {
   type ExecutorInfo,
@@ -12,11 +13,11 @@ import {
 import { addExecutor, findExecutor } from "../../accounting/executors.ts";
 import { addTask } from "../../accounting/tasks.ts";
 import { taskForAgent } from "../../outbox/downgrade.ts";
-import { launchProblem } from "../../permissions/calls.ts";
+import { authorizeLaunch } from "../../permissions/team-launch.ts";
 import { noteLaunch } from "../../sharing/requests.ts";
 import type { AcceptedOffers, OperationPortion } from "../../state/accept.ts";
 import type { AgentRecord } from "../../state/agent.ts";
-import { driverPid, type FrameworkRecord } from "../../state/framework.ts";
+import { driverPid, type FrameworkRecord, noteRefusal } from "../../state/framework.ts";
 import type { TaskDefinition, TaskRecord } from "../../state/task.ts";
 import { send, type Turn } from "../../turn.ts";
 import { rejectTask } from "./reject.ts";
@@ -34,12 +35,13 @@ export function launch(turn: Turn, accepted: AcceptedOffers, { operation, tasks 
       dropTask(turn, accepted, given, agent);
       continue;
     }
-    const forbidden = launchProblem(turn.state.flags.acls, framework, given);
-    if (forbidden !== undefined) {
-      rejectTask(turn, framework, given, "TASK_ERROR", "REASON_TASK_UNAUTHORIZED", forbidden);
+    const allowed = authorizeLaunch(turn.state, framework, { tasks: [given] });
+    if (!allowed.ok) {
+      noteRefusal(framework, allowed.error, turn.nowMs);
+      rejectTask(turn, framework, given, "TASK_ERROR", "REASON_TASK_UNAUTHORIZED", allowed.error);
       continue;
     }
-    const task = completeTask(accepted, given);
+    const task = completeTask(accepted, must(allowed.value.tasks[0], "the authorized task"));
     const problem = taskProblem(turn.state, accepted, agent, task);
     if (problem === undefined) launchTask(turn, accepted, agent, task);
     else rejectTask(turn, framework, given, "TASK_ERROR", "REASON_TASK_INVALID", problem);

@@ -29,6 +29,7 @@ import {
   unbanText,
 } from "./messages.ts";
 import { capacityFor, revocableCpus } from "./capacity.ts";
+import { refusals } from "./refusals.ts";
 import { preemptedFacts } from "./request-facts.ts";
 import { explainSharing, type SharingResult } from "./role-sharing.ts";
 import { renderSharing } from "./sharing-messages.ts";
@@ -71,7 +72,7 @@ export function explainView({ query }: ApiRequest, context: ApiContext): ApiResu
   const refusal = explainDenial(context, frameworkId, role);
   if (refusal !== undefined) return forbidden(refusal);
   if (frameworkId !== undefined && !state.frameworks.has(frameworkId))
-    return textReply(404, unknownFramework(state, frameworkId));
+    return textReply(404, unknownFramework(context, frameworkId));
   if (agentId !== undefined && !state.agents.has(agentId)) return agentNotFound(state, agentId);
   const all = pairsOf(state, frameworkId, role);
   const pairs = all.filter((pair) => seesFramework(viewer, pair.framework.info) && viewer.may("view_roles", pair.role));
@@ -178,10 +179,12 @@ export function explainDenial(
   return role === undefined ? undefined : viewer.refusal("view_roles", role);
 }
 
-function unknownFramework({ completedFrameworks }: MasterState, id: string): string {
-  return completedFrameworks.has(id)
-    ? `Framework ${id} was removed: it was torn down, or did not reregister within its failover timeout`
-    : `Unknown framework ${id}`;
+function unknownFramework(context: ApiContext, id: string): string {
+  const completed = context.state.completedFrameworks.get(id);
+  if (!completed) return `Unknown framework ${id}`;
+  const removed = `Framework ${id} was removed: it was torn down, or did not reregister within its failover timeout`;
+  const { refused } = refusals(context, completed.framework);
+  return refused ? `${removed}. ${refused.text}` : removed;
 }
 
 /**
@@ -226,6 +229,7 @@ function explanationOf(
     name: framework.info.name,
     phase: framework.phase,
     ...heldMessages(context.state, framework),
+    ...refusals(context, framework),
     ...unacknowledged(context.state, framework.id, context.nowMs),
     roles: explained.filter((pair) => pair.framework === framework).map(({ explanation }) => explanation),
   }));

@@ -1,5 +1,5 @@
 import type { HiddenRole } from "@mesolite/api";
-import { userOf, type Viewer } from "@mesolite/http-api";
+import { taskScope, userOf, type Viewer } from "@mesolite/http-api";
 import { seesFrameworkId, userOfTask } from "../../permissions/visibility.ts";
 import type { TaskRecord } from "../../state/task.ts";
 import type { ApiContext } from "../../views/context.ts";
@@ -32,5 +32,7 @@ export function seesTaskOf({ state, viewer }: Caller, frameworkId: string, task?
   const framework = state.frameworks.get(frameworkId) ?? state.completedFrameworks.get(frameworkId)?.framework;
   if (!framework) return viewer.mayAlways("view_frameworks") && viewer.mayAlways("view_tasks");
   const user = task ? userOfTask(task, framework.info) : userOf(framework.info.user);
-  return seesFrameworkId(viewer, state, frameworkId) && viewer.may("view_tasks", user);
+  return (
+    seesFrameworkId(viewer, state, frameworkId) && viewer.may("view_tasks", user, taskScope(framework.info, task?.id, task?.role))
+  );
 }

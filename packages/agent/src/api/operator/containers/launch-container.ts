@@ -1,15 +1,29 @@
 /** Launches nested and standalone containers through the operator API. */
 import { err, ok, type Result } from "@mesolite/base";
-import { badRequest, type HttpReply, textReply } from "@mesolite/http-api";
+import {
+  accessDenialText,
+  appOfScope,
+  appPolicyOf,
+  badRequest,
+  deniedAccess,
+  forbidden,
+  type HttpReply,
+  launchAccess,
+  policyOfRole,
+  teamOf,
+  textReply,
+} from "@mesolite/http-api";
 import { isPersistentVolume, isReserved, limitsProblem, toPostRefinement, validateResources } from "@mesolite/resources";
 import type { agent, ContainerID } from "@mesolite/wire";
 import { containerizerOf, containerSpec } from "../../../containers/container-spec.ts";
 import { commandVariables } from "../../../containers/environment.ts";
+import { isConfined } from "../../../containers/is-confined.ts";
 import { hasSecrets } from "../../../containers/secrets.ts";
 import { gpuCount } from "../../../state/gpu.ts";
 import { standalonePath, nestedSandbox } from "../../../state/sandbox-path.ts";
 import { isUsableId } from "../../../store/store-keys.ts";
 import type { ApiContext } from "../../context.ts";
+import { ownerOfContainer, scopeOf } from "../../permissions/users.ts";
 import type { ContainerCallResult } from "./container-call-result.ts";
 import { findRunningContainer, noFramework, type ParentContainer } from "./parent-container.ts";
 
@@ -20,8 +34,27 @@ type Launch = agent.Call_LaunchContainer;
 export function launchNested(launch: Launch, context: ApiContext): ContainerCallResult | HttpReply {
   const place = findParent(launch.container_id, context);
   if (!place.ok) return place.error;
+  const denial = policyDenial(launch, place.value, context);
+  if (denial !== undefined) return forbidden(`The container is not allowed: ${denial}`);
   const sandboxDir = nestedSandbox(place.value.sandboxDir, launch.container_id.value);
   return launchIn({ ...place.value, parentId: place.value.containerId, sandboxDir }, launch, context);
+}
+
+/** The master never sees a nested container, so the agent applies the team's policy. Without ACLs, it allows no host access. */
+function policyDenial(launch: Launch, { containerId, framework }: ParentContainer, context: ApiContext): string | undefined {
+  const team = teamOf(framework);
+  const owner = ownerOfContainer(context, containerId);
+  if (!owner || (team === undefined && !isConfined("task" in owner ? owner.task.info : owner.info))) return undefined;
+  const { acls } = context.viewer;
+  const found = (team === undefined
+    ? appPolicyOf(acls, appOfScope(scopeOf(context.state, owner)) ?? "")
+    : policyOfRole(acls, team)) ?? { policy: { name: "the policy of its parent", apps: [] }, number: 0 };
+  // The user has been authorized with the call.
+  const denied = deniedAccess(
+    found.policy,
+    launchAccess(launch).filter(({ rule }) => rule !== "users"),
+  );
+  return denied && accessDenialText(found, denied);
 }
 
 /**

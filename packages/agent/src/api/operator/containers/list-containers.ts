@@ -3,7 +3,7 @@ import type { ContainerResources, ContainerUsage } from "@mesolite/base";
 import type { agent, ContainerID } from "@mesolite/wire";
 import { containerResources } from "../../../containers/container-spec.ts";
 import type { ApiContext } from "../../context.ts";
-import { userOfContainer } from "../../permissions/users.ts";
+import { scopeOfContainer, userOfContainer } from "../../permissions/users.ts";
 import { containerMessage, measurable, measuredStatistics } from "../../usage.ts";
 
 type Container = agent.Response_GetContainers_Container;
@@ -25,7 +25,7 @@ export function listContainers(
     viewer.seesAll ||
     (parent === undefined
       ? viewer.may("view_standalone_containers")
-      : viewer.may("view_containers", userOfContainer(context, containerId)));
+      : viewer.may("view_containers", userOfContainer(context, containerId), scopeOfContainer(context, containerId)));
   const inner = all.filter((one) => {
     return (showsNested || one.parent === undefined) && (showsStandalone || !one.isStandalone) && isVisible(one);
   });

@@ -1,0 +1,10 @@
+import { noNewPrivilegesLabel } from "@mesolite/base";
+import { confinedLabel } from "@mesolite/http-api";
+import type { TaskInfo } from "@mesolite/wire";
+
+/** Whether a policy without `privileged` has confined a task or executor. */
+export function isConfined({ labels }: Pick<TaskInfo, "labels">): boolean {
+  const has = (name: string, wanted?: string): boolean =>
+    labels?.labels?.some(({ key, value }) => key === name && value === wanted) === true;
+  return has(confinedLabel) && has(noNewPrivilegesLabel, "true");
+}
