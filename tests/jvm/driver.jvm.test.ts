@@ -261,6 +261,14 @@ test.each([invalidResponses.slice(0, 4), invalidResponses.slice(4, 8), invalidRe
   },
 );
 
+test("error() finishes before run() returns, and a list of masters may contain one that is down", async () => {
+  const [unused] = await freePorts(1);
+  const first = newPuppet([], `127.0.0.1:${unused},${cluster.masterAddress}`);
+  newPuppet([`id=${await idOf(first)}`]);
+  await first.waitForOutput("ended ");
+  expect(first.output).toContain("error Framework failed over\nended DRIVER_ABORTED");
+});
+
 test("a framework can start before its master", async () => {
   const [port = 0] = await freePorts(1);
   const puppet = newPuppet([], `127.0.0.1:${port}`);

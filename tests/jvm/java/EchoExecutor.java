@@ -47,6 +47,7 @@ public class EchoExecutor implements Executor {
   }
 
   public void error(ExecutorDriver driver, String message) {
+    java.util.concurrent.locks.LockSupport.parkNanos(300_000_000); // run() must wait for a slow callback.
     System.out.println("error " + message);
   }
 

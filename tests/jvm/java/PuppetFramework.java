@@ -192,6 +192,7 @@ public class PuppetFramework implements Scheduler {
   }
 
   public void error(SchedulerDriver driver, String message) {
+    java.util.concurrent.locks.LockSupport.parkNanos(300_000_000); // run() must wait for a slow callback.
     System.out.println("error " + message);
   }
 }
