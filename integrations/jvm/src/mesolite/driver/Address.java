@@ -1,5 +1,7 @@
 package mesolite.driver;
 
+import java.io.IOException;
+import java.net.URI;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -11,8 +13,11 @@ public final class Address {
   public final int port;
   /** Whether it was given as `https://`. */
   public final boolean isSecure;
+  /** The TLS settings of a login context, or null for those of the process. */
+  final Tls tls;
 
-  private Address(String host, int port, boolean isSecure) {
+  private Address(String host, int port, boolean isSecure, Tls tls) {
+    this.tls = tls;
     this.host = host;
     this.port = port;
     this.isSecure = isSecure;
@@ -27,7 +32,26 @@ public final class Address {
     Matcher match = TEXT.matcher(text.trim());
     int port = !match.matches() ? 0 : match.group(2) == null ? defaultPort : Integer.parseInt(match.group(2));
     if (port < 1 || port > 65_535) throw new IllegalArgumentException("expected HOST:PORT, got \"" + text + "\"");
-    return new Address(match.group(1), port, text.trim().startsWith("https://"));
+    return new Address(match.group(1), port, text.trim().startsWith("https://"), null);
+  }
+
+  Address with(Tls settings) {
+    return new Address(host, port, isSecure, settings);
+  }
+
+  /**
+   * Returns the target of a redirect from this server. Masters redirect to `//HOST:PORT/PATH`, and older ones include the scheme.
+   * A redirect never turns TLS off, because the credentials follow it.
+   */
+  Address redirectedTo(String location) throws IOException {
+    URI target = URI.create(location);
+    if (target.getAuthority() == null) throw new IOException("invalid redirect to \"" + location + "\"");
+    String scheme = isSecure || "https".equals(target.getScheme()) ? "https://" : "";
+    return parse(scheme + target.getAuthority(), MasterFinder.DEFAULT_PORT).with(tls);
+  }
+
+  boolean isSameServer(Address other) {
+    return host.equalsIgnoreCase(other.host) && port == other.port;
   }
 
   @Override

@@ -29,9 +29,12 @@ final class Callbacks {
     });
   }
 
-  /** Queues a callback that must run even though the driver has just been aborted. */
-  void addLast(Callback callback) {
-    worker.add(0, () -> call(callback));
+  /** Queues the `error()` callback of a driver that has just failed. */
+  void addError(Callback callback) {
+    worker.add(0, () -> {
+      call(callback);
+      lifecycle.errorReported();
+    });
   }
 
   private void call(Callback callback) {

@@ -6,6 +6,7 @@ import org.apache.mesos.Protos.Status;
 public final class DriverLifecycle {
   private Status status = Status.DRIVER_NOT_STARTED;
   private boolean isLeaving;
+  private boolean isReportingError;
 
   public synchronized Status status() {
     return status;
@@ -30,6 +31,18 @@ public final class DriverLifecycle {
     return true;
   }
 
+  /** Like `abort`, but the threads in `join` resume only after `errorReported`, because the process may exit as soon as they do. */
+  public synchronized boolean fail() {
+    if (!abort()) return false;
+    isReportingError = true;
+    return true;
+  }
+
+  public synchronized void errorReported() {
+    isReportingError = false;
+    notifyAll();
+  }
+
   /**
    * Stops a started driver. Threads in `join` resume only after `left`, because the process may exit as soon as they do.
    *
@@ -49,9 +62,23 @@ public final class DriverLifecycle {
     notifyAll();
   }
 
-  /** Blocks while the driver is running. */
+  /**
+   * Blocks while the driver is running. As in libmesos, a later call does not wait for `error()`: the caller may be that callback,
+   * or a shutdown hook that the callback waits for.
+   */
   public synchronized Status join() {
-    while (status == Status.DRIVER_RUNNING || isLeaving) {
+    return await(isRunning());
+  }
+
+  /** Starts the driver and joins it. It also waits for `error()` if the start itself fails. */
+  public Status run(Runnable start) {
+    Status before = status();
+    start.run();
+    return await(before == Status.DRIVER_NOT_STARTED || before == Status.DRIVER_RUNNING);
+  }
+
+  private synchronized Status await(boolean awaitsError) {
+    while (status == Status.DRIVER_RUNNING || isLeaving || (awaitsError && isReportingError)) {
       try {
         wait();
       } catch (InterruptedException e) {

@@ -78,6 +78,10 @@ public final class ExecutorSession implements Subscriber {
     return lifecycle.status();
   }
 
+  public Status run() {
+    return lifecycle.run(this::start);
+  }
+
   public Status join() {
     return lifecycle.join();
   }
@@ -232,9 +236,9 @@ public final class ExecutorSession implements Subscriber {
   }
 
   private void fail(String reason) {
-    if (!lifecycle.abort()) return;
+    if (!lifecycle.fail()) return;
     log.severe("Aborting the driver: " + reason);
     if (subscription != null) subscription.hangUp();
-    callbacks.addLast(() -> executor.error(driver, reason));
+    callbacks.addError(() -> executor.error(driver, reason));
   }
 }

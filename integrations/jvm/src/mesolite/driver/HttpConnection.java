@@ -9,9 +9,11 @@ import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
 import javax.net.ssl.SSLHandshakeException;
+import javax.net.ssl.SSLSocket;
 
 /**
  * A single HTTP connection for sequential requests. Unlike the JDK's client, it never resends a request, and `close` from another
@@ -27,6 +29,7 @@ public final class HttpConnection implements Closeable {
   private final Address address;
   private volatile Socket socket = new Socket();
   private volatile boolean isClosed;
+  private boolean isAgentMachine;
   private InputStream in;
   private OutputStream out;
 
@@ -38,14 +41,16 @@ public final class HttpConnection implements Closeable {
   public void open(int readTimeoutMs) throws IOException {
     connect(readTimeoutMs);
     Socket stream = socket;
-    if (address.isSecure || TLS.isEnabled()) {
+    Tls tls = address.tls == null ? TLS : address.tls;
+    if (address.isSecure || tls.isEnabled()) {
       try {
-        stream = TLS.over(socket, host(), address.port);
+        stream = tls.over(socket, host(), address.port);
+        isAgentMachine = Tls.isAgentMachine((SSLSocket) stream);
       } catch (SSLHandshakeException e) {
         throw new IOException(address + " can't be trusted: " + e.getMessage(), e);
       } catch (IOException e) {
         // A server without TLS sends something else or closes the connection.
-        if (!TLS.supportsDowngrade() || isClosed) throw e;
+        if (!tls.supportsDowngrade() || isClosed) throw e;
         socket.close();
         socket = new Socket();
         connect(readTimeoutMs);
@@ -73,7 +78,18 @@ public final class HttpConnection implements Closeable {
 
   /** The body of the previous response must have been read completely. */
   public Response post(String path, Map<String, String> headers, byte[] body) throws IOException {
-    StringBuilder head = new StringBuilder("POST " + path + " HTTP/1.1\r\nHost: " + address + "\r\n");
+    // A list of masters may be stale, and an agent machine may have taken over one of the addresses.
+    if (isAgentMachine && headers.getOrDefault("Authorization", "").startsWith("Basic "))
+      throw new IOException(address + " is an agent machine, so the password was not sent");
+    return request("POST", path, headers, body);
+  }
+
+  Response get(String path) throws IOException {
+    return request("GET", path, Collections.emptyMap(), new byte[0]);
+  }
+
+  private Response request(String method, String path, Map<String, String> headers, byte[] body) throws IOException {
+    StringBuilder head = new StringBuilder(method + " " + path + " HTTP/1.1\r\nHost: " + address + "\r\n");
     headers.forEach((name, value) -> head.append(name).append(": ").append(value).append("\r\n"));
     head.append("Content-Length: ").append(body.length).append("\r\n\r\n");
     byte[] start = head.toString().getBytes(StandardCharsets.ISO_8859_1);

@@ -1,9 +1,8 @@
 package mesolite.driver;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Paths;
+import java.util.ArrayList;
+import java.util.List;
 
 /** Finds a master to subscribe to: the leader, or a master that redirects to it. */
 public interface MasterFinder {
@@ -12,27 +11,23 @@ public interface MasterFinder {
   /** @throws IOException if no master is currently available */
   Address find() throws IOException;
 
+  /** Whether `find` knows several masters, and so can find the successor of a leader that has gone silent. */
+  default boolean followsLeader() {
+    return false;
+  }
+
   /**
    * Parses the master argument of a framework.
    *
-   * @param master `HOST:PORT`, `zk://HOST:PORT,HOST:PORT/PATH`, or `file:///PATH` of a file that contains one of these
+   * @param master `HOST:PORT`, a comma-separated list, or `zk://HOST:PORT,HOST:PORT/PATH`
    * @throws IllegalArgumentException if it has none of these forms
    */
   static MasterFinder of(String master) {
-    if (master.startsWith("file://")) return of(read(master.substring("file://".length())));
     if (master.startsWith("zk://")) return new ZooKeeperMasters(master);
     if (master.equals("local"))
       throw new IllegalArgumentException("the master \"local\" needs libmesos: run `mesolite up` and use 127.0.0.1:5050");
-    Address address = Address.parse(master, DEFAULT_PORT);
-    return () -> address;
-  }
-
-  /** This would be private, but Java 8 has no private interface methods. */
-  static String read(String path) {
-    try {
-      return new String(Files.readAllBytes(Paths.get(path)), StandardCharsets.UTF_8).trim();
-    } catch (IOException e) {
-      throw new IllegalArgumentException("can't read the master's address from " + path, e);
-    }
+    List<Address> masters = new ArrayList<>();
+    for (String address : master.split(",", -1)) masters.add(Address.parse(address, DEFAULT_PORT));
+    return MasterList.of(() -> masters);
   }
 }

@@ -7,6 +7,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import mesolite.driver.Subscription.Outcome;
@@ -26,6 +27,8 @@ public final class SchedulerSession implements Subscriber {
   private static final Logger log = Logger.getLogger("org.apache.mesos.MesosSchedulerDriver");
 
   private static final int MAX_BACKOFF_MS = 15_000;
+  /** A new leader may wait only 20 s for a framework without a failover timeout, which is less than two heartbeats. */
+  private static final int LEADER_POLL_MS = 2_000;
   private static final int LAST_STREAM_MS = 5_000;
   /** The Mesos client treats a stream as broken after this many missed heartbeats. */
   private static final int MISSED_HEARTBEATS = 5;
@@ -46,6 +49,9 @@ public final class SchedulerSession implements Subscriber {
   /** The RECONCILE entries of tasks whose launch may have been lost in transit, by task ID. */
   private final Map<String, MessageWriter> unconfirmed = new LinkedHashMap<>();
 
+  /** `HOST:PORT` by which the current master names itself in redirects. */
+  private volatile String advertised;
+
   // Only the listener thread uses these fields.
   private boolean hasRegistered;
   private int subscribedWith;
@@ -64,13 +70,16 @@ public final class SchedulerSession implements Subscriber {
     this.framework = framework;
     this.master = master;
     this.implicitAcknowledgements = implicitAcknowledgements;
-    subscription = new Subscription("mesos-scheduler", this, "/api/v1/scheduler", authorization, MAX_BACKOFF_MS);
+    int maxBackoffMs = master.followsLeader() ? LEADER_POLL_MS : MAX_BACKOFF_MS;
+    subscription = new Subscription("mesos-scheduler", this, "/api/v1/scheduler", authorization, maxBackoffMs);
   }
 
   // --- Lifecycle ---
 
   public Status start() {
-    if (lifecycle.start()) subscription.start();
+    if (!lifecycle.start()) return lifecycle.status();
+    subscription.start();
+    if (master.followsLeader()) Worker.daemon("mesos-scheduler-leader", this::watchLeader).start();
     return lifecycle.status();
   }
 
@@ -101,8 +110,39 @@ public final class SchedulerSession implements Subscriber {
     return lifecycle.stop();
   }
 
+  public Status run() {
+    return lifecycle.run(this::start);
+  }
+
   public Status join() {
     return lifecycle.join();
+  }
+
+  /** The stream from a machine that has lost power does not break. It only goes silent. */
+  private void watchLeader() {
+    while (lifecycle.isRunning()) {
+      LockSupport.parkNanos(LEADER_POLL_MS * 1_000_000L);
+      Address server = subscription.server();
+      if (server != null && isReplaced(server)) subscription.leave(server);
+    }
+  }
+
+  /** Silence alone is not enough, because a leader that is merely slow would remove a framework that disconnects from it. */
+  private boolean isReplaced(Address server) {
+    try {
+      Address named = MasterList.leaderNamedBy(server);
+      // After a quick reboot, the machine responds again but names another leader.
+      if (named.isSameServer(server) || named.toString().equals(advertised)) return false;
+    } catch (IOException | RuntimeException e) {
+      log.fine("The master " + server + " does not respond: " + e.getMessage());
+    }
+    try {
+      Address leader = master.find();
+      // ZooKeeper has the leader's IP address, while redirects have its host name.
+      return !leader.isSameServer(server) && !MasterList.leaderNamedBy(leader).isSameServer(server);
+    } catch (IOException | RuntimeException e) {
+      return false;
+    }
   }
 
   // --- Calls ---
@@ -240,6 +280,7 @@ public final class SchedulerSession implements Subscriber {
     byte[] frameworkId = event.bytes(1);
     // Masters before 1.0 send no MasterInfo.
     byte[] info = event.has(3) ? event.bytes(3) : new MessageWriter().text(1, "").number(2, 0).number(3, server.port).toBytes();
+    advertised = new MessageReader(info).text(5) + ":" + new MessageReader(info).number(3);
     if (hasRegistered) callbacks.add(0, () -> scheduler.reregistered(driver, MasterInfo.parseFrom(info)));
     else callbacks.add(0, () -> scheduler.registered(driver, FrameworkID.parseFrom(frameworkId), MasterInfo.parseFrom(info)));
     hasRegistered = true;
@@ -273,10 +314,10 @@ public final class SchedulerSession implements Subscriber {
 
   /** The master rejected this framework, or another scheduler took it over. Resubscribing would only displace that scheduler. */
   private void fail(String reason) {
-    if (!lifecycle.abort()) return;
+    if (!lifecycle.fail()) return;
     log.severe("Aborting the driver: " + reason);
     subscription.hangUp();
-    callbacks.addLast(() -> scheduler.error(driver, reason));
+    callbacks.addError(() -> scheduler.error(driver, reason));
   }
 
   // --- Launches that did not reach the master ---

@@ -3,7 +3,6 @@ package mesolite.driver;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.URI;
 import java.net.UnknownHostException;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -120,6 +119,12 @@ public final class Subscription {
     stream = null;
   }
 
+  /** Breaks the stream if it is still the one for which `server()` returned this object. */
+  public void leave(Address server) {
+    Stream now = stream;
+    if (now != null && now.server == server) close(now.connection);
+  }
+
   /** Closes the stream immediately and permanently. */
   public void hangUp() {
     isClosed = true;
@@ -184,17 +189,8 @@ public final class Subscription {
       if (response.status == 200) return new Stream(server, connection, response);
       if (response.status != 307 || redirects == MAX_REDIRECTS) throw refusal(server, response);
       connection.close();
-      server = leaderOf(response, server);
+      server = server.redirectedTo(response.headers.getOrDefault("Location", ""));
     }
-  }
-
-  /** Masters redirect to `//HOST:PORT/PATH`, which keeps the scheme of the request. Older masters include the scheme. */
-  private static Address leaderOf(Response response, Address contacted) throws IOException {
-    String location = response.headers.getOrDefault("Location", "");
-    URI leader = URI.create(location);
-    if (leader.getAuthority() == null) throw new IOException("invalid redirect to \"" + location + "\"");
-    boolean isSecure = leader.getScheme() == null ? contacted.isSecure : leader.getScheme().equals("https");
-    return Address.parse((isSecure ? "https://" : "") + leader.getAuthority(), MasterFinder.DEFAULT_PORT);
   }
 
   private static final class RejectedException extends IOException {
@@ -208,6 +204,7 @@ public final class Subscription {
   /** A server that has just started may not serve the path yet (404) or not be ready (503), so these errors are retried. */
   private static IOException refusal(Address server, Response response) throws IOException {
     String message = server + " rejected the subscription: " + response.status + " " + response.text();
+    if (response.status == 401 && server.tls != null) message += ". Check the framework's credential, or run \"mesolite login\" again";
     boolean isTransient = response.status == 404 || (response.status >= 500 && response.status != 501);
     return isTransient ? new IOException(message) : new RejectedException(message);
   }

@@ -17,6 +17,7 @@ import java.security.spec.InvalidKeySpecException;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -41,9 +42,28 @@ final class Tls {
   private static final char[] NO_PASSWORD = {};
 
   private final Map<String, String> variables;
+  private final String caPem;
 
   Tls(Map<String, String> variables) {
+    this(variables, null);
+  }
+
+  private Tls(Map<String, String> variables, String caPem) {
     this.variables = variables;
+    this.caPem = caPem;
+  }
+
+  /** Verifies every server, whatever the variables say. @param caPem the only trusted CAs, or null for the default ones */
+  static Tls trusting(String caPem, Map<String, String> variables) {
+    Map<String, String> strict = new HashMap<>(variables);
+    strict.put("LIBPROCESS_SSL_ENABLED", "false");
+    strict.put("LIBPROCESS_SSL_VERIFY_SERVER_CERT", "true");
+    return new Tls(strict, caPem);
+  }
+
+  /** Whether the server has the certificate of an agent machine of a cluster from `mesolite init`. */
+  static boolean isAgentMachine(SSLSocket socket) throws IOException {
+    return socket.getSession().getPeerPrincipal().getName().matches("(.*,)?OU=mesolite-agents(,.*)?");
   }
 
   /** Whether to use TLS for addresses without a scheme. */
@@ -81,7 +101,8 @@ final class Tls {
     TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
     String file = pathOf("CA_FILE");
     if (file == null) file = variables.get("MESOLITE_CA_FILE");
-    factory.init(file == null || file.isEmpty() ? null : storeOf(certificatesIn(file))); // Null selects the JVM's trust store.
+    if (caPem != null) factory.init(storeOf(certificatesOf(caPem, "the context")));
+    else factory.init(file == null || file.isEmpty() ? null : storeOf(certificatesIn(file))); // Null selects the JVM's trust store.
     return factory.getTrustManagers();
   }
 
@@ -104,11 +125,15 @@ final class Tls {
   }
 
   private static Certificate[] certificatesIn(String file) throws IOException, GeneralSecurityException {
+    return certificatesOf(textOf(file), file);
+  }
+
+  private static Certificate[] certificatesOf(String text, String source) throws GeneralSecurityException {
     CertificateFactory factory = CertificateFactory.getInstance("X.509");
     List<Certificate> found = new ArrayList<>();
-    for (Matcher pem = CERTIFICATE.matcher(textOf(file)); pem.find(); ) // The file may also contain the key.
+    for (Matcher pem = CERTIFICATE.matcher(text); pem.find(); ) // The file may also contain the key.
       found.add(factory.generateCertificate(new ByteArrayInputStream(Base64.getMimeDecoder().decode(pem.group(1)))));
-    if (found.isEmpty()) throw new GeneralSecurityException(file + " contains no PEM certificate");
+    if (found.isEmpty()) throw new GeneralSecurityException(source + " contains no PEM certificate");
     return found.toArray(new Certificate[0]);
   }
 

@@ -6,8 +6,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Finds the leading master in ZooKeeper. The driver queries ZooKeeper only while it has no master, each time in a new session. It
- * needs no watch, because a deposed master closes its streams and a partitioned master is detected by missed heartbeats.
+ * Finds the leading master in ZooKeeper. The driver queries ZooKeeper only while no master responds, each time in a new session.
+ * It needs no watch, because a deposed master closes its streams.
  */
 final class ZooKeeperMasters implements MasterFinder {
   private static final Pattern URL = Pattern.compile("zk://(?:([^@/]*)@)?([^@/]+)(/[^\\s]*)?");
@@ -30,6 +30,11 @@ final class ZooKeeperMasters implements MasterFinder {
   @Override
   public Address find() throws IOException {
     return ensemble.execute(this::leader);
+  }
+
+  @Override
+  public boolean followsLeader() {
+    return true;
   }
 
   /** The leader is the member with the lowest sequence number. */

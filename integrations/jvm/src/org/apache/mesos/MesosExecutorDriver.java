@@ -33,8 +33,7 @@ public class MesosExecutorDriver implements ExecutorDriver {
   }
 
   public Status run() {
-    Status status = start();
-    return status == Status.DRIVER_RUNNING ? join() : status;
+    return session.run();
   }
 
   /** If the agent is down, the update is delivered when it returns. The agent forwards it to the scheduler. */

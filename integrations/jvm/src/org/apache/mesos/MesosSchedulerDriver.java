@@ -1,13 +1,11 @@
 package org.apache.mesos;
 
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import mesolite.driver.ClusterAccess;
 import mesolite.driver.Framework;
-import mesolite.driver.MasterFinder;
 import mesolite.driver.MessageReader;
 import mesolite.driver.MessageWriter;
 import mesolite.driver.SchedulerCall;
@@ -88,14 +86,15 @@ public class MesosSchedulerDriver implements SchedulerDriver {
       String master,
       boolean implicitAcknowledgements) {
     this.implicitAcknowledgements = implicitAcknowledgements;
+    ClusterAccess access = new ClusterAccess(given(master, "master"), System.getenv());
     session =
         new SchedulerSession(
             this,
             given(scheduler, "Scheduler"),
             new Framework(given(framework, "FrameworkInfo").toByteArray(), given(suppressedRoles, "suppressedRoles")),
-            MasterFinder.of(given(master, "master")),
+            access.masters,
             implicitAcknowledgements,
-            authorization);
+            authorization == null ? access.authorization : authorization);
   }
 
   private static <T> T given(T argument, String name) {
@@ -105,8 +104,7 @@ public class MesosSchedulerDriver implements SchedulerDriver {
 
   private static String basicAuthorization(Credential credential) {
     MessageReader fields = new MessageReader(credential.toByteArray()); // The secret is bytes in older jars and a string in newer ones.
-    String pair = fields.text(1) + ":" + fields.text(2);
-    return "Basic " + Base64.getEncoder().encodeToString(pair.getBytes(StandardCharsets.UTF_8));
+    return ClusterAccess.basicAuthorization(fields.text(1), fields.text(2));
   }
 
   // --- Lifecycle ---
@@ -133,8 +131,7 @@ public class MesosSchedulerDriver implements SchedulerDriver {
   }
 
   public Status run() {
-    Status status = start();
-    return status == Status.DRIVER_RUNNING ? join() : status;
+    return session.run();
   }
 
   // --- Offers ---
