@@ -34,6 +34,7 @@ export * from "./libprocess/libprocess-node.ts";
 export * from "./libprocess/node-options.ts";
 export * from "./listen-fault.ts";
 export type { CallOutcome, ContentKind } from "./scheduler/api-connection.ts";
+export * from "./scheduler/find-leader.ts";
 export * from "./scheduler/master-locator.ts";
 export * from "./scheduler/own-user.ts";
 export * from "./scheduler/read-master-info.ts";

@@ -6,7 +6,10 @@ export interface FrameworkOptions {
   readonly name: string;
   /** The user that tasks run as, unless they set their own. Default: the user of this process. */
   readonly user?: string;
-  /** The roles to receive offers for. Default `["*"]`. Without the MULTI_ROLE capability, there must be exactly one. */
+  /**
+   * The roles to receive offers for. Default `["*"]`, which the master replaces with the role of the user's team.
+   * Without the MULTI_ROLE capability, there must be exactly one.
+   */
   readonly roles?: readonly string[];
   /** The framework ID from an earlier run, to take over that framework and its tasks. */
   readonly id?: string;

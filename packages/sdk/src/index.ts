@@ -34,7 +34,7 @@ export type {
   TaskStatus,
 } from "@mesolite/wire";
 export { isTerminal } from "@mesolite/wire";
-export { MarathonClient, MasterClient } from "./clients.ts";
+export { type ContextClientOptions, MarathonClient, MasterClient } from "./clients.ts";
 export { Executor, type ExecutorEnd, type ExecutorHandlers, runExecutor } from "./executor.ts";
 export type { ExecutorTask, TaskReport } from "./executor-task.ts";
 export * from "./framework-info.ts";

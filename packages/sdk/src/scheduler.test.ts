@@ -297,7 +297,7 @@ test("discovers the leading master through ZooKeeper", async () => {
 });
 
 test("the constructor rejects invalid options", () => {
-  expect(() => new Scheduler({ master: undefined, framework: { name: "x" } } as never)).toThrow("expected an address such as");
+  expect(() => new Scheduler({ master: "", framework: { name: "x" } })).toThrow("expected an address such as");
   expect(() => new Scheduler({ master: "h:port", framework: { name: "x" } })).toThrow(/host:port/);
   expect(() => new Scheduler({ master: "h", framework: { name: "x", capabilities: [], roles: ["a", "b"] } })).toThrow(
     /exactly one role/,

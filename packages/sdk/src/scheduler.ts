@@ -3,6 +3,7 @@ import {
   type CallOutcome,
   type ContentKind,
   createSchedulerClient,
+  listLocator,
   type MasterLocator,
   masterLocator,
   type SchedulerClient,
@@ -22,6 +23,7 @@ import type {
   TaskStatus,
 } from "@mesolite/wire";
 import { readTextFile } from "@mesolite/runtime";
+import { type ClusterAccess, clusterAccess } from "./cluster-access.ts";
 import { electedMaster } from "./elected-master.ts";
 import { type FrameworkOptions, frameworkInfo } from "./framework-info.ts";
 import type { SchedulerHandlers } from "./handlers.ts";
@@ -34,10 +36,13 @@ const nextTurn = globalThis.setImmediate;
 
 export interface SchedulerOptions extends SchedulerHandlers {
   /**
-   * The master's address: `host:port`, `http://host:port`, `zk://host1:2181,host2:2181/mesos`, or `file://path` of a file that
-   * contains one. Pass a locator for custom discovery.
+   * The master's address: `host:port`, `http://host:port`, a list of these, `zk://host1:2181,host2:2181/mesos`, or `file://path`
+   * of a file that contains one. Pass a locator for custom discovery. Default: MESOLITE_MASTER, or else the masters of the context
+   * from `mesolite login`, or else `mesolite up`. The context's CA and credentials apply only to its own masters.
    */
-  readonly master: string | MasterLocator;
+  readonly master?: string | readonly string[] | MasterLocator | undefined;
+  /** The name of the context. Default: MESOLITE_CONTEXT, or else the current context. */
+  readonly context?: string | undefined;
   readonly framework: FrameworkOptions;
   /**
    * The framework's credential, for a master that requires authentication. It is sent with HTTP basic authentication, which does
@@ -89,6 +94,8 @@ export class Scheduler {
   readonly #options: SchedulerOptions;
   readonly #client: SchedulerClient;
   readonly #queue: TaskQueue | undefined;
+  readonly #contextName: string | undefined;
+  #lastReason: string | undefined;
   #started: Promise<string> | undefined;
   #isTearingDown = false;
   /** The reason why the scheduler cannot be started again. Undefined until the scheduler has stopped. */
@@ -97,20 +104,21 @@ export class Scheduler {
 
   /**
    * @throws TypeError if `master` is not a valid address, the framework's roles do not match its capabilities, or both `queue` and
-   * `onOffers` are set
+   * `onOffers` are set; an Error if the context cannot be read
    */
   constructor(options: SchedulerOptions) {
-    // `master` can be missing at run time, for example if it comes from an unset environment variable.
-    if (!options.master) throw new TypeError(`master: ${options.master}: expected an address such as "127.0.0.1:5050"`);
-    this.#options = options;
+    const { locator, login, context } = connectionOf(options);
+    this.#options = { ...options, ...login };
+    this.#contextName = context?.name;
     this.#info();
     if (options.queue) this.#queue = this.#newQueue();
     const { client = createSchedulerClient } = options;
     this.#client = client({
-      locator: typeof options.master === "string" ? locatorOf(options.master) : options.master,
+      locator,
+      tls: context?.tls,
       contentKind: options.contentKind,
-      credential: options.credential,
-      token: tokenOf(options),
+      credential: this.#options.credential,
+      token: tokenOf(this.#options),
       minBackoffMs: options.minBackoffMs,
       maxBackoffMs: options.maxBackoffMs,
       onEvent: (event) => this.#received(event),
@@ -348,7 +356,17 @@ export class Scheduler {
   #disconnected(...[reason, wasSubscribed, rejection]: Parameters<SchedulerClientOptions["onDisconnected"]>): void {
     // The master closes the stream after a teardown, which is not a failure.
     if (this.#isTearingDown) return this.stop();
-    run(() => this.#options.onDisconnected?.(reason, wasSubscribed, rejection));
+    const { master, onDisconnected } = this.#options;
+    run(() => onDisconnected?.(reason, wasSubscribed, rejection));
+    // A program that leaves the connection to the SDK cannot know what it waits for.
+    if (master !== undefined || !this.#settle) return;
+    if (rejection?.status === 401) {
+      const source = this.#contextName === undefined ? "" : ` for the context "${this.#contextName}"`;
+      this.#client.close();
+      return this.#refused(`the credentials${source} are missing or invalid. Run "mesolite login"`);
+    }
+    if (!onDisconnected && reason !== this.#lastReason) process.stderr.write(`Waiting for a master: ${reason}\n`);
+    this.#lastReason = reason;
   }
 
   #subscribed(event: scheduler.Event_Subscribed): void {
@@ -408,8 +426,20 @@ function tokenOf({ token }: SchedulerOptions): (() => string) | undefined {
   return typeof token === "string" ? () => token : token;
 }
 
+function connectionOf(options: SchedulerOptions): Omit<ClusterAccess, "addresses"> & { readonly locator: MasterLocator } {
+  const { master } = options;
+  if (master && typeof master === "object" && "current" in master) return { locator: master, login: {} };
+  if (master?.length === 0) throw new TypeError('master is empty: expected an address such as "127.0.0.1:5050"');
+  const { addresses, ...access } = clusterAccess("master", master, options);
+  const { context } = access;
+  return {
+    ...access,
+    locator: context && addresses.length > 1 ? listLocator(context.latestUrls, context.tls) : locatorOf(addresses.join(",")),
+  };
+}
+
 function locatorOf(address: string): MasterLocator {
-  const locator = masterLocator(address, { readFile: readTextFile, watchOf: electedMaster });
+  const locator = masterLocator(address, { readFile: readTextFile, watchOf: electedMaster, allowsList: true });
   if (!locator.ok) throw new TypeError(locator.error);
   return locator.value;
 }

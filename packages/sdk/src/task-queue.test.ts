@@ -151,3 +151,12 @@ test("a backlog and a gang finish on a full cluster, across a master restart", a
   await cluster.until(() => finished.size === 14);
   expect(scheduler.waiting).toEqual([]);
 });
+
+test("tasks for the role * use the offers of the team's role, but not those of another role of the framework", async () => {
+  const { master, scheduler } = await rig({ framework: { name: "test", roles: ["*", "data/mpi"] } });
+  scheduler.submit(sized("t"));
+  await scheduler.start();
+  master.send({ type: "OFFERS", offers: { offers: [offer("one", 1, "data/mpi"), offer("two", 1, "data")] } });
+  await master.waitForCall("ACCEPT");
+  expect(launches(master)).toEqual(["t@two"]);
+});

@@ -71,7 +71,7 @@ export class TaskQueue {
   }
 
   offered(offers: readonly Offer[]): void {
-    const { launches, gangs } = this.#waiting.place(offers);
+    const { launches, gangs } = this.#waiting.place(offers, this.#connection.roles);
     for (const gang of gangs) for (const { task_id } of gang) this.#gangs.set(task_id.value, gang);
     const placed = launches.flatMap(({ tasks }) => tasks);
     if (placed.length > 0) this.#connection.onLaunch(placed);

@@ -79,13 +79,13 @@ export class WaitingTasks {
   }
 
   /** Places as many tasks as possible, and removes them from the queue. Later tasks can use what earlier ones cannot. */
-  place(offers: readonly Offer[]): QueuePlacement {
+  place(offers: readonly Offer[], roles: readonly string[]): QueuePlacement {
     const pools = poolsOf(offers);
     const gangs: (readonly TaskInfo[])[] = [];
     const exhaustedShapes = new Set<string>();
     for (const batch of this.#batches) {
       if (batch.shape !== undefined && exhaustedShapes.has(batch.shape)) continue;
-      const placed = placeBatch(batch, pools);
+      const placed = placeBatch(batch, pools, roles);
       batch.tasks.splice(0, placed.length);
       if (batch.shape !== undefined && batch.tasks.length > 0) exhaustedShapes.add(batch.shape);
       if (batch.options.gang && placed.length > 0) gangs.push(placed);
@@ -129,10 +129,12 @@ function poolsOf(offers: readonly Offer[]): readonly Pool[] {
 }
 
 /** Puts the batch's first tasks into the first pools that fit, and returns those tasks. A gang is placed whole or not at all. */
-function placeBatch({ tasks, options }: Batch, pools: readonly Pool[]): readonly TaskInfo[] {
+function placeBatch({ tasks, options }: Batch, pools: readonly Pool[], roles: readonly string[]): readonly TaskInfo[] {
   const { role, agentIds, gang, maxPerAgent = Infinity } = options;
+  // An offer in a role that the framework did not name is for its team's role, with which the master has replaced `*`.
+  const isForRole = (offered = role): boolean => offered === role || (role === "*" && !roles.includes(offered));
   const drafts = pools
-    .filter((pool) => (pool.role ?? role) === role && (agentIds?.includes(pool.offers[0].agent_id.value) ?? true))
+    .filter((pool) => isForRole(pool.role) && (agentIds?.includes(pool.offers[0].agent_id.value) ?? true))
     .map((pool) => ({ pool, rest: pool.rest, tasks: [] as TaskInfo[] }));
   /** For each task size, the index of the first draft that may still fit it. */
   const firstFit = new Map<string, number>();

@@ -1,4 +1,5 @@
-import { clusterTls, Tls, useClusterTls } from "@mesolite/net";
+import { isContextsZooKeeper, tlsTrusting, urlsOf } from "@mesolite/client/contexts";
+import { useClusterTls } from "@mesolite/net";
 import { type Login, splitAddresses, splitLogin, withLogin } from "../cluster/credentials.ts";
 import { discoverMaster } from "../cluster/marathons-master.ts";
 import { type ServerKind, useServerGroup } from "../cluster/server-group.ts";
@@ -6,17 +7,9 @@ import { type Context, loginOfContext } from "./context.ts";
 import type { SelectedContext } from "./select-context.ts";
 import { contextUpdater } from "./update-context.ts";
 
-/** Makes this process trust only `ca`, or the default CAs if it is undefined, and verify every server, whatever the LIBPROCESS_SSL_… variables say. */
+/** Applies {@link tlsTrusting} to this process. */
 export function trustOnly(ca: string | undefined): void {
-  const verification = { verifiesServers: true, verifiesAddresses: true, nameScheme: "openssl" } as const;
-  useClusterTls(new Tls({ ...clusterTls().settings, ...verification, supportsDowngrade: false, caPem: ca }));
-}
-
-/** The context's URLs for a kind of server. Marathon forwards requests to the cluster API. */
-export function urlsOf(context: Context, kind: ServerKind): readonly string[] {
-  const marathon = [...(context.loginUrl === undefined ? [] : [context.loginUrl]), ...context.marathon];
-  if (kind !== "cluster") return kind === "master" ? context.master : marathon;
-  return context.loginUrl === undefined ? [...(context.cluster ?? []), ...marathon] : [...marathon, ...(context.cluster ?? [])];
+  useClusterTls(tlsTrusting(ca));
 }
 
 /**
@@ -32,15 +25,6 @@ export function matchingUrls(context: Context, kind: ServerKind, value: string):
     return match && withLogin(match, login);
   });
   return matches.every((url) => url !== undefined) ? matches : undefined;
-}
-
-/** Whether the address names only servers of the context's ensemble, and the path of its masters or of Marathon. */
-function isContextsZooKeeper({ zookeeper = "" }: Context, kind: ServerKind, address: string): boolean {
-  const pattern = /^zk:\/\/([^/@]+)(\/.*)$/;
-  const [, servers = "", path = ""] = pattern.exec(zookeeper) ?? [];
-  const [, typedServers, typedPath] = pattern.exec(address) ?? [];
-  const expected = kind === "master" ? path : path.replace(/\/mesos$/, "/marathon");
-  return typedPath === expected && typedServers?.split(",").every((server) => servers.split(",").includes(server)) === true;
 }
 
 /**

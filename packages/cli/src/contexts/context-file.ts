@@ -1,52 +1,21 @@
 /** The user's contexts.json. All access is synchronous, so that a command that exits cannot interrupt an update. */
-import {
-  existsSync,
-  lchownSync,
-  mkdirSync,
-  readFileSync,
-  realpathSync,
-  renameSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from "node:fs";
-import { dirname, isAbsolute, join } from "node:path";
+import { existsSync, lchownSync, mkdirSync, realpathSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { dirname } from "node:path";
+import { type ContextFile, contextFileFormat, contextFilePath, readContexts } from "@mesolite/client/contexts";
 import { CommandError } from "../report.ts";
 import { writeErr } from "../terminal/print.ts";
-import { contextProblem, isObject, type StoredContext } from "./context.ts";
+import { forCommand, type StoredContext } from "./context.ts";
 
-export interface ContextFile {
-  /** The name of a context in `contexts`, or of a built-in one. */
-  readonly current?: string | undefined;
-  readonly contexts: ReadonlyMap<string, StoredContext>;
-}
+export { type ContextFile, contextFilePath };
 
-const format = 1;
 /** An update takes milliseconds, so an older lock was left by a process that was killed. */
 const staleLockMs = 2_000;
 const lockPollMs = 10;
 
-/** Returns undefined if the environment names no directory, as in a system service. */
-export function contextFilePath({ XDG_CONFIG_HOME: config, HOME: home } = process.env): string | undefined {
-  const directory = config && isAbsolute(config) ? config : home && join(home, ".config");
-  return directory ? join(directory, "mesolite", "contexts.json") : undefined;
-}
-
 /** @throws CommandError if the file exists but is unreadable or invalid */
 export function readContextFile(): ContextFile {
-  const path = contextFilePath();
-  if (path === undefined) return { contexts: new Map() };
-  let text: string;
-  try {
-    text = readFileSync(path, "utf8");
-  } catch (error) {
-    const { code, message } = error as NodeJS.ErrnoException;
-    // After `su` or `sudo -u`, HOME may be another user's directory, which this user cannot search.
-    if (code === "ENOENT" || code === "ENOTDIR" || (code === "EACCES" && !isVisible(path))) return { contexts: new Map() };
-    throw new CommandError(`Cannot read the contexts in ${path}: ${message}`);
-  }
-  const file = parse(text, path);
-  warnIfReadable(path, file);
+  const file = forCommand(readContexts);
+  warnIfReadable(contextFilePath() ?? "", file);
   return file;
 }
 
@@ -61,35 +30,6 @@ function warnIfReadable(path: string, { contexts }: ContextFile): void {
   writeErr(`Warning: other users can read the passwords in ${path}. Run: chmod 600 ${path}\n`);
 }
 
-function isVisible(path: string): boolean {
-  try {
-    return statSync(path).isFile();
-  } catch {
-    return false;
-  }
-}
-
-function parse(text: string, path: string): ContextFile {
-  const invalid = (problem: string): CommandError =>
-    new CommandError(`${path} is invalid: ${problem}. Fix the file, or delete it and run "mesolite login" again`);
-  let file: unknown;
-  try {
-    file = JSON.parse(text);
-  } catch {
-    throw invalid("it is not valid JSON"); // The parser's message could quote a password.
-  }
-  if (!isObject(file) || !isObject(file["contexts"])) throw invalid('expected an object with the field "contexts"');
-  const { current, contexts, format: found = format } = file;
-  if (found !== format) throw new CommandError(`${path} was written by a newer release of Mesolite. Upgrade this installation`);
-  if (current !== undefined && typeof current !== "string") throw invalid('"current" must be a string');
-  for (const [name, context] of Object.entries(contexts)) {
-    const isReference = isObject(context) && typeof context["machineDir"] === "string";
-    const problem = isReference ? undefined : contextProblem(context);
-    if (problem !== undefined) throw invalid(`context "${name}": ${problem}`);
-  }
-  return { current, contexts: new Map(Object.entries(contexts as Record<string, StoredContext>)) };
-}
-
 /**
  * Replaces the file atomically with `change` of its latest content. Only its owner can read it.
  * @throws CommandError
@@ -101,8 +41,8 @@ export function updateContextFile(change: (file: ContextFile) => ContextFile): v
     makeDirectory(dirname(path));
     withLock(`${path}.lock`, () => {
       const { current, contexts } = change(readContextFile());
-      const text = JSON.stringify({ format, current, contexts: Object.fromEntries(contexts) }, undefined, 2);
-      replace(isVisible(path) ? realpathSync(path) : path, `${text}\n`);
+      const text = JSON.stringify({ format: contextFileFormat, current, contexts: Object.fromEntries(contexts) }, undefined, 2);
+      replace(existsSync(path) ? realpathSync(path) : path, `${text}\n`);
     });
   } catch (error) {
     if (error instanceof CommandError) throw error;

@@ -1,3 +1,4 @@
+import { urlsOf } from "@mesolite/client/contexts";
 import { ClientError, ClusterClient } from "@mesolite/client";
 import { nodeTransport } from "@mesolite/client/node";
 import { fetchText } from "@mesolite/net";
@@ -11,7 +12,6 @@ import { CommandError } from "../report.ts";
 import { readHidden, readValue } from "../secret/read-value.ts";
 import { ask, isInteractive } from "../terminal/ask.ts";
 import { writeErr, writeOut } from "../terminal/print.ts";
-import { urlsOf } from "./apply-context.ts";
 import { type Context, contextProblem, isBuiltIn } from "./context.ts";
 import { type ContextFile, freeName, readContextFile, updateContextFile, withContext } from "./context-file.ts";
 import { type CaOptions, verifyServer } from "./server-ca.ts";

@@ -1,47 +1,19 @@
 /** The context that the member daemon maintains on a machine that was set up by `init` or `join`. */
-import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
-import { defaultMachineDir, layoutOf } from "@mesolite/member-server/layout";
-import { CommandError } from "../report.ts";
-import { type Context, contextProblem, isBuiltIn, type StoredContext } from "./context.ts";
+import * as stored from "@mesolite/client/contexts";
+import { type Context, forCommand, isBuiltIn, type StoredContext } from "./context.ts";
 import { type ContextFile, freeName, readContextFile, updateContextFile, withContext, withoutContext } from "./context-file.ts";
 
-/** @param typed the value of `--dir` */
-export function machineDirOf(typed?: string): string {
-  return resolve(typed ?? (process.env["MESOLITE_DIR"] || defaultMachineDir));
-}
-
-/** The directory has no context that this user can read. */
-class NoMachineContextError extends CommandError {}
+export { machineDirOf } from "@mesolite/client/contexts";
 
 /** @throws CommandError */
 export function readMachineContext(dir: string): Context {
-  const path = layoutOf(dir).context;
-  let value: unknown;
-  try {
-    value = JSON.parse(readFileSync(path, "utf8"));
-  } catch (error) {
-    const { code } = error as NodeJS.ErrnoException;
-    if (code === "EACCES")
-      throw new NoMachineContextError(`Cannot read ${path}: permission denied. Use sudo, or run "mesolite login URL"`);
-    if (code !== undefined)
-      throw new NoMachineContextError(
-        `${dir} is not the directory of a machine that "mesolite init" or "mesolite join" has set up. Select another cluster with "mesolite context use NAME"`,
-      );
-  }
-  const problem = value === undefined ? "it is not valid JSON" : contextProblem(value);
-  if (problem !== undefined) throw new CommandError(`${path} is invalid: ${problem}. Restart the member daemon to rewrite it`);
-  return value as Context;
+  return forCommand(() => stored.readMachineContext(dir));
 }
 
-/** Returns undefined instead of throwing `NoMachineContextError`. */
+/** Returns undefined if the directory has no context that this user can read. */
 export function findMachineContext(dir: string): Context | undefined {
-  try {
-    return readMachineContext(dir);
-  } catch (error) {
-    if (error instanceof NoMachineContextError) return undefined;
-    throw error;
-  }
+  return forCommand(() => stored.findMachineContext(dir));
 }
 
 /**

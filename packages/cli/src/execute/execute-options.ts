@@ -53,7 +53,7 @@ export function executeOptions(flags: ExecuteFlags, sources: OptionSources): Res
   if (killAfterMs !== undefined && killAfterMs < 0)
     return err(`--kill_after: expected a non-negative duration, got ${killAfterMs}ms`);
   const { readFile, masters } = sources;
-  const locator = masterLocator(address, { readFile, ...(masters ? { watchOf: () => masters } : {}) });
+  const locator = masterLocator(address, { readFile, allowsList: true, ...(masters ? { watchOf: () => masters } : {}) });
   if (!locator.ok) return err(`--master: ${locator.error}`);
   return ok({
     master: displayUrl(address),

@@ -8,7 +8,7 @@ export const executeFlags = [
     "master",
     "string",
     undefined,
-    "Master address, as host:port, a comma-separated list or zk://…. Optional if there is a current context. If the master requires authentication, you can use http://PRINCIPAL:SECRET@host:port",
+    "Master address, as host:port, a comma-separated list or zk://…. Default: MESOLITE_MASTER, or else the current context. If the master requires authentication, you can use http://PRINCIPAL:SECRET@host:port",
     { required: true },
   ),
   flag(

@@ -23,11 +23,13 @@ export interface MesosExecuteInput extends Pick<FlagsInput, "argv" | "env" | "re
 export async function mesosExecute(input: MesosExecuteInput): Promise<number> {
   const { argv, env, readFile, io, user, times, watchMasters, groupOf } = input;
   const needsMaster = env["MESOS_MASTER"] === undefined && !argv.some((word) => /^--(master|help|version)(=|$)/.test(word));
-  const current = needsMaster ? groupOf?.(undefined) : undefined;
+  const variable = (needsMaster && env["MESOLITE_MASTER"]) || undefined;
+  const current = needsMaster ? groupOf?.(variable) : undefined;
+  const defaultMaster = current ? displayUrl(current.url) : variable;
   const parsed = parseStoutFlags({
     program: "mesos-execute",
     specs: executeFlags,
-    argv: current ? [`--master=${displayUrl(current.url)}`, ...argv] : argv,
+    argv: defaultMaster === undefined ? argv : [`--master=${defaultMaster}`, ...argv],
     env,
     readFile,
     version: `mesos ${mesosVersion}`,

@@ -16,7 +16,11 @@ export const fromContext = "(context)";
 export function masterGroup(master: string | undefined, login: Login | undefined = loginFromEnvironment()): string | undefined {
   const selected = selectContextOrNone({ context: process.env["MESOLITE_CONTEXT"] }, master !== undefined);
   const urls = selected && (master === undefined ? selected.context.master : matchingUrls(selected.context, "master", master));
-  if (selected && urls?.length) return applyContext(selected, login)("master", urls);
+  if (selected && urls?.length) {
+    // One master of the context stands for all of them, so that a scheduler survives the loss of that master.
+    const hasOwnLogin = urls.some((url) => url !== displayUrl(url));
+    return applyContext(selected, login)("master", hasOwnLogin ? urls : [...new Set([...urls, ...selected.context.master])]);
+  }
   const addresses = master === undefined || /^\s*(zk|file):/.test(master) ? [] : splitAddresses(master);
   if (addresses.length < 2) return undefined;
   return useServerGroup({

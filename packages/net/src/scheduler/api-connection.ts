@@ -2,6 +2,7 @@ import { mediaTypes, recordType } from "@mesolite/http-api";
 import { encodeRecord, encodeUtf8, type MessageCodec } from "@mesolite/wire";
 import { type Dispatcher, Pool } from "undici";
 import { undiciConnection } from "../tls/client-connections.ts";
+import type { Tls } from "../tls/tls.ts";
 import { CallBatcher } from "./call-batcher.ts";
 import { joinWrites } from "./join-writes.ts";
 
@@ -46,6 +47,9 @@ export interface StreamApi<Call> {
   readonly headers?: Readonly<Record<string, string>> | (() => Readonly<Record<string, string>>) | undefined;
   /** A unix socket to connect to instead of the URL's host. */
   readonly socketPath?: string | undefined;
+  /** Replaces the TLS settings of the process. A redirect must then keep the scheme. */
+  readonly tls?: Tls | undefined;
+  readonly rejectsAgentMachines?: boolean | undefined;
 }
 
 /**
@@ -92,6 +96,8 @@ export class ApiConnection<Call> {
       const location = response.statusCode === 307 ? leaderUrl(this.#url, headerOf(response, "location")) : undefined;
       if (location === undefined || redirects === this.#api.maxRedirects) return readRefusal(response, this.#responseTimeoutMs);
       discard(response);
+      if (this.#api.tls && new URL(location).protocol !== new URL(this.#url).protocol)
+        return { kind: "failed", message: `the redirect to ${location} was not followed, because it changes the scheme` };
       this.#moveTo(location);
     }
   }
@@ -159,8 +165,8 @@ export class ApiConnection<Call> {
 
   /** @param bodyTimeout the maximum idle time within a response body, or 0 for no limit */
   #pool(bodyTimeout: number): Pool {
-    const { socketPath } = this.#api;
-    const connect = undiciConnection(connectTimeoutMs, { socketPath });
+    const { socketPath, tls, rejectsAgentMachines } = this.#api;
+    const connect = undiciConnection(connectTimeoutMs, { socketPath, tls, rejectsAgentMachines });
     return new Pool(this.#url, {
       connections: 1,
       pipelining: maxPipelinedCalls,

@@ -1,5 +1,7 @@
 import { basicAuthorization, type Credential } from "@mesolite/http-api";
 import { decodeUtf8, type FrameworkInfo, RecordDecoder, scheduler } from "@mesolite/wire";
+import type { Tls } from "../tls/tls.ts";
+import { isClusterPassword } from "../tokens/cluster-password.ts";
 import { ApiConnection, type CallOutcome, type ContentKind, type StreamApi, type SubscribeOutcome } from "./api-connection.ts";
 import type { MasterLocator } from "./master-locator.ts";
 
@@ -10,6 +12,8 @@ export interface SchedulerClientOptions {
   readonly credential?: Credential | undefined;
   /** Returns the current token, as an alternative to `credential`. Called for every request, because tokens expire. */
   readonly token?: (() => string) | undefined;
+  /** Default: the TLS settings of the process. */
+  readonly tls?: Tls | undefined;
   /** Called for each event, in order. Must not throw. */
   readonly onEvent: (event: scheduler.Event) => void;
   /** Called each time the event stream ends or a subscription attempt fails. The client retries automatically. */
@@ -167,8 +171,9 @@ class Client implements SchedulerClient {
     if (!this.#isLocatorStarted) return this.#startLocator();
     const url = this.#options.locator.current();
     if (url === undefined) return this.#failed("no leader is elected");
+    const { tls, credential } = this.#options;
     const connection = new ApiConnection(
-      { ...schedulerApi, headers: this.#login() },
+      { ...schedulerApi, headers: this.#login(), tls, rejectsAgentMachines: isClusterPassword(credential?.secret ?? "") },
       url,
       this.#options.contentKind ?? "protobuf",
       this.#options.responseTimeoutMs,

@@ -1,7 +1,7 @@
 /** Adapters that make HTTP clients use `connectTo`. */
 import type { RequestOptions } from "node:http";
 import type { buildConnector } from "undici";
-import { connectTo } from "./connect-to.ts";
+import { connectTo, type Destination } from "./connect-to.ts";
 import type { Tls } from "./tls.ts";
 
 /** Returns request options that make `node:http` work for `https://` URLs too. */
@@ -38,11 +38,11 @@ export function nodeConnection(
 /** A connector for undici's clients and pools. */
 export function undiciConnection(
   timeoutMs: number,
-  { socketPath, tls }: { readonly socketPath?: string | undefined; readonly tls?: Tls | undefined } = {},
+  { tls, ...options }: Pick<Destination, "socketPath" | "rejectsAgentMachines"> & { readonly tls?: Tls | undefined } = {},
 ): buildConnector.connector {
   return ({ hostname, port, protocol }, done) => {
     const isSecure = protocol === "https:";
-    const to = { host: hostname, port: Number(port || (isSecure ? 443 : 80)), isSecure, timeoutMs, socketPath };
+    const to = { host: hostname, port: Number(port || (isSecure ? 443 : 80)), isSecure, timeoutMs, ...options };
     connectTo(to, (error, socket) => (socket ? done(null, socket) : done(error as Error, null)), tls);
   };
 }
