@@ -30,7 +30,7 @@ test("a minimal file becomes a group that is named after the directory", () => {
     labels: { MESOLITE_COMPOSE_SERVICE: "My_Web" },
   };
   expect(converted('version: "3"\nservices: { My_Web: { image: app } }')).toEqual({
-    project: { group: { id: "/shop", apps: [app] }, secrets: [] },
+    project: { group: { id: "/shop", apps: [app] }, secrets: [], sources: expect.any(Map) },
     problems: [],
   });
 });

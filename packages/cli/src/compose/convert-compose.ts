@@ -1,6 +1,7 @@
 /** Converts a Compose project to the definition of a group. The result depends only on the input, which includes the file reader. */
 import { composeServiceLabel } from "@mesolite/api";
 import { composeLimitedVolumesLabel } from "@mesolite/base";
+import type { ServiceSource } from "./field-positions.ts";
 import { type ComposeInput, idSegmentOf, loadProject, type Project } from "./load-project.ts";
 import { booleanOf, entriesOf, field, ignoredText, jsonOf, optionalField, secondsOf, textOf } from "./node-values.ts";
 import type { Node } from "./parse-tree.ts";
@@ -27,6 +28,8 @@ type Fields = Readonly<Record<string, unknown>>;
 export interface ConvertedProject {
   readonly group: { readonly id: string; readonly apps: readonly Fields[] };
   readonly secrets: readonly ProjectSecret[];
+  /** By app ID. */
+  readonly sources: ReadonlyMap<string, ServiceSource>;
 }
 
 export interface Conversion {
@@ -42,6 +45,7 @@ interface Draft {
   readonly image: string;
   readonly isOnHost: boolean;
   readonly app: Fields;
+  readonly source: ServiceSource;
   readonly mounts: ServiceMounts | undefined;
   readonly dependencies: readonly string[];
   readonly hosts: ReadonlyMap<string, readonly number[]>;
@@ -75,8 +79,9 @@ function convertProject(project: Project): ConvertedProject {
     }
   }
   const group = { ...extensionOf(root, ["apps", "pods", "groups"], problems), id, apps };
+  const sources = new Map(drafts.map(({ app, source }) => [String(app["id"]), source]));
   // The round trip removes the fields that are undefined.
-  return { group: JSON.parse(JSON.stringify(group)) as typeof group, secrets: [...secrets.values()] };
+  return { group: JSON.parse(JSON.stringify(group)) as typeof group, secrets: [...secrets.values()], sources };
 }
 
 function checkTopLevel({ root, services, problems }: Project): void {
@@ -111,7 +116,7 @@ function draftOf(name: string, node: Node, project: Project): Draft {
   const check = read(healthCheckOf);
   const isOnHost = read(isOnHostNetwork) ?? false;
   const parameters = [
-    ...(entrypoint === undefined ? [] : [["entrypoint", entrypoint]]),
+    ...(entrypoint === undefined ? [] : [["entrypoint", entrypoint, node] as const]),
     ...ofKeys,
     ...(mounts?.parameters ?? []),
   ];
@@ -144,7 +149,8 @@ function draftOf(name: string, node: Node, project: Project): Draft {
   // A health check that connects to its own container reveals a port of the service.
   const checked = mentionedHosts({ env: new Map(), texts: [check?.command.value ?? ""] });
   const own = [hosts.get(name.toLowerCase()), checked.get("localhost"), checked.get("127.0.0.1")].flatMap((ports) => ports ?? []);
-  return { name, node, image, isOnHost, app, mounts, dependencies, hosts: hosts.set(name.toLowerCase(), own) };
+  const source = { node, parameters: parameters.map(([, , origin]) => origin), volumes: mounts?.volumeNodes ?? [] };
+  return { name, node, image, isOnHost, app, source, mounts, dependencies, hosts: hosts.set(name.toLowerCase(), own) };
 }
 
 function appOf(draft: Draft, drafts: readonly Draft[], problems: Problems): Fields {

@@ -4,6 +4,8 @@ import { change, marathonAt, optional } from "../cluster/request.ts";
 import { CommandError } from "../report.ts";
 import { print } from "../terminal/print.ts";
 import type { ConvertedProject } from "./convert-compose.ts";
+import { positionOfField } from "./field-positions.ts";
+import { problemLine } from "./problems.ts";
 
 /**
  * Rejects a project that would replace other apps, pods or subgroups. The name of a project often comes from its directory,
@@ -35,8 +37,17 @@ export async function storeSecrets(file: string, { secrets }: ConvertedProject, 
   }
 }
 
+/** Rewrites an error message of Marathon so that it refers to the project's files. An unknown message is returned unchanged. */
+export function inProjectTerms(message: string, project: ConvertedProject): string {
+  const [, id = "", path = "", reason = ""] = /'(\/[^']*)' is not allowed: (\/\S+ )?(.*)/s.exec(message) ?? [];
+  const source = project.sources.get(id);
+  if (!source) return withAppIds(message, project);
+  const text = path === "" ? reason : `${path.startsWith("/user") ? "the user" : "this setting"} ${reason}`;
+  return problemLine({ ...positionOfField(source, path), severity: "error", message: text });
+}
+
 /** Replaces the positions of apps in an error message of Marathon, such as `/apps(1)/mem`, with their IDs. */
-export function withAppIds(message: string, { group }: ConvertedProject): string {
+function withAppIds(message: string, { group }: ConvertedProject): string {
   return message.replace(/^( *)\/apps\((\d+)\)\/?/gm, (path, indent: string, index: string) => {
     const id = group.apps[Number(index)]?.["id"];
     return typeof id === "string" ? `${indent}${id}: /` : path;

@@ -3,6 +3,9 @@ import { booleanOf, entriesOf, field, ignoredText, itemsOf, pairsOf, requiredFie
 import type { Node } from "./parse-tree.ts";
 import { InvalidValue, type Problems } from "./problems.ts";
 
+/** A Docker parameter, and the node that it came from. */
+export type Parameter = readonly [key: string, value: string, node: Node];
+
 type Values = (node: Node) => readonly string[];
 
 const one: Values = (node) => [textOf(node)];
@@ -93,12 +96,12 @@ const rejected: ReadonlyMap<string, string> = new Map(
 );
 
 /** Returns the Docker parameters of a service, and reports each key that is not supported. @throws InvalidValue */
-export function parametersOfKeys(service: Node, problems: Problems): (readonly [key: string, value: string])[] {
+export function parametersOfKeys(service: Node, problems: Problems): Parameter[] {
   return entriesOf(service).flatMap(([key, node]) => {
     const [name, values] = parameters.get(key) ?? [];
     if (name !== undefined && values)
       return field(service, key)
-        ? (problems.attempt(() => [...new Set(values(node))].map((value) => [name, value] as const)) ?? [])
+        ? (problems.attempt(() => [...new Set(values(node))].map((value) => [name, value, node] as const)) ?? [])
         : [];
     if (ignored.has(key)) problems.warn(node, ignoredText);
     else if (ignoredWithAdvice.has(key)) problems.warn(node, `${ignoredText}; ${ignoredWithAdvice.get(key)}`);

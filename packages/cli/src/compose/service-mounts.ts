@@ -16,6 +16,7 @@ import {
 } from "./node-values.ts";
 import type { Node } from "./parse-tree.ts";
 import { InvalidValue } from "./problems.ts";
+import type { Parameter } from "./service-keys.ts";
 
 /** A value that `apply` stores as a secret before it deploys the project. */
 export interface ProjectSecret {
@@ -25,8 +26,10 @@ export interface ProjectSecret {
 
 export interface ServiceMounts {
   readonly volumes: readonly object[];
+  /** The node that each volume came from. */
+  readonly volumeNodes: readonly Node[];
   /** The mounts that only Docker parameters can express. */
-  readonly parameters: readonly (readonly [key: string, value: string])[];
+  readonly parameters: readonly Parameter[];
   /** The `secrets` field of the app. */
   readonly secrets: Readonly<Record<string, { readonly source: string }>>;
   readonly stored: readonly ProjectSecret[];
@@ -69,7 +72,8 @@ export function serviceMountsOf(service: Node, project: Project): ServiceMounts 
     ...read("configs", (node) => fileMount(node, "configs", project)),
   ];
   const volumes: object[] = [];
-  const parameters: [string, string][] = [];
+  const volumeNodes: Node[] = [];
+  const parameters: Parameter[] = [];
   const secrets = new Map<string, { source: string }>();
   const stored: ProjectSecret[] = [];
   const persistent = new Map<string, Node>();
@@ -90,12 +94,12 @@ export function serviceMountsOf(service: Node, project: Project): ServiceMounts 
     if (type === "secrets" || type === "configs")
       addFile(containerPath, storedFile(declarationOf(type, source, node, project), type, source, project), type === "configs");
     else if (type === "tmpfs")
-      parameters.push(["tmpfs", tmpfsMiB === undefined ? containerPath : `${containerPath}:size=${tmpfsMiB}m`]);
+      parameters.push(["tmpfs", tmpfsMiB === undefined ? containerPath : `${containerPath}:size=${tmpfsMiB}m`, node]);
     else if (type === "bind") {
       if (source.startsWith("/")) volumes.push({ containerPath, hostPath: source, mode });
       else addFile(containerPath, localFile(node, source, isReadOnly, project), true);
     } else if (type !== "volume") throw new InvalidValue(node, `the type "${type}" is not supported; use volume, bind or tmpfs`);
-    else if (source === "") parameters.push(["volume", containerPath]);
+    else if (source === "") parameters.push(["volume", containerPath, node]);
     else {
       const declaration = declarationOf("volumes", source, node, project);
       const external = externalVolume(declaration, source, project);
@@ -116,10 +120,14 @@ export function serviceMountsOf(service: Node, project: Project): ServiceMounts 
   }
 
   // The mount of an override file replaces an earlier one with the same target.
-  for (const mount of new Map(mounts.map((one) => [one.target, one])).values()) problems.attempt(() => add(mount));
+  for (const mount of new Map(mounts.map((one) => [one.target, one])).values()) {
+    problems.attempt(() => add(mount));
+    while (volumeNodes.length < volumes.length) volumeNodes.push(mount.node);
+  }
   const digest = configs.reduce((hash, value) => hash.update(`${value.length}:`).update(value), createHash("sha256"));
   return {
     volumes,
+    volumeNodes,
     parameters,
     secrets: Object.fromEntries(secrets),
     stored,

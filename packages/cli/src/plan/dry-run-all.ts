@@ -2,7 +2,7 @@ import type { Plan } from "@mesolite/api";
 import { jobProblems } from "../apply/jobs-in-order.ts";
 import type { Definition } from "../apply/read-definitions.ts";
 import { MissingRouteError } from "../cluster/request.ts";
-import { requireOwnGroup, withAppIds } from "../compose/deploy-project.ts";
+import { inProjectTerms, requireOwnGroup } from "../compose/deploy-project.ts";
 import { CommandError } from "../report.ts";
 import { dryRunOf } from "./dry-run.ts";
 
@@ -46,7 +46,7 @@ export async function dryRunAll(definitions: readonly Definition[], marathon: st
   const refusals = [...(await jobProblems(definitions, marathon))];
   for (const [definition, result] of results) {
     if (result instanceof CommandError)
-      refusals.push(definition.project ? withAppIds(result.message, definition.project) : result.message);
+      refusals.push(definition.project ? inProjectTerms(result.message, definition.project) : result.message);
     // Send the combined request before any jobs, so that no job has been saved yet if that request is rejected.
     else if (definition === combined) requests.unshift({ definition, parts, forecast: result });
     else requests.push({ definition, forecast: result });

@@ -1,0 +1,31 @@
+import { expect, test } from "vitest";
+import { converted } from "../../test/compose.ts";
+import { inProjectTerms } from "./deploy-project.ts";
+
+const { project } = converted(`services:
+  web:
+    image: app
+    entrypoint: [run]
+    read_only: true
+    pid: host
+    privileged: true
+    network_mode: host
+    volumes:
+      - data:/data
+      - /etc:/host
+    x-mesolite:
+      expose: { host: shop.test }
+volumes: { data: {} }
+`);
+
+test.each([
+  ["/container/docker/parameters(2)", 6, "pid"],
+  ["/container/docker/privileged", 7, "privileged"],
+  ["/networks(0)", 8, "network_mode"],
+  ["/container/volumes(2)/hostPath", 11, "volumes"],
+  ["/expose/host", 13, "x-mesolite.expose"],
+])("a policy error about %s names line %i", (field, line, key) => {
+  expect(inProjectTerms(`compose.yaml: '/shop/web' is not allowed: ${field} is "x", but no`, project!)).toBe(
+    `compose.yaml, line ${line}: error: services.web.${key}: this setting is "x", but no`,
+  );
+});
