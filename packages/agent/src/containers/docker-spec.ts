@@ -8,6 +8,7 @@ import {
   ok,
   type Result,
 } from "@mesolite/base";
+import { confinedLabel, containerUserLabel } from "@mesolite/http-api";
 import { rangesTotal } from "@mesolite/resources";
 import type { ContainerInfo, ContainerInfo_DockerInfo, TaskInfo, Volume } from "@mesolite/wire";
 import { linuxParameters } from "./linux-settings.ts";
@@ -61,9 +62,23 @@ export function dockerSpec(
   });
 }
 
+/**
+ * Root could use these default capabilities of Docker against the agent or other tasks: to leave device nodes or files with
+ * capabilities in its sandbox and volumes, and to forge packets on the bridge.
+ */
+const unsafeCapabilities = ["MKNOD", "NET_RAW", "SETFCAP"];
+
 function securityParameters({ labels }: Pick<TaskInfo, "labels">): DockerSpec["parameters"] {
-  const isLimited = labels?.labels?.some(({ key, value }) => key === noNewPrivilegesLabel && value === "true");
-  return isLimited ? [{ key: "security-opt", value: "no-new-privileges" }] : [];
+  const all = labels?.labels ?? [];
+  const isLimited = all.some(({ key, value }) => key === noNewPrivilegesLabel && value === "true");
+  const isConfined = all.some(({ key, value }) => key === confinedLabel && value === undefined);
+  const user = isConfined ? all.find(({ key }) => key === containerUserLabel) : undefined;
+  return [
+    ...(isLimited ? [{ key: "security-opt", value: "no-new-privileges" }] : []),
+    ...(user
+      ? [{ key: "user", value: user.value ?? "" }, ...unsafeCapabilities.map((value) => ({ key: "cap-drop", value }))]
+      : []),
+  ];
 }
 
 function portMappings(task: Launchable, docker: ContainerInfo_DockerInfo, network: string): Result<readonly DockerPortMapping[]> {

@@ -39,7 +39,7 @@ export function confineTask<T extends Launch>(
       ({ key }) => !ownLabels.has(key) || (policy.privileged && key === noNewPrivilegesLabel),
     ),
     ...securityLabels(acls, policy),
-    ...(mayBeRoot && !isHostUser(wanted) ? [{ key: containerUserLabel, value: wanted }] : []),
+    ...(mayBeRoot && !isHostUser(wanted) ? [{ key: containerUserLabel, value: parameter?.value ?? wanted }] : []),
   ];
   const parameters = docker?.parameters?.filter(({ key }) => !isUserParameter(key));
   return {

@@ -29,6 +29,8 @@ export function accessDenialText(found: FoundPolicy, access: HostAccess): string
   const { policy } = found;
   const { rule, field, value } = access;
   const subject = `${field} ${value === "" ? "is not set" : `is ${JSON.stringify(oneLine(value, 200))}`}`;
+  if (rule.endsWith("host_paths") && !value.startsWith("/") && policy.team !== undefined)
+    return `${subject}, but a path inside a volume or the sandbox could be a symbolic link to the machine's files. Mount a whole persistent volume`;
   if (choosesContainerUser(access) && policy.container_root)
     return (
       `${subject}, but a container that shares the machine's network, namespaces or directories can run only as ` +

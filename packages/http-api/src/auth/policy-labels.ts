@@ -2,7 +2,7 @@
 
 /**
  * The name of a task label that a policy adds. It counts only without a value, which the labels of an app always have. It enables
- * `containerUserLabel`, and extends `noNewPrivilegesLabel` to commands and to the capabilities that reach beyond a container.
+ * `containerUserLabel`, and extends `noNewPrivilegesLabel` to tasks without an image.
  */
 export const confinedLabel = "MESOLITE_CONFINED";
 

@@ -17,6 +17,7 @@ import { type ActiveRun, decisiveTask, type EndedTask } from "../model/job-run.t
 import { nextAfter } from "../runspec/job/cron-schedule.ts";
 import { hasRanks } from "../runspec/job/run-spec.ts";
 import { timestampOf } from "../runspec/timestamp.ts";
+import { shownJob } from "../runspec/job/run-spec.ts";
 import { historyOf, marksOf, wallClockMs } from "../state/job-state.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 
@@ -26,7 +27,7 @@ export function jobJson(state: MarathonState, job: Job, embed: ReadonlySet<Embed
   const history = historyOf(state.jobs, job.id);
   const { skipped } = marksOf(state.jobs, job.id);
   return {
-    ...job,
+    ...shownJob(job),
     schedules: job.schedules.map((schedule) => scheduleJson(state, schedule, nowMs)),
     activeRuns: embed.has("activeRuns") ? state.jobs.runs.ofJob(job.id).map((active) => runJson(state, active)) : undefined,
     history: embed.has("history") ? historyJson(history) : undefined,

@@ -5,6 +5,7 @@ import { type CancelReason, planText } from "../outbox/deployment-events.ts";
 import { errorResponseOf, invalid, type Refusal } from "../refusal.ts";
 import type { Requester } from "../permissions/conceal.ts";
 import { forbiddenChange } from "../permissions/forbidden-change.ts";
+import { forbiddenNames } from "../permissions/forbidden-names.ts";
 import { accessOf } from "../permissions/permissions.ts";
 import { servicePortsOf } from "../runspec/app/app-ports.ts";
 import type { App } from "../runspec/app/app.ts";
@@ -26,6 +27,7 @@ import { inheritedRollouts } from "../versions/canaries.ts";
 import { releaseRemovedApps } from "../volumes/remove-volumes.ts";
 import { encodeUpdate, type EncodedUpdate } from "./encode-update.ts";
 import { planDeployment } from "./plan.ts";
+import { applyPolicyDefaults, keepRoles } from "./policy-defaults.ts";
 import { cancelDeployment, detachApps, startDeployment } from "./run-deployments.ts";
 import { saveRoot } from "./save-root.ts";
 import { planOfApps } from "./split-plan.ts";
@@ -120,7 +122,9 @@ function* prepare(now: ReadContext, edit: Edit, options: UpdateOptions): Sliced<
   yield* keepAutoscaledCounts(draft);
   const reserved = new ReservedPorts(state.config.daemonPorts, state.services.watchers);
   const ports = yield* assignPorts(state, draft, reserved);
+  yield* keepRoles(state, draft);
   yield* setVersions(before, draft);
+  yield* applyPolicyDefaults(state, draft, options.by !== "marathon");
   yield* deriveClaims(draft);
   const diff = changeOf(draft);
   const changed = Object.keys(diff.apps).length / appsPerWorkUnit;
@@ -142,6 +146,8 @@ function* prepare(now: ReadContext, edit: Edit, options: UpdateOptions): Sliced<
     ...(yield* validateRoot(before, after, diff, newApps(draft), state.config, reserved, access)),
   ]);
   if (violations.length > 0) return err(invalid(violations));
+  const taken = options.by === "marathon" ? undefined : yield* forbiddenNames(state, options.by, diff);
+  if (taken) return err(taken);
   const restarting = unfinishedRestarts(conflicting, after);
   // A new deployment normally finishes the rolling updates that it interrupts. A rollback finishes them only for the apps that the
   // rollback itself changes. Rollbacks do not pause for canaries, so including another app would replace all of its instances

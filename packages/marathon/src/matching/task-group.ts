@@ -14,7 +14,8 @@ import type {
 } from "@mesolite/wire";
 import type { MarathonConfig } from "../config.ts";
 import type { Task } from "../model/instance.ts";
-import { policyLabels } from "../permissions/app-policies.ts";
+import { underPolicy } from "../permissions/app-policies.ts";
+import { accessOfPod } from "../permissions/host-access.ts";
 import { wireLinuxInfo } from "../runspec/linux-info.ts";
 import { hostnameOf } from "../runspec/path-id.ts";
 import { endpointsOf, type Pod } from "../runspec/pod/pod.ts";
@@ -42,9 +43,12 @@ export function launchGroup(
   const place: PodPlacement = { executorId: task.id, host: offer.hostname, hostPorts: match.hostPorts, enforceGroupRole };
   const isVolume = ({ disk }: Resource): boolean => disk?.persistence !== undefined;
   const left = match.resources.filter((resource) => !isVolume(resource)).map(shareOf);
+  let accesses: ReturnType<typeof accessOfPod> | undefined;
   const tasks = pod.containers.flatMap((container, i): TaskInfo[] => {
     const own = task.containers?.[i]?.task;
-    return own ? [containerTask(pod, container, own, offer, place, takeFor(container, own.hostPorts, left), config)] : [];
+    if (!own) return [];
+    const info = containerTask(pod, container, own, offer, place, takeFor(container, own.hostPorts, left), config);
+    return [underPolicy(config, pod, info, () => (accesses ??= accessOfPod(pod)))];
   });
   const executor: ExecutorInfo = {
     type: "DEFAULT",
@@ -115,7 +119,7 @@ function containerTask(
     },
     check: container.check && generalCheck(container.check, portOf),
     kill_policy: graceSeconds === undefined ? undefined : { grace_period: { nanoseconds: graceSeconds * 1e9 } },
-    labels: wireLabels({ ...container.labels, ...policyLabels(config, pod.id) }),
+    labels: wireLabels(container.labels),
     limits:
       limits.length === 0
         ? undefined

@@ -1,7 +1,8 @@
 import { beforeKillLabel, beforeKillText, type Random } from "@mesolite/base";
 import type { CommandInfo, DiscoveryInfo, Labels, Offer, TaskInfo } from "@mesolite/wire";
 import type { MarathonConfig } from "../config.ts";
-import { policyLabels } from "../permissions/app-policies.ts";
+import { underPolicy } from "../permissions/app-policies.ts";
+import { hostAccessOf } from "../permissions/host-access.ts";
 import type { App, Labels as LabelMap } from "../runspec/app/app.ts";
 import { portsOf, type AppPort } from "../runspec/app/app-ports.ts";
 import { isHostNetworking } from "../runspec/app/normalise-networks.ts";
@@ -36,7 +37,7 @@ export function taskInfo(
   const path = executorPath(app, config);
   const executor =
     path === undefined ? undefined : customExecutor(app, path, taskId, command, container, match.executorResources);
-  return {
+  const task: TaskInfo = {
     name: hostnameOf(app.id),
     task_id: { value: taskId },
     agent_id: offer.agent_id,
@@ -44,11 +45,12 @@ export function taskInfo(
     health_check: mesosHealthCheck(app, place),
     check: generalCheckInfo(app, place),
     kill_policy,
-    labels: wireLabels({ ...app.labels, ...beforeKillLabels(app), ...policyLabels(config, app.id) }),
+    labels: wireLabels({ ...app.labels, ...beforeKillLabels(app) }),
     discovery: discoveryInfo(app, place),
     limits: limits(app),
     ...(executor ? { executor } : { command, container }),
   };
+  return underPolicy(config, app, task, () => hostAccessOf(app));
 }
 
 /** The default timeout of the `beforeKill` command. */

@@ -1,16 +1,21 @@
 /** Enforces `app_policies`. A policy is selected by the ID of the definition, so it applies regardless of the caller. */
-import { composeServiceLabel, noNewPrivilegesLabel } from "@mesolite/base";
-import { accessDenialText, appPolicyOf, deniedAccess } from "@mesolite/http-api";
+import { composeServiceLabel } from "@mesolite/base";
+import { accessDenialText, type AppPolicy, appPolicyOf, confineTask, deniedAccess, type HostAccess } from "@mesolite/http-api";
+import type { TaskInfo } from "@mesolite/wire";
 import type { MarathonConfig } from "../config.ts";
 import type { Forbidden } from "../refusal.ts";
-import type { App, Labels } from "../runspec/app/app.ts";
+import type { App } from "../runspec/app/app.ts";
+import { jobPath, runSpecOf, type StoredJob } from "../runspec/job/run-spec.ts";
+import { timestampOf } from "../runspec/timestamp.ts";
 import { hostAccessOf } from "./host-access.ts";
 import { aclIdOf } from "./permissions.ts";
 import { runsSameCode } from "./runs-same-code.ts";
+import { uncountedResource } from "./within-quota.ts";
 
 /**
  * Rejects a definition that violates its policy. A definition that was stored before the policy existed may still be scaled and
  * restarted.
+ * @param after has the result of `defaultUserAfter`
  * @param fieldName translates the path of a field for the error message
  */
 export function forbiddenByPolicy(
@@ -20,23 +25,63 @@ export function forbiddenByPolicy(
   fieldName: (path: string) => string = (path) => path,
 ): Forbidden | undefined {
   const found = after && appPolicyOf(acls, after.id);
-  if (!found || found.policy.unrestricted) return undefined;
-  const denied = deniedAccess(found.policy, hostAccessOf(after));
+  if (!found) return undefined;
+  const refusal = (reason: string): Forbidden => ({ kind: "forbidden", message: `'${after.id}' is not allowed: ${reason}` });
+  const uncounted = uncountedResource(found.policy, before, after, fieldName);
+  if (uncounted !== undefined) return refusal(uncounted);
+  const policy = defaultUserOf(after) === undefined ? withoutDefaultUser(found.policy) : found.policy;
+  const denied = deniedAccess(policy, hostAccessOf(after));
   if (!denied || (before && runsSameCode(before, after))) return undefined;
   const { rule, field, value } = denied;
-  const message = `'${after.id}' is not allowed: ${accessDenialText(found, { ...denied, field: fieldName(field) })}`;
+  const reason = accessDenialText(found, { ...denied, field: fieldName(field) });
   const lacksComposeUser = rule === "users" && value === "" && after.labels[composeServiceLabel] !== undefined;
-  return {
-    kind: "forbidden",
-    message: lacksComposeUser ? `${message}. Add "x-mesolite: { user: USER }" to the service` : message,
-  };
+  return refusal(lacksComposeUser ? `${reason}. Add "x-mesolite: { user: USER }" to the service` : reason);
 }
 
-/**
- * Returns the labels that a policy adds to the tasks of an app or pod. The label prevents a task from gaining privileges. Without
- * it, a setuid program in an image could bypass the policy's `users` rule.
- */
-export function policyLabels({ acls }: MarathonConfig, id: string): Labels {
-  const policy = appPolicyOf(acls, aclIdOf(id))?.policy;
-  return !policy || policy.unrestricted || policy.privileged ? {} : { [noNewPrivilegesLabel]: "true" };
+export function defaultUserOf(app: App): string | undefined {
+  return (app.pod ?? app).defaultUser;
+}
+
+/** Returns the value of `App.defaultUser` for a definition that replaces `before`. */
+export function defaultUserAfter({ acls }: MarathonConfig, before: App | null | undefined, after: App): string | undefined {
+  if (before && runsSameCode(before, after)) return defaultUserOf(before);
+  const policy = appPolicyOf(acls, after.id)?.policy;
+  if (!policy || policy.unrestricted) return undefined;
+  const accesses = hostAccessOf(after);
+  const leavesUserToPolicy =
+    accesses.some(({ rule, value }) => (rule === "users" ? value === "" : /^(u|user)=/.test(value))) ||
+    deniedAccess(withoutDefaultUser(policy), accesses) !== undefined;
+  return leavesUserToPolicy ? (policy.default_user ?? (after.user || undefined)) : undefined;
+}
+
+/** Returns a job as it is stored when it replaces `before`. */
+export function withDefaultUser(config: MarathonConfig, before: StoredJob | undefined, after: StoredJob): StoredJob {
+  const appOf = (job: StoredJob): App => runSpecOf(job, jobPath(job.id), config, timestampOf(0));
+  const defaultUser = defaultUserAfter(config, before && appOf(before), appOf(after));
+  return defaultUser === undefined ? after : { ...after, defaultUser };
+}
+
+function withoutDefaultUser(policy: AppPolicy): AppPolicy {
+  const { default_user: _, ...rest } = policy;
+  return { ...rest, container_root: false };
+}
+
+/** Applies the current policy to a task of an app, pod or job. */
+export function underPolicy(
+  { acls }: MarathonConfig,
+  { id, role, defaultUser }: Pick<App, "id" | "role" | "defaultUser">,
+  task: TaskInfo,
+  accesses: () => readonly HostAccess[],
+): TaskInfo {
+  const found = appPolicyOf(acls, aclIdOf(id))?.policy;
+  const current = found?.unrestricted ? undefined : found;
+  if (!current && defaultUser === undefined) return task;
+  const rules: AppPolicy = current ?? { apps: [id], users: ["%"], container_root: true };
+  const policy: AppPolicy = {
+    ...(defaultUser === undefined ? { ...withoutDefaultUser(rules), users: ["%"] } : { default_user: defaultUser, ...rules }),
+    // The quota of a team does not cover an app that still runs in its previous role.
+    ...((rules.role ?? role) !== role && { task_limits: {} }),
+  };
+  const confined = confineTask(acls, policy, task, accesses());
+  return task.executor ? { ...confined, executor: confineTask(acls, policy, task.executor, accesses()) } : confined;
 }

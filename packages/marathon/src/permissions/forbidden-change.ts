@@ -10,6 +10,7 @@ import { forbiddenClaim } from "./forbidden-claims.ts";
 import { forbiddenDependency } from "./forbidden-dependency.ts";
 import { forbiddenCertificate, forbiddenSecret } from "./forbidden-secrets.ts";
 import type { MarathonAction } from "./permissions.ts";
+import { forbiddenGrowth } from "./within-quota.ts";
 
 export interface WantedChange extends RootChange {
   /** The apps that the request defines, including those whose definition does not change. */
@@ -49,6 +50,7 @@ export function forbiddenChange(
       forbiddenSecret(state, caller, before, after) ??
       forbiddenCertificate(state, caller, before, after) ??
       forbiddenByPolicy(state.config, before, after) ??
+      forbiddenGrowth(state, caller, before, after) ??
       forbiddenClaim(state.config, before, after) ??
       ofDependencies(apps[id]) ??
       ofDependencies(groups[id]);

@@ -4,7 +4,8 @@ import type { MarathonConfig } from "../config.ts";
 import type { Forbidden } from "../refusal.ts";
 import type { App } from "../runspec/app/app.ts";
 import { newClaimsOf } from "../runspec/service/claims.ts";
-import { claimKeyOf, serviceDefinitionOf } from "../runspec/service/service-definition.ts";
+import { claimKeyOf } from "../runspec/service/service-definition.ts";
+import { labelledVipsOf } from "./name-owners.ts";
 
 /**
  * Rejects a new claim that the policy does not allow. An app keeps the claims that it had before the rule existed. An absent rule
@@ -36,7 +37,7 @@ export function forbiddenClaim(
 }
 
 /** An entry is `HOST` or `HOST/PATH`. The host `%.DOMAIN` matches every name below the domain, including wildcards. */
-function allowsRoute(entry: string, { host, path }: { readonly host: string; readonly path: string }): boolean {
+export function allowsRoute(entry: string, { host, path }: { readonly host: string; readonly path: string }): boolean {
   const [pattern = "", ...segments] = entry.split("/");
   const prefix = segments.map((segment) => `/${segment}`).join("");
   const matchesHost = pattern.startsWith("%") ? host.endsWith(pattern.slice(1)) : host === pattern;
@@ -50,8 +51,4 @@ function allowsPort(entry: string, port: number): boolean {
 
 function allowsVip(entry: string, vip: string): boolean {
   return entry.endsWith("%") ? vip.startsWith(entry.slice(0, -1)) : vip === entry;
-}
-
-function labelledVipsOf(app: App): string[] {
-  return serviceDefinitionOf(app).ports.flatMap(({ vips }) => vips.flatMap(({ name, address }) => name ?? address ?? []));
 }

@@ -13,7 +13,7 @@ function accessOfApp({ user = "", executor, fetch, networks, container }: App): 
   const { volumes = [], docker, linuxInfo } = container ?? {};
   const persistent = new Set(volumes.flatMap((volume) => (volume.persistent ? volume.containerPath : [])));
   return [
-    { rule: "users", field: "/user", value: user },
+    { rule: "users", field: "/user", value: user, hasImage: docker !== undefined },
     ...when(executor !== "" && executor !== "//cmd", "custom_executors", "/executor", executor),
     ...accessOfFetches(fetch, "/fetch"),
     ...accessOfNetworks(networks),
@@ -28,15 +28,20 @@ function accessOfApp({ user = "", executor, fetch, networks, container }: App): 
   ];
 }
 
-function accessOfPod({ user, containers, volumes, networks, linuxInfo }: Pod): HostAccess[] {
+export function accessOfPod({ user, containers, volumes, networks, linuxInfo }: Pod): HostAccess[] {
   const written = new Set(
     containers.flatMap(({ volumeMounts }) => volumeMounts.flatMap(({ name, readOnly }) => (readOnly ? [] : name))),
   );
   return [
     ...containers.flatMap((container, i): HostAccess[] => [
       container.user === undefined && user !== undefined
-        ? { rule: "users", field: "/user", value: user }
-        : { rule: "users", field: `/containers(${i})/user`, value: container.user ?? "" },
+        ? { rule: "users", field: "/user", value: user, hasImage: container.image !== undefined }
+        : {
+            rule: "users",
+            field: `/containers(${i})/user`,
+            value: container.user ?? "",
+            hasImage: container.image !== undefined,
+          },
       ...accessOfFetches(container.artifacts, `/containers(${i})/artifacts`),
       ...accessOfLinuxInfo(container.linuxInfo, `/containers(${i})/linuxInfo`),
     ]),

@@ -2,12 +2,14 @@ import type { App } from "../runspec/app/app.ts";
 import { inCurrentFormat } from "../runspec/app/read-app.ts";
 import { isSameConfig } from "../runspec/app/same-config.ts";
 import type { Pod } from "../runspec/pod/pod.ts";
+import { inRole } from "../runspec/team-role.ts";
 
 /**
- * Whether two definitions differ only in instance count, resources, traffic and rollout settings. A difference in any other
+ * Whether two definitions differ only in instance count, resources, role, traffic and rollout settings. A difference in any other
  * field counts as a change to the code that runs, so fields that are added later are covered by default.
  */
-export function runsSameCode(before: App, after: App): boolean {
+export function runsSameCode(before: App, changed: App): boolean {
+  const after = inRole(changed, before.role);
   const resized = after.pod && before.pod ? { ...after, pod: podSizedAs(after.pod, before.pod) } : appSizedAs(after, before);
   return isSameConfig(before, resized) || isSameConfig(inCurrentFormat(before), inCurrentFormat(resized));
 }

@@ -10,7 +10,8 @@ export function definitionToJson(app: App): AppDefinition | PodDefinition {
 }
 
 /** Returns a pod in the format of GET /v2/pods/{id}. Like Marathon, it omits empty lists and maps. */
-export function podToJson(pod: Pod): PodDefinition {
+export function podToJson(stored: Pod): PodDefinition {
+  const { defaultUser: _, ...pod } = stored;
   return { ...withoutEmpty(pod), containers: pod.containers.map(withoutEmpty) };
 }
 

@@ -4,6 +4,8 @@ import { nested, violation, type Violation } from "./failure.ts";
 import { checkId } from "./path-id.ts";
 import { heldByOthers, type Holders, holdersOf, exclusiveVolumeNames } from "./app/external-volumes.ts";
 import { enforcedRole } from "./app/read-app.ts";
+import { isResident } from "./app/resident.ts";
+import { teamRoleOf } from "./team-role.ts";
 import type { Sliced } from "../slices.ts";
 import type { Root, RootChange } from "./root.ts";
 import type { App } from "./app/app.ts";
@@ -32,11 +34,14 @@ export function* validateRoot(
   let holders: Holders | undefined;
   for (const [i, app] of changed.entries()) {
     const previous = before.apps.get(app.id);
+    const teamRole = teamRoleOf(config, app.id);
     const rules = {
       enableFeatures: config.enableFeatures,
       defaultRole: config.mesosRole,
-      existingRole: previous?.role,
-      enforcedRole: enforcedRole(app.id, after.groups, config),
+      // `forbiddenGrowth` decides who may create an app with volumes outside its team's role.
+      existingRole:
+        previous?.role ?? (teamRole !== undefined && isResident(app) && config.mesosRole !== "*" ? config.mesosRole : undefined),
+      enforcedRole: teamRole ?? enforcedRole(app.id, after.groups, config),
     };
     const all = validate(app, rules);
     const accepted = new Set(all.length > 0 && previous ? validate(previous, rules).map(textOf) : []);

@@ -3,7 +3,8 @@ import type { App } from "./app.ts";
 
 /** Returns an app with the keys and the key order of GET /v2/apps/{id}. Absent fields are omitted, never null. */
 export function appToJson(app: App): AppDefinition {
-  const json: { -readonly [K in keyof AppDefinition]: AppDefinition[K] } = { ...app };
+  const json: { -readonly [K in keyof AppDefinition]: AppDefinition[K] } & { defaultUser?: unknown } = { ...app };
+  if ("defaultUser" in json) delete json.defaultUser;
   for (const key of omittedWhenEmpty) {
     if (Object.keys(app[key]).length === 0) delete json[key];
   }
@@ -19,7 +20,7 @@ const isOmittedWhenEmpty: ReadonlySet<string> = new Set(omittedWhenEmpty);
 
 /** Returns one field of {@link appToJson} without copying the app, or undefined if the field is absent. */
 export function appFieldToJson(app: App, name: string): unknown {
-  if (!Object.hasOwn(app, name)) return undefined;
+  if (!Object.hasOwn(app, name) || name === "defaultUser") return undefined;
   if (name === "portDefinitions") return appToJson(app).portDefinitions;
   const value = app[name as keyof App];
   return isOmittedWhenEmpty.has(name) && Object.keys(value as object).length === 0 ? undefined : value;

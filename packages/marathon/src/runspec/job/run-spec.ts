@@ -3,13 +3,22 @@ import { must } from "@mesolite/base";
 import type { MarathonConfig } from "../../config.ts";
 import type { RawApp, App } from "../app/app.ts";
 import { enforcedRole, type Groups, newApp } from "../app/read-app.ts";
+import { teamRoleOf } from "../team-role.ts";
+
+export type StoredJob = Job & Pick<App, "defaultUser">;
+
+/** Returns a job as clients see it. */
+export function shownJob(stored: StoredJob): Job {
+  const { defaultUser: _, ...job } = stored;
+  return job;
+}
 
 /**
  * Represents a run as an app with one instance for each rank, so that it is matched against offers, launched, killed and explained like any
  * app.
  * @param id see `runSpecId`
  */
-export function runSpecOf(job: Job, id: string, config: MarathonConfig, version: string): App {
+export function runSpecOf(job: StoredJob, id: string, config: MarathonConfig, version: string): App {
   const { run, labels } = job;
   const raw: RawApp = {
     id,
@@ -46,7 +55,8 @@ export function runSpecOf(job: Job, id: string, config: MarathonConfig, version:
   };
   const app = newApp(raw, "/", config, version, new Map());
   const spec = must(app.ok ? app.value : undefined, "the app of a run");
-  return job.revocable ? { ...spec, revocable: true } : spec;
+  const { revocable, defaultUser } = job;
+  return { ...spec, ...(revocable && { revocable }), ...(defaultUser !== undefined && { defaultUser }) };
 }
 
 /** Whether the tasks of the job's runs have ranks. The rank of a task is the number of its instance. */
@@ -80,9 +90,9 @@ export function jobPath(jobId: string): string {
   return `/${jobId.replaceAll(".", "/")}`;
 }
 
-/** The role that a job's top-level group enforces, if any: `eng.report` belongs to the group `/eng`. */
+/** The role that a job's policy or top-level group enforces, if any: `eng.report` belongs to the group `/eng`. */
 export function enforcedJobRole(jobId: string, groups: Groups, config: MarathonConfig): string | undefined {
-  return enforcedRole(jobPath(jobId), groups, config);
+  return teamRoleOf(config, jobPath(jobId)) ?? enforcedRole(jobPath(jobId), groups, config);
 }
 
 export function isRunSpecId(id: string): boolean {

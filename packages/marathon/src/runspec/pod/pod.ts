@@ -4,7 +4,10 @@ import type { Endpoint, Infer, PodContainer, podFields } from "@mesolite/api";
  * A pod in the format of Marathon's REST API: containers that are launched together on one agent, share a network and volumes,
  * and terminate together. Defaults are filled in, and the ID is absolute.
  */
-export interface Pod extends Infer<typeof podFields> {}
+export interface Pod extends Infer<typeof podFields> {
+  /** See `App.defaultUser`. */
+  readonly defaultUser?: string | undefined;
+}
 
 /** An endpoint of a pod, with the container that it belongs to. */
 export interface PodPort {

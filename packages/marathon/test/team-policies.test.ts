@@ -1,0 +1,265 @@
+/** The policy of a team: its role, its default user, and the names that it owns. */
+import { containerUserLabel } from "@mesolite/http-api";
+import { describe, expect, it } from "vitest";
+import { sleepApp } from "./fake-cluster.ts";
+import { type Teams, teams } from "./teams.ts";
+
+const policyOf = (team: string, more: object = {}) => ({
+  team,
+  role: team,
+  apps: [`/${team}`, `/${team}/%`],
+  users: ["nobody", "2001:2001"],
+  default_user: "nobody",
+  container_root: true,
+  ...more,
+});
+const policies = (ofEng: object = {}) => ({ app_policies: [policyOf("eng", ofEng), policyOf("ops")] });
+
+const web = (more: object = {}) => sleepApp("/eng/web", 1, more);
+const bridge = { networks: [{ mode: "container/bridge" }] };
+const image = (parameters: Record<string, string> = {}, volumes: object[] = []) => ({
+  ...bridge,
+  container: {
+    type: "DOCKER",
+    docker: { image: "web", parameters: Object.entries(parameters).map(([key, value]) => ({ key, value })) },
+    volumes,
+  },
+});
+const mount = (hostPath: string) => image({}, [{ containerPath: "/d", hostPath, mode: "RW" }]);
+const container = { name: "a", resources: { cpus: 0.1, mem: 32 }, exec: { command: { shell: "sleep 300" } } };
+const refusal = (text: string) => ({ status: 403, json: { message: expect.stringContaining(text) } });
+
+function settledRoles({ c }: Teams, id = "/eng/web"): string[] {
+  c.advance(60_000);
+  return c.marathon.state.instances
+    .ofApp(id)
+    .map(({ role, condition }) => `${role} ${condition}`)
+    .sort();
+}
+
+/** The user on the agent and the user inside the container, of the last task that is launched. */
+function launchedUsers({ c }: Teams): (string | undefined)[] {
+  c.advance(30_000);
+  const { command, labels } = [...c.tasks.values()].at(-1)!.info;
+  return [command?.user, labels?.labels?.find(({ key }) => key === containerUserLabel)?.value];
+}
+
+describe("the role", () => {
+  it("applies whatever happens to the group", () => {
+    const t = teams(policies());
+    t.olga("POST", "/v2/groups", { id: "/eng", enforceRole: false });
+    expect(t.ann("POST", "/v2/apps", web({ role: "*", acceptedResourceRoles: ["*"] })).json.role).toBe("eng");
+    expect(t.ann("POST", "/v2/pods", { id: "/eng/pod", containers: [container] }).json.role).toBe("eng");
+    expect([...settledRoles(t), ...settledRoles(t, "/eng/pod")]).toEqual(["eng Running", "eng Running"]);
+    t.olga("DELETE", "/v2/groups/eng");
+    t.c.advance(60_000);
+    expect(t.olga("POST", "/v2/apps", sleepApp("/eng", 1)).json.role).toBe("eng");
+  });
+
+  it("applies to the runs of a job that is older", () => {
+    const t = teams();
+    t.ann("POST", "/v1/jobs", { id: "eng.job", run: { cmd: "sleep 300", cpus: 0.1, mem: 32 } });
+    t.setAcls(policies());
+    expect(settledRoles(t, `/eng/job/${t.ann("POST", "/v1/jobs/eng.job/runs").json.id}`)).toEqual(["eng Running"]);
+    expect(launchedUsers(t)).toEqual([undefined, undefined]);
+  });
+
+  it.each([{ role: "ops" }, { acceptedResourceRoles: ["ops"] }])("%j is invalid", (more) => {
+    expect(teams(policies()).ann("POST", "/v2/apps", web(more)).status).toBe(422);
+  });
+
+  it("an older app keeps its instances, gets new ones in the role, and cannot roll back out of it", () => {
+    const t = teams();
+    const { version } = t.ann("POST", "/v2/apps", web()).json;
+    t.c.advance(20_000);
+    t.setAcls(policies());
+    t.ann("POST", "/v2/apply", [web()]);
+    expect(t.ann("GET", "/v2/apps/eng/web").json.app).toMatchObject({ version, role: "*" });
+    t.ann("PATCH", "/v2/apps/eng/web", { instances: 2 });
+    expect(settledRoles(t)).toEqual(["* Running", "eng Running"]);
+    expect(launchedUsers(t)).toEqual([undefined, undefined]);
+    for (const path of ["/v2/apps/eng/web", "/v2/groups/eng"]) {
+      t.ann("PATCH", "/v2/apps/eng/web", { cmd: "sleep 301", instances: 1 });
+      t.c.advance(60_000);
+      expect(t.ann("PUT", path, { version }).status).toBe(200);
+      expect(settledRoles(t)).toEqual(["eng Running"]);
+      expect(launchedUsers(t)).toEqual(["nobody", undefined]);
+    }
+    expect(t.ann("GET", `/v2/apps/eng/web/versions/${version}`).json.role).toBe("*");
+  });
+
+  it("cancelling the first update of an older app keeps its instance", () => {
+    const t = teams();
+    t.ann("POST", "/v2/apps", web());
+    t.c.advance(20_000);
+    t.setAcls(policies());
+    const { deploymentId } = t.ann("PATCH", "/v2/apps/eng/web", { cpus: 1000 }).json;
+    expect(t.ann("DELETE", `/v2/deployments/${deploymentId}`).status).toBe(200);
+    expect(settledRoles(t)).toEqual(["* Running"]);
+    expect(t.ann("GET", "/v2/apps/eng/web").json.app.role).toBe("eng");
+  });
+
+  it("an app with volumes in another role keeps them, and only an administrator can grow it", () => {
+    const t = teams();
+    Object.assign(t.c.marathon.state.config, { mesosRole: "old" });
+    const db = web({ container: { type: "MESOS", volumes: [{ containerPath: "data", mode: "RW", persistent: { size: 1 } }] } });
+    t.ann("POST", "/v2/apps", db);
+    t.c.advance(20_000);
+    t.setAcls(policies());
+    expect(t.ann("POST", "/v2/apply", [{ ...db, cmd: "sleep 301" }]).status).toBe(200);
+    expect(settledRoles(t)).toEqual(["old Running"]);
+    for (const more of [{ instances: 2 }, { mem: 999 }, { resourceLimits: { mem: "unlimited" } }])
+      expect(t.ann("PATCH", "/v2/apps/eng/web", more)).toMatchObject(refusal("Only an administrator"));
+    expect(t.olga("PATCH", "/v2/apps/eng/web", { instances: 2 }).status).toBe(200);
+    expect(t.ann("POST", "/v2/apps", { ...db, id: "/eng/new", role: "old" }).json.role).toBe("eng");
+  });
+
+  it("with a limit, requests must count and resource limits are capped", () => {
+    const { c, ann } = teams(policies({ task_limits: { cpus: 2, mem: 512 } }));
+    expect(ann("POST", "/v2/apps", web({ cpus: 0.001 }))).toMatchObject(refusal("/cpus is 0"));
+    expect(ann("POST", "/v2/apps", web({ mem: 1 }))).toMatchObject(refusal("at least 32"));
+    ann("POST", "/v2/apps", web({ mem: 32, resourceLimits: { cpus: 1, mem: "unlimited" } }));
+    c.advance(20_000);
+    expect([...c.tasks.values()][0]?.info.limits).toEqual({ cpus: { value: 1 }, mem: { value: 512 } });
+    expect(ann("PATCH", "/v2/apps/eng/web", { cpus: 0.001 }).status).toBe(403);
+  });
+});
+
+describe("the user", () => {
+  it.each<[string, object, string, string | undefined]>([
+    ["a command", {}, "nobody", undefined],
+    ["an image", image(), "nobody", ""],
+    ["an image as root", { ...image(), user: "root" }, "nobody", "root"],
+    ["an image with its own account", image({ user: "postgres" }), "nobody", "postgres"],
+    ["an image with a user of the team", image({ user: "2001:2001" }), "2001:2001", undefined],
+    ["an image on the host network", { ...image(), networks: [], labels: { [containerUserLabel]: "0" } }, "nobody", undefined],
+    ["an image with a listed host path", mount("/srv/eng"), "nobody", ""],
+    ["an image with a host path that may be a link", mount("/srv/eng/link"), "nobody", undefined],
+  ])("of %s", (_, more, ...users) => {
+    const t = teams(policies({ host_paths: ["/srv/eng", "/srv/eng/%"] }));
+    const { version } = t.ann("POST", "/v2/apps", web(more)).json;
+    expect(launchedUsers(t)).toEqual(users);
+    expect(t.ann("POST", "/v2/apply", [web(more)]).status).toBe(200);
+    expect(t.ann("GET", "/v2/apps/eng/web").json.app.version).toBe(version);
+  });
+
+  it("of a pod", () => {
+    const t = teams(policies());
+    t.ann("POST", "/v2/pods", {
+      id: "/eng/pod",
+      ...bridge,
+      containers: [{ ...container, image: { kind: "DOCKER", id: "web" } }],
+    });
+    expect(launchedUsers(t)).toEqual(["nobody", ""]);
+  });
+
+  it("of a job, also after its schedules change", () => {
+    const t = teams(policies());
+    t.ann("POST", "/v1/jobs", { id: "eng.job", run: { cmd: "sleep 300", cpus: 0.1, mem: 32 } });
+    expect(t.ann("POST", "/v1/jobs/eng.job/schedules", { id: "yearly", cron: "0 0 1 6 *" }).status).toBe(201);
+    t.ann("POST", "/v1/jobs/eng.job/runs");
+    expect(launchedUsers(t)).toEqual(["nobody", undefined]);
+  });
+
+  it.each<[string, object, object]>([
+    ["root in containers is revoked", image({ user: "0" }), policies({ container_root: false })],
+    ["the policy is removed", {}, {}],
+  ])("does not become root when %s", (_, more, next) => {
+    const t = teams(policies());
+    t.ann("POST", "/v2/apps", web(more));
+    t.c.advance(20_000);
+    t.setAcls(next);
+    expect(t.ann("PATCH", "/v2/apps/eng/web", { instances: 2, mem: 70 }).status).toBe(200);
+    expect(launchedUsers(t)).toEqual(["nobody", undefined]);
+    expect([...t.c.tasks.values()].flatMap(({ info }) => info.container?.docker?.parameters ?? [])).not.toContainEqual({
+      key: "user",
+      value: "0",
+    });
+  });
+
+  it.each<[object, object, string]>([
+    [{ user: "root" }, {}, "may not run tasks as this user"],
+    [{ ...image({ user: "0" }), networks: [] }, {}, "shares the machine's network"],
+    [image({ u: "0" }), { container_root: false }, "mesolite team set eng --container-root"],
+    [mount("/a b"), { host_paths: ["/srv"] }, "mesolite team set eng --host-path /srv --host-path '/a b'"],
+    [image({ user: "0", pid: "host" }), {}, "--docker-parameter pid=host"],
+  ])("%j is rejected in plain words", (more, policy, text) => {
+    expect(teams(policies(policy)).ann("POST", "/v2/apps", web(more))).toMatchObject(refusal(text));
+  });
+});
+
+describe("names", () => {
+  const site = (expose: object) => sleepApp("/ops/site", 1, { expose });
+  const shop = { host: "shop.test" };
+  const ownCertificate = { tls: { secret: "eng/tls" } };
+
+  it.each<[object, object, number]>([
+    [shop, { expose: { host: "SHOP.test.", path: "/login" } }, 403],
+    [shop, { expose: { ...shop, group: "internal" } }, 403],
+    [shop, { labels: { HAPROXY_GROUP: "external", HAPROXY_0_VHOST: "a.test,Shop.test", HAPROXY_0_PATH: "/login" } }, 403],
+    [shop, { expose: { host: "*.test" } }, 403],
+    [shop, { expose: { host: "*", ...ownCertificate } }, 403],
+    [{ ...shop, path: "/app" }, { expose: shop }, 403],
+    [{ ...shop, path: "/app" }, { expose: { host: "*" } }, 403],
+    [{ host: "*.test" }, { expose: shop }, 403],
+    [{ host: "*" }, { expose: { host: "*", path: "/login" } }, 403],
+    [{ host: "*" }, { expose: shop }, 201],
+    [shop, { expose: { host: "*" } }, 201],
+    [shop, { expose: { host: "blog.shop.test", ...ownCertificate } }, 201],
+  ])("if another team has %j, %j gets status %i", (theirs, more, status) => {
+    const { ann, otto } = teams(policies());
+    expect(otto("POST", "/v2/apps", site(theirs)).status).toBe(201);
+    expect(ann("POST", "/v2/apps", web(more)).status).toBe(status);
+  });
+
+  it.each(["before the teams existed", "by an administrator"])(
+    "on a host that was shared %s, each team keeps its part",
+    (how) => {
+      const { c, ann, otto, setAcls } = teams(how.startsWith("by") ? policies({ shared_hosts: ["shop.test/blog"] }) : {});
+      otto("POST", "/v2/apps", site(shop));
+      const blog = { ...shop, path: "/blog" };
+      expect(ann("POST", "/v2/apps", web({ expose: blog })).status).toBe(201);
+      c.advance(20_000);
+      if (how.startsWith("before")) setAcls(policies());
+      const change = (...expose: object[]) => ann("PATCH", "/v2/apps/eng/web", { cmd: "sleep 301", expose });
+      expect(change(blog, { ...shop, path: "/login" })).toMatchObject(refusal("--shared-host shop.test/login"));
+      expect(change({ ...blog, ...ownCertificate })).toMatchObject(refusal("certificate of a host that belongs to the team ops"));
+      expect(change(blog, { ...shop, path: "/blog/feed" }).status).toBe(200);
+      expect(otto("PATCH", "/v2/apps/ops/site", { expose: { ...shop, tls: { secret: "ops/tls" } } }).status).toBe(200);
+    },
+  );
+
+  it("a host is free once the deployment that removes it has finished", () => {
+    const { c, ann, otto } = teams(policies());
+    otto("POST", "/v2/apps", site(shop));
+    c.advance(20_000);
+    otto("PATCH", "/v2/apps/ops/site", { cmd: "sleep 301", expose: { host: "new.test" } });
+    expect(ann("POST", "/v2/apps", web({ expose: shop })).status).toBe(403);
+    c.advance(60_000);
+    expect(ann("POST", "/v2/apps", web({ expose: shop })).status).toBe(201);
+  });
+
+  it("an administrator can move a host in one request", () => {
+    const { c, olga } = teams(policies());
+    olga("POST", "/v2/apps", site(shop));
+    c.advance(20_000);
+    expect(olga("POST", "/v2/apply", [site({ host: "new.test" }), web({ expose: shop })]).status).toBe(200);
+  });
+
+  it.each([
+    ["/ops/db:5432", "OpsDB:80"],
+    ["198.18.0.9:80", "198.18.0.9:81"],
+  ])("the virtual IP %s is shared only within its team", (theirs, wanted) => {
+    const { ann, otto } = teams(policies());
+    const vip = (VIP_0: string) => ({ portDefinitions: [{ port: 0, labels: { VIP_0 } }] });
+    otto("POST", "/v2/apps", sleepApp("/ops/a", 1, vip(theirs)));
+    expect(ann("POST", "/v2/apps", web(vip(wanted)))).toMatchObject(refusal("belongs to the team ops"));
+    expect(otto("POST", "/v2/apps", sleepApp("/ops/b", 1, vip(wanted))).status).toBe(201);
+  });
+
+  it("a DNS name stays with its app", () => {
+    const { ann, olga } = teams(policies());
+    olga("POST", "/v2/apps", sleepApp("/web.eng", 1));
+    expect(ann("POST", "/v2/apps", web())).toMatchObject(refusal("DNS name web.eng"));
+  });
+});
