@@ -133,10 +133,12 @@ export const directoryOrder = {
     "workloads/",
     "invariant-watch.ts",
     "world.ts",
+    "shared-cluster.ts",
     // A run of one seed, and of many.
     "faults/",
     "final-checks.ts",
     "run-seed.ts",
+    "run-backlog.ts",
     "batch.ts",
     "index.ts",
   ],

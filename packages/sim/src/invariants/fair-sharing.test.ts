@@ -9,7 +9,7 @@ const request = { role: "web", name: "ranks", isGang: true, count: 2, amounts: n
 function master({ task = {}, ...sharing } = {}) {
   const state = {
     flags: { preemptibleRoles: ["batch", "web"] },
-    tasks: new Map([["f", { active: new Map([["t", { kill: {}, resources: [cpus(1)], ...task }]]) }]]),
+    tasks: new Map([["f", { active: new Map([["t", { kill: {}, definition: {}, resources: [cpus(1)], ...task }]]) }]]),
     agents: new Map([["a", { id: "a", used: [cpus(1)] }]]),
     recoveredAgents: new Map(),
     offers: new Map([["o", { agentId: "a", resources: [cpus(1, "web")] }]]),

@@ -1,5 +1,6 @@
+import { jobPriorityLabel } from "@mesolite/base";
 import type { AgentRecord, HoldRecord, Master, MasterState, Preemption } from "@mesolite/master";
-import { isPersistentVolume } from "@mesolite/resources";
+import { isPersistentVolume, isWithinRoles } from "@mesolite/resources";
 import { Violation } from "../violation.ts";
 import { amounts } from "./amounts.ts";
 
@@ -72,14 +73,17 @@ export class FairSharing {
 function checkPreemption(state: MasterState, { atMs, taskId, frameworkId, role, beneficiary, entitlement }: Preemption): void {
   const task = state.tasks.get(frameworkId)?.active.get(taskId);
   const what = `task ${taskId} of role ${role} was preempted`;
-  if (!state.flags.preemptibleRoles.includes(role)) fail(`${what}, but its role is not preemptible`);
-  if (role === beneficiary.role) fail(`${what} for its own role`);
+  if (!isWithinRoles(role, state.flags.preemptibleRoles)) fail(`${what}, but its role is not preemptible`);
+  const isOwnJob =
+    frameworkId === beneficiary.frameworkId && task?.definition.labels?.labels?.some(({ key }) => key === jobPriorityLabel);
+  if (role === beneficiary.role && !isOwnJob) fail(`${what} for its own role`);
   if (task?.kill === undefined) fail(`${what}, but is not being killed`);
   if (task.resources.some(isPersistentVolume)) fail(`${what}, although it has a persistent volume`);
   const isReversal = state.sharing.preemptions.some(
     (other) => other.role === beneficiary.role && other.beneficiary.role === role && atMs - other.atMs < reversalDelayMs,
   );
-  if (isReversal && entitlement !== "guarantee") fail(`${what} for role ${beneficiary.role}, which it had recently preempted`);
+  if (isReversal && role !== beneficiary.role && entitlement !== "guarantee")
+    fail(`${what} for role ${beneficiary.role}, which it had recently preempted`);
 }
 
 /** The offers of a hold must be enough for all of its tasks, so that a gang can start as a whole. */
