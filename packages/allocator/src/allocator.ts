@@ -110,6 +110,13 @@ export class Allocator {
     for (const [role, weight] of weights) this.pool.roles.setWeight(role, weight);
   }
 
+  /** Replaces the option `preemptibleRoles`. */
+  setPreemptibleRoles(preemptibleRoles: readonly string[]): void {
+    this.pool.options = { ...this.pool.options, preemptibleRoles };
+    this.pool.roles.setPreemptible(preemptibleRoles);
+    noteQuotaChange(this.pool);
+  }
+
   /** Sets a role's quota. A quota without guarantees and limits removes the role's quota. */
   updateQuota(role: string, quota: Quota): void {
     this.pool.roles.setQuota(role, quota);

@@ -72,6 +72,7 @@ export interface PoolView {
     readonly minAllocatable: readonly MinAllocatable[];
   };
   readonly holds?: ReadonlyMap<number, Hold> | undefined;
+  readonly heldQuota?: ReadonlyMap<string, readonly number[]> | undefined;
   readonly filters: {
     blocking(client: number, agent: number, want: Float64Array, extras: Resources): OfferFilter | undefined;
   };
@@ -208,14 +209,16 @@ function clip(pool: PoolView, quota: QuotaState, node: QuotaHolder, evaluation: 
   const owner = quotaOwnerOf(node);
   const limited = owner.limit.length > 0;
   if (quota.stage === "everything" && !limited && quota.required.length === 0) return true;
+  const held = limited ? pool.heldQuota?.get(owner.path) : undefined;
   let useful = quota.stage === "everything";
   for (let r = 0; r < evaluation.want.length; r++) {
     const available = (evaluation.want[r] as number) + extraAmount(evaluation.extras, pool.names.names[r] as string);
     if (available === 0) continue;
     const missing = quota.stage === "guarantees" ? missingOf(owner, r) : 0;
-    const given = Math.min(available, missing);
+    const limitLeft = Math.max(0, limitLeftOf(owner, r) - (held?.[r] ?? 0));
+    const given = Math.min(available, missing, held === undefined ? missing : limitLeft);
     if (given > 0) useful = true;
-    const byLimit = Math.max(0, limitLeftOf(owner, r) - given);
+    const byLimit = Math.max(0, limitLeft - given);
     const byHeadroom = surplus(pool, quota, node, r);
     const allowed = given + Math.min(available - given, byLimit, byHeadroom);
     if (allowed >= available) continue;

@@ -1,4 +1,4 @@
-import { addResources, type Quantities } from "@mesolite/resources";
+import { addResources, type Quantities, topLevelRole } from "@mesolite/resources";
 import { take } from "./accounts.ts";
 import { consider, isRemote, makeEvaluation, type PoolView, type QuotaState } from "./consider.ts";
 import { isUnsatisfied, requiredHeadroom } from "./guarantees.ts";
@@ -19,16 +19,30 @@ export function setHold(pool: Pool, agentId: string, spec: HoldSpec | undefined)
   const agent = pool.agents.rowOf(agentId);
   if (agent === undefined) return;
   const before = pool.holds?.get(agent);
-  if (spec === undefined) dropHold(pool, agent);
-  else (pool.holds ??= new Map()).set(agent, { ...spec, amounts: knownAmounts(pool, spec.amounts) });
+  dropHold(pool, agent);
+  if (spec !== undefined) {
+    const hold = { ...spec, amounts: knownAmounts(pool, spec.amounts) };
+    (pool.holds ??= new Map()).set(agent, hold);
+    countHeld(pool, hold, 1);
+  }
   if (before === undefined || (spec !== undefined && (spec.isClosed || !before.isClosed))) return;
   noteGrowth(pool, agent, true);
   noteQuotaChange(pool);
 }
 
 export function dropHold(pool: Pool, agent: number): void {
+  const hold = pool.holds?.get(agent);
+  if (hold !== undefined) countHeld(pool, hold, -1);
   pool.holds?.delete(agent);
   if (pool.holds?.size === 0) pool.holds = undefined;
+}
+
+function countHeld(pool: Pool, { role, amounts }: Hold, factor: 1 | -1): void {
+  const owner = topLevelRole(role);
+  const sum = pool.heldQuota?.get(owner) ?? [];
+  accumulate(sum, amounts, factor);
+  if (sum.some((millis) => millis > 0)) (pool.heldQuota ??= new Map()).set(owner, sum);
+  else pool.heldQuota?.delete(owner);
 }
 
 /** Omits unknown resource names. They come from frameworks, and so must not get a column. */
@@ -56,7 +70,7 @@ export function mayUseAgent(pool: Pool, frameworkId: string, role: string, agent
 
 /**
  * Allocates the needed scalars on all given agents or on none, regardless of holds, filters and the order of shares. Each
- * allocation also includes the agent's other free resources, such as ports, as far as quota allows.
+ * allocation also includes the agent's other free resources, such as ports, as far as quota allows. The agents' holds end.
  * @param needs the scalars by agent ID
  * @returns undefined if an agent lacks the resources, or if quota does not allow their sum
  */
@@ -90,6 +104,7 @@ export function offerHeld(
     return resources;
   };
   const needed = parts.map(({ agent, amounts }) => allocate(agent, amounts, []));
+  for (const { agentId } of parts) setHold(pool, agentId, undefined);
   const view: PoolView = {
     ...pool,
     holds: undefined,

@@ -15,7 +15,7 @@ export interface RestOfRound {
 
 /**
  * Withholds an agent's free resources from allocation rounds, so that they accumulate for a waiting task. A hold is not an
- * allocation: the resources stay free, and count toward no share or quota.
+ * allocation: the resources stay free, and count toward no share. Only the role's limit keeps room for them.
  */
 export interface Hold {
   /** The role of the waiting task. */
@@ -30,7 +30,7 @@ export interface Hold {
 
 /** Everything that a round reads and changes. Mutable, owned by one {@link Allocator}. */
 export interface Pool {
-  readonly options: AllocatorOptions;
+  options: AllocatorOptions;
   readonly names: ResourceIndex;
   readonly agents: AgentTable;
   readonly clients: ClientTable;
@@ -69,6 +69,8 @@ export interface Pool {
   pass: number;
   /** The holds by agent row. Undefined while there are none, so that a round does not have to look them up. */
   holds: Map<number, Hold> | undefined;
+  /** The sum of the holds by top-level role. Offers leave this much of the role's limit unused. */
+  heldQuota?: Map<string, number[]> | undefined;
 }
 
 export function makePool(options: AllocatorOptions): Pool {

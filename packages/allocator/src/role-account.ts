@@ -12,6 +12,9 @@ export interface RoleAccount {
   readonly weight: number;
   /** All scalars that are offered or allocated to the role. Its share is computed from these. */
   readonly allocated: Quantities;
+  /** The part of `allocated` that is not in a sub-role. */
+  readonly ownAllocated: Quantities;
+  readonly hasSubroles: boolean;
   /** The role's quota consumption, including offers. */
   readonly consumed: Quantities;
   readonly guarantees: Quantities;
@@ -28,6 +31,8 @@ export function roleAccount(pool: Pool, role: string): RoleAccount {
   return {
     weight: roles.weightOf(role),
     allocated: names.quantitiesOf(node === undefined ? [] : roles.table.allocated.row(node.row)),
+    ownAllocated: names.quantitiesOf(node === undefined ? [] : roles.table.allocated.row(node.ownRow)),
+    hasSubroles: node !== undefined && node.children.size > 0,
     consumed: names.quantitiesOf(consumed),
     guarantees: node?.quota?.guarantees ?? new Map(),
     limits: node?.quota?.limits ?? new Map(),

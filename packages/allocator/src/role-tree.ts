@@ -1,4 +1,4 @@
-import { roleAncestors, type Quantities, type Limits } from "@mesolite/resources";
+import { isWithinRoles, roleAncestors, type Quantities, type Limits } from "@mesolite/resources";
 import { accumulate, type Amounts, type ResourceIndex } from "./resource-index.ts";
 import { ShareOrder } from "./share-order.ts";
 import { ShareTable, type Totals } from "./share-table.ts";
@@ -39,7 +39,7 @@ export interface RoleNode {
   /** The `allocation_info` object that all resources allocated to the role share. */
   readonly allocation: { readonly role: string };
   /** Whether the role or one of its ancestors is listed in `preemptibleRoles`. Absent in snapshots of earlier releases. */
-  readonly isPreemptible?: boolean | undefined;
+  isPreemptible?: boolean | undefined;
 }
 
 /** Returns the top-level role, whose quota and consumption apply to all its sub-roles. */
@@ -60,7 +60,7 @@ export class RoleTree {
   private readonly weights = new Map<string, number>();
   private readonly names: ResourceIndex;
   private readonly clients: ShareTable;
-  private readonly preemptible: readonly string[] | undefined;
+  private preemptible: readonly string[] | undefined;
 
   constructor(totals: Totals, clients: ShareTable, names: ResourceIndex, preemptible?: readonly string[]) {
     this.preemptible = preemptible;
@@ -124,6 +124,11 @@ export class RoleTree {
       this.table.remove(current.ownRow);
       current = current.parent;
     }
+  }
+
+  setPreemptible(roles: readonly string[]): void {
+    this.preemptible = roles;
+    for (const node of this.nodes.values()) node.isPreemptible = isWithinRoles(node.path, roles);
   }
 
   setWeight(path: string, weight: number): void {

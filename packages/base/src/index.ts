@@ -31,3 +31,4 @@ export * from "./span-text.ts";
 export * from "./split-lines.ts";
 export * from "./turn.ts";
 export * from "./uuid.ts";
+export { gangLabel, jobPriorityLabel } from "./preemption-labels.ts";

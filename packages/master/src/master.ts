@@ -38,6 +38,7 @@ import { handleSchedulerCall } from "./schedulers/call-queue.ts";
 import { receiveFromDriver } from "./schedulers/driver-receive.ts";
 import { takeThrottled, throttle } from "./schedulers/rate-limits.ts";
 import { offerCompleteHolds } from "./sharing/holds.ts";
+import { updatePreemptibleRoles } from "./sharing/preemptible-roles.ts";
 import { reviewRequests } from "./sharing/review.ts";
 import { start } from "./start.ts";
 import { type MasterState, newMasterState } from "./state/master-state.ts";
@@ -111,7 +112,7 @@ function handle(turn: Turn, event: MasterEvent): void {
       return void turn.state.subscribers.delete(event.streamId);
     case "aclsChanged":
       turn.state.flags = { ...turn.state.flags, acls: event.acls };
-      return;
+      return updatePreemptibleRoles(turn);
     case "whitelistRead":
       return applyWhitelist(turn, event.hosts);
     case "allocationDue":

@@ -98,7 +98,7 @@ function upgradeState({ state }: Master): void {
   former.messagesByPrincipal ??= new Map();
   former.throttles ??= new Map();
   former.removals ??= new Map();
-  former.sharing ??= newSharingState();
+  former.sharing = { ...newSharingState(), ...former.sharing };
   former.nextRemovalAtMs ??= 0;
   former.usage ??= newUsageState();
   former.frameworksByPid ??= new Map();

@@ -6,6 +6,7 @@ import { openMigrationWindow } from "./registry/migration-window.ts";
 import { recoverRegistry } from "./registry/recover.ts";
 import { putMaster, putWeight } from "./registry/registry.ts";
 import { expectOutdatedFrameworks, recoveryTimeoutMs } from "./registry/restored-registry.ts";
+import { updatePreemptibleRoles } from "./sharing/preemptible-roles.ts";
 import { reviewIntervalMs, scheduleReview } from "./sharing/requests.ts";
 import { log, persist, setTimer, type Turn } from "./turn.ts";
 import { recoverUsage } from "./usage/ledger.ts";
@@ -30,6 +31,7 @@ export function start(turn: Turn, event: Started): void {
   setTimer(turn, event.flags.allocationIntervalMs, { kind: "allocationDue", batch: true });
   setTimer(turn, event.flags.registryGcIntervalMs, { kind: "registryGcDue" });
   if (event.flags.preemptibleRoles.length > 0) scheduleReview(turn, reviewIntervalMs);
+  updatePreemptibleRoles(turn);
   startProbing(turn);
   const expected = state.recoveredAgents.size;
   const timeoutMs = recoveryTimeoutMs(turn, event.recovered);

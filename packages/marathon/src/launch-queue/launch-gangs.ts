@@ -11,7 +11,7 @@ import { recordPartlyFitting, recordUnused, recordUsed } from "../state/offer-st
 import type { Turn } from "../turn.ts";
 import { keyOf, launch, type MatchRound, moveToEnd, type OfferUse, scheduledOf, useOf } from "./use-offer.ts";
 
-/** The number of gangs at the head of the queue that are matched against offers. Each costs one attempt per offer. */
+/** The number of gangs at the head of a role's queue that are matched against offers. Each costs one attempt per offer. */
 const maxGangs = 100;
 
 /**
@@ -31,7 +31,11 @@ export function launchGangs(turn: Turn, round: MatchRound, maxAttempts: number, 
   const { jobs, matchProgress } = turn.state;
   if (jobs.runs.size === 0) return;
   const gangs = round.candidates.flatMap((id) => jobs.runs.get(id) ?? []).filter(({ run }) => run.job.gang);
-  for (const { spec } of gangs.slice(0, maxGangs)) {
+  const counts = new Map<string, number>();
+  for (const { spec } of gangs) {
+    const ahead = counts.get(spec.role) ?? 0;
+    if (ahead === maxGangs) continue;
+    counts.set(spec.role, ahead + 1);
     if (round.attempts > maxAttempts || turn.state.launchTokens <= 0) return;
     if (matchProgress.isFinished(keyOf(spec))) continue;
     launchGang(turn, round, spec, matchEarlier);

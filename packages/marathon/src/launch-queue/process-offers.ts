@@ -37,6 +37,7 @@ import {
   type OfferUse,
   useOf,
 } from "./use-offer.ts";
+import { noteGrowth } from "./waiting-requests.ts";
 
 /**
  * The maximum number of attempts to match an app against an offer in one batch, which is about 10 ms of work. The remaining
@@ -215,10 +216,14 @@ const maxEarlier = 20;
 function matchEarlier(turn: Turn, round: MatchRound, use: OfferUse, gangId: string): boolean {
   const skippedBy = new Set<string>();
   const launches = launchCount(use);
-  for (const id of round.candidates.slice(0, Math.min(maxEarlier, round.candidates.indexOf(gangId)))) {
+  const role = specOf(turn.state, gangId)?.role;
+  const earlier: App[] = [];
+  for (const id of round.candidates) {
+    if (id === gangId || earlier.length === maxEarlier) break;
     const app = specOf(turn.state, id);
-    if (app && canLaunchMore(turn, use)) launchFrom(turn, round, app, use, skippedBy);
+    if (app && app.role === role) earlier.push(app);
   }
+  for (const app of earlier) if (canLaunchMore(turn, use)) launchFrom(turn, round, app, use, skippedBy);
   const isCutShort = launchCount(use) > launches && !canLaunchMore(turn, use) && round.candidates[0] !== gangId;
   return isCutShort || skippedBy.size > 0;
 }
@@ -274,6 +279,7 @@ function launchFrom(turn: Turn, round: MatchRound, app: App, use: OfferUse, skip
       if (!result.ok) {
         unused ??= result.mismatches;
         if (start.pool === use.pool) break; // The remaining instances have the same requirements, so they would not fit either.
+        noteGrowth(turn, spec, start.instance, offer, result.mismatches);
         continue;
       }
       launch(turn, round, spec, use, start, result.match);

@@ -54,7 +54,7 @@ function sendRequests(turn: Turn): void {
   );
   if (search.usesAgentList)
     schedulePoll(turn, Math.min(volumes.nextPollAtMs, Math.max(nowMs, volumes.polledAtMs + maxAgentListAgeMs)));
-  const list = demands.flatMap((demand) => requestOf(demand) ?? []);
+  const list = inMatchOrder(demands, requests.savedFor).flatMap((demand) => requestOf(demand) ?? []);
   const text = JSON.stringify(list);
   const launchCount = state.counters["tasks.launched"];
   // After a launch the master has lowered the count of a request, so even an unchanged list must be sent again.
@@ -63,6 +63,15 @@ function sendRequests(turn: Turn): void {
   requests.sentAtMs = nowMs;
   requests.launchCount = launchCount;
   turn.call({ type: "REQUEST", request: { requests: list } });
+}
+
+/** Sorts the demands of each role into the order in which they get offers. Each role keeps its positions in the list. */
+function inMatchOrder(demands: readonly Demand[], savedFor: readonly string[]): readonly Demand[] {
+  const ranks = new Map(savedFor.map((id, rank) => [id, rank]));
+  const rankOf = ({ spec }: Demand): number => (spec.onEveryAgent ? -1 : (ranks.get(spec.id) ?? savedFor.length));
+  const byRole = new Map<string, Demand[]>(demands.map(({ spec }) => [spec.role, []]));
+  for (const demand of demands.toSorted((a, b) => rankOf(a) - rankOf(b))) byRole.get(demand.spec.role)?.push(demand);
+  return demands.flatMap(({ spec }) => byRole.get(spec.role)?.shift() ?? []);
 }
 
 /** Returns the app IDs, sorted by the largest share of any resource of the cluster that one task needs. */

@@ -1,11 +1,11 @@
-import { must } from "@mesolite/base";
+import { gangLabel, jobPriorityLabel, must } from "@mesolite/base";
 import type { Offer, Offer_Operation, TaskInfo } from "@mesolite/wire";
 import { numbered } from "../instances/instance-numbers.ts";
 import { provision } from "../instances/provision.ts";
 import type { Match } from "../matching/match-offer.ts";
 import { OfferPool } from "../matching/offer-pool.ts";
 import { placedInstances } from "../matching/placed-instances.ts";
-import { rankVariables, withRankLabel } from "../matching/rank-info.ts";
+import { rankLabel, rankVariables, withLabels } from "../matching/rank-info.ts";
 import { launchGroup } from "../matching/task-group.ts";
 import { taskInfo } from "../matching/task-info.ts";
 import type { Instance } from "../model/instance.ts";
@@ -106,14 +106,24 @@ export function launch(
   const fitted = reserved?.match ?? match;
   const { config, random } = state;
   const pod = podOf(app);
-  const job = instance.number === undefined ? undefined : state.jobs.runs.get(app.id)?.run.job;
-  if (job) {
-    const rank = { rank: instance.number ?? 0, size: job.parallelism ?? 1, hosts };
+  const job = state.jobs.runs.get(app.id)?.run.job;
+  const marks = job && { [jobPriorityLabel]: String(job.priority ?? 0), ...(job.gang && { [gangLabel]: app.id }) };
+  if (job && instance.number !== undefined) {
+    const rank = { rank: instance.number, size: job.parallelism ?? 1, hosts };
     const ranked = { ...app, env: { ...rankVariables(rank), ...app.env } };
-    tasks.push(withRankLabel(taskInfo(ranked, instance.task.id, offer, fitted, config, random, enforceRole), rank));
+    tasks.push(
+      withLabels(taskInfo(ranked, instance.task.id, offer, fitted, config, random, enforceRole), {
+        ...marks,
+        ...rankLabel(rank),
+      }),
+    );
   } else if (pod)
     groups.push(launchGroup(pod, instance.task, offer, fitted, config, must(state.frameworkId, "framework id"), enforceRole));
-  else tasks.push(taskInfo(numbered(app, instance), instance.task.id, offer, fitted, config, random, enforceRole));
+  else
+    tasks.push(
+      withLabels(taskInfo(numbered(app, instance), instance.task.id, offer, fitted, config, random, enforceRole), marks),
+    );
+  state.requests.growth.delete(instance.id);
   state.launchTokens--;
   state.counters["tasks.launched"]++;
   round.attempts += attemptsPerLaunch;

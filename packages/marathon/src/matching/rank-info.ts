@@ -13,7 +13,14 @@ export function rankVariables({ rank, size, hosts }: Rank): Readonly<Record<stri
   return hosts ? { ...variables, MARATHON_JOB_HOSTS: hosts.join(",") } : variables;
 }
 
-/** Adds the rank as a label, by which clients of the master can find the task of a rank. */
-export function withRankLabel(task: TaskInfo, { rank }: Rank): TaskInfo {
-  return { ...task, labels: { labels: [...(task.labels?.labels ?? []), { key: "MARATHON_JOB_RANK", value: String(rank) }] } };
+/** The label by which clients of the master can find the task of a rank. */
+export function rankLabel({ rank }: Rank): Readonly<Record<string, string>> {
+  return { MARATHON_JOB_RANK: String(rank) };
+}
+
+/** Adds labels that, unlike those of the definition, do not become environment variables. */
+export function withLabels(task: TaskInfo, added: Readonly<Record<string, string>> | undefined): TaskInfo {
+  if (!added) return task;
+  const kept = (task.labels?.labels ?? []).filter(({ key }) => !Object.hasOwn(added, key));
+  return { ...task, labels: { labels: [...kept, ...Object.entries(added).map(([key, value]) => ({ key, value }))] } };
 }

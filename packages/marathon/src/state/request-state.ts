@@ -1,3 +1,4 @@
+import type { Amounts } from "@mesolite/api";
 import type { KnownAgent } from "./known-agents.ts";
 
 /** What Marathon has reported to the master with REQUEST calls. The state is not stored. */
@@ -15,6 +16,8 @@ export interface RequestState {
   /** The agents that can run a task, by the task's size and constraints. Valid for `agentsRevision` of the known agents. */
   eligible: ReadonlyMap<string, EligibleAgents>;
   agentsRevision: number;
+  /** By instance ID, what a waiting instance with persistent volumes needs in addition to its reservation. */
+  readonly growth: Map<string, { readonly version: string; readonly amounts: Amounts }>;
 }
 
 export interface EligibleAgents {
@@ -34,5 +37,6 @@ export function newRequestState(): RequestState {
     savedFor: [],
     eligible: new Map(),
     agentsRevision: 0,
+    growth: new Map(),
   };
 }

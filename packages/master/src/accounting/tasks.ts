@@ -7,6 +7,7 @@ import type { TaskRecord } from "../state/task.ts";
 import type { Turn } from "../turn.ts";
 import { startMetering, stopMetering } from "../usage/meters.ts";
 import { noteEmptied, release, use } from "./agents.ts";
+import { joinGang, leaveGang } from "./gangs.ts";
 
 /** Returns the framework's tasks, creating an empty collection if needed. */
 export function frameworkTasks(state: MasterState, frameworkId: string): FrameworkTasks {
@@ -59,7 +60,10 @@ export function addTasks(turn: Turn, agentId: string, tasks: readonly TaskRecord
 function enter(turn: Turn, task: TaskRecord): void {
   const { state } = turn;
   publishTaskAdded(turn, task);
-  if (!isTerminal(task.state)) startMetering(turn, task);
+  if (!isTerminal(task.state)) {
+    startMetering(turn, task);
+    joinGang(state, task);
+  }
   frameworkTasks(state, task.frameworkId).active.set(task.id, task);
   let byFramework = state.tasksByAgent.get(task.agentId);
   if (!byFramework) state.tasksByAgent.set(task.agentId, (byFramework = new Map()));
@@ -77,6 +81,7 @@ export function replaceTask(turn: Turn, before: TaskRecord, after: TaskRecord): 
 
 function releaseTask(turn: Turn, task: TaskRecord): void {
   stopMetering(turn, task);
+  leaveGang(turn.state, task);
   release(turn, task.frameworkId, task.agentId, task.resources);
 }
 

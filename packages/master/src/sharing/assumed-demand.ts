@@ -10,6 +10,7 @@ import { planHolds } from "./plan-holds.ts";
 import { isWithinRate, preemptsFor } from "./preempt.ts";
 import { demandOf, newRequest, plainAmounts, signsOf } from "./requests.ts";
 import { Shares } from "./shares.ts";
+import { victimTasks } from "./victims.ts";
 
 // Frameworks such as Spark never send REQUEST. So that they benefit from preemption, the master assumes that such a framework wants
 // another task like its last one, unless it has suppressed offers or has left that much of an offer unused.
@@ -114,7 +115,7 @@ function guessCount(shares: () => Shares, role: string, { launched }: DemandSign
 }
 
 function isBelowGuarantee(shares: Shares, role: string): boolean {
-  return [...shares.account(role).guarantees].some(([name, millis]) => shares.consumed(role, name) < millis);
+  return [...shares.guarantees(role).keys()].some((name) => shares.unmet(role, name) > 0);
 }
 
 /**
@@ -125,8 +126,7 @@ function isBelowGuarantee(shares: Shares, role: string): boolean {
 function guessSize({ state, allocator, nowMs }: Turn, shares: Shares, role: string, signs: DemandSigns): Quantities {
   const { capacity } = allocator;
   const average = (name: string): number => (capacity.get(name) ?? 0) / Math.max(1, state.agents.size);
-  const { guarantees } = shares.account(role);
-  const lacking = (name: string): number => (guarantees.get(name) ?? 0) - shares.consumed(role, name);
+  const lacking = (name: string): number => shares.unmet(role, name);
   const capped = (name: string, millis: number): number =>
     Math.floor(lacking(name) > 0 ? Math.min(millis, lacking(name)) : millis);
   const sizeWith = (millis: number): Quantities => {
@@ -165,7 +165,7 @@ function growHold(turn: Turn, demand: FrameworkDemand, hold: HoldRecord): void {
   if (!isLarger || entitlements.length === 0) return;
   const search = { view: turn, shares, request, tasks: 1, preemptsFor: entitlements, replaced: [hold], maxWork: Infinity };
   const { agents } = planHolds({ ...search, agentIds: [] });
-  const victims = agents.flatMap((agent) => agent.victims.flatMap(({ tasks }) => tasks));
+  const victims = victimTasks(turn, agents);
   if (agents.length === 0 || !isWithinRate(turn, victims.length)) return;
   demand.requests = demand.requests.map((other) => (other === tried ? request : other));
   startHold(turn, request, agents, true);

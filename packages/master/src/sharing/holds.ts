@@ -1,14 +1,17 @@
-import type { Quantities } from "@mesolite/resources";
+import { isReserved, type Quantities, topLevelRole } from "@mesolite/resources";
 import { isOutstanding, offersOnAgent } from "../accounting/offers.ts";
+import { backOff } from "../accounting/request-backoff.ts";
 import { makeOffers } from "../offers/create-offers.ts";
 import { rescindOffer } from "../offers/recover-offers.ts";
 import type { OfferRecord } from "../state/offer.ts";
-import { heldTasks, type HoldRecord, trimOldest, type WaitingRequest } from "../state/sharing.ts";
+import { heldTasks, type HoldRecord, type WaitingRequest } from "../state/sharing.ts";
 import type { TaskRecord } from "../state/task.ts";
 import { log, type Turn } from "../turn.ts";
 import type { AgentPlan } from "./plan-holds.ts";
 import { preempt } from "./preempt.ts";
-import { isOverdue, surveyAgent } from "./survey.ts";
+import { isSameTeam, Shares } from "./shares.ts";
+import { dimensionsOf, isOverdue, surveyAgent, surveyTeam } from "./survey.ts";
+import { victimTasks } from "./victims.ts";
 
 // The life of a hold: it collects resources, closes its agents until their offers have returned, is offered, and ends when that
 // offer has been used or declined.
@@ -16,22 +19,19 @@ import { isOverdue, surveyAgent } from "./survey.ts";
 /** The least time for which a hold waits for its victims after their grace period, and a framework may keep its offers. */
 const minWaitMs = 60_000;
 const checkIntervalMs = 2_000;
-const firstBackoffMs = 10_000;
-const maxBackoffMs = 1_800_000;
-const maxBackoffs = 200;
-const maxAvoidedAgents = 100;
 
 /** Starts one hold on the given agents, and preempts the victims there. It displaces the other holds on those agents. */
 export function startHold(turn: Turn, request: WaitingRequest, agents: readonly AgentPlan[], isPreempting: boolean): void {
   const { state, nowMs } = turn;
   const entitlement = agents[0]?.entitlement ?? "fairShare";
-  const victims = agents.flatMap((agent) => agent.victims.flatMap((victim) => victim.tasks));
+  const victims = victimTasks(turn, agents);
   const graceMs = victims.reduce((longest, task) => Math.max(longest, gracePeriodMs(task)), 0);
   const hold: HoldRecord = {
     request,
     tasks: new Map(agents.map(({ agentId, tasks }) => [agentId, tasks])),
     entitlement,
     isPreempting,
+    isAtLimit: agents.some((agent) => agent.isAtLimit),
     victims: victims.map((task) => preempt(turn, task, request, entitlement)),
     sinceMs: nowMs,
     untilMs: nowMs + graceMs + Math.max(state.flags.requestHoldTimeoutMs, isPreempting ? minWaitMs : 0),
@@ -78,7 +78,7 @@ export function neededBy({ request, tasks }: HoldRecord): ReadonlyMap<string, Qu
 export function offerCompleteHolds(turn: Turn): void {
   for (const hold of turn.state.sharing.holds) {
     if (hold.offerIds) continue;
-    const isComplete = hasCollected(turn, hold);
+    const isComplete = hasCollected(turn, hold) && namesAtLimit(turn, hold).length === 0 && !arePortsInUse(turn, hold);
     if (isComplete && !awaitsPorts(turn, hold)) offerHold(turn, hold);
     else if (hold.isClosed !== isComplete) {
       hold.isClosed = isComplete;
@@ -93,9 +93,31 @@ function hasCollected({ allocator }: Turn, { request, tasks }: HoldRecord): bool
   return true;
 }
 
-/** Most tasks also need ports, which are offered with whatever the hold leaves. Overdue offers of ports are rescinded. */
+/** Returns the resources for which the quota limit has too little room to offer the hold. */
+function namesAtLimit({ allocator }: Turn, hold: HoldRecord): readonly string[] {
+  const { role, amounts } = hold.request;
+  const { limits, consumed } = allocator.roleAccount(topLevelRole(role));
+  return [...amounts].flatMap(([name, millis]) =>
+    (consumed.get(name) ?? 0) + heldTasks(hold) * millis > (limits.get(name) ?? Infinity) ? name : [],
+  );
+}
+
+/** Whether a task that is being killed, or is expected to finish, still has one of the request's fixed ports. */
+function arePortsInUse({ state }: Turn, { request: { ports = [] }, tasks }: HoldRecord): boolean {
+  if (ports.length === 0) return false;
+  return [...tasks.keys()]
+    .flatMap((agentId) => state.agents.get(agentId)?.used ?? [])
+    .flatMap(({ name, ranges }) => (name === "ports" && ranges?.range) || [])
+    .some(({ begin, end }) => ports.some((port) => begin <= port && port <= end));
+}
+
+/**
+ * Most tasks also need ports, and some need their reservation. Both are offered with whatever the hold leaves, so overdue offers of
+ * them are rescinded.
+ */
 function awaitsPorts(turn: Turn, hold: HoldRecord): boolean {
-  const hasPorts = ({ resources }: OfferRecord): boolean => resources.some(({ name }) => name === "ports");
+  const hasPorts = ({ role, resources }: OfferRecord): boolean =>
+    resources.some((one) => one.name === "ports" || (isReserved(one) && isSameTeam(role, hold.request.role)));
   rescindOverdue(turn, hold, hasPorts);
   return [...hold.tasks.keys()].some((agentId) => offersOnAgent(turn, agentId).some(hasPorts));
 }
@@ -110,7 +132,6 @@ function offerHold(turn: Turn, hold: HoldRecord): void {
   const { frameworkId, role } = hold.request;
   const allocations = turn.allocator.offerHeld(frameworkId, role, neededBy(hold), turn.nowMs);
   if (!allocations) return failHold(turn, hold, "its resources can no longer be offered to the framework");
-  for (const agentId of hold.tasks.keys()) turn.allocator.setHold(agentId, undefined);
   hold.offerIds = (makeOffers(turn, allocations).get(frameworkId) ?? []).map(({ id }) => id.value);
   hold.untilMs = turn.nowMs + minWaitMs;
 }
@@ -132,16 +153,26 @@ export function checkHold(turn: Turn, hold: HoldRecord): number {
   if (nowMs >= hold.untilMs) failHold(turn, hold, "the resources were not freed in time");
   if (nowMs >= hold.untilMs || nowMs < hold.checkAtMs) return 0;
   hold.checkAtMs = nowMs + checkIntervalMs;
-  const names = [...request.amounts.keys()];
+  const dimensions = dimensionsOf(request);
   const scope = { needsFinishing: !hold.isPreempting, needsCandidates: (): boolean => false };
   let work = 0;
   for (const [agentId, count] of hold.tasks) {
-    const { free, returning, finishing, tasks } = surveyAgent(turn, agentId, names, scope);
+    const { free, returning, finishing, tasks } = surveyAgent(turn, agentId, dimensions, scope);
     work += 1 + tasks;
-    const isEnough = names.every((name, i) => free[i]! + returning[i]! + finishing[i]! >= count * request.amounts.get(name)!);
+    const isEnough = dimensions.size.every((millis, i) => free[i]! + returning[i]! + finishing[i]! >= count * millis);
     if (isEnough && allocator.mayUseAgent(request.frameworkId, request.role, agentId)) continue;
     endHold(turn, hold);
     return work;
+  }
+  if (namesAtLimit(turn, hold).length > 0) {
+    const team = surveyTeam(turn, dimensions, scope);
+    const shares = Shares.of(turn).withoutHolds();
+    shares.add(request.role, request.amounts, heldTasks(hold));
+    work += team.work;
+    if (team.isComplete && shares.overLimit(request.role, dimensions.names).some((millis, i) => millis > team.expected[i]!)) {
+      endHold(turn, hold);
+      return work;
+    }
   }
   withhold(turn, hold); // The allocator forgets a hold when the agent is added to it again.
   return work;
@@ -154,24 +185,19 @@ export function rescindOverdueOffers(turn: Turn, hold: HoldRecord): void {
   const isShort = (agentId: string, name: string): boolean =>
     turn.allocator.freeAmount(agentId, name) < (hold.tasks.get(agentId) ?? 0) * (amounts.get(name) ?? 0);
   rescindOverdue(turn, hold, ({ agentId, resources }) => resources.some(({ name }) => isShort(agentId, name)));
+  const limited = hasCollected(turn, hold) ? namesAtLimit(turn, hold) : [];
+  if (limited.length === 0) return;
+  for (const offer of turn.state.offers.values()) {
+    if (!isOverdue(offer, turn.nowMs) || !isSameTeam(offer.role, hold.request.role) || !isOutstanding(turn.state, offer))
+      continue;
+    if (offer.resources.some(({ name }) => limited.includes(name))) rescindOffer(turn, offer);
+  }
 }
 
 /** Ends a hold that led to no launch, and delays the next one for its request. */
 function failHold(turn: Turn, hold: HoldRecord, because: string): void {
   const { request } = hold;
   endHold(turn, hold);
-  const backoffs = turn.state.sharing.demands.get(request.frameworkId)?.backoffs;
-  if (!backoffs) return;
-  const before = backoffs.get(request.key);
-  // Holds that fail together count as one failure.
-  const isCounted = before !== undefined && before.untilMs > turn.nowMs;
-  const failures = (before?.failures ?? 0) + (isCounted ? 0 : 1);
-  const delayMs = Math.min(maxBackoffMs, firstBackoffMs * 2 ** (failures - 1));
-  const agentIds = new Set([...(before?.agentIds ?? []), ...hold.tasks.keys()]);
-  trimOldest(agentIds, maxAvoidedAgents);
-  backoffs.delete(request.key);
-  backoffs.set(request.key, { failures, untilMs: turn.nowMs + delayMs, agentIds });
-  trimOldest(backoffs, maxBackoffs);
-  if (!isCounted)
+  if (backOff(turn, request, { agentIds: hold.tasks.keys() }))
     log(turn, "info", `Released the hold for framework ${request.frameworkId} in role '${request.role}': ${because}`);
 }

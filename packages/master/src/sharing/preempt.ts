@@ -5,7 +5,7 @@ import { type Entitlement, type Preemption, trimOldest, type WaitingRequest } fr
 import type { TaskRecord } from "../state/task.ts";
 import { sendKill } from "../tasks/kill.ts";
 import { log, type Turn } from "../turn.ts";
-import type { ClusterView } from "./shares.ts";
+import { type ClusterView, isSameTeam, rivalsKey } from "./shares.ts";
 
 const maxRecorded = 1_000;
 
@@ -66,10 +66,11 @@ function costMs({ preemptionRateLimit }: MasterFlags, tasks: number): number {
 }
 
 /** Kills a task with its own grace period, and records for whom it gave way. */
-export function preempt(turn: Turn, task: TaskRecord, request: WaitingRequest, entitlement: Entitlement): Preemption {
+export function preempt(turn: Turn, task: TaskRecord, request: WaitingRequest, claimed: Entitlement): Preemption {
   const { state, nowMs } = turn;
   const { sharing } = state;
   const { id: taskId, frameworkId, role, agentId } = task;
+  const entitlement = isSameTeam(role, request.role) ? "fairShare" : claimed;
   const beneficiary = { frameworkId: request.frameworkId, role: request.role, name: request.name };
   const amounts = quantitiesOf(task.resources);
   const preemption: Preemption = { atMs: nowMs, taskId, frameworkId, role, agentId, amounts, beneficiary, entitlement };
@@ -78,7 +79,7 @@ export function preempt(turn: Turn, task: TaskRecord, request: WaitingRequest, e
   sendKill(turn, task, { preemption_message: message });
   if (sharing.preemptions.push(preemption) > maxRecorded) sharing.preemptions.shift();
   sharing.preemptedTasks++;
-  const pair = `${request.role} ${role}`;
+  const pair = rivalsKey(request.role, role);
   sharing.preemptedAtMs.delete(pair);
   sharing.preemptedAtMs.set(pair, nowMs);
   trimOldest(sharing.preemptedAtMs, 10 * maxRecorded);
@@ -86,9 +87,10 @@ export function preempt(turn: Turn, task: TaskRecord, request: WaitingRequest, e
   return preemption;
 }
 
-function preemptionMessage({ frameworks }: MasterState, { beneficiary, entitlement }: Preemption): string {
+function preemptionMessage({ frameworks }: MasterState, { role, beneficiary, entitlement }: Preemption): string {
   const framework = `framework '${frameworks.get(beneficiary.frameworkId)?.info.name.slice(0, 200)}'`;
   const subject = beneficiary.name === "" ? framework : `${beneficiary.name} of ${framework}`;
+  if (role === beneficiary.role) return `Preempted for ${subject}, because the jobs of role '${role}' give way to its apps`;
   const claim = entitlement === "guarantee" ? "quota guarantee" : "fair share";
   return `Preempted for ${subject}, because role '${beneficiary.role}' was below its ${claim}`;
 }

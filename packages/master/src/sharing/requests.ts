@@ -2,12 +2,17 @@ import { isPlainScalar, type Quantities, quantitiesContain, quantitiesOf, toPost
 import type { ExecutorInfo, Request, Resource, TaskInfo } from "@mesolite/wire";
 import type { AcceptedOffers } from "../state/accept.ts";
 import { addressOf, type FrameworkRecord } from "../state/framework.ts";
-import type { DemandSigns, FrameworkDemand, WaitingRequest } from "../state/sharing.ts";
+import { type DemandSigns, type FrameworkDemand, trimOldest, type WaitingRequest } from "../state/sharing.ts";
 import { count, log, setTimer, type Turn } from "../turn.ts";
+import { isAhead } from "./hold-precedence.ts";
 import { endHold } from "./holds.ts";
 import { noteArrival } from "./preempt.ts";
 
+/** Beyond `maxRequests` entries, only the first one of each role counts. */
 const maxRequests = 100;
+const maxEntries = 1_000;
+const maxPorts = 100;
+const maxBeneficiaries = 10_000;
 const maxAgentIds = 1_000;
 const maxResourceNames = 16;
 const maxNameLength = 256;
@@ -27,25 +32,34 @@ export function setRequests(turn: Turn, framework: FrameworkRecord, given: reado
   const before = new Map(demand.requests.map((request) => [request.key, request]));
   const countsBefore = new Map(demand.requests.map((request) => [request, request.count]));
   const requests = new Map<string, WaitingRequest>();
-  let problem = given.length > maxRequests ? `only the first ${maxRequests} entries count` : undefined;
-  for (const entry of given.slice(0, maxRequests)) {
+  const roles = new Set<string | undefined>();
+  const tooMany = `only the first ${maxRequests} entries count, and the first of each role among ${maxEntries}`;
+  let problem = given.length > maxEntries ? tooMany : undefined;
+  for (const [position, entry] of given.slice(0, maxEntries).entries()) {
+    const role = entry.resources?.[0]?.allocation_info?.role;
+    if (position >= maxRequests && roles.has(role)) {
+      problem = tooMany;
+      continue;
+    }
+    roles.add(role);
     const parsed = parseRequest(turn, framework, entry);
     if (typeof parsed === "string") {
       problem ??= parsed;
       continue;
     }
-    const { key, count: tasks, agentIds, maxPerAgent } = parsed;
+    const { key, count: tasks, agentIds, maxPerAgent, ports, isLongRunning, replaces, version } = parsed;
+    const latest = { count: tasks, agentIds, maxPerAgent, ports, isLongRunning, replaces, version, position };
     const twin = requests.get(key);
     // A client without the Mesolite extensions lists each of its equal tasks separately.
     if (twin && !twin.isGang) twin.count += tasks;
-    else if (!twin && tasks > 0)
-      requests.set(key, Object.assign(before.get(key) ?? parsed, { count: tasks, agentIds, maxPerAgent }));
+    else if (!twin && tasks > 0) requests.set(key, Object.assign(before.get(key) ?? parsed, latest));
   }
   if (problem) log(turn, "warn", `Ignoring part of a REQUEST call of framework ${framework.id}: ${problem}`);
   demand.isExplicit = true;
   demand.signs.clear();
   demand.requests = [...requests.values()];
   for (const request of demand.requests) {
+    if (demand.backoffs.get(request.key)?.version !== request.version) demand.backoffs.delete(request.key);
     const added = request.count - (countsBefore.get(request) ?? 0);
     if (added > 0) noteArrival(request, added, turn.nowMs);
     // A search in progress must not keep agents that the request no longer allows.
@@ -88,7 +102,22 @@ function parseRequest(turn: Turn, framework: FrameworkRecord, given: Request): W
   ]);
   const maxPerAgent = given.max_per_agent === undefined || given.max_per_agent === 0 ? Infinity : given.max_per_agent;
   const described = { key, frameworkId: framework.id, role, name, amounts, isGang, isAssumed: false, count: tasks };
-  return { ...newRequest(described, turn.nowMs), agentIds, maxPerAgent };
+  const details = {
+    ports: fixedPorts(resources),
+    isLongRunning: given.long_running,
+    replaces: given.replaces,
+    version: given.version?.slice(0, maxNameLength),
+  };
+  return { ...newRequest(described, turn.nowMs), ...details, agentIds, maxPerAgent };
+}
+
+/** Returns the first `maxPorts` of the requested ports. */
+function fixedPorts(resources: readonly Resource[]): readonly number[] {
+  const ranges = resources.find(({ name }) => name === "ports")?.ranges?.range ?? [];
+  const ports = new Set<number>();
+  for (const { begin, end } of ranges.slice(0, maxPorts))
+    for (let port = begin; port <= Math.min(end, 65_535) && ports.size < maxPorts; port++) ports.add(port);
+  return [...ports];
 }
 
 export function newRequest(
@@ -158,9 +187,16 @@ export function noteLaunch(
   if (!request) return;
   request.count = Math.max(0, request.count - 1);
   if (used?.isPreempting !== true) request.progressAtMs = nowMs;
+  for (const other of demand.requests) if (isAhead(other, request)) other.overtakenAtMs = nowMs;
   if (!used) return;
   used.launched++;
-  demand.backoffs.delete(request.key);
+  const { key, version, isLongRunning } = request;
+  if (!demand.backoffs.get(key)?.hasCrashed) demand.backoffs.delete(key);
+  const { beneficiaries } = state.sharing;
+  // One container of a pod may finish while the others keep running.
+  const beneficiary = { frameworkId, key, version, isLongRunning: isLongRunning && tasks.length === 1 };
+  if (used.victims.length > 0) for (const { task_id } of tasks) beneficiaries.set(`${frameworkId} ${task_id.value}`, beneficiary);
+  trimOldest(beneficiaries, maxBeneficiaries);
   const signs = demand.signs.get(role);
   if (signs) signs.launched++;
 }

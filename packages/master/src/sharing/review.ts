@@ -1,3 +1,4 @@
+import { topLevelRole } from "@mesolite/resources";
 import { addressOf } from "../state/framework.ts";
 import { type Entitlement, type GangSearch, heldTasks, type HoldRecord, type WaitingRequest } from "../state/sharing.ts";
 import type { Turn } from "../turn.ts";
@@ -7,8 +8,8 @@ import { type AgentPlan, type HoldPlan, planHolds } from "./plan-holds.ts";
 import { isWithinRate, preemptsFor } from "./preempt.ts";
 import { reviewIntervalMs, scheduleReview } from "./requests.ts";
 import { savingAllowance, type SavingBudget, savingBudget } from "./saving-up.ts";
-import { Shares } from "./shares.ts";
-import { heldBy } from "./victims.ts";
+import { rivalOf, Shares } from "./shares.ts";
+import { heldBy, victimTasks } from "./victims.ts";
 
 /** The number of agents and tasks that one slice of a review examines, which takes a few milliseconds. */
 const workPerSlice = 1_500;
@@ -134,20 +135,24 @@ function wantedHolds(turn: Turn): ReadonlyMap<WaitingRequest, readonly HoldRecor
   return kept;
 }
 
-/** Guarantees go first, then the roles with the lowest share, then the frameworks that have waited longest. */
+/** Guarantees go first, then the teams and roles with the lowest share, then the frameworks that have waited longest. */
 function inFairOrder({ shares }: Review, requests: readonly WaitingRequest[]): readonly WaitingRequest[] {
   const oldest = new Map<string, number>();
-  const ranks = new Map<string, number>();
+  const [ranks, ownShares] = [new Map<string, number>(), new Map<string, number>()];
   for (const { frameworkId, role, sinceMs, amounts } of requests) {
     oldest.set(frameworkId, Math.min(oldest.get(frameworkId) ?? Infinity, sinceMs));
     if (ranks.has(role)) continue;
-    const { guarantees } = shares.account(role);
-    const isShort = [...amounts.keys()].some((name) => shares.consumed(role, name) < (guarantees.get(name) ?? 0));
-    ranks.set(role, isShort ? -1 / (1 + shares.share(role)) : shares.share(role));
+    const isShort = [...amounts.keys()].some((name) => shares.unmet(role, name) > 0);
+    const share = shares.share(topLevelRole(role));
+    ranks.set(role, isShort ? -1 / (1 + share) : share);
+    ownShares.set(role, shares.share(rivalOf(role, role)));
   }
   // The sort is stable, so the requests of one framework keep the order that it gave them.
   return requests.toSorted(
-    (a, b) => ranks.get(a.role)! - ranks.get(b.role)! || oldest.get(a.frameworkId)! - oldest.get(b.frameworkId)!,
+    (a, b) =>
+      ranks.get(a.role)! - ranks.get(b.role)! ||
+      ownShares.get(a.role)! - ownShares.get(b.role)! ||
+      oldest.get(a.frameworkId)! - oldest.get(b.frameworkId)!,
   );
 }
 
@@ -234,9 +239,10 @@ function* rotated(ids: readonly string[], first: number, skipped: number): Itera
 /** A search that ran out of time continues in the next slice, until it has covered all agents. */
 function retryLater(review: Review, request: WaitingRequest, plans: readonly HoldPlan[]): void {
   const searches = plans.map(({ searched }) => searched).filter((searched) => searched > 0);
-  if (searches.length === 0) return;
-  const [searched, agents] = [Math.min(...searches), agentsOf(review, request).length];
   const work = plans.reduce((sum, plan) => sum + plan.work, 0);
+  if (searches.length === 0)
+    return void (request.planAtMs = Math.max(request.planAtMs, review.turn.nowMs + work / workPerRetryMs));
+  const [searched, agents] = [Math.min(...searches), agentsOf(review, request).length];
   request.cursor = (request.cursor + searched) % Math.max(1, agents);
   request.searched = request.searched + searched < agents ? request.searched + searched : 0;
   const delayMs = request.searched > 0 ? 0 : Math.max(reviewIntervalMs, ((work / searched) * agents) / workPerRetryMs);
@@ -256,21 +262,21 @@ function commit(
   uncovered: number,
 ): void {
   const { turn, shares, budget } = review;
+  const team = topLevelRole(request.role);
   let placed = 0;
   for (const agents of request.isGang ? [plan.agents] : plan.agents.map((agent): readonly AgentPlan[] => [agent])) {
     const victims = agents.flatMap((agent) => agent.victims);
-    if (
-      !isWithinRate(
-        turn,
-        victims.reduce((sum, victim) => sum + victim.tasks.length, 0),
-      )
-    ) {
+    const killed = victimTasks(turn, agents).length;
+    if (!isWithinRate(turn, killed)) {
       request.obstacle = "rateLimit";
       break;
     }
+    // An overtaken hold could otherwise complete first, with the room that is made for this one.
+    if (agents[0]?.isAtLimit)
+      for (const hold of plan.overtaken ?? []) if (turn.state.sharing.holds.has(hold)) endHold(turn, hold);
     startHold(turn, request, agents, isPreempting);
-    review.work += workPerChange * (agents.length + victims.length);
-    if (!isPreempting) budget.agents.set(request.role, (budget.agents.get(request.role) ?? 0) + agents.length);
+    review.work += workPerChange * (agents.length + killed);
+    if (!isPreempting) budget.agents.set(team, (budget.agents.get(team) ?? 0) + agents.length);
     for (const victim of victims) shares.add(victim.role, heldBy(victim), -1);
     placed += agents.reduce((sum, agent) => sum + agent.tasks, 0);
   }

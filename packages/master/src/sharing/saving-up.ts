@@ -1,7 +1,9 @@
+import { topLevelRole } from "@mesolite/resources";
 import { recentTurnover } from "../accounting/turnover.ts";
 import type { Obstacle, Turnover, WaitingRequest } from "../state/sharing.ts";
+import { holdsAtLimit, isAhead } from "./hold-precedence.ts";
 import { neededBy } from "./holds.ts";
-import { type ClusterView, type Shares, usedBy } from "./shares.ts";
+import { type ClusterView, isSameTeam, type Shares, usedBy } from "./shares.ts";
 
 // Decides whether resources may be held for a request until tasks finish. Such holds keep resources idle, so they are rationed.
 
@@ -15,6 +17,9 @@ const maxIdleShare = 0.1;
 const maxAgentShare = 0.1;
 const minAgentsPerRole = 10;
 
+/** After this time, a request that later ones overtake may save up regardless of shares. */
+const maxOvertakenMs = 30_000;
+
 /** The state of the cluster that the decisions of one review share. */
 export interface SavingBudget {
   /** The roles that have finished tasks recently. */
@@ -23,7 +28,7 @@ export interface SavingBudget {
   readonly idle: number;
   /** The dominant fraction of the cluster that they wait for. It grows with each new hold. */
   wanted: number;
-  /** By role, the number of agents on which it saves up. It grows with each new hold. */
+  /** By top-level role, the number of agents on which it saves up. It grows with each new hold. */
   readonly agents: Map<string, number>;
 }
 
@@ -33,7 +38,8 @@ export function savingBudget({ state, allocator, nowMs }: ClusterView, shares: S
   const agents = new Map<string, number>();
   for (const hold of state.sharing.holds) {
     if (hold.isPreempting || hold.offerIds) continue;
-    agents.set(hold.request.role, (agents.get(hold.request.role) ?? 0) + hold.tasks.size);
+    const team = topLevelRole(hold.request.role);
+    agents.set(team, (agents.get(team) ?? 0) + hold.tasks.size);
     for (const [agentId, amounts] of neededBy(hold))
       for (const [name, millis] of amounts) {
         wanted.set(name, (wanted.get(name) ?? 0) + millis);
@@ -63,21 +69,34 @@ export function savingAllowance(
   uncovered: number,
 ): number | Obstacle | undefined {
   if (request.isAssumed || view.state.flags.requestHoldTimeoutMs === 0) return undefined;
+  // A hold at the limit stops all offers to the role, so the requests that are ahead of it need holds of their own.
+  if (holdsAtLimit(view, request.role).some((hold) => isAhead(request, hold.request))) return uncovered;
   if (!request.isGang && budget.turnover.size === 0) return "nothingToFree";
   if (!request.isGang && !needsSeveralToFinish(request, budget)) return undefined;
   const size = shares.dominant((name) => request.amounts.get(name) ?? 0);
   const isFirst = uncovered === request.count;
-  const agentsLeft = Math.max(minAgentsPerRole, maxAgentShare * view.state.agents.size) - (budget.agents.get(request.role) ?? 0);
+  const agentsLeft =
+    Math.max(minAgentsPerRole, maxAgentShare * view.state.agents.size) - (budget.agents.get(topLevelRole(request.role)) ?? 0);
   const tasksLeft = (maxIdleShare - budget.wanted) / Math.max(size, 1e-9);
   const affordable = Math.max(isFirst ? 1 : 0, Math.floor(Math.min(agentsLeft, tasksLeft)));
-  if (budget.idle >= maxIdleShare || affordable === 0) return "tooManyHolds";
+  // The holds of a deep queue must not use up the budget before the head of that queue gets one.
+  const isHead = (): boolean => {
+    const own = [...view.state.sharing.holds].filter((hold) => hold.request.role === request.role);
+    return own.length > 0 && own.every((hold) => isAhead(request, hold.request));
+  };
+  if (affordable === 0 || (budget.idle >= maxIdleShare && !isHead())) return "tooManyHolds";
   for (
     let tasks = request.isGang ? uncovered : Math.min(uncovered, affordable);
     tasks > 0;
     tasks = request.isGang ? 0 : tasks >> 1
   )
     if (isItsTurn(view, shares, budget, request, tasks)) return tasks;
-  return "notItsTurn";
+  return isFirst && isOvertaken(request) ? (request.isGang ? uncovered : 1) : "notItsTurn";
+}
+
+/** A role whose later requests keep launching has its turns, even if a competitor with a lower share waits for something else. */
+function isOvertaken(request: WaitingRequest): boolean {
+  return request.overtakenAtMs !== undefined && request.overtakenAtMs > request.progressAtMs + maxOvertakenMs;
 }
 
 /** A task that fits wherever any batch task finishes is served by ordinary allocation. */
@@ -100,11 +119,16 @@ function isItsTurn(view: ClusterView, shares: Shares, budget: SavingBudget, requ
   const others = [...budget.turnover].flatMap(([other, record]) =>
     other !== role && competitors(view, other, record).length > 0 ? [other] : [],
   );
-  const isRolesTurn =
-    after.entitlement(role, [...amounts.keys()]) === "guarantee" ||
-    others.every((other) => shares.compare(role, other) <= 0) ||
-    [...budget.turnover.keys()].some((other) => other !== role && after.compare(other, role) >= 0);
-  if (!isRolesTurn) return false;
+  const isTurnAmong = (isRival: (other: string) => boolean): boolean =>
+    others.filter(isRival).every((other) => shares.compare(role, other) <= 0) ||
+    [...budget.turnover.keys()].some((other) => other !== role && isRival(other) && after.compare(other, role) >= 0);
+  const names = [...amounts.keys()];
+  // At its limit, a team saves up only what its own tasks free.
+  const isTeamsTurn =
+    after.entitlement(role, names) === "guarantee" ||
+    after.overLimit(role, names).some((millis) => millis > 0) ||
+    isTurnAmong((other) => !isSameTeam(other, role));
+  if (!isTeamsTurn || !isTurnAmong((other) => isSameTeam(other, role))) return false;
   const shareOf = (frameworkId: string, more: number): number => {
     const used = usedBy(view, frameworkId, role);
     return shares.dominant((name) => (used.get(name) ?? 0) + more * (amounts.get(name) ?? 0));

@@ -7,6 +7,7 @@ import {
   quantitiesOf,
   roleAncestors,
   toMillis,
+  topLevelRole,
 } from "@mesolite/resources";
 import { isTerminal } from "@mesolite/wire";
 import { findTask } from "../accounting/tasks.ts";
@@ -14,7 +15,10 @@ import type { MasterState } from "../state/master-state.ts";
 import { type Entitlement, heldTasks } from "../state/sharing.ts";
 
 /** The read-only part of the allocator that decisions about holds and preemption use. */
-export type AllocatorFigures = Pick<Allocator, "roleAccount" | "sharedTotals" | "allocatedTo" | "freeAmount" | "mayUseAgent">;
+export type AllocatorFigures = Pick<
+  Allocator,
+  "roleAccount" | "sharedTotals" | "allocatedTo" | "freeAmount" | "freeExtrasOn" | "mayUseAgent"
+>;
 
 /** The read-only input of decisions about holds and preemption. */
 export interface ClusterView {
@@ -22,6 +26,9 @@ export interface ClusterView {
   readonly allocator: AllocatorFigures;
   readonly nowMs: number;
 }
+
+/** A role's own frameworks compete with its sub-roles as one more sub-role, whose path has this suffix. */
+const own = "/.";
 
 /** Differences to the allocator's figures in thousandths, by role and then by resource name. */
 type Corrections = Map<string, Map<string, number>>;
@@ -96,9 +103,21 @@ export class Shares {
     return account;
   }
 
-  /** The role's weighted dominant share. */
+  /** The guarantees that cover the role, which are those of its top-level role. */
+  guarantees(role: string): Quantities {
+    return this.account(topLevelRole(role)).guarantees;
+  }
+
+  /** How much the guarantee that covers the role lacks. The result is negative if the guarantee is exceeded. */
+  unmet(role: string, name: string): number {
+    return (this.guarantees(role).get(name) ?? 0) - this.consumed(topLevelRole(role), name);
+  }
+
+  /** The weighted dominant share of a role, or of a result of `rivalOf`. */
   share(role: string): number {
-    const { allocated, weight } = this.account(role);
+    const { allocated, weight } = role.endsWith(own)
+      ? { allocated: this.account(role.slice(0, -own.length)).ownAllocated, weight: 1 }
+      : this.account(role);
     const offered = this.#base.offered.get(role);
     return (
       this.dominant((name) => (allocated.get(name) ?? 0) + (offered?.get(name) ?? 0) + this.#plannedFor(role, name)) / weight
@@ -117,10 +136,11 @@ export class Shares {
     return (this.account(role).consumed.get(name) ?? 0) + offered + this.#plannedFor(role, name);
   }
 
-  /** Whether the role is within its quota limit for each of the resources. */
-  isWithinLimit(role: string, names: readonly string[]): boolean {
-    const { limits } = this.account(role);
-    return names.every((name) => this.consumed(role, name) <= (limits.get(name) ?? Infinity));
+  /** By how much each resource exceeds the quota limit that applies to the role. */
+  overLimit(role: string, names: readonly string[]): readonly number[] {
+    const team = topLevelRole(role);
+    const { limits } = this.account(team);
+    return names.map((name) => Math.max(0, Math.round(this.consumed(team, name)) - (limits.get(name) ?? Infinity)));
   }
 
   /**
@@ -128,15 +148,16 @@ export class Shares {
    * @param headroom the result of `RoleAccount.headroom`
    */
   isWithinHeadroom(role: string, names: readonly string[], headroom: Limits): boolean {
-    const offered = this.#base.offeredQuota.get(role);
-    return names.every((name) => this.#plannedFor(role, name) + (offered?.get(name) ?? 0) <= (headroom.get(name) ?? Infinity));
+    const team = topLevelRole(role);
+    const offered = this.#base.offeredQuota.get(team);
+    return names.every((name) => this.#plannedFor(team, name) + (offered?.get(name) ?? 0) <= (headroom.get(name) ?? Infinity));
   }
 
   /** Returns "guarantee" if the role has a guarantee for one of the resources, and exceeds it for none of them. */
   entitlement(role: string, names: readonly string[]): Entitlement {
-    const { guarantees } = this.account(role);
+    const guarantees = this.guarantees(role);
     const guaranteed = names.filter((name) => guarantees.has(name));
-    const isWithin = guaranteed.length > 0 && guaranteed.every((name) => this.consumed(role, name) <= guarantees.get(name)!);
+    const isWithin = guaranteed.length > 0 && guaranteed.every((name) => this.unmet(role, name) >= 0);
     return isWithin ? "guarantee" : "fairShare";
   }
 
@@ -145,15 +166,8 @@ export class Shares {
    * @returns a positive number if `role` has the larger share, and 0 if the shares are equal
    */
   compare(role: string, other: string): number {
-    const difference = this.#shareBeside(role, other) - this.#shareBeside(other, role);
+    const difference = this.share(rivalOf(role, other)) - this.share(rivalOf(other, role));
     return Math.abs(difference) < 1e-9 ? 0 : difference;
-  }
-
-  #shareBeside(role: string, other: string): number {
-    const top = separateAncestors(role, other).at(-1);
-    if (top !== undefined) return this.share(top);
-    // `other` is a sub-role of `role`, whose own frameworks compete with their sub-roles as if they were one more sub-role.
-    return role === other ? 0 : this.share(role) - this.share(separateAncestors(other, role).at(-1) ?? other);
   }
 
   #plannedFor(role: string, name: string): number {
@@ -161,8 +175,23 @@ export class Shares {
   }
 }
 
+/** Returns the part of the role tree that contains `role` and competes with `other`. */
+export function rivalOf(role: string, other: string): string {
+  return separateAncestors(role, other).at(-1) ?? role + own;
+}
+
+/** Identifies a preemption between two roles, in a way that another sub-role does not change. */
+export function rivalsKey(beneficiary: string, victim: string): string {
+  return `${rivalOf(beneficiary, victim)} ${rivalOf(victim, beneficiary)}`;
+}
+
+/** Whether the roles have the same top-level role, and therefore one quota. */
+export function isSameTeam(role: string, other: string): boolean {
+  return topLevelRole(role) === topLevelRole(other);
+}
+
 /** Returns `role` and its ancestors, nearest first, except those that are `other` or an ancestor of `other`. */
-export function separateAncestors(role: string, other: string): readonly string[] {
+function separateAncestors(role: string, other: string): readonly string[] {
   return [role, ...roleAncestors(role)].filter((path) => path !== other && !isStrictSubrole(other, path));
 }
 
@@ -178,7 +207,7 @@ export function usedBy({ state, allocator }: ClusterView, frameworkId: string, r
 }
 
 function correct(corrections: Corrections, role: string, amounts: Quantities, factor: number): void {
-  for (const path of [role, ...roleAncestors(role)])
+  for (const path of [role + own, role, ...roleAncestors(role)])
     for (const [name, millis] of amounts) addTo(corrections, path, name, factor * millis);
 }
 

@@ -1,7 +1,19 @@
 import type { Quantities } from "@mesolite/resources";
 
+/** The optional parts of a request. */
+export interface RequestDetails {
+  /** The fixed host ports of each task. */
+  readonly ports?: readonly number[] | undefined;
+  readonly isLongRunning?: boolean | undefined;
+  /** The number of running tasks that the framework will stop once these tasks have started. */
+  readonly replaces?: number | undefined;
+  readonly version?: string | undefined;
+  /** The position in the REQUEST call, which is the order in which the framework uses the offers of a role. */
+  readonly position?: number | undefined;
+}
+
 /** Tasks of one size that a framework is waiting to launch. Owned by the master and mutated in place. */
-export interface WaitingRequest {
+export interface WaitingRequest extends RequestDetails {
   /** Identifies the request across the framework's REQUEST calls. */
   readonly key: string;
   readonly frameworkId: string;
@@ -20,6 +32,8 @@ export interface WaitingRequest {
   maxPerAgent: number;
   /** The time of the last launch that needed no preemption, or else `sinceMs`. The preemption delay starts then. */
   progressAtMs: number;
+  /** The time of the last launch for a request that is behind this one. */
+  overtakenAtMs?: number;
   /** When the latest tasks were added to `count`, newest first. Tasks are assumed to launch in the order of their arrival. */
   arrivals: readonly { readonly atMs: number; readonly count: number }[];
   /** The earliest time of the next attempt to find agents. */
@@ -63,9 +77,12 @@ export type Obstacle =
   | "rateLimit"
   | "nothingToFree";
 
-/** The delay after holds that led to no launch. It is kept when the request is canceled, so that resending it does not help. */
+/** The delay after holds that were in vain. It is kept when the request is canceled, so that resending it does not help. */
 export interface RequestBackoff {
   readonly failures: number;
+  readonly version?: string | undefined;
+  /** Whether a task has crashed after a preemption. Another launch then does not prove that holds are useful. */
+  readonly hasCrashed?: boolean | undefined;
   readonly untilMs: number;
   /** The agents of the failed holds. Other agents are preferred. */
   readonly agentIds: ReadonlySet<string>;
@@ -110,6 +127,8 @@ export interface HoldRecord {
   readonly entitlement: Entitlement;
   /** Whether the hold waits for preempted tasks only. Otherwise it also waits for tasks to finish. */
   readonly isPreempting: boolean;
+  /** Whether the hold also waits for room under the role's quota limit. */
+  readonly isAtLimit: boolean;
   readonly victims: readonly Preemption[];
   readonly sinceMs: number;
   untilMs: number;
@@ -151,13 +170,19 @@ export interface SharingState {
   readonly demands: Map<string, FrameworkDemand>;
   readonly holds: Set<HoldRecord>;
   readonly holdsByAgent: Map<string, HoldRecord>;
+  /** The value of --preemptible_roles, once the ACLs have added roles to `flags.preemptibleRoles`. */
+  listedRoles?: readonly string[];
+  /** The IDs of the tasks that have not terminated, by `gangKeyOf`. */
+  readonly gangs: Map<string, Set<string>>;
+  /** The latest tasks for which others were preempted, by `<framework ID> <task ID>`, oldest first. */
+  readonly beneficiaries: Map<string, Pick<WaitingRequest, "frameworkId" | "key" | "version" | "isLongRunning">>;
   /** By role, least recently updated first. */
   readonly turnover: Map<string, Turnover>;
   /** The latest preemptions, oldest first. */
   readonly preemptions: Preemption[];
   /** The number of tasks that this master has preempted. */
   preemptedTasks: number;
-  /** When one role last preempted another, by `<beneficiary role> <victim role>`, oldest first. */
+  /** When one role last preempted another, by `rivalsKey`, oldest first. */
   readonly preemptedAtMs: Map<string, number>;
   /** The time at which the rate limit has recovered from all earlier preemptions. */
   rateRecoversAtMs: number;
@@ -170,6 +195,8 @@ export function newSharingState(): SharingState {
     demands: new Map(),
     holds: new Set(),
     holdsByAgent: new Map(),
+    gangs: new Map(),
+    beneficiaries: new Map(),
     turnover: new Map(),
     preemptions: [],
     preemptedTasks: 0,

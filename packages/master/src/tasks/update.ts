@@ -2,6 +2,7 @@ import { isValidUuid, sameBytes } from "@mesolite/base";
 import { type internal, isTerminal, type scheduler, type TaskStatus } from "@mesolite/wire";
 import { countTerminalTask } from "../accounting/task-counters.ts";
 import { findTask, removeTask, replaceTask } from "../accounting/tasks.ts";
+import { noteTerminated } from "../accounting/request-backoff.ts";
 import { noteFinished } from "../accounting/turnover.ts";
 import { shutDownFramework } from "../frameworks/agent-messages.ts";
 import { isNewStatus, publishTaskUpdated } from "../outbox/operator-events.ts";
@@ -34,8 +35,11 @@ export function statusUpdated(turn: Turn, { update }: internal.StatusUpdateMessa
   const next = stepTask(task, { kind: "statusUpdated", status, uuid, latestState: update.latest_state });
   replaceTask(turn, task, next);
   if (isNewStatus(task, next, status)) publishTaskUpdated(turn, task, status, next.state);
-  if (!isTerminal(task.state) && isTerminal(next.state)) countTerminalTask(turn, framework.id, next.state, status);
-  if (!isTerminal(task.state) && next.state === "TASK_FINISHED") noteFinished(turn, task);
+  if (!isTerminal(task.state) && isTerminal(next.state)) {
+    countTerminalTask(turn, framework.id, next.state, status);
+    noteTerminated(turn, task, next.state, status);
+    if (next.state === "TASK_FINISHED") noteFinished(turn, task);
+  }
   // An update without a UUID is never acknowledged, so a terminal task with such an update is removed now.
   if (isTerminal(next.state) && uuid === undefined) removeTask(turn, next, "completed");
 }

@@ -1012,9 +1012,15 @@ export interface Request {
   readonly name?: string | undefined;
   readonly agent_ids?: readonly AgentID[] | undefined;
   readonly max_per_agent?: number | undefined;
+  readonly long_running?: boolean | undefined;
+  readonly replaces?: number | undefined;
+  readonly version?: string | undefined;
 }
 
 export function writeRequest(w: Writer, m: Request): void {
+  if (m.version !== undefined) w.string(8058, m.version);
+  if (m.replaces !== undefined) w.uint32(8048, m.replaces);
+  if (m.long_running !== undefined) w.bool(8040, m.long_running);
   if (m.max_per_agent !== undefined) w.uint32(8032, m.max_per_agent);
   if (m.agent_ids !== undefined) {
     const list = m.agent_ids;
@@ -1066,6 +1072,15 @@ export function readRequest(r: Reader, into?: Request): Request {
       case 8032:
         m.max_per_agent = r.uint32();
         break;
+      case 8040:
+        m.long_running = r.bool();
+        break;
+      case 8048:
+        m.replaces = r.uint32();
+        break;
+      case 8058:
+        m.version = r.string();
+        break;
       default:
         r.skip(tag);
     }
@@ -1104,6 +1119,18 @@ export function textRequest(m: Request): string {
     text += comma + '"max_per_agent":' + jsonPlain(m.max_per_agent);
     comma = ",";
   }
+  if (m.long_running !== undefined) {
+    text += comma + '"long_running":' + jsonPlain(m.long_running);
+    comma = ",";
+  }
+  if (m.replaces !== undefined) {
+    text += comma + '"replaces":' + jsonPlain(m.replaces);
+    comma = ",";
+  }
+  if (m.version !== undefined) {
+    text += comma + '"version":' + jsonString(m.version);
+    comma = ",";
+  }
   return text === "" ? "{}" : `${text}}`;
 }
 
@@ -1115,4 +1142,7 @@ export const Request: MessageCodec<Request> = /* @__PURE__ */ messageCodec<Reque
   ["name", 1002, "optional", "string"],
   ["agent_ids", 1003, "repeated", "message", () => AgentID],
   ["max_per_agent", 1004, "optional", "uint32"],
+  ["long_running", 1005, "optional", "bool"],
+  ["replaces", 1006, "optional", "uint32"],
+  ["version", 1007, "optional", "string"],
 ]);

@@ -10,9 +10,10 @@ import {
 import { offerBan } from "../../accounting/offer-ban.ts";
 import { isOverdue } from "../../sharing/survey.ts";
 import type { ApiContext } from "../../views/context.ts";
+import type { RequestDetails } from "../../state/sharing.ts";
 
 /** The tasks whose placement is explained. */
-export interface Need {
+export interface Need extends RequestDetails {
   /** Undefined for a role without frameworks. */
   readonly frameworkId: string | undefined;
   readonly role: string;

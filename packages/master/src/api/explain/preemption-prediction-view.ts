@@ -3,8 +3,8 @@ import { type ApiRequest, badRequest, forbidden, jsonReply, textReply } from "@m
 import { type Quantities, quantitiesOf, quantitiesToNumbers, toMillis } from "@mesolite/resources";
 import { type AgentPlan, planHolds } from "../../sharing/plan-holds.ts";
 import { Shares } from "../../sharing/shares.ts";
-import { type AgentSurvey, type Candidate, surveyAgent } from "../../sharing/survey.ts";
-import { heldBy } from "../../sharing/victims.ts";
+import { type AgentSurvey, type Candidate, type Dimensions, dimensionsOf, surveyAgent } from "../../sharing/survey.ts";
+import { victimTasks } from "../../sharing/victims.ts";
 import type { TaskRecord } from "../../state/task.ts";
 import type { ApiResult } from "../../views/api-result.ts";
 import type { ApiContext } from "../../views/context.ts";
@@ -56,7 +56,7 @@ class Predictor {
     const launches: PredictedLaunch[] = [];
     if (this.#context.state.flags.preemptibleRoles.length === 0) return launches;
     const amounts = millisOf(numbers);
-    const request = { frameworkId: this.#frameworkId, role, amounts, isGang: false, maxPerAgent };
+    const request = { frameworkId: this.#frameworkId, role, amounts, isGang: false, isLongRunning: true, maxPerAgent };
     let open = [...new Set(agentIds)];
     while (launches.length < count && open.length > 0 && this.work < maxWork) {
       const plan = planHolds({
@@ -67,7 +67,7 @@ class Predictor {
         agentIds: open,
         preemptsFor: ["guarantee", "fairShare"],
         maxWork: workPerSearch,
-        surveyOf: (agentId, names) => this.#survey(agentId, names),
+        surveyOf: (agentId, dimensions) => this.#survey(agentId, dimensions),
       });
       this.work += plan.work;
       if (plan.searched === 0) break;
@@ -79,13 +79,13 @@ class Predictor {
     return launches;
   }
 
-  #survey(agentId: string, names: readonly string[]): AgentSurvey {
-    const survey = surveyAgent(this.#context, agentId, names);
+  #survey(agentId: string, dimensions: Dimensions): AgentSurvey {
+    const survey = surveyAgent(this.#context, agentId, dimensions);
     const isGone = (task: TaskRecord): boolean =>
       this.#preempted.has(task) || (task.frameworkId === this.#frameworkId && this.#stoppedIds.has(task.id));
     return {
       ...survey,
-      free: survey.free.map((millis, i) => millis - (this.#used.get(agentId)?.get(names[i]!) ?? 0)),
+      free: survey.free.map((millis, i) => millis - (this.#used.get(agentId)?.get(dimensions.names[i]!) ?? 0)),
       candidates: survey.candidates.filter(({ tasks }) => !tasks.some(isGone)),
     };
   }
@@ -97,21 +97,24 @@ class Predictor {
     amounts: Quantities,
     launches: PredictedLaunch[],
   ): void {
-    const { free, returning } = this.#survey(agentId, [...amounts.keys()]);
+    const { free, returning } = this.#survey(agentId, dimensionsOf({ role, amounts }));
     const size = [...amounts.values()];
     let available = free.map((millis, i) => millis + returning[i]!);
     const left = [...victims];
     for (let task = 0; task < tasks; task++) {
       const taken: Candidate[] = [];
-      while (left.length > 0 && size.some((millis, i) => millis > available[i]!)) {
+      while (left.length > 0 && (task === tasks - 1 || size.some((millis, i) => millis > available[i]!))) {
         const victim = left.shift() as Candidate;
         available = available.map((millis, i) => millis + victim.amounts[i]!);
-        this.#allocate(agentId, victim.role, heldBy(victim), -1);
         taken.push(victim);
       }
       available = available.map((millis, i) => millis - size[i]!);
       this.#allocate(agentId, role, amounts, 1);
-      launches.push({ agentId, entitlement, victims: taken.flatMap((victim) => victim.tasks).map((one) => this.#preempt(one)) });
+      launches.push({
+        agentId,
+        entitlement,
+        victims: victimTasks(this.#context, [{ victims: taken }]).map((one) => this.#preempt(one)),
+      });
     }
   }
 
@@ -124,6 +127,7 @@ class Predictor {
 
   #preempt(task: TaskRecord): PredictedLaunch["victims"][number] {
     this.#preempted.add(task);
+    this.#allocate(task.agentId, task.role, quantitiesOf(task.resources), -1);
     return {
       ...visibleNames(this.#context, task),
       taskId: seesTaskOf(this.#context, task.frameworkId, task) ? task.id : "",

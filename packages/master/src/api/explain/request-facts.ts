@@ -6,7 +6,8 @@ import { neededBy } from "../../sharing/holds.ts";
 import { type AgentPlan, planHolds } from "../../sharing/plan-holds.ts";
 import { fairShareDueAtMs } from "../../sharing/preempt.ts";
 import { reviewIntervalMs } from "../../sharing/requests.ts";
-import type { ClusterView } from "../../sharing/shares.ts";
+import { type ClusterView, isSameTeam } from "../../sharing/shares.ts";
+import { victimTasks } from "../../sharing/victims.ts";
 import { heldTasks, type HoldRecord, type Preemption, type WaitingRequest } from "../../state/sharing.ts";
 import { type Need, only } from "./free-capacity.ts";
 import type { FactData, SharingQuery } from "./sharing-query.ts";
@@ -26,18 +27,18 @@ const maxWork = 1_500;
 export function predictPreemption(
   { shares }: SharingQuery,
   view: ClusterView,
-  { frameworkId, role, amounts, tasks, maxPerAgent, agentIds }: Need,
+  { frameworkId, tasks, agentIds, ...task }: Need,
 ): readonly AgentPlan[] {
   if (frameworkId === undefined || view.state.flags.preemptibleRoles.length === 0) return [];
-  const request = { frameworkId, role, amounts, isGang: tasks > 1, maxPerAgent };
+  const request = { ...task, frameworkId, isGang: tasks > 1 };
   const preemptsFor = ["guarantee", "fairShare"] as const;
   const searched = agentIds ?? view.state.agents.keys();
   const { agents } = planHolds({ view, shares, request, tasks, agentIds: searched, preemptsFor, maxWork });
   return agents.some(({ victims }) => victims.length > 0) ? agents : [];
 }
 
-export function needOf({ frameworkId, role, amounts, isGang, isAssumed, count, maxPerAgent, agentIds }: WaitingRequest): Need {
-  return { frameworkId, role, amounts, isKnown: !isAssumed, tasks: isGang ? count : 1, maxPerAgent, agentIds };
+export function needOf(request: WaitingRequest): Need {
+  return { ...request, isKnown: !request.isAssumed, tasks: request.isGang ? request.count : 1 };
 }
 
 /** Describes the holds of a request. Empty if it has none. */
@@ -56,7 +57,7 @@ export function holdFacts(query: SharingQuery, request: WaitingRequest): FactDat
       ...subjectOf(query, request, tasksOf(preempting)),
       ...agentsOf(query, preempting),
       victims: groupVictims(query, victims),
-      entitlement: preempting[0].entitlement,
+      entitlement: victims[0]?.entitlement ?? preempting[0].entitlement,
     });
   }
   if (saving.length > 0) {
@@ -83,9 +84,9 @@ export function obstacleFact(query: SharingQuery, request: WaitingRequest): Fact
   if (backoffMs > 0) return { ...notHeld, obstacle: "backoff", leftMs: backoffMs };
   const plans = request.obstacle === "rateLimit" ? [] : predictPreemption(query, context, needOf(request));
   if (!plans[0]) return { ...notHeld, obstacle: obstacleOf(query, request) };
-  const { entitlement } = plans[0];
+  const entitlement = plans[0].victims.some(({ role }) => isSameTeam(role, request.role)) ? "fairShare" : plans[0].entitlement;
   const dueAtMs = entitlement === "guarantee" ? request.planAtMs : fairShareDueAtMs(flags, request);
-  const victims = plans.flatMap((plan) => plan.victims.flatMap((victim) => victim.tasks));
+  const victims = victimTasks(context, plans);
   return {
     kind: "preemptionDue",
     ...subjectOf(query, request, request.isGang ? request.count : 1),
