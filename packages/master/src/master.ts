@@ -112,7 +112,8 @@ function handle(turn: Turn, event: MasterEvent): void {
       return void turn.state.subscribers.delete(event.streamId);
     case "aclsChanged":
       turn.state.flags = { ...turn.state.flags, acls: event.acls };
-      return updatePreemptibleRoles(turn);
+      updatePreemptibleRoles(turn);
+      return reauthorizeFrameworks(turn);
     case "whitelistRead":
       return applyWhitelist(turn, event.hosts);
     case "allocationDue":
