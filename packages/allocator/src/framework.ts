@@ -1,7 +1,9 @@
-import type { Quantities } from "@mesolite/resources";
+import type { Quantities, Resource } from "@mesolite/resources";
 
 /** A framework's capabilities, from FrameworkInfo.capabilities. */
 export interface FrameworkTraits {
+  /** Whether a resource belongs to another framework of the role, and must not be offered. */
+  readonly isForeign?: (resource: Resource) => boolean;
   readonly multiRole: boolean;
   readonly gpuResources: boolean;
   readonly regionAware: boolean;
