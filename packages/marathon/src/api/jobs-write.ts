@@ -12,7 +12,7 @@ import { type ActiveRun, maxConcurrentRuns } from "../model/job-run.ts";
 import { unavailableSecrets } from "../model/stored-secret.ts";
 import { publishJob } from "../outbox/job-events.ts";
 import { invalid, type Refusal } from "../refusal.ts";
-import { forbiddenByPolicy } from "../permissions/app-policies.ts";
+import { forbiddenByPolicy, withDefaultUser } from "../permissions/app-policies.ts";
 import { forbiddenIfHidden } from "../permissions/conceal.ts";
 import { forbiddenDependency } from "../permissions/forbidden-dependency.ts";
 import { forbiddenSecret } from "../permissions/forbidden-secrets.ts";
@@ -20,7 +20,7 @@ import { forbidden, type Caller } from "../permissions/permissions.ts";
 import type { App } from "../runspec/app/app.ts";
 import { violation } from "../runspec/failure.ts";
 import { pathInJob, readJob, readSchedule } from "../runspec/job/read-job.ts";
-import { jobPath, runSpecOf } from "../runspec/job/run-spec.ts";
+import { jobPath, runSpecOf, shownJob } from "../runspec/job/run-spec.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import type { Turn } from "../turn.ts";
 import { flag, json, refusalResponse } from "./responses.ts";
@@ -64,7 +64,7 @@ const resolveWhole: Resolve = (state, [id = ""], { body, query }, nowMs) => {
 
 function changeTo(state: MarathonState, before: Job | undefined, body: unknown, nowMs: number): Result<JobChange, Refusal> {
   const job = readJob(body, state.config, nowMs);
-  return job.ok ? ok({ before, after: job.value }) : job;
+  return job.ok ? ok({ before, after: withDefaultUser(state.config, before, job.value) }) : job;
 }
 
 function asObject(body: unknown): object {
@@ -118,7 +118,7 @@ export const updateScheduledJob = definitionRoute(resolveWhole);
 
 /** Returns the dry-run plan of a job change. It has the same format as for apps, with nothing to launch. */
 function jobDryRunPlan({ before, after }: JobChange, causes: readonly unknown[]): Record<string, unknown> {
-  const differences = before ? differencesBetween(before, after) : [];
+  const differences = before ? differencesBetween(shownJob(before), shownJob(after)) : [];
   const job = {
     id: after.id,
     isJob: true,
