@@ -1,5 +1,6 @@
 import { type AgentConfig, defaultAgentConfig, routes } from "@mesolite/agent";
 import { ioLimit, hostProcessLimit, pidsLimit } from "@mesolite/containers";
+import { basicAuthorization } from "@mesolite/http-api";
 import { masterLocator } from "@mesolite/net";
 import { agentResources, parseAttributes, scalarTotal } from "@mesolite/resources";
 import { agentCoreFlags } from "@mesolite/agent/core-flags";
@@ -18,6 +19,7 @@ import {
   isCoordinationUrl,
   authConfigFromFlags,
   makeDir,
+  marathonUrlsFlag,
   missingEncryption,
   exposureWarning,
   operatorTokens,
@@ -30,6 +32,7 @@ import type { AgentInfo } from "@mesolite/wire";
 import { availableParallelism } from "node:os";
 import { resolve } from "node:path";
 import type { AgentOptions, IsolationOptions } from "./agent-options.ts";
+import { ArtifactClient } from "./containers/artifact-client.ts";
 import { containerDnsFlag } from "./container-dns-flag.ts";
 import { imageGcFlag } from "./image-gc-flag.ts";
 import { containerLoggerFlag } from "./container-logger-flag.ts";
@@ -138,6 +141,7 @@ export async function agentOptionsFromFlags(flags: AgentServerFlags, log: Logger
       cacheBytes: flags.fetcher_cache_size,
       stallTimeoutMs: flags.fetcher_stall_timeout,
       hadoopHome: flags.hadoop_home,
+      artifacts: flags.marathon && artifactClientOf(flags, log),
     },
     containerLogger: containerLoggerFlag(flags, modules, log),
     flagTexts: new Map([...flagTexts(flags), ["runtime_dir", runtimeDir]]),
@@ -272,4 +276,13 @@ function pidsLimitOf(flags: AgentServerFlags): number {
   const limit = pidsLimit(text, hostProcessLimit());
   if (!limit.ok) throw new StartError(`agent: --cgroups_pids_limit=${text}: ${limit.error}`);
   return limit.value;
+}
+
+function artifactClientOf(flags: AgentServerFlags, log: Logger): ArtifactClient {
+  const credential = credentialFlag("agent", "marathon_credential", flags, log);
+  return new ArtifactClient({
+    urls: marathonUrlsFlag("agent", "marathon", flags, missingEncryption("agent") === undefined ? "https" : "http", log),
+    authorization: credential && basicAuthorization(credential),
+    retryForMs: flags.fetcher_stall_timeout,
+  });
 }

@@ -2,7 +2,7 @@
 import { parseBytes } from "@mesolite/base";
 import { agentCoreFlags } from "@mesolite/agent/core-flags";
 import { coreFlagTable, flag, type FlagMeaning, type Flags, inRange, notNegative, oneOf } from "@mesolite/runtime";
-import { auditLogFlag, loggingFlags, tokenFlags, zookeeperFlags } from "@mesolite/service/common-flags";
+import { auditLogFlag, loggingFlags, marathonClientFlags, tokenFlags, zookeeperFlags } from "@mesolite/service/common-flags";
 import { privatePortsFlags } from "./private-ports-flags.ts";
 import { ignoredFlags } from "./ignored-flags.ts";
 
@@ -218,6 +218,13 @@ export const agentFlags = [
     "Parameters of the logrotate container logger, the fixed resource estimator and the load QoS controller, as JSON or the path of a JSON file. Other modules are ignored",
   ),
   flag("modules_dir", "path", undefined, "Directory of JSON files in the format of --modules"),
+  flag(
+    "marathon",
+    "list",
+    undefined,
+    "URLs of the Marathon instances from which artifact:/// URIs are fetched, separated by commas. With a file:// URL, the list is read from that file and reloaded when it changes",
+  ),
+  marathonClientFlags[1],
   flag("fetcher_cache_dir", "path", "/tmp/mesos/fetch", "Directory of the fetcher cache"),
   flag("fetcher_cache_size", "bytes", "2GB", "Maximum size of the fetcher cache"),
   flag("fetcher_stall_timeout", "duration", "1mins", "Time without progress after which a download fails"),

@@ -20,12 +20,13 @@ export const agentService = defineService({
     defaultPort: 5051,
     portFlag: "port",
     portHelp: "port of the first agent",
-    env: ({ ip, port, dir, master }) => ({
+    env: ({ ip, port, dir, master, marathon }) => ({
       MESOS_IP: ip,
       MESOS_ADVERTISE_IP: ip,
       MESOS_HOSTNAME: ip,
       MESOS_PORT: String(port),
       MESOS_MASTER: master,
+      MESOS_MARATHON: marathon,
       MESOS_WORK_DIR: dir,
       // Disable systemd support, because a temporary cluster does not run as a system service.
       MESOS_SYSTEMD_ENABLE_SUPPORT: "false",

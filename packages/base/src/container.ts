@@ -43,6 +43,17 @@ export interface FetchUri {
   readonly cache: boolean;
   /** A path inside the sandbox. Defaults to the last path segment of `value`. */
   readonly outputFile?: string;
+  /** Set if the URI may refer to the artifact store. */
+  readonly owner?: FetchOwner;
+}
+
+/** The executor for which an agent fetches. The artifact store derives the task's team from it. */
+export interface FetchOwner {
+  readonly frameworkId: string;
+  readonly executorId: string;
+  /** The roles and the principal of the framework. */
+  readonly roles: readonly string[];
+  readonly principal?: string | undefined;
 }
 
 /** A container's command: either `/bin/sh -c value`, or `file` executed directly with `argv` (which includes argv[0]). */

@@ -10,6 +10,7 @@ export { hasLeftoverContainers } from "./leftover-containers.ts";
 export { DockerContainerizer, type DockerContainerizerOptions } from "./docker/docker-containerizer.ts";
 export { EngineError } from "./docker/engine.ts";
 export { type ImageGcConfig } from "./docker/image-gc.ts";
+export type { ArtifactContent, ArtifactSource } from "./fetcher/artifact-source.ts";
 export { type FetchStatistics } from "./fetcher/fetcher.ts";
 export { type DockerConfig, parseDockerConfig } from "./docker/registry-auth.ts";
 export { within } from "./deadline.ts";

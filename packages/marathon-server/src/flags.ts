@@ -89,6 +89,19 @@ export const marathonFlags = [
     undefined,
     "Directory for artifacts uploaded to /v2/artifacts, as file:///DIRECTORY. Uploads are disabled if this flag is not set",
   ),
+  flag("artifact_store_size", "bytes", undefined, "Maximum size of all artifacts, such as 50GB"),
+  flag(
+    "artifact_team_size",
+    "bytes",
+    undefined,
+    "Maximum size of the artifacts of one team, which is a top-level group with an app policy",
+  ),
+  flag(
+    "artifact_peers",
+    "list",
+    undefined,
+    "URLs of all Marathon instances, separated by commas. Each keeps a copy of every artifact. Requires --secret_key_file, and --marathon on the agents. With a file:// URL, the list is read from that file and reloaded when it changes",
+  ),
   flag(
     "cluster_api",
     "address",

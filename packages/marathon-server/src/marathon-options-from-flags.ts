@@ -14,6 +14,7 @@ import {
   derivedFrom,
   isCoordinationUrl,
   makeDir,
+  marathonUrlsFlag,
   exposureWarning,
   worldReadableWarning,
   operatorTokens,
@@ -67,6 +68,7 @@ export function marathonOptionsFromFlags(flags: MarathonServerFlags, log: Logger
     core: {
       ...coreConfig(flags, master, `${https?.isOnly ? "https" : "http"}://${hostnameOf(flags)}:${first}`, zk),
       secretKeyId: secrets?.keyId,
+      ...(flags.artifact_peers && { keepsArtifactUris: true }),
     },
     acls: aclsFlag("marathon", flags, log, invalidFlag),
     secrets,
@@ -76,7 +78,7 @@ export function marathonOptionsFromFlags(flags: MarathonServerFlags, log: Logger
       readTimeoutMs: flags.leader_proxy_read_timeout,
     },
     maxRequests: flags.http_max_concurrent_requests,
-    artifactStore: artifactStoreOf(flags, log),
+    artifacts: artifactsOf(flags, log),
     clusterApi: clusterApiOf(flags),
     gzip: flags.http_compression,
     credentials,
@@ -242,6 +244,19 @@ function backupLocationOf(flags: MarathonServerFlags): string | undefined {
   const path = uri === undefined ? undefined : pathOfUri(uri);
   if (path?.ok === false) throw new StartError(`marathon: --backup_location: ${path.error}`, invalidFlag);
   return path?.value;
+}
+
+function artifactsOf(flags: MarathonServerFlags, log: Logger): MarathonOptions["artifacts"] {
+  const directory = artifactStoreOf(flags, log);
+  if (directory === undefined) return undefined;
+  if (flags.artifact_peers && flags.secret_key_file === undefined)
+    throw new StartError(
+      "marathon: --artifact_peers requires --secret_key_file, with the same key on all instances",
+      invalidFlag,
+    );
+  const peers =
+    flags.artifact_peers && marathonUrlsFlag("marathon", "artifact_peers", flags, httpsOf(flags) ? "https" : "http", log);
+  return { directory, maxBytes: flags.artifact_store_size, maxTeamBytes: flags.artifact_team_size, peers };
 }
 
 /**

@@ -15,6 +15,14 @@ export interface HttpsOptions {
   readonly isOnly: boolean;
 }
 
+interface ArtifactOptions {
+  readonly directory: string;
+  readonly maxBytes?: number | undefined;
+  readonly maxTeamBytes?: number | undefined;
+  /** Returns the URLs of the Marathons that keep copies. They may include this one. */
+  readonly peers?: (() => readonly string[]) | undefined;
+}
+
 /** Everything that Marathon needs to start. Built by `marathonOptionsFromFlags`, or directly in tests and `up`. */
 export interface MarathonOptions {
   /** Path of the audit log, which records changes and denied requests. */
@@ -37,8 +45,8 @@ export interface MarathonOptions {
   readonly proxyTimeouts: { readonly connectTimeoutMs: number; readonly readTimeoutMs: number };
   /** Maximum number of concurrent requests. Further ones are rejected. Unlimited if absent. */
   readonly maxRequests?: number | undefined;
-  /** The directory of uploaded artifacts. Uploads are disabled if absent. */
-  readonly artifactStore?: string | undefined;
+  /** The artifact store is disabled if absent. */
+  readonly artifacts?: ArtifactOptions | undefined;
   /** The origin of the member daemon that serves /v2/cluster. */
   readonly clusterApi?: string | undefined;
   readonly gzip: boolean;

@@ -33,6 +33,9 @@ import {
   watchSetting,
 } from "@mesolite/service";
 import type { scheduler } from "@mesolite/wire";
+import type { ArtifactStore } from "./artifacts/artifact-store.ts";
+import { openArtifactStore } from "./artifacts/open-artifact-store.ts";
+import type { Replicas } from "./artifacts/open-replicas.ts";
 import { CertificateManager } from "./certificates/certificate-manager.ts";
 import { Webhooks } from "./events/webhooks.ts";
 import { EventBus } from "./events/event-bus.ts";
@@ -64,6 +67,8 @@ export interface MarathonTermParts extends TermStart {
   /** Includes the address at which this Marathon is reachable. */
   readonly config: MarathonConfig;
   readonly authenticator: HttpAuthenticator;
+  /** Undefined if the artifact store is disabled. */
+  readonly replicas: Replicas | undefined;
   readonly audit: AuditLog | undefined;
   readonly diskShortage: () => string | undefined;
   readonly readNodes: ReadNodes | undefined;
@@ -80,6 +85,7 @@ export interface MarathonTermParts extends TermStart {
  */
 export class MarathonTerm implements Term {
   readonly #core: Marathon;
+  readonly #artifacts: ArtifactStore | undefined;
   readonly #pending = new PendingReplies(asMarathonError);
   readonly #probes = new Probes();
   readonly #client: SchedulerClient;
@@ -105,7 +111,8 @@ export class MarathonTerm implements Term {
   #aheadMs = 0;
   readonly #clockWatch = setInterval(() => this.#compareClocks(), clockWatchMs).unref();
 
-  private constructor(parts: MarathonTermParts, core: Marathon) {
+  private constructor(parts: MarathonTermParts, core: Marathon, artifacts: ArtifactStore | undefined) {
+    this.#artifacts = artifacts;
     this.#core = core;
     this.#parts = parts;
     const { options } = parts;
@@ -184,6 +191,7 @@ export class MarathonTerm implements Term {
       authenticator: parts.authenticator,
       certificates: this.#certificates,
       audit: parts.audit,
+      artifacts,
     });
   }
 
@@ -200,7 +208,8 @@ export class MarathonTerm implements Term {
     if (zookeeper && parts.readNodes) await detectOldMarathon(zookeeper.address, parts.readNodes, recovered, log);
     const core = new Marathon();
     await inSlices(core.preload(recovered));
-    const term = new MarathonTerm(parts, core);
+    const artifacts = parts.replicas && (await openArtifactStore(parts, parts.replicas, recovered, () => core.state.config.acls));
+    const term = new MarathonTerm(parts, core, artifacts);
     const { acls: file } = parts.options;
     term.#stopAclsWatch = file && watchSetting(file, (acls) => term.#feed({ kind: "aclsChanged", acls }));
     const config = file ? withAcls(parts.config, file.current) : parts.config;
@@ -212,6 +221,7 @@ export class MarathonTerm implements Term {
     term.#evacuations.start();
     term.#missingAgents.start();
     term.#notices.start();
+    artifacts?.start();
     return term;
   }
 
@@ -225,6 +235,7 @@ export class MarathonTerm implements Term {
     clearInterval(this.#clockWatch);
     this.#stopAclsWatch?.();
     this.#certificates.stop();
+    this.#artifacts?.stop();
     this.#evacuations.stop();
     this.#missingAgents.stop();
     this.#usageCollector.stop();

@@ -2,6 +2,8 @@ import type { RequestListener } from "node:http";
 import type { MarathonConfig } from "@mesolite/marathon";
 import { clusterTls, writeResponse } from "@mesolite/net";
 import { type Daemon, LeaderProxy, type Leadership, type ServerContext, startServer } from "@mesolite/service";
+import { openReplicas } from "./artifacts/open-replicas.ts";
+import { isPeerRequest } from "./artifacts/peer-protocol.ts";
 import { exitStatus } from "./exit-status.ts";
 import { ClusterApiProxy, isClusterApiRequest } from "./http/cluster-api-proxy.ts";
 import { limitRequests } from "./http/limit-requests.ts";
@@ -33,6 +35,9 @@ async function start(options: MarathonOptions, server: ServerContext): Promise<P
   });
   let leader: string | undefined;
   let proxy: LeaderProxy | undefined;
+  let self = options.core.leaderHostPort;
+  const replicas = openReplicas(options, () => self);
+  server.onStop(() => replicas?.close());
   const leadership: Leadership<MarathonTerm> = server.leadership({
     coordinator,
     newCandidacy: () => ({
@@ -43,6 +48,7 @@ async function start(options: MarathonOptions, server: ServerContext): Promise<P
           options,
           config,
           authenticator,
+          replicas,
           audit: server.audit,
           diskShortage: () => coordinator.space?.shortage(),
           readNodes: coordinator.readNodes,
@@ -70,6 +76,7 @@ async function start(options: MarathonOptions, server: ServerContext): Promise<P
   const plainOptions = { gzip: false, headers: {}, onBug: (): void => {} };
   const clusterApi = new ClusterApiProxy(options.clusterApi, server.tls);
   const handleRequest: RequestListener = (request, response) => {
+    if (replicas?.listener && isPeerRequest(request)) return replicas.listener(request, response);
     if (isClusterApiRequest(request)) return clusterApi.listener(request, response);
     const leading = own();
     if (leading) return leading(request, response);
@@ -82,7 +89,7 @@ async function start(options: MarathonOptions, server: ServerContext): Promise<P
   };
   const listeners = await openListeners(options, server, limitRequests(handleRequest, options.maxRequests));
   const config = reachedAt(options.core, listeners);
-  const self = config.leaderHostPort;
+  self = config.leaderHostPort;
   const { urlOfLeader: urlOf, toLeader } = listeners;
   const standby = new LeaderProxy({ self, leader: () => leader, urlOf, tls: toLeader, own, ...options.proxyTimeouts });
   proxy = standby;

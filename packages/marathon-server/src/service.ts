@@ -38,6 +38,8 @@ export const marathonService = defineService({
         MARATHON_HTTPS_ADDRESS: ip,
         MARATHON_HTTP_PORT: String(port),
         MARATHON_DATA_DIR: dir,
+        MARATHON_ARTIFACT_STORE: `${dir}/artifacts`,
+        MARATHON_ARTIFACT_STORE_SIZE: "50GB",
         // The longer default interval protects a master that has many frameworks. In a local cluster it would only delay
         // launches.
         MARATHON_MIN_REVIVE_OFFERS_INTERVAL: "100",

@@ -24,6 +24,8 @@ export interface MarathonConfig extends CoreFlagValues<typeof marathonCoreFlags>
   readonly acls?: Acls | undefined;
   /** Identifies the key that decrypts secrets, without revealing it. Absent if no key is configured. */
   readonly secretKeyId?: string | undefined;
+  /** Whether the agents resolve `artifact:` URIs themselves. */
+  readonly keepsArtifactUris?: boolean | undefined;
   readonly frameworkName: string;
   readonly failoverTimeoutSeconds: number;
   readonly checkpoint: boolean;

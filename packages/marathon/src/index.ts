@@ -51,3 +51,4 @@ export { ServiceTable } from "./services/service-table.ts";
 export { watcherName } from "./services/watchers.ts";
 export { forbiddenToWatch } from "./permissions/permissions.ts";
 export { endpointsOf } from "./services/endpoints-of.ts";
+export { type ArtifactAction, forbiddenArtifact, forbiddenArtifactFetch } from "./permissions/artifact-access.ts";

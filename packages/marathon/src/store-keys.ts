@@ -43,6 +43,9 @@ export const storeKeys = {
   jobHistory: (id: string): string => `job-history/${id}`,
   jobRun: (specId: string): string => `job-runs${specId}`,
   secret: (name: string): string => `secrets/${name}`,
+  /** The server writes the records of the artifact store. The core does not read them. */
+  artifact: (id: string): string => `artifacts/${id}`,
+  artifactRelease: (id: string): string => `artifact-releases/${id}`,
   acmeAccount: "acme-account",
   acmeHost: (host: string): string => `acme-hosts/${host}`,
   unknownFields: (appId: string): string => `unknown-fields${appId}`,

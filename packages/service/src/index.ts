@@ -29,6 +29,7 @@ export { flagTexts } from "./flags/flag-texts.ts";
 export { hostAddress } from "./flags/host-address.ts";
 export { jsonFlag } from "./flags/json-flag.ts";
 export { makeDir } from "./flags/make-dir.ts";
+export { marathonUrlsFlag } from "./flags/marathon-urls-flag.ts";
 export { agentFilesProxy, UnknownAgentError } from "./http/agent-files-proxy.ts";
 export { AgentQueries } from "./http/agent-queries.ts";
 export { decodePath } from "./http/decode-path.ts";

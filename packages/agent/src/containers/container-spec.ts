@@ -90,7 +90,7 @@ export function containerSpec(given: LaunchRequest, context: SpecContext): Resul
     ...(context.gpus && { gpus: context.gpus }),
     environment: containerEnvironment(task, context, containerizer.value),
     user: context.config.switchUser ? (nonEmpty(task.command?.user) ?? nonEmpty(context.framework.user)) : undefined,
-    uris: fetchUris(task.command, context.config.frameworksHome),
+    uris: fetchUris(task.command, context),
   });
 }
 
@@ -174,14 +174,20 @@ export function sandboxDiskMiB(resources: readonly Resource[]): number | undefin
   return diskMiB;
 }
 
-function fetchUris(command: CommandInfo | undefined, frameworksHome: string): readonly FetchUri[] {
+function fetchUris(
+  command: CommandInfo | undefined,
+  { config, framework, frameworkId, executorId }: SpecContext,
+): readonly FetchUri[] {
   if (!command?.uris) return none;
+  const roles = framework.roles?.length ? framework.roles : [framework.role ?? "*"];
+  const owner = { frameworkId, executorId, roles, principal: framework.principal };
   return command.uris.map((uri) => ({
-    value: absoluteUri(uri.value.trim(), frameworksHome), // Trim whitespace, which comes from files and web forms and is never part of a URI.
+    value: absoluteUri(uri.value.trim(), config.frameworksHome), // Trim whitespace, which comes from files and web forms and is never part of a URI.
     executable: uri.executable ?? false,
     extract: uri.extract ?? true,
     cache: uri.cache ?? false,
     outputFile: uri.output_file,
+    ...(/^\s*artifact:|\/v2\/artifacts\//i.test(uri.value) && { owner }),
   }));
 }
 

@@ -1,4 +1,5 @@
 /** The routes for streams, files, agents and the web UI. The server handles them without the core. */
+import { artifactListSchema } from "../artifacts.ts";
 import { certificateKeysSchema } from "../certificates.ts";
 import { eventSchema } from "../events.ts";
 import { type Errors, type Operation, optionalText } from "../operation.ts";
@@ -123,6 +124,17 @@ export const serverHandledOperations = {
     responses: { 200: returns(logLevelsSchema) },
     errors: { 422: ["validationFailed"] },
   },
+  listArtifacts: {
+    method: "GET",
+    path: "/v2/artifacts",
+    summary: "List artifacts, with the state of their copies",
+    query: {
+      path: optionalText("Lists only this file, or the files below this directory."),
+      after: optionalText("Lists only the paths that sort after this one."),
+    },
+    responses: { 200: returns(artifactListSchema) },
+    errors: { 404: ["featureDisabled"] },
+  },
   uploadArtifact: {
     method: "POST",
     path: "/v2/artifacts",
@@ -143,6 +155,7 @@ export const serverHandledOperations = {
     method: "PUT",
     path: "/v2/artifacts/{path}",
     summary: "Upload an artifact",
+    query: { sha256: optionalText("The upload is rejected unless its content has this SHA-256 hash.") },
     body: upload,
     responses: uploaded,
     errors: uploadErrors,
@@ -150,7 +163,7 @@ export const serverHandledOperations = {
   getArtifact: {
     method: "GET",
     path: "/v2/artifacts/{path}",
-    summary: "Download an artifact",
+    summary: "Download an artifact by its path, or by the path .sha256/HASH",
     responses: { 200: { description: "The file.", content: { "application/octet-stream": file } } },
     errors: artifactErrors,
   },

@@ -68,13 +68,17 @@ function addClientCredentials(flags: ServiceFlags, dir: string, disabled: readon
   const inline = inlineCredential(valueOf(flags.marathon, "http_credentials"));
   let marathonFile = pathOf(flags.marathon, "http_credentials_file");
   if (marathonFile === undefined && inline === undefined && hasTokenKeys(flags.marathon)) {
-    marathonFile = withPasswords(join(dir, "service-credentials"), clientsWithout("marathon_credential"));
+    marathonFile = withPasswords(join(dir, "service-credentials"), [
+      ...clientsWithout("marathon_credential"),
+      ...(valueOf(flags.agent, "marathon_credential") === undefined ? ["agent"] : []),
+    ]);
     if (marathonFile !== undefined) result.marathon = [...flags.marathon, `--http_credentials_file=${marathonFile}`];
   }
-  for (const { name } of clients) {
+  // The agents fetch artifacts from Marathon.
+  for (const name of [...clients.map((client) => client.name), "agent" as const]) {
     const listed = marathonFile === undefined ? undefined : credentialOf(name, marathonFile);
     const credentials = {
-      credential: masterFile === undefined ? undefined : credentialOf(name, masterFile),
+      credential: masterFile === undefined || name === "agent" ? undefined : credentialOf(name, masterFile),
       marathon_credential: listed?.principal === name ? listed : (inline ?? listed),
     };
     for (const [flag, credential] of Object.entries(credentials)) {

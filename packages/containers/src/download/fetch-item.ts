@@ -1,15 +1,19 @@
 /** Fetches one URI into the working directory, with the permissions of the current process. */
-import { constants, type Stats } from "node:fs";
+import { constants, createReadStream, type Stats } from "node:fs";
 import { chmod, copyFile, mkdir, rm, stat } from "node:fs/promises";
 import { dirname } from "node:path";
+import { pipeline } from "node:stream/promises";
 import { download, type DownloadOptions } from "./download.ts";
 import type { FetchItem } from "./fetch-protocol.ts";
 import { guardDisk } from "./guard-disk.ts";
+import { openTarget } from "./open-target.ts";
 import { callTool } from "./call-tool.ts";
 import { gunzip, unpack } from "./unpack.ts";
 
 export interface FetchItemOptions extends Omit<DownloadOptions, "signal"> {
   readonly hadoop: string;
+  /** The file descriptor of a cached source, which was opened before the process dropped its privileges. */
+  readonly cachedFd?: number | undefined;
   /** Receives the output of tools, and one line per file. */
   readonly log: (text: string) => void;
 }
@@ -40,10 +44,19 @@ async function transfer(
   switch (source.kind) {
     case "http":
       return download(source.url, destination, options);
-    case "local":
+    case "artifact":
+      throw new Error("this agent does not know the artifact store; start it with --marathon");
     case "cached": {
+      const target = (await openTarget(destination)).createWriteStream();
+      await pipeline(createReadStream(source.path, { fd: options.cachedFd, highWaterMark: 2 ** 20 }), target, {
+        signal: options.signal,
+      });
+      await chmod(destination, 0o644);
+      return target.bytesWritten;
+    }
+    case "local": {
       const { size, mode } = await copy(source.path, destination);
-      await chmod(destination, source.kind === "cached" ? 0o644 : mode & 0o755);
+      await chmod(destination, mode & 0o755);
       return size;
     }
     case "notCached":

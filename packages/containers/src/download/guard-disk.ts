@@ -16,13 +16,13 @@ export function reserveBytes(disk: { readonly totalBytes: number; readonly freeB
   return Math.min(disk.totalBytes / 100, maxReserveBytes, disk.freeBytes / 2);
 }
 
-/** Runs `work`, and aborts its signal with a user-facing error if free space in the working directory drops below the reserve. */
-export async function guardDisk<T>(work: (signal: AbortSignal) => Promise<T>): Promise<T> {
+/** Runs `work`, and aborts its signal with a user-facing error if free space in the directory drops below the reserve. */
+export async function guardDisk<T>(work: (signal: AbortSignal) => Promise<T>, directory = "."): Promise<T> {
   const stop = new AbortController();
-  const before = await diskSpace();
+  const before = await diskSpace(directory);
   const reserve = reserveBytes(before);
   const poll = async (): Promise<void> => {
-    const { freeBytes } = await diskSpace();
+    const { freeBytes } = await diskSpace(directory);
     if (freeBytes < reserve)
       stop.abort(new Error(`stopped because the disk is almost full: ${Math.floor(freeBytes / 2 ** 20)} MiB are left`));
   };
@@ -33,14 +33,14 @@ export async function guardDisk<T>(work: (signal: AbortSignal) => Promise<T>): P
   } catch (error) {
     if (stop.signal.aborted) throw stop.signal.reason;
     // Tools do not always say that they failed because the disk is full. If the error has no code, check the free space.
-    const full = (error as NodeJS.ErrnoException).code === undefined && (await diskSpace()).freeBytes < reserve;
+    const full = (error as NodeJS.ErrnoException).code === undefined && (await diskSpace(directory)).freeBytes < reserve;
     throw full ? new Error(`the disk is full (${(error as Error).message})`, { cause: error }) : error;
   } finally {
     clearInterval(timer);
   }
 }
 
-async function diskSpace(): Promise<{ totalBytes: number; freeBytes: number }> {
-  const { blocks, bavail, bsize } = await statfs(".");
+async function diskSpace(directory: string): Promise<{ totalBytes: number; freeBytes: number }> {
+  const { blocks, bavail, bsize } = await statfs(directory);
   return { totalBytes: blocks * bsize, freeBytes: bavail * bsize };
 }

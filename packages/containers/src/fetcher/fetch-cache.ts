@@ -1,6 +1,7 @@
 /**
  * Caches downloads for URIs that request caching. Entries are per user, so that one user's credentials never give another user
- * access. The index is kept only in memory, so a restarted agent starts with an empty cache.
+ * access. Artifacts are cached by their hash.
+ * The index is kept only in memory, so a restarted agent starts with an empty cache.
  */
 import { rm } from "node:fs/promises";
 import type { FetchOutcome } from "./fetch-processes.ts";

@@ -5,7 +5,9 @@ import { insideSandbox } from "../sandbox/create-sandbox.ts";
 
 export type FetchSource =
   | { readonly kind: "local"; readonly path: string }
-  /** Already downloaded into the agent's cache. */
+  /** The agent downloads the file into its cache. */
+  | { readonly kind: "artifact"; readonly url: string }
+  /** Already downloaded into the agent's cache, where only the agent's user can open it. */
   | { readonly kind: "cached"; readonly path: string }
   /** The download into the cache failed. The error is written to the task's sandbox. */
   | { readonly kind: "notCached"; readonly error: string }
@@ -51,6 +53,8 @@ function sourceOf(value: string): Result<FetchSource> {
     case "http":
     case "https":
       return URL.canParse(value) ? ok({ kind: "http", url: value }) : err("this is not a valid URL");
+    case "artifact":
+      return ok({ kind: "artifact", url: value });
     case "ftp":
     case "ftps":
       return err(`scheme ${scheme} is not supported; use http, https or a local path`);
@@ -65,7 +69,8 @@ function nextOf(uri: FetchUri, source: FetchSource, destination: string): FetchP
   // Mesos recognizes an archive by the extension of the downloaded file's name, which works for `get?file=x.tgz`. Mesolite also
   // checks the extension in the URL path, so that `x.tgz?v=1` is recognized too.
   const names = [destination];
-  if (source.kind === "http" && uri.outputFile === undefined) names.push(nameOnServer(source.url));
+  if ((source.kind === "http" || source.kind === "artifact") && uri.outputFile === undefined)
+    names.push(nameOnServer(source.url));
   if (names.some((name) => /\.(tar|tgz|tar\.gz|tbz2|tar\.bz2|txz|tar\.xz|zip)$/.test(name))) return { kind: "unpack" };
   const contents = names.filter((name) => /[^/]\.gz$/.test(name)).map((name) => name.slice(0, -".gz".length));
   const into = contents.find((name) => name !== destination); // Never decompress a file onto itself.

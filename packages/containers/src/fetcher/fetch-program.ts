@@ -1,7 +1,7 @@
 /**
  * The fetcher process. Fetching runs outside the agent, so that malicious servers and archives cannot affect the agent. There is
  * one process for each task that has URIs, and one for each download into the cache. The process starts with the agent's
- * privileges in order to load its code, and drops them before it opens any URL, path or archive.
+ * privileges in order to load its code, and drops them before it opens any URL, path or archive of the task.
  *
  * Arguments: the path of the agent's socket, and the id that the agent assigned to this process.
  */
@@ -58,6 +58,7 @@ async function perform(work: FetchWork): Promise<FetchMessage> {
   let current = "the URIs";
   try {
     process.chdir(work.directory); // Change directory before dropping privileges, because the user may not have access to the parent directories.
+    const cachedFds = work.items.map(({ source }) => (source.kind === "cached" ? openSync(source.path, "r") : undefined));
     if (work.user) dropPrivileges(work.user);
     process.umask(0o022);
     if (work.into === "sandbox") {
@@ -68,7 +69,12 @@ async function perform(work: FetchWork): Promise<FetchMessage> {
     for (const [index, item] of work.items.entries()) {
       send({ kind: "fetching", item: index });
       current = item.uri;
-      bytes += await fetchItem(item, { ...work, log, ...(work.into === "cache" && { room: reserveCacheSpace }) });
+      bytes += await fetchItem(item, {
+        ...work,
+        log,
+        cachedFd: cachedFds[index],
+        ...(work.into === "cache" && { room: reserveCacheSpace }),
+      });
       log(`Fetched ${item.uri} to ${work.directory}/${item.destination}\n`);
     }
     return { kind: "done", bytes };

@@ -5,15 +5,17 @@
  */
 import { randomUUID } from "node:crypto";
 import { chmodSync, mkdirSync, rmSync } from "node:fs";
-import { open } from "node:fs/promises";
-import { err, isOutOfSpace, ok, redactUrlIn, type FetchUri, type Result } from "@mesolite/base";
+import { chown, open, rm } from "node:fs/promises";
+import { err, isOutOfSpace, ok, redactUrlIn, type FetchOwner, type FetchUri, type Result } from "@mesolite/base";
 import { ownerTag, type ScriptRunner } from "../process/script-runner.ts";
 import type { SystemUser } from "../process/system-user.ts";
 import type { Sandbox } from "../sandbox/create-sandbox.ts";
+import type { ArtifactContent, ArtifactSource } from "./artifact-source.ts";
 import { type CachedFile, type CacheOutcome, FetchCache, type CacheFill } from "./fetch-cache.ts";
 import { planFetch } from "./fetch-plan.ts";
 import { type FetchOutcome, FetchProcesses } from "./fetch-processes.ts";
 import type { FetchItem, FetchWork } from "../download/fetch-protocol.ts";
+import { guardDisk } from "../download/guard-disk.ts";
 import { fetchProxies } from "../download/proxies.ts";
 import { describeFetchError } from "../download/fetch-error.ts";
 
@@ -27,6 +29,8 @@ export interface FetcherOptions {
   readonly stallTimeoutMs: number;
   /** `--hadoop_home`. If it is not set, `hadoop` is looked up in PATH. */
   readonly hadoopHome?: string;
+  /** Undefined without `--marathon`. */
+  readonly artifacts?: ArtifactSource | undefined;
   readonly owner: string;
   readonly log: (message: string) => void;
 }
@@ -115,14 +119,14 @@ export class Fetcher {
     const held: CachedFile[] = [];
     try {
       for (const uri of request.uris) {
-        const plan = planFetch(uri);
-        if (!plan.ok) return { uri: uri.value, error: plan.error };
-        items.push({ ...plan.value, uri: uri.value });
+        const value = this.#options.artifacts?.normalize(uri.value) ?? uri.value;
+        const plan = planFetch({ ...uri, value });
+        if (!plan.ok) return { uri: value, error: plan.error };
+        items.push({ ...plan.value, uri: value });
       }
       for (const [index, item] of items.entries()) {
-        if (!request.uris[index]?.cache || item.source.kind !== "http") continue;
-        request.onUri?.(item.uri);
-        const cached = await this.#cached(item, item.source.url, request);
+        const cached = await this.#intoCache(item, request.uris[index], request);
+        if (!cached) continue;
         if (cached.kind === "cached") {
           held.push(cached.value);
           items[index] = { ...item, source: { kind: "cached", path: cached.value.file } };
@@ -147,6 +151,55 @@ export class Fetcher {
     return outcome.kind === "done" ? undefined : failureOf(outcome, current ?? items[0]?.uri);
   }
 
+  /** Returns undefined for an item that does not use the cache. */
+  #intoCache(item: FetchItem, uri: FetchUri | undefined, request: FetchRequest): Promise<CacheOutcome> | undefined {
+    const { artifacts } = this.#options;
+    if (item.source.kind === "artifact" && artifacts && uri?.owner) {
+      request.onUri?.(item.uri);
+      return this.#artifact(artifacts, item.uri, uri.owner, request.signal);
+    }
+    if (item.source.kind !== "http" || !uri?.cache) return undefined;
+    request.onUri?.(item.uri);
+    return this.#cached(item, item.source.url, request);
+  }
+
+  /** The store resolves the name for every task, so the cache can serve neither a replaced file nor another team's. */
+  async #artifact(store: ArtifactSource, uri: string, owner: FetchOwner, signal: AbortSignal): Promise<CacheOutcome> {
+    try {
+      const content = await store.resolve(uri, owner, signal);
+      const outcome = await this.#content(store, content, signal);
+      if (outcome.kind !== "failed") return outcome;
+      const latest = await store.resolve(uri, owner, signal); // The file may have been replaced in the meantime.
+      return latest.sha256 === content.sha256 ? outcome : await this.#content(store, latest, signal);
+    } catch (error) {
+      return signal.aborted ? { kind: "cancelled" } : { kind: "failed", error: describeFetchError(error) };
+    }
+  }
+
+  /** Content that does not fit in the cache is deleted as soon as the task has its copy. */
+  async #content(store: ArtifactSource, content: ArtifactContent, signal: AbortSignal): Promise<CacheOutcome> {
+    const { sha256, sizeBytes: bytes } = content;
+    const file = `${this.#directory}/${randomUUID()}`;
+    const download = async (cancel: AbortSignal): Promise<FetchOutcome> => {
+      try {
+        this.#makeDirectory();
+        await guardDisk((full) => store.download(content, file, AbortSignal.any([cancel, full])), this.#directory);
+        return { kind: "done", bytes };
+      } catch (error) {
+        return cancel.aborted ? { kind: "cancelled" } : { kind: "failed", error: describeFetchError(error) };
+      }
+    };
+    const cached = await this.#cache.read(sha256, file, signal, async (fill) =>
+      (await fill.onRoom(bytes, bytes)) < bytes ? { kind: "noRoom" } : download(fill.signal),
+    );
+    if (cached.kind !== "noRoom") return cached;
+    const release = (): void => void rm(file, { force: true }).catch(() => undefined);
+    const outcome = await download(signal);
+    if (outcome.kind === "done") return { kind: "cached", value: { file, release } };
+    release();
+    return outcome;
+  }
+
   #cached(item: FetchItem, url: string, { user, signal }: FetchRequest): Promise<CacheOutcome> {
     const name = randomUUID();
     const downloadOnly: FetchItem = { uri: item.uri, source: { kind: "http", url }, destination: name, next: { kind: "keep" } };
@@ -163,7 +216,13 @@ export class Fetcher {
       return { kind: "failed", error: `cannot write to the fetcher cache: ${describeFetchError(error)}` };
     }
     const work = { ...this.#settings, directory: this.#directory, ...(user && { user }), items: [item], into: "cache" as const };
-    return this.#processes.run(work, signal, { onRoom });
+    const outcome = await this.#processes.run(work, signal, { onRoom });
+    // Teams may share a user, so that user must not be able to change the finished file.
+    if (outcome.kind !== "done" || !user) return outcome;
+    return chown(file, process.getuid?.() ?? 0, process.getgid?.() ?? 0).then(
+      () => outcome,
+      (error: unknown): FetchOutcome => ({ kind: "failed", error: describeFetchError(error) }),
+    );
   }
 }
 

@@ -1,95 +1,193 @@
 import { basename } from "node:path";
-import { type HttpResponse, type Handler, HttpError, type HttpRequest, drainBody, sendFile, type taken } from "@mesolite/net";
+import { pipeline } from "node:stream";
+import { artifactPathProblem, artifactRoute } from "@mesolite/api";
+import {
+  type ArtifactAction,
+  type Caller,
+  forbiddenArtifact,
+  forbiddenArtifactFetch,
+  type MarathonState,
+} from "@mesolite/marathon";
+import {
+  allowEndlessBody,
+  type HttpResponse,
+  type Handler,
+  HttpError,
+  type HttpRequest,
+  drainBody,
+  jsonResponse,
+  taken,
+} from "@mesolite/net";
 import { decodePath } from "@mesolite/service";
-import { ArtifactProblem, type ArtifactStore, maxArtifactBytes, pathProblem, tooLarge } from "./artifact-store.ts";
-import { uploadedFile } from "./uploaded-file.ts";
 import { errorResponse } from "../http/error-response.ts";
+import { ArtifactProblem } from "./artifact-problem.ts";
+import type { ArtifactStore } from "./artifact-store.ts";
+import type { ArtifactRecord } from "./catalog.ts";
+import { listArtifacts } from "./list-artifacts.ts";
+import { isSha256 } from "./replica.ts";
+import { uploadedFile } from "./uploaded-file.ts";
 
 const root = "/v2/artifacts";
-/** Limits concurrent uploads, because they all write to the same disk. */
-const maxUploads = 10;
-
-/** The number of bytes that a multipart form may have in addition to the uploaded file. */
-const maxFormBytes = 2 ** 20;
+const byHash = "/.sha256/";
+/** Limits concurrent uploads, because they all write to the same disk. One principal cannot take all slots. */
+const maxUploads = 40;
+const maxUploadsOfPrincipal = 10;
+/** A transfer may take any time, but it is aborted after this long without data. */
+const stallTimeoutMs = 120_000;
 
 interface ArtifactParts {
   /** Undefined if --artifact_store is not set. */
   readonly store: ArtifactStore | undefined;
-  /** Returns an error response if the ACLs deny the action. */
-  readonly refuse: (request: HttpRequest, action: "view_marathon" | "update_marathon") => HttpResponse | undefined;
+  readonly state: () => MarathonState;
+  readonly caller: (request: HttpRequest) => Caller;
+  /** Returns why the disk of Marathon's state counts as full. */
+  readonly diskShortage: () => string | undefined;
   /** The URL of this Marathon. */
   readonly url: string;
 }
 
 /** Handlers for `/v2/artifacts`, which Marathon had until 0.16. They host files for `fetch` without a separate file server. */
-export function artifactHandlers({ store, refuse, url }: ArtifactParts): Readonly<Record<"upload" | "show" | "remove", Handler>> {
-  let uploads = 0;
+export function artifactHandlers({
+  store,
+  state,
+  caller,
+  diskShortage,
+  url,
+}: ArtifactParts): Readonly<Record<"upload" | "list" | "show" | "remove", Handler>> {
+  const uploads = new Set<HttpRequest>();
 
-  async function save(store: ArtifactStore, request: HttpRequest, body: AsyncIterable<Buffer>): Promise<HttpResponse> {
-    if (Number(request.headers["content-length"] ?? 0) > maxArtifactBytes + maxFormBytes) throw tooLarge();
-    const requestedPath = pathOf(request);
-    const sent = await contentOf(request, body);
-    if (!sent) throw new ArtifactProblem(400, "Please use 'file' as form parameter name!"); // The wording matches Apache Marathon.
-    const path = requestedPath ?? basename(sent.name ?? "");
-    const problem = pathProblem(path);
-    if (problem !== undefined) throw new ArtifactProblem(400, problem);
-    const isNew = await store.save(path, sent.content);
-    const Location = `${url}${root}/${path.split("/").map(encodeURIComponent).join("/")}`;
-    return { status: isNew ? 201 : 200, headers: { Location } };
+  /** An agent names the task for which it reads. That can only narrow the agent's own access. */
+  function denialOf(request: HttpRequest, action: ArtifactAction, path: string): string | undefined {
+    const { query } = request;
+    const [frameworkId, executorId] = [query.get("frameworkId"), query.get("executorId") ?? ""];
+    const denial = forbiddenArtifact(state(), caller(request), action, path);
+    if (denial || frameworkId === null) return denial?.message;
+    const owner = { frameworkId, executorId, roles: query.getAll("role"), principal: query.get("principal") ?? undefined };
+    return forbiddenArtifactFetch(state(), caller(request), owner, path)?.message;
   }
 
-  /** Wraps a handler with the ACL check and the check that the store is enabled. */
-  const guarded =
-    (
-      action: "view_marathon" | "update_marathon",
-      work: (store: ArtifactStore, request: HttpRequest) => ReturnType<Handler>,
-    ): Handler =>
-    async (request): Promise<HttpResponse | typeof taken> => {
-      const refusal = refuse(request, action);
-      if (refusal) return refusal;
-      if (!store)
-        return errorResponse(
-          404,
-          "featureDisabled",
-          "The artifact store is disabled: start Marathon with --artifact_store=file:///DIRECTORY",
-        );
-      return work(store, request);
-    };
+  function authorize(request: HttpRequest, action: ArtifactAction, path: string): string {
+    const denial = denialOf(request, action, path);
+    if (denial !== undefined) throw new ArtifactProblem(403, denial);
+    return path;
+  }
+
+  async function save(store: ArtifactStore, request: HttpRequest, body: AsyncIterable<Buffer>): Promise<HttpResponse> {
+    const requestedPath = pathOf(request);
+    authorize(request, "write", requestedPath ?? "/");
+    const shortage = diskShortage();
+    if (shortage !== undefined) throw new ArtifactProblem(507, `No space to save state: ${shortage}`);
+    const sent = await contentOf(request, body);
+    if (!sent) throw new ArtifactProblem(400, "Please use 'file' as form parameter name!"); // The wording matches Apache Marathon.
+    const path = requestedPath ?? authorize(request, "write", `/${basename(sent.name ?? "")}`);
+    const problem = artifactPathProblem(path);
+    if (problem !== undefined) throw new ArtifactProblem(400, problem);
+    const declared = request.query.get("sha256");
+    if (declared !== null && !isSha256(declared))
+      throw new ArtifactProblem(400, "sha256 must be 64 hexadecimal digits in lower case");
+    const sizeBytes = sent.content === body ? Number(request.headers["content-length"] ?? 0) : 0;
+    const expected = { sizeBytes, ...(declared !== null && { sha256: declared }) };
+    const { sha256, isNew } = await store.save({ path, data: untilStalled(request, sent.content), expected, ...caller(request) });
+    return { status: isNew ? 201 : 200, headers: { Location: url + artifactRoute(path), ETag: `"${sha256}"` } };
+  }
+
+  /** A hash gives no access of its own, and does not reveal whether another team has that content. */
+  async function find(store: ArtifactStore, request: HttpRequest, path: string): Promise<ArtifactRecord | undefined> {
+    if (!path.startsWith(byHash)) return store.find(authorize(request, "read", path));
+    const names = store.catalog.total.names.get(path.slice(byHash.length)) ?? [];
+    return [...names].find((record) => denialOf(request, "read", record.path) === undefined);
+  }
+
+  const withStore =
+    (work: (store: ArtifactStore, request: HttpRequest) => Promise<HttpResponse | typeof taken>): Handler =>
+    (request) =>
+      store
+        ? work(store, request).catch((error: unknown) => {
+            if (!(error instanceof ArtifactProblem)) throw error;
+            if (error.status === 404) return errorResponse(404, "artifactNotFound", error.message);
+            throw new HttpError(error.status, error.message);
+          })
+        : errorResponse(
+            404,
+            "featureDisabled",
+            "The artifact store is disabled: start Marathon with --artifact_store=file:///DIRECTORY",
+          );
 
   return {
-    upload: guarded("update_marathon", async (store, request) => {
-      if (uploads >= maxUploads)
-        return errorResponse(503, "tooManyRequests", `${maxUploads} uploads are already in progress: retry later`);
-      uploads++;
+    upload: withStore(async (store, request) => {
+      const own = [...uploads].filter((other) => caller(other).principal === caller(request).principal);
+      if (uploads.size >= maxUploads || own.length >= maxUploadsOfPrincipal)
+        return errorResponse(503, "tooManyRequests", `${uploads.size} uploads are already in progress: retry later`);
+      uploads.add(request);
       // Do not destroy the connection if the handler stops reading the body early, because the response must still be sent.
       const body = request.raw.iterator({ destroyOnReturn: false }) as AsyncGenerator<Buffer>;
       try {
         return await save(store, request, body);
       } catch (error) {
         await body.return(undefined).catch(() => undefined);
-        await drainBody(request.raw);
+        if (!request.raw.readableEnded) await drainBody(request.raw);
         throw httpErrorOf(error as NodeJS.ErrnoException);
       } finally {
-        uploads--;
+        uploads.delete(request);
       }
     }),
-    show: guarded("view_marathon", async (store, request) => {
-      const path = pathOf(request) ?? "";
-      const found = pathProblem(path) === undefined ? await store.open(path) : undefined;
-      if (!found) return missing(path);
-      // Prevent browsers from rendering an uploaded page under Marathon's origin.
-      const headers = {
+    list: withStore(async (store, request) => {
+      const path = `/${request.query.get("path") ?? ""}`.replace(/\/+/g, "/").replace(/\/$/, "");
+      const canView = (each: string): boolean => denialOf(request, "list", each) === undefined;
+      return jsonResponse(await listArtifacts(store, path, request.query.get("after") ?? "", canView));
+    }),
+    show: withStore(async (store, request) => {
+      const { response, method } = request;
+      const path = pathOf(request) ?? "/";
+      const record = await find(store, request, path);
+      if (!record) return missing(path);
+      const data = method === "HEAD" ? undefined : await store.replication.read(record.sha256);
+      response.writeHead(200, {
+        "Content-Length": record.sizeBytes,
+        ETag: `"${record.sha256}"`,
+        // Prevent browsers from rendering an uploaded page under Marathon's origin.
         "Content-Type": "application/octet-stream",
         "Content-Disposition": "attachment",
         "X-Content-Type-Options": "nosniff",
-      };
-      return sendFile(request, found.handle, found.size, headers);
+      });
+      response.setTimeout(stallTimeoutMs, () => response.destroy());
+      if (data) pipeline(data, exactly(record.sizeBytes), response, () => {});
+      else response.end();
+      return taken;
     }),
-    remove: guarded("update_marathon", async (store, request) => {
-      const path = pathOf(request) ?? "";
-      return pathProblem(path) === undefined && (await store.remove(path)) ? { status: 200 } : missing(path);
+    remove: withStore(async (store, request) => {
+      const path = authorize(request, "write", pathOf(request) ?? "/");
+      return (await store.remove(path)) ? { status: 200 } : missing(path);
     }),
   };
+}
+
+/** Completes a body only if its source ends without an error. A damaged copy may be longer than the declared size. */
+function exactly(sizeBytes: number): (data: AsyncIterable<Buffer>) => AsyncGenerator<Buffer> {
+  return async function* (data) {
+    let bytes = 0;
+    let last: Buffer | undefined;
+    for await (const chunk of data) {
+      bytes += chunk.length;
+      if (bytes < sizeBytes) yield chunk;
+      else last = chunk;
+    }
+    if (last) yield last;
+  };
+}
+
+/** Replaces the time limit for the whole body with one for each chunk. */
+async function* untilStalled({ raw }: HttpRequest, data: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+  allowEndlessBody(raw);
+  const timer = setTimeout(() => raw.destroy(), stallTimeoutMs);
+  try {
+    for await (const chunk of data) {
+      timer.refresh();
+      yield chunk;
+    }
+  } finally {
+    clearTimeout(timer);
+  }
 }
 
 /** Converts an upload error. The connection is closed, because it cannot be reused while part of the body is unread. */
@@ -103,7 +201,7 @@ function httpErrorOf(error: NodeJS.ErrnoException): HttpError {
 /** Returns undefined if the URL has no path, in which case the uploaded file's name is used. */
 function pathOf({ path }: HttpRequest): string | undefined {
   const inner = decodePath(path).slice(root.length + 1);
-  return inner === "" ? undefined : inner;
+  return inner === "" ? undefined : `/${inner}`;
 }
 
 /** Accepts a multipart form, as Apache Marathon requires, or a raw body, as `curl -T` sends. */
@@ -118,5 +216,5 @@ async function contentOf({ headers }: HttpRequest, body: AsyncIterable<Buffer>):
 }
 
 function missing(path: string): HttpResponse {
-  return errorResponse(404, "artifactNotFound", `No artifact with path ${path}`);
+  return errorResponse(404, "artifactNotFound", `No artifact with path ${path.slice(1)}`);
 }

@@ -1,166 +1,230 @@
 /**
- * The artifact store holds files that users upload for their apps. It reads and writes only inside the `--artifact_store`
- * directory.
+ * The artifact store, as the leader runs it. Content becomes durable on a majority of the replicas before its name is committed, and
+ * it is deleted only after a release is committed.
  */
-import { randomUUID } from "node:crypto";
-import { constants } from "node:fs";
-import { type FileHandle, lstat, mkdir, open, readdir, realpath, rename, rm, rmdir, statfs } from "node:fs/promises";
-import { dirname, join } from "node:path";
+import type { Log } from "@mesolite/runtime";
+import { ArtifactProblem } from "./artifact-problem.ts";
+import { type ArtifactRecord, type Catalog, removalOf } from "./catalog.ts";
+import type { Replicas } from "./open-replicas.ts";
+import { repeat } from "./repeat.ts";
+import type { Content, PlainFile } from "./replica.ts";
+import { type ReplicaState, Replication } from "./replication.ts";
+import { maxFiles, requireCapacity, type SizeLimits } from "./size-limits.ts";
 
-/** The maximum size of an artifact. Larger files belong on a file server. */
-export const maxArtifactBytes = 2 ** 30;
-/** Disk space that uploads must leave free, because Marathon may keep its state on the same disk. */
-const reserveBytes = 2 ** 30;
-/** Free space is checked each time this many bytes have been written. */
-const spaceCheckBytes = 2 ** 26;
+/** Content that has neither a name nor a release gets a name here. No team can have this group. */
+export const lostAndFound = "/lost+found";
 
-/** An unfinished upload is considered abandoned after this time. */
-const abandonedMs = 3_600_000;
+/** An inventory grows with the number of files, so the interval does too, by 1 ms for each. */
+const minSurveyIntervalMs = 3_000;
+const repairIntervalMs = 1_000;
+const repairBackoffMs = 15_000;
+/** A release outlives its content, in case a disk comes back with an old copy. */
+const releaseLifetimeMs = 30 * 24 * 3_600_000;
+const maxReleases = maxFiles;
 
-/**
- * The file name prefix of uploads in progress. It cannot collide with an artifact, because artifact names cannot start with a
- * dot.
- */
-const uploadPrefix = ".upload-";
-
-export class ArtifactProblem extends Error {
-  readonly status: 400 | 409 | 413 | 507;
-
-  constructor(status: ArtifactProblem["status"], message: string) {
-    super(message);
-    this.status = status;
-  }
+export interface ArtifactStoreParts {
+  readonly catalog: Catalog;
+  readonly replicas: Replicas;
+  readonly limits: SizeLimits;
+  readonly mayAct: () => boolean;
+  readonly log: Log;
 }
 
-export function tooLarge(): ArtifactProblem {
-  return new ArtifactProblem(413, `An artifact must not be larger than ${maxArtifactBytes} bytes`);
-}
-
-/**
- * Returns why an artifact path is invalid, or undefined if it is valid.
- * @param path relative to the store
- */
-export function pathProblem(path: string): string | undefined {
-  const names = path.split("/");
-  const isFine = names.every((name) => name !== "" && !name.startsWith(".") && Buffer.byteLength(name) <= 255);
-  // Control characters would end up in logs and headers.
-  if (isFine && path.length <= 1024 && !/\p{Cc}/u.test(path)) return undefined;
-  return "An artifact path must have at most 1024 characters, and its segments must not be empty or start with a dot";
+export interface Upload {
+  readonly path: string;
+  readonly data: AsyncIterable<Uint8Array>;
+  /** The size and the hash, as far as the client has declared them. */
+  readonly expected?: Partial<Content>;
+  readonly principal?: string | undefined;
 }
 
 export class ArtifactStore {
-  readonly #directory: string;
+  readonly catalog: Catalog;
+  readonly limits: SizeLimits;
+  readonly replication: Replication;
+  readonly #parts: ArtifactStoreParts;
+  readonly #stop = new AbortController();
+  /** The content of the uploads that are being replicated or committed. */
+  readonly #pins = new Set<{ readonly sha256: string }>();
 
-  /** @param directory created on the first upload */
-  constructor(directory: string) {
-    this.#directory = directory;
+  constructor(parts: ArtifactStoreParts) {
+    this.#parts = parts;
+    this.catalog = parts.catalog;
+    this.limits = parts.limits;
+    this.replication = new Replication(parts.replicas);
   }
 
-  /**
-   * Saves an artifact atomically.
-   * @returns whether it is new
-   * @throws ArtifactProblem
-   */
-  async save(path: string, content: AsyncIterable<Uint8Array>): Promise<boolean> {
-    const target = join(this.#directory, path);
-    await mkdir(this.#directory, { recursive: true, mode: 0o750 });
-    await this.#clear();
-    const draft = join(this.#directory, `${uploadPrefix}${randomUUID()}`);
-    const file = await open(draft, "wx", 0o640);
-    try {
-      try {
-        await this.#write(file, content);
-      } finally {
-        await file.close();
+  start(): void {
+    const [{ signal }, { log }] = [this.#stop, this.#parts];
+    let hasFailed = false;
+    void repeat(
+      () => this.reconcile(),
+      () => minSurveyIntervalMs + this.catalog.total.files,
+      signal,
+      log,
+    );
+    void repeat(
+      async () => void (hasFailed = !(await this.repair())),
+      () => (hasFailed ? repairBackoffMs : repairIntervalMs),
+      signal,
+      log,
+    );
+  }
+
+  get isStopped(): boolean {
+    return this.#stop.signal.aborted;
+  }
+
+  stop(): void {
+    this.#stop.abort();
+  }
+
+  /** Also finds a plain file that no scan has seen yet. */
+  async find(path: string): Promise<ArtifactRecord | undefined> {
+    const plain = await this.#parts.replicas.local.plainFile(path);
+    if (plain) await this.#adopt(plain);
+    return this.catalog.get(path);
+  }
+
+  /** @throws ArtifactProblem */
+  async save({ path, data, expected = {}, principal }: Upload): Promise<{ readonly sha256: string; readonly isNew: boolean }> {
+    const { catalog, limits } = this;
+    const check = ({ sizeBytes = 0, sha256 = "" }: Partial<Content>): void => {
+      const conflict = catalog.conflictOf(path);
+      if (conflict !== undefined) throw new ArtifactProblem(409, conflict);
+      requireCapacity(catalog, limits, path, sizeBytes, sha256);
+    };
+    async function* limited(): AsyncGenerator<Uint8Array> {
+      const [known] = catalog.total.names.get(expected.sha256 ?? "") ?? [];
+      let [bytes, checkedBytes] = [0, 0];
+      for await (const chunk of data) {
+        bytes += chunk.length;
+        if (bytes - checkedBytes > 2 ** 20) {
+          checkedBytes = bytes;
+          check(known && bytes <= known.sizeBytes ? known : { sizeBytes: bytes });
+        }
+        yield chunk;
       }
-      await makeInside(this.#directory, dirname(target));
-      const before = await lstat(target).catch(() => undefined);
-      if (before?.isDirectory()) throw new ArtifactProblem(409, `${path} is a directory that contains other artifacts`);
-      await rename(draft, target);
-      return before === undefined;
-    } finally {
-      await rm(draft, { force: true });
     }
-  }
-
-  /** @returns the open file, which the caller must close, or undefined if the artifact does not exist */
-  async open(path: string): Promise<{ readonly handle: FileHandle; readonly size: number } | undefined> {
-    const target = await this.#find(path);
-    const handle =
-      target === undefined ? undefined : await open(target, constants.O_RDONLY | constants.O_NOFOLLOW).catch(() => undefined);
-    return handle && { handle, size: (await handle.stat()).size };
+    await this.find(path);
+    check(expected);
+    const draft = await this.#parts.replicas.local.receive(limited(), expected.sizeBytes ?? 0);
+    const { sha256, sizeBytes } = draft;
+    const unpin = this.#pin(sha256);
+    try {
+      if ((expected.sha256 ?? sha256) !== sha256)
+        throw new ArtifactProblem(400, `The uploaded content has the SHA-256 hash ${sha256}, not ${expected.sha256}`);
+      check(draft);
+      // If the upload fails from here on, this release lets any leader delete its copies.
+      const unfinished = { sha256, atMs: Date.now() };
+      await catalog.change(() => ({ release: [unfinished] }));
+      await draft.keep();
+      await this.replication.spread(draft, this.#pin(sha256));
+      const { remove = [] } = await catalog.change(() => {
+        check(draft);
+        const add = { path, sha256, sizeBytes, uploadedAtMs: Date.now(), uploadedBy: principal };
+        const replaced = [...new Set([path, `${lostAndFound}/${sha256}`])].flatMap((each) => catalog.get(each) ?? []);
+        return { ...removalOf(replaced.filter((old) => old.sha256 !== sha256)), remove: replaced, add, forget: [unfinished] };
+      });
+      return { sha256, isNew: !remove.some((old) => old.path === path) };
+    } finally {
+      unpin();
+      await draft.discard();
+    }
   }
 
   /** @returns whether the artifact existed */
   async remove(path: string): Promise<boolean> {
-    const target = await this.#find(path);
-    if (target === undefined) return false;
-    await rm(target, { force: true });
-    // Remove parent directories that are now empty.
-    for (let names = path.split("/").slice(0, -1); names.length > 0; names = names.slice(0, -1))
-      if (
-        !(await rmdir(join(this.#directory, ...names)).then(
-          () => true,
-          () => false,
-        ))
-      )
-        break;
+    await this.find(path);
+    const { remove: [record] = [] } = await this.catalog.change(() => removalOf([this.catalog.get(path) ?? []].flat()));
+    if (!record) return false;
+    // Frees the local space immediately. If that fails, `reconcile` retries it and logs the reason.
+    const { local } = this.#parts.replicas;
+    await local.absorb(path, record.sha256).catch(() => undefined);
+    if (this.#isUnused(record.sha256)) await local.drop(record.sha256, Date.now()).catch(() => undefined);
     return true;
   }
 
-  /**
-   * Removes unfinished uploads that an earlier Marathon process left behind. Recent uploads are kept, because they may belong to
-   * another running instance.
-   */
-  async #clear(): Promise<void> {
-    for (const name of await readdir(this.#directory)) {
-      const path = join(this.#directory, name);
-      if (!name.startsWith(uploadPrefix)) continue;
-      const { mtimeMs = Infinity } = (await lstat(path).catch(() => undefined)) ?? {};
-      if (Date.now() - mtimeMs > abandonedMs) await rm(path, { force: true });
-    }
+  /** Surveys the replicas, names what they have that the catalog does not know, and deletes what is released. */
+  async reconcile(): Promise<void> {
+    await this.replication.survey();
+    const states = this.replication.states();
+    const outcomes = await Promise.allSettled(states.map((state) => this.#tidy(state)));
+    await this.catalog.change(() => {
+      const releases = this.catalog.releases.toSorted((a, b) => a.atMs - b.atMs);
+      const expiredAtMs = states.every(({ inventory }) => inventory) ? Date.now() - releaseLifetimeMs : 0;
+      return {
+        forget: releases.filter(({ atMs }, index) => atMs < expiredAtMs || index < releases.length - maxReleases).slice(0, 1_000),
+      };
+    });
+    for (const outcome of outcomes) if (outcome.status === "rejected") throw outcome.reason;
   }
 
-  /** Returns the absolute path of an artifact if it is a regular file and its path contains no symlink. */
-  async #find(path: string): Promise<string | undefined> {
-    const root = await realpath(this.#directory).catch(() => undefined);
-    if (root === undefined) return undefined;
-    const target = join(root, path);
-    const isFile = await lstat(target).then(
-      (stat) => stat.isFile(),
-      () => false,
-    );
-    return isFile && (await realpath(target)) === target ? target : undefined;
-  }
-
-  async #write(file: FileHandle, content: AsyncIterable<Uint8Array>): Promise<void> {
-    let bytes = 0;
-    let checkedAtBytes = -spaceCheckBytes;
-    for await (const chunk of content) {
-      bytes += chunk.length;
-      if (bytes > maxArtifactBytes) throw tooLarge();
-      if (bytes - checkedAtBytes >= spaceCheckBytes) {
-        const { bavail, bsize } = await statfs(this.#directory);
-        if (bavail * bsize < reserveBytes) throw new ArtifactProblem(507, "The disk of --artifact_store is nearly full");
-        checkedAtBytes = bytes;
+  /** Copies content to the replicas that lack it. @returns false if a copy failed; the replica's state then has the reason */
+  async repair(): Promise<boolean> {
+    const states = this.replication.states();
+    let isComplete = true;
+    const fill = async (state: ReplicaState): Promise<void> => {
+      for (const [sha256, names] of this.catalog.total.names) {
+        if (state.held.has(sha256) || !states.some(({ held }) => held.has(sha256))) continue;
+        if (!state.inventory || this.isStopped || !this.replication.states().includes(state)) return;
+        const [record] = names;
+        if (record && !this.#isPinned(sha256)) await this.replication.copy(record, state).catch(() => (isComplete = false));
       }
-      await file.write(chunk);
-    }
-    await file.sync();
+    };
+    await Promise.all(states.map(fill));
+    return isComplete;
   }
-}
 
-/**
- * Creates a directory inside the store.
- * @throws ArtifactProblem if a file is in the way, or a symlink leads outside
- */
-async function makeInside(directory: string, inner: string): Promise<void> {
-  try {
-    await mkdir(inner, { recursive: true, mode: 0o750 });
-  } catch {
-    throw new ArtifactProblem(409, "Cannot store the artifact: a parent of its path is an artifact, not a directory");
+  async #tidy({ replica, inventory }: ReplicaState): Promise<void> {
+    if (!inventory) return;
+    const { catalog } = this;
+    const released = new Set(catalog.releases.map(({ sha256 }) => sha256));
+    for (const sha256 of [...inventory.intact.map((content) => content.sha256), ...inventory.damaged])
+      if (released.has(sha256) && this.#isUnused(sha256)) await replica.drop(sha256, inventory.takenAtMs);
+    for (const file of inventory.plainFiles) {
+      if (catalog.get(file.path)?.sha256 === file.sha256) continue;
+      if ((await this.#adopt(file)) === "outdated" && this.#parts.mayAct()) await replica.absorb(file.path, file.sha256);
+    }
+    for (const { sha256, sizeBytes } of inventory.intact) {
+      if (released.has(sha256) || !this.#isUnused(sha256)) continue;
+      const add = { path: `${lostAndFound}/${sha256}`, sha256, sizeBytes, uploadedAtMs: Date.now() };
+      await catalog.change(() => {
+        const isOrphan = this.#isUnused(sha256) && !catalog.releases.some((release) => release.sha256 === sha256);
+        return isOrphan && !catalog.get(add.path) && catalog.total.files < maxFiles ? { add } : {};
+      });
+    }
   }
-  const root = await realpath(directory);
-  if (`${await realpath(inner)}/`.startsWith(`${root}/`)) return;
-  throw new ArtifactProblem(409, "The path points outside the artifact store");
+
+  /** Gives a plain file its name, unless that name has been replaced or removed since the file was written. */
+  async #adopt({ path, sha256, sizeBytes, modifiedAtMs }: PlainFile): Promise<"outdated" | undefined> {
+    const { catalog } = this;
+    let isOutdated = false;
+    await catalog.change(() => {
+      const current = catalog.get(path);
+      if (current?.sha256 === sha256) return {};
+      const wasRemoved = catalog.releases.some(
+        (one) => one.path === path && one.atMs >= modifiedAtMs && (!current || one.sha256 === sha256),
+      );
+      isOutdated = wasRemoved || (current?.uploadedAtMs ?? -Infinity) >= modifiedAtMs || catalog.conflictOf(path) !== undefined;
+      if (isOutdated) return {};
+      return { ...removalOf(current ? [current] : []), add: { path, sha256, sizeBytes, uploadedAtMs: modifiedAtMs } };
+    });
+    return isOutdated ? "outdated" : undefined;
+  }
+
+  #pin(sha256: string): () => void {
+    const pin = { sha256 };
+    this.#pins.add(pin);
+    return () => void this.#pins.delete(pin);
+  }
+
+  #isPinned(sha256: string): boolean {
+    return [...this.#pins].some((pin) => pin.sha256 === sha256);
+  }
+
+  /** Only a leader knows this. */
+  #isUnused(sha256: string): boolean {
+    return !this.catalog.total.names.has(sha256) && !this.#isPinned(sha256) && !this.isStopped && this.#parts.mayAct();
+  }
 }

@@ -26,7 +26,7 @@ import { listScrapeTargets } from "../usage/scrape-target-route.ts";
 import { UsageRoutes } from "../usage/usage-routes.ts";
 import { agentHandlers } from "./agent-routes.ts";
 import { artifactHandlers } from "../artifacts/artifact-routes.ts";
-import { ArtifactStore } from "../artifacts/artifact-store.ts";
+import type { ArtifactStore } from "../artifacts/artifact-store.ts";
 import { withRestoreContent } from "../backup/restore-content.ts";
 import { type CertificateRouteParts, getCertificateKeys, sealFor } from "../certificates/certificate-routes.ts";
 import type { EventBus } from "../events/event-bus.ts";
@@ -54,6 +54,8 @@ export interface MarathonHttpParts extends CertificateRouteParts, WatchRoutePart
   /** Undefined without ZooKeeper. */
   readonly readNodes?: ReadNodes | undefined;
   readonly events: EventBus;
+  /** Undefined if the artifact store is disabled. */
+  readonly artifacts?: ArtifactStore | undefined;
   readonly page: Handler;
   /** Resolves to the agent's `host:port`, as the master reports it. */
   readonly agentAddress: (agentId: string) => Promise<string | undefined>;
@@ -102,8 +104,10 @@ export function marathonHttp(parts: MarathonHttpParts): RequestListener {
     return refusal && errorResponse(403, "forbidden", refusal.message);
   };
   const artifacts = artifactHandlers({
-    store: options.artifactStore === undefined ? undefined : new ArtifactStore(options.artifactStore),
-    refuse: (request, action) => refuse(request, action, "artifacts"),
+    store: parts.artifacts,
+    state: parts.state,
+    caller,
+    diskShortage: parts.diskShortage,
     url: options.core.leaderUrl,
   });
   const withEvents =
@@ -130,6 +134,7 @@ export function marathonHttp(parts: MarathonHttpParts): RequestListener {
     getLogLevel: (request) => refuse(request, "view_marathon", "config") ?? logging.show(),
     setLogLevel: async (request) =>
       refuse(request, "update_marathon", "config") ?? logging.change(Buffer.from(await request.readBody(4096)).toString()),
+    listArtifacts: artifacts.list,
     uploadArtifact: artifacts.upload,
     postArtifact: artifacts.upload,
     putArtifact: artifacts.upload,

@@ -55,5 +55,11 @@ export function restoredStore(current: Contents, backup: Contents, nowMs: number
     put(storeKeys.evacuation(record.agentId), record);
   // Moves refer to instances as they were at the time of the backup.
   for (const key of keysWith(backup, storeKeys.move(""))) result.delete(key);
+  // A backup has only the names of artifacts, so a restore cannot roll them back. If the store was lost, those names tell the
+  // operator what is missing.
+  for (const prefix of [storeKeys.artifact(""), storeKeys.artifactRelease("")]) {
+    if (isSameStore(current, backup)) for (const key of keysWith(backup, prefix)) result.delete(key);
+    for (const key of keysWith(current, prefix)) result.set(key, current.get(key)!);
+  }
   return result;
 }

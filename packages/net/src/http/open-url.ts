@@ -1,4 +1,5 @@
 import { type IncomingHttpHeaders, type IncomingMessage, request } from "node:http";
+import type { Readable } from "node:stream";
 import type { Tls } from "../tls/tls.ts";
 import { hasClusterPassword } from "../tokens/cluster-password.ts";
 
@@ -10,7 +11,9 @@ const defaultMaxRedirects = 5;
 export interface OpenUrlOptions {
   /** The request body. `method` defaults to POST with a body and to GET without one. */
   readonly json?: string | undefined;
-  readonly method?: "GET" | "POST" | "PUT" | "DELETE" | "OPTIONS" | undefined;
+  /** A streamed request body, instead of `json`. The request cannot follow redirects. */
+  readonly body?: Readable | undefined;
+  readonly method?: "GET" | "HEAD" | "POST" | "PUT" | "DELETE" | "OPTIONS" | undefined;
   readonly silenceMs?: number | undefined;
   /** Sent to every host, including the targets of redirects. */
   readonly headers?: Readonly<Record<string, string>> | undefined;
@@ -92,7 +95,15 @@ export async function openUrl(url: string, options: OpenUrlOptions = {}): Promis
 async function send(
   url: URL,
   authorization: { readonly Authorization?: string },
-  { json, method = json === undefined ? "GET" : "POST", silenceMs = defaultSilenceMs, signal, headers, tls }: OpenUrlOptions,
+  {
+    json,
+    body,
+    method = json === undefined ? "GET" : "POST",
+    silenceMs = defaultSilenceMs,
+    signal,
+    headers,
+    tls,
+  }: OpenUrlOptions,
 ): Promise<IncomingMessage> {
   const type = json === undefined ? {} : { "Content-Type": "application/json" };
   // A client's list of masters may be stale, and an agent machine may have taken over one of the addresses.
@@ -114,7 +125,10 @@ async function send(
     sent.setTimeout(silenceMs, () => sent.destroy(new Error(`no response within ${silenceMs / 1000} s`)));
     // Connecting to a name with several addresses fails with an aggregate error that has an empty message.
     sent.on("error", (error: NodeJS.ErrnoException) => reject(error.message === "" ? new Error(error.code) : error));
-    sent.end(json);
+    if (!body) return void sent.end(json);
+    body.on("error", (error) => sent.destroy(error)).pipe(sent);
+    // A server that rejects the request closes the connection, and a further write could then hide its response.
+    sent.once("response", () => body.unpipe(sent)).once("close", () => body.destroy());
   });
 }
 

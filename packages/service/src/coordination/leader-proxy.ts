@@ -2,7 +2,15 @@ import { errorCodeOfStatus } from "@mesolite/api/errors";
 import type { IncomingMessage, RequestListener, ServerResponse } from "node:http";
 import { pipeline } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
-import { clientAddress, clusterTls, isTlsProblem, type Tls, undiciConnection } from "@mesolite/net";
+import {
+  allowEndlessBody,
+  responseSignal,
+  clientAddress,
+  clusterTls,
+  isTlsProblem,
+  type Tls,
+  undiciConnection,
+} from "@mesolite/net";
 import type { Agent } from "undici";
 
 export interface LeaderProxyParts {
@@ -27,6 +35,8 @@ export interface LeaderProxyParts {
 const leaderTimeoutMs = 2_500;
 const initialPollMs = 10;
 const maxPollMs = 250;
+/** The leader responds to the upload of an artifact only after it has replicated the file, which may have gigabytes. */
+const artifactTimeoutMs = 3_600_000;
 /** Hop-by-hop headers, which are not forwarded. */
 const hopByHop = new Set([
   "connection",
@@ -114,6 +124,8 @@ export class LeaderProxy {
       return void response.writeHead(302, { Location: `${origin}${url}` }).end();
     }
     const hasBody = incoming.method !== "GET" && incoming.method !== "HEAD";
+    const isArtifact = hasBody && /^(\/classic)?\/v2\/artifacts\b/.test(url);
+    if (isArtifact) allowEndlessBody(incoming); // The leader aborts an upload that stalls.
     const dispatcher = await this.#agentFor(isEncrypted);
     const upstream = await dispatcher.request({
       origin,
@@ -121,6 +133,7 @@ export class LeaderProxy {
       method: (incoming.method ?? "GET") as "GET",
       headers: this.#headersFor(incoming, leader, via),
       body: hasBody ? incoming : null,
+      ...(isArtifact && { headersTimeout: artifactTimeoutMs, signal: responseSignal(response) }),
       ...(isStream ? { bodyTimeout: 0 } : {}),
     });
     const headers = Object.entries(upstream.headers).filter(([name, value]) => value !== undefined && !hopByHop.has(name));

@@ -1,4 +1,12 @@
-import { createCipheriv, createDecipheriv, createHmac, createSecretKey, type KeyObject, randomBytes } from "node:crypto";
+import {
+  createCipheriv,
+  createDecipheriv,
+  createHmac,
+  createSecretKey,
+  type KeyObject,
+  randomBytes,
+  timingSafeEqual,
+} from "node:crypto";
 
 export const secretKeyBytes = 32;
 
@@ -19,6 +27,16 @@ export class SecretBox {
   constructor(key: Uint8Array) {
     this.#key = createSecretKey(key);
     this.keyId = createHmac("sha256", this.#key).update("mesolite key id").digest("hex").slice(0, 16);
+  }
+
+  /** Returns a proof that the sender of a text has the key. */
+  sign(text: string): string {
+    return createHmac("sha256", this.#key).update(`mesolite signature ${text}`).digest("hex");
+  }
+
+  verify(text: string, signature: string): boolean {
+    const [expected, given] = [Buffer.from(this.sign(text)), Buffer.from(signature)];
+    return expected.length === given.length && timingSafeEqual(expected, given);
   }
 
   static ofThisProcess(): SecretBox {

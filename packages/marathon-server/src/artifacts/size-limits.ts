@@ -1,0 +1,43 @@
+import { artifactSizeText } from "@mesolite/api";
+import { ArtifactProblem } from "./artifact-problem.ts";
+import { type Catalog, topGroupOf, Usage } from "./catalog.ts";
+
+/** Every name is a node in ZooKeeper, which lists at most 1 MB of children. One team must not use up all of them. */
+export const maxFiles = 20_000;
+const maxTeamFiles = 5_000;
+
+export interface SizeLimits {
+  readonly maxBytes?: number | undefined;
+  readonly maxTeamBytes?: number | undefined;
+  /** Whether the top-level group of a path is subject to the limits of a team. */
+  readonly belongsToTeam: (path: string) => boolean;
+}
+
+/**
+ * Checks that a file fits. The content that it replaces counts as free.
+ * @param sha256 "" while it is unknown
+ * @throws ArtifactProblem
+ */
+export function requireCapacity(catalog: Catalog, limits: SizeLimits, path: string, sizeBytes: number, sha256: string): void {
+  const replaced = catalog.get(path);
+  const check = ({ bytes, files, names }: Usage, subject: string, flag: string, fileLimit: number, limit = Infinity): void => {
+    if (!replaced && files >= fileLimit)
+      throw new ArtifactProblem(507, `${subject} has reached the limit of ${fileLimit} files. Remove files, or upload archives`);
+    const freed = replaced && names.get(replaced.sha256)?.size === 1 ? replaced.sizeBytes : 0;
+    if (names.has(sha256) || sizeBytes <= freed || bytes - freed + sizeBytes <= limit) return;
+    throw new ArtifactProblem(
+      sizeBytes > limit ? 413 : 507,
+      `The file does not fit. ${subject} uses ${artifactSizeText(bytes)} of ${artifactSizeText(limit)}. Remove files, or ask an administrator to raise Marathon's ${flag}`,
+    );
+  };
+  const group = topGroupOf(path);
+  if (limits.belongsToTeam(path))
+    check(
+      catalog.groups.get(group) ?? new Usage(),
+      `The team ${group.slice(1)}`,
+      "--artifact_team_size",
+      maxTeamFiles,
+      limits.maxTeamBytes,
+    );
+  check(catalog.total, "The artifact store", "--artifact_store_size", maxFiles, limits.maxBytes);
+}

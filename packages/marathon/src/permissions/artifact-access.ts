@@ -1,0 +1,53 @@
+/** Authorizes access to artifacts. A path that an app policy covers belongs to that policy's team, like an app with that ID. */
+import type { FetchOwner } from "@mesolite/base";
+import { appPolicyOf, coversApp, decide, policyOfRole } from "@mesolite/http-api";
+import { instanceIdOfTask } from "../model/task-id.ts";
+import type { Forbidden } from "../refusal.ts";
+import type { MarathonState } from "../state/marathon-state.ts";
+import { aclIdOf, type Caller, forbidden } from "./permissions.ts";
+
+export type ArtifactAction = "list" | "read" | "write";
+
+interface AclState {
+  readonly config: Pick<MarathonState["config"], "acls">;
+  readonly frameworkId: string | undefined;
+  readonly instances: { get(instanceId: string): { readonly appId: string } | undefined };
+}
+
+/** A file may contain secrets, so reading a team's file takes the permission to deploy an app that could fetch it. */
+export function forbiddenArtifact(state: AclState, caller: Caller, action: ArtifactAction, path: string): Forbidden | undefined {
+  const { acls } = state.config;
+  const onStore = action === "write" ? "update_marathon" : "view_marathon";
+  const denial = forbidden(state, caller, onStore, "artifacts");
+  if (!denial || !acls?.appPolicies?.length) return denial;
+  const isDeniedByRule = decide(acls, { principal: caller.principal, action: onStore, object: "artifacts" }).rule !== undefined;
+  if (isDeniedByRule) return denial;
+  if (appPolicyOf(acls, path) && !forbidden(state, caller, action === "list" ? "view_apps" : "update_apps", path))
+    return undefined;
+  return { ...denial, message: `${denial.message}. A deployer can use only the paths below its own groups, such as /GROUP/FILE` };
+}
+
+/**
+ * A task under an app policy may fetch only its team's files. Any other task of Marathon can access the agent's credential anyway.
+ * Any other framework has the access of its principal.
+ */
+export function forbiddenArtifactFetch(state: AclState, agent: Caller, owner: FetchOwner, path: string): Forbidden | undefined {
+  const { acls } = state.config;
+  // Without authentication, the task could download the file itself.
+  if (!acls || agent.principal === undefined) return undefined;
+  const denial = { kind: "forbidden", message: "A task can fetch only the artifacts of its own team" } as const;
+  if (owner.frameworkId !== state.frameworkId) {
+    const policies = owner.roles.flatMap((role) => policyOfRole(acls, role)?.policy ?? []);
+    if (policies.length === 0) return forbiddenArtifact(state, owner, "read", path);
+    return policies.some(({ apps }) => coversApp(apps, path)) ? undefined : denial;
+  }
+  // The ID of a custom executor has this prefix, but so may the ID of an app.
+  const [instance] = [owner.executorId, owner.executorId.replace(/^marathon-/, "")].flatMap(
+    (id) => state.instances.get(instanceIdOfTask(id) ?? "") ?? [],
+  );
+  if (!instance) return denial;
+  const policy = appPolicyOf(acls, aclIdOf(instance.appId))?.policy;
+  if (!policy || (policy.unrestricted && policy.role === undefined)) return undefined;
+  const team = policy.role === undefined ? undefined : policyOfRole(acls, policy.role)?.policy;
+  return coversApp([...policy.apps, ...(team?.apps ?? [])], path) ? undefined : denial;
+}
