@@ -46,6 +46,9 @@ export const clusterErrorStatuses = {
   quorumAtRisk: 409,
   hasQuorum: 409,
 
+  settingNotFound: 404,
+  invalidSetting: 400,
+
   invalidBackup: 400,
   wrongPassphrase: 400,
   wrongCluster: 409,
@@ -89,6 +92,8 @@ export const clusterErrorMeanings: Readonly<Record<ClusterErrorCode, string>> = 
   lastMaster: "The only master cannot be removed.",
   quorumAtRisk: "ZooKeeper would have no quorum after the removal.",
   hasQuorum: "The cluster has a quorum, so it needs no recovery.",
+  settingNotFound: "No setting has this key.",
+  invalidSetting: "The value is invalid, or the setting cannot be changed.",
   invalidBackup: "The file is damaged, or is not a backup.",
   wrongPassphrase: "The passphrase does not decrypt the backup's keys.",
   wrongCluster: "The backup is from another cluster.",

@@ -2,6 +2,7 @@
 import { backupListSchema, backupRequestSchema, restoreReportSchema } from "./cluster-backup.ts";
 import type { ClusterErrorCode } from "./cluster-errors.ts";
 import * as protocol from "./cluster-protocol.ts";
+import { settingListSchema, settingsChangeSchema, settingsRequestSchema } from "./cluster-settings.ts";
 import * as cluster from "./cluster.ts";
 import { type AnySchema, array, boolean, type Fields, integer, object, string, unknown } from "./schema.ts";
 
@@ -90,6 +91,43 @@ export const clusterApiOperations = {
     params: machine,
     response: cluster.containerCheckSchema,
     errors: ["machineNotFound"],
+  },
+
+  listSettings: {
+    method: "GET",
+    path: "/settings",
+    access: "admin",
+    summary: "List the settings that have a value or an override",
+    query: {
+      all: boolean("Also lists the settings that have their default value.").default(false),
+      key: string("Lists only this setting, even if it is not set.").optional(),
+      machine: string("Lists only the settings and the overrides of this machine.").optional(),
+    },
+    response: settingListSchema,
+    errors: ["settingNotFound", "invalidSetting", "machineNotFound"],
+  },
+  changeSettings: {
+    method: "POST",
+    path: "/settings/changes",
+    access: "admin",
+    summary: "Start a change of settings, which the machines apply one at a time",
+    body: settingsRequestSchema,
+    response: settingsChangeSchema,
+    errors: ["settingNotFound", "invalidSetting", "machineNotFound", "conflict"],
+  },
+  listSettingsChanges: {
+    method: "GET",
+    path: "/settings/changes",
+    access: "admin",
+    summary: "List the change of settings that is in progress, and the last 20 finished ones",
+    response: object({ changes: array(settingsChangeSchema, "The changes, newest first.") }, "The recent changes."),
+  },
+  getSettingsReport: {
+    method: "GET",
+    path: "/machine/settings",
+    access: "principal",
+    summary: "Get the stored flags of the machine that receives the request; only for administrators and that machine",
+    response: protocol.settingsReportSchema,
   },
 
   listJoinTokens: {

@@ -1,6 +1,6 @@
 /** The messages between member daemons, and between `mesolite join` and a master. */
 import { machineSchema } from "./cluster.ts";
-import { boolean, type Infer, integer, object, string, unknown } from "./schema.ts";
+import { boolean, type Infer, integer, object, record, string, unknown } from "./schema.ts";
 
 const { id, name, role, ip, ports } = machineSchema.fields;
 const publicKey = string("The machine's public key, in PEM format.").max(2_000);
@@ -89,3 +89,21 @@ export const hintSchema = object(
   { ip: string("The address of the sender.").max(50), port: integer("The port of its cluster API.").min(1).max(65_535) },
   "The address of a master.",
 );
+
+export const settingsReportSchema = object(
+  {
+    stored: object(
+      {
+        values: record(string(), "The values by key. Secrets are encrypted or omitted."),
+        revision: integer("The revision of the cluster state when the flags were given."),
+      },
+      "The flags that the machine got from `init` or `join`.",
+    ),
+    finishedTurn: object(
+      { revision: integer("The revision at which the turn began."), error: string("The failure of a daemon.").optional() },
+      "The result of the machine's turn in a change of settings.",
+    ).optional(),
+  },
+  "The state of a machine's settings.",
+);
+export type SettingsReport = Infer<typeof settingsReportSchema>;

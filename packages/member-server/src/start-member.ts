@@ -5,7 +5,7 @@ import { hostAndPort, machineUrl } from "@mesolite/membership";
 import { type HttpListening, isTlsProblem, listenHttp, tlsFrom } from "@mesolite/net";
 import { type Log, StartError } from "@mesolite/runtime";
 import { AuditLog, Cleanup, type Daemon, type Failure, ThrottledLog } from "@mesolite/service";
-import { parseBackupFlags } from "./backup/backup-flags.ts";
+import { type BackupSettings, parseBackupFlags } from "./backup/backup-flags.ts";
 import { backupRoutes } from "./backup/backup-routes.ts";
 import { LossRecovery } from "./backup/loss-recovery.ts";
 import { scheduleBackups } from "./backup/schedule-backups.ts";
@@ -28,6 +28,9 @@ import { type Layout, layoutOf } from "./machine/layout.ts";
 import { lockDirectory, makeMachineDirectories, readMachineConfig } from "./machine/machine-files.ts";
 import { releaseInfo } from "./machine/release-info.ts";
 import { repairedFileWarnings, repairFromSpareCopies } from "./machine/spare-copies.ts";
+import { Catalog, type SettingsSection } from "./settings/catalog.ts";
+import { LocalSettings } from "./settings/local-settings.ts";
+import { settingsRoutes } from "./settings/settings-routes.ts";
 import { Replica } from "./store/replica.ts";
 import { Daemons } from "./sync/daemons.ts";
 import { checkMayStart, retireMachine } from "./sync/lifecycle.ts";
@@ -44,6 +47,10 @@ export interface MemberOptions {
   readonly log: Log;
   /** The default is the runner for the machine's supervisor. */
   readonly runner?: Runner;
+  /** The flag rows of the daemons, whose packages this one cannot import. They are the keys of the settings. */
+  readonly daemons?: readonly SettingsSection[];
+  /** How long a daemon must work after a change of its settings. */
+  readonly stableMs?: number;
 }
 
 export interface Member extends Daemon {
@@ -72,22 +79,28 @@ async function open({ dir, log, ...options }: MemberOptions, cleanup: Cleanup): 
   const runner = options.runner ?? openRunner({ layout, config, log });
   cleanup.add(() => runner.close());
   const lossRecovery = master?.ensemble && new LossRecovery(master, master.ensemble);
-  const daemons = new Daemons(identity, replica, runner, master?.ensemble, lossRecovery);
+  const catalog = new Catalog(options.daemons);
+  const settings = await LocalSettings.load({ identity, replica, catalog, log, stableMs: options.stableMs });
+  const daemons = new Daemons(settings.identity, replica, runner, master?.ensemble, lossRecovery);
   await daemons.writeFiles().catch((error: unknown) => {
     // On a full disk, the daemons start with their previous files, of which the context is written last. A loop retries.
     if (!existsSync(layout.context)) throw error;
   });
-  const sync = new Synchronizer({ replica, daemons, link, certificate, master, log });
+  const monitor = new HealthMonitor(settings.identity, () => daemons.status(), log);
+  cleanup.add(() => monitor.close());
+  const sync = new Synchronizer({ replica, daemons, link, certificate, master, settings, monitor, log });
 
   const zookeeperFlags = parseZooKeeperFlags(config.flags.zookeeper ?? []);
   const backupSettings = parseBackupFlags(config.flags.member ?? []);
   if (!backupSettings.ok) throw new StartError(`${program}: ${backupSettings.error}`);
-  const backups = master && scheduleBackups(master, backupSettings.value, () => sync.isReady);
+  const currentBackupSettings = (): BackupSettings => {
+    const current = parseBackupFlags(settings.identity.config.flags.member ?? []);
+    return current.ok ? current.value : backupSettings.value;
+  };
+  const backups = master && scheduleBackups(master, currentBackupSettings, () => sync.isReady);
   cleanup.add(() => backups?.close());
 
-  const monitor = new HealthMonitor(identity, () => daemons.status(), log);
-  cleanup.add(() => monitor.close());
-  const containers = new ContainerNetwork(config);
+  const containers = new ContainerNetwork(settings.identity.config);
   const release = releaseInfo();
   const report = async (): Promise<MachineReport> => {
     const [{ components, warnings }, zookeeper] = await Promise.all([monitor.report(), master?.ensemble?.status()]);
@@ -105,6 +118,7 @@ async function open({ dir, log, ...options }: MemberOptions, cleanup: Cleanup): 
         ...(lossRecovery?.warnings() ?? []),
         ...repairedFileWarnings(layout),
         ...sync.warnings(),
+...settings.warnings(),
         ...containers.warnings(),
         ...(backups?.warnings() ?? []),
       ],
@@ -114,7 +128,7 @@ async function open({ dir, log, ...options }: MemberOptions, cleanup: Cleanup): 
   const audit = new AuditLog(program, join(layout.logs, "member-audit.log"), (line) => log.error(line));
   cleanup.add(() => audit.close());
   const api = new ClusterApi(config.ip, new Callers(identity, replica), audit, log);
-  const local = bindRoutes(localRoutes, { replica, link, containers, report, isAgent: !master, hinters: new Set<string>() });
+  const local = bindRoutes(localRoutes, { replica, link, containers, settings, report, isAgent: !master, hinters: new Set<string>() });
   if (master) {
     const context = {
       ...master,
@@ -123,11 +137,13 @@ async function open({ dir, log, ...options }: MemberOptions, cleanup: Cleanup): 
       polls: new Map<string, AbortController>(),
       enqueue: serialQueue(),
       daemons,
+catalog,
+audit,
     };
     api.serveMaster({
       ...local,
-      ...bindRoutes({ ...machineRoutes, ...removalRoutes, ...backupRoutes }, context),
-      ...bindRoutes({ ...statusRoutes, ...joinTokenRoutes, ...evacuationRoutes, ...userRoutes }, master),
+      ...bindRoutes({ ...machineRoutes, ...removalRoutes, ...backupRoutes, ...statusRoutes, ...settingsRoutes }, context),
+      ...bindRoutes({ ...joinTokenRoutes, ...evacuationRoutes, ...userRoutes }, master),
     });
   } else api.serveAgent(local, config.name);
   const server = await listen(identity, api, log);
@@ -136,7 +152,7 @@ async function open({ dir, log, ...options }: MemberOptions, cleanup: Cleanup): 
   cleanup.add(async () => void (await Promise.all([sync.stop(), master?.store.close()])));
 
   const retire = async (): Promise<Failure> => {
-    const message = await retireMachine({ identity, link, sync, daemons, runner });
+    const message = await retireMachine({ identity: settings.identity, link, sync, daemons, runner });
     await server.close(settleTimeoutMs); // The request that removed this machine may still be in progress.
     return { message, reason: message, exitStatus: 0 };
   };

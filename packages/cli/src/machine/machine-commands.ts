@@ -7,9 +7,10 @@ import type { InitOptions, JoinOptions, SetupOptions } from "./set-up.ts";
 const flagsHelp = `
 Running the command again is safe. It finishes an interrupted run, and starts the installed version of Mesolite.
 
-Daemon flags follow "--", as for "mesolite up", and apply only to this machine. A flag goes to every daemon that has it, or with a
-prefix to one of master, agent, marathon, dns, proxy, zookeeper and member. The flags are stored. Another run with "--" replaces them,
-lists those that it drops, and asks for confirmation in a terminal.
+Daemon flags follow "--", as for "mesolite up". A flag goes to every daemon that has it, or with a prefix to one of master, agent,
+marathon, dns, proxy, zookeeper and member. The flags that create a cluster become its settings (see "mesolite config"), unless they
+describe the machine, as resources, addresses, ports and files do. All other flags are stored on this machine. Another run with "--"
+replaces them, lists those that it drops, and asks for confirmation in a terminal.
 `;
 
 /** Adds `init`, `join`, `leave` and `member`. */

@@ -1,4 +1,5 @@
 import { rmSync } from "node:fs";
+import { services } from "@mesolite/cluster/services";
 import { type Layout, startMember } from "@mesolite/member-server";
 import { claimPidFile, DiskReserve, runningPid } from "@mesolite/member-server/setup";
 import { logUncaughtErrors, openLog, stopInTime } from "@mesolite/service";
@@ -31,7 +32,7 @@ export async function runMember(layout: Layout, announce: () => Promise<void>): 
   });
   const reserve = new DiskReserve(`${layout.run}/disk-reserve`, log);
   await reserve.start();
-  const member = await startMember({ dir: layout.dir, log });
+  const member = await startMember({ dir: layout.dir, log, daemons: services });
   announce().catch((error: Error) => log.error(error.message));
   const failure = await Promise.race([signal, member.failed]);
   // Of the commands that hold this lock, only `leave` stops the daemon, and it kills the tasks next.

@@ -2,6 +2,7 @@
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { createInterface } from "node:readline/promises";
+import { services } from "@mesolite/cluster/services";
 import { ClusterError, decodeArchive, type Layout, layoutOf, readMachineConfig, seedFromBackup } from "@mesolite/member-server";
 import {
   type BackupFile,
@@ -83,7 +84,7 @@ async function setUp(goal: SetupRequest["goal"], options: SetupOptions): Promise
     return confirm("Drop these flags?", unchanged, options);
   };
   const request = { goal, layout, supervisor, name, ip, flags, systemd, report, mayInstall, confirmDroppedFlags } as const;
-  const config = await setUpMachine(request).catch(asCommandError);
+  const config = await setUpMachine({ ...request, daemons: services }).catch(asCommandError);
   report(`Starting the ${config.role} ${config.name} at ${config.ip}`);
   if (supervisor === "foreground") {
     report(`The daemons log to ${layout.logs}`);

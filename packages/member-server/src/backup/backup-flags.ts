@@ -3,7 +3,7 @@ import { flag, inRange, notNegative, parseStoutFlags } from "@mesolite/runtime";
 import type { Retention } from "./saved-backups.ts";
 
 /** The member daemon's flags for scheduled backups. */
-const backupFlags = [
+export const backupFlags = [
   flag("backup_interval", "duration", "1hrs", "Time between the scheduled backups of a master machine. 0secs disables them", {
     meaning: notNegative,
   }),

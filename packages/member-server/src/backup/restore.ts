@@ -3,7 +3,7 @@ import { createHash } from "node:crypto";
 import type { RestoreChange, RestoreReport } from "@mesolite/api";
 import { ok } from "@mesolite/base";
 import type { Json } from "@mesolite/client";
-import type { UserRecord } from "@mesolite/membership";
+import { startRollout, type UserRecord } from "@mesolite/membership";
 import { master } from "@mesolite/wire";
 import type { MemberContext } from "../member-context.ts";
 import type { Backup } from "./archive.ts";
@@ -13,6 +13,7 @@ import { marathonChanges } from "./marathon-plan.ts";
 import { compare, type MasterPlan, masterPlan } from "./master-plan.ts";
 import { RestoreSession } from "./restore-session.ts";
 import { saveBackup } from "./saved-backups.ts";
+import { type SettingsPlan, settingsPlan } from "./settings-plan.ts";
 import { type Snapshot, takeSnapshot } from "./stores.ts";
 
 const safetyRetention = { recent: 10, days: 0 };
@@ -21,6 +22,7 @@ interface Plan {
   readonly marathon: readonly RestoreChange[];
   readonly master: MasterPlan;
   readonly users: readonly RestoreChange[];
+  readonly config: SettingsPlan;
   readonly report: RestoreReport;
 }
 
@@ -40,7 +42,7 @@ export async function previewRebuild(context: MemberContext, backup: Backup): Pr
     ...masterPlan(new Map(), backup.master).changes,
   ];
   const notes = [
-    "The backup replaces the damaged data of ZooKeeper, whose files are kept. Machines and users stay as they are",
+    "The backup replaces the damaged data of ZooKeeper, whose files are kept. Machines, users and settings stay as they are",
     "Tasks that were launched since the backup are killed. No persistent volume is destroyed; see `mesolite volumes`",
   ];
   return { createdAtMs: backup.createdAtMs, changes, notes, planId: await planIdOf(changes) };
@@ -111,6 +113,10 @@ async function apply(context: MemberContext, session: RestoreSession, { backup, 
   await step("the users", plan.users, () =>
     context.store.change((state) => ok({ ...state, users: restoredUsers(state.users, backup.state.users, caller) })),
   );
+  // The restarts begin last, because the other steps need the leaders.
+  const summary = `restore the backup of ${new Date(backup.createdAtMs).toISOString()}`;
+  const change = { by: caller, atMs: Date.now(), summary, edits: plan.config.edits, leaders: [] };
+  await step("the cluster's settings", plan.config.changes, () => context.store.change((state) => startRollout(state, change)));
 }
 
 function checkCluster({ store: { current } }: MemberContext, { state }: Backup): void {
@@ -127,14 +133,15 @@ async function planOf(current: Snapshot, backup: Backup, caller: string): Promis
   const userChanges = (wanted: readonly UserRecord[]): RestoreChange[] =>
     compare("user", byName(current.state.users), byName(wanted), userText);
   const users = userChanges(restoredUsers(current.state.users, backup.state.users, caller));
-  const notes = [...settings.notes];
+  const config = settingsPlan(current.state, backup.state);
+  const notes = [...settings.notes, ...config.notes];
   if (marathon.some(({ kind, action }) => (kind === "app" || kind === "pod") && action !== "create"))
     notes.push("No persistent volume is destroyed. Volumes that lose their instance are retained; see `mesolite volumes`");
   if (users.some(({ action }) => action === "create")) notes.push("Users that are created again get their old passwords back");
   if (userChanges(backup.state.users).length > users.length) notes.push(`Your own account, ${caller}, stays as it is`);
-  const changes = [...marathon, ...settings.changes, ...users];
+  const changes = [...marathon, ...settings.changes, ...users, ...config.changes];
   const report = { createdAtMs: backup.createdAtMs, changes, notes, planId: await planIdOf(changes) };
-  return { marathon, master: settings, users, report };
+  return { marathon, master: settings, users, config, report };
 }
 
 /** The details are left out, so that an app that is being scaled does not invalidate a confirmation. */

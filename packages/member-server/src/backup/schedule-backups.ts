@@ -19,11 +19,12 @@ const reservedBytes = 256 * 2 ** 20;
 
 /**
  * Saves backups in this machine's directory. The newest file determines when the next one is due, so restarts do not matter.
+ * @param settings returns the current settings
  * @param isReady whether the machine has started its daemons. Failures are expected until one check after that
  */
 export function scheduleBackups(
   context: MemberContext,
-  { intervalMs, ...retention }: BackupSettings,
+  settings: () => BackupSettings,
   isReady: () => boolean,
 ): BackupSchedule {
   const { layout, log } = context;
@@ -31,6 +32,8 @@ export function scheduleBackups(
   let failure: string | undefined;
 
   async function backUpIfDue(): Promise<void> {
+    const { intervalMs, ...retention } = settings();
+    if (intervalMs === 0) return;
     const nowMs = Date.now();
     const isRecent = (createdAtMs: number): boolean => createdAtMs <= nowMs && nowMs - createdAtMs < intervalMs;
     if ((await listBackups(layout)).some(({ kind, createdAtMs }) => kind === "scheduled" && isRecent(createdAtMs))) return;
@@ -40,9 +43,9 @@ export function scheduleBackups(
   }
 
   async function run(): Promise<void> {
-    const delayMs = Math.max(100, Math.min(intervalMs, checkIntervalMs));
+    const delayMs = (): number => Math.max(100, Math.min(settings().intervalMs || Infinity, checkIntervalMs));
     let wasReady = false;
-    while (await sleep(delayMs, true, { signal: stopped.signal, ref: false }).catch(() => false)) {
+    while (await sleep(delayMs(), true, { signal: stopped.signal, ref: false }).catch(() => false)) {
       const isStarting = !wasReady;
       wasReady ||= isReady();
       try {
@@ -57,7 +60,7 @@ export function scheduleBackups(
     }
   }
 
-  if (intervalMs > 0) void run();
+  void run();
   return {
     warnings: () => (failure === undefined ? [] : [{ code: "backupFailed", text: failure }]),
     close: () => stopped.abort(),

@@ -42,18 +42,14 @@ export class HealthMonitor {
   readonly #histories = new Map<ComponentName, DaemonHistory>();
   readonly #inProgress = new Map<string, Promise<void>>();
   readonly #docker = new DaemonHistory(performance.now());
-  readonly #dockerSocket: string | undefined;
   #dockerRoot: string | undefined;
   #diskWarnings: readonly ClusterWarning[] = [];
 
   /** @param components returns the supervisor's view of the daemons */
   constructor(machine: Machine, components: () => readonly ComponentStatus[], log: Log) {
-    const { flags, hasDocker } = machine.config;
     this.#machine = machine;
     this.#components = components;
     this.#secureContext = createSecureContext({ ca: machine.ca });
-    if (operatorFlag(flags, "agent", "containerizers")?.includes("docker") ?? hasDocker)
-      this.#dockerSocket = operatorFlag(flags, "agent", "docker_socket")?.replace(/^unix:\/\//, "") ?? "/var/run/docker.sock";
     this.#loops = new Loops(log);
     const pauseMs = (history: DaemonHistory | undefined): number => (history?.isResponding ? intervalMs : retryIntervalMs);
     for (const name of stopOrder)
@@ -89,8 +85,26 @@ export class HealthMonitor {
     return { components, warnings: [...this.#diskWarnings, ...this.#dockerWarnings(), ...this.#checkpointWarnings()] };
   }
 
+  /** Probes a daemon now. */
+  async responds(name: ComponentName): Promise<boolean> {
+    await this.#checkDaemon(name);
+    return this.#histories.get(name)?.isResponding ?? false;
+  }
+
+  /** Discards the history of a daemon that was restarted on purpose. */
+  forget(name: ComponentName): void {
+    this.#histories.delete(name);
+  }
+
   close(): Promise<void> {
     return this.#loops.stop();
+  }
+
+  /** Undefined if the agent does not use Docker. */
+  get #dockerSocket(): string | undefined {
+    const { flags, hasDocker } = this.#machine.config;
+    if (!(operatorFlag(flags, "agent", "containerizers")?.includes("docker") ?? hasDocker)) return undefined;
+    return operatorFlag(flags, "agent", "docker_socket")?.replace(/^unix:\/\//, "") ?? "/var/run/docker.sock";
   }
 
   #historyOf({ name, restarts }: ComponentStatus): DaemonHistory {
@@ -168,7 +182,7 @@ export class HealthMonitor {
 
   #dockerWarnings(): ClusterWarning[] {
     const verdict = this.#docker.verdict(performance.now());
-    if (verdict.kind !== "unresponsive") return [];
+    if (this.#dockerSocket === undefined || verdict.kind !== "unresponsive") return [];
     const problem = `The Docker Engine at ${this.#dockerSocket} has not responded for ${spanText(verdict.forMs)}, so no image can be started`;
     const repair = `Check \`journalctl -u docker\`, and run \`sudo systemctl ${verdict.failure.kind === "closed" ? "start" : "restart"} docker\`, which keeps all volumes`;
     return [{ code: "dockerFailing", part: "docker", text: `${problem}. ${repair}` }];

@@ -1,9 +1,10 @@
 /** The routes that every machine serves. */
 import { hintSchema, type MachineReport } from "@mesolite/api";
-import { hostAndPort, memberMasters } from "@mesolite/membership";
+import { hostAndPort, machinePrincipal, memberMasters } from "@mesolite/membership";
 import { jsonResponse } from "@mesolite/net";
 import { ClusterError } from "../cluster-error.ts";
 import type { ContainerNetwork } from "../components/container-network.ts";
+import type { LocalSettings } from "../settings/local-settings.ts";
 import type { Replica } from "../store/replica.ts";
 import type { MasterLink } from "../sync/master-link.ts";
 import { readJsonBody, type Routes } from "./route.ts";
@@ -15,6 +16,7 @@ export interface LocalContext {
   readonly replica: Replica;
   readonly link: MasterLink;
   readonly containers: ContainerNetwork;
+  readonly settings: LocalSettings;
   readonly isAgent: boolean;
   /** The senders whose hints are being verified. */
   readonly hinters: Set<string>;
@@ -24,6 +26,11 @@ export interface LocalContext {
 export const localRoutes = {
   getMachineReport: async (_request, _caller, context) => jsonResponse(await context.report()),
   checkOwnContainers: async (_request, _caller, { containers }) => jsonResponse(await containers.check()),
+  getSettingsReport(_request, { role, principal }, { settings }) {
+    if (role !== "admin" && principal !== machinePrincipal(settings.identity.config.name))
+      throw new ClusterError("forbidden", "Only administrators may read the flags of a machine");
+    return jsonResponse(settings.report());
+  },
   async sendHint(request, _caller, { replica, link, isAgent, hinters }) {
     const { ip, port } = await readJsonBody(request, hintSchema, 1_000);
     // Otherwise any client could make this machine connect to a third host.

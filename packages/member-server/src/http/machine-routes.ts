@@ -30,6 +30,7 @@ import { checkClock, checkIp, longPollMs, signedBytes } from "../enrollment/prot
 import { issueCertificate, keySha256, parsePublicKey, sha256 } from "../machine/certificates.ts";
 import { derivedPassword } from "../machine/derived-secrets.ts";
 import { viewOf } from "../machine/machine-view.ts";
+import { plainSettingsOf } from "../settings/machine-flags.ts";
 import type { MasterContext } from "../sync/open-master.ts";
 import { rejoinRoute } from "./rejoin-route.ts";
 import { booleanParameter, type Caller, readJsonBody, type Routes } from "./route.ts";
@@ -95,7 +96,7 @@ async function join(request: HttpRequest, { store, keys, log }: MasterContext): 
     machine: publicMachine(machine),
     secret: derivedPassword(keys, `machine/${machine.id}`),
     certificate: await issueCertificate(keys, machine, publicKey),
-    view: viewOf(state, keys),
+    view: { ...viewOf(state, keys), settings: plainSettingsOf(state, machine, keys) },
     ...(machine.role === "master" && { state, keys }),
   });
 }
@@ -139,7 +140,7 @@ async function view(request: HttpRequest, context: MachineRoutesContext): Promis
     throw new ClusterError("forbidden", "Only the member daemon of that machine may use this endpoint");
   if (booleanParameter(request, "wait") && replica.view.revision <= after) await waitForChange(id, request, context);
   const machine = find();
-  const news = machine.role === "master" ? { state: store.current } : { view: replica.view };
+  const news = machine.role === "master" ? { state: store.current } : { view: { ...replica.view, settings: plainSettingsOf(store.current, machine, context.keys) } };
   const response: ViewResponse = {
     isMember: machine.state === "member",
     hasQuorum: store.hasQuorum && !replica.isRemoved,

@@ -7,6 +7,7 @@ import { checkClock, checkIp, signedRejoinBytes } from "../enrollment/protocol.t
 import { issueCertificate, keySha256, parsePublicKey } from "../machine/certificates.ts";
 import { viewOf } from "../machine/machine-view.ts";
 import { isRunning } from "../machine/presence.ts";
+import { plainSettingsOf } from "../settings/machine-flags.ts";
 import type { MasterContext } from "../sync/open-master.ts";
 import { readJsonBody } from "./route.ts";
 
@@ -33,7 +34,7 @@ export async function rejoinRoute(request: HttpRequest, context: MasterContext):
   return jsonResponse({
     machine: publicMachine(machine),
     certificate: await issueCertificate(keys, machine, publicKey),
-    view: viewOf(state, keys),
+    view: { ...viewOf(state, keys), settings: plainSettingsOf(state, machine, keys) },
     ...(machine.role === "master" && { state }),
   });
 }

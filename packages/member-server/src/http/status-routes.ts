@@ -6,7 +6,7 @@ import {
   type Machine,
   type MachineReport,
 } from "@mesolite/api";
-import { ClientError, type ClusterClient } from "@mesolite/client";
+import type { ClusterClient } from "@mesolite/client";
 import {
   addressesOf,
   diagnoseCluster,
@@ -22,7 +22,8 @@ import { surveyAgents } from "../health/survey-agents.ts";
 import { surveyMachines } from "../health/survey-machines.ts";
 import { expiryMs } from "../machine/certificates.ts";
 import { releaseInfo } from "../machine/release-info.ts";
-import type { MasterContext } from "../sync/open-master.ts";
+import { type SettingsContext, settingsWarnings, surveySettings } from "../settings/survey-settings.ts";
+import { lacksRoute } from "../sync/machine-link.ts";
 import type { Routes } from "./route.ts";
 
 const timeoutMs = 4_000;
@@ -30,7 +31,7 @@ const timeoutMs = 4_000;
 const containerCheckTimeoutMs = 20_000;
 
 /** A status contacts every machine, so concurrent requests share one. */
-const inProgress = new WeakMap<MasterContext, Promise<ClusterStatus>>();
+const inProgress = new WeakMap<SettingsContext, Promise<ClusterStatus>>();
 
 export const statusRoutes = {
   getOpenApi: () => jsonResponse(clusterOpenApiDocument(releaseInfo().version)),
@@ -46,7 +47,7 @@ export const statusRoutes = {
     if (!machine) throw new ClusterError("machineNotFound", `The cluster has no machine named ${name.slice(0, 100)}`);
     return jsonResponse(await checkContainersAt(machines.clientOf(machine)));
   },
-} satisfies Routes<MasterContext>;
+} satisfies Routes<SettingsContext>;
 
 async function checkContainersAt(machine: ClusterClient): Promise<ContainerCheck> {
   const skipped = (text: string): ContainerCheck => ({ outcome: "skipped", text, commands: [] });
@@ -55,8 +56,7 @@ async function checkContainersAt(machine: ClusterClient): Promise<ContainerCheck
     const checked = validate(containerCheckSchema, await machine.call("POST /machine/container-check", { signal }));
     return checked.ok ? checked.value : skipped(`the machine's response is invalid: ${checked.error}`);
   } catch (error) {
-    const lacksRoute = error instanceof ClientError && (error.code === "routeNotFound" || error.code === "notMaster");
-    return skipped(lacksRoute ? "the machine runs an older version of Mesolite" : "the machine does not respond");
+    return skipped(lacksRoute(error) ? "the machine runs an older version of Mesolite" : "the machine does not respond");
   }
 }
 
@@ -64,14 +64,15 @@ export function isInQuorum(report: MachineReport | undefined): boolean {
   return report?.zookeeper === "leader" || report?.zookeeper === "follower";
 }
 
-async function clusterStatus(context: MasterContext): Promise<ClusterStatus> {
+async function clusterStatus(context: SettingsContext): Promise<ClusterStatus> {
   const { store, ensemble, keys } = context;
   const { clusterId, name, machines: records, droppedMachines = [] } = store.current;
   // If a daemon of this machine hangs, there is time left to ask another master.
   const signal = AbortSignal.timeout(1.5 * timeoutMs);
   const tryRead = (): Promise<boolean> => store.read(timeoutMs).then(Boolean, () => false);
-  const [canRead, observations, local, master, marathon, survey, volumes] = await Promise.all([
+  const [canRead, flags, observations, local, master, marathon, survey, volumes] = await Promise.all([
     tryRead(),
+    surveySettings(context, store.current, context.replica.view.masters),
     surveyMachines(context.machines, records),
     ensemble?.status(),
     context
@@ -111,6 +112,7 @@ async function clusterStatus(context: MasterContext): Promise<ClusterStatus> {
   const skewsMs = new Map([...observations].map(([id, { skewMs }]) => [id, skewMs]));
   const diagnosed = diagnoseCluster(status, skewsMs, survey?.agents, Date.now());
   const warnings = [...diagnosed.warnings, ...pauseWarnings(survey?.pause), ...droppedWarnings(droppedMachines, volumes)];
+  warnings.push(...settingsWarnings(context.catalog, store.current, flags));
   if (info && !survey)
     warnings.push({
       code: "agentsUnknown",

@@ -19,6 +19,8 @@ export function layoutOf(dir: string) {
     clusterKeys: secret("cluster-keys.json"),
     /** The last `MachineView`. */
     view: secret("view.json"),
+    /** The settings of this machine, and those with which its daemons last worked. */
+    settings: secret("settings.json"),
     /** The last `ClusterState`. Only on masters. */
     state: secret("state.json"),
     /** The content for an empty ZooKeeper. `init` writes it, and the member daemon deletes it when ZooKeeper has stored it. */

@@ -11,8 +11,12 @@ export interface MachineConfig extends Pick<Machine, "id" | "name" | "role" | "i
   readonly supervisor: "systemd" | "foreground";
   /** Whether a Docker Engine has responded in any run of `init` or `join`. */
   readonly hasDocker?: boolean;
-  /** The operator's flags for each daemon. They override the flags that Mesolite sets. */
+  /** The flags from `init` or `join` that apply only to this machine. They override the cluster's settings. */
   readonly flags: Readonly<Partial<Record<ComponentName | "member", readonly string[]>>>;
+  /** The revision of the cluster state when `flags` were given. A later `mesolite config --machine` replaces them. */
+  readonly flagsRevision?: number | undefined;
+  /** The flags from `init` that are settings of the cluster, by key. The member daemon stores them in the cluster state. */
+  readonly initSettings?: Readonly<Record<string, string>> | undefined;
   /** Set when the member daemon learns that the cluster has removed this machine. It then starts no daemon. */
   readonly isRemoved?: boolean;
   readonly suspension?: Suspension;

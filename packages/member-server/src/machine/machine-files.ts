@@ -3,7 +3,7 @@ import { randomUUID } from "node:crypto";
 import { chmod, mkdir, open, readFile, rename, rm } from "node:fs/promises";
 import { dirname } from "node:path";
 import { type AnySchema, clusterKeysSchema, machineSchema } from "@mesolite/api";
-import { array, boolean, enumOf, literal, object, record, string } from "@mesolite/api/schema";
+import { array, boolean, enumOf, integer, literal, object, record, string } from "@mesolite/api/schema";
 import { parseJsonText, type Result } from "@mesolite/base";
 import { type DiskLock, LockHeldError, nodeDisk } from "@mesolite/coordination";
 import { validate } from "@mesolite/membership";
@@ -25,6 +25,8 @@ const configSchema = object({
   secret: string(),
   supervisor: enumOf(["systemd", "foreground"]),
   flags: record(array(string())),
+  flagsRevision: integer().optional(),
+  initSettings: record(string()).optional(),
   isRemoved: boolean().optional(),
 });
 

@@ -28,7 +28,7 @@ import {
   type SetupPlan,
   type SetupRequest,
 } from "./setup-request.ts";
-import { droppedFlags, withAddress } from "./stored-flags.ts";
+import { withAddress } from "./stored-flags.ts";
 
 /** Changes nothing. @throws StartError or ClusterError */
 export async function planSetUpAgain(
@@ -48,10 +48,7 @@ export async function planSetUpAgain(
   const machine = { name: request.name ?? before.name, role: before.role, ip, ports, flags: withAddress(flags, before.ip, ip) };
   const restore =
     goal.command === "init" && goal.backup && (await planRestore(request, goal.backup, identity, situation, machine));
-  const plan = restore || planStart(request, identity, situation, machine, token);
-  const dropped = droppedFlags(before.flags, flags);
-  if (dropped.length > 0) await request.confirmDroppedFlags(dropped);
-  return plan;
+  return restore || planStart(request, identity, situation, machine, token);
 }
 
 function mismatch({ layout, config: { role, name, ip } }: Identity, problem: string): StartError {

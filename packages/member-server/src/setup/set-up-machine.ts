@@ -30,6 +30,7 @@ import { checkAddress, defaultAddress } from "./default-address.ts";
 import { preflight } from "./preflight.ts";
 import { planSetUpAgain } from "./rerun.ts";
 import { type InitGoal, type PlannedMachine, requestedFlags, type SetupPlan, type SetupRequest } from "./setup-request.ts";
+import { shareFlags } from "./share-flags.ts";
 
 /** The content of `layout.welcome`. */
 export interface Welcome {
@@ -48,10 +49,10 @@ export async function setUpMachine(request: SetupRequest): Promise<MachineConfig
     await repairFromSpareCopies(layout);
     const before = await readMachineConfig(layout);
     const plan = before ? await planSetUpAgain(request, before, token) : await planNewMachine(request, token);
-    const { machine } = plan;
-    const hasDocker = await checkMachine(request, plan, before);
+    const { stored, effective } = await shareFlags(request, plan.machine, before);
+    const hasDocker = await checkMachine(request, { ...plan, machine: { ...plan.machine, flags: effective } }, before);
     await plan.apply();
-    const config = { ...required(layout.machine, await readMachineConfig(layout)), flags: machine.flags, hasDocker };
+    const config = { ...required(layout.machine, await readMachineConfig(layout)), ...stored, hasDocker };
     await writeMachineConfig(layout, config);
     // The cluster runs its own ZooKeeper after all, so the check that --external-zk has skipped is needed.
     if (!before && goal.command === "join" && goal.hasExternalZooKeeper && config.zookeeperId !== undefined)

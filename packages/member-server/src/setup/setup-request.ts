@@ -4,6 +4,7 @@ import type { RestoredCluster } from "../backup/seed.ts";
 import type { Systemd } from "../components/systemd.ts";
 import type { Layout } from "../machine/layout.ts";
 import type { MachineConfig } from "../machine/machine-config.ts";
+import type { SettingsSection } from "../settings/catalog.ts";
 import { parseZooKeeperFlags } from "../zookeeper/zookeeper-flags.ts";
 import { extractPorts } from "./ports.ts";
 
@@ -44,6 +45,8 @@ export interface SetupRequest {
   readonly ip?: string | undefined;
   /** Replaces the stored flags. */
   readonly flags?: MachineConfig["flags"] | undefined;
+  /** The flag rows of the daemons. Without its row, a flag cannot become a setting of the cluster. */
+  readonly daemons?: readonly SettingsSection[];
   readonly systemd: Systemd;
   readonly report: (line: string) => void;
   /** Decides whether ZooKeeper may be installed. @param missing a sentence that names the missing software */

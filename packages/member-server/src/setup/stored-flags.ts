@@ -1,4 +1,5 @@
 /** Changes to the daemon flags that a machine has stored. */
+import { movedValue } from "@mesolite/membership";
 import type { MachineConfig } from "../machine/machine-config.ts";
 
 type Flags = MachineConfig["flags"];
@@ -12,11 +13,11 @@ export function droppedFlags(stored: Flags, next: Flags): string[] {
   });
 }
 
-/** Replaces the machine's address in flags such as `--proxy.admin_ip`, because a daemon could not listen on the previous one. */
+/** Replaces the machine's address in flags such as `--proxy.admin_ip`. */
 export function withAddress(flags: Flags, previous: string, next: string): Flags {
   const update = (word: string): string => {
-    const [, name, values] = /^(--(?:\w+_)?(?:ip|address|hostname)=)(.*)$/i.exec(word) ?? [];
-    return values === undefined ? word : name + String(values.split(",").map((value) => (value === previous ? next : value)));
+    const [, name = "", value] = /^--(\w+)=(.*)$/.exec(word) ?? [];
+    return value === undefined ? word : `--${name}=${movedValue(name, value, previous, next)}`;
   };
   return Object.fromEntries(Object.entries(flags).map(([daemon, words]) => [daemon, words.map(update)]));
 }

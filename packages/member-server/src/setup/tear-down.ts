@@ -13,6 +13,7 @@ import type { MachineConfig } from "../machine/machine-config.ts";
 import { moveAside } from "../machine/move-aside.ts";
 import { runCleanup } from "../machine/run-cleanup.ts";
 import { removeUnits, runsOtherMachine } from "./member-unit.ts";
+import { runningConfig } from "../settings/machine-flags.ts";
 
 export interface TearDownOptions {
   readonly layout: Layout;
@@ -46,7 +47,7 @@ export async function tearDown({
   await stopLeftoverChildren(layout, silentLog);
   // The member daemon writes the files that the daemons need before it starts them, and they are deleted after this step.
   if (existsSync(layout.credential) && existsSync(layout.view)) {
-    const { agent, dns } = componentSpecs({ layout, config });
+    const { agent, dns } = componentSpecs({ layout, config: await runningConfig(layout, config) });
     const warn = (what: string) => (error: Error) => report(`Warning: cannot ${what}: ${error.message}`);
     await Promise.all([
       runCleanup(agent, "--recover=cleanup")

@@ -6,6 +6,7 @@ import { StartError } from "@mesolite/runtime";
 import { isListening } from "../components/is-listening.ts";
 import type { Layout } from "../machine/layout.ts";
 import type { MachineConfig } from "../machine/machine-config.ts";
+import { runningConfig } from "../settings/machine-flags.ts";
 import { type LocalClients, localClients } from "./local-clients.ts";
 import { listenersOf } from "./ports.ts";
 
@@ -39,7 +40,7 @@ export async function waitUntilServing({ layout, config, report, timeoutMs }: Wa
   for (;;) {
     const pollStartMs = performance.now();
     const clients = await localClients(layout, config);
-    const reason = clients ? await pendingStep(clients, config, checkRestarts) : "the member daemon";
+    const reason = clients ? await pendingStep(clients, await runningConfig(layout, config), checkRestarts) : "the member daemon";
     if (clients && reason === undefined) return clients;
     const nowMs = performance.now();
     if (timeoutMs !== undefined && nowMs - startedMs > timeoutMs)

@@ -1,7 +1,9 @@
 import { existsSync } from "node:fs";
+import { isDeepStrictEqual } from "node:util";
 import type { ComponentName, ComponentStatus } from "@mesolite/api";
 import type { LossRecovery } from "../backup/loss-recovery.ts";
-import { componentSpecs } from "../components/component-specs.ts";
+import { componentSpecs, type ServiceComponent } from "../components/component-specs.ts";
+import type { ProcessSpec } from "../components/process-spec.ts";
 import { type Runner, serialQueue, stopOrder } from "../components/runner.ts";
 import type { Identity } from "../machine/identity.ts";
 import { saveSpareCopies } from "../machine/spare-copies.ts";
@@ -19,7 +21,10 @@ export class Daemons {
   readonly #zookeeper: ManagedZooKeeper | undefined;
   readonly #enqueue = serialQueue();
   #writtenView: Replica["view"] | undefined;
-  #specs: ReturnType<typeof componentSpecs> | undefined;
+  #writtenFlags: Identity["config"]["flags"] | undefined;
+  #hasStarted = false;
+  readonly #enqueueWrite = serialQueue();
+  readonly #specs = new Map<ServiceComponent, { readonly words: readonly string[]; readonly spec: ProcessSpec }>();
 
   constructor(
     identity: Identity,
@@ -46,17 +51,26 @@ export class Daemons {
     return needed.every((name) => running.some((one) => one.name === name));
   }
 
-  async writeFiles(): Promise<void> {
-    const { view } = this.#replica;
-    if (view === this.#writtenView) return;
+  /** Whether `ensure` has been called. */
+  get hasStarted(): boolean {
+    return this.#hasStarted;
+  }
+
+  writeFiles(): Promise<void> {
+    return this.#enqueueWrite(async () => {
+    const [{ view }, { flags }] = [this.#replica, this.#identity.config];
+    if (view === this.#writtenView && flags === this.#writtenFlags) return;
     await this.#replica.save();
     await writeConfigFiles(this.#identity, this.#replica);
     await saveSpareCopies(this.#identity.layout);
     this.#writtenView = view;
+this.#writtenFlags = flags;
+});
   }
 
-  /** Starts the daemons that are not running yet. A daemon that cannot be started does not prevent the others from starting. */
+  /** Starts the daemons, and restarts those whose flags have changed. A failure does not prevent the others from starting. */
   ensure(): Promise<void> {
+this.#hasStarted = true;
     return this.#enqueue(async () => {
       if (this.#replica.isRemoved) return;
       const { layout, keys } = this.#identity;
@@ -76,7 +90,6 @@ export class Daemons {
         await this.lossRecovery?.leadIfOnlyIntact(() => this.#stopMasterDaemons()).catch(fail);
         await this.#ensureZooKeeper().catch(fail);
       }
-      const specs = (this.#specs ??= componentSpecs(this.#identity));
       // The master and Marathon must not see ZooKeeper before it has the content of a restored cluster.
       if (!existsSync(layout.seed)) {
         await this.lossRecovery?.restoreFrameworkId().catch((error: unknown) => {
@@ -84,7 +97,7 @@ export class Daemons {
           fail(error);
         });
         const names = [...(runsLeaders ? (["master", "marathon"] as const) : []), "dns", "proxy", "agent"] as const;
-        for (const name of names) await this.#runner.ensure(name, specs[name]).catch(fail);
+        for (const name of names) await this.#runner.ensure(name, this.#specOf(name)).catch(fail);
         if (runsLeaders) void this.lossRecovery?.recordFrameworkId();
       }
       await this.#zookeeper?.recordProgress();
@@ -116,6 +129,16 @@ export class Daemons {
         await (name === "agent" ? this.#runner.stopAgentAndTasks({ ip, port: ports.agent }) : this.#runner.stop(name));
       }
     });
+  }
+
+  /** A spec also depends on the host's memory and on the path of Node.js, whose changes must not restart a daemon. */
+  #specOf(name: ServiceComponent): ProcessSpec {
+    const words = this.#identity.config.flags[name] ?? [];
+    const known = this.#specs.get(name);
+    if (known && isDeepStrictEqual(known.words, words)) return known.spec;
+    const spec = componentSpecs(this.#identity)[name];
+    this.#specs.set(name, { words, spec });
+    return spec;
   }
 
   async #stopMasterDaemons(): Promise<void> {

@@ -66,9 +66,11 @@ export class MasterLink {
     const urls = this.#urls();
     try {
       const hasQuorum = await this.fetchView(urls[this.#turn % urls.length] ?? "", this.#isConnected, signal);
-      if (!hasQuorum) this.#turn++;
+      // A master of an earlier release sends no settings, so after each wait the next master is asked for the whole view.
+      const needsSettings = this.#isConnected && !this.#replica.view.settings;
+      if (!hasQuorum || needsSettings) this.#turn++;
       this.#misses = hasQuorum ? 0 : this.#misses + 1;
-      this.#isConnected = true;
+      this.#isConnected = !needsSettings;
     } catch (error) {
       this.#turn++;
       this.#misses++;
@@ -92,8 +94,8 @@ export class MasterLink {
   async fetchView(url: string, wait: boolean, signal?: AbortSignal): Promise<boolean> {
     const replica = this.#replica;
     const { id, ip, zookeeperId } = this.#identity.config;
-    // An upgrade of the masters adds the addresses to the view without changing its revision.
-    const after = wait || replica.view.addresses ? replica.view.revision : -1;
+    // An upgrade of the masters adds fields to the view without changing its revision.
+    const after = wait || this.#identity.keys || replica.view.settings ? replica.view.revision : -1;
     const query = { id, ip, zookeeperId, after, wait };
     const client = this.#connect(url, requestTimeoutMs + (wait ? longPollMs : 0));
     try {

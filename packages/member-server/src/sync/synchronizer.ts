@@ -8,7 +8,10 @@ import { ClientError } from "@mesolite/client";
 import { dropStaleJoins, markMember } from "@mesolite/membership";
 import type { Log } from "@mesolite/runtime";
 import { applySeed } from "../backup/seed.ts";
+import type { HealthMonitor } from "../health/health-monitor.ts";
 import type { StateStore } from "../member-context.ts";
+import { followSettings } from "../settings/follow-settings.ts";
+import type { LocalSettings } from "../settings/local-settings.ts";
 import type { Replica } from "../store/replica.ts";
 import { drainLostAgents, markAgentsGone, reactivateReturnedAgents, refreshAgentIds } from "./agent-records.ts";
 import type { ManagedZooKeeper } from "../zookeeper/managed-zookeeper.ts";
@@ -30,6 +33,8 @@ export interface SynchronizerOptions {
   readonly link: MasterLink;
   readonly certificate: MachineCertificate;
   readonly master: MasterContext | undefined;
+  readonly settings: LocalSettings;
+  readonly monitor: HealthMonitor;
   readonly log: Log;
 }
 
@@ -80,6 +85,7 @@ export class Synchronizer {
       hasRenewed = await certificate.renewIfDue(signal);
       if (hasRenewed) log.info("Renewed the machine's certificate");
     });
+    followSettings(loops, this.#options);
     if (master) this.#startMaster(master);
     else this.#startAgent();
   }
@@ -117,7 +123,7 @@ export class Synchronizer {
   }
 
   #startMaster(master: MasterContext): void {
-    const { replica, daemons, link } = this.#options;
+    const { replica, daemons, link, settings } = this.#options;
     const { store, ensemble, machines, config } = master;
     const loops = this.#loops;
     store.onChange = loops.start("read the cluster state", this.#interval(2_000), async () => {
@@ -133,6 +139,7 @@ export class Synchronizer {
         if (!daemons.areRunning || (await ensemble?.status())?.state === "down") return;
         await store.change((state) => markMember(state, config.id));
       }
+      if (settings.withInitFlags(store.current) !== store.current) await store.change((state) => ok(settings.withInitFlags(state)));
       if (ensemble) await keepVoting(ensemble, store);
       if (daemons.areRunning) this.#becomeReady();
     });

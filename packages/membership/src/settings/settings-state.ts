@@ -7,9 +7,9 @@ export type SettingValues = Infer<typeof values>;
 
 /**
  * An override replaces a flag that the machine got from `init` or `join` before `revision`. An override without a value only
- * removes that flag.
+ * removes that flag. `ip` is the address that the machine had at that time.
  */
-const overrides = record(object({ value: string().optional(), revision: integer() }));
+const overrides = record(object({ value: string().optional(), revision: integer(), ip: string() }));
 
 const editSchema = object({ key: string(), value: string().optional(), machineId: string().optional() });
 export type SettingEdit = Infer<typeof editSchema>;
@@ -52,7 +52,6 @@ export type SettingsState = Infer<typeof settingsStateSchema>;
 
 /** The settings of one machine. */
 export const machineSettingsSchema = object({
-  revision: integer(),
   values,
   overrides,
   /** Present while a rollout waits for these daemons of the machine. */

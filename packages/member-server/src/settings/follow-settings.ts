@@ -1,0 +1,58 @@
+import type { ConfigurableDaemon } from "@mesolite/membership";
+import type { HealthMonitor } from "../health/health-monitor.ts";
+import type { Identity } from "../machine/identity.ts";
+import { localClients } from "../setup/local-clients.ts";
+import type { Replica } from "../store/replica.ts";
+import type { Daemons } from "../sync/daemons.ts";
+import type { Loops } from "../sync/loops.ts";
+import type { MasterContext } from "../sync/open-master.ts";
+import type { DaemonControl, LocalSettings } from "./local-settings.ts";
+import { RolloutDriver } from "./rollout-driver.ts";
+
+const busyIntervalMs = 400;
+const idleIntervalMs = 2_000;
+
+interface Parts {
+  readonly settings: LocalSettings;
+  readonly replica: Replica;
+  readonly daemons: Daemons;
+  readonly monitor: HealthMonitor;
+  readonly master: MasterContext | undefined;
+}
+
+/** Starts the loop that applies the settings to this machine, and on a master the loop that advances a rollout. */
+export function followSettings(loops: Loops, { settings, replica, daemons, monitor, master }: Parts): void {
+  const control: DaemonControl = {
+    status: () => daemons.status(),
+    async restart(names) {
+      // The loops that repeat these steps report their failures, and one of them starts the daemons for the first time.
+      await daemons.writeFiles().catch(() => {});
+      if (daemons.hasStarted) await daemons.ensure().catch(() => {});
+      for (const name of names) monitor.forget(name);
+    },
+    async problemOf(name, needsCluster) {
+      if (!(await monitor.responds(name))) return "does not respond";
+      const isCutOff = needsCluster && !(await isConnected(settings.identity, name, loops.signal).catch(() => false));
+      return isCutOff ? "is not connected to the cluster" : undefined;
+    },
+  };
+  const intervalMs = (): number => (settings.isBusy ? busyIntervalMs : idleIntervalMs);
+  replica.onChange(loops.start("apply the settings", intervalMs, () => settings.step(control)));
+  if (!master) return;
+  const driver = new RolloutDriver(master);
+  const advance = async (): Promise<void> => {
+    if (!master.store.hasQuorum || !replica.isMember) return driver.pause();
+    await driver.step();
+  };
+  replica.onChange(loops.start("roll out the settings", busyIntervalMs, advance));
+}
+
+async function isConnected({ layout, config }: Identity, name: ConfigurableDaemon, signal: AbortSignal): Promise<boolean> {
+  if (name === "dns" || name === "proxy") return true;
+  const clients = await localClients(layout, config);
+  if (!clients) return false;
+  if (name === "marathon") return Boolean((await clients.marathon.info({ signal })).frameworkId);
+  const { slaves } = await clients.master.agents({ signal });
+  const own = slaves.filter(({ attributes }) => String(attributes?.["machine"]) === config.name);
+  return name === "master" || own.some(({ active, deactivated }) => active || deactivated);
+}
