@@ -148,7 +148,7 @@ test("a scheduled backup rebuilds the cluster on an empty ZooKeeper, also if the
   // The machine is ready at the second check, so the third one reports the failure.
   const warningCounts: number[] = [];
   const isReady = (): boolean => warningCounts.push(scheduled.warnings().length) === 2;
-  const scheduled = scheduleBackups(lost.context, { intervalMs: 200, recent: 1, days: 0 }, isReady);
+  const scheduled = scheduleBackups(lost.context, () => ({ intervalMs: 200, recent: 1, days: 0 }), isReady);
   onTestFinished(() => scheduled.close());
   await vi.waitFor(() => expect(scheduled.warnings()).toMatchObject([{ code: "backupFailed" }]));
   expect(warningCounts).toEqual([0, 0]);
