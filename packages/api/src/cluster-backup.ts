@@ -30,7 +30,10 @@ export const backupListSchema = object(
 export type BackupList = Infer<typeof backupListSchema>;
 
 const restoreChangeSchema = object({
-  kind: enumOf(["app", "pod", "group", "job", "secret", "quota", "weight", "maintenance", "user", "setting"], "The kind of object."),
+  kind: enumOf(
+    ["app", "pod", "group", "job", "secret", "quota", "weight", "maintenance", "user", "setting"],
+    "The kind of object.",
+  ),
   id: string("The ID, or the name of the secret, role, machine or user."),
   action: enumOf(["create", "update", "delete"], "The effect of the restore."),
   detail: string("The fields or values that change.").optional(),

@@ -118,7 +118,7 @@ async function open({ dir, log, ...options }: MemberOptions, cleanup: Cleanup): 
         ...(lossRecovery?.warnings() ?? []),
         ...repairedFileWarnings(layout),
         ...sync.warnings(),
-...settings.warnings(),
+        ...settings.warnings(),
         ...containers.warnings(),
         ...(backups?.warnings() ?? []),
       ],
@@ -128,7 +128,15 @@ async function open({ dir, log, ...options }: MemberOptions, cleanup: Cleanup): 
   const audit = new AuditLog(program, join(layout.logs, "member-audit.log"), (line) => log.error(line));
   cleanup.add(() => audit.close());
   const api = new ClusterApi(config.ip, new Callers(identity, replica), audit, log);
-  const local = bindRoutes(localRoutes, { replica, link, containers, settings, report, isAgent: !master, hinters: new Set<string>() });
+  const local = bindRoutes(localRoutes, {
+    replica,
+    link,
+    containers,
+    settings,
+    report,
+    isAgent: !master,
+    hinters: new Set<string>(),
+  });
   if (master) {
     const context = {
       ...master,
@@ -137,8 +145,8 @@ async function open({ dir, log, ...options }: MemberOptions, cleanup: Cleanup): 
       polls: new Map<string, AbortController>(),
       enqueue: serialQueue(),
       daemons,
-catalog,
-audit,
+      catalog,
+      audit,
     };
     api.serveMaster({
       ...local,

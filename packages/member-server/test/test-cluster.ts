@@ -23,6 +23,7 @@ import { joinCluster, type JoinClusterOptions } from "../src/enrollment/join-clu
 import { clusterTransport } from "../src/machine/cluster-transport.ts";
 import { type Layout, layoutOf } from "../src/machine/layout.ts";
 import type { MachineConfig } from "../src/machine/machine-config.ts";
+import type { SettingsSection } from "../src/settings/catalog.ts";
 import { setUpMachine } from "../src/setup/set-up-machine.ts";
 import type { SetupRequest } from "../src/setup/setup-request.ts";
 import { type Member, startMember } from "../src/start-member.ts";
@@ -37,6 +38,8 @@ export class TestCluster {
   readonly machines: TestMachine[] = [];
   /** Returns the stand-ins' response to a request, or undefined for the default response. */
   override: (request: IncomingMessage, body: { readonly type?: string }) => object | undefined = () => undefined;
+  /** The flag rows of the stand-in daemons. */
+  daemons: readonly SettingsSection[] = [];
   readonly ports: MachinePorts;
   readonly dir = scratchDir("member");
   readonly subnet = `127.${randomInt(1, 255)}.${randomInt(1, 255)}`;
@@ -89,6 +92,10 @@ class TestMachine {
   readonly url: string;
   /** The daemons that the member daemon has started. Only ZooKeeper really runs. */
   readonly running = new Set<ComponentName>();
+  /** The flags of each start of a daemon, as in `agent --gc_delay=1days`. */
+  readonly starts: string[] = [];
+  /** A daemon with a matching flag keeps exiting. */
+  crashesWith: RegExp | undefined;
   hasKilledTasks = false;
   readonly #cluster: TestCluster;
   #stop = async (): Promise<void> => {};
@@ -157,6 +164,7 @@ class TestMachine {
         proxy: ["--port=0", "--https_port=0", "--admin_port=0"],
       },
       systemd: new Systemd(this.layout.dir, "false"),
+      daemons: this.#cluster.daemons,
       report: () => {},
       mayInstall: async () => false,
       confirmDroppedFlags: async () => {},
@@ -165,7 +173,7 @@ class TestMachine {
   }
 
   async start(): Promise<Member> {
-    const member = await startMember({ dir: this.layout.dir, log: silentLog, runner: this.#runner() });
+    const member = await startMember({ dir: this.layout.dir, log: silentLog, runner: this.#runner(), daemons: this.#cluster.daemons, stableMs: 0 });
     const { ports } = this.#cluster;
     const identity = { cert: this.read("certificate"), key: this.read("key") };
     const servers = [ports.master, ports.marathon, ports.agent].map((port) =>
@@ -186,9 +194,14 @@ class TestMachine {
   #runner(): Runner {
     const children = new ChildRunner({ layout: this.layout, config: this.options, log: silentLog });
     const { running } = this;
+    const commands = new Map<ComponentName, string>();
+    let crashes = 0;
     return {
       ensure: async (name, spec) => {
         running.add(name);
+        const command = spec.args.slice(1).join(" ");
+        if (commands.get(name) !== command) this.starts.push(command);
+        commands.set(name, command);
         if (name === "zookeeper") await children.ensure(name, spec);
       },
       stop: async (name) => {
@@ -196,7 +209,7 @@ class TestMachine {
         await children.stop(name);
       },
       stopAgentAndTasks: async () => void (this.hasKilledTasks = running.delete("agent")),
-      status: () => [...running].map((name) => ({ name, isRunning: true, restarts: 0 })),
+      status: () => [...running].map((name) => this.crashesWith?.test(commands.get(name) ?? "") ? { name, isRunning: false, restarts: ++crashes, lastError: "exited with status 1: bad value" } : ({ name, isRunning: true, restarts: 0 })),
       close: async () => {
         running.clear();
         await children.close();

@@ -24,12 +24,16 @@ export async function setSettings(command: Command): Promise<void> {
   const [piped, ...others] = edits.filter(({ value }) => value === "-");
   if (others.length > 0) throw new CommandError("Only one value can be read from standard input");
   if (piped) piped.value = (await readValue(piped.key, undefined)).toString();
-  if (piped?.value === "") throw new CommandError(`The input is empty. To remove the value, run "mesolite config unset ${piped.key}"`);
+  if (piped?.value === "")
+    throw new CommandError(`The input is empty. To remove the value, run "mesolite config unset ${piped.key}"`);
   await change(command, edits);
 }
 
 export function unsetSettings(command: Command): Promise<void> {
-  return change(command, command.args.map((key) => ({ key })));
+  return change(
+    command,
+    command.args.map((key) => ({ key })),
+  );
 }
 
 async function change(command: Command, edits: SettingsRequest["edits"]): Promise<void> {
@@ -44,7 +48,9 @@ async function change(command: Command, edits: SettingsRequest["edits"]): Promis
   if (result.state !== "applied") return print(`Started: ${result.summary}\n${seeHistory}.\n`);
   await print(`Applied: ${result.summary}\n`);
   for (const { machine: name, reason } of result.skipped)
-    writeErr(`${name} ${skipReasons[reason]}. It applies the change when it ${reason === "missing" ? "returns" : "is upgraded"}.\n`);
+    writeErr(
+      `${name} ${skipReasons[reason]}. It applies the change when it ${reason === "missing" ? "returns" : "is upgraded"}.\n`,
+    );
   if (machine !== undefined) return;
   const list = await client.call("GET /settings").catch(() => undefined);
   for (const { key, overrides } of list?.settings.filter((one) => edits.some((edit) => edit.key === one.key)) ?? [])

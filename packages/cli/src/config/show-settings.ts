@@ -32,12 +32,18 @@ export function listSettings(command: Command): Promise<void> {
 export function getSetting(command: Command): Promise<void> {
   const { machine, json } = command.opts<{ machine?: string; json?: true }>();
   return showListing(command.opts(), async () => {
-    const list = await clusterRequest(clusterClientOf(command).call("GET /settings", { query: { key: command.args[0], machine } }));
+    const list = await clusterRequest(
+      clusterClientOf(command).call("GET /settings", { query: { key: command.args[0], machine } }),
+    );
     const setting = must(list.settings[0], "the requested setting");
     const value = (machine === undefined ? undefined : setting.overrides[0]?.value) ?? setting.value ?? setting.default;
     const others = machine === undefined ? setting.overrides : [];
     const notes = fieldLines({
-      ...(process.stdout.isTTY && { Description: setting.help, Values: setting.expected ?? setting.type, Default: setting.default }),
+      ...(process.stdout.isTTY && {
+        Description: setting.help,
+        Values: setting.expected ?? setting.type,
+        Default: setting.default,
+      }),
       Overrides: others.map((one) => `${one.value} on ${one.machine}`).join(", "),
     });
     return {
@@ -52,17 +58,25 @@ export function getSetting(command: Command): Promise<void> {
 export function listChanges(command: Command): Promise<void> {
   return showListing(command.opts(), async () => {
     const { changes } = await clusterRequest(clusterClientOf(command).call("GET /settings/changes"));
-    const rows = changes.map((one) => [new Date(one.atMs).toISOString().replace(/\.\d+/, ""), one.by, one.summary, stateText(one)]);
+    const rows = changes.map((one) => [
+      new Date(one.atMs).toISOString().replace(/\.\d+/, ""),
+      one.by,
+      one.summary,
+      stateText(one),
+    ]);
     return { json: changes, text: () => table(["TIME", "USER", "CHANGE", "STATE"], rows), empty: "No setting has been changed." };
   });
 }
 
 export function stateText({ state, machine = "a removed machine", remaining, skipped, error }: SettingsChange): string {
   if (state === "rolledBack") return `Rolled back: ${error}`;
-  if (state === "applied") return skipped.length === 0 ? "Applied" : `Applied, skipped ${skipped.map((one) => one.machine).join(", ")}`;
+  if (state === "applied")
+    return skipped.length === 0 ? "Applied" : `Applied, skipped ${skipped.map((one) => one.machine).join(", ")}`;
   return `${state === "applying" ? "Applying" : "Rolling back"} on ${machine}${remaining > 0 ? ` (${remaining} more to go)` : ""}`;
 }
 
 function unknownFlags({ unknown }: SettingList): string[] {
-  return unknown.map(({ machine, reason }) => cleanText(`${machine} ${skipReasons[reason]}, so its flags from init or join are not shown.`));
+  return unknown.map(({ machine, reason }) =>
+    cleanText(`${machine} ${skipReasons[reason]}, so its flags from init or join are not shown.`),
+  );
 }

@@ -22,11 +22,7 @@ const reservedBytes = 256 * 2 ** 20;
  * @param settings returns the current settings
  * @param isReady whether the machine has started its daemons. Failures are expected until one check after that
  */
-export function scheduleBackups(
-  context: MemberContext,
-  settings: () => BackupSettings,
-  isReady: () => boolean,
-): BackupSchedule {
+export function scheduleBackups(context: MemberContext, settings: () => BackupSettings, isReady: () => boolean): BackupSchedule {
   const { layout, log } = context;
   const stopped = new AbortController();
   let failure: string | undefined;

@@ -37,7 +37,10 @@ export function settingsPlan(current: ClusterState, backup: ClusterState): Setti
   const known = new Set(backup.machines.map(({ id }) => id));
   for (const machine of current.machines.filter(({ id }) => known.has(id) && (id in now.overrides || id in then.overrides))) {
     const [before = {}, after = {}] = [now, then].map((settings) =>
-      ownValues(machineSettingsOf({ ...current, settings: { ...settings, rollout: undefined } }, machine), { values: {}, revision: 0 }),
+      ownValues(machineSettingsOf({ ...current, settings: { ...settings, rollout: undefined } }, machine), {
+        values: {},
+        revision: 0,
+      }),
     );
     compare(before, after, ` on ${machine.name}`, machine.id);
   }

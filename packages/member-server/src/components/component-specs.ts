@@ -49,9 +49,17 @@ export function componentSpecs(machine: Machine): ComponentSpecs {
 
 /** Returns the values that Mesolite gives to flags instead of their defaults, by the key of their setting. */
 export function presetValues(machine: Machine): Readonly<Record<string, string>> {
-  const daemons = { master: masterSettings, marathon: marathonSettings, agent: agentSettings, dns: dnsSettings, proxy: proxySettings };
+  const daemons = {
+    master: masterSettings,
+    marathon: marathonSettings,
+    agent: agentSettings,
+    dns: dnsSettings,
+    proxy: proxySettings,
+  };
   const entries = Object.entries(daemons).flatMap(([daemon, settingsOf]) =>
-    Object.entries(settingsOf(machine)).flatMap(([name, value]) => (value === undefined ? [] : [[`${daemon}.${name}`, String(value)] as const])),
+    Object.entries(settingsOf(machine)).flatMap(([name, value]) =>
+      value === undefined ? [] : [[`${daemon}.${name}`, String(value)] as const],
+    ),
   );
   return Object.fromEntries(entries);
 }

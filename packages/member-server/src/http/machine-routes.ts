@@ -140,7 +140,10 @@ async function view(request: HttpRequest, context: MachineRoutesContext): Promis
     throw new ClusterError("forbidden", "Only the member daemon of that machine may use this endpoint");
   if (booleanParameter(request, "wait") && replica.view.revision <= after) await waitForChange(id, request, context);
   const machine = find();
-  const news = machine.role === "master" ? { state: store.current } : { view: { ...replica.view, settings: plainSettingsOf(store.current, machine, context.keys) } };
+  const news =
+    machine.role === "master"
+      ? { state: store.current }
+      : { view: { ...replica.view, settings: plainSettingsOf(store.current, machine, context.keys) } };
   const response: ViewResponse = {
     isMember: machine.state === "member",
     hasQuorum: store.hasQuorum && !replica.isRemoved,

@@ -59,7 +59,8 @@ export class Catalog {
     const parsed = parseFlagValue(spec.type, text);
     if (!parsed.ok) return err(isSecret(key, text) ? `expected a value of the type ${spec.type}` : oneLine(parsed.error, 300));
     if (namesFile(spec, text)) return ok(text);
-    if (spec.meaning && spec.meaning.convert(parsed.value as never) === undefined) return err(`expected ${spec.meaning.expected}`);
+    if (spec.meaning && spec.meaning.convert(parsed.value as never) === undefined)
+      return err(`expected ${spec.meaning.expected}`);
     const json = spec.type === "content" && /^[{[]/.test(text) ? parseJsonText(text, { isSecret: true }) : undefined;
     if (json?.ok === false) return err(`expected JSON: ${json.error}`);
     return ok(typeof parsed.value === "boolean" ? String(parsed.value) : text);

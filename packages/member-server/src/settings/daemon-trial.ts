@@ -22,13 +22,17 @@ export class DaemonTrial {
   /** @param problem what the daemon does not do yet, as in "does not respond" */
   observe({ name, isRunning, restarts, lastError }: ComponentStatus, problem: string | undefined, nowMs: number): Verdict {
     this.#first ??= { atMs: nowMs, restarts };
-    if (restarts - this.#first.restarts >= maxRestarts) return { kind: "failed", error: `${name} ${lastError ?? "keeps exiting"}` };
+    if (restarts - this.#first.restarts >= maxRestarts)
+      return { kind: "failed", error: `${name} ${lastError ?? "keeps exiting"}` };
     if (isRunning && problem === undefined) {
       if (this.#working?.restarts !== restarts) this.#working = { sinceMs: nowMs, restarts };
       return { kind: nowMs - this.#working.sinceMs >= this.#stableMs ? "passed" : "pending" };
     }
     this.#working = undefined;
     if (nowMs - this.#first.atMs < startTimeoutMs) return { kind: "pending" };
-    return { kind: "failed", error: `${name} ${lastError ?? `${problem ?? "is not running"} after ${spanText(startTimeoutMs)}`}` };
+    return {
+      kind: "failed",
+      error: `${name} ${lastError ?? `${problem ?? "is not running"} after ${spanText(startTimeoutMs)}`}`,
+    };
   }
 }

@@ -206,7 +206,11 @@ export class LocalSettings {
 
   async #save(flags: Flags): Promise<void> {
     for (const [path, value] of this.#secrets) await writeIfChanged(path, value);
-    await writeJson(this.identity.layout.settings, { wanted: this.#wanted, working: this.#working, flags } satisfies SettingsFile);
+    await writeJson(this.identity.layout.settings, {
+      wanted: this.#wanted,
+      working: this.#working,
+      flags,
+    } satisfies SettingsFile);
   }
 
   async #removeUnusedSecrets(): Promise<void> {

@@ -46,7 +46,9 @@ export function plainSettingsOf(state: ClusterState, machine: Machine, keys: Clu
 }
 
 export function valuesOfFlags(catalog: Catalog, flags: Flags): SettingValues {
-  const parsed = Object.entries(flags).flatMap(([section, words]) => words.flatMap((word) => catalog.parseWord(section, word) ?? []));
+  const parsed = Object.entries(flags).flatMap(([section, words]) =>
+    words.flatMap((word) => catalog.parseWord(section, word) ?? []),
+  );
   return Object.fromEntries(parsed.map(({ key, value }) => [key, value]));
 }
 
@@ -56,7 +58,9 @@ export function withoutFlags(catalog: Catalog, flags: Flags, matches: (key: stri
     const parsed = catalog.parseWord(section, word);
     return !parsed || !matches(parsed.key, parsed.value);
   };
-  return Object.fromEntries(Object.entries(flags).map(([section, words]) => [section, words.filter((word) => isKept(section, word))]));
+  return Object.fromEntries(
+    Object.entries(flags).map(([section, words]) => [section, words.filter((word) => isKept(section, word))]),
+  );
 }
 
 /**

@@ -23,7 +23,8 @@ const leaderTimeoutMs = 2_000;
 
 export const settingsRoutes = {
   listSettings: async (request, _caller, context) => jsonResponse(await listSettings(request, context)),
-  listSettingsChanges: async (_request, _caller, context) => jsonResponse({ changes: settingsChanges(await latestState(context)) }),
+  listSettingsChanges: async (_request, _caller, context) =>
+    jsonResponse({ changes: settingsChanges(await latestState(context)) }),
   async changeSettings(request, { principal: by }, context) {
     const { store, audit, log } = context;
     const body = await readJsonBody(request, settingsRequestSchema);
@@ -53,10 +54,7 @@ async function listSettings(request: HttpRequest, context: SettingsContext): Pro
   const all = booleanParameter(request, "all") ? [...catalog.specs.keys()].filter((key) => !catalog.refusalOf(key)) : [];
   const machines = machine ? [machine] : state.machines.filter((one) => only === undefined || usesSetting(one, only));
   const surveyed = await surveySettings(context, state, machines);
-  const overrides = Map.groupBy(
-    surveyed.flatMap((one) => Object.entries(one.own).map(([key, value]) => ({ key, value, name: one.machine.name }))),
-    ({ key }) => key,
-  );
+  const overridden = new Set(surveyed.flatMap(({ own }) => Object.keys(own)));
   const { values } = settingsOf(state);
   const presets = presetValues(context);
   const settingOf = (key: string): Setting => {
@@ -71,10 +69,10 @@ async function listSettings(request: HttpRequest, context: SettingsContext): Pro
       scope: catalog.refusalOf(key) ? "none" : machineOnlyKeys.test(key) ? "machine" : "cluster",
       restarts: daemonOfKey(key),
       ...(value !== undefined && shownValue(value)),
-      overrides: (overrides.get(key) ?? []).map((one) => ({ machine: one.name, ...shownValue(one.value) })),
+      overrides: (overridden.has(key) ? surveyed : []).flatMap(({ machine: owner, own: { [key]: own } }) => own === undefined ? [] : { machine: owner.name, ...shownValue(own) }),
     };
   };
-  const keys = only === undefined ? [...new Set([...all, ...Object.keys(values), ...overrides.keys()])].sort() : [only];
+  const keys = only === undefined ? [...new Set([...all, ...Object.keys(values), ...overridden])].sort() : [only];
   return {
     settings: keys.filter((key) => !machine || usesSetting(machine, key)).map(settingOf),
     unknown: surveyed.flatMap((one) => (one.problem ? [{ machine: one.machine.name, reason: one.problem }] : [])),
@@ -120,8 +118,14 @@ function editText({ machines }: ClusterState, { key, value, machineId }: Setting
 async function leadersOf(context: SettingsContext, { machines }: ClusterState): Promise<string[]> {
   const signal = AbortSignal.timeout(leaderTimeoutMs);
   const [master, marathon] = await Promise.all([
-    context.master().call({ type: "GET_MASTER" }, { signal }).catch(() => undefined),
-    context.marathon().leader({ signal }).catch(() => undefined),
+    context
+      .master()
+      .call({ type: "GET_MASTER" }, { signal })
+      .catch(() => undefined),
+    context
+      .marathon()
+      .leader({ signal })
+      .catch(() => undefined),
   ]);
   const masterIp = master?.response.get_master?.master_info?.address?.ip;
   return machines.filter(({ ip }) => ip === masterIp || marathon?.leader?.startsWith(`${ip}:`)).map(({ id }) => id);

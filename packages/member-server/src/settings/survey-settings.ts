@@ -30,7 +30,11 @@ export interface Surveyed {
   readonly problem?: "missing" | "outdated";
 }
 
-export async function surveySettings(context: MasterContext, state: ClusterState, machines: readonly Machine[]): Promise<Surveyed[]> {
+export async function surveySettings(
+  context: MasterContext,
+  state: ClusterState,
+  machines: readonly Machine[],
+): Promise<Surveyed[]> {
   const deadlineMs = performance.now() + surveyTimeoutMs;
   const reports = new Map<string, SettingsReport | "missing" | "outdated">();
   await forEachLimited(machines, maxConcurrentRequests, async (machine) => {
@@ -67,11 +71,16 @@ export function settingsWarnings(catalog: Catalog, state: ClusterState, masters:
     if (new Set(known.map(valueOn)).size === 1) continue;
     const list = known.map((one) => `${oneLine(shownValue(valueOn(one) ?? "not set").value, 100)} on ${one.machine.name}`);
     const unset = known.filter(({ own }) => key in own).map(({ machine }) => `config unset ${key} --machine ${machine.name}`);
-    const commands = [...(key in values ? [] : [`config set ${key} VALUE`]), ...unset].map((command) => `\`mesolite ${command}\``);
+    const commands = [...(key in values ? [] : [`config set ${key} VALUE`]), ...unset].map(
+      (command) => `\`mesolite ${command}\``,
+    );
     const fix = catalog.refusalOf(key)
       ? `Run \`mesolite join -- --${key}=VALUE\` with the same value on each master, together with its other flags`
       : `Run ${commands.join(", then ")}`;
-    warnings.push({ code: "settingsDiffer", text: `The masters differ in ${key} (${list.join(", ")}), so a failover changes it. ${fix}` });
+    warnings.push({
+      code: "settingsDiffer",
+      text: `The masters differ in ${key} (${list.join(", ")}), so a failover changes it. ${fix}`,
+    });
   }
   return warnings;
 }

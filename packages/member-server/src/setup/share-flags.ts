@@ -4,7 +4,14 @@ import { storedView } from "../enrollment/situation.ts";
 import { readIdentity } from "../machine/identity.ts";
 import type { MachineConfig } from "../machine/machine-config.ts";
 import { Catalog } from "../settings/catalog.ts";
-import { effectiveFlags, type Flags, noSettings, readSettingsFile, valuesOfFlags, withoutFlags } from "../settings/machine-flags.ts";
+import {
+  effectiveFlags,
+  type Flags,
+  noSettings,
+  readSettingsFile,
+  valuesOfFlags,
+  withoutFlags,
+} from "../settings/machine-flags.ts";
 import type { PlannedMachine, SetupRequest } from "./setup-request.ts";
 import { droppedFlags, withAddress } from "./stored-flags.ts";
 
@@ -38,7 +45,8 @@ export async function shareFlags(request: SetupRequest, machine: PlannedMachine,
   const dropped = before ? droppedBy(catalog, machine.flags, before, known, (mayShare && initSettings) || {}) : [];
   if (dropped.length > 0) await request.confirmDroppedFlags(dropped);
   for (const [key, value] of goal.command === "init" ? common : []) {
-    if (!isShared(key, value)) report(`Note: --${key} applies only to this machine. For all machines, use \`mesolite config set\``);
+    if (!isShared(key, value))
+      report(`Note: --${key} applies only to this machine. For all machines, use \`mesolite config set\``);
     else if (known !== noSettings && initSettings?.[key] === value && known.values[key] !== value)
       report(`Note: --${key} is ignored, because \`mesolite config\` has changed that setting since`);
   }
@@ -46,7 +54,13 @@ export async function shareFlags(request: SetupRequest, machine: PlannedMachine,
 }
 
 /** Returns the earlier flags that still apply, and that `next` lacks. */
-function droppedBy(catalog: Catalog, next: Flags, before: MachineConfig, known: MachineSettings, shared: SettingValues): string[] {
+function droppedBy(
+  catalog: Catalog,
+  next: Flags,
+  before: MachineConfig,
+  known: MachineSettings,
+  shared: SettingValues,
+): string[] {
   const given = valuesOfFlags(catalog, next);
   const own = ownValues(known, { values: valuesOfFlags(catalog, before.flags), revision: before.flagsRevision ?? 0 });
   const local = withoutFlags(catalog, before.flags, (key, value) => own[key] !== value || key in given);

@@ -75,7 +75,10 @@ export class Replica {
   adoptView(view: MachineView): void {
     // An upgrade of the masters adds the addresses and the settings to the view without changing its revision.
     const { clusterId, revision, addresses, settings } = this.#view;
-    const addsFields = ((!addresses && view.addresses) || (!settings && view.settings)) && view.clusterId === clusterId && view.revision === revision;
+    const addsFields =
+      ((!addresses && view.addresses) || (!settings && view.settings)) &&
+      view.clusterId === clusterId &&
+      view.revision === revision;
     if (this.#state || !(this.#isNewer(view) || addsFields)) return;
     this.#view = view;
     this.#notify();

@@ -58,19 +58,19 @@ export class Daemons {
 
   writeFiles(): Promise<void> {
     return this.#enqueueWrite(async () => {
-    const [{ view }, { flags }] = [this.#replica, this.#identity.config];
-    if (view === this.#writtenView && flags === this.#writtenFlags) return;
-    await this.#replica.save();
-    await writeConfigFiles(this.#identity, this.#replica);
-    await saveSpareCopies(this.#identity.layout);
-    this.#writtenView = view;
-this.#writtenFlags = flags;
-});
+      const [{ view }, { flags }] = [this.#replica, this.#identity.config];
+      if (view === this.#writtenView && flags === this.#writtenFlags) return;
+      await this.#replica.save();
+      await writeConfigFiles(this.#identity, this.#replica);
+      await saveSpareCopies(this.#identity.layout);
+      this.#writtenView = view;
+      this.#writtenFlags = flags;
+    });
   }
 
   /** Starts the daemons, and restarts those whose flags have changed. A failure does not prevent the others from starting. */
   ensure(): Promise<void> {
-this.#hasStarted = true;
+    this.#hasStarted = true;
     return this.#enqueue(async () => {
       if (this.#replica.isRemoved) return;
       const { layout, keys } = this.#identity;

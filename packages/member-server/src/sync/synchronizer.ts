@@ -139,7 +139,8 @@ export class Synchronizer {
         if (!daemons.areRunning || (await ensemble?.status())?.state === "down") return;
         await store.change((state) => markMember(state, config.id));
       }
-      if (settings.withInitFlags(store.current) !== store.current) await store.change((state) => ok(settings.withInitFlags(state)));
+      if (settings.withInitFlags(store.current) !== store.current)
+        await store.change((state) => ok(settings.withInitFlags(state)));
       if (ensemble) await keepVoting(ensemble, store);
       if (daemons.areRunning) this.#becomeReady();
     });

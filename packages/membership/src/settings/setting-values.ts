@@ -53,9 +53,14 @@ export function machineSettingsOf(
   const settings = rollout?.reached.includes(machine.id) ? editedSettings(stored, [machine], rollout.edits, rollout.id) : stored;
   const own = Object.entries(settings.overrides[machine.id] ?? {}).filter(([key]) => usesSetting(machine, key));
   const overrides = Object.fromEntries(
-    own.map(([key, { value, ...rest }]) => [key, { ...rest, value: value && movedValue(key, decode(value), rest.ip, machine.ip) }]),
+    own.map(([key, { value, ...rest }]) => [
+      key,
+      { ...rest, value: value && movedValue(key, decode(value), rest.ip, machine.ip) },
+    ]),
   );
-  const values = Object.entries(settings.values).filter(([key]) => usesSetting(machine, key) && overrides[key]?.value === undefined);
+  const values = Object.entries(settings.values).filter(
+    ([key]) => usesSetting(machine, key) && overrides[key]?.value === undefined,
+  );
   const daemons = [...new Set(editsFor(machine, rollout?.edits ?? []).flatMap(({ key }) => daemonOfKey(key) ?? []))];
   return {
     values: Object.fromEntries(values.map(([key, value]) => [key, decode(value)])),

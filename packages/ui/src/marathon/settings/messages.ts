@@ -18,7 +18,8 @@ const own = catalogue({
     editSetting: "Change",
     resetSetting: "Reset",
     applySetting: "Apply",
-    settingAction: (action: string, key: string, machine: string | undefined) => `${action} ${key}${machine ? ` on ${machine}` : ""}`,
+    settingAction: (action: string, key: string, machine: string | undefined) =>
+      `${action} ${key}${machine ? ` on ${machine}` : ""}`,
     returnsToDefault: "The default applies again, except on machines with their own value.",
     returnsToCluster: "The machine uses the cluster's value again.",
     restartPlan: (daemon: string, machine: string | undefined) =>

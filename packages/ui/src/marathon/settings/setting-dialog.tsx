@@ -30,7 +30,10 @@ export function SettingDialog({ row, isReset, close }: Props): ReactNode {
   const machine = chosen || (scope === "machine" ? names[0] : undefined);
   const edits = [{ key, machine, value: isReset ? undefined : value }];
   const action = useAction(() => cluster.call("POST /settings/changes", { body: { edits } }), close);
-  const targets = { ...(scope === "cluster" && { "": messages.wholeCluster }), ...Object.fromEntries(names.map((name) => [name, name])) };
+  const targets = {
+    ...(scope === "cluster" && { "": messages.wholeCluster }),
+    ...Object.fromEntries(names.map((name) => [name, name])),
+  };
   return (
     <PlanDialog
       title={messages.settingAction(isReset ? messages.resetSetting : messages.editSetting, key, machine)}

@@ -84,7 +84,13 @@ export function SettingsPage(): ReactNode {
       {data && (
         <Section title={messages.recentChanges} query={changes}>
           {(rows) => (
-            <DataTable label={messages.recentChanges} rows={rows} columns={changeColumns} rowKey={({ id }) => String(id)} empty={messages.noSettingsChange} />
+            <DataTable
+              label={messages.recentChanges}
+              rows={rows}
+              columns={changeColumns}
+              rowKey={({ id }) => String(id)}
+              empty={messages.noSettingsChange}
+            />
           )}
         </Section>
       )}
@@ -94,7 +100,10 @@ export function SettingsPage(): ReactNode {
 }
 
 function rowsOf(setting: Setting): SettingRow[] {
-  return [{ setting, value: setting.value, isHidden: setting.isHidden }, ...setting.overrides.map((one) => ({ setting, ...one }))];
+  return [
+    { setting, value: setting.value, isHidden: setting.isHidden },
+    ...setting.overrides.map((one) => ({ setting, ...one })),
+  ];
 }
 
 function namesOf(machines: SettingsChange["skipped"]): string {
@@ -102,9 +111,15 @@ function namesOf(machines: SettingsChange["skipped"]): string {
 }
 
 function settingColumns(open: (opened: Opened) => void): CellColumn<SettingRow>[] {
-  const valueOf = ({ setting, value, isHidden }: SettingRow): string => (isHidden ? messages.hiddenValue : (value ?? setting.default ?? ""));
+  const valueOf = ({ setting, value, isHidden }: SettingRow): string =>
+    isHidden ? messages.hiddenValue : (value ?? setting.default ?? "");
   const button = (row: SettingRow, isReset: boolean, text: string): ReactNode => (
-    <Button isSmall look="quiet" aria-label={messages.settingAction(text, row.setting.key, row.machine)} onClick={() => open({ row, isReset })}>
+    <Button
+      isSmall
+      look="quiet"
+      aria-label={messages.settingAction(text, row.setting.key, row.machine)}
+      onClick={() => open({ row, isReset })}
+    >
       {text}
     </Button>
   );
@@ -113,13 +128,21 @@ function settingColumns(open: (opened: Opened) => void): CellColumn<SettingRow>[
       key: "key",
       title: messages.setting,
       value: ({ setting }) => setting.key,
-      cell: ({ setting }) => <b title={setting.help} style={wrapped}>{setting.key}</b>,
+      cell: ({ setting }) => (
+        <b title={setting.help} style={wrapped}>
+          {setting.key}
+        </b>
+      ),
     },
     {
       key: "value",
       title: messages.settingValue,
       value: valueOf,
-      cell: (row) => <span className={row.value === undefined || row.isHidden ? "muted" : "mono"} style={wrapped}>{valueOf(row)}</span>,
+      cell: (row) => (
+        <span className={row.value === undefined || row.isHidden ? "muted" : "mono"} style={wrapped}>
+          {valueOf(row)}
+        </span>
+      ),
     },
     {
       key: "machine",
@@ -146,11 +169,21 @@ const changeColumns: CellColumn<SettingsChange>[] = [
     key: "summary",
     title: messages.settingsChange,
     value: ({ summary }) => summary,
-    cell: ({ summary }) => <span className="mono" style={wrapped}>{summary}</span>,
+    cell: ({ summary }) => (
+      <span className="mono" style={wrapped}>
+        {summary}
+      </span>
+    ),
   },
   { key: "state", title: messages.changeResult, value: ({ state }) => state, cell: (change) => <ChangeState change={change} /> },
   { key: "by", title: messages.user, isOptional: true, value: ({ by }) => by },
-  { key: "time", title: messages.changedAt, isOptional: true, value: ({ atMs }) => atMs, cell: ({ atMs }) => <Ago atMs={atMs} /> },
+  {
+    key: "time",
+    title: messages.changedAt,
+    isOptional: true,
+    value: ({ atMs }) => atMs,
+    cell: ({ atMs }) => <Ago atMs={atMs} />,
+  },
 ];
 
 function ChangeState({ change: { state, machine, remaining, skipped, error } }: { change: SettingsChange }): ReactNode {
