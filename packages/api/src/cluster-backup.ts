@@ -31,7 +31,7 @@ export type BackupList = Infer<typeof backupListSchema>;
 
 const restoreChangeSchema = object({
   kind: enumOf(
-    ["app", "pod", "group", "job", "secret", "quota", "weight", "maintenance", "user", "setting"],
+    ["app", "pod", "group", "job", "secret", "quota", "weight", "maintenance", "user", "team", "setting"],
     "The kind of object.",
   ),
   id: string("The ID, or the name of the secret, role, machine or user."),

@@ -5,6 +5,7 @@ import * as protocol from "./cluster-protocol.ts";
 import { settingListSchema, settingsChangeSchema, settingsRequestSchema } from "./cluster-settings.ts";
 import * as cluster from "./cluster.ts";
 import { type AnySchema, array, boolean, type Fields, integer, object, string, unknown } from "./schema.ts";
+import { teamOperations } from "./teams.ts";
 
 /** The clients that reach the handler of a route. The summary of a route names any further restriction. */
 export const clusterAccess = { public: "Any client", principal: "Any principal", admin: "Administrators" } as const;
@@ -310,6 +311,8 @@ export const clusterApiOperations = {
     response: cluster.newUserSchema,
     errors: ["notFound"],
   },
+
+  ...teamOperations,
 
   createBackup: {
     method: "POST",

@@ -22,6 +22,7 @@ import { machineRoutes } from "./http/machine-routes.ts";
 import { removalRoutes, settleTimeoutMs } from "./http/removal-routes.ts";
 import { bindRoutes } from "./http/route.ts";
 import { statusRoutes } from "./http/status-routes.ts";
+import { teamRoutes } from "./http/team-routes.ts";
 import { userRoutes } from "./http/user-routes.ts";
 import { type Identity, readIdentity } from "./machine/identity.ts";
 import { type Layout, layoutOf } from "./machine/layout.ts";
@@ -108,6 +109,7 @@ async function open({ dir, log, ...options }: MemberOptions, cleanup: Cleanup): 
       ...release,
       machineId: config.id,
       isReady: sync.isReady,
+      writtenRevision: daemons.writtenRevision,
       certificateExpiresAtMs: certificate.expiresAtMs,
       components,
       zookeeper: zookeeper?.state,
@@ -151,7 +153,7 @@ async function open({ dir, log, ...options }: MemberOptions, cleanup: Cleanup): 
     api.serveMaster({
       ...local,
       ...bindRoutes({ ...machineRoutes, ...removalRoutes, ...backupRoutes, ...statusRoutes, ...settingsRoutes }, context),
-      ...bindRoutes({ ...joinTokenRoutes, ...evacuationRoutes, ...userRoutes }, master),
+      ...bindRoutes({ ...joinTokenRoutes, ...evacuationRoutes, ...userRoutes, ...teamRoutes }, master),
     });
   } else api.serveAgent(local, config.name);
   const server = await listen(identity, api, log);

@@ -28,11 +28,13 @@ async function open(marathon: string[] = []): Promise<{ cluster: TestCluster; a:
   return { cluster, a: await cluster.init("a", { zk: `zk://${zookeeper.connectString}/test`, flags: { ...noPorts, marathon } }) };
 }
 
-const submit = (master: Machine, ...edits: SettingsRequest["edits"]) => master.client().call("POST /settings/changes", { body: { edits } });
+const submit = (master: Machine, ...edits: SettingsRequest["edits"]) =>
+  master.client().call("POST /settings/changes", { body: { edits } });
 const listOf = async (master: Machine) => (await master.client().call("GET /settings")).settings;
 const startsOf = ({ starts }: Machine, daemon: string): string[] => starts.filter((command) => command.startsWith(daemon));
 const flagsOf = (machine: Machine, daemon: string): string => startsOf(machine, daemon).at(-1) ?? "";
-const warningsOf = async (master: Machine) => (await master.client().status()).warnings.filter(({ code }) => code.startsWith("settings"));
+const warningsOf = async (master: Machine) =>
+  (await master.client().status()).warnings.filter(({ code }) => code.startsWith("settings"));
 
 async function resultAt(master: Machine): Promise<SettingsChange | undefined> {
   const latest = async () => (await master.client().call("GET /settings/changes")).changes[0];
@@ -68,7 +70,11 @@ test("a secret reaches only the daemons that need it, in a private file", long, 
   const { cluster, a } = await open();
   const b = await cluster.add("b", "agent", a);
   const before = a.state;
-  const result = await change(a, { key: "agent.docker_config", value: "hunter2" }, { key: "marathon.http_endpoints", value: "hunter3" });
+  const result = await change(
+    a,
+    { key: "agent.docker_config", value: "hunter2" },
+    { key: "marathon.http_endpoints", value: "hunter3" },
+  );
   const path = /file:\/\/(\S+)/.exec(flagsOf(b, "agent"))?.[1] ?? "";
   expect([readFileSync(path, "utf8"), statSync(path).mode & 0o777]).toEqual(["hunter2", 0o600]);
   await expect.poll(() => settingsPlan(before, a.state).changes, soon).toHaveLength(2);
@@ -98,7 +104,9 @@ test("the stored flags of 4ebc1bbc are overrides, and the status names the comma
 
   await a.stop();
   await a.setUpAgain({ flags: { ...noPorts, agent: ["--docker_socket=/dev/null"], marathon: ["--disable_checkpoint"] } });
-  await (await a.start()).ready;
+  await (
+    await a.start()
+  ).ready;
   expect(flagsOf(a, "marathon")).toBe("marathon --acme_directory=letsencrypt --disable_checkpoint");
 });
 
@@ -109,7 +117,9 @@ test("the flags of init become settings, and repeating the command does not undo
     await a.stop();
     const flags = { ...noPorts, agent: ["--docker_socket=/dev/null", "--attributes=rack:a"], marathon };
     await a.setUpAgain({ goal: { command: "init" }, flags, confirmDroppedFlags: async (words) => void dropped.push(...words) });
-    await (await a.start()).ready;
+    await (
+      await a.start()
+    ).ready;
     return dropped;
   };
   a.crashesWith = /typo/;

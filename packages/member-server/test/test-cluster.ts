@@ -173,7 +173,13 @@ class TestMachine {
   }
 
   async start(): Promise<Member> {
-    const member = await startMember({ dir: this.layout.dir, log: silentLog, runner: this.#runner(), daemons: this.#cluster.daemons, stableMs: 0 });
+    const member = await startMember({
+      dir: this.layout.dir,
+      log: silentLog,
+      runner: this.#runner(),
+      daemons: this.#cluster.daemons,
+      stableMs: 0,
+    });
     const { ports } = this.#cluster;
     const identity = { cert: this.read("certificate"), key: this.read("key") };
     const servers = [ports.master, ports.marathon, ports.agent].map((port) =>
@@ -209,7 +215,12 @@ class TestMachine {
         await children.stop(name);
       },
       stopAgentAndTasks: async () => void (this.hasKilledTasks = running.delete("agent")),
-      status: () => [...running].map((name) => this.crashesWith?.test(commands.get(name) ?? "") ? { name, isRunning: false, restarts: ++crashes, lastError: "exited with status 1: bad value" } : ({ name, isRunning: true, restarts: 0 })),
+      status: () =>
+        [...running].map((name) =>
+          this.crashesWith?.test(commands.get(name) ?? "")
+            ? { name, isRunning: false, restarts: ++crashes, lastError: "exited with status 1: bad value" }
+            : { name, isRunning: true, restarts: 0 },
+        ),
       close: async () => {
         running.clear();
         await children.close();

@@ -6,6 +6,7 @@ import type { Json } from "@mesolite/client";
 import { startRollout, type UserRecord } from "@mesolite/membership";
 import { master } from "@mesolite/wire";
 import type { MemberContext } from "../member-context.ts";
+import { teamChanges } from "../teams/team-changes.ts";
 import type { Backup } from "./archive.ts";
 import { BackupError } from "./backup-error.ts";
 import { forEachPaced } from "./for-each-paced.ts";
@@ -110,8 +111,10 @@ async function apply(context: MemberContext, session: RestoreSession, { backup, 
     for (const call of plan.master.calls)
       await context.master().call(JSON.parse(master.Call.toJsonText(call)) as Json<master.Call>);
   });
-  await step("the users", plan.users, () =>
-    context.store.change((state) => ok({ ...state, users: restoredUsers(state.users, backup.state.users, caller) })),
+  await step("the users and teams", [...plan.users, ...plan.report.changes.filter(({ kind }) => kind === "team")], () =>
+    context.store.change((state) =>
+      ok({ ...state, users: restoredUsers(state.users, backup.state.users, caller), teams: backup.state.teams ?? [] }),
+    ),
   );
   // The restarts begin last, because the other steps need the leaders.
   const summary = `restore the backup of ${new Date(backup.createdAtMs).toISOString()}`;
@@ -139,7 +142,7 @@ async function planOf(current: Snapshot, backup: Backup, caller: string): Promis
     notes.push("No persistent volume is destroyed. Volumes that lose their instance are retained; see `mesolite volumes`");
   if (users.some(({ action }) => action === "create")) notes.push("Users that are created again get their old passwords back");
   if (userChanges(backup.state.users).length > users.length) notes.push(`Your own account, ${caller}, stays as it is`);
-  const changes = [...marathon, ...settings.changes, ...users, ...config.changes];
+  const changes = [...marathon, ...settings.changes, ...users, ...teamChanges(current.state, backup.state), ...config.changes];
   const report = { createdAtMs: backup.createdAtMs, changes, notes, planId: await planIdOf(changes) };
   return { marathon, master: settings, users, config, report };
 }

@@ -13,5 +13,7 @@ test("a daemon passes after it has worked without a restart for a while", () => 
 test("a daemon that runs but never works fails", () => {
   const trial = new DaemonTrial();
   expect(trial.observe(agent(0), "does not respond", 0).kind).toBe("pending");
-  expect(trial.observe(agent(0), "does not respond", 180_000)).toMatchObject({ error: expect.stringContaining("agent does not respond") });
+  expect(trial.observe(agent(0), "does not respond", 180_000)).toMatchObject({
+    error: expect.stringContaining("agent does not respond"),
+  });
 });

@@ -69,7 +69,9 @@ async function listSettings(request: HttpRequest, context: SettingsContext): Pro
       scope: catalog.refusalOf(key) ? "none" : machineOnlyKeys.test(key) ? "machine" : "cluster",
       restarts: daemonOfKey(key),
       ...(value !== undefined && shownValue(value)),
-      overrides: (overridden.has(key) ? surveyed : []).flatMap(({ machine: owner, own: { [key]: own } }) => own === undefined ? [] : { machine: owner.name, ...shownValue(own) }),
+      overrides: (overridden.has(key) ? surveyed : []).flatMap(({ machine: owner, own: { [key]: own } }) =>
+        own === undefined ? [] : { machine: owner.name, ...shownValue(own) },
+      ),
     };
   };
   const keys = only === undefined ? [...new Set([...all, ...Object.keys(values), ...overridden])].sort() : [only];

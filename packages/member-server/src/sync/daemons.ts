@@ -51,6 +51,10 @@ export class Daemons {
     return needed.every((name) => running.some((one) => one.name === name));
   }
 
+  get writtenRevision(): number {
+    return this.#writtenView?.revision ?? 0;
+  }
+
   /** Whether `ensure` has been called. */
   get hasStarted(): boolean {
     return this.#hasStarted;

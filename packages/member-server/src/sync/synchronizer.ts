@@ -13,6 +13,7 @@ import type { StateStore } from "../member-context.ts";
 import { followSettings } from "../settings/follow-settings.ts";
 import type { LocalSettings } from "../settings/local-settings.ts";
 import type { Replica } from "../store/replica.ts";
+import { keepTeamsInSync } from "../teams/role-shares.ts";
 import { drainLostAgents, markAgentsGone, reactivateReturnedAgents, refreshAgentIds } from "./agent-records.ts";
 import type { ManagedZooKeeper } from "../zookeeper/managed-zookeeper.ts";
 import type { Daemons } from "./daemons.ts";
@@ -157,6 +158,9 @@ export class Synchronizer {
     });
     loops.start("reactivate the agents of returned masters", 1_000, async (signal) => {
       if (this.#isReady) await reactivateReturnedAgents(master, signal);
+    });
+    loops.start("apply the quota and weight of the teams", 3_000, async (signal) => {
+      if (this.#isReady && store.hasQuorum) await keepTeamsInSync(master, signal);
     });
     const lacksAgentId = (): boolean => store.current.machines.some(({ agentId }) => agentId === undefined);
     let refreshedMs = -Infinity;

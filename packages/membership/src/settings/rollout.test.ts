@@ -15,7 +15,15 @@ function machine(n: number): MachineRecord {
 
 /** A document of 4ebc1bbc, which has no settings. */
 const released: ClusterState = {
-  format: 1, revision: 1, clusterId: "id", name: "test", nextZooKeeperId: 1, machines: [1, 2, 3, 4, 5].map(machine), removedIds: [], users: [], joinTokens: [],
+  format: 1,
+  revision: 1,
+  clusterId: "id",
+  name: "test",
+  nextZooKeeperId: 1,
+  machines: [1, 2, 3, 4, 5].map(machine),
+  removedIds: [],
+  users: [],
+  joinTokens: [],
 };
 
 /** Returns what a master reads after a crash. */
@@ -82,15 +90,22 @@ function simulate(seed: number): string | undefined {
       host.value = valueFor(host.record);
       host.turn = machineSettingsOf(state, host.record).turn?.revision ?? 0;
     } else if (action < 75) {
-      const { kind = "missing", ...seen } = hosts.find(({ record }) => record.id === turn.machineId) ?? ({} as Partial<typeof host>);
+      const { kind = "missing", ...seen } =
+        hosts.find(({ record }) => record.id === turn.machineId) ?? ({} as Partial<typeof host>);
       if (kind === "missing" || kind === "outdated") sent.push([turn.revision, { kind }]);
       else if (seen.turn === turn.revision && !seen.isRestarting)
-        sent.push([turn.revision, kind === "crashing" && seen.value === "new" ? { kind: "failed", error: "exit" } : { kind: "done" }]);
+        sent.push([
+          turn.revision,
+          kind === "crashing" && seen.value === "new" ? { kind: "failed", error: "exit" } : { kind: "done" },
+        ]);
     } else if (action < 90 && sent.length > 0) {
       const next = finishTurn(state, ...random.pick(sent.slice(-4)));
       if (next !== state && random.chance(0.7)) state = reopened(next);
     } else if (action >= 98 && nextNumber < 9) {
-      hosts = action === 98 && host.record.id !== "id1" ? hosts.filter((one) => one !== host) : [...hosts, hostOf(machine(nextNumber++))];
+      hosts =
+        action === 98 && host.record.id !== "id1"
+          ? hosts.filter((one) => one !== host)
+          : [...hosts, hostOf(machine(nextNumber++))];
       state = { ...state, revision: state.revision + 1, machines: hosts.map(({ record }) => record) };
     } else host.turn = 0;
     check(hosts.filter(({ isRestarting }) => isRestarting).length <= 1, "one machine restarts at a time");
