@@ -3,7 +3,7 @@
 //
 //   node download.mjs [--upload] [DIRECTORY...]
 //
-// --upload also copies the files that the example's tasks fetch to the artifact store of the Marathon at MESOLITE_MARATHON.
+// --upload also copies the files that the example's tasks fetch to the cluster's artifact store.
 // DIRECTORY is relative to this script, and defaults to the script's own directory.
 import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
@@ -13,7 +13,6 @@ import { basename, join, resolve } from "node:path";
 import { parseArgs } from "node:util";
 
 const cache = join(homedir(), ".cache/mesolite-examples");
-const marathon = (process.env.MESOLITE_MARATHON || "http://127.0.0.1:8080").replace(/\/+$/, "");
 const copyDependencies = "org.apache.maven.plugins:maven-dependency-plugin:3.6.1:copy-dependencies";
 
 try {
@@ -84,7 +83,7 @@ function verify(directory, sums) {
  */
 function artifactsOf({ name, directory }) {
   const definition = readFileSync(join(directory, `${name}.json`), "utf8");
-  return new Set(Array.from(definition.matchAll(/(?:artifact:\/\/|\/v2\/artifacts)\/([^"]+)"/g), ([, path]) => path));
+  return new Set(Array.from(definition.matchAll(/artifact:\/\/\/([^"]+)"/g), ([, path]) => path));
 }
 
 /**
@@ -97,8 +96,7 @@ function upload({ name, directory, downloads }, path) {
     if (path.endsWith(".tar")) run("tar", ["-cf", join(scratch, basename(path)), "-C", cache, name], `Cannot create ${path}`);
     const file = [scratch, directory, downloads].map((parent) => join(parent, basename(path))).find(existsSync);
     if (file === undefined) throw new Error(`${name}.json fetches ${basename(path)}, which is not in ${directory}.`);
-    const args = ["--silent", "--show-error", "--fail-with-body", "--upload-file", file, `${marathon}/v2/artifacts/${path}`];
-    run("curl", args, `Cannot upload ${path} to Marathon, whose address is in MESOLITE_MARATHON`);
+    run("mesolite", ["artifact", "put", file, `/${path}`], `Cannot upload ${path}`);
     console.log(`Uploaded artifact:///${path}`);
   } finally {
     rmSync(scratch, { recursive: true, force: true });

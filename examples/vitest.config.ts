@@ -10,7 +10,5 @@ export default defineConfig({
     fileParallelism: false,
     testTimeout: 1_800_000,
     hookTimeout: 300_000,
-    // The examples run with the packed and installed package instead of the checkout.
-    env: { EXAMPLES_INSTALL: "1" },
   },
 });

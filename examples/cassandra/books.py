@@ -1,31 +1,29 @@
-#!/usr/bin/python3
-"""Writes books to Cassandra, or reads them, through one node: books.py write|read HOST"""
-import socket
+"""Writes or reads books through one node, in that node's task: mesolite exec -i TASK -- python3 - write|read < books.py"""
 import sys
+import time
 
-from cassandra import ConsistencyLevel
-from cassandra.cluster import EXEC_PROFILE_DEFAULT, Cluster, ExecutionProfile
-from cassandra.policies import WhiteListRoundRobinPolicy
+from check import ADDRESS, ALL, execute, select
 
-if len(sys.argv) != 3 or sys.argv[1] not in ("write", "read"):
-    sys.exit("Usage: books.py write|read HOST")
-is_writing = sys.argv[1] == "write"
-address = socket.gethostbyname(sys.argv[2])
+if sys.argv[1:] not in (["write"], ["read"]):
+    sys.exit(__doc__)
+address = ADDRESS.read_text()
 
-# The timeouts are long because the machine may be busy.
-profile = ExecutionProfile(
-    load_balancing_policy=WhiteListRoundRobinPolicy([address]),
-    consistency_level=ConsistencyLevel.ALL if is_writing else ConsistencyLevel.ONE,
-    request_timeout=60,
-)
-profiles = {EXEC_PROFILE_DEFAULT: profile}
-with Cluster([address], execution_profiles=profiles, connect_timeout=60, control_connection_timeout=60) as cluster:
-    session = cluster.connect()
-    if is_writing:
-        session.execute("CREATE KEYSPACE IF NOT EXISTS shop WITH replication = {'class': 'NetworkTopologyStrategy', 'datacenter1': 2}")
-        session.execute("CREATE TABLE IF NOT EXISTS shop.books (title text PRIMARY KEY, year int)")
-        for title, year in {"Emma": 1815, "Moby-Dick": 1851, "The War of the Worlds": 1898}.items():
-            session.execute("INSERT INTO shop.books (title, year) VALUES (%s, %s)", (title, year))
-    else:
-        for year, title in sorted(session.execute("SELECT year, title FROM shop.books")):
-            print(year, title)
+
+def change_schema(statement):
+    execute(address, statement, seconds=60)
+    for _ in range(120):
+        [own] = select(address, "schema_version FROM system.local")
+        if all(peer == own for peer in select(address, "schema_version FROM system.peers_v2")):
+            return
+        time.sleep(0.5)
+    sys.exit("The other nodes have not received the schema within a minute.")
+
+
+if sys.argv[1] == "write":
+    change_schema("CREATE KEYSPACE IF NOT EXISTS shop WITH replication = {'class': 'NetworkTopologyStrategy', 'datacenter1': 2}")
+    change_schema("CREATE TABLE IF NOT EXISTS shop.books (title text PRIMARY KEY, year int)")
+    for title, year in {"Emma": 1815, "Moby-Dick": 1851, "The War of the Worlds": 1898}.items():
+        execute(address, f"INSERT INTO shop.books (title, year) VALUES ('{title}', {year})", ALL)
+else:
+    for book in sorted(select(address, "year, title FROM shop.books"), key=lambda book: book["year"]):
+        print(book["year"], book["title"])

@@ -9,29 +9,28 @@ import {
   wipe,
 } from "../../tests/examples/example-app.ts";
 import { type ExampleCluster, openExampleCluster } from "../../tests/examples/example-cluster.ts";
-import { commandsOf, download } from "../../tests/examples/readme.ts";
+import { download } from "../../tests/examples/readme.ts";
 import { need } from "../../tests/support/needs.ts";
 
-const app = "/cassandra";
+const app = "/data/cassandra";
 const books = "1815 Emma\n1851 Moby-Dick\n1898 The War of the Worlds\n";
 
 let cluster: ExampleCluster | undefined;
 afterAll(() => cluster?.close());
 
 test("the rows survive the replacement of each node, and a wiped seed does not create a second cluster", async (context) => {
-  need(context, "netns", "maven", "cassandraClient", "curlAndJq");
+  need(context, "netns", "zookeeper", "ufw", "maven", "curlAndJq");
   await download("cassandra");
   cluster = await openExampleCluster("cassandra");
-  const [deploy = "", use = "", replace = ""] = commandsOf("cassandra");
+  const [deploy = "", use = "", replace = ""] = cluster.commands;
   expect(await cluster.type(deploy + use, 2 * serverTimeoutMs)).toContain(books);
   const [seed, second] = [await instanceOf(cluster, app, 0), await instanceOf(cluster, app, 1)];
   expect(seed.host).not.toBe(second.host);
 
   // Node 1 is replaced on its own agent, so the replacement has the same address.
-  const spare = await cluster.type(
-    `curl -sSf $MESOLITE_MASTER/slaves | jq -j '[.slaves[].id] - ["${seed.agentId}", "${second.agentId}"] | .[0]'`,
-  );
-  await cluster.type(agentCall("DEACTIVATE_AGENT", spare));
+  const agents: readonly { id: string }[] = JSON.parse(await cluster.type("mesolite agents --json"));
+  const spare = agents.find(({ id }) => id !== seed.agentId && id !== second.agentId)?.id ?? "";
+  await agentCall("DEACTIVATE_AGENT", spare);
   await wipe(cluster, app, 1);
   await waitForState(cluster, app, 1, "serving");
   expect(await cluster.type(`mesolite logs -n 5000 ${app}`)).toMatch(
@@ -39,7 +38,8 @@ test("the rows survive the replacement of each node, and a wiped seed does not c
   );
 
   // The seed is replaced on another agent, while the only node with data does not respond.
-  await cluster.type(`${agentCall("REACTIVATE_AGENT", spare)}\n${agentCall("DEACTIVATE_AGENT", seed.agentId)}`);
+  await agentCall("REACTIVATE_AGENT", spare);
+  await agentCall("DEACTIVATE_AGENT", seed.agentId);
   const survivor = await instanceOf(cluster, app, 1);
   await signalServer(cluster, survivor, 9042, "STOP");
   await waitForState(cluster, app, 1, "unhealthy");
@@ -53,7 +53,6 @@ test("the rows survive the replacement of each node, and a wiped seed does not c
   expect((await instancesOf(cluster, app)).map(({ agentId }) => agentId)).toEqual([spare, second.agentId]);
 });
 
-function agentCall(type: string, agentId: string): string {
-  const call = JSON.stringify({ type, [type.toLowerCase()]: { agent_id: { value: agentId } } });
-  return `curl -sSf $MESOLITE_MASTER/api/v1 -H 'Content-Type: application/json' -d '${call}'`;
+async function agentCall(type: string, agentId: string): Promise<void> {
+  await cluster?.askMaster("/api/v1", { type, [type.toLowerCase()]: { agent_id: { value: agentId } } });
 }

@@ -7,6 +7,8 @@ import sys
 from pathlib import Path
 
 CQL_PORT = 9042
+# Consistency levels.
+ONE, ALL = 1, 5
 # This file is on the persistent volume. It exists if the node belongs to a cluster.
 MEMBER = Path("data/member")
 # start.py writes these files: the node's IP address, and what the node is waiting for.
@@ -15,8 +17,13 @@ WAITING = Path("waiting")
 
 
 def select(address, query):
-    """Returns the rows of SELECT JSON `query`. It uses version 4 of the CQL protocol, so that agents need no driver."""
-    with socket.create_connection((address, CQL_PORT), timeout=10) as connection:
+    """Returns the rows of SELECT JSON `query`."""
+    return [json.loads(row) for row in re.findall(rb'\{".*?\}', execute(address, f"SELECT JSON {query}"))]
+
+
+def execute(address, statement, consistency=ONE, seconds=10):
+    """Returns the body of the response. It uses version 4 of the CQL protocol, so that agents need no driver."""
+    with socket.create_connection((address, CQL_PORT), timeout=seconds) as connection:
         responses = connection.makefile("rb")
 
         def request(opcode, body):
@@ -29,11 +36,10 @@ def select(address, query):
                 raise OSError(response[6:].decode(errors="replace"))
             return response
 
-        startup, execute, consistency_one = 1, 7, b"\0\1\0"
+        startup, query = 1, 7
         request(startup, b"\0\1\0\x0bCQL_VERSION\0\x053.0.0")
-        text = f"SELECT JSON {query}".encode()
-        result = request(execute, struct.pack(">I", len(text)) + text + consistency_one)
-        return [json.loads(row) for row in re.findall(rb'\{".*?\}', result)]
+        text = statement.encode()
+        return request(query, struct.pack(">I", len(text)) + text + struct.pack(">HB", consistency, 0))
 
 
 if __name__ == "__main__":

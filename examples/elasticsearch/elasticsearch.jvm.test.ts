@@ -11,32 +11,33 @@ import {
 } from "../../tests/examples/example-app.ts";
 import { openExampleCluster } from "../../tests/examples/example-cluster.ts";
 import { expectBootstrapChecksToPass, openSearchNetwork } from "../../tests/examples/opensearch.ts";
-import { commandsOf, download } from "../../tests/examples/readme.ts";
+import { download } from "../../tests/examples/readme.ts";
 import { need } from "../../tests/support/needs.ts";
 
-const app = "/elasticsearch";
 const allBooks = /"count":5\b.*"failed":0\b/;
 
 test.for([
-  { where: "separate machines", isLocal: false },
+  { where: "a cluster from init", isLocal: false },
   { where: "one machine", isLocal: true },
 ])("the README's commands work on $where, and the index survives failures", async ({ isLocal }, context) => {
-  need(context, "netns", "maven", "curlAndJq");
+  need(context, "netns", "zookeeper", "ufw", "maven", "curlAndJq");
   await download("elasticsearch");
   const cluster = await openExampleCluster("elasticsearch", { isLocal, network: openSearchNetwork() });
   onTestFinished(() => cluster.close(), serverTimeoutMs);
-  const get = async (number: number, path: string): Promise<string> =>
-    cluster.type(`curl -sSf '${(await instanceOf(cluster, app, number)).ipAddress}:9200${path}'`, serverTimeoutMs);
+  const app = `${cluster.group}/elasticsearch`;
+  const get = async (number: number, path: string): Promise<string> => {
+    const { id, ipAddress } = await instanceOf(cluster, app, number);
+    return cluster.type(`mesolite exec ${id} -- curl -sSf '${ipAddress}:9200${path}'`, serverTimeoutMs);
+  };
 
-  const [deploy = "", search = "", update = ""] = commandsOf("elasticsearch");
+  const [deploy = "", search = "", update = ""] = cluster.commands;
   expect(await cluster.type(deploy + search, serverTimeoutMs)).toContain('"title" : "Pride and Prejudice"');
   expect(new Set((await instancesOf(cluster, app)).map(({ host }) => host)).size).toBe(3);
   await expectBootstrapChecksToPass(cluster);
 
   await cluster.crash();
   await waitForState(cluster, app, 0, "serving");
-  const [findAddress] = search.split("\n", 1);
-  expect(await cluster.type(`${findAddress}\n${update}`, serverTimeoutMs)).toMatch(allBooks);
+  expect(await cluster.type(update, serverTimeoutMs)).toMatch(allBooks);
 
   const shards = await get(0, "/_cat/shards/books?h=prirep,node");
   const primary = Number(/^p +node-(\d)/m.exec(shards)?.[1]);

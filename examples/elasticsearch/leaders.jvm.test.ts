@@ -3,7 +3,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { instancesOf, serverTimeoutMs, waitFor } from "../../tests/examples/example-app.ts";
 import { openExampleCluster, startDaemon } from "../../tests/examples/example-cluster.ts";
 import type { Machine } from "../../tests/support/machines/machines.ts";
-import { commandsOf, download } from "../../tests/examples/readme.ts";
+import { download } from "../../tests/examples/readme.ts";
 import { need } from "../../tests/support/needs.ts";
 import type { Program } from "../../tests/support/program.ts";
 
@@ -21,7 +21,7 @@ test("an index survives the failover of the master and Marathon", async (context
   const cluster = await openExampleCluster("elasticsearch", { isLocal: true, startLocal });
   onTestFinished(() => cluster.close(), serverTimeoutMs);
   const taskIds = async (): Promise<readonly string[]> => (await instancesOf(cluster, app)).map(({ id }) => id);
-  const [deploy = "", search = "", update = ""] = commandsOf("elasticsearch");
+  const [deploy = "", search = "", update = ""] = cluster.commands;
   await cluster.type(deploy + search, serverTimeoutMs);
   const before = await taskIds();
 
@@ -32,8 +32,7 @@ test("an index survives the failover of the master and Marathon", async (context
     /^127\.0\.0\.1:8080\nhttp:\/\/127\.0\.0\.[13]:/.test(await cluster.type(info)),
   );
   expect(await taskIds()).toEqual(before);
-  const [findAddress] = search.split("\n", 1);
-  expect(await cluster.type(`${findAddress}\n${update}`, serverTimeoutMs)).toMatch(/"count":5\b.*"failed":0\b/);
+  expect(await cluster.type(update, serverTimeoutMs)).toMatch(/"count":5\b.*"failed":0\b/);
 });
 
 /** Starts ZooKeeper, three masters, two Marathons, a DNS server and three agents. Returns the leading master and Marathon. */

@@ -9,20 +9,20 @@ import {
   wipe,
 } from "../../tests/examples/example-app.ts";
 import { type ExampleCluster, openExampleCluster } from "../../tests/examples/example-cluster.ts";
-import { commandsOf, download } from "../../tests/examples/readme.ts";
+import { download } from "../../tests/examples/readme.ts";
 import { need } from "../../tests/support/needs.ts";
 
-const nameNode = "/hadoop/namenode";
-const dataNodes = "/hadoop/datanode";
+const nameNode = "/data/hadoop/namenode";
+const dataNodes = "/data/hadoop/datanode";
 
 let cluster: ExampleCluster | undefined;
 afterAll(() => cluster?.close());
 
 test("a MapReduce job counts words, and its output survives the replacement of each data node", async (context) => {
-  need(context, "netns", "maven");
+  need(context, "netns", "zookeeper", "ufw", "maven");
   await download("hadoop");
   const opened = (cluster = await openExampleCluster("hadoop"));
-  const output = await cluster.type(commandsOf("hadoop").join(""), 2 * serverTimeoutMs);
+  const output = await cluster.type(cluster.commands.join(""), 2 * serverTimeoutMs);
   const words = await cluster.type(`cat README.md *.sh | tr -s ' \\t\\r\\f' '\\n' | grep -cx the`);
   const count = new RegExp(`^the\\t${Number(words)}$`, "m");
   expect(output).toMatch(count);
@@ -48,5 +48,5 @@ test("a MapReduce job counts words, and its output survives the replacement of e
 async function blockCounts(opened: ExampleCluster): Promise<readonly number[]> {
   const { ipAddress, ports } = await instanceOf(opened, nameNode, 0);
   const url = `http://${ipAddress}:${ports[1]?.hostPort}/jmx?get=Hadoop:service=NameNode,name=NameNodeInfo::LiveNodes`;
-  return Array.from((await opened.type(`curl -sSf '${url}'`)).matchAll(/numBlocks\\":(\d+)/g), ([, blocks]) => Number(blocks));
+  return Array.from((await opened.type(`mesolite exec /data/hadoop/client -- curl -sSf '${url}'`)).matchAll(/numBlocks\\":(\d+)/g), ([, blocks]) => Number(blocks));
 }

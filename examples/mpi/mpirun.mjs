@@ -18,7 +18,8 @@ let isPlaced = false;
 
 const scheduler = new Scheduler({
   master: job.master,
-  framework: { name: "mpirun", roles: [job.role] },
+  // With checkpointing, the ranks keep running while their agent restarts.
+  framework: { name: "mpirun", roles: [job.role], checkpoint: true },
   ...job.login,
   async onSubscribed() {
     // The master forgets requests when a framework subscribes, for example after a failover.

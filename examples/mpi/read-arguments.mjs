@@ -6,9 +6,9 @@ const usage = `Usage: mpirun.mjs [options] [options of mpirun] PROGRAM [argument
   -n RANKS            number of ranks (default 1)
   --cpus CPUS         CPUs of each rank (default 0.25)
   --mem MIB           memory of each rank (default 64)
-  --role ROLE         role whose resources the job uses (default *)
+  --role ROLE         role whose resources the job uses (default: your team's, or *)
   --file PATH         also copy this file or directory to the agents; can be repeated
-  --master HOST:PORT  address of the master (default MESOLITE_MASTER, or 127.0.0.1:5050)
+  --master HOST:PORT  address of the master (default: the cluster that "mesolite" uses)
 
 If PROGRAM or an argument is the relative path of a file below the current directory, that file is copied to the agents.
 `;
@@ -28,8 +28,8 @@ export function readArguments(given, env) {
   const job = { ranks: 1, cpus: 0.25, memMiB: 64, role: "*", master: env.MESOLITE_MASTER || "127.0.0.1:5050" };
   const files = [];
   const words = [...given];
-  while (numbers.has(words[0]) || ["--role", "--file", "--master"].includes(words[0])) {
-    const [option, value] = words.splice(0, 2);
+  while ([...numbers.keys(), "--role", "--file", "--master"].includes(words[0]?.split("=")[0])) {
+    const [option, value = words.shift()] = words.shift().split(/=(.*)/s);
     if (!value) reject(`${option} needs a value`);
     if (option === "--file") files.push(value);
     else if (!numbers.has(option)) job[option.slice(2)] = value;

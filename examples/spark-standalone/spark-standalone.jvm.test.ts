@@ -1,6 +1,5 @@
 import { afterAll, expect, test } from "vitest";
 import { type ExampleCluster, openExampleCluster } from "../../tests/examples/example-cluster.ts";
-import { commandsOf } from "../../tests/examples/readme.ts";
 import { installSpark } from "../../tests/jvm/spark.ts";
 import { eventually } from "../../tests/support/eventually.ts";
 import { need } from "../../tests/support/needs.ts";
@@ -11,15 +10,15 @@ afterAll(() => cluster?.close());
 const resultOn = (workers: number): string => `Spark 4.1.4 computed 333332833333500000 on ${workers} workers`;
 
 test("Spark 4 runs on workers that scale up and down, and that register with a replacement of the master", async (context) => {
-  need(context, "jdk", "pip", "netns");
+  need(context, "jdk", "pip", "netns", "zookeeper", "ufw");
   installSpark("spark-standalone"); // Replaces the README's first command, because the machines have no internet access.
-  const [, deploy = "", scale = ""] = commandsOf("spark-standalone");
-  const { type } = (cluster = await openExampleCluster("spark-standalone"));
+  const { type } = (cluster = await openExampleCluster("spark-standalone", { reachesTasks: true }));
+  const [, deploy = "", scale = ""] = cluster.commands;
   expect(await type(deploy, 900_000)).toContain(resultOn(2));
   expect(await type(scale, 600_000)).toContain(resultOn(3));
 
-  await type("mesolite scale /spark/worker 2 && mesolite restart /spark/master", 600_000);
-  const listWorkers = `curl -sf "$(mesolite services /spark/master | awk '$2 == "serving" { print $5 }')/json/"`;
+  await type("mesolite scale /data/spark/worker 2 && mesolite restart /data/spark/master", 600_000);
+  const listWorkers = `curl -sf "$(mesolite services /data/spark/master | awk '$2 == "serving" { print $5 }')/json/"`;
   const hasWorkers = async (): Promise<boolean> => JSON.parse(await type(listWorkers)).aliveworkers === 2;
   await eventually("both workers register with the new master", hasWorkers, 400_000);
   expect(await type("./submit --total-executor-cores 2 squares.py", 600_000)).toContain(resultOn(2));

@@ -1,19 +1,23 @@
 // Fills the cluster with a Spark job, and then runs an MPI job for which Spark must give way.
+import { rmSync, writeFileSync } from "node:fs";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 import { computePi, run, start } from "./run.mjs";
 import { printShares, readState } from "./shares.mjs";
 
-const spark = start("spark/submit", "--conf", "spark.mesos.role=spark", "slow-sum.py");
+const busy = `${import.meta.dirname}/busy`;
+writeFileSync(busy, "");
+const spark = start("spark/submit", "--conf", "spark.mesos.role=spark", "slow-sum.py", busy);
 await Promise.race([spark.exited, lineOf(spark.stdout, "slow-sum has started")]);
 console.log("\nSpark uses every free CPU:");
 await printShares();
 
-const mpi = computePi(4, 40);
+const mpi = computePi(2, 20);
 await Promise.race([mpi, tasksOf("mpirun")]);
 console.log("\nSpark has given way to MPI:");
 await printShares();
-await Promise.all([spark.exited, mpi]);
+await mpi.finally(() => rmSync(busy));
+await spark.exited;
 await run("mesolite", "ps", "--all", "slow-sum");
 
 function lineOf(stream, text) {

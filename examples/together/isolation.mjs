@@ -6,7 +6,7 @@ const aloneMs = Math.min(await timeJob(), await timeJob());
 await run("mesolite", "apply", "--no-wait", "greedy.json");
 await sleep(5_000);
 const disturbedMs = Math.min(await timeJob(), await timeJob());
-await run("mesolite", "ps", "greedy");
+await run("mesolite", "ps", "/greedy");
 await run("mesolite", "remove", "--force", "-r", "/greedy");
 console.log(
   `The MPI job took ${seconds(aloneMs)}, and ${seconds(disturbedMs)} beside eight busy loops and a task that wants all memory.`,

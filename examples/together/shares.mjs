@@ -4,14 +4,14 @@ export async function readState() {
   return (await fetch(new URL("/state", master))).json();
 }
 
-/** Prints each framework's share of the cluster. Marathon's share is split by top-level app or group. */
+/** Prints each framework's share of the cluster. Marathon's share is split by app. */
 export async function printShares() {
   const { frameworks, slaves } = await readState();
   const holders = new Map();
   for (const { name: framework, tasks } of frameworks) {
     for (const task of tasks) {
-      // The app /hadoop/namenode is the task "namenode.hadoop".
-      const holder = framework === "marathon" ? `${framework} /${task.name.split(".").at(-1)}` : framework;
+      // The app /a/b has tasks with the name "b.a".
+      const holder = framework === "marathon" ? `/${task.name.split(".").toReversed().join("/")}` : framework;
       holders.set(holder, [...(holders.get(holder) ?? []), task]);
     }
   }
@@ -28,5 +28,5 @@ function sum(holders, name) {
 }
 
 function print(holder, ...cells) {
-  console.log(holder.padEnd(24) + cells.map((cell) => String(cell).padStart(7)).join(""));
+  console.log(holder.padEnd(30) + cells.map((cell) => String(cell).padStart(7)).join(""));
 }

@@ -1,8 +1,8 @@
-/** Runs the README's sections in order, on one cluster of separate machines. */
+/** Runs the README's sections in order, on one cluster from init. */
 import { afterAll, beforeEach, expect, test } from "vitest";
 import { type ExampleCluster, openExampleCluster } from "../../tests/examples/example-cluster.ts";
 import { expectBootstrapChecksToPass, openSearchNetwork } from "../../tests/examples/opensearch.ts";
-import { commandsOf, download } from "../../tests/examples/readme.ts";
+import { download } from "../../tests/examples/readme.ts";
 import { installSpark } from "../../tests/jvm/spark.ts";
 import { need } from "../../tests/support/needs.ts";
 
@@ -11,25 +11,23 @@ interface Task {
   readonly statuses: readonly { readonly timestamp: number }[];
 }
 
-const [servers = "", giveWay = "", benefit = "", isolation = "", cleanup = ""] = commandsOf("together");
+let [servers, giveWay, benefit, isolation, cleanup] = ["", "", "", "", ""];
 let opened: Promise<ExampleCluster> | undefined;
 let cluster: ExampleCluster;
 let hasServers = false;
 
 beforeEach(async (context) => {
-  need(context, "netns", "maven", "mpi", "jdk", "pip", "cgroupV1");
+  need(context, "netns", "zookeeper", "ufw", "maven", "mpi", "jdk", "pip", "cgroupV1");
   installSpark();
-  cluster = await (opened ??= openExampleCluster("together", {
-    network: openSearchNetwork(),
-    masterFlags: ["--preemptible_roles=spark,batch", "--preemption_delay=10secs"],
-  }));
+  cluster = await (opened ??= openExampleCluster("together", { network: openSearchNetwork() }));
+  [servers = "", giveWay = "", benefit = "", isolation = "", cleanup = ""] = cluster.commands;
 }, 1_800_000);
 
 afterAll(async () => (await opened)?.close());
 
 /** Returns the tasks of the last completed framework with the name. */
 async function tasksOf(framework: string): Promise<readonly Task[]> {
-  const { completed_frameworks } = JSON.parse(await cluster.type("curl -s $MESOLITE_MASTER/state"));
+  const { completed_frameworks } = JSON.parse(await cluster.askMaster("/state"));
   return completed_frameworks.findLast(({ name }: { name: string }) => name === framework).completed_tasks;
 }
 
@@ -44,7 +42,7 @@ test("the three servers start on one cluster", async (context) => {
 test("a Spark job gives way to an MPI gang, and finishes afterwards", async () => {
   const output = await cluster.type(giveWay, 900_000);
   const [, shares = ""] = output.split("Spark has given way to MPI:");
-  const apps = hasServers ? ["marathon /cassandra", "marathon /elasticsearch", "marathon /hadoop"] : [];
+  const apps = hasServers ? ["/data/cassandra", "/data/elasticsearch", "/data/hadoop/datanode"] : [];
   for (const holder of [...apps, "mpirun"]) expect(shares).toMatch(new RegExp(`^${holder} +\\d`, "m"));
   expect(output).toMatch(/pi is 3\.141592654[^]*the sum is 19900/);
   expect(output).toMatch(/^slow-sum .* Preempted for ranks of framework 'mpirun'/m);
@@ -57,7 +55,7 @@ test("a Spark job gives way to an MPI gang, and finishes afterwards", async () =
 test("batch tasks give way to Spark, which sends no REQUEST", async () => {
   const output = await cluster.type(benefit, 900_000);
   expect(output).toContain("148933 primes below 2000000");
-  expect(output).toMatch(/\/batch\/backlog .* Preempted for .*'primes'/);
+  expect(output).toMatch(/batch\.backlog .* Preempted for .*'primes'/);
 });
 
 test("greedy tasks do not starve an MPI job", async () => {
@@ -70,8 +68,8 @@ test("greedy tasks do not starve an MPI job", async () => {
 
 test("the servers were never restarted, and can be removed", async (context) => {
   context.skip(!hasServers, "the servers were not started");
-  const { frameworks } = JSON.parse(await cluster.type("curl -s $MESOLITE_MASTER/state"));
+  const { frameworks } = JSON.parse(await cluster.askMaster("/state"));
   const stopped: readonly Task[] = frameworks[0].completed_tasks;
-  expect(stopped.map(({ name }) => name).filter((name) => !/\.(batch|greedy)$/.test(name))).toEqual([]);
+  expect(stopped.map(({ name }) => name).filter((name) => !/batch|greedy/.test(name))).toEqual([]);
   await cluster.type(cleanup, 600_000);
 });

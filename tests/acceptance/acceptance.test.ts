@@ -8,6 +8,7 @@ import { mistakes } from "./scenarios/mistakes.ts";
 import { newCluster } from "./scenarios/new-cluster.ts";
 import { operations } from "./scenarios/operations.ts";
 import { repairs } from "./scenarios/repairs.ts";
+import { teams } from "./scenarios/teams.ts";
 import { upgrade } from "./scenarios/upgrade.ts";
 
 useMachines();
@@ -16,6 +17,7 @@ describe("upgrade", upgrade);
 describe("access", access);
 describe("repairs", repairs);
 describe("mistakes", mistakes);
+describe("teams", teams);
 describe("operations", operations);
 // Add scenarios above this line. The following ones destroy machines.
 describe("disasters", disasters);

@@ -3,9 +3,10 @@
 import { loadavg } from "node:os";
 import type { ClusterStatus } from "@mesolite/api";
 import { expect, test } from "vitest";
-import { readPage } from "../docs/markdown.ts";
+import { downloadsOn } from "../examples/readme.ts";
 import { eventually } from "../support/eventually.ts";
 import { openTestMachines, type TestMachine, type TestMachines, testNetwork } from "../support/machines/cluster-machines.ts";
+import { enableFirewall } from "../support/machines/firewall.ts";
 import { onMachineWith } from "../support/needs.ts";
 import { scratchDir } from "../support/scratch.ts";
 import { importImages } from "./images.ts";
@@ -35,11 +36,12 @@ let failedStep: string | undefined;
 
 export function useMachines(): void {
   const programs = ["docker", "zookeeper", "curlAndJq", "dig", "postgresql", "redis", "nginx", "ufw"] as const;
-  const { beforeAll, afterAll } = onMachineWith("root", "netns", "cgroupV1", ...programs);
+  const { beforeAll, afterAll } = onMachineWith("root", "netns", "cgroupV1", "mpi", "pip", ...programs);
   let scratch: ReturnType<typeof scratchDir> | undefined;
   beforeAll(async () => {
     scratch = scratchDir("acceptance");
-    machines = await openTestMachines({ directory: scratch.path, names, releases: [release], diskGiB: 8 });
+    const mounts = { laptop: downloadsOn("laptop") };
+    machines = await openTestMachines({ directory: scratch.path, names, mounts, releases: [release], diskGiB: 8 });
     Object.assign(on, machines.byName);
     await on.laptop.powerOff();
     await on.laptop.boot(`${testNetwork}.100`); // Outside the range that the firewalls open to machines.
@@ -66,9 +68,8 @@ export function step(title: string, run: () => Promise<void>): void {
 
 /** Installs the package, the firewall of the production guide, a Docker Engine and the images. */
 export async function provision(machine: TestMachine, commit?: string): Promise<void> {
-  const rules = readPage("docs/operations/production.md").blocks.find(({ heading }) => heading === "Firewall")?.code ?? "";
   await machine.install(commit);
-  await machine.run(rules.replace(/^MACHINES=.*/, `MACHINES=${testNetwork}.0/26 USERS=${on.laptop.ip}`).replaceAll("sudo ", ""));
+  await enableFirewall(machine, on.laptop.ip);
   await startServices(machine);
   importImages(machine.pathOf("/run/docker.sock"));
 }

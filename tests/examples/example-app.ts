@@ -21,7 +21,7 @@ export async function instanceOf(cluster: ExampleCluster, app: string, number: n
 /** Destroys an instance with its volume, and waits until its replacement has been placed. */
 export async function wipe(cluster: ExampleCluster, app: string, number: number): Promise<void> {
   const { id, instanceId } = await instanceOf(cluster, app, number);
-  await cluster.type(`curl -sSf -X DELETE "\${MESOLITE_MARATHON:-http://127.0.0.1:8080}/v2/apps/${app}/tasks/${id}?wipe=true"`);
+  await cluster.type(`mesolite kill --wipe --yes ${id}`);
   await waitFor(cluster, app, `replaces instance ${number}`, async () => {
     return (await instanceOf(cluster, app, number)).instanceId !== instanceId;
   });
@@ -53,7 +53,7 @@ export async function signalServer(
   port: number,
   signal: "STOP" | "CONT",
 ): Promise<void> {
-  const machine = cluster.agents.find(({ ip }) => ip === instance.ipAddress) ?? cluster.submitter;
+  const machine = cluster.agents.find(({ ip }) => ip === instance.ipAddress) ?? cluster.laptop;
   const sockets = `ss -Hltnp src ${instance.ipAddress}:${port}`;
   const shell = machine.start(`kill -${signal} "$(${sockets} | sed 's/.*pid=\\([0-9]*\\).*/\\1/')"`);
   if ((await shell.exited()) !== 0) throw new Error(`Cannot send SIG${signal} to ${instance.id}: ${shell.output()}`);

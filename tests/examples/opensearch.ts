@@ -12,7 +12,7 @@ export function openSearchNetwork(): string | undefined {
 
 /** Asserts that the three running nodes would also start in production mode, given enough open files. */
 export async function expectBootstrapChecksToPass(cluster: ExampleCluster): Promise<void> {
-  const log = await cluster.type("mesolite logs --stderr -n all /elasticsearch");
+  const log = await cluster.type(`mesolite logs --stderr -n all ${cluster.group}/elasticsearch`);
   const failures = [...log.matchAll(/WARN +BootstrapChecks: (.*)/g)].map(([, message]) => message);
   const openFiles = expect.stringMatching(/^max file descriptors .* increase to at least \[65535\]/);
   expect(failures, log).toEqual(has("openFiles") ? [] : [openFiles, openFiles, openFiles]);

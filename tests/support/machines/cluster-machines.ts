@@ -5,7 +5,7 @@ import { basename, join } from "node:path";
 import { finished } from "node:stream/promises";
 import { eventually } from "../eventually.ts";
 import type { Program } from "../program.ts";
-import { addMachines, Machine } from "./machines.ts";
+import { addMachines, Machine, type MachineSpec } from "./machines.ts";
 import { installCheckout, installedRelease } from "./packages.ts";
 
 export interface TestMachines<Name extends string> {
@@ -20,8 +20,12 @@ export interface TestMachines<Name extends string> {
 export interface TestMachinesOptions<Name extends string> {
   /** An empty directory for the packages and the machines' files. */
   readonly directory: string;
-  /** The machines get consecutive addresses in `testNetwork`, from 11 up. */
+  /** The machines get consecutive addresses in `network`, from 11 up. */
   readonly names: readonly Name[];
+  /** The first three bytes of the addresses. The default is `testNetwork`. */
+  readonly network?: string | undefined;
+  /** Further bind mounts of single machines. */
+  readonly mounts?: Partial<Record<Name, MachineSpec["mounts"]>>;
   /** The released commits that the machines can install instead of the current build. */
   readonly releases?: readonly string[];
   /** Directories of the host that every machine sees at the same path. */
@@ -38,7 +42,7 @@ const tailLines = 12;
 
 /** Needs root and iproute2. The machines can reach only each other. */
 export async function openTestMachines<Name extends string>(options: TestMachinesOptions<Name>): Promise<TestMachines<Name>> {
-  const { directory, names, releases = [], shared = [], diskGiB } = options;
+  const { directory, names, network = testNetwork, releases = [], shared = [], diskGiB } = options;
   await installCheckout(join(directory, "package"));
   const mounts: Record<string, string> = {
     [`${prefix}/bin/node`]: process.execPath,
@@ -50,7 +54,8 @@ export async function openTestMachines<Name extends string>(options: TestMachine
   const specs = names.map((name, index) => {
     const installed = join(directory, name, "npm");
     mkdirSync(installed, { recursive: true });
-    return { name, ip: `${testNetwork}.${11 + index}`, mounts: { [prefix]: installed, ...mounts }, env, diskGiB };
+    const own = { [prefix]: installed, ...mounts, ...options.mounts?.[name] };
+    return { name, ip: `${network}.${11 + index}`, mounts: own, env, diskGiB };
   });
   const machines = await addMachines(directory, specs, TestMachine);
   return {
@@ -66,6 +71,8 @@ export class TestMachine extends Machine {
   readonly dir = "/var/lib/mesolite/machine";
   /** The last `mesolite init` or `mesolite join`. Its output continues with the member daemon's log. */
   member: Program | undefined;
+  /** Fixed resources make the placement independent of the host. */
+  resources = "cpus:8;mem:8192";
 
   /** `dir` as the test process sees it. Without `diskGiB`, it stays readable after `powerOff`. */
   get dirOnHost(): string {
@@ -113,8 +120,7 @@ export class TestMachine extends Machine {
    */
   async setUp(words: string, daemonFlags = ""): Promise<string> {
     await this.member?.stop();
-    // Fixed resources make the placement independent of the host.
-    const flags = `--agent.resources='cpus:8;mem:8192' ${daemonFlags}`;
+    const flags = `--agent.resources='${this.resources}' ${daemonFlags}`;
     const program = this.start(`exec mesolite ${words} --foreground --ip ${this.ip} -- ${flags}`);
     this.member = program;
     const describe = (): string => `mesolite ${words} on ${this.name}; its output:\n${program.output()}`;

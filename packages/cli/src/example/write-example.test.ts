@@ -64,3 +64,14 @@ test("reports a directory that cannot be created", () => {
   writeFileSync(file, "");
   expect(() => writeExample(root, "mpi", file)).toThrow(/^Cannot write the example to .*file: E[A-Z]+/);
 });
+
+test.each(["together", "spark-standalone"])("for a group, every ID, artifact, DNS name and role of %s is in it", (name) => {
+  const directory = emptyDirectory();
+  writeExample(root, name, directory, "/data/etl");
+  const files = filesIn(directory).filter((file) => statSync(file).isFile());
+  const text = files.map((file) => readFileSync(file, "utf8")).join("\n");
+  const found = text.match(/"id": "[^"]+|artifact:\/\/\/[\w/]+|[\w.]+\.mesolite\.internal|role=[\w/]+|mesolite [a-z -]+ \/\S+/g);
+  expect(found?.length).toBeGreaterThan(5);
+  expect(found?.filter((word) => !/\/data\/etl\/|"data\.etl\.|\.etl\.data\.|=data\//.test(word))).toEqual([]);
+  expect(text).not.toContain("mesolite-examples/data");
+});

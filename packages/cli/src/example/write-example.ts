@@ -2,6 +2,7 @@ import { existsSync, lstatSync, mkdirSync, readdirSync, readFileSync, statSync, 
 import { dirname, join, relative, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { CommandError } from "../report.ts";
+import { intoGroup } from "./into-group.ts";
 
 /** The examples that another example runs. Each is written to a subdirectory with its name. */
 const usedBy: Readonly<Record<string, readonly string[]>> = {
@@ -16,9 +17,10 @@ interface Copy {
 /**
  * Copies an example without its tests, so that it runs outside the package.
  * @param root the absolute path of the package
+ * @param group the group that the copy deploys to
  * @throws CommandError if a file cannot be written. If one already exists, nothing is written.
  */
-export function writeExample(root: string, name: string, directory: string): void {
+export function writeExample(root: string, name: string, directory: string, group = "/"): void {
   const used = (usedBy[name] ?? []).flatMap((other) => copiesOf(root, other, join(directory, other)));
   const copies = [...copiesOf(root, name, directory), ...used];
   try {
@@ -27,7 +29,7 @@ export function writeExample(root: string, name: string, directory: string): voi
       throw new CommandError(
         `${existing.target} already exists, so nothing was written. Choose another directory: mesolite example ${name} DIR`,
       );
-    for (const copy of copies) writeCopy(copy, copies);
+    for (const copy of copies) writeCopy(copy, copies, group);
     if (copies.some(importsSdk)) linkPackage(root, directory);
   } catch (error) {
     if (!(error instanceof Error && "syscall" in error)) throw error;
@@ -54,11 +56,11 @@ function isPresent(path: string): boolean {
   return lstatSync(path, { throwIfNoEntry: false }) !== undefined;
 }
 
-function writeCopy(copy: Copy, copies: readonly Copy[]): void {
-  const content = copy.source.endsWith(".md") ? withLinksAdjusted(copy, copies) : readFileSync(copy.source);
+function writeCopy(copy: Copy, copies: readonly Copy[], group: string): void {
+  const content = copy.source.endsWith(".md") ? withLinksAdjusted(copy, copies) : readFileSync(copy.source, "utf8");
   const isExecutable = (statSync(copy.source).mode & 0o100) !== 0;
   mkdirSync(dirname(copy.target), { recursive: true });
-  writeFileSync(copy.target, content, { flag: "wx", mode: isExecutable ? 0o777 : 0o666 });
+  writeFileSync(copy.target, intoGroup(content, group), { flag: "wx", mode: isExecutable ? 0o777 : 0o666 });
 }
 
 /** Points each relative link of a page at the copy of its file or, if that file is not copied, at the file in the package. */

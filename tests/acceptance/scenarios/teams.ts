@@ -1,0 +1,82 @@
+import { expect } from "vitest";
+import { commandsIn } from "../../examples/readme.ts";
+import { installSpark } from "../../jvm/spark.ts";
+import { addUser, applyLines, asAdmin, expectMembers, type Name, on, poll, powerOn, runningTasks, status, step, waitMs } from "../cluster.ts";
+import { expectEveryRow } from "../shop.ts";
+import { expectServed } from "../web.ts";
+
+const asEtl = (lines: string): string => `export MESOLITE_CONTEXT=etl\n${lines}`;
+
+/** Writes an example, and runs the last block of its README. */
+async function followReadme(example: string): Promise<string> {
+  const readme = await on.laptop.run(asEtl(`mesolite example ${example}; cat ${example}/README.md`));
+  return on.laptop.run(asEtl(`cd ${example}\n${commandsIn(readme).at(-1)}`), 2 * waitMs);
+}
+
+/** Adds the team `data` with the deployer `etl`, and leaves no task of it. */
+export function teams(): void {
+  step("a setting reaches every master, and a value that stops the agent is rolled back", async () => {
+    await asAdmin("config set marathon.max_running_deployments 77");
+    for (const machine of [on.a, on.b, on.c]) expect(await machine.run("mesolite config get marathon.max_running_deployments")).toBe("77\n");
+    await expect(asAdmin("config set agent.isolation bogus")).rejects.toThrow(/rolled back/);
+    await expectServed("a", "a", "b", "c");
+  });
+
+  step("a deployer of a new team runs a command, within the team's limit", async () => {
+    await asAdmin("team add data --guarantee cpus=8 --limit cpus=12 --preemptible");
+    await addUser("etl", "--role deployer --group /data");
+    const run = await on.laptop.attempt(asEtl("mesolite run -- sh -c 'id -un; exit 3' 2> /dev/null"));
+    expect(run).toEqual({ status: 3, output: "nobody\n" });
+    await on.laptop.run(asEtl(applyLines({ id: "/data/big", cmd: "exec sleep 900", cpus: 4.5, instances: 3 }, "--no-wait")));
+    await poll(() => on.laptop.run(asEtl("mesolite explain /data/big || true"))).toMatch(/limit/);
+    await poll(() => runningTasks("/data/big")).toHaveLength(2);
+  });
+
+  step("another team with the same Unix user can use neither its logs nor its tasks", async () => {
+    const [task] = await runningTasks("/data/big");
+    for (const words of [`logs ${task?.id}`, `exec ${task?.id} -- true`]) {
+      await on.laptop.run(asEtl(`mesolite ${words}`));
+      expect((await on.laptop.attempt(`MESOLITE_CONTEXT=bob mesolite ${words}`)).status).toBe(1);
+    }
+    await on.laptop.run(asEtl("mesolite remove --force /data/big"));
+  });
+
+  step("the deployer runs MPI from its README, and a job survives a restart of the agents", async () => {
+    expect(await followReadme("mpi")).toContain("pi is 3.141592654");
+    const rank = "echo computing; until [ -e /etc/finish ]; do sleep 1; done";
+    const job = on.laptop.start(asEtl(`cd mpi; exec ./mpirun.mjs -n 3 sh -c '${rank}'`));
+    await poll(async () => job.output().match(/^computing/gm)).toHaveLength(3);
+    const restartMs = Date.now();
+    for (const machine of [on.a, on.b, on.c]) machine.signal("agent", "SIGKILL");
+    const agents = () => on.laptop.json<{ state: string; sinceMs: number }[]>("mesolite agents --json");
+    await poll(async () => (await agents()).filter(({ state, sinceMs }) => state === "active" && sinceMs > restartMs)).toHaveLength(3);
+    for (const machine of [on.a, on.b, on.c]) await machine.run("touch /etc/finish");
+    expect(await job.exited(waitMs), job.output()).toBe(0);
+  });
+
+  step("the deployer runs Spark from its README", async () => {
+    installSpark(); // Replaces the README's first block, because the laptop has no internet access.
+    expect(await followReadme("spark")).toContain("148933 primes below 2000000, counted by 3 executors");
+  });
+
+  step("a Spark job and a new file survive a power cut of the leading master", async () => {
+    await on.laptop.run(asEtl("mesolite example together; touch busy"));
+    const job = on.laptop.start(asEtl("exec spark/submit -c spark.executor.cores=4 -c spark.cores.max=12 together/slow-sum.py busy"));
+    await job.waitForOutput("slow-sum has started", waitMs);
+    const leader = on[(await status()).masterLeader as Name];
+    await on.laptop.run(asEtl("echo acknowledged | mesolite artifact put - /data/note"));
+    await leader.powerOff();
+    await poll(() => on.laptop.run(asEtl("mesolite artifact get /data/note -"))).toBe("acknowledged\n");
+    await on.laptop.run("rm busy");
+    expect(await job.exited(2 * waitMs), job.output()).toBe(0);
+    expect(job.output()).toContain("the sum is 19900\n");
+    // Only a driver that has found the new leader can remove its framework there.
+    await poll(() => runningTasks("slow-sum")).toEqual([]);
+
+    await powerOn(leader);
+    await leader.setUp("join");
+    await expectMembers(["a", "b", "c"]);
+    await expectServed("a", "a", "b", "c");
+    await expectEveryRow();
+  });
+}
