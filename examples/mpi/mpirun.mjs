@@ -100,7 +100,9 @@ async function run(hosts) {
   const server = await startJobServer(ownIp, job.files);
   for (const host of hosts) {
     const { uris, exit } = server.addHost(host.name, (command) => daemonScript(command, host.ip, ownIp));
-    const daemon = taskFor(host.ranks, { name: host.name, command: "exec sh mpi-daemon.sh", uris });
+    // The label tells the master that preempting one task would end all of them.
+    const labels = { MESOLITE_GANG: "ranks" };
+    const daemon = taskFor(host.ranks, { name: host.name, command: "exec sh mpi-daemon.sh", uris, labels });
     exits.set(daemon.task_id.value, exit);
     void scheduler.launch(host.offers, [daemon]).then((outcome) => {
       if (outcome.kind === "accepted") return;

@@ -25,7 +25,7 @@ const numbers = new Map([
  * the usage text on invalid input.
  */
 export function readArguments(given, env) {
-  const job = { ranks: 1, cpus: 0.25, memMiB: 64, role: "*", master: env.MESOLITE_MASTER || "127.0.0.1:5050" };
+  const job = { ranks: 1, cpus: 0.25, memMiB: 64, role: "*", master: undefined };
   const files = [];
   const words = [...given];
   while ([...numbers.keys(), "--role", "--file", "--master"].includes(words[0]?.split("=")[0])) {
@@ -51,7 +51,7 @@ function isLocal(path) {
   return !isAbsolute(path) && !path.split("/").includes("..") && existsSync(path);
 }
 
-/** Reads the same variables as the `mesolite` command. */
+/** The SDK reads these variables only without `--master`. Without them, it uses the context of `mesolite login`. */
 function loginOf({ MESOLITE_TOKEN: token, MESOLITE_PRINCIPAL: principal, MESOLITE_SECRET: secret }) {
   if (token) return { token };
   return principal && secret ? { credential: { principal, secret } } : {};

@@ -1,7 +1,9 @@
-const master = (process.env.MESOLITE_MASTER || "127.0.0.1:5050").replace(/^(?!http)/, "http://");
+import { MasterClient } from "mesolite/sdk";
 
-export async function readState() {
-  return (await fetch(new URL("/state", master))).json();
+const master = new MasterClient();
+
+export function readState() {
+  return master.connection.get("/state");
 }
 
 /** Prints each framework's share of the cluster. Marathon's share is split by app. */

@@ -129,8 +129,8 @@ export function logIn(command: string, principal: string, password: string): Pro
 }
 
 /** Adds a user, and a context of the same name on the laptop. */
-export async function addUser(name: string, options: string): Promise<void> {
+export async function addUser(name: string, options: string, login = welcome.login, adminContext = "admin"): Promise<void> {
   const { password } = await on.laptop.json<{ password: string }>(`mesolite user add ${name} ${options} --json`);
-  await eventually(`${name} logs in`, () => logIn(`${welcome.login} --name ${name}`, name, password));
-  await asAdmin("context use admin");
+  await eventually(`${name} logs in`, () => logIn(`${login} --name ${name}`, name, password));
+  await asAdmin(`context use ${adminContext}`);
 }

@@ -1,4 +1,5 @@
-// Images of PostgreSQL, Redis and nginx, made from Debian's packages. They run as the deployer's Unix user.
+// Images of PostgreSQL, Redis and nginx, made from Debian's packages. As in the official images, PostgreSQL and
+// nginx can start as root, and then change to their own user.
 import { readdirSync } from "node:fs";
 import { importImage } from "../docker/image.ts";
 
@@ -6,6 +7,10 @@ export const unixUser = "2001:2001";
 
 /** Like the official image, it creates a database in an empty volume. The settings keep the log small beside the tables. */
 const startPostgres = `set -e
+if [ "$(id -u)" = 0 ]; then
+  chown -R shop /data
+  exec setpriv --reuid=shop --regid=shop --clear-groups sh /start
+fi
 if [ ! -e "$PGDATA/PG_VERSION" ]; then
   initdb --username=postgres --auth=trust --data-checksums
   echo "host all all all trust" >> "$PGDATA/pg_hba.conf"
@@ -14,6 +19,7 @@ exec postgres -c listen_addresses='*' -c unix_socket_directories=/tmp -c wal_lev
 `;
 
 const nginxConfig = `daemon off;
+user shop;
 pid /tmp/nginx.pid;
 events {}
 http {
@@ -30,14 +36,14 @@ export function importImages(socket: string): void {
     importImage(socket, tag, {
       programs: ["/usr/bin/dash", "/usr/bin/sleep", "/usr/bin/cat", "/usr/bin/getent", ...programs],
       copies,
-      files: { "/etc/passwd": `root:x:0:0::/:/bin/sh\nshop:x:${unixUser}::/tmp:/bin/sh\n`, ...files },
+      files: { "/etc/passwd": `root:x:0:0::/:/bin/sh\nshop:x:${unixUser}::/tmp:/bin/sh\n`, "/etc/group": "root:x:0:\nshop:x:2001:\n", ...files },
       links: { "/bin/sh": "/usr/bin/dash" },
       changes: [`CMD ${JSON.stringify(command)}`, `ENV PATH=${postgres}/bin:/usr/sbin:/usr/bin:/bin`],
     });
   add(
     "postgres:debian",
     ["sh", "/start"],
-    ["/usr/bin/locale", ...["postgres", "initdb", "psql", "pg_isready"].map((name) => `${postgres}/bin/${name}`)],
+    ["/usr/bin/locale", "/usr/bin/id", "/usr/bin/chown", "/usr/bin/setpriv", ...["postgres", "initdb", "psql", "pg_isready"].map((name) => `${postgres}/bin/${name}`)],
     [
       `${postgres}/lib/plpgsql.so`,
       `${postgres}/lib/dict_snowball.so`,

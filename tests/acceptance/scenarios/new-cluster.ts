@@ -1,6 +1,6 @@
 import { expect } from "vitest";
 import { parseInitOutput } from "../../support/machines/cluster-machines.ts";
-import { asAdmin, logIn, on, poll, provision, step, warnings } from "../cluster.ts";
+import { addUser, asAdmin, logIn, on, poll, provision, step, warnings } from "../cluster.ts";
 import { composeFile, expectPrivate } from "../shop.ts";
 
 /** The shared cluster comes from the last release, so one more machine runs the current `init`. */
@@ -12,16 +12,18 @@ export function newCluster(): void {
     await on.solo.member?.waitForOutput("Containers cannot");
     const { login, password } = parseInitOutput(on.solo.member?.output() ?? "");
     await logIn(`${login} --name solo`, "admin", password);
+    await addUser("sam", "--role deployer --group /shop", login, "solo");
     const report = await on.laptop.attempt("mesolite doctor");
     expect(report).toEqual({ status: 1, output: expect.stringContaining("Containers cannot") });
     await on.solo.run((report.output.match(/ufw allow .*/g) ?? []).join("\n"));
     await poll(() => asAdmin("doctor")).toContain("Containers reach DNS and virtual IPs");
   });
 
-  step("the Compose project runs there, and its databases are closed to the laptop", async () => {
-    on.laptop.write("compose.yaml", composeFile.replaceAll(/, constraints: .*\]\]/g, ""));
-    await asAdmin("apply compose.yaml --timeout 150secs");
-    await poll(() => asAdmin("exec /shop/client -- pg_isready -h db")).toContain("accepting connections");
+  step("a deployer runs the Compose project there with the images' own users, closed to the laptop", async () => {
+    const asSam = (words: string): Promise<string> => on.laptop.run(`MESOLITE_CONTEXT=sam mesolite ${words}`);
+    on.laptop.write("compose.yaml", composeFile.replaceAll(/^ *(x-mesolite: \{ )?user: .*\n/gm, ""));
+    await asSam("apply compose.yaml --timeout 150secs");
+    await poll(() => asSam("exec /shop/client -- pg_isready -h db")).toContain("accepting connections");
     await expectPrivate(on.solo, on.solo);
     await poll(warnings).toBe("");
   });
