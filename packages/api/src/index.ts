@@ -56,3 +56,4 @@ export * from "./tasks.ts";
 export * from "./usage.ts";
 export * from "./cluster-settings.ts";
 export * from "./artifacts.ts";
+export * from "./framework-config.ts";
