@@ -38,6 +38,10 @@ const missing = {
     spawnSync("mpirun", ["--version"]).status === 0 && spawnSync("/usr/bin/python3", ["-c", "import mpi4py"]).status === 0
       ? undefined
       : "needs Open MPI and mpi4py (package python3-mpi4py)",
+  cassandraClient: () =>
+    spawnSync("/usr/bin/python3", ["-c", "import cassandra"]).status === 0
+      ? undefined
+      : "needs Cassandra's client (package python3-cassandra)",
   openFiles: () =>
     Number(spawnSync("sh", ["-c", "ulimit -Hn"], { encoding: "utf8" }).stdout) >= 65_535
       ? undefined

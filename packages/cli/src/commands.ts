@@ -20,6 +20,7 @@ export const commands: Readonly<Record<string, () => Promise<(program: Command) 
   convert: async () => (await import("./convert/convert-command.ts")).addConvertCommand,
   job: async () => (await import("./job/job-command.ts")).addJobCommand,
   secret: async () => (await import("./secret/secret-command.ts")).addSecretCommand,
+  artifact: async () => (await import("./artifact/artifact-command.ts")).addArtifactCommand,
   promote: async () => (await import("./rollout/rollout-command.ts")).addRolloutCommands,
   rollback: async () => (await import("./rollout/rollout-command.ts")).addRolloutCommands,
   versions: async () => (await import("./rollout/rollout-command.ts")).addRolloutCommands,

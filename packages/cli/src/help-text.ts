@@ -49,7 +49,13 @@ Secrets
   secret set NAME     set a secret from a prompt, standard input or a file; it cannot be read back
   secret              list secrets and the apps and jobs that use them
 
+Files that tasks fetch
+  artifact put FILE PATH
+                      upload a file as artifact:///PATH; also: artifact list, artifact get, artifact remove
+
 Jobs (create them with apply)
+  run -- COMMAND      run a command on the cluster, print its output, and return its exit status
+  queue               list the waiting runs with their position, owner and reason
   job [JOB]           list all jobs, or the runs of one job
   job run JOB         run a job now and wait for it to finish
   job stop JOB        stop the active runs of a job
@@ -74,6 +80,8 @@ Machines of a cluster from init
   join-token master|agent
                       print the command that adds a machine; also: join-token list, join-token revoke
   cluster status      show the machines, leaders, quorum, versions and certificate expiry
+  config set KEY VALUE
+                      change a setting of all machines; also: config list, config get, config unset
   cluster remove NAME remove a dead machine, and revoke its identity
   cluster recover     restore the quorum from one surviving master
 
@@ -85,8 +93,9 @@ Maintenance
   restore FILE        show what a backup would change, and restore it
 
 Security
+  team add NAME       add a team with its group, quota and policy; also: team list, team set, team remove
   user add NAME --role ROLE
-                      add an admin, deployer or viewer; also: user list, user remove, user reset
+                      add an admin, deployer, viewer or framework; also: user list, user remove, user reset
   doctor              check authentication, ACLs and TLS of a cluster, and show how to enable them
   can PRINCIPAL ACTION OBJECT --acls=FILE
                       check whether an ACL file allows an action, and show the rule that applies
@@ -99,6 +108,8 @@ Migration
 
 Mesos frameworks
   example NAME [DIR]  write an example, such as spark, mpi or cassandra, to a directory; without NAME, list them
+  framework config NAME
+                      print or write the addresses, certificate and secret that a stock framework needs
   spark-driver        print the path of the driver JAR that replaces libmesos for Spark and other JVM frameworks
 
 Shell
