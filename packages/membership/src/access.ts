@@ -163,21 +163,26 @@ export function renderHttpCredentials(view: Accounts, machineHashes: ByPrincipal
 /**
  * Returns the credentials file of the master.
  * @param plainSecrets the passwords of all machines. CRAM-MD5, with which agents authenticate, cannot use a hash
+ * @param frameworkSecrets the CRAM-MD5 secrets of the users that can register frameworks
  */
-export function renderMasterCredentials(view: Accounts, plainSecrets: ByPrincipal): string {
-  return renderCredentials(hashesOf(view), plainSecrets);
+export function renderMasterCredentials(
+  view: Accounts,
+  plainSecrets: ByPrincipal,
+  frameworkSecrets?: ReadonlyMap<string, string>,
+): string {
+  return renderCredentials(hashesOf(view), plainSecrets, frameworkSecrets);
 }
 
 function hashesOf({ users, serviceHashes }: Accounts): ByPrincipal {
   return { ...Object.fromEntries(users.map(({ name, passwordSha256 }) => [name, passwordSha256])), ...serviceHashes };
 }
 
-function renderCredentials(hashes: ByPrincipal, secrets: ByPrincipal): string {
+function renderCredentials(hashes: ByPrincipal, secrets: ByPrincipal, frameworkSecrets?: ReadonlyMap<string, string>): string {
   const credentials = [
     ...Object.entries(secrets).map(([principal, secret]) => ({ principal, secret })),
     ...Object.entries(hashes)
       .filter(([principal]) => !Object.hasOwn(secrets, principal))
-      .map(([principal, hash]) => ({ principal, secret_sha256: hash })),
+      .map(([principal, hash]) => ({ principal, secret_sha256: hash, framework_secret: frameworkSecrets?.get(principal) })),
   ];
   return `${JSON.stringify({ credentials }, undefined, 2)}\n`;
 }

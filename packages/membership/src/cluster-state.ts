@@ -53,6 +53,8 @@ export interface PasswordVerifiers {
   readonly passwordSha256: string;
   /** Verifies the user's agent passwords. Without it, agents reject the user. */
   readonly publicKey?: string | undefined;
+  /** Masters derive the password of a framework account from it. */
+  readonly passwordSalt?: string | undefined;
 }
 
 /** Read it with `userOf`. */

@@ -74,10 +74,13 @@ export function removeUser(state: ClusterState, name: string): Result<ClusterSta
 export function setPassword(
   state: ClusterState,
   name: string,
-  { passwordSha256, publicKey }: PasswordVerifiers,
+  { passwordSha256, publicKey, passwordSalt }: PasswordVerifiers,
 ): Result<ClusterState, Refusal> {
   if (!state.users.some((user) => user.name === name)) return unknownUser(name);
-  return ok({ ...state, users: state.users.map((user) => (user.name === name ? { ...user, passwordSha256, publicKey } : user)) });
+  return ok({
+    ...state,
+    users: state.users.map((user) => (user.name === name ? { ...user, passwordSha256, publicKey, passwordSalt } : user)),
+  });
 }
 
 function noSharedUserText(group: string, users: readonly User[]): string {

@@ -33,7 +33,7 @@ const machinesPerStep = 100;
 const stateSchema = object({
   format: literal(1),
   ...commonFields,
-  users: array(storedUserSchema.extend({ passwordSha256: sha256 })),
+  users: array(storedUserSchema.extend({ passwordSha256: sha256, passwordSalt: string().optional() })),
   nextZooKeeperId: integer().min(1),
   machines: array(unknown()),
   removedIds: array(string()),

@@ -1,8 +1,9 @@
 import { type NewUser, userRequestSchema } from "@mesolite/api";
 import { must } from "@mesolite/base";
 import { addUser, type ClusterState, removeUser, setPassword, userOf } from "@mesolite/membership";
-import { clusterPassword, type HttpResponse, jsonResponse } from "@mesolite/net";
+import { type HttpResponse, jsonResponse } from "@mesolite/net";
 import { ClusterError } from "../cluster-error.ts";
+import { newPassword } from "../frameworks/framework-secret.ts";
 import { verifiersOf } from "../machine/passwords.ts";
 import type { MasterContext } from "../sync/open-master.ts";
 import { awaitReload } from "./await-reload.ts";
@@ -20,8 +21,8 @@ export const userRoutes = {
   listUsers: async (_request, _caller, { store }) => jsonResponse({ users: (await store.read()).users.map(userOf) }),
   async addUser(request, caller, context) {
     const user = await readJsonBody(request, userRequestSchema);
-    const password = clusterPassword();
-    const state = await context.store.change((current) => addUser(current, user, verifiersOf(password)));
+    const { password, passwordSalt } = newPassword(context.keys, user.role);
+    const state = await context.store.change((current) => addUser(current, user, { ...verifiersOf(password), passwordSalt }));
     context.log.info(`${caller.principal} added the user ${user.name} with the role ${user.role}`);
     await awaitReload(context);
     return passwordResponse(201, state, user.name, password);
@@ -35,8 +36,9 @@ export const userRoutes = {
   async resetPassword({ params: { name = "" } }, caller, context) {
     if (caller.role !== "admin" && caller.principal !== name)
       throw new ClusterError("forbidden", "Only an administrator can reset the password of another user");
-    const password = clusterPassword();
-    const state = await context.store.change((current) => setPassword(current, name, verifiersOf(password)));
+    const user = (await context.store.read()).users.map(userOf).find((one) => one.name === name);
+    const { password, passwordSalt } = newPassword(context.keys, user?.role ?? "viewer");
+    const state = await context.store.change((current) => setPassword(current, name, { ...verifiersOf(password), passwordSalt }));
     context.log.info(`${caller.principal} reset the password of the user ${name}`);
     await awaitReload(context);
     return passwordResponse(200, state, name, password);

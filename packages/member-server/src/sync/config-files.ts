@@ -13,6 +13,7 @@ import {
   zookeeperUrl,
 } from "@mesolite/membership";
 import { publicKeyOf } from "@mesolite/net";
+import { frameworkSecret } from "../frameworks/framework-secret.ts";
 import { sha256 } from "../machine/certificates.ts";
 import { derivedKey, derivedPassword } from "../machine/derived-secrets.ts";
 import { type Identity, machineCredential, rootCredential } from "../machine/identity.ts";
@@ -39,7 +40,9 @@ export async function writeConfigFiles({ layout, config, ca, keys }: Identity, r
       hashes[machinePrincipal(name)] = sha256(secret);
     }
     const accounts = { users: replica.state.users, serviceHashes: serviceVerifiers(replica.state, keys, sha256) };
-    await writeIfChanged(layout.masterCredentials, renderMasterCredentials(accounts, secrets));
+    const schedulers = accounts.users.filter(({ role }) => role !== "viewer");
+    const frameworkSecrets = new Map(schedulers.map((user) => [user.name, frameworkSecret(keys, user)]));
+    await writeIfChanged(layout.masterCredentials, renderMasterCredentials(accounts, secrets, frameworkSecrets));
     await writeIfChanged(layout.httpCredentials, renderHttpCredentials(accounts, hashes));
     await writeIfChanged(layout.zkOfMaster, zookeeperUrl(view, "mesos", loginOf(keys)));
     await writeIfChanged(layout.zkOfMarathon, zookeeperUrl(view, "marathon", loginOf(keys)));
