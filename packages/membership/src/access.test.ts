@@ -55,21 +55,23 @@ test("a viewer can only read", () => {
   expect(may("vera", "get_endpoints", "/logging/toggle")).toBe(false);
 });
 
-test("a machine can only register its agent, and serve DNS and the proxy", () => {
+test("a machine can only register its agent, fetch artifacts, and serve DNS and the proxy", () => {
   expect(actionsOf("machine/b")).toEqual([
     "view_frameworks",
     "view_tasks",
     "register_agents",
+    "view_marathon",
     "watch_services",
     "fetch_certificate_keys",
   ]);
 });
 
-test("a deployer is limited to its groups and its Unix users", () => {
+test("a deployer is limited to its groups and their tasks", () => {
   const ids = ["/shop", "/shop/web", "/shop/api/v1", "/shop-2/web", "/shopping", "/"];
   expect(ids.filter((id) => may("ann", "update_apps", id))).toEqual(["/shop", "/shop/web", "/shop/api/v1"]);
   for (const action of changesOf("ann")) expect([action, may("ann", action, "root")]).toEqual([action, false]);
-  expect(["shop", "api"].map((name) => may("ann", "access_sandboxes", name))).toEqual([true, false]);
+  expect(["group:/shop", "role:shop", "shop"].map((name) => may("ann", "access_sandboxes", name))).toEqual([true, true, false]);
+  expect(may("bob", "access_sandboxes", "role:shop")).toBe(false);
 });
 
 test("every ID that a deployer can change has a policy with only that deployer's Unix users", () => {

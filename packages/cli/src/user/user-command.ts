@@ -1,6 +1,7 @@
 import { type Command, Option } from "commander";
 import { addAddresses } from "../cluster/addresses.ts";
 import { report } from "../report.ts";
+import { commaList } from "../team/team-options.ts";
 import { addListingOptions } from "../terminal/listing.ts";
 import { exitOnBrokenPipe } from "../terminal/print.ts";
 import { addUser, listUsers, printAgentPassword, printIdentity, removeUser, resetPassword } from "./users.ts";
@@ -19,11 +20,6 @@ Examples
   mesolite user add ann --role deployer --group /shop
   mesolite user add spark --role framework --group /data
 `;
-
-const collect = (value: string, previous: readonly string[] = []): readonly string[] => [
-  ...previous,
-  ...value.split(",").map((item) => item.trim()),
-];
 
 /** Adds `user` with its subcommands. */
 export function addUserCommand(program: Command): void {
@@ -51,11 +47,11 @@ export function addUserCommand(program: Command): void {
         "framework",
       ]),
     )
-    .option("--group <ids>", "the groups of a deployer or framework account, separated by commas", collect)
+    .option("--group <ids>", "the groups of a deployer or framework account, separated by commas", commaList)
     .option(
       "--run-as <users>",
       "the Unix users of the tasks in those groups, separated by commas (default: the team's, or nobody)",
-      collect,
+      commaList,
     )
     .addHelpText("after", rolesHelp);
   subcommand("remove <name>", "remove a user, and close its open streams and terminals", removeUser);

@@ -1,4 +1,4 @@
-import { teamChangeSchema, type teamOperations, teamRequestSchema, type TeamStatus } from "@mesolite/api";
+import { teamChangeSchema, teamRequestSchema, type TeamStatus } from "@mesolite/api";
 import { oneLine } from "@mesolite/base";
 import { addTeam, changeTeam, removeTeam } from "@mesolite/membership";
 import { jsonResponse } from "@mesolite/net";
@@ -39,7 +39,7 @@ export const teamRoutes = {
     await awaitReload(context);
     return { status: 204 };
   },
-} satisfies Record<keyof typeof teamOperations, Routes<MasterContext>["listUsers"]>;
+} satisfies Routes<MasterContext>;
 
 /** The change is already stored, so a failure here is a warning, and the background loop finishes the work. */
 async function applied(context: MasterContext, name: string): Promise<TeamStatus> {

@@ -6,11 +6,13 @@ import type { MemberContext } from "../member-context.ts";
 import { defaultShare, writeShare } from "./role-shares.ts";
 import { readRoles, type Role, shareOf } from "./team-status.ts";
 
+type Context = Pick<MemberContext, "master" | "marathon">;
+
 /**
  * Removes the quota and weight of a team's role.
  * @throws ClusterError if anything would lose the team's policy, or if a later team of this name would inherit a volume
  */
-export async function releaseRole(context: MemberContext, team: string): Promise<void> {
+export async function releaseRole(context: Context, team: string): Promise<void> {
   try {
     const roles = await readRoles(context.master());
     const remains = await remainsOf(context, team, roles);
@@ -22,7 +24,7 @@ export async function releaseRole(context: MemberContext, team: string): Promise
   }
 }
 
-async function remainsOf(context: MemberContext, team: string, roles: ReadonlyMap<string, Role>): Promise<string | undefined> {
+async function remainsOf(context: Context, team: string, roles: ReadonlyMap<string, Role>): Promise<string | undefined> {
   const marathon = context.marathon();
   const listed = (ids: readonly string[]): string => oneLine([...new Set(ids)].join(", "), 300);
   const ownIds = (items: readonly { readonly id: string }[]): string[] =>

@@ -1,6 +1,6 @@
 import type { User } from "@mesolite/api";
 import { useQuery } from "@tanstack/react-query";
-import { type InputHTMLAttributes, type ReactNode, useId, useState } from "react";
+import { type ReactNode, useState } from "react";
 import { Button } from "../../shared/button.tsx";
 import { DataTable } from "../../shared/data-table.tsx";
 import { PlanDialog } from "../../shared/plan-dialog.tsx";
@@ -10,6 +10,7 @@ import { Choice, ConfirmRemoval, ShownOnce } from "./dialogs.tsx";
 import { messages } from "./messages.ts";
 import { cluster, users } from "./queries.ts";
 import { Section } from "./section.tsx";
+import { TextField, wordsOf } from "./text-field.tsx";
 
 /** @param self the name of the user who is logged in */
 export function Users({ self }: { self: string }): ReactNode {
@@ -111,27 +112,5 @@ function AddUser({ close }: { close: () => void }): ReactNode {
         )}
       </div>
     </PlanDialog>
-  );
-}
-
-function wordsOf(text: string): string[] {
-  return text.split(/[\s,，]+/).filter((word) => word !== "");
-}
-
-type TextFieldProps = InputHTMLAttributes<HTMLInputElement> & { label: string; change: (value: string) => void };
-
-function TextField({ label, change, ...input }: TextFieldProps): ReactNode {
-  const id = useId();
-  return (
-    <div className="field">
-      <label htmlFor={id}>{label}</label>
-      <input
-        {...input}
-        id={id}
-        spellCheck={false}
-        autoComplete="off"
-        onChange={({ currentTarget }) => change(currentTarget.value)}
-      />
-    </div>
   );
 }
