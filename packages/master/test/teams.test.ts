@@ -211,7 +211,7 @@ describe("a team's policy", () => {
     launchAs(0, scheduler, "t", part);
     const explain = (principal: string): string =>
       textOf(
-        replyOf(requestOf("GET", "/explain?role=data"), contextOf(world.state, { viewer: new Viewer(aclsOf(), principal) })).body,
+        replyOf(requestOf("GET /explain?role=data"), contextOf(world.state, { viewer: new Viewer(aclsOf(), principal) })).body,
       );
     expect(explain("ann")).toContain("mesolite team set data --virtual-ip 10.1.1.1");
     expect(explain("bob")).not.toContain("10.1.1.1");

@@ -28,6 +28,7 @@ import {
 import { StartError } from "@mesolite/service";
 import type { AgentOptions } from "../agent-options.ts";
 import { chooseIsolation } from "./choose-isolation.ts";
+import { taskDirectories } from "./task-directories.ts";
 
 export interface OpenedContainerizer {
   readonly containerizer: Containerizer;
@@ -90,7 +91,14 @@ export async function openContainerizer(options: AgentOptions): Promise<OpenedCo
       // one cgroup.
       const outliving = cgroups?.version === 2 ? [] : writerCgroups;
       backends.mesos = new ProcessContainerizer(
-        { ...shared, cgroups, isolators, switchUser, outlivingCgroups: outliving },
+        {
+          ...shared,
+          cgroups,
+          isolators,
+          switchUser,
+          outlivingCgroups: outliving,
+          taskDirectories: canMountResolver() ? taskDirectories(options) : undefined,
+        },
         launching,
       );
     }

@@ -1,4 +1,4 @@
-import { noNewPrivilegesLabel } from "@mesolite/base";
+import { type ContainerSpec, noNewPrivilegesLabel } from "@mesolite/base";
 import { confinedLabel } from "@mesolite/http-api";
 import type { TaskInfo } from "@mesolite/wire";
 
@@ -7,4 +7,9 @@ export function isConfined({ labels }: Pick<TaskInfo, "labels">): boolean {
   const has = (name: string, wanted?: string): boolean =>
     labels?.labels?.some(({ key, value }) => key === name && value === wanted) === true;
   return has(confinedLabel) && has(noNewPrivilegesLabel, "true");
+}
+
+/** The Docker Engine confines a container with an image. See `dockerSpec`. */
+export function confinedSpec(spec: ContainerSpec): ContainerSpec {
+  return spec.containerizer === "mesos" ? { ...spec, linux: { ...spec.linux, isConfined: true } } : spec;
 }

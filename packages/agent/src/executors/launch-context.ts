@@ -1,7 +1,8 @@
-import { type ContainerSpec, err, type Result } from "@mesolite/base";
+import { type ContainerSpec, err, ok, type Result } from "@mesolite/base";
 import type { ExecutorInfo, FrameworkInfo } from "@mesolite/wire";
 import { containerSpec } from "../containers/container-spec.ts";
 import type { ContainerContext } from "../containers/environment.ts";
+import { confinedSpec, isConfined } from "../containers/is-confined.ts";
 import { agentIdOf } from "../state/agent-state.ts";
 import { configOfExecutor } from "../state/config.ts";
 import type { FrameworkRecord } from "../state/framework-record.ts";
@@ -41,7 +42,7 @@ export function specOf(
     ? nestedSandbox(parent.sandboxDir, containerId)
     : sandboxPath(config.workDir, agentId, frameworkId, which.executorId, containerId);
   const parentId = parent?.containerId;
-  return containerSpec(launchable, {
+  const spec = containerSpec(launchable, {
     ...which,
     parentId,
     config: configOfExecutor(config, executor),
@@ -55,4 +56,5 @@ export function specOf(
     around: parent,
     gpus: which.kind === "executor" ? executorGpus : taskGpus.get(which.taskId),
   });
+  return spec.ok && isConfined(launchable) ? ok(confinedSpec(spec.value)) : spec;
 }

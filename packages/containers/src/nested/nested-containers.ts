@@ -3,9 +3,10 @@
  * standalone or nested in a task's container. No other part of the agent tracks them. Nested containers and sessions are stopped
  * when their parent container exits. Sessions also end when the agent exits.
  */
-import { rm } from "node:fs/promises";
+import { execFile } from "node:child_process";
 import { constants } from "node:os";
 import { Readable } from "node:stream";
+import { promisify } from "node:util";
 import {
   type CalledContainer,
   type ContainerSpec,
@@ -20,6 +21,7 @@ import type { LaunchingOptions } from "../process/launching.ts";
 import { ownerTag } from "../process/script-runner.ts";
 import type { Session, SessionOutput } from "../sessions/session.ts";
 import { type Termination, NestedFiles, type NestedRecord } from "./nested-files.ts";
+import { systemProgram } from "../process/system-program.ts";
 
 interface Entry {
   /** Set for containers, but not for sessions. */
@@ -285,7 +287,8 @@ export class NestedContainers {
     this.#forget(containerId);
     await entry?.released;
     const sandboxDir = entry ? entry.spec?.sandboxDir : standaloneDir;
-    if (sandboxDir !== undefined) await rm(sandboxDir, { recursive: true, force: true });
+    // The parent still runs, and could replace a directory with a symbolic link meanwhile. Unlike rm, Node.js would follow it.
+    if (sandboxDir !== undefined) await promisify(execFile)(systemProgram("rm"), ["-rf", "--", sandboxDir]);
     return true;
   }
 

@@ -8,9 +8,13 @@ import { setLimits } from "../cgroup/cgroup-limits.ts";
 import type { Cgroups } from "../cgroup/cgroups.ts";
 import type { LaunchPlan } from "../launch-plan.ts";
 import { type GuardedDevices, guardDevices } from "./device-access.ts";
+import type { PrivateView } from "./private-view.ts";
 
 /** The part of a launch plan that also applies to a container's health checks and sessions. The plan's devices are in `mounts`. */
-export type ProcessPlan = Pick<LaunchPlan, "env" | "mounts" | "namespaces" | "addresses"> & { readonly guarded?: GuardedDevices };
+export type ProcessPlan = Pick<LaunchPlan, "env" | "mounts" | "namespaces" | "addresses"> & {
+  readonly guarded?: GuardedDevices;
+  readonly view?: PrivateView;
+};
 
 /** Writes the limits. Returns the rest of the plan, or undefined if the rest is empty. */
 export function applyPlan(plan: LaunchPlan, spec: ContainerSpec, cgroups: Cgroups | undefined): Result<ProcessPlan | undefined> {

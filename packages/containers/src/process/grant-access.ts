@@ -2,6 +2,7 @@
 import { statSync } from "node:fs";
 import { type ContainerSpec, ok, type Result } from "@mesolite/base";
 import { isAccessGroup, shareDirectory } from "../sandbox/access-group.ts";
+import { guardedMode } from "../sandbox/guard-nested-sandboxes.ts";
 import { closeVolumes, ownVolumes, persistentDirectory, shareVolumes } from "../sandbox/persistent-volumes.ts";
 import { makeSharedVolumes, parentSandbox } from "../sandbox/shared-volumes.ts";
 import type { SystemUser } from "./system-user.ts";
@@ -44,7 +45,8 @@ export function withGrantedGroups(spec: ContainerSpec, user: SystemUser): System
  */
 function needsParentGroup({ parent, taskId, containerId, volumes, sandboxDir }: ContainerSpec, user: SystemUser): boolean {
   if (parent === undefined || (taskId === containerId && !volumes.some(({ isShared }) => isShared))) return false;
-  return statSync(parentSandbox(sandboxDir)).uid !== user.uid;
+  const { uid, gid, mode } = statSync(parentSandbox(sandboxDir));
+  return uid !== user.uid && !(gid === user.gid && (mode & 0o7777) === guardedMode);
 }
 
 function withGroups(user: SystemUser, groups: readonly number[]): SystemUser {

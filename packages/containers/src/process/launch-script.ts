@@ -13,7 +13,7 @@ import type { SystemUser } from "./system-user.ts";
 import type { ProcessPlan } from "./apply-plan.ts";
 import { execLimitProblem } from "./exec-limits.ts";
 import { linuxArgs } from "./linux-args.ts";
-import { inNamespaces } from "./namespaces.ts";
+import { inNamespaces, leaveNamespaces } from "./namespaces.ts";
 import { shellQuote, shellWord } from "./shell-quote.ts";
 import { systemProgram } from "./system-program.ts";
 
@@ -64,7 +64,12 @@ export function launchScript(script: LaunchScript): string {
   const typed = script.inputFile === undefined ? undefined : shellQuote(script.inputFile);
   const joins = script.joins.map((file) => `echo 0 > ${shellQuote(file)}`);
   const fail = (what: string): string => `echo failed ${what} >> ${record}; echo "failed ${id}" 1<> ${pipe}; exit 1`;
-  const pipes = script.logPipes && pipeLines(script.logPipes);
+  const hasView = script.plan?.view !== undefined;
+  const pipes = script.logPipes && pipeLines(script.logPipes, hasView ? "self" : "/proc/self");
+  const cgroups = [
+    ...(joins.length === 0 ? [] : [`${joins.join(" && ")} || { ${fail("cgroup")}; }`]),
+    ...script.outlivingCgroups.map((file) => `echo $$ 2> /dev/null > ${shellQuote(file)}`),
+  ];
   const claim = [
     // With noclobber (`set -C`), the redirection fails if the record file exists. Both this shell and a recovering agent may try
     // to create the file, and the one that succeeds has claimed the launch.
@@ -72,6 +77,8 @@ export function launchScript(script: LaunchScript): string {
     `echo "pid $$" > ${record} || exit 0`,
     "set +C",
     `exec 2>> ${record}`,
+    // The first process of the PID namespace must be in the cgroups too.
+    ...(hasView ? cgroups : []),
   ];
   return [
     ...inNamespaces({ readOnly: script.readOnly, ipc: script.linux?.ipc, plan: script.plan }, claim, fail("mount")),
@@ -79,8 +86,7 @@ export function launchScript(script: LaunchScript): string {
     // inherit an ignored signal.
     "trap : HUP INT QUIT TERM USR1 USR2 ALRM PIPE",
     ...(pipes?.open ?? []),
-    ...(joins.length === 0 ? [] : [`${joins.join(" && ")} || { ${fail("cgroup")}; }`]),
-    ...script.outlivingCgroups.map((file) => `echo $$ 2> /dev/null > ${shellQuote(file)}`),
+    ...(hasView ? [] : cgroups),
     // Do a dry run first, so that settings which the host does not permit are reported as a launch failure.
     ...(hasLinuxSettings(script.linux)
       ? [`${linuxArgs(script.linux, script.user).join(" ")} true || { ${fail("settings")}; }`]
@@ -93,6 +99,7 @@ export function launchScript(script: LaunchScript): string {
     commandText({ ...script, keepsInput: typed !== undefined }, `echo "started ${id} $$" 1<> ${pipe}`),
     ")",
     "status=$?",
+    ...leaveNamespaces(script.plan),
     "read -r uptime idle < /proc/uptime",
     `echo "ended $status at $uptime" >> ${record}`,
     `echo "ended ${id}" 1<> ${pipe}`,
@@ -104,15 +111,16 @@ export function launchScript(script: LaunchScript): string {
 /**
  * Returns the script lines that set up the log FIFOs. The supervisor holds both FIFOs open for reading, so that the command
  * blocks instead of getting SIGPIPE while the log writer restarts.
+ * @param self the supervisor's directory in /proc. See `viewCommands`
  */
-function pipeLines(pipes: LogPipes): Readonly<Record<"open" | "redirect" | "awaitReader", readonly string[]>> {
+function pipeLines(pipes: LogPipes, self: string): Readonly<Record<"open" | "redirect" | "awaitReader", readonly string[]>> {
   const [stdout, stderr] = [pipes.stdout, pipes.stderr].map(shellQuote);
   return {
     open: [`exec 6<> ${stdout} 7<> ${stderr} 8> ${stderr}`],
     redirect: [`exec > ${stdout} 2>&8 6>&- 7>&- 8>&-`],
     // A FIFO loses its content when the last process closes it, so the supervisor waits for the log writer before it exits. It
     // waits by opening the FIFO for writing, which blocks until there is a reader.
-    awaitReader: ["exec 7>&-", `[ -p ${stderr} ] && : > /proc/self/fd/8`],
+    awaitReader: ["exec 7>&-", `[ -p ${stderr} ] && : > ${self}/fd/8`],
   };
 }
 

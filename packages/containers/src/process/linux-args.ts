@@ -7,12 +7,19 @@ import type { SystemUser } from "./system-user.ts";
  * Returns the command prefix that sets the user, capabilities and resource limits, if there are any. It uses prlimit and setpriv
  * from util-linux, which every host has.
  */
-export function linuxArgs({ capabilities, limits = [] }: LinuxSettings, user: SystemUser | undefined): readonly string[] {
+export function linuxArgs(
+  { capabilities, limits = [], isConfined }: LinuxSettings,
+  user: SystemUser | undefined,
+): readonly string[] {
   const limited =
     limits.length === 0
       ? []
       : [shellWord(systemProgram("prlimit")), ...limits.map(({ name, soft, hard }) => `--${name}=${soft}:${hard}`)];
-  const identity = [...(user ? userArgs(user) : []), ...(capabilities ? capabilityArgs(capabilities, user?.uid ?? 0) : [])];
+  const identity = [
+    ...(user ? userArgs(user) : []),
+    ...(capabilities ? capabilityArgs(capabilities, user?.uid ?? 0) : []),
+    ...(isConfined ? ["--no-new-privs"] : []),
+  ];
   return [...limited, ...(identity.length === 0 ? [] : [shellWord(systemProgram("setpriv")), ...identity, "--"])];
 }
 

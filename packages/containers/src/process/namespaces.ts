@@ -6,6 +6,7 @@
 import type { ContainerVolume, LinuxSettings } from "@mesolite/base";
 import { type BindMount, type NamespaceType, namespaceTypes } from "../launch-plan.ts";
 import type { ProcessPlan } from "./apply-plan.ts";
+import { startInit, viewCommands } from "./private-view.ts";
 import { shellQuote } from "./shell-quote.ts";
 
 export interface CommandView {
@@ -13,7 +14,7 @@ export interface CommandView {
   readonly readOnly: readonly string[];
   readonly ipc?: LinuxSettings["ipc"];
   /** The mounts and namespaces that isolators add. */
-  readonly plan?: Pick<ProcessPlan, "mounts" | "namespaces"> | undefined;
+  readonly plan?: Pick<ProcessPlan, "mounts" | "namespaces" | "view"> | undefined;
 }
 
 const none: readonly string[] = [];
@@ -43,7 +44,8 @@ export function inNamespaces(
 ): readonly string[] {
   const { created, joined } = namespaceOptions({ ...(ipc && { ipc: { kind: "new" } }), ...plan?.namespaces });
   const planned = plan?.mounts ?? [];
-  if (readOnly.length + planned.length + created.length + joined.length === 0) return before;
+  const view = plan?.view;
+  if (!view && readOnly.length + planned.length + created.length + joined.length === 0) return before;
   const restartIn = (enter: string, options = ""): readonly string[] => [
     'if [ -z "$1" ]; then',
     ...before,
@@ -52,17 +54,34 @@ export function inNamespaces(
     "fi",
   ];
   // `holder` is 0 for a container without a command, which has no process whose namespaces could be joined.
-  if (holder && planned.length + created.length + joined.length > 0)
-    return restartIn([`nsenter --target ${holder} --mount`, ...created, ...joined].join(" "));
+  if (holder && (view || planned.length + created.length + joined.length > 0)) {
+    const pids = view ? [`--no-fork --pid=/proc/${holder}/ns/pid_for_children`] : [];
+    return restartIn([`nsenter --target ${holder} --mount`, ...created, ...joined, ...pids].join(" "));
+  }
   const mounts = [...readOnly.map((path) => ({ hostPath: path, containerPath: path, readOnly: true })), ...planned].map(
     mountCommand,
   );
   if (ipc) mounts.push(`mount -n -t tmpfs -o ${memoryOptions(ipc)} shm /dev/shm`);
   const enter = [...(joined.length === 0 ? [] : ["nsenter", ...joined]), "unshare --mount", ...created].join(" ");
+  if (view)
+    return [
+      'if [ -z "$1" ]; then',
+      ...before,
+      `${enter} true && ${startInit} || { ${failed}; }`,
+      `exec nsenter --no-fork --pid=/proc/$init/ns/pid ${enter} --propagation slave /bin/sh "$0" "$init"`,
+      "fi",
+      `trap 'kill -9 "$1"' EXIT`,
+      `{ ${[...viewCommands(view), ...mounts].join(" && ")}; } || { ${failed}; }`,
+    ];
   return [
     ...restartIn(enter, " --propagation slave"),
     ...(mounts.length === 0 ? [] : [`{ ${mounts.join(" && ")}; } || { ${failed}; }`]),
   ];
+}
+
+/** Returns the lines that end a container's PID namespace after its command, which kills all processes in it. */
+export function leaveNamespaces(plan: CommandView["plan"]): readonly string[] {
+  return plan?.view ? ["trap - EXIT", 'kill -9 "$1" 2> /dev/null'] : [];
 }
 
 const optionNames: Readonly<Record<NamespaceType, string>> = { network: "--net", ipc: "--ipc", uts: "--uts" };

@@ -53,6 +53,7 @@ import { unrunnable } from "./launch-script.ts";
 import { withGrantedGroups } from "./grant-access.ts";
 import { findProgram } from "./system-program.ts";
 import type { Launching, LaunchingOptions } from "./launching.ts";
+import { privateViewOf } from "./private-view.ts";
 import { exitReported, newProcessContainer, type ProcessContainer } from "./process-container.ts";
 import { type LaunchDependencies, launchProcess } from "./process-launch.ts";
 import { type Found, findContainer } from "./process-recovery.ts";
@@ -69,6 +70,8 @@ export interface ProcessContainerizerOptions extends Pick<LaunchingOptions, "run
   readonly switchUser: boolean;
   /** The cgroups that supervisors join in order to outlive the agent's systemd unit. See `executorsSlice`. */
   readonly outlivingCgroups?: readonly string[];
+  /** The directories in which a confined container sees only its own data. Undefined if the agent cannot create namespaces. */
+  readonly taskDirectories?: readonly string[] | undefined;
 }
 
 /** The maximum number of concurrent launches. It is enough to keep all CPUs busy, and more would only delay each launch. */
@@ -109,6 +112,8 @@ export class ProcessContainerizer implements Containerizer {
       isolators,
       switchUser,
       outlivingCgroups: options.outlivingCgroups ?? [],
+      viewOf: (spec) =>
+        options.taskDirectories && privateViewOf(spec, options.taskDirectories, this.#containers.get(spec.parent)?.plan?.view),
       limitConcurrency: pLimit(maxConcurrentLaunches),
     };
     this.#cleanup = { files: this.#files, logs: launching.logs, cgroups, isolators, log: options.log };

@@ -9,6 +9,8 @@ import type { TaskLogs } from "../logs/task-logs.ts";
 import type { LaunchProgress } from "../containerizer.ts";
 import { addLine } from "../sandbox/add-line.ts";
 import { createSandbox, openLogs, type Sandbox } from "../sandbox/create-sandbox.ts";
+import { guardNestedSandboxes } from "../sandbox/guard-nested-sandboxes.ts";
+import { parentSandbox } from "../sandbox/shared-volumes.ts";
 import { onTerminal } from "../sessions/on-terminal.ts";
 import { linkTask } from "../sandbox/task-link.ts";
 import { applyPlan } from "./apply-plan.ts";
@@ -16,6 +18,7 @@ import { isSupervisor, killMembers } from "./container-processes.ts";
 import type { ContainerFiles } from "./container-files.ts";
 import { grantAccess } from "./grant-access.ts";
 import { environmentText, type LaunchScript, launchScript, unrunnable } from "./launch-script.ts";
+import type { PrivateView } from "./private-view.ts";
 import type { ProcessContainer } from "./process-container.ts";
 import { findRunningWith } from "./process-table.ts";
 import type { ScriptRunner } from "./script-runner.ts";
@@ -31,6 +34,8 @@ export interface LaunchDependencies {
   /** Whether `--switch_user` is set and this process is allowed to switch users. */
   readonly switchUser: boolean;
   readonly outlivingCgroups: readonly string[];
+  /** Returns undefined if the agent cannot create namespaces. */
+  readonly viewOf: (spec: ContainerSpec) => PrivateView | undefined;
   /**
    * Limits how many launches run concurrently, excluding their fetch step. Without the limit, the first of a thousand tasks would
    * not start until the sandboxes of all the others had been created.
@@ -89,7 +94,7 @@ async function prepareLaunch(
   spec: ContainerSpec,
   container: ProcessContainer,
   cancel: AbortSignal,
-  { files, logs, cgroups, isolators, switchUser }: LaunchDependencies,
+  { files, logs, cgroups, isolators, switchUser, viewOf }: LaunchDependencies,
 ): Promise<Result<PreparedLaunch>> {
   const { command, containerId, parent } = spec;
   if (cancel.aborted) return err(killedBefore);
@@ -105,6 +110,10 @@ async function prepareLaunch(
   const problem = isRunnable(command) && unrunnable({ command, environment, secretVariables, user: found.value });
   if (problem) return err(problem);
 
+  if (linux?.isConfined && parent !== undefined) {
+    const guarded = guardNestedSandboxes(parentSandbox(spec.sandboxDir));
+    if (!guarded.ok) return guarded;
+  }
   files.create(containerId, parent);
   const sandbox = await createSandbox(spec.sandboxDir, found.value);
   const granted = await grantAccess(spec, found.value, cancel);
@@ -123,7 +132,9 @@ async function prepareLaunch(
   const plan = await planLaunch(isolators, { spec, sandbox, user, signal: cancel });
   const applied = plan.ok ? applyPlan(plan.value, spec, cgroups) : plan;
   if (!applied.ok) return applied;
-  container.plan = applied.value;
+  // Root could undo the mounts, and its tasks, such as backups, may need the whole machine.
+  const view = linux?.isConfined && user && viewOf(spec);
+  container.plan = view ? { env: {}, mounts: [], namespaces: {}, addresses: [], ...applied.value, view } : applied.value;
   if (container.plan) {
     const invalid =
       isRunnable(command) && unrunnable({ command, environment: environmentOf(spec, container), secretVariables, user });

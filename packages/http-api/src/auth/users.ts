@@ -10,6 +10,3 @@ const defaultUser = "root";
 export function userOf(...names: readonly (string | undefined)[]): string {
   return names.find((name) => name !== undefined && name !== "") ?? defaultUser;
 }
-
-export * from "./launch-access.ts";
-export * from "./task-scope.ts";

@@ -52,7 +52,7 @@ export class HttpAuthenticator {
     const name = executor ? `executor ${executor.executorId} of ${executor.frameworkId}` : principal;
     if (name !== undefined) this.#audit?.recordPrincipal(request, name);
     const isOperator = !entry.refusal && !executor && (realm === "readonly" || realm === "readwrite");
-    if (principal !== undefined || isOperator) this.#connections?.add(request.socket, principal);
+    if (principal !== undefined || isOperator) this.#connections?.add(request.socket, principal, realm === "scheduler");
     return entry;
   }
 

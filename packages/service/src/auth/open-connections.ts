@@ -16,15 +16,25 @@ export interface AccessSettings {
 export class OpenConnections {
   /** The principal of the latest request on each connection. It is undefined for an unauthenticated client. */
   readonly #principals = new Map<Socket, string | undefined>();
+  /** The master itself disconnects a framework that is no longer allowed. Closing any other could end its tasks. */
+  readonly #schedulers = new WeakSet<Socket>();
   readonly #stops: (() => void)[] = [];
 
   constructor({ credentials, acls }: AccessSettings) {
     if (credentials) this.#stops.push(watchSetting(credentials, (after, before) => this.#close(changedSecrets(before, after))));
     if (acls)
-      this.#stops.push(watchSetting(acls, (after, before) => before && after && this.#close(changedPermissions(before, after))));
+      this.#stops.push(
+        watchSetting(
+          acls,
+          (after, before) => before && after && this.#close(changedPermissions(before, after), this.#schedulers),
+        ),
+      );
   }
 
-  add(socket: Socket, principal: string | undefined): void {
+  add(socket: Socket, principal: string | undefined, isScheduler = false): void {
+    // A scheduler call that is pipelined behind another stream must not protect that stream.
+    if (!isScheduler) this.#schedulers.delete(socket);
+    else if (!this.#principals.has(socket)) this.#schedulers.add(socket);
     if (socket.destroyed || this.#stops.length === 0) return;
     if (!this.#principals.has(socket)) socket.once("close", () => this.#principals.delete(socket));
     this.#principals.set(socket, principal ?? this.#principals.get(socket));
@@ -34,9 +44,9 @@ export class OpenConnections {
     for (const stop of this.#stops) stop();
   }
 
-  #close(isAffected: (principal: string | undefined) => boolean): void {
+  #close(isAffected: (principal: string | undefined) => boolean, exempt?: WeakSet<Socket>): void {
     const affected = new Set([...new Set(this.#principals.values())].filter(isAffected));
-    for (const [socket, principal] of this.#principals) if (affected.has(principal)) socket.destroy();
+    for (const [socket, principal] of this.#principals) if (affected.has(principal) && !exempt?.has(socket)) socket.destroy();
   }
 }
 

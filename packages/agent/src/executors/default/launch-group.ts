@@ -4,6 +4,7 @@ import type { ExecutorInfo, TaskInfo } from "@mesolite/wire";
 import { containerizerOf } from "../../containers/container-spec.ts";
 import { engineContainer } from "../../containers/engine-container.ts";
 import { burstMemMiB, groupDiskLimitMiB } from "../../containers/implied-limits.ts";
+import { isConfined } from "../../containers/is-confined.ts";
 import { withOtherUsers } from "../../containers/volume-users.ts";
 import type { Turn } from "../../state/turn.ts";
 import { resizeExecutor } from "../../tasks/resize-executor.ts";
@@ -70,8 +71,9 @@ function parentSpec(turn: Turn, context: LaunchContext, info: ExecutorInfo, task
   if (spec.value.linux)
     return err("Linux settings are not supported on the executor of a task group: set them on the container of each task");
   // The parent's sandbox holds the files of all tasks. It is therefore owned by the agent's user, unless all tasks run as the
-  // framework's user.
-  const hasOtherUsers = hasImages || tasks.some(({ command }) => command?.user && command.user !== spec.value.user);
+  // framework's user and are not confined.
+  const hasOtherUsers =
+    hasImages || tasks.some(isConfined) || tasks.some(({ command }) => command?.user && command.user !== spec.value.user);
   const burstMiB = tasks.reduce((sum, task) => sum + burstMemMiB(task), 0);
   const limits = {
     diskMiB: groupDiskLimitMiB(info, spec.value.diskMiB),

@@ -17,7 +17,7 @@ import { isPersistentVolume, isReserved, limitsProblem, toPostRefinement, valida
 import type { agent, ContainerID } from "@mesolite/wire";
 import { containerizerOf, containerSpec } from "../../../containers/container-spec.ts";
 import { commandVariables } from "../../../containers/environment.ts";
-import { isConfined } from "../../../containers/is-confined.ts";
+import { confinedSpec, isConfined } from "../../../containers/is-confined.ts";
 import { hasSecrets } from "../../../containers/secrets.ts";
 import { gpuCount } from "../../../state/gpu.ts";
 import { standalonePath, nestedSandbox } from "../../../state/sandbox-path.ts";
@@ -37,14 +37,23 @@ export function launchNested(launch: Launch, context: ApiContext): ContainerCall
   const denial = policyDenial(launch, place.value, context);
   if (denial !== undefined) return forbidden(`The container is not allowed: ${denial}`);
   const sandboxDir = nestedSandbox(place.value.sandboxDir, launch.container_id.value);
-  return launchIn({ ...place.value, parentId: place.value.containerId, sandboxDir }, launch, context);
+  const result = launchIn({ ...place.value, parentId: place.value.containerId, sandboxDir }, launch, context);
+  return result.kind === "launchCalled" && isInConfined(context, place.value.containerId)
+    ? { ...result, spec: confinedSpec(result.spec) }
+    : result;
+}
+
+function isInConfined(context: ApiContext, containerId: string): boolean {
+  const owner = ownerOfContainer(context, containerId);
+  if (!owner) return false;
+  return owner.spec?.linux?.isConfined ?? isConfined("task" in owner ? owner.task.info : owner.info);
 }
 
 /** The master never sees a nested container, so the agent applies the team's policy. Without ACLs, it allows no host access. */
 function policyDenial(launch: Launch, { containerId, framework }: ParentContainer, context: ApiContext): string | undefined {
   const team = teamOf(framework);
   const owner = ownerOfContainer(context, containerId);
-  if (!owner || (team === undefined && !isConfined("task" in owner ? owner.task.info : owner.info))) return undefined;
+  if (!owner || (team === undefined && !isInConfined(context, containerId))) return undefined;
   const { acls } = context.viewer;
   const found = (team === undefined
     ? appPolicyOf(acls, appOfScope(scopeOf(context.state, owner)) ?? "")
