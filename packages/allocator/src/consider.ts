@@ -171,6 +171,7 @@ function eligible(pool: PoolView, agent: number, extras: Resources, role: string
 function capable(extras: Resources, traits: FrameworkTraits): Resources {
   return extras.filter(
     (extra) =>
+      traits.isForeign?.(extra) !== true &&
       (traits.sharedResources || !isShared(extra)) &&
       (traits.revocableResources || !isRevocable(extra)) &&
       (traits.reservationRefinement || !hasRefinedReservations(extra)),

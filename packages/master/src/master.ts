@@ -20,6 +20,7 @@ import type { MasterEffect } from "./effects.ts";
 import type { MasterEvent, SchedulerSubscribed } from "./events.ts";
 import { driverLinkBroken, failoverTimedOut, streamClosed } from "./frameworks/disconnect.ts";
 import { countDriverMessage } from "./frameworks/driver-message-counts.ts";
+import { reauthorizeFrameworks } from "./frameworks/reauthorize.ts";
 import { subscribe } from "./frameworks/subscribe.ts";
 import { runAllocation, scheduleAllocation } from "./offers/allocate.ts";
 import { makeAllocator } from "./offers/create-allocator.ts";
