@@ -48,5 +48,8 @@ test("a MapReduce job counts words, and its output survives the replacement of e
 async function blockCounts(opened: ExampleCluster): Promise<readonly number[]> {
   const { ipAddress, ports } = await instanceOf(opened, nameNode, 0);
   const url = `http://${ipAddress}:${ports[1]?.hostPort}/jmx?get=Hadoop:service=NameNode,name=NameNodeInfo::LiveNodes`;
-  return Array.from((await opened.type(`mesolite exec /data/hadoop/client -- curl -sSf '${url}'`)).matchAll(/numBlocks\\":(\d+)/g), ([, blocks]) => Number(blocks));
+  return Array.from(
+    (await opened.type(`mesolite exec /data/hadoop/client -- curl -sSf '${url}'`)).matchAll(/numBlocks\\":(\d+)/g),
+    ([, blocks]) => Number(blocks),
+  );
 }

@@ -36,14 +36,24 @@ export function importImages(socket: string): void {
     importImage(socket, tag, {
       programs: ["/usr/bin/dash", "/usr/bin/sleep", "/usr/bin/cat", "/usr/bin/getent", ...programs],
       copies,
-      files: { "/etc/passwd": `root:x:0:0::/:/bin/sh\nshop:x:${unixUser}::/tmp:/bin/sh\n`, "/etc/group": "root:x:0:\nshop:x:2001:\n", ...files },
+      files: {
+        "/etc/passwd": `root:x:0:0::/:/bin/sh\nshop:x:${unixUser}::/tmp:/bin/sh\n`,
+        "/etc/group": "root:x:0:\nshop:x:2001:\n",
+        ...files,
+      },
       links: { "/bin/sh": "/usr/bin/dash" },
       changes: [`CMD ${JSON.stringify(command)}`, `ENV PATH=${postgres}/bin:/usr/sbin:/usr/bin:/bin`],
     });
   add(
     "postgres:debian",
     ["sh", "/start"],
-    ["/usr/bin/locale", "/usr/bin/id", "/usr/bin/chown", "/usr/bin/setpriv", ...["postgres", "initdb", "psql", "pg_isready"].map((name) => `${postgres}/bin/${name}`)],
+    [
+      "/usr/bin/locale",
+      "/usr/bin/id",
+      "/usr/bin/chown",
+      "/usr/bin/setpriv",
+      ...["postgres", "initdb", "psql", "pg_isready"].map((name) => `${postgres}/bin/${name}`),
+    ],
     [
       `${postgres}/lib/plpgsql.so`,
       `${postgres}/lib/dict_snowball.so`,

@@ -1,7 +1,20 @@
 import { expect } from "vitest";
 import { commandsIn } from "../../examples/readme.ts";
 import { installSpark } from "../../jvm/spark.ts";
-import { addUser, applyLines, asAdmin, expectMembers, type Name, on, poll, powerOn, runningTasks, status, step, waitMs } from "../cluster.ts";
+import {
+  addUser,
+  applyLines,
+  asAdmin,
+  expectMembers,
+  type Name,
+  on,
+  poll,
+  powerOn,
+  runningTasks,
+  status,
+  step,
+  waitMs,
+} from "../cluster.ts";
 import { expectEveryRow } from "../shop.ts";
 import { expectServed } from "../web.ts";
 
@@ -17,7 +30,8 @@ async function followReadme(example: string): Promise<string> {
 export function teams(): void {
   step("a setting reaches every master, and a value that stops the agent is rolled back", async () => {
     await asAdmin("config set marathon.max_running_deployments 77");
-    for (const machine of [on.a, on.b, on.c]) expect(await machine.run("mesolite config get marathon.max_running_deployments")).toBe("77\n");
+    for (const machine of [on.a, on.b, on.c])
+      expect(await machine.run("mesolite config get marathon.max_running_deployments")).toBe("77\n");
     await expect(asAdmin("config set agent.isolation bogus")).rejects.toThrow(/rolled back/);
     await expectServed("a", "a", "b", "c");
   });
@@ -49,7 +63,9 @@ export function teams(): void {
     const restartMs = Date.now();
     for (const machine of [on.a, on.b, on.c]) machine.signal("agent", "SIGKILL");
     const agents = () => on.laptop.json<{ state: string; sinceMs: number }[]>("mesolite agents --json");
-    await poll(async () => (await agents()).filter(({ state, sinceMs }) => state === "active" && sinceMs > restartMs)).toHaveLength(3);
+    await poll(async () =>
+      (await agents()).filter(({ state, sinceMs }) => state === "active" && sinceMs > restartMs),
+    ).toHaveLength(3);
     for (const machine of [on.a, on.b, on.c]) await machine.run("touch /etc/finish");
     expect(await job.exited(waitMs), job.output()).toBe(0);
   });
@@ -61,7 +77,9 @@ export function teams(): void {
 
   step("a Spark job and a new file survive a power cut of the leading master", async () => {
     await on.laptop.run(asEtl("mesolite example together; touch busy"));
-    const job = on.laptop.start(asEtl("exec spark/submit -c spark.executor.cores=4 -c spark.cores.max=12 together/slow-sum.py busy"));
+    const job = on.laptop.start(
+      asEtl("exec spark/submit -c spark.executor.cores=4 -c spark.cores.max=12 together/slow-sum.py busy"),
+    );
     await job.waitForOutput("slow-sum has started", waitMs);
     const leader = on[(await status()).masterLeader as Name];
     await on.laptop.run(asEtl("echo acknowledged | mesolite artifact put - /data/note"));

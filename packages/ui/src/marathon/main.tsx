@@ -19,7 +19,7 @@ import { apps, info, queue } from "./api.ts";
 import { AppsPage } from "./apps-page.tsx";
 import { deployments } from "./deployments.ts";
 import { useBrokenSince, useLiveEvents } from "./live.ts";
-import { useReadOnly } from "./use-read-only.ts";
+import { useReadOnly, whoami } from "./use-read-only.ts";
 import { type VolumeState, volumeStates } from "./volumes/volume.ts";
 import { messages } from "./messages.ts";
 
@@ -134,11 +134,21 @@ const cluster = createRoute({
   path: "/cluster",
   component: lazyRouteComponent(() => import("./cluster/cluster-page.tsx"), "ClusterPage"),
 });
+const settings = createRoute({
+  getParentRoute: () => root,
+  path: "/settings",
+  component: lazyRouteComponent(() => import("./settings/settings-page.tsx"), "SettingsPage"),
+});
+const teams = createRoute({
+  getParentRoute: () => root,
+  path: "/teams",
+  component: lazyRouteComponent(() => import("./teams/teams-page.tsx"), "TeamsPage"),
+});
 const jobRoutes = [jobs, createJob, job, jobTask];
 const router = createRouter({
   routeTree: root.addChildren([
     ...[home, legacyApps, group, create, plan, app, legacyView, instance],
-    ...[deploymentsRoute, events, ...jobRoutes, secrets, volumes, evacuation, cluster],
+    ...[deploymentsRoute, events, ...jobRoutes, secrets, volumes, evacuation, cluster, teams, settings],
   ]),
   history: createHashHistory(),
   defaultNotFoundComponent: () => <p>{messages.noSuchPage}</p>,
@@ -169,6 +179,7 @@ function Shell(): ReactNode {
   const { data } = useQuery(info);
   const hasClusterApi = data?.marathon_config["cluster_api"] === true;
   useReadOnly(hasClusterApi);
+  const isAdmin = useQuery({ ...whoami, enabled: hasClusterApi }).data?.role === "admin";
   const counts = { applications: useQuery(apps).data?.length, deployments: useQuery(deployments).data?.length };
   return (
     <Frame
@@ -176,6 +187,7 @@ function Shell(): ReactNode {
       otherUrl={data && ((data.marathon_config["mesos_leader_ui_url"] as string | undefined) ?? null)}
       counts={counts}
       hasClusterApi={hasClusterApi}
+      isAdmin={isAdmin}
       isLive={brokenSinceMs === undefined}
       foot={data?.leader !== undefined && <LeaderName address={data.leader} />}
     >

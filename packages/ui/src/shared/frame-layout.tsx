@@ -1,7 +1,7 @@
 import type { ReactNode } from "react";
 import { numberText, switchLanguage } from "./language.ts";
 import { PlainLink } from "./plain-link.tsx";
-import { type RailEntry, type Side, clusterEntry, isWithin, pageAt, railEntries } from "./rail.ts";
+import { type RailEntry, type Side, clusterEntries, isWithin, pageAt, railEntries } from "./rail.ts";
 import { type Scheme, chooseScheme } from "./scheme.ts";
 import { messages } from "./messages.ts";
 
@@ -13,6 +13,7 @@ export interface RailProps {
   /** The counts shown next to the navigation entries, by entry key. */
   readonly counts?: Readonly<Record<string, number | undefined>>;
   readonly hasClusterApi?: boolean;
+  readonly isAdmin?: boolean;
   readonly isLive: boolean;
   /** Content for the foot of the navigation rail, such as the current leader. */
   readonly foot?: ReactNode;
@@ -52,13 +53,17 @@ export function RailLinks(props: RailProps): ReactNode {
   return (["services", "cluster"] as const).map((side) => <RailSection key={side} {...props} half={side} />);
 }
 
-function RailSection({ half, side, otherUrl, counts, page, hasClusterApi }: RailProps & { half: Side }): ReactNode {
+function RailSection({ half, side, otherUrl, counts, page, hasClusterApi, isAdmin }: RailProps & { half: Side }): ReactNode {
   const isOwn = half === side;
   const missing = otherUrl === undefined ? messages.looking : half === "services" ? messages.noMarathon : messages.noMaster;
   return (
     <>
       <p className="half">{messages[half]}</p>
-      {half === "cluster" && hasClusterApi && <OwnLink entry={clusterEntry} page={page} amount={undefined} />}
+      {half === "cluster" &&
+        hasClusterApi &&
+        clusterEntries
+          .filter((entry) => isAdmin || !entry.isForAdmins)
+          .map((entry) => <OwnLink key={entry.key} entry={entry} page={page} amount={undefined} />)}
       {!isOwn && typeof otherUrl !== "string" ? (
         <p className="missing">{missing}</p>
       ) : (

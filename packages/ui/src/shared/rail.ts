@@ -15,6 +15,7 @@ export interface RailEntry {
   readonly covers?: readonly string[];
   /** Whether narrow screens hide the entry behind "More". */
   readonly isWide?: boolean;
+  readonly isForAdmins?: boolean;
 }
 
 /** The entries of the navigation rail. Add new pages here. */
@@ -43,14 +44,12 @@ export const railEntries: readonly RailEntry[] = [
   { key: "maintenance", side: "cluster", text: messages.maintenance, path: "/maintenance", keys: "g m", isWide: true },
 ];
 
-/** Marathon serves this page if it has a cluster API. The link is listed with the master's pages, which describe the cluster too. */
-export const clusterEntry: RailEntry = {
-  key: "machines",
-  side: "services",
-  text: messages.machines,
-  path: "/cluster",
-  isWide: true,
-};
+/** Marathon serves these pages if it has a cluster API. They are listed with the master's pages, which describe the cluster too. */
+export const clusterEntries: readonly RailEntry[] = [
+  { key: "machines", side: "services", text: messages.machines, path: "/cluster", isWide: true },
+  { key: "teams", side: "services", text: messages.teams, path: "/teams", isWide: true },
+  { key: "settings", side: "services", text: messages.settings, path: "/settings", isWide: true, isForAdmins: true },
+];
 
 /** Whether a page belongs to an entry, so that the entry is highlighted as current. */
 export function isWithin({ path, covers = [] }: Pick<RailEntry, "path" | "covers">, page: string): boolean {
