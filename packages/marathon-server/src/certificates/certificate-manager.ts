@@ -209,7 +209,10 @@ export class CertificateManager {
     const { acme } = this.#parts;
     const orders = this.#acmeOrders();
     if (!acme || !orders)
-      return { problem: "ACME is disabled. Start Marathon with --acme_directory, such as --acme_directory=letsencrypt" };
+      return {
+        problem:
+          "ACME is disabled. Run `mesolite config set marathon.acme_directory letsencrypt`, or start Marathon with --acme_directory",
+      };
     const failure = record.failure?.directory === acme.directory ? record.failure : undefined;
     const problem = failure && `The last ACME order for ${host} failed: ${failure.message}`;
     if (orders.isRunning(host)) return { problem };
