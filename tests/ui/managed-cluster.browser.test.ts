@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { text } from "node:stream/consumers";
-import type { BackupList, ClusterStatus, JoinTokenInfo, MachineReport, User } from "@mesolite/api";
+import type { BackupList, ClusterStatus, JoinTokenInfo, MachineReport, Setting, SettingsChange, User } from "@mesolite/api";
 import { expect, onTestFinished, test } from "vitest";
 import { need } from "../support/needs.ts";
 import { checkAppearance } from "./appearance.ts";
@@ -68,6 +68,30 @@ const backups: BackupList = {
   backups: [{ name: "scheduled-1.backup", kind: "scheduled", createdAtMs: nowMs - dayMs / 8, bytes: 48_000 }],
 };
 
+const common = { type: "string", scope: "cluster", overrides: [] } as const;
+const settings: readonly Setting[] = [
+  { ...common, key: "agent.docker_config", help: "Registry logins", restarts: "agent", value: "(hidden)", isHidden: true },
+  {
+    ...common,
+    key: "agent.gc_delay",
+    help: "Sandbox lifetime",
+    restarts: "agent",
+    value: "3days",
+    overrides: [{ machine: "elm", value: "1days" }],
+  },
+  { ...common, key: "marathon.max_running_deployments", help: "Concurrent deployments", restarts: "marathon", default: "100" },
+];
+const failedChange: SettingsChange = {
+  id: 1,
+  by: "admin",
+  atMs: nowMs,
+  summary: "set agent.isolation=bogus",
+  state: "rolledBack",
+  remaining: 0,
+  skipped: [],
+  error: "elm: agent exited with status 1: unknown isolator bogus",
+};
+
 async function mockClusterApi() {
   const api = {
     url: "",
@@ -84,6 +108,7 @@ async function mockClusterApi() {
     if (route === "DELETE /join-tokens/f3a9c1") api.joinTokens.pop();
     if (route === "DELETE /users/ann") api.users.pop();
     const { role, joinTokens, users } = api;
+    if (route.startsWith("GET /settings")) return { settings, unknown: [], changes: [failedChange] };
     if (route === "GET /status") return status;
     return route === "GET /backups"
       ? backups
@@ -156,5 +181,32 @@ test("shows the machines to everybody, and lets an administrator manage join tok
   await page.goto(`${cluster.marathonUrl}/ui/#/jobs`);
   await page.locator('a[href$="/jobs/create"]').waitFor({ state: "attached" });
   await page.locator('a[href$="/jobs/create"]').waitFor({ state: "hidden" });
+  expect([...problems, ...errors]).toEqual([]);
+});
+
+test("lets an administrator change a setting and remove an override, and explains a rollback", async (context) => {
+  need(context, "chromium");
+  const api = await mockClusterApi();
+  await using cluster = await startCluster(["--no-dns", "--no-proxy", `--marathon.cluster_api=${api.url}`]);
+  await using browser = await openBrowser();
+  const { page, errors } = browser;
+  await page.goto(`${cluster.marathonUrl}/ui/`);
+  await page.getByRole("link", { name: "Settings" }).click();
+  await page.getByRole("status").filter({ hasText: "unknown isolator bogus" }).waitFor();
+  const [dialog, reset] = [page.getByRole("dialog"), page.getByRole("button", { name: "Reset agent.gc_delay on elm" })];
+  const problems = [...(await checkAppearance(page, "settings", reset))];
+  await reset.click();
+  await dialog.getByRole("button", { name: "Reset" }).click();
+  await dialog.waitFor({ state: "detached" });
+  await page.getByRole("searchbox", { name: "Search all settings" }).fill("concurrent");
+  await page.getByRole("button", { name: "Change marathon.max_running_deployments" }).click();
+  await dialog.getByLabel("Value").fill("200");
+  problems.push(...(await checkAppearance(page, "settings-dialog", dialog.getByText("one machine at a time"))));
+  await dialog.getByRole("button", { name: "Apply" }).click();
+  await dialog.waitFor({ state: "detached" });
+  expect(api.writes).toEqual([
+    'POST /settings/changes {"edits":[{"key":"agent.gc_delay","machine":"elm"}]}',
+    'POST /settings/changes {"edits":[{"key":"marathon.max_running_deployments","value":"200"}]}',
+  ]);
   expect([...problems, ...errors]).toEqual([]);
 });

@@ -53,9 +53,14 @@ const hardware = keys(
   "agent.containerizers agent.isolation agent.default_role agent.cdi_spec_dirs agent.eth0_name agent.network_link_speed agent.recover",
 );
 
+/** These need a file or an isolator that another machine may lack, and would then keep its daemon from starting. */
+const dependents = keys(
+  "*.http_token_audience agent.cgroups_io_limit agent.*gress_* agent.qos_controller agent.resource_estimator",
+);
+
 /** Whether a flag of `init` describes that machine, whatever its value. */
 export function describesMachine(key: string): boolean {
-  return [machineOnlyKeys, hardware, addresses, locations].some((pattern) => pattern.test(key));
+  return [machineOnlyKeys, hardware, dependents, addresses, locations].some((pattern) => pattern.test(key));
 }
 
 /** The URL of a webhook often is its only credential. */
