@@ -1,9 +1,9 @@
-import type { Quantities, Resource } from "@mesolite/resources";
+import type { Quantities } from "@mesolite/resources";
 
 /** A framework's capabilities, from FrameworkInfo.capabilities. */
 export interface FrameworkTraits {
-  /** Whether a resource belongs to another framework of the role, and must not be offered. */
-  readonly isForeign?: (resource: Resource) => boolean;
+  /** The ID of a team's framework, which is not offered the reservations that Marathon holds in the same role. */
+  readonly teamFrameworkId?: string;
   readonly multiRole: boolean;
   readonly gpuResources: boolean;
   readonly regionAware: boolean;

@@ -72,3 +72,4 @@ export {
   noVolumesAttribute,
   unclaimedVolumesAttributeName,
 } from "./agent-markers.ts";
+export { isReservedForApp } from "./reserved-for-app.ts";

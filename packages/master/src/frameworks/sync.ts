@@ -1,10 +1,9 @@
 import type { FrameworkSpec } from "@mesolite/allocator";
 import { teamOf } from "@mesolite/http-api";
 import { type Quantities, quantitiesFromNumbers } from "@mesolite/resources";
-import type { FrameworkInfo, OfferFilters, Resource } from "@mesolite/wire";
+import type { FrameworkInfo, OfferFilters } from "@mesolite/wire";
 import { ConstraintExclusion } from "../offers/constraints.ts";
 import { publishFrameworkAdded, publishFrameworkUpdated } from "../outbox/operator-events.ts";
-import { isReservedForApp } from "../permissions/team-reservations.ts";
 import { describeFramework, failoverTimeoutMs } from "../state/framework-info.ts";
 import { type FrameworkRecord, newFrameworkMetrics } from "../state/framework.ts";
 import { log, setTimer, type Turn } from "../turn.ts";
@@ -43,9 +42,7 @@ function specOf({ state }: Turn, framework: FrameworkRecord): FrameworkSpec {
       sharedResources: capabilities.has("SHARED_RESOURCES"),
       revocableResources: capabilities.has("REVOCABLE_RESOURCES"),
       reservationRefinement: capabilities.has("RESERVATION_REFINEMENT"),
-      ...(teamOf(framework.info) !== undefined && {
-        isForeign: (resource: Resource) => isReservedForApp(resource, framework.id),
-      }),
+      ...(teamOf(framework.info) !== undefined && { teamFrameworkId: framework.id }),
     },
     ...(minAllocatable.size > 0 ? { minAllocatable } : {}),
     ...(offerConstraints ? { exclusion: new ConstraintExclusion(state.agents, offerConstraints) } : {}),

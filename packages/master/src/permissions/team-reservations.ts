@@ -1,20 +1,11 @@
 /** A team's frameworks share their role with the team's apps, whose reservations and volumes only Marathon may touch. */
 import { type Acls, isWithinPath, teamOf } from "@mesolite/http-api";
-import { resourcesOfOperation } from "@mesolite/resources";
-import type { Offer_Operation, Resource } from "@mesolite/wire";
+import { isReservedForApp, resourcesOfOperation } from "@mesolite/resources";
+import type { Offer_Operation } from "@mesolite/wire";
 import type { AgentRecord } from "../state/agent.ts";
 import type { FrameworkRecord } from "../state/framework.ts";
 import { operationPermissions } from "./operations.ts";
 import { type Permission, permissionProblem } from "./permission.ts";
-
-/** Whether a resource is reserved for an app of a Marathon other than this framework. */
-export function isReservedForApp({ reservations }: Resource, frameworkId: string): boolean {
-  return (
-    reservations?.some(({ labels }) =>
-      labels?.labels?.some(({ key, value }) => key === "marathon_framework_id" && value !== frameworkId),
-    ) === true
-  );
-}
 
 /**
  * Returns an error if a framework may not perform an operation other than a launch. A team's framework needs no rules for its own
