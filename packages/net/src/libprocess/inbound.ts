@@ -3,6 +3,7 @@ import { createServer, type Server, type Socket } from "node:net";
 import { oneLine } from "@mesolite/base";
 import {
   defaultParserLimits,
+  authentication,
   formatUpid,
   type IncomingMessage,
   MessageParser,
@@ -18,6 +19,7 @@ import { writeResponse } from "../http/write-response.ts";
 import { type Acceptor, openAcceptor } from "../tls/acceptor.ts";
 import { certifiedPeer } from "../tls/peer-certificate.ts";
 import { clusterTls } from "../tls/tls.ts";
+import { FrameworkAddresses } from "./framework-addresses.ts";
 import type { LibprocessMessage, LibprocessNodeOptions } from "./node-options.ts";
 
 /**
@@ -29,6 +31,7 @@ const headTimeoutMs = 30_000;
 /** The listening side of a node. It distinguishes libprocess peers from HTTP clients by the first bytes of each connection. */
 export class Inbound {
   received = 0;
+  readonly frameworks = new FrameworkAddresses();
   readonly #options: LibprocessNodeOptions;
   readonly #http: HttpServer;
   readonly #server: Server;
@@ -56,6 +59,10 @@ export class Inbound {
   get port(): number {
     const address = this.#server.address();
     return typeof address === "object" && address ? address.port : this.#options.port;
+  }
+
+  get verifiesSenders(): boolean {
+    return this.#verifiesSenders;
   }
 
   async listen(): Promise<void> {
@@ -159,12 +166,14 @@ export class Inbound {
   }
 
   /** The sender's pid is only a header, which any client can set. A client certificate proves the address in it. */
-  #isForged({ id, host }: Upid, message: LibprocessMessage, socket: Socket): boolean {
+  #isForged(from: Upid, message: LibprocessMessage, socket: Socket): boolean {
     if (!this.#verifiesSenders) return false;
     const { ips, isAgentMachine } = certifiedPeer(socket);
-    const isMaster = id === "master";
-    if (ips.includes(host) && !(isMaster && isAgentMachine)) return false;
-    if (!isMaster && this.#options.isFromFramework?.(message)) return false;
+    const isMaster = from.id === "master";
+    if (ips.includes(from.host) && !(isMaster && isAgentMachine)) return false;
+    const isOwn = (pid: Upid | undefined): boolean => pid === undefined || this.frameworks.allows(pid, socket);
+    const isFromFramework = !isMaster && this.#options.isFromFramework?.(message);
+    if (isFromFramework && isOwn(from) && isOwn(authenticatedPid(message))) return false;
     const peer = socket.remoteAddress ?? "an unknown address";
     const problem = `it has no valid client certificate for the sender ${oneLine(message.from, 100)} (LIBPROCESS_SSL_VERIFY_SENDERS)`;
     this.#options.onNote?.(`Rejected a message from ${peer}: ${problem}`, peer);
@@ -216,4 +225,14 @@ function onQuietError(): void {
 
 function onQuietEnd(this: Socket): void {
   this.end();
+}
+
+/** A login acts for a second process, whose previous login it ends. */
+function authenticatedPid({ name, body }: LibprocessMessage): Upid | undefined {
+  if (name !== "mesos.internal.AuthenticateMessage") return undefined;
+  try {
+    return parseUpid(authentication.AuthenticateMessage.decode(body).pid);
+  } catch {
+    return undefined; // The receiver reports the invalid message.
+  }
 }

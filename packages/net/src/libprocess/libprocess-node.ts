@@ -1,4 +1,5 @@
 import { encodeMessage, parseUpid, type Upid } from "@mesolite/wire";
+import { isDriverId } from "./framework-addresses.ts";
 import { Inbound } from "./inbound.ts";
 import type { LibprocessNodeOptions } from "./node-options.ts";
 import { Peer } from "./peer.ts";
@@ -99,7 +100,7 @@ class Node implements LibprocessNode {
 
   unlink(pid: string): void {
     const to = parseUpid(pid);
-    if (to) this.#peers.get(`${to.host}:${to.port}`)?.unlink(pid);
+    if (to) this.#peers.get(this.#keyOf(to))?.unlink(pid);
   }
 
   disconnect(): void {
@@ -124,14 +125,28 @@ class Node implements LibprocessNode {
     return parsed;
   }
 
-  #peer({ host, port }: { readonly host: string; readonly port: number }): Peer {
-    const key = `${host}:${port}`;
+  #acceptsFrameworks({ id }: Upid): boolean {
+    return this.#inbound.verifiesSenders && isDriverId(id);
+  }
+
+  /** A connection that accepts a framework's certificate is never shared with the messages for a daemon at the same address. */
+  #keyOf(to: Upid): string {
+    return `${this.#acceptsFrameworks(to) ? "driver@" : ""}${to.host}:${to.port}`;
+  }
+
+  #peer(to: Upid): Peer {
+    const { host, port } = to;
+    const key = this.#keyOf(to);
     const known = this.#peers.get(key);
     if (known) return known;
     const peer = new Peer({
       host,
       port,
       tls: this.#options.tls,
+      ...(this.#acceptsFrameworks(to) && {
+        acceptsFrameworks: true,
+        onConnected: (socket) => this.#inbound.frameworks.connected(to, socket),
+      }),
       queueBytes: this.#options.queueBytesPerPeer ?? 64 * 2 ** 20,
       onNote: (message) => this.#options.onNote?.(message, host),
       onGone: (brokenLinks, lostMessages) => {

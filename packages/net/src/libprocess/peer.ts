@@ -8,6 +8,9 @@ export interface PeerOptions {
   readonly port: number;
   /** Defaults to the process-wide settings. */
   readonly tls?: Tls | undefined;
+  /** Whether the node may have the certificate of a framework. */
+  readonly acceptsFrameworks?: boolean;
+  readonly onConnected?: (socket: Socket) => void;
   readonly queueBytes: number;
   /** A connection that has no links is closed after this long without traffic. Default 60 s. */
   readonly idleMs?: number;
@@ -49,10 +52,14 @@ export class Peer {
 
   constructor(options: PeerOptions) {
     this.#options = options;
-    const { host, port, tls = clusterTls() } = options;
+    const { host, port, acceptsFrameworks, tls = clusterTls() } = options;
     const isSecure = tls.settings.isEnabled;
     const timeoutMs = isSecure ? handshakeTimeoutMs : connectTimeoutMs;
-    this.#cancelConnect = connectTo({ host, port, isSecure, timeoutMs }, (error, socket) => this.#opened(error, socket), tls);
+    this.#cancelConnect = connectTo(
+      { host, port, isSecure, timeoutMs, acceptsFrameworks },
+      (error, socket) => this.#opened(error, socket),
+      tls,
+    );
   }
 
   /** @returns false when the message was dropped because the queue is full */
@@ -100,6 +107,7 @@ export class Peer {
       return this.#end();
     }
     this.#socket = socket;
+    this.#options.onConnected?.(socket);
     // Use a "timeout" listener, because a callback passed to `setTimeout` would be called only once.
     socket.setTimeout(this.#idleMs);
     socket.on("timeout", () => this.#timedOut(socket));

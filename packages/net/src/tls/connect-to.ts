@@ -13,6 +13,8 @@ export interface Destination {
   readonly timeoutMs: number;
   /** Whether to reject a server that has the certificate of an agent machine. */
   readonly rejectsAgentMachines?: boolean | undefined;
+  /** Whether to accept the certificate of a framework instead of one for the host. */
+  readonly acceptsFrameworks?: boolean | undefined;
 }
 
 /** Called once. This is the signature that undici and `node:http` expect. */
@@ -63,7 +65,7 @@ async function reach(to: Destination, open: () => Promise<Socket>, tls: Tls): Pr
   const plain = await open();
   if (!to.isSecure) return plain;
   const { secured } = await import("./secured.ts"); // Imported lazily, because most programs never need Node's TLS module.
-  const secure = await secured(plain, to.host, tls);
+  const secure = await secured(plain, to.host, tls, to.acceptsFrameworks);
   if (secure && to.rejectsAgentMachines && certifiedPeer(secure).isAgentMachine) {
     secure.destroy();
     throw new TlsProblem(`${to.host} is an agent machine, so the password was not sent. Use the address of a master machine`);

@@ -1,6 +1,7 @@
 import { execFile } from "node:child_process";
 import { copyFileSync, readFileSync } from "node:fs";
 import { connect, createServer, type Socket } from "node:net";
+import { authentication } from "@mesolite/wire";
 import { onTestFinished, expect, test, vi } from "vitest";
 import { openLab, tlsOf } from "../../test/lab.ts";
 import { fetchText } from "../http/open-url.ts";
@@ -9,11 +10,12 @@ import { openLibprocessNode } from "../libprocess/libprocess-node.ts";
 import { agentPassword, clusterPassword } from "../tokens/cluster-password.ts";
 import { connectTo } from "./connect-to.ts";
 import { openAcceptor } from "./acceptor.ts";
-import { agentUnit } from "./peer-certificate.ts";
+import { agentUnit, frameworkUnit } from "./peer-certificate.ts";
 import { Tls, tlsFrom, useClusterTls } from "./tls.ts";
 import { makeCa } from "./make-certificates.ts";
 
 const here = ["127.0.0.1", "localhost"];
+const login = "mesos.internal.AuthenticateMessage";
 const downgrade = { LIBPROCESS_SSL_SUPPORT_DOWNGRADE: "true" };
 const lenient = { LIBPROCESS_SSL_VERIFY_SERVER_CERT: "false" };
 
@@ -25,7 +27,7 @@ async function node(tls: Tls | undefined) {
     port: 0,
     tls,
     listener: (request, response) => void response.end(`asked ${request.url}`),
-    isFromFramework: ({ name }) => name === "ofFramework",
+    isFromFramework: ({ name }) => name === "ofFramework" || name === login,
     onMessage: ({ from, name }) => messages.push(`${name} from ${from}`),
     onLinkBroken: (pid) => messages.push(`broken ${pid}`),
     onNote: (line) => notes.push(line),
@@ -144,6 +146,7 @@ test("with VERIFY_SENDERS, only a framework's message is accepted without a cert
   const senders = {
     certified: tlsOf(lab.env(here)),
     agentMachine: tlsOf(lab.env(here, { unit: agentUnit })),
+    framework: tlsOf(lab.env(["framework.invalid"], { unit: frameworkUnit })),
     otherHost: tlsOf(lab.env(["127.0.0.2"])),
     otherCa: tlsOf(lab.env(here, { signer: makeCa({ name: "other", ...validity }) })),
     expired: tlsOf(lab.env(here, { days: -1 })),
@@ -180,6 +183,33 @@ test("with VERIFY_SENDERS, only a framework's message is accepted without a cert
     10_000,
   );
   expect(messages[0]).toMatch(/^real /);
+});
+
+test("a framework's certificate receives only a driver's messages, and protects the driver's address", async () => {
+  const lab = openLab();
+  const master = await node(tlsOf(lab.env(here), { LIBPROCESS_SSL_VERIFY_SENDERS: "1" }));
+  const newTls = (): Tls => tlsOf(lab.env(["framework.invalid"], { unit: frameworkUnit }));
+  const own = newTls();
+  const driver = await node(own);
+  const pid = driver.node.pid("scheduler-1");
+  master.node.send("master", pid, "offer", new Uint8Array());
+  await vi.waitUntil(() => driver.messages.length === 1, 10_000);
+  for (const id of ["slave(1)", "master"]) master.node.send("master", driver.node.pid(id), "task", new Uint8Array());
+  await vi.waitUntil(() => master.node.stats.dropped === 2, 10_000);
+  useTls(own);
+  await expect(fetchText(`https://${driver.node.address}/`)).rejects.toThrow("framework.invalid");
+
+  const statuses: number[] = [];
+  const loginBody = Buffer.from(authentication.AuthenticateMessage.encode({ pid })).toString();
+  for (const tls of [own, newTls(), tlsFrom({ LIBPROCESS_SSL_ENABLED: "1" })])
+    for (const [from, name, json] of [
+      [pid, "ofFramework", ""],
+      ["authenticatee@127.0.0.1:1", login, loginBody],
+    ] as const) {
+      const headers = { "Libprocess-From": from };
+      statuses.push((await fetchText(`https://${master.node.address}/master/${name}`, { json, headers, tls })).status);
+    }
+  expect(statuses).toEqual([202, 202, 403, 403, 403, 403]);
 });
 
 test("a cluster password is not sent to a server with the certificate of an agent machine", async () => {

@@ -4,10 +4,14 @@ import type { TLSSocket } from "node:tls";
 
 /** The organizational unit in the certificates of the agent machines of a cluster from `mesolite init`. */
 export const agentUnit = "mesolite-agents";
+/** The organizational unit in the certificates from `mesolite framework config`, which name no host. */
+export const frameworkUnit = "mesolite-frameworks";
 
 interface CertifiedPeer {
   readonly ips: readonly string[];
   readonly isAgentMachine: boolean;
+  /** The fingerprint of the certificate, if it is that of a framework. */
+  readonly framework: string | undefined;
 }
 
 /** Reading a certificate is too slow to repeat for every message. */
@@ -21,7 +25,8 @@ export function certifiedPeer(socket: Socket): CertifiedPeer {
     const certificate = secure.authorized ? secure.getPeerCertificate?.() : undefined;
     // Node.js escapes the commas within a name, so splitting is safe.
     const ips = certificate?.subjectaltname?.split(", ").flatMap((name) => /^IP Address:(.+)$/.exec(name)?.[1] ?? []) ?? [];
-    peer = { ips, isAgentMachine: certificate?.subject?.OU === agentUnit };
+    const framework = certificate?.subject?.OU === frameworkUnit ? certificate.fingerprint256 : undefined;
+    peer = { ips, framework, isAgentMachine: certificate?.subject?.OU === agentUnit };
     peers.set(socket, peer);
   }
   return peer;

@@ -1,6 +1,7 @@
 import { isIP, type Socket } from "node:net";
 import { connect, type TLSSocket } from "node:tls";
 import { describeTlsError } from "./handshake-fault.ts";
+import { certifiedPeer } from "./peer-certificate.ts";
 import { peerProblem } from "./peer-problem.ts";
 import type { Tls } from "./tls.ts";
 import { TlsProblem } from "./tls-problem.ts";
@@ -10,7 +11,7 @@ import { TlsProblem } from "./tls-problem.ts";
  * @returns undefined if the peer responds with something other than TLS, or closes the connection
  * @throws if the handshake or verification fails; the socket is then closed
  */
-export async function secured(socket: Socket, host: string, tls: Tls): Promise<TLSSocket | undefined> {
+export async function secured(socket: Socket, host: string, tls: Tls, acceptsFrameworks = false): Promise<TLSSocket | undefined> {
   const { current } = await tls.material();
   const secure = connect({
     socket,
@@ -31,7 +32,8 @@ export async function secured(socket: Socket, host: string, tls: Tls): Promise<T
     if (noTls.has((error as NodeJS.ErrnoException).code ?? "")) return undefined;
     throw error;
   }
-  const problem = tls.settings.verifiesServers ? await peerProblem(secure, host, tls.settings) : undefined;
+  const isFramework = acceptsFrameworks && certifiedPeer(secure).framework !== undefined;
+  const problem = tls.settings.verifiesServers && !isFramework ? await peerProblem(secure, host, tls.settings) : undefined;
   if (problem === undefined && !secure.destroyed) return secure;
   secure.destroy();
   throw problem === undefined ? new Error("the connection was closed") : new TlsProblem(problem);
