@@ -33,15 +33,12 @@ const missing = {
       : "needs ZooKeeper and a Java runtime (package zookeeper)",
   jdk: () => (spawnSync("javac", ["-version"]).status === 0 ? undefined : "needs a JDK (package default-jdk-headless)"),
   pip: () => (spawnSync("python3", ["-m", "pip", "--version"]).status === 0 ? undefined : "needs pip (package python3-pip)"),
+  micromamba: () => (spawnSync("micromamba", ["--version"]).status === 0 ? undefined : "needs micromamba, to install libmesos"),
   maven: () => (spawnSync("mvn", ["-version"]).status === 0 ? undefined : "needs Maven and a Java runtime (package maven)"),
   mpi: () =>
     spawnSync("mpirun", ["--version"]).status === 0 && spawnSync("/usr/bin/python3", ["-c", "import mpi4py"]).status === 0
       ? undefined
       : "needs Open MPI and mpi4py (package python3-mpi4py)",
-  cassandraClient: () =>
-    spawnSync("/usr/bin/python3", ["-c", "import cassandra"]).status === 0
-      ? undefined
-      : "needs Cassandra's client (package python3-cassandra)",
   openFiles: () =>
     Number(spawnSync("sh", ["-c", "ulimit -Hn"], { encoding: "utf8" }).stdout) >= 65_535
       ? undefined

@@ -1,3 +1,4 @@
+import { readFileSync } from "node:fs";
 import type { LeaderWatch } from "@mesolite/net";
 
 /** Watches the leading master of a `zk://` address. The ZooKeeper client is loaded on demand. */
@@ -9,7 +10,13 @@ export function electedMaster(address: string): LeaderWatch {
   return {
     async watchLeader(onChange) {
       const { ZkMembership, ZkSessions } = await import("@mesolite/coordination");
-      const sessions = new ZkSessions({ address, log: (line) => void process.stderr.write(`${line}\n`) });
+      const caFile = process.env["MESOS_ZK_SSL_CA_FILE"]?.replace(/^file:\/\//, "");
+      const ca = caFile ? readFileSync(caFile) : undefined;
+      const sessions = new ZkSessions({
+        address,
+        security: ca && { tls: () => ({ ca }) },
+        log: (line) => void process.stderr.write(`${line}\n`),
+      });
       const watch = await new ZkMembership({ sessions }).watchLeader(onChange);
       return {
         stop() {

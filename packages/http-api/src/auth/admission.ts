@@ -46,7 +46,8 @@ export function secretsOf(
     [...credentials].flatMap(([principal, secret]) => {
       const isHashed = typeof secret !== "string";
       if (isHashed && "publicKey" in secret) return [];
-      return [[principal, { isHashed, bytes: encodeUtf8(isHashed ? secret.sha256 : secret) }] as const];
+      const second = isHashed && secret.frameworkSecret !== undefined ? encodeUtf8(secret.frameworkSecret) : undefined;
+      return [[principal, { isHashed, second, bytes: encodeUtf8(isHashed ? secret.sha256 : secret) }] as const];
     }),
   );
   const hasHashes = [...known.values()].some(({ isHashed }) => isHashed);
@@ -57,6 +58,7 @@ export function secretsOf(
       // The work is the same for an unknown principal, so that the response time does not reveal which principals exist.
       const hash = hasHashes && sha256 ? encodeUtf8(sha256(secret)) : undefined;
       const expected = known.get(principal);
+      if (constantTimeEqual(secret, expected?.second ?? dummySecret) && expected?.second !== undefined) return true;
       const given = expected?.isHashed ? hash : secret;
       return given !== undefined && constantTimeEqual(given, expected?.bytes ?? dummySecret) && expected !== undefined;
     },

@@ -9,6 +9,8 @@ export interface Credential {
 /** The SHA-256 hash of a secret, in lowercase hexadecimal. It can verify an HTTP password, but not a CRAM-MD5 response. */
 export interface HashedSecret {
   readonly sha256: string;
+  /** A second secret of the principal, which also works with CRAM-MD5. */
+  readonly frameworkSecret?: string;
 }
 
 /** Verifies the password that a principal of a cluster from `mesolite init` sends to the agent at `ip`. */
@@ -30,7 +32,8 @@ interface Entry {
 
 /**
  * Parses a credentials file: `{"credentials": [{"principal": …, "secret": …}]}`, or one `PRINCIPAL SECRET` line per principal.
- * A JSON entry may have `secret_sha256`, or `public_key`, `ip` and `not_before`, instead of `secret`.
+ * A JSON entry may have `secret_sha256`, or `public_key`, `ip` and `not_before`, instead of `secret`. An entry with
+ * `secret_sha256` may add a `framework_secret`.
  * @returns the credentials, or an error message that never contains a secret
  */
 export function parseCredentials(text: string): Result<Credentials> {
@@ -54,6 +57,12 @@ export function parseCredential(text: string): Result<Credential> {
   if (others.length > 0) return err(`expected one credential, found ${all.value.size}`);
   if (typeof secret !== "string") return err('a client needs the "secret" itself, not "secret_sha256"');
   return ok({ principal, secret });
+}
+
+/** Returns the secret of an entry that is available in plain text. */
+export function plainSecretOf(secret: Entry["secret"] | undefined): string | undefined {
+  if (typeof secret !== "object") return secret;
+  return "sha256" in secret ? secret.frameworkSecret : undefined;
 }
 
 function looksLikeJson(text: string): boolean {
@@ -81,7 +90,11 @@ function secretOf(entry: unknown): Result<Entry["secret"]> {
   if (hash === undefined) return typeof secret === "string" ? ok(secret) : err('has no string field "secret"');
   if (secret !== undefined) return err('has both "secret" and "secret_sha256"');
   const isHash = typeof hash === "string" && /^[0-9a-f]{64}$/i.test(hash);
-  return isHash ? ok({ sha256: hash.toLowerCase() }) : err('has an invalid "secret_sha256": expected 64 hexadecimal digits');
+  if (!isHash) return err('has an invalid "secret_sha256": expected 64 hexadecimal digits');
+  const [sha256, frameworkSecret] = [hash.toLowerCase(), memberOf(entry, "framework_secret")];
+  if (frameworkSecret === undefined) return ok({ sha256 });
+  if (typeof frameworkSecret === "string" && frameworkSecret !== "") return ok({ sha256, frameworkSecret });
+  return err('has an invalid "framework_secret": expected a non-empty string');
 }
 
 function agentKeyOf(entry: unknown): Result<AgentKey> {

@@ -4,6 +4,7 @@
  */
 import { randomBytes } from "node:crypto";
 import { clusterPassword } from "@mesolite/net";
+import { sha256 } from "../machine/certificates.ts";
 import { derivedKey } from "../machine/derived-secrets.ts";
 import type { ClusterKeys } from "../machine/machine-config.ts";
 
@@ -13,7 +14,9 @@ export function frameworkSecret(
   keys: RootKey,
   user: { readonly passwordSha256: string; readonly passwordSalt?: string | undefined },
 ): string {
-  return secretOf(keys, user.passwordSalt ?? user.passwordSha256);
+  // A master of an earlier release keeps the old salt when it resets a password.
+  const password = user.passwordSalt && secretOf(keys, user.passwordSalt);
+  return password && sha256(password) === user.passwordSha256 ? password : secretOf(keys, user.passwordSha256);
 }
 
 /** The password of an account with the role `framework` is its framework secret. Store the salt with the account. */

@@ -12,7 +12,7 @@ export function zooKeeperLogin(keys: RootKey): string {
   return `${user}:${derivedPassword(keys, "zookeeper")}`;
 }
 
-/** `USER:PASSWORD` of the superuser, which is used only to reconfigure the ensemble. */
+/** `USER:PASSWORD` of the superuser, which is used only to reconfigure the ensemble and to create the nodes of frameworks. */
 export function superuserLogin(keys: RootKey): string {
   return `${superuser}:${derivedPassword(keys, "zookeeper-admin")}`;
 }

@@ -22,6 +22,7 @@ export function serverSettings(
     syncLimit: 6,
     maxSessionTimeout: 60_000,
     maxClientCnxns: 300,
+    enforceQuota: true, // For the state of frameworks.
     // The default lets a server that missed an election wait up to a minute before it contacts the others again.
     "fastleader.maxNotificationInterval": 2000,
     standaloneEnabled: false,

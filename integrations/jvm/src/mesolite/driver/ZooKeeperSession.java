@@ -92,12 +92,16 @@ public final class ZooKeeperSession implements Closeable {
     return new Node(data, response.readInt());
   }
 
-  /** Creates a persistent node. If the session has credentials, the node is world-readable and only its creator can change it. */
+  /**
+   * Creates a persistent node. If the session has credentials, only its creator can change the node. As in libmesos, all can read
+   * it, except below a path from `mesolite framework config`.
+   */
   public void create(String path, byte[] data) throws IOException {
+    boolean addsReaders = isAuthenticated && !path.matches(".*/frameworks/[^/]+-[0-9a-f]{32}/.*");
     execute(CREATE, path, out -> {
       writeBytes(out, data);
-      out.writeInt(isAuthenticated ? 2 : 1);
-      if (isAuthenticated) writePermission(out, READ, "world", "anyone");
+      out.writeInt(addsReaders ? 2 : 1);
+      if (addsReaders) writePermission(out, READ, "world", "anyone");
       if (isAuthenticated) writePermission(out, ALL, "auth", "");
       else writePermission(out, ALL, "world", "anyone");
       out.writeInt(0); // No flags.

@@ -1,6 +1,6 @@
 import { unreachable } from "@mesolite/base";
 import { decodeUtf8 } from "@mesolite/wire";
-import type { Credentials } from "../credentials.ts";
+import { type Credentials, plainSecretOf } from "../credentials.ts";
 import { type AuthenticateeMessage, type AuthenticatorMessage, cramMd5, excerpt, type HmacMd5 } from "./messages.ts";
 
 /**
@@ -77,8 +77,7 @@ function verify(given: Uint8Array, response: Uint8Array, { credentials, hmacMd5 
   const end = text.lastIndexOf(" ");
   if (end < 0) return fail("The response does not consist of a principal and a digest");
   const principal = text.slice(0, end);
-  const listed = credentials.get(principal);
-  const secret = typeof listed === "string" ? listed : undefined; // A hash cannot verify the digest.
+  const secret = plainSecretOf(credentials.get(principal)); // A hash cannot verify the digest.
   // Compute the digest even for an unknown principal, so that timing does not reveal which principals exist.
   const matches = sameDigest(hmacMd5(secret ?? "", given), text.slice(end + 1));
   if (secret === undefined || !matches) {

@@ -92,16 +92,20 @@ public class ZooKeeperState extends AbstractState {
 
   private boolean replace(ZooKeeperSession session, Variable old, Variable stored, byte[] entry) throws IOException {
     Node node = readIfExists(session, old.name);
-    if (node == null) {
-      for (int end = root.indexOf('/', 1); !root.isEmpty(); end = root.indexOf('/', end + 1)) {
-        String parent = end < 0 ? root : root.substring(0, end);
-        unlessConflict(() -> session.create(parent, new byte[0]));
-        if (end < 0) break;
-      }
-      return unlessConflict(() -> session.create(pathOf(old.name), entry));
-    }
+    if (node == null) return unlessConflict(() -> createWithParents(session, pathOf(old.name), entry));
     if (Arrays.equals(uuidOf(node), stored.uuid)) return true; // An earlier attempt succeeded, but its response was lost.
     return Arrays.equals(uuidOf(node), old.uuid) && unlessConflict(() -> session.write(pathOf(old.name), entry, node.version));
+  }
+
+  /** Starts with the node itself, because the client may have no permissions on the ancestors that exist. */
+  private static void createWithParents(ZooKeeperSession session, String path, byte[] data) throws IOException {
+    try {
+      session.create(path, data);
+    } catch (RejectedException e) {
+      if (e.code != RejectedException.NO_NODE) throw e;
+      unlessConflict(() -> createWithParents(session, path.substring(0, path.lastIndexOf('/')), new byte[0]));
+      session.create(path, data);
+    }
   }
 
   private interface Change {

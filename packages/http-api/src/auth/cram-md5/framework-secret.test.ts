@@ -1,0 +1,32 @@
+import { assert } from "@mesolite/base";
+import { decodeUtf8, encodeUtf8 } from "@mesolite/wire";
+import { expect, test } from "vitest";
+import { secretsOf } from "../admission.ts";
+import { parseCredentials } from "../credentials.ts";
+import { stepSession } from "./authenticator-session.ts";
+
+const secret_sha256 = "a".repeat(64);
+
+test.for([
+  ["etl", "second", true, "completed"],
+  ["etl", "password", true, "refused"],
+  ["etl", secret_sha256, false, "refused"],
+  ["viewer", "second", false, "refused"],
+  ["viewer", "", false, "refused"],
+] as const)("%s with the secret '%s': HTTP %s, CRAM-MD5 %s", ([principal, secret, isAccepted, phase]) => {
+  const parsed = parseCredentials(
+    JSON.stringify([
+      { principal: "etl", secret_sha256, framework_secret: "second" },
+      { principal: "viewer", secret_sha256 },
+    ]),
+  );
+  assert(parsed.ok, "the file is valid");
+  const sha256 = (bytes: Uint8Array): string => (decodeUtf8(bytes) === "password" ? secret_sha256 : "b".repeat(64));
+  expect(secretsOf(parsed.value, sha256).accepts(principal, encodeUtf8(secret))).toBe(isAccepted);
+  const { session } = stepSession(
+    { phase: "challenged", challenge: new Uint8Array() },
+    { name: "mesos.internal.AuthenticationStepMessage", body: { data: encodeUtf8(`${principal} digest-${secret}`) } },
+    { credentials: parsed.value, hmacMd5: (key) => `digest-${key}` },
+  );
+  expect(session.phase).toBe(phase);
+});

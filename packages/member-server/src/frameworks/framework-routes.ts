@@ -1,0 +1,99 @@
+import { posix } from "node:path";
+import { type FrameworkConfig, frameworkOperations } from "@mesolite/api";
+import { tlsTrusting } from "@mesolite/client/contexts";
+import { addressesOf } from "@mesolite/membership";
+import { findLeader, type HttpRequest, type HttpResponse, jsonResponse } from "@mesolite/net";
+import { ClusterError } from "../cluster-error.ts";
+import { type Caller, readJsonBody } from "../http/route.ts";
+import type { MasterContext } from "../sync/open-master.ts";
+import { parseZooKeeperFlags } from "../zookeeper/zookeeper-flags.ts";
+import { frameworkAccount } from "./framework-account.ts";
+import { issueFrameworkCertificate } from "./framework-certificate.ts";
+import { frameworkSecret } from "./framework-secret.ts";
+import { ensureStateNode } from "./state-node.ts";
+
+const noPlainPort =
+  "libmesos cannot use ZooKeeper over TLS, so it gets the address of the current leader and will not follow a new one. Mesolite's JVM driver does. To change that, an administrator runs: mesolite config set zookeeper.plain_port 2181";
+const isAdministrator = "The secret has an administrator's permissions at the masters. Prefer a framework account, with --user";
+
+export const frameworkRoutes = {
+  async createFrameworkConfig(request: HttpRequest, caller: Caller, context: MasterContext): Promise<HttpResponse> {
+    const { name = "" } = request.params;
+    if (!/^[a-z0-9][\w.-]{0,63}$/i.test(name))
+      throw new ClusterError(
+        "invalidParameter",
+        "The name of a framework must have up to 64 letters, digits and the characters . _ -, and start with a letter or digit",
+      );
+    const body = await readJsonBody(request, frameworkOperations.createFrameworkConfig.body, 4_096);
+    const { keys, store, replica, ensemble, log } = context;
+    const { account, team } = frameworkAccount(await store.read(), caller, body);
+    const ca = keys.ca.certificate;
+    const { master: masters, zookeeper } = addressesOf(replica.view);
+    const [, servers = ""] = zookeeper.split(/\/+/);
+    const plainServers = plainServersOf(context, servers);
+    const config = {
+      name,
+      role: team ?? "*",
+      principal: account.name,
+      secret: frameworkSecret(keys, account),
+      master: plainServers === undefined ? await leaderAddress(masters, ca) : zookeeper.replace(servers, plainServers),
+      masters,
+      zookeeper: { servers, plainServers, ...(await ensureStateNode(context, team, name)) },
+      notes: [
+        ...(ensemble && plainServers === undefined ? [noPlainPort] : []),
+        ...(account.role === "admin" ? [isAdministrator] : []),
+      ],
+    };
+    const { certificate, key } = await issueFrameworkCertificate(keys.ca);
+    const environment = environmentOf(config, body.directory ?? ".", ensemble !== undefined);
+    const script = Object.entries(environment).map(
+      ([variable, value]) => `export ${variable}='${value.replaceAll("'", `'\\''`)}'\n`,
+    );
+    const files = { "env.sh": script.join(""), "ca.pem": ca, "cert.pem": certificate, "key.pem": key, secret: config.secret };
+    log.info(`${caller.principal} configured the framework ${name} for the user ${account.name} and the role ${config.role}`);
+    return jsonResponse({ ...config, environment, files } satisfies FrameworkConfig);
+  },
+};
+
+function plainServersOf(context: MasterContext, servers: string): string | undefined {
+  if (!context.ensemble) return context.zookeeper().security.tls ? undefined : servers;
+  const flags = parseZooKeeperFlags(context.config.flags.zookeeper ?? []);
+  const port = flags.ok ? flags.value.plainPort : undefined;
+  return port === undefined ? undefined : servers.replace(/:\d+(?=,|$)/g, `:${port}`);
+}
+
+async function leaderAddress(masters: readonly string[], ca: string): Promise<string> {
+  try {
+    return new URL(await findLeader(masters, { tls: tlsTrusting(ca) })).host;
+  } catch (error) {
+    throw new ClusterError("unavailable", `There is no leading master (${(error as Error).message}). Retry later`);
+  }
+}
+
+function environmentOf(
+  { zookeeper, ...config }: Omit<FrameworkConfig, "environment" | "files">,
+  directory: string,
+  isManaged: boolean,
+): Record<string, string> {
+  const path = (file: string): string => posix.join(directory, file);
+  return {
+    MESOS_MASTER: config.master,
+    MESOS_MASTERS: config.masters.join(","),
+    MESOS_ROLE: config.role,
+    MESOS_PRINCIPAL: config.principal,
+    MESOS_SECRET: config.secret,
+    LIBPROCESS_SSL_ENABLED: "true",
+    LIBPROCESS_SSL_CA_FILE: path("ca.pem"),
+    LIBPROCESS_SSL_CERT_FILE: path("cert.pem"),
+    LIBPROCESS_SSL_KEY_FILE: path("key.pem"),
+    // Older versions of libmesos do not know the name VERIFY_SERVER_CERT.
+    LIBPROCESS_SSL_VERIFY_CERT: "true",
+    LIBPROCESS_SSL_VERIFY_IPADD: "true",
+    LIBPROCESS_SSL_HOSTNAME_VALIDATION_SCHEME: "openssl",
+    ZK_SERVERS: zookeeper.servers,
+    ...(zookeeper.plainServers !== undefined && { ZK_PLAIN_SERVERS: zookeeper.plainServers }),
+    ZK_PATH: zookeeper.path,
+    ZK_AUTH: zookeeper.auth,
+    ...(isManaged && { MESOS_ZK_SSL_CA_FILE: path("ca.pem") }),
+  };
+}
