@@ -3,6 +3,7 @@ import {
   isAllocatableTo,
   isDivisible,
   isReserved,
+  isReservedForApp,
   isRevocable,
   isShared,
   resourcesHaveQuantities,
@@ -171,7 +172,7 @@ function eligible(pool: PoolView, agent: number, extras: Resources, role: string
 function capable(extras: Resources, traits: FrameworkTraits): Resources {
   return extras.filter(
     (extra) =>
-      traits.isForeign?.(extra) !== true &&
+      (traits.teamFrameworkId === undefined || !isReservedForApp(extra, traits.teamFrameworkId)) &&
       (traits.sharedResources || !isShared(extra)) &&
       (traits.revocableResources || !isRevocable(extra)) &&
       (traits.reservationRefinement || !hasRefinedReservations(extra)),
