@@ -93,6 +93,15 @@ describe("apply", () => {
     });
   });
 
+  test("tells a deployer how to move the project into its group", async () => {
+    const marathon = await serve(({ url }, response) => {
+      if (url === "/v2/groups/shop") response.writeHead(403).end('{"message":"no","code":"forbidden"}');
+      else response.end('{"steps":[],"apps":[],"deployments":[]}');
+    });
+    const failure = apply([directoryWith({ "compose.yaml": shop })], { wait: false, master: "", marathon });
+    await expect(failure).rejects.toThrow("x-mesolite: { id: /TEAM/shop }");
+  });
+
   test("stores no secret if Marathon rejects an app, and names that app", async () => {
     const rejection = { message: "Object is not valid", details: [{ path: "/apps(0)/mem", errors: ["too low"] }] };
     expect(await applied({}, rejection)).toEqual({ error: expect.stringContaining("/shop/web: /mem"), writes: [] });

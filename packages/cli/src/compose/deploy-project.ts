@@ -1,6 +1,6 @@
 /** The steps that `apply` and `plan` take for a Compose project, in addition to those for its group. */
 import { composeServiceLabel, type Group } from "@mesolite/api";
-import { change, marathonAt, optional } from "../cluster/request.ts";
+import { attempt, change, marathonAt } from "../cluster/request.ts";
 import { CommandError } from "../report.ts";
 import { print } from "../terminal/print.ts";
 import type { ConvertedProject } from "./convert-compose.ts";
@@ -13,8 +13,14 @@ import { problemLine } from "./problems.ts";
  * @throws CommandError
  */
 export async function requireOwnGroup(file: string, { group }: ConvertedProject, marathon: string): Promise<void> {
-  const existing = await optional(marathonAt(marathon).groups.get(group.id));
-  if (!existing) return;
+  const outcome = await attempt(marathonAt(marathon).groups.get(group.id));
+  if (outcome.kind === "notFound") return;
+  if (outcome.kind === "failed") {
+    const id = `/TEAM/${group.id.split("/").at(-1)}`;
+    const advice = `. To deploy the project in your team's group, add this line to ${file}: x-mesolite: { id: ${id} }`;
+    throw new CommandError(outcome.message + (outcome.isForbidden ? advice : ""));
+  }
+  const existing = outcome.value;
   const services = new Set(existing.apps?.flatMap(({ id, labels }) => (labels[composeServiceLabel] === undefined ? [] : id)));
   const [first, ...more] = memberIds(existing).filter((id) => !services.has(id));
   if (first === undefined) return;
