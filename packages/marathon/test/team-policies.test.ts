@@ -1,4 +1,5 @@
 /** The policy of a team: its role, its default user, and the names that it owns. */
+import { Random } from "@mesolite/base";
 import { containerUserLabel } from "@mesolite/http-api";
 import { describe, expect, it } from "vitest";
 import { sleepApp } from "./fake-cluster.ts";
@@ -112,6 +113,38 @@ describe("the role", () => {
       expect(t.ann("PATCH", "/v2/apps/eng/web", more)).toMatchObject(refusal("Only an administrator"));
     expect(t.olga("PATCH", "/v2/apps/eng/web", { instances: 2 }).status).toBe(200);
     expect(t.ann("POST", "/v2/apps", { ...db, id: "/eng/new", role: "old" }).json.role).toBe("eng");
+    t.c.advance(60_000);
+    t.olga("PUT", "/v2/groups/eng", { apps: [] });
+    t.c.advance(60_000);
+    expect(t.ann("POST", "/v2/apps", db)).toMatchObject(refusal("volumes are in the role old"));
+    expect(t.olga("POST", "/v2/apps", db).json.role).toBe("old");
+  });
+
+  it.each([1, 2, 3])("no sequence of changes adds an instance outside the role (seed %i)", (seed) => {
+    const [t, random] = [teams(), new Random(seed)];
+    const { c, ann, olga } = t;
+    const { version } = ann("POST", "/v2/apps", web()).json;
+    c.advance(20_000);
+    const [first] = c.marathon.state.instances.ofApp("/eng/web");
+    t.setAcls(policies());
+    const changes = [
+      () => ann("PUT", "/v2/apps/eng/web?force=true", web({ role: "*", instances: random.int(4) })),
+      () => ann("PATCH", "/v2/apps/eng/web?force=true", { cmd: `sleep ${300 + random.int(9)}` }),
+      () => ann("POST", "/v2/apps/eng/web/restart?force=true"),
+      () => ann("POST", "/v2/apps/eng/web/rollback?force=true"),
+      () => ann("DELETE", `/v2/deployments/${ann("GET", "/v2/deployments").json[0]?.id}`),
+      () => olga("PUT", "/v2/groups/eng?force=true", { version }),
+      () => olga("PUT", "/v2/groups/eng?force=true", { scaleBy: 2 }),
+      () => olga("PUT", "/v2/groups/eng?force=true", { enforceRole: false, apps: [web()] }),
+      () => olga("DELETE", "/v2/groups/eng?force=true"),
+    ];
+    const roles = new Set<string>();
+    for (let step = 0; step < 30; step++) {
+      changes[random.int(changes.length)]!();
+      c.advance(random.int(3) * 3_000);
+      for (const { id, role } of c.marathon.state.instances.ofApp("/eng/web")) if (id !== first?.id) roles.add(role);
+    }
+    expect([...roles]).toEqual(["eng"]);
   });
 
   it("with a limit, requests must count and resource limits are capped", () => {
@@ -151,6 +184,17 @@ describe("the user", () => {
       containers: [{ ...container, image: { kind: "DOCKER", id: "web" } }],
     });
     expect(launchedUsers(t)).toEqual(["nobody", ""]);
+  });
+
+  it.each<[string, object]>([
+    ["/v2/apps", web()],
+    ["/v2/pods", { id: "/eng/pod", containers: [container] }],
+  ])("of a definition in %s survives a restart of Marathon", (path, definition) => {
+    const t = teams(policies());
+    t.ann("POST", path, definition);
+    expect(t.c.tasks.size).toBe(0);
+    t.c.restart();
+    expect(launchedUsers(t)).toEqual(["nobody", undefined]);
   });
 
   it("of a job, also after its schedules change", () => {

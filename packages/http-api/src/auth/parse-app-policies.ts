@@ -38,7 +38,8 @@ const lists: Readonly<Record<string, Check>> = {
   docker_parameters: nameProblem,
   networks: nameProblem,
   hosts: hostProblem,
-  shared_hosts: hostProblem,
+  // An entry with `*` shares only that wildcard route, not the hosts that it matches.
+  shared_hosts: (entry) => hostProblem(entry.replace(/^\*/, "%")),
   listen_ports: portProblem,
   virtual_ips: nameProblem,
 };

@@ -69,7 +69,7 @@ function* takenName({ hosts, vips, dnsNames }: NameOwners, found: FoundPolicy, n
     if (!("host" in value) || shared_hosts.some((entry) => allowsRoute(entry, value))) continue;
     const rival = yield* rivalOfRoute(hosts, team, value);
     if (!rival) continue;
-    const entry = value.host.replace("*", "%") + (value.path === "/" ? "" : value.path);
+    const entry = value.host + (value.path === "/" ? "" : value.path);
     const host =
       rival.route.host === value.host || !value.host.startsWith("*") ? `the host ${rival.route.host}` : "a host that it matches";
     return `${field} claims ${claimKeyOf(value)}, but ${host} belongs to ${ownerText(rival)}. Choose another host name. ${grantText(found, "shared_hosts", entry)}`;
