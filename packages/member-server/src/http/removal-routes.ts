@@ -18,6 +18,7 @@ import { makeOnlyVoter, runRepair } from "../enrollment/repairs.ts";
 import { refreshAgentIds } from "../sync/agent-records.ts";
 import type { Daemons } from "../sync/daemons.ts";
 import type { MasterContext } from "../sync/open-master.ts";
+import { requireOtherCopies } from "./artifact-copies.ts";
 import { booleanParameter, type Caller, type Routes } from "./route.ts";
 import { isInQuorum } from "./status-routes.ts";
 
@@ -53,6 +54,7 @@ async function remove(request: HttpRequest, caller: Caller, context: RemovalCont
     mayBeRunning: force || isLeaving,
   };
   orThrow(planRemoval(before, machine, facts));
+  if (machine.role === "master" && facts.responding.includes(machine.id)) await requireOtherCopies(context.marathon(), machine);
   await refreshAgentIds(context).catch(() => {}); // If no master leads, the recorded ID is used.
   const removed = publicMachine(store.current.machines.find(({ id }) => id === machine.id) ?? machine);
   if (dryRun) return { removed: [removed], warnings: [] };
