@@ -141,7 +141,7 @@ export async function agentOptionsFromFlags(flags: AgentServerFlags, log: Logger
       cacheBytes: flags.fetcher_cache_size,
       stallTimeoutMs: flags.fetcher_stall_timeout,
       hadoopHome: flags.hadoop_home,
-      artifacts: flags.marathon && artifactClientOf(flags, log),
+      artifacts: flags.marathon.length === 0 ? undefined : artifactClientOf(flags, log),
     },
     containerLogger: containerLoggerFlag(flags, modules, log),
     flagTexts: new Map([...flagTexts(flags), ["runtime_dir", runtimeDir]]),

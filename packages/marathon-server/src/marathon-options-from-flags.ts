@@ -68,7 +68,7 @@ export function marathonOptionsFromFlags(flags: MarathonServerFlags, log: Logger
     core: {
       ...coreConfig(flags, master, `${https?.isOnly ? "https" : "http"}://${hostnameOf(flags)}:${first}`, zk),
       secretKeyId: secrets?.keyId,
-      ...(flags.artifact_peers && { keepsArtifactUris: true }),
+      ...(flags.artifact_peers.length > 0 && { keepsArtifactUris: true }),
     },
     acls: aclsFlag("marathon", flags, log, invalidFlag),
     secrets,
@@ -249,14 +249,15 @@ function backupLocationOf(flags: MarathonServerFlags): string | undefined {
 function artifactsOf(flags: MarathonServerFlags, log: Logger): MarathonOptions["artifacts"] {
   const directory = artifactStoreOf(flags, log);
   if (directory === undefined) return undefined;
-  if (flags.artifact_peers && flags.secret_key_file === undefined)
+  const local = { directory, maxBytes: flags.artifact_store_size, maxTeamBytes: flags.artifact_team_size };
+  if (flags.artifact_peers.length === 0) return local;
+  if (flags.secret_key_file === undefined)
     throw new StartError(
       "marathon: --artifact_peers requires --secret_key_file, with the same key on all instances",
       invalidFlag,
     );
-  const peers =
-    flags.artifact_peers && marathonUrlsFlag("marathon", "artifact_peers", flags, httpsOf(flags) ? "https" : "http", log);
-  return { directory, maxBytes: flags.artifact_store_size, maxTeamBytes: flags.artifact_team_size, peers };
+  const peers = marathonUrlsFlag("marathon", "artifact_peers", flags, httpsOf(flags) ? "https" : "http", log);
+  return { ...local, peers };
 }
 
 /**

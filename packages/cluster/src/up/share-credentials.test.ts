@@ -109,7 +109,7 @@ test("Marathon accepts generated passwords only for the services that run", () =
     const path = shareCredentials(flags, dir, disabled).marathon[1]?.replace("--http_credentials_file=", "");
     return path && readFileSync(path, "utf8").match(/^\w+/gm);
   };
-  expect([["dns"], [], ["dns", "proxy"]].map(principals)).toEqual([["proxy"], ["dns", "proxy"], undefined]);
+  expect([["dns"], [], ["dns", "proxy"]].map(principals)).toEqual([["proxy", "agent"], ["dns", "proxy", "agent"], ["agent"]]);
 });
 
 test("ACLs of the master that hide tasks from the DNS server cause a warning", () => {

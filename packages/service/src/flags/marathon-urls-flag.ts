@@ -11,11 +11,11 @@ import { type FileFlags, reloadingFlag } from "./reloading-flag.ts";
 export function marathonUrlsFlag<Name extends string>(
   program: string,
   name: Name,
-  flags: NoInfer<FileFlags<Name> & Readonly<Record<Name, readonly string[] | undefined>>>,
+  flags: NoInfer<FileFlags<Name> & Readonly<Record<Name, readonly string[]>>>,
   scheme: "http" | "https",
   log: Log,
 ): () => readonly string[] {
-  const urls = marathonUrls(flags[name] ?? [], scheme);
+  const urls = marathonUrls(flags[name], scheme);
   if (!urls.ok) throw new StartError(`${program}: --${name}: ${urls.error}`);
   const latest = reloadingFlag<Name, readonly string[]>(flags, name, (text) => marathonUrls(text.split(","), scheme), log);
   return () => latest?.current ?? urls.value;
