@@ -1,6 +1,16 @@
 /** Tests unpacking of untrusted archives by a real fetcher process. */
 import { execFileSync } from "node:child_process";
-import { existsSync, lstatSync, mkdtempSync, readFileSync, readlinkSync, rmSync, writeFileSync } from "node:fs";
+import {
+  existsSync,
+  lstatSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  readlinkSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { crc32, deflateRawSync, gzipSync } from "node:zlib";
@@ -21,13 +31,15 @@ afterAll(async () => {
 });
 let next = 0;
 
-async function unpacked(name: string, content: Buffer) {
+async function unpacked(name: string, content: Buffer, ...later: readonly [outputFile: string, content: Buffer][]) {
   const number = next++;
   const file = join(root, `${number}-${name}`);
   writeFileSync(file, content);
+  for (const [index, [, data]] of later.entries()) writeFileSync(`${file}.${index}`, data);
   const directory = join(root, `sandbox${number}`);
   const sandbox = await createSandbox(directory, undefined);
-  const uris = [{ value: file, executable: false, extract: true, cache: false }];
+  const first = { value: file, executable: false, extract: true, cache: false };
+  const uris = [first, ...later.map(([outputFile], index) => ({ ...first, value: `${file}.${index}`, outputFile }))];
   const signal = new AbortController().signal;
   const result = await launching.fetcher.fetch({ containerId: "c1", uris, sandbox, user: undefined, signal });
   const read = (path: string) => readFileSync(join(directory, path), "utf8");
@@ -161,4 +173,33 @@ test.each([
   ["x.gz", gzipSync("x".repeat(5000)).subarray(0, 20), "is not a complete gzip file"],
 ])("reports the tool's own error for a %s that cannot be unpacked", async (name, content, part) => {
   expect((await unpacked(name, content)).error).toContain(part);
+});
+
+function tarOf(path: string): Buffer {
+  const directory = mkdtempSync(join(root, "tar"));
+  mkdirSync(join(directory, path, ".."), { recursive: true });
+  writeFileSync(join(directory, path), "tar");
+  return execFileSync("tar", ["-C", directory, "-c", path]);
+}
+
+test.each<[string, Buffer]>([
+  ["out/file", Buffer.from("x")],
+  ["second.tar", tarOf("out/file")],
+  ["second.zip", zip({ name: "out/file", text: "x" })],
+])("does not write %s through a link of an earlier archive", async (...later) => {
+  const outside = mkdtempSync(join(root, "outside"));
+  const { error } = await unpacked("a.zip", zip({ name: "out", text: outside, mode: 0o120777 }), later);
+  expect([error, readdirSync(outside)]).toEqual([expect.stringContaining("outside the sandbox"), []]);
+});
+
+test("does not create a link through another link of the same zip archive", async () => {
+  const outside = mkdtempSync(join(root, "outside"));
+  const { error } = await unpacked("a.zip", zip(...["out", "out/link"].map((name) => ({ name, text: outside, mode: 0o120777 }))));
+  expect([error, readdirSync(outside)]).toEqual([expect.stringContaining("outside the sandbox"), []]);
+});
+
+test("merges archives, also through a link inside the sandbox", async () => {
+  const first = zip({ name: "v1/a", text: "zip" }, { name: "v1/b", text: "zip" }, { name: "app", text: "v1", mode: 0o120777 });
+  const { error, read } = await unpacked("a.zip", first, ["b.tar", tarOf("app/b")], ["c.tar", tarOf("new/c")]);
+  expect([error, ...["v1/a", "v1/b", "new/c"].map(read)]).toEqual(["", "zip", "tar", "tar"]);
 });
