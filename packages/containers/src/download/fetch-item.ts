@@ -7,11 +7,13 @@ import { download, type DownloadOptions } from "./download.ts";
 import type { FetchItem } from "./fetch-protocol.ts";
 import { guardDisk } from "./guard-disk.ts";
 import { openTarget } from "./open-target.ts";
+import { requireInside, type VolumeLinks } from "./sandbox-bounds.ts";
 import { callTool } from "./call-tool.ts";
 import { gunzip, unpack } from "./unpack.ts";
 
 export interface FetchItemOptions extends Omit<DownloadOptions, "signal"> {
   readonly hadoop: string;
+  readonly volumes?: VolumeLinks | undefined;
   /** The file descriptor of a cached source, which was opened before the process dropped its privileges. */
   readonly cachedFd?: number | undefined;
   /** Receives the output of tools, and one line per file. */
@@ -25,13 +27,15 @@ export interface FetchItemOptions extends Omit<DownloadOptions, "signal"> {
 export function fetchItem(item: FetchItem, options: FetchItemOptions): Promise<number> {
   return guardDisk(async (signal) => {
     const { destination, next } = item;
+    await requireInside(destination, options.volumes);
+    if (next.kind === "gunzip") await requireInside(next.into, options.volumes);
     const existing = await stat(destination).catch(() => undefined);
     if (existing?.isDirectory())
       throw new Error(`"${destination}" in the sandbox is a directory; set destPath (output_file) to a file name`);
     await mkdir(dirname(destination), { recursive: true });
     const bytes = await transfer(item, { ...options, signal });
     if (next.kind === "chmod") await chmod(destination, 0o755);
-    if (next.kind === "unpack") await unpack(destination, { log: options.log, signal });
+    if (next.kind === "unpack") await unpack(destination, { log: options.log, signal }, options.volumes);
     if (next.kind === "gunzip") await gunzip(destination, next.into, signal);
     return bytes;
   });

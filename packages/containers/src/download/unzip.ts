@@ -1,5 +1,5 @@
 /**
- * Unpacks a zip archive into the working directory. Accepts archives with leading or trailing bytes, and Windows path separators.
+ * Unpacks a zip archive into a directory. Accepts archives with leading or trailing bytes, and Windows path separators.
  */
 import { isUtf8 } from "node:buffer";
 import { createReadStream } from "node:fs";
@@ -16,6 +16,7 @@ import {
   type ZipFile,
 } from "yauzl";
 import { openTarget } from "./open-target.ts";
+import { requireInside } from "./sandbox-bounds.ts";
 
 /** An unsupported compression method, such as the one that Windows Explorer uses for files over 2 GB. */
 export class UnknownCompression extends Error {}
@@ -52,14 +53,14 @@ export async function zipSpan(file: FileHandle): Promise<Span | undefined> {
 }
 
 /** @throws UnknownCompression, or an error with a user-facing message */
-export async function unzip(name: string, { start, end }: Span, signal: AbortSignal): Promise<void> {
+export async function unzip(name: string, { start, end }: Span, into: string, signal: AbortSignal): Promise<void> {
   const options = { decodeStrings: false, lazyEntries: true };
   const zip = await fromRandomAccessReaderPromise(new PartOfFile(name, start), end - start, options);
   const links: [target: string, path: string][] = [];
   try {
     for await (const entry of zip.eachEntry()) {
       signal.throwIfAborted();
-      const path = pathOf(entry);
+      const path = into + pathOf(entry).slice(1);
       const mode = entry.externalFileAttributes >>> 16;
       if (path.endsWith("/")) await mkdir(path, { recursive: true });
       else if ((mode & 0o170000) === 0o120000) links.push([await linkTarget(zip, entry), path]);
@@ -70,6 +71,7 @@ export async function unzip(name: string, { start, end }: Span, signal: AbortSig
   }
   // Create symlinks last, so that no file in the archive is written through one.
   for (const [target, path] of links) {
+    await requireInside(dirname(path));
     await mkdir(dirname(path), { recursive: true });
     await rm(path, { force: true });
     await symlink(target, path);

@@ -18,6 +18,7 @@ import {
   maxErrorLength,
   onLines,
 } from "../download/fetch-protocol.ts";
+import { volumeLinks } from "../download/sandbox-bounds.ts";
 import { describeFetchError } from "../download/fetch-error.ts";
 
 const [socketPath = "", id = ""] = process.argv.slice(2);
@@ -65,6 +66,7 @@ async function perform(work: FetchWork): Promise<FetchMessage> {
       const write = openLog();
       log = (text) => write(redactUrlIn(text, current));
     }
+    const volumes = work.into === "sandbox" ? await volumeLinks() : undefined;
     let bytes = 0;
     for (const [index, item] of work.items.entries()) {
       send({ kind: "fetching", item: index });
@@ -72,6 +74,7 @@ async function perform(work: FetchWork): Promise<FetchMessage> {
       bytes += await fetchItem(item, {
         ...work,
         log,
+        volumes,
         cachedFd: cachedFds[index],
         ...(work.into === "cache" && { room: reserveCacheSpace }),
       });
