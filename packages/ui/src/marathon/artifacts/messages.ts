@@ -1,0 +1,63 @@
+import { catalogue } from "../../shared/language.ts";
+import { messages as marathon } from "../messages.ts";
+
+/** Texts for the artifacts page, in addition to those shared by all Marathon pages. */
+const own = catalogue({
+  en: {
+    title: "Artifacts",
+    cannotList: "Cannot list the artifacts",
+    noArtifactYet: "There are no artifacts yet. Upload a file, and tasks of any framework can fetch it as artifact:///PATH.",
+    noMatch: "No path matches the search.",
+    searchPaths: "Search paths",
+    path: "Path",
+    size: "Size",
+    copies: "Copies",
+    amountOf: (part: string, whole: string) => `${part} of ${whole}`,
+    missing: "Missing",
+    uploaded: "Uploaded",
+    uploadedBy: "By",
+    wholeStore: "Whole store",
+    lostFiles: (n: number) =>
+      `No available master has an intact copy of ${n === 1 ? "1 file" : `${n} files`}, so tasks cannot fetch what is shown as missing. Start the masters that are down, or upload again.`,
+    missingCopies: (address: string, n: number) => `${address} has no available copy of ${n === 1 ? "1 file" : `${n} files`}.`,
+    uploadFiles: "Upload files",
+    upload: "Upload",
+    chosenFiles: "Files",
+    directory: "Directory",
+    directoryHint: "A team's directories start with its group, as in /data/jars.",
+    replaces: "replaces the stored file",
+    remove: "Delete",
+    removeOf: (path: string) => `Delete ${path}`,
+    removeTitle: (path: string) => `Delete ${path}?`,
+    removePlan: "The file cannot be recovered. Running tasks keep their copies, but new tasks that fetch it will fail.",
+  },
+  zh: {
+    title: "制品",
+    cannotList: "无法列出制品",
+    noArtifactYet: "暂无制品。上传文件后，任何框架的任务都可以通过 artifact:///PATH 获取它。",
+    noMatch: "没有匹配的路径。",
+    searchPaths: "搜索路径",
+    path: "路径",
+    size: "大小",
+    copies: "副本",
+    amountOf: (part, whole) => `${part} / ${whole}`,
+    missing: "缺失",
+    uploaded: "上传于",
+    uploadedBy: "上传者",
+    wholeStore: "全部制品",
+    lostFiles: (n) => `有 ${n} 个文件在可用的主节点上没有完好的副本，任务无法获取。请启动已停止的主节点，或重新上传。`,
+    missingCopies: (address, n) => `${address} 缺少 ${n} 个文件的可用副本。`,
+    uploadFiles: "上传文件",
+    upload: "上传",
+    chosenFiles: "文件",
+    directory: "目录",
+    directoryHint: "团队的目录以其分组开头，例如 /data/jars。",
+    replaces: "将替换已存储的文件",
+    remove: "删除",
+    removeOf: (path) => `删除 ${path}`,
+    removeTitle: (path) => `删除 ${path}？`,
+    removePlan: "删除后无法恢复。运行中的任务保留各自的副本，但获取此文件的新任务将会失败。",
+  },
+});
+
+export const messages = { ...marathon, ...own };
