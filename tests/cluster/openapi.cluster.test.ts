@@ -146,6 +146,7 @@ test("every route of the server returns documented responses", async () => {
   await send(201, "PUT", "/v2/artifacts/b/c.txt", "x");
   await send(409, "PUT", "/v2/artifacts/b", "x");
   await send(200, "GET", "/v2/artifacts/b/c.txt");
+  await send(200, "GET", "/v2/artifacts");
   await send(200, "DELETE", "/v2/artifacts/b/c.txt");
   await send(404, "GET", "/v2/artifacts/b/c.txt");
 

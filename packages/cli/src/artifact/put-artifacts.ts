@@ -49,7 +49,8 @@ async function put(file: string, given: string, marathon: string): Promise<void>
   const work = async (): Promise<void> => {
     for (const source of queue) {
       const handle = await openSeekable(source.file);
-      const bytes = await upload(marathon, source.path, handle, stored.get(source.path)).finally(() => handle.close());
+      const bytes = await upload(marathon, source.path, handle, stored.get(source.path));
+      await handle.close();
       if (bytes !== undefined) [uploaded, uploadedBytes] = [uploaded + 1, uploadedBytes + bytes];
     }
   };

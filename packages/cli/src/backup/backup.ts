@@ -33,6 +33,10 @@ export async function backUp(client: ClusterClient, file: string, options: Backu
     await print(
       `Wrote and verified ${file} (${sizeText(archive.length)}): ${subject}.\nKeep the passphrase: "mesolite init --restore" needs it.\n`,
     );
+    if ([...backup.marathon.keys()].some((key) => key.startsWith("artifacts/")))
+      await print(
+        'The backup has the names of the artifacts, but not their content. Keep the originals, or use "mesolite artifact get".\n',
+      );
   } catch (error) {
     throw new CommandError(`Cannot write ${file}: ${(error as Error).message}`);
   } finally {

@@ -106,6 +106,7 @@ export class ArtifactStore {
         yield chunk;
       }
     }
+    await this.#parts.replicas.local.rejectLinks(path);
     await this.find(path);
     check(expected);
     const draft = await this.#parts.replicas.local.receive(limited(), expected.sizeBytes ?? 0);

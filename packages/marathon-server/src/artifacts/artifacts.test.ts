@@ -1,4 +1,5 @@
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { hash } from "node:crypto";
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { request } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -18,7 +19,7 @@ beforeAll(async () => {
   writeFileSync(people, "ann a\neve e\n", { mode: 0o600 });
   const rule = [{ principals: { values: ["ann"] }, parts: { values: ["artifacts"] } }];
   const acls = JSON.stringify({ permissive: false, view_marathon: rule, update_marathon: rule });
-  const flags = ["--http_credentials_file", people, "--acls", acls];
+  const flags = ["--http_credentials_file", people, "--acls", acls, "--artifact_store_size", "1GB"];
   marathon = await start.marathon(join(dir, "marathon"), master, "--artifact_store", `file://${storeDir}`, ...flags);
   plain = await start.marathon(join(dir, "plain"), master);
 });
@@ -44,6 +45,8 @@ function ask(method: string, path: string, body = "", headers: Record<string, st
   );
 }
 
+const filesOnDisk = (): unknown[] => readdirSync(storeDir, { recursive: true }).filter((name) => name !== ".content");
+
 function form(name: string, text: string): { body: string; headers: Record<string, string> } {
   const body = `--b\r\nContent-Disposition: form-data; name="${name}"; filename="app.tgz"\r\n\r\n${text}\r\n--b--\r\n`;
   return { body, headers: { "Content-Type": "multipart/form-data; boundary=b" } };
@@ -56,12 +59,9 @@ test("a file is uploaded, fetched, replaced and removed", async () => {
   expect(await ask("GET", "/app.tgz")).toMatchObject({ status: 200, text: "first", type: "application/octet-stream" });
   expect((await ask("PUT", "/app.tgz", "second")).status).toBe(200);
   expect((await ask("POST", "/deep/er/x%20y", body, headers)).location).toMatch(/\/v2\/artifacts\/deep\/er\/x%20y$/);
-  expect([readFileSync(join(storeDir, "app.tgz"), "utf8"), readFileSync(join(storeDir, "deep/er/x y"), "utf8")]).toEqual([
-    "second",
-    "first",
-  ]);
+  expect([(await ask("GET", "/app.tgz")).text, (await ask("GET", "/deep/er/x%20y")).text]).toEqual(["second", "first"]);
   for (const path of ["/app.tgz", "/deep/er/x%20y"]) expect((await ask("DELETE", path)).status).toBe(200);
-  expect(readdirSync(storeDir)).toEqual([]);
+  await expect.poll(filesOnDisk, { timeout: 20_000 }).toEqual([]);
   expect(await ask("GET", "/app.tgz")).toMatchObject({
     status: 404,
     text: '{"message":"No artifact with path app.tgz","code":"artifactNotFound"}',
@@ -89,7 +89,7 @@ test("no path reaches outside the store", async () => {
   }
   expect(readFileSync(join(dir, "secret"), "utf8")).toBe("secret");
   rmSync(join(storeDir, "out"));
-  expect(readdirSync(storeDir)).toEqual([]);
+  expect(filesOnDisk()).toEqual([]);
 });
 
 test("rejects an invalid upload with the reason", async () => {
@@ -105,7 +105,8 @@ test("rejects an invalid upload with the reason", async () => {
   expect(await ask("PUT", "/a/b", "x")).toMatchObject({ status: 409 });
   expect((await ask("PUT", "/c/d", "x")).status).toBe(201);
   expect(await ask("PUT", "/c", "x")).toMatchObject({ status: 409 });
-  expect(readdirSync(storeDir).toSorted()).toEqual(["a", "c"]);
+  expect(JSON.parse((await ask("GET", "")).text).artifacts).toMatchObject([{ path: "/a" }, { path: "/c/d" }]);
+  expect(filesOnDisk()).toEqual([`.content/${hash("sha256", "x")}`]);
 });
 
 test("rejects an oversized upload before its body is sent", async () => {
@@ -123,13 +124,17 @@ test("rejects an oversized upload before its body is sent", async () => {
     });
     sent.on("error", reject).write("x");
   });
-  expect([status, existsSync(join(storeDir, "big"))]).toEqual([413, false]);
+  expect([status, (await ask("GET", "/big")).status]).toEqual([413, 404]);
 });
 
 test("enforces ACLs, and rejects uploads if there is no store", async () => {
   expect((await ask("PUT", "/b", "x", {}, "eve:e")).text).toContain("not authorized for update_marathon of 'artifacts'");
   expect((await ask("GET", "/a", "", {}, "eve:e")).status).toBe(403);
-  expect(existsSync(join(storeDir, "b"))).toBe(false);
+  expect((await ask("GET", "/b")).status).toBe(404);
+  const byHash = `/.sha256/${hash("sha256", "x")}`;
+  expect([(await ask("GET", byHash)).text, (await ask("GET", byHash, "", {}, "eve:e")).status]).toEqual(["x", 404]);
+  expect((await ask("HEAD", "/a?frameworkId=f&principal=eve")).status).toBe(403);
+  expect(JSON.parse((await ask("GET", "", "", {}, "eve:e")).text).artifacts).toEqual([]);
   const answer = await fetch(`${plain.url}/v2/artifacts/a`, { method: "PUT", body: "x" });
   expect([answer.status, await answer.text()]).toEqual([404, expect.stringContaining("--artifact_store")]);
 });

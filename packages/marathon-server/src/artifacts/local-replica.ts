@@ -153,6 +153,13 @@ export class LocalReplica implements Replica {
       await rmdir(this.#directory + parent).catch(() => undefined);
   }
 
+  /** An upload is not written through a link in the directory, so it must not appear to have been. */
+  async rejectLinks(path: string): Promise<void> {
+    for (let parent = dirname(path); parent !== "/"; parent = dirname(parent))
+      if ((await statsOf(this.#directory + parent))?.isSymbolicLink())
+        throw new ArtifactProblem(409, "The path points outside the artifact store");
+  }
+
   /** Returns the regular file at an artifact's path, if that path contains no symlink. */
   async plainFile(path: string, signal?: AbortSignal): Promise<PlainFile | undefined> {
     const file = this.#directory + path;
@@ -272,5 +279,9 @@ function namesIn(directory: string): Promise<string[]> {
 
 async function syncDirectory(directory: string): Promise<void> {
   const handle = await open(directory, "r");
-  await handle.sync().finally(() => handle.close());
+  try {
+    await handle.sync();
+  } finally {
+    await handle.close();
+  }
 }

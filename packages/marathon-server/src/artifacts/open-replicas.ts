@@ -24,9 +24,10 @@ export function openReplicas(
   if (!artifacts) return undefined;
   const stop = new AbortController();
   setMaxListeners(0, stop.signal);
-  const local = new LocalReplica(artifacts.directory, ownAddress, log);
-  const identity = artifacts.peers && secrets && { box: secrets, id: randomUUID() };
   let remotes = new Map<string, RemoteReplica>();
+  const listedAddress = (): string => [...remotes.values()].find(({ isSelf }) => isSelf)?.address ?? ownAddress();
+  const local = new LocalReplica(artifacts.directory, listedAddress, log);
+  const identity = artifacts.peers && secrets && { box: secrets, id: randomUUID() };
   void repeat(
     () => local.scrub(stop.signal),
     () => scrubIntervalMs,

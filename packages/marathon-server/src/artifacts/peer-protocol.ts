@@ -105,7 +105,7 @@ export async function servePeer(
 ): Promise<void> {
   const reject = async (status: number, message: string): Promise<void> => {
     if (response.headersSent) return void response.destroy();
-    await drainBody(request);
+    if (!request.readableEnded) await drainBody(request);
     response.writeHead(status, { "Content-Type": "text/plain", Connection: "close" }).end(message);
   };
   try {

@@ -21,7 +21,11 @@ export async function artifactWarnings(marathon: MarathonClient, signal: AbortSi
  * which may be part of its repair.
  * @throws ClusterError
  */
-export async function requireOtherCopies(marathon: MarathonClient, { name, ip, ports }: Pick<Machine, "name" | "ip" | "ports">, timeoutMs = 6_000): Promise<void> {
+export async function requireOtherCopies(
+  marathon: MarathonClient,
+  { name, ip, ports }: Pick<Machine, "name" | "ip" | "ports">,
+  timeoutMs = 6_000,
+): Promise<void> {
   const signal = AbortSignal.timeout(timeoutMs);
   let onlyCopies = 0;
   while (!signal.aborted) {
