@@ -28,11 +28,11 @@ async function followReadme(example: string): Promise<string> {
 
 /** Adds the team `data` with the deployer `etl`, and leaves no task of it. */
 export function teams(): void {
-  step("a setting reaches every master, and a value that stops the agent is rolled back", async () => {
+  step("a setting reaches every master, and a value that stops Marathon is rolled back", async () => {
     await asAdmin("config set marathon.max_running_deployments 77");
     for (const machine of [on.a, on.b, on.c])
       expect(await machine.run("mesolite config get marathon.max_running_deployments")).toBe("77\n");
-    await expect(asAdmin("config set agent.isolation bogus")).rejects.toThrow(/rolled back/);
+    await expect(asAdmin("config set marathon.acme_ca_file /missing")).rejects.toThrow(/rolled back/);
     await expectServed("a", "a", "b", "c");
   });
 

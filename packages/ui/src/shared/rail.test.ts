@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { clusterEntry, isWithin, pageAt, railEntries } from "./rail.ts";
+import { clusterEntries, isWithin, pageAt, railEntries } from "./rail.ts";
 
 test("gives every entry a different label", () => {
-  const labels = [...railEntries, clusterEntry].map(({ text }) => text);
+  const labels = [...railEntries, ...clusterEntries].map(({ text }) => text);
   expect([...new Set(labels)]).toEqual(labels);
 });
 
