@@ -113,6 +113,11 @@ const secrets = createRoute({
   validateSearch: (search: Search): { set?: string } => text(search, "set"),
   component: lazyRouteComponent(() => import("./secrets/secrets-page.tsx"), "SecretsPage"),
 });
+const artifacts = createRoute({
+  getParentRoute: () => root,
+  path: "/artifacts",
+  component: lazyRouteComponent(() => import("./artifacts/artifacts-page.tsx"), "ArtifactsPage"),
+});
 const volumes = createRoute({
   getParentRoute: () => root,
   path: "/volumes",
@@ -148,7 +153,7 @@ const jobRoutes = [jobs, createJob, job, jobTask];
 const router = createRouter({
   routeTree: root.addChildren([
     ...[home, legacyApps, group, create, plan, app, legacyView, instance],
-    ...[deploymentsRoute, events, ...jobRoutes, secrets, volumes, evacuation, cluster, teams, settings],
+    ...[deploymentsRoute, events, ...jobRoutes, secrets, artifacts, volumes, evacuation, cluster, teams, settings],
   ]),
   history: createHashHistory(),
   defaultNotFoundComponent: () => <p>{messages.noSuchPage}</p>,
