@@ -4,6 +4,7 @@ import type { ClusterErrorCode } from "./cluster-errors.ts";
 import * as protocol from "./cluster-protocol.ts";
 import { settingListSchema, settingsChangeSchema, settingsRequestSchema } from "./cluster-settings.ts";
 import * as cluster from "./cluster.ts";
+import { frameworkOperations } from "./framework-config.ts";
 import { type AnySchema, array, boolean, type Fields, integer, object, string, unknown } from "./schema.ts";
 import { teamOperations } from "./teams.ts";
 
@@ -313,6 +314,8 @@ export const clusterApiOperations = {
   },
 
   ...teamOperations,
+
+  ...frameworkOperations,
 
   createBackup: {
     method: "POST",

@@ -24,6 +24,7 @@ import { bindRoutes } from "./http/route.ts";
 import { statusRoutes } from "./http/status-routes.ts";
 import { teamRoutes } from "./http/team-routes.ts";
 import { userRoutes } from "./http/user-routes.ts";
+import { frameworkRoutes } from "./frameworks/framework-routes.ts";
 import { type Identity, readIdentity } from "./machine/identity.ts";
 import { type Layout, layoutOf } from "./machine/layout.ts";
 import { lockDirectory, makeMachineDirectories, readMachineConfig } from "./machine/machine-files.ts";
@@ -153,7 +154,7 @@ async function open({ dir, log, ...options }: MemberOptions, cleanup: Cleanup): 
     api.serveMaster({
       ...local,
       ...bindRoutes({ ...machineRoutes, ...removalRoutes, ...backupRoutes, ...statusRoutes, ...settingsRoutes }, context),
-      ...bindRoutes({ ...joinTokenRoutes, ...evacuationRoutes, ...userRoutes, ...teamRoutes }, master),
+      ...bindRoutes({ ...joinTokenRoutes, ...evacuationRoutes, ...userRoutes, ...frameworkRoutes, ...teamRoutes }, master),
     });
   } else api.serveAgent(local, config.name);
   const server = await listen(identity, api, log);

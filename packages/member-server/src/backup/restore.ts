@@ -159,8 +159,8 @@ function restoredUsers(current: readonly UserRecord[], backup: readonly UserReco
   const now = byName(current);
   const users = byName(
     backup.map((user) => {
-      const { passwordSha256, publicKey } = now.get(user.name) ?? user;
-      return { ...user, passwordSha256, publicKey };
+      const { passwordSha256, publicKey, passwordSalt } = now.get(user.name) ?? user;
+      return { ...user, passwordSha256, publicKey, passwordSalt };
     }),
   );
   const own = now.get(caller);
