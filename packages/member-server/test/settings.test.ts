@@ -19,10 +19,14 @@ async function open(marathon: string[] = []): Promise<{ cluster: TestCluster; a:
   const zookeeper = await FakeZooKeeper.start();
   onTestFinished(() => zookeeper.stop());
   const cluster = await TestCluster.open();
-  const rows = [flag("max_apps", "int", "7", "Limit", { meaning: notNegative }), flag("checkpoint", "toggle", "true", "Help")];
+  const rows = [flag("max_apps", "int", "7", "Limit", { meaning: notNegative }), flag("metrics", "toggle", "true", "Help")];
   cluster.daemons = [
     { name: "agent", flags: texts("gc_delay", "docker_config", "attributes", "master") },
-    { name: "marathon", flagSyntax: "marathon", flags: [...rows, ...texts("acme_directory", "http_endpoints")] },
+    {
+      name: "marathon",
+      flagSyntax: "marathon",
+      flags: [...rows, ...texts("acme_directory", "http_endpoints", "failover_timeout", "mesos_role")],
+    },
   ];
   cluster.override = ({ url }) => (url === "/v2/info" ? { frameworkId: "marathon" } : undefined);
   return { cluster, a: await cluster.init("a", { zk: `zk://${zookeeper.connectString}/test`, flags: { ...noPorts, marathon } }) };
@@ -87,27 +91,27 @@ test("a secret reaches only the daemons that need it, in a private file", long, 
 });
 
 test("the stored flags of 4ebc1bbc are overrides, and the status names the commands that align the masters", long, async () => {
-  const { cluster, a } = await open(["--acme_directory=letsencrypt", "--disable_checkpoint"]);
+  const { cluster, a } = await open(["--acme_directory=letsencrypt", "--disable_metrics"]);
   const b = await cluster.add("b", "master", a);
   const key = "marathon.acme_directory";
   expect(await listOf(b)).toMatchObject([
     { key, overrides: [{ machine: "a", value: "letsencrypt" }] },
-    { key: "marathon.checkpoint", default: "true", overrides: [{ machine: "a", value: "false" }] },
+    { key: "marathon.metrics", default: "true", overrides: [{ machine: "a", value: "false" }] },
   ]);
   expect((await warningsOf(b))[0]?.text).toContain(`config set ${key} VALUE\`, then \`mesolite config unset ${key} --machine a`);
   await change(b, { key, value: "letsencrypt" });
   await change(b, { key, machine: "a" });
-  expect(startsOf(a, "marathon")).toEqual(["marathon --acme_directory=letsencrypt --disable_checkpoint"]);
-  await change(b, { key: "marathon.checkpoint", machine: "a" });
+  expect(startsOf(a, "marathon")).toEqual(["marathon --acme_directory=letsencrypt --disable_metrics"]);
+  await change(b, { key: "marathon.metrics", machine: "a" });
   for (const machine of [a, b]) expect(flagsOf(machine, "marathon")).toBe("marathon --acme_directory=letsencrypt");
   expect(await warningsOf(b)).toEqual([]);
 
   await a.stop();
-  await a.setUpAgain({ flags: { ...noPorts, agent: ["--docker_socket=/dev/null"], marathon: ["--disable_checkpoint"] } });
+  await a.setUpAgain({ flags: { ...noPorts, agent: ["--docker_socket=/dev/null"], marathon: ["--disable_metrics"] } });
   await (
     await a.start()
   ).ready;
-  expect(flagsOf(a, "marathon")).toBe("marathon --acme_directory=letsencrypt --disable_checkpoint");
+  expect(flagsOf(a, "marathon")).toBe("marathon --acme_directory=letsencrypt --disable_metrics");
 });
 
 test("the flags of init become settings, and repeating the command does not undo a later change", long, async () => {
@@ -147,6 +151,8 @@ test("invalid changes are rejected, and a setting of the member daemon needs no 
     [{ key: "agent.gc_delay", value: "1", machine: "z" }, "no machine named z"],
     [{ key: "agent.gc_delay", value: "a\0b" }, "control characters"],
     [{ key: "agent.gc_delay", value: "a".repeat(20_000) }, "at most 16384"],
+    [{ key: "marathon.failover_timeout", value: "1" }, "kills all tasks"],
+    [{ key: "marathon.mesos_role" }, "running tasks or stored data"],
     [{ key: "agent.master", value: "a" }, "Mesolite connects the daemons"],
     [{ key: "agent.attributes", value: "rack:a" }, "--machine"],
     [{ key: "agent.attributes", value: "machine:a", machine: "b" }, "Mesolite sets the attribute"],

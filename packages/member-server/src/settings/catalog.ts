@@ -15,6 +15,8 @@ const ownSections: readonly SettingsSection[] = [{ name: "member", flags: backup
 
 /** Far below the kernel's limit for one argument, and enough for the logins of many registries. */
 const maxValueLength = 16_384;
+/** Longer than a failed restart of Marathon and its rollback. */
+const minFailoverSeconds = 600;
 
 /** The keys of the settings, and the conversion between their values and command-line words. */
 export class Catalog {
@@ -58,6 +60,8 @@ export class Catalog {
     if (key === "agent.attributes" && /(^|;)\s*machine\s*:/.test(text)) return err("Mesolite sets the attribute `machine`");
     const parsed = parseFlagValue(spec.type, text);
     if (!parsed.ok) return err(isSecret(key, text) ? `expected a value of the type ${spec.type}` : oneLine(parsed.error, 300));
+    if (key === "marathon.failover_timeout" && Number(text) < minFailoverSeconds)
+      return err(`expected ${minFailoverSeconds} or more, because the master kills all tasks if Marathon is down for longer`);
     if (namesFile(spec, text)) return ok(text);
     if (spec.meaning && spec.meaning.convert(parsed.value as never) === undefined)
       return err(`expected ${spec.meaning.expected}`);

@@ -15,12 +15,13 @@ const locations = keys(
 /** Running tasks and volumes depend on these, so they can be neither changed nor removed. */
 export const permanentKeys = keys(
   "marathon.framework_name marathon.mesos_role marathon.secret_key_file marathon.mesos_authentication_principal",
-  "agent.cgroups_root agent.runtime_dir agent.jwt_secret_key *.zk_ssl_* *.zk_sasl_*",
+  "marathon.mesos_user marathon.checkpoint agent.cgroups_root agent.runtime_dir agent.jwt_secret_key *.zk_ssl_* *.zk_sasl_*",
 );
 
 const refusals: readonly (readonly [RegExp, string])[] = [
   [keys("*.help *.version agent.recover dns.prepare dns.cleanup"), "it makes the daemon exit"],
   [addresses, "other machines depend on this address. To move a machine, run `mesolite join --ip ADDRESS` on it"],
+  [keys("agent.switch_user"), "the tasks of every team would run as root"],
   [locations, "Mesolite manages the files and the processes of each machine"],
   [permanentKeys, "running tasks or stored data depend on it. Choose it when you run `mesolite init`"],
   [
@@ -35,7 +36,7 @@ const refusals: readonly (readonly [RegExp, string])[] = [
     "Mesolite manages accounts and permissions. Use `mesolite user` and `mesolite team`",
   ],
   [
-    keys("master.whitelist master.require_agent_domain master.roles *.firewall_rules"),
+    keys("master.whitelist master.require_agent_domain master.roles master.root_submissions *.firewall_rules"),
     "it could cut machines or Marathon off from the master",
   ],
 ];
