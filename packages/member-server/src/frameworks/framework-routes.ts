@@ -13,7 +13,7 @@ import { frameworkSecret } from "./framework-secret.ts";
 import { ensureStateNode } from "./state-node.ts";
 
 const noPlainPort =
-  "libmesos cannot use ZooKeeper over TLS, so it gets the address of the current leader and will not follow a new one. Mesolite's JVM driver does. To change that, an administrator runs: mesolite config set zookeeper.plain_port 2181";
+  "libmesos cannot use ZooKeeper over TLS, so it gets the address of the current leader and will not follow a new one. Mesolite's JVM driver does. To change that, an administrator adds the flag --zookeeper.plain_port=2181 to `mesolite join` on every master";
 const isAdministrator = "The secret has an administrator's permissions at the masters. Prefer a framework account, with --user";
 
 export const frameworkRoutes = {

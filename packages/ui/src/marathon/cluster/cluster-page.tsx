@@ -8,6 +8,7 @@ import { StateLabel } from "../../shared/state-label.tsx";
 import type { CellColumn } from "../../shared/table-layout.tsx";
 import { whoami } from "../use-read-only.ts";
 import { Backups } from "./backups.tsx";
+import { Frameworks } from "./frameworks.tsx";
 import { JoinTokens } from "./join-tokens.tsx";
 import { machineState, type Member } from "./machine-state.ts";
 import { messages } from "./messages.ts";
@@ -43,6 +44,7 @@ export function ClusterPage(): ReactNode {
           />
         </MaybeStale>
       )}
+      {data && caller && caller.role !== "viewer" && <Frameworks caller={caller} />}
       {(data ?? error) && caller?.role === "admin" && (
         <>
           <JoinTokens />
