@@ -54,6 +54,7 @@ export const commands: Readonly<Record<string, () => Promise<(program: Command) 
   team: async () => (await import("./team/team-command.ts")).addTeamCommand,
   token: async () => (await import("./token/token-command.ts")).addTokenCommand,
   can: async () => (await import("./can/can-command.ts")).addCanCommand,
+  framework: async () => (await import("./framework/framework-command.ts")).addFrameworkCommand,
   "spark-driver": async () => (await import("./spark-driver/spark-driver-command.ts")).addSparkDriverCommand,
   import: async () => (await import("./import/import-command.ts")).addImportCommand,
   completion: async () => (await import("./completion/completion-command.ts")).addCompletionCommand,
