@@ -24,6 +24,7 @@ import { expiryMs } from "../machine/certificates.ts";
 import { releaseInfo } from "../machine/release-info.ts";
 import { type SettingsContext, settingsWarnings, surveySettings } from "../settings/survey-settings.ts";
 import { lacksRoute } from "../sync/machine-link.ts";
+import { artifactWarnings } from "./artifact-copies.ts";
 import type { Routes } from "./route.ts";
 
 const timeoutMs = 4_000;
@@ -70,9 +71,10 @@ async function clusterStatus(context: SettingsContext): Promise<ClusterStatus> {
   // If a daemon of this machine hangs, there is time left to ask another master.
   const signal = AbortSignal.timeout(1.5 * timeoutMs);
   const tryRead = (): Promise<boolean> => store.read(timeoutMs).then(Boolean, () => false);
-  const [canRead, flags, observations, local, master, marathon, survey, volumes] = await Promise.all([
+  const [canRead, flags, artifacts, observations, local, master, marathon, survey, volumes] = await Promise.all([
     tryRead(),
     surveySettings(context, store.current, context.replica.view.masters),
+    artifactWarnings(context.marathon(timeoutMs), signal),
     surveyMachines(context.machines, records),
     ensemble?.status(),
     context
@@ -112,7 +114,7 @@ async function clusterStatus(context: SettingsContext): Promise<ClusterStatus> {
   const skewsMs = new Map([...observations].map(([id, { skewMs }]) => [id, skewMs]));
   const diagnosed = diagnoseCluster(status, skewsMs, survey?.agents, Date.now());
   const warnings = [...diagnosed.warnings, ...pauseWarnings(survey?.pause), ...droppedWarnings(droppedMachines, volumes)];
-  warnings.push(...settingsWarnings(context.catalog, store.current, flags));
+  warnings.push(...settingsWarnings(context.catalog, store.current, flags), ...artifacts);
   if (info && !survey)
     warnings.push({
       code: "agentsUnknown",
