@@ -49,12 +49,13 @@ function networksOf(container: ContainerInfo | undefined): readonly string[] {
 /** A volume can name several sources. All are listed, whichever the agent prefers. */
 function volumeAccess({ host_path, mode, source = {} }: Volume, { container, resources = [] }: Launch): readonly HostAccess[] {
   const field = "container.volumes";
+  const persistent = resources.flatMap(({ disk }) => (disk?.persistence ? (disk.volume?.container_path ?? "") : []));
   const ofPath = (path: string | undefined): readonly HostAccess[] => {
     if (path === undefined) return [];
     const isRelative = !path.startsWith("/");
     if (isRelative && container?.docker?.volume_driver !== undefined) return [access("external_volumes", field, path)];
-    // Any other path in the sandbox could be a symbolic link from a fetched archive.
-    const isOwn = isRelative && resources.some(({ disk }) => disk?.persistence && disk.volume?.container_path === path);
+    // Any other path could be a symbolic link, in the sandbox or in a volume that encloses the path.
+    const isOwn = persistent.includes(path) && persistent.every((name) => /^(?!\.\.?$)[^/]+$/.test(name));
     return when(!isOwn, mode === "RO" ? "read_only_host_paths" : "host_paths", field, path);
   };
   const { docker_volume: external, sandbox_path: shared } = source;

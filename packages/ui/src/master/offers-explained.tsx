@@ -24,6 +24,18 @@ export function OffersExplained({ frameworkId }: { frameworkId: string }): React
   return (
     <>
       <Problem error={error} />
+      {data?.frameworks.map(
+        ({ name, refused }) =>
+          refused && (
+            <section key={name} className="offers-of-role">
+              <div className="card pad rules">
+                <h2>{messages.refusedRequests(name, refused.count)}</h2>
+                <p className="muted">{messages.latestRefusal(new Date(refused.atMs).toLocaleString())}</p>
+                <p>{refused.message}</p>
+              </div>
+            </section>
+          ),
+      )}
       {data?.frameworks
         .flatMap(({ roles }) => roles)
         .map((role) => (

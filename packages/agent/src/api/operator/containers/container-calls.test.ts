@@ -73,7 +73,7 @@ describe("container calls", () => {
   it("runs a container nested in a standalone container as that container's user", () => {
     const { world, answer: outer } = sendCall("LAUNCH_CONTAINER", () => ({ ...alone, command: { ...command, user: "daemon" } }));
     if (outer.kind !== "launchCalled") throw new Error(outer.kind);
-    const called = { find: () => ({ containerId: "web", spec: outer.spec }), running: () => [] };
+    const called = { find: () => ({ containerId: "web", spec: outer.spec }), placeOf: () => ({}), running: () => [] };
     const call = { type: "LAUNCH_CONTAINER", launch_container: { ...inside("n", "web"), command } };
     const inner = handleRequest(requestOf("POST /api/v1", json, JSON.stringify(call)), contextOf(world, { called }));
     const sandboxDir = "/var/lib/agent/containers/web/containers/n";

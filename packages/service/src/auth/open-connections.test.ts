@@ -1,0 +1,22 @@
+import { Socket } from "node:net";
+import type { Acls } from "@mesolite/http-api";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { OpenConnections } from "./open-connections.ts";
+
+test("a change of permissions closes a principal's connections, except those of its schedulers", () => {
+  vi.useFakeTimers();
+  const acls: { current: Acls } = { current: { permissive: false, rules: {} } };
+  const connections = new OpenConnections({ acls });
+  onTestFinished(() => {
+    connections.stop();
+    vi.useRealTimers();
+  });
+  const sockets = [[true, true], [false], [false, true], [true, false]].map((requests) => {
+    const socket = new Socket();
+    for (const isScheduler of requests) connections.add(socket, "etl", isScheduler);
+    return socket;
+  });
+  acls.current = { permissive: false, rules: { view_tasks: [{ principals: ["etl"], objects: ["role:web"] }] } };
+  vi.advanceTimersByTime(5_000);
+  expect(sockets.map(({ destroyed }) => destroyed)).toEqual([false, true, true, true]);
+});
