@@ -405,3 +405,39 @@ describe("revocable CPUs", () => {
     ]);
   });
 });
+
+describe("a drain", () => {
+  it.each([{}, { parallelism: 2, gang: true }])("queues a run again without a restart policy: %j", (fields) => {
+    const c = cluster(1);
+    start(c, "j", fields);
+    c.advance(5_000);
+    const size = running(c, "j").length;
+    c.http("PUT", "/v2/evacuations/agent-0", { jobTimeoutSeconds: 10 });
+    c.restart();
+    c.advance(20_000);
+    expect(running(c, "j")).toEqual([]);
+    expect(causes(c, "j")[0]?.text).toContain("is being drained");
+    c.agents.push(agents(2)[1]!);
+    c.advance(10_000);
+    expect([running(c, "j").length, history(c, "j").failureCount]).toEqual([size, 0]);
+  });
+
+  it.each(["TASK_KILLED", "TASK_GONE_BY_OPERATOR"] as const)("by the master, with %s, queues the run again", (state) => {
+    const c = cluster(2);
+    start(c, "j");
+    c.advance(5_000);
+    end(c, "j", 0, state, { reason: "REASON_AGENT_DRAINING" });
+    c.advance(10_000);
+    expect([running(c, "j").length, history(c, "j").failureCount]).toEqual([1, 0]);
+  });
+
+  it("does not save a gang that fails by itself while it may still finish", () => {
+    const c = cluster(1);
+    start(c, "j", { parallelism: 2, gang: true });
+    c.advance(5_000);
+    c.http("PUT", "/v2/evacuations/agent-0", { jobTimeoutSeconds: 600 });
+    end(c, "j", 0, "TASK_FAILED");
+    c.advance(10_000);
+    expect(history(c, "j").failureCount).toBe(1);
+  });
+});
