@@ -110,11 +110,12 @@ function hasEnded({ condition, task }: Instance): boolean {
 function endedTask({ state, nowMs }: Turn, instance: Instance, wasAborting: boolean): EndedTask {
   const { appId, condition, agent, number } = instance;
   const { id, message, startedAtMs, stagedAtMs } = must(instance.task, "the task of a job run");
-  const isPreempted = state.preemptions.get(appId)?.taskId === id;
+  const preemption = state.preemptions.get(appId);
+  const isPreempted = preemption?.taskId === id;
   return {
     id,
     condition,
-    message: truncated(message),
+    message: truncated(isPreempted ? preemption.message : message),
     agentId: agent?.agentId,
     host: agent?.host,
     startedAtMs: isUnreachable(instance) ? undefined : (startedAtMs ?? stagedAtMs),

@@ -97,6 +97,7 @@ function updateKnown(turn: Turn, instance: Instance, own: Instance, status: Task
   if (moved.condition !== own.condition) {
     publishStatusUpdate(turn, moved, status);
     if (isPreemption(status)) recordPreemption(turn, instance, status.message ?? "");
+    else if (isRunDrained(turn, instance, status)) recordPreemption(turn, instance, "The agent is being drained");
     else recordFailure(turn, own, moved, status);
   }
   if (next.condition !== instance.condition && next.condition === "Running") returnLaunchToken(turn);
@@ -157,6 +158,18 @@ function isAwaited({ unreachableStrategy: strategy }: Instance): boolean {
 
 function isDrained({ state, reason }: TaskStatus): boolean {
   return reason === "REASON_AGENT_DRAINING" && (state === "TASK_KILLED" || state === "TASK_GONE_BY_OPERATOR");
+}
+
+/** Whether a drain has stopped the task of a job run. The run is then queued again, as after a preemption. */
+function isRunDrained({ state, nowMs }: Turn, { id, appId, agent }: Instance, status: TaskStatus): boolean {
+  const run = state.jobs.runs.get(appId)?.run;
+  if (!run || run.ends) return false;
+  const evacuation = state.evacuations.get(agent?.agentId ?? "");
+  if (!evacuation) return isDrained(status);
+  if (evacuation.force || nowMs >= evacuation.startedAtMs + evacuation.jobTimeoutMs)
+    return status.state === "TASK_KILLED" || isDrained(status);
+  // The agent attributes every kill to the drain, including one that Marathon has sent because another rank failed.
+  return isDrained(status) && !isKillRequested(state.kills, id);
 }
 
 /** Publishes the final state of an instance before it is expunged. */
