@@ -43,7 +43,7 @@ const run = {
   jobId,
   runId,
   dueAt: dueAt.optional(),
-  reason: string("If the run was canceled, the reason: `stopped` or `startedTooLate`.").optional(),
+  reason: string("If the run was canceled, the reason: `stopped`, `startedTooLate` or `timeLimit`.").optional(),
   message: string("The message of the last task's terminal status update.").optional(),
 };
 

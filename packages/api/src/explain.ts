@@ -506,6 +506,7 @@ export const causeSchema = union(
       "A dependency does not exist.",
     ),
     object({ kind: literal("stopped"), runId, agoMs, text }, "The last job run was stopped on request."),
+    object({ kind: literal("timeLimit"), runId, agoMs, text }, "The last job run reached its time limit."),
     object({ kind: literal("startedTooLate"), runId, agoMs, text }, "The last job run missed its starting deadline."),
     object(
       {

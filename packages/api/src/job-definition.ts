@@ -196,6 +196,12 @@ export const jobFields = object(
     revocable: boolean(
       "Whether the tasks may use revocable CPUs, which an agent can take back at any time. Mesolite only.",
     ).optional("`false`"),
+    timeLimitSeconds: integer(
+      "How long a task may run. After that, the run is stopped and fails. Time in the queue does not count. Mesolite only.",
+    )
+      .min(1)
+      .max(31_536_000)
+      .optional("no limit"),
     run,
   },
   "The definition of a job. A job is a task that runs to completion. It starts on demand, on a schedule, or after other jobs have succeeded.",

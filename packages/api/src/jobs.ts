@@ -1,5 +1,6 @@
 /** Jobs with their runs and history, as in Metronome's REST API. */
-import { jobFields, scheduleFields } from "./job-definition.ts";
+import { amountsSchema } from "./explain-fields.ts";
+import { jobFields, priorityRange, scheduleFields } from "./job-definition.ts";
 import { offersSummary } from "./queue.ts";
 import { array, enumOf, type Infer, integer, literal, object, type Schema, string } from "./schema.ts";
 
@@ -33,7 +34,7 @@ const runTask = object(
     rank: integer("The rank of the task, if the job sets `parallelism` or `gang`.").optional(),
     isPreempted: literal(
       true,
-      "Present if the task was preempted. This is not a failure, and `message` has the reason.",
+      "Present if the task was preempted or its agent was drained. This is not a failure, and `message` has the reason.",
     ).optional(),
   },
   "One attempt of a run.",
@@ -73,7 +74,7 @@ const finishedRun = object(
       .optional(),
     rankTasks: array(runTask, "The most recent tasks, if the job sets `parallelism` or `gang`.").optional(),
     dueAt,
-    reason: enumOf(["stopped", "startedTooLate"], "Why the run was canceled, if it was.").optional(),
+    reason: enumOf(["stopped", "startedTooLate", "timeLimit"], "Why the run was canceled, if it was.").optional(),
   },
   "A finished run of a job.",
 ).named("FinishedJobRun");
@@ -128,6 +129,57 @@ export const jobQueueItemSchema = object(
   "A job whose runs are waiting for an offer.",
 ).named("JobQueueItem");
 
+/** Why a run waits, by code. */
+export const waitReasons = {
+  resources: "waiting for free resources or quota",
+  behind: "waiting for resources, behind other runs",
+  noAgent: "too few agents are large enough and meet the constraints",
+  backoff: "waiting to retry after a failure",
+  secrets: "a secret is unavailable",
+  ranksStopping: "waiting for its other ranks to stop",
+  notConnected: "Marathon is not connected to the master",
+} as const;
+
+const queuedRun = object(
+  {
+    id: string("The ID of the run."),
+    jobId: string("The ID of the job."),
+    role: string("The role. Each role has its own queue."),
+    owner: string("The user who started the run. Absent for automatic runs, and without authentication.").optional(),
+    state: enumOf(["waiting", "running", "stopping"], "A run is `waiting` while any of its tasks has not been launched."),
+    position: integer("The position of a waiting run in the queue of its role, starting at 1.").optional(),
+    priority: integer("The priority of the run."),
+    createdAt: string("The time at which the run was created, in ISO 8601."),
+    tasks: integer("The number of tasks that have not succeeded yet."),
+    needs: amountsSchema.describe("The resources of one task."),
+    reason: enumOf(
+      Object.keys(waitReasons) as (keyof typeof waitReasons)[],
+      `Why the run waits. ${Object.entries(waitReasons)
+        .map(([code, text]) => `\`${code}\`: ${text}.`)
+        .join(" ")}`,
+    ).optional(),
+  },
+  "An active run and its place in the queue.",
+).named("QueuedRun");
+
+export const runQueueLimits = { default: 200, max: 10_000 } as const;
+
+export const runQueueSchema = object(
+  {
+    runs: array(queuedRun, "The waiting runs by position, followed by the other active runs."),
+    omitted: integer("The number of runs that `limit` has left out."),
+    hidden: integer("The number of waiting runs that the caller may not view."),
+  },
+  "The active runs of all jobs.",
+).named("RunQueue");
+
+export const runPatchSchema = object(
+  { priority: integer("The new priority. The job keeps its own.").min(priorityRange.min).max(priorityRange.max) },
+  "A change to an active run.",
+).named("JobRunPatch");
+
+export type QueuedRun = Infer<typeof queuedRun>;
+export type RunQueue = Infer<typeof runQueueSchema>;
 export type Schedule = Infer<typeof scheduleSchema>;
 export type JobRunTask = Infer<typeof runTask>;
 export type JobRun = Infer<typeof jobRunSchema>;

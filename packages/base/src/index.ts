@@ -32,3 +32,4 @@ export * from "./split-lines.ts";
 export * from "./turn.ts";
 export * from "./uuid.ts";
 export { gangLabel, jobPriorityLabel } from "./preemption-labels.ts";
+export { signalNames } from "./signal-names.ts";

@@ -5,7 +5,10 @@ import { aliases, commands, programWith } from "./commands.ts";
 import { manual } from "./help-text.ts";
 
 /** In a script with Windows line endings, the carriage return ends up in the last argument or becomes a separate argument. */
-const typed = process.argv.slice(2).flatMap((word) => (word === "\r" ? [] : [word.replace(/\r$/, "")]));
+const words = process.argv.slice(2);
+/** The arguments after `run --` belong to another program, and stay unchanged. */
+const ownCount = words[0] === "run" && words.includes("--") ? words.indexOf("--") : words.length;
+const typed = words.flatMap((word, i) => (i > ownCount ? [word] : word === "\r" ? [] : [word.replace(/\r$/, "")]));
 const [first, ...rest] = typed;
 // `mesolite help logs` is the same as `mesolite logs --help`.
 const [name = "help", args] = first === "help" && rest[0] !== undefined ? [rest[0], ["--help"]] : [first, rest];

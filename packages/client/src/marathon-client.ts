@@ -208,6 +208,14 @@ export class MarathonClient {
     runs: (id: string, options?: CallOptions): Promise<readonly api.JobRun[]> => this.#get(`${jobPath(id)}/runs`, options),
     startRun: (id: string, options?: CallOptions): Promise<WriteResult<api.JobRun>> =>
       this.write("POST", `${jobPath(id)}/runs`, { ...options, body: {} }),
+    /** Creates a one-off job and starts its run. Repeating the request fails with the code `alreadyExists`. */
+    submit: (job: api.JobInput, options?: CallOptions): Promise<WriteResult<api.JobRun>> =>
+      this.write("POST", "/v1/runs", { ...options, body: job }),
+    /** The active runs of all jobs, in queue order. */
+    queue: ({ limit, signal }: CallOptions & { readonly limit?: number } = {}): Promise<api.RunQueue> =>
+      this.connection.get("/v1/runs", { signal, query: { limit } }),
+    setPriority: (id: string, runId: string, priority: number, options?: CallOptions): Promise<WriteResult> =>
+      this.write("PATCH", `${jobPath(id)}/runs/${encodeSegment(runId)}`, { ...options, body: { priority } }),
     stopRun: (id: string, runId: string, options?: CallOptions): Promise<WriteResult> =>
       this.write("POST", `${jobPath(id)}/runs/${encodeSegment(runId)}/actions/stop`, { ...options, body: {} }),
     addSchedule: (id: string, schedule: api.ScheduleInput, options?: CallOptions): Promise<WriteResult<api.Schedule>> =>

@@ -1,4 +1,4 @@
-import type { Exit, Limitation } from "@mesolite/base";
+import { type Exit, type Limitation, signalNames } from "@mesolite/base";
 import type { TaskState, TaskStatus_Reason, TaskStatus_Source } from "@mesolite/wire";
 import { type FrameworkRecord, hasCapability } from "../state/framework-record.ts";
 import type { TaskRun } from "../state/task-run.ts";
@@ -49,41 +49,6 @@ export function describeExit(exit: Exit): string {
       return "terminated with an unknown exit status";
   }
 }
-
-/** The strsignal(3) descriptions on Linux, by signal number. */
-const signalNames: Readonly<Record<number, string>> = {
-  1: "Hangup",
-  2: "Interrupt",
-  3: "Quit",
-  4: "Illegal instruction",
-  5: "Trace/breakpoint trap",
-  6: "Aborted",
-  7: "Bus error",
-  8: "Floating point exception",
-  9: "Killed",
-  10: "User defined signal 1",
-  11: "Segmentation fault",
-  12: "User defined signal 2",
-  13: "Broken pipe",
-  14: "Alarm clock",
-  15: "Terminated",
-  16: "Stack fault",
-  17: "Child exited",
-  18: "Continued",
-  19: "Stopped (signal)",
-  20: "Stopped",
-  21: "Stopped (tty input)",
-  22: "Stopped (tty output)",
-  23: "Urgent I/O condition",
-  24: "CPU time limit exceeded",
-  25: "File size limit exceeded",
-  26: "Virtual timer expired",
-  27: "Profiling timer expired",
-  28: "Window changed",
-  29: "I/O possible",
-  30: "Power failure",
-  31: "Bad system call",
-};
 
 /** The terminal status of a task that was running when the host rebooted. */
 export function goneByReboot(framework: FrameworkRecord): TerminalStatus {

@@ -1,10 +1,19 @@
 /** The routes for jobs. They follow Metronome's API. */
 import { appExplanationSchema } from "../explain.ts";
 import { jobFields, scheduleFields } from "../job-definition.ts";
-import { jobEmbeds, jobQueueItemSchema, jobRunSchema, jobSchema, scheduleSchema } from "../jobs.ts";
+import {
+  jobEmbeds,
+  jobQueueItemSchema,
+  jobRunSchema,
+  jobSchema,
+  runPatchSchema,
+  runQueueLimits,
+  runQueueSchema,
+  scheduleSchema,
+} from "../jobs.ts";
 import { dryRun, embed, type Errors, type Operation } from "../operation.ts";
 import { planSchema } from "../plan.ts";
-import { array, boolean, union } from "../schema.ts";
+import { array, boolean, integer, union } from "../schema.ts";
 import { leaderSchema, metricsSchema, metronomeInfoSchema } from "../server-info.ts";
 import { json, planned, returns } from "./shared-parts.ts";
 
@@ -138,6 +147,14 @@ export const jobOperations = {
     responses: { 200: returns(jobRunSchema) },
     errors: { 404: ["jobNotFound", "runNotFound"] },
   },
+  patchRun: {
+    method: "PATCH",
+    path: "/v1/jobs/{jobId}/runs/{runId}",
+    summary: "Change the priority of a run",
+    body: json(runPatchSchema),
+    responses: { 200: returns(jobRunSchema) },
+    errors: { ...invalidDefinition, 404: ["jobNotFound", "runNotFound"] },
+  },
   stopRun: {
     method: "POST",
     path: "/v1/jobs/{jobId}/runs/{runId}/actions/stop",
@@ -157,6 +174,23 @@ export const jobOperations = {
     path: "/v1/queue",
     summary: "List the job runs that are waiting for an offer",
     responses: { 200: returns(array(jobQueueItemSchema, "The waiting runs, by job.")) },
+  },
+  getRunQueue: {
+    method: "GET",
+    path: "/v1/runs",
+    summary: "List the active runs of all jobs, with their position in the queue",
+    query: { limit: integer("The maximum number of runs.").min(1).max(runQueueLimits.max).default(runQueueLimits.default) },
+    responses: { 200: returns(runQueueSchema) },
+    errors: { 400: ["invalidParameter"] },
+  },
+  submitRun: {
+    method: "POST",
+    path: "/v1/runs",
+    summary: "Create a one-off job, which Marathon deletes later, and start its run",
+    query: { dryRun },
+    body: json(jobFields),
+    responses: { 200: planned, 201: returns(jobRunSchema, "The new run.") },
+    errors: { 409: ["alreadyExists"], 422: ["invalidField", "validationFailed", "runTooLarge"] },
   },
   createScheduledJob: {
     method: "POST",

@@ -31,7 +31,7 @@ export function addJobCommand(program: Command): void {
     .option("--no-wait", "exit as soon as the run has started")
     .action((id: string, options: Addresses & { readonly wait: boolean }) => act(() => runJob(id, options)));
   command(job, "stop <job> [run]", "stop all active runs of a job, or one run").action(
-    (id: string, run: string | undefined, options: Addresses) => act(() => stop(id, run, options)),
+    (id: string, run: string | undefined, options: Addresses) => act(() => stopRuns(id, run, options)),
   );
   command(job, "schedule <job> [cron]", 'show or set the schedule of a job, as in: mesolite job schedule report "30 2 * * 1-5"')
     .option("--timezone <name>", "time zone of the schedule, such as Europe/Berlin; a new schedule defaults to UTC")
@@ -65,7 +65,7 @@ async function jobListing(id: string | undefined, addresses: Addresses): Promise
   };
 }
 
-async function stop(id: string, run: string | undefined, addresses: Addresses): Promise<void> {
+export async function stopRuns(id: string, run: string | undefined, addresses: Addresses): Promise<void> {
   const { jobs } = marathonAt(addresses.marathon);
   const runs = run === undefined ? (await jobRequest(jobs.runs(id))).map((active) => active.id) : [run];
   for (const runId of runs) {

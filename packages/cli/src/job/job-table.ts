@@ -61,11 +61,12 @@ export function jobReport(job: Job, nowMs: number, width?: number): string {
   ].join("\n");
 }
 
-function settingsLines({ priority, parallelism, gang, revocable }: Job): string[] {
+function settingsLines({ priority, parallelism, gang, revocable, timeLimitSeconds }: Job): string[] {
   const settings = [
     ...(priority === undefined ? [] : [`priority ${priority}`]),
     ...(parallelism === undefined ? [] : [`parallelism ${parallelism}`]),
     ...(gang ? ["gang"] : []),
+    ...(timeLimitSeconds === undefined ? [] : [`time limit ${spanText(timeLimitSeconds * 1000)}`]),
     ...(revocable ? ["may use revocable CPUs"] : []),
   ];
   return settings.length > 0 ? [`  ${settings.join(", ")}`] : [];
@@ -95,7 +96,11 @@ function exitText(task: JobRunTask | undefined): string | undefined {
   return task?.rank === undefined || task.message === undefined ? task?.message : `rank ${task.rank}: ${task.message}`;
 }
 
-const reasons = { stopped: "stopped on request", startedTooLate: "not started before its deadline" } as const;
+const reasons = {
+  stopped: "stopped on request",
+  startedTooLate: "not started before its deadline",
+  timeLimit: "reached its time limit",
+} as const;
 
 function finishedRow(
   { id, createdAt, finishedAt, taskCount, lastTask, reason }: FinishedJobRun,

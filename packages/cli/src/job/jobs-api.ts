@@ -17,6 +17,15 @@ export function jobRequest<T>(request: Promise<T>): Promise<T> {
   });
 }
 
+/** Waits for a request of `mesolite run` or `mesolite queue`, whose routes are newer than the other job routes. */
+export function queueRequest<T>(request: Promise<T>): Promise<T> {
+  return required(request, ({ code, server, body }) =>
+    code === "routeNotFound" || code === "methodNotAllowed"
+      ? `${server} does not support this command: it is Apache Marathon, or an older release of Mesolite`
+      : problemText(body),
+  );
+}
+
 export function listJobs({ marathon }: Addresses): Promise<readonly Job[]> {
   return jobRequest(marathonAt(marathon).jobs.list({ embed }));
 }

@@ -49,6 +49,7 @@ async function waitForRun(id: string, runId: string, addresses: Addresses): Prom
 
 async function failureText(id: string, { reason, lastTask }: FinishedJobRun, addresses: Addresses): Promise<string> {
   if (reason === "stopped") return "The run was stopped";
+  if (reason === "timeLimit") return "The run was stopped because it reached its time limit";
   const cause = (await explained(id, addresses))?.causes.find((one) => "taskId" in one && one.taskId === lastTask?.id);
   const where = lastTask?.rank === undefined ? "" : ` in rank ${lastTask.rank}`;
   return [`The run failed${where}: ${lastTask?.message ?? "no message"}`, ...(cause ? stderrLines(cause, id) : [])].join("\n");

@@ -23,8 +23,10 @@ export interface LogFile {
   read(offset: number, length?: number, options?: Pick<ReadFileOptions, "times">): Promise<LogPage>;
   /** Returns the offset before which all lines of a task log are known to be older than the time. */
   startSince(timeMs: number): Promise<number>;
-  /** Returns the file's current content and the offset of its first byte. */
-  download(): Promise<{ readonly start: number; readonly chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array> }>;
+  /** Returns the file's current content from `offset` on, and the offset of the first returned byte. */
+  download(
+    offset?: number,
+  ): Promise<{ readonly start: number; readonly chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array> }>;
 }
 
 export interface LogPage {
@@ -62,7 +64,11 @@ export function agentUrls(
   return agentAddress === undefined ? proxies : [...proxies, agentUrl(master ?? "", agentAddress)];
 }
 
-export function logFile(task: Task, name: string, addresses: Partial<Addresses>): LogFile {
+export function logFile(
+  task: Pick<Task, "id" | "frameworkId" | "executorId" | "container" | "sandbox" | "agentId" | "agentAddress">,
+  name: string,
+  addresses: Partial<Addresses>,
+): LogFile {
   const { id, frameworkId, executorId, container } = task;
   // A task in a task group has its own sandbox, which is linked from the executor's sandbox at this path.
   const subdirectory = container?.parent ? `/tasks/${id}` : "";
@@ -111,8 +117,8 @@ export function logFile(task: Task, name: string, addresses: Partial<Addresses>)
       // Start at 0 if the period may begin in a deleted file, so that the first read reports the deleted bytes.
       return found === undefined || found.offset === oldest?.offset ? 0 : found.offset;
     },
-    download: async () => {
-      const response = await first(({ connection }) => connection.open("GET", "/files/download", { query: { path, offset: 0 } }));
+    download: async (offset = 0) => {
+      const response = await first(({ connection }) => connection.open("GET", "/files/download", { query: { path, offset } }));
       return { start: Number(response?.headers["x-start-offset"] ?? 0), chunks: response?.body ?? [] };
     },
   };

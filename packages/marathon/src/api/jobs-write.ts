@@ -4,8 +4,8 @@ import { err, ok, type Result } from "@mesolite/base";
 import { differencesBetween } from "../dry-run/differences.ts";
 import { renderCause } from "../explain/messages.ts";
 import { scheduleJob } from "../jobs/cron-scheduler.ts";
-import { checkRunSize } from "../jobs/run-size.ts";
-import { forgetJob, forgetRun, saveJob } from "../jobs/save-jobs.ts";
+import { checkRunSize, type RunTooLarge } from "../jobs/run-size.ts";
+import { forgetJob, forgetRun, saveJob, saveMarks, saveRun } from "../jobs/save-jobs.ts";
 import { stopRunEarly, startRun } from "../jobs/start-run.ts";
 import type { ApiResponse, ApiRequestEvent } from "../messages.ts";
 import { type ActiveRun, maxConcurrentRuns } from "../model/job-run.ts";
@@ -19,8 +19,9 @@ import { forbiddenSecret } from "../permissions/forbidden-secrets.ts";
 import { forbidden, type Caller } from "../permissions/permissions.ts";
 import type { App } from "../runspec/app/app.ts";
 import { violation } from "../runspec/failure.ts";
-import { pathInJob, readJob, readSchedule } from "../runspec/job/read-job.ts";
+import { pathInJob, readJob, readRunPatch, readSchedule } from "../runspec/job/read-job.ts";
 import { jobPath, runSpecOf, shownJob } from "../runspec/job/run-spec.ts";
+import { marksOf } from "../state/job-state.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import type { Turn } from "../turn.ts";
 import { flag, json, refusalResponse } from "./responses.ts";
@@ -37,6 +38,8 @@ interface JobChange {
 
 type Resolve = (state: MarathonState, params: Params, request: ApiRequestEvent, nowMs: number) => Result<JobChange, Refusal>;
 
+type Perform = (turn: Turn, change: JobChange, caller: Caller) => ApiResponse;
+
 const resolveNew: Resolve = (state, _params, request, nowMs) => {
   const change = changeTo(state, undefined, request.body, nowMs);
   if (!change.ok || !state.jobs.jobs.has(change.value.after.id)) return change;
@@ -48,6 +51,17 @@ const resolveNew: Resolve = (state, _params, request, nowMs) => {
       message: `A job with id '${id}' already exists`,
     },
   );
+};
+
+const resolveOneOff: Resolve = (state, params, request, nowMs) => {
+  const change = resolveNew(state, params, request, nowMs);
+  if (!change.ok) return change;
+  const { id, schedules, dependencies } = change.value.after;
+  if (schedules.length + dependencies.length > 0)
+    return err(invalid([violation("/", "a one-off job cannot have schedules or dependencies")]));
+  // Starting a run needs this permission, in addition to the one for creating the job.
+  const refusal = forbidden(state, request, "create_apps", jobPath(id)) ?? forbidden(state, request, "update_apps", jobPath(id));
+  return refusal ? err(refusal) : change;
 };
 
 /** Keeps the existing schedules, which have their own routes. */
@@ -72,7 +86,7 @@ function asObject(body: unknown): object {
 }
 
 /** Builds a route that changes a job definition. The route also supports `dryRun`. */
-function definitionRoute(wanted: Resolve): { readonly write: Write; readonly preview: Preview } {
+function definitionRoute(wanted: Resolve, perform: Perform = putJob): { readonly write: Write; readonly preview: Preview } {
   const resolve: Resolve = (state, params, request, nowMs) => {
     const [id] = params;
     const isNew = id !== undefined && !state.jobs.jobs.has(id) && flag(request.query, "mayCreate");
@@ -95,7 +109,7 @@ function definitionRoute(wanted: Resolve): { readonly write: Write; readonly pre
   return {
     write: (turn, params, request) => {
       const change = resolve(turn.state, params, request, turn.nowMs);
-      return change.ok ? putJob(turn, change.value) : refusalResponse(change.error);
+      return change.ok ? perform(turn, change.value, request) : refusalResponse(change.error);
     },
     // A dry run does not check that the job's dependencies exist, because the client may be about to create those jobs too.
     preview: (state, params, request, nowMs) => {
@@ -115,6 +129,32 @@ function parentPaths({ dependencies }: Job): readonly string[] {
 export const createJob = definitionRoute(resolveNew);
 export const updateJob = definitionRoute(resolveUpdate);
 export const updateScheduledJob = definitionRoute(resolveWhole);
+
+/** The job and its run are stored in one commit, so a failover cannot leave a one-off job that never runs. */
+export const submitRun = {
+  ...definitionRoute(resolveOneOff, (turn, change, { principal }) => {
+    const job = change.after;
+    const size = checkOneOffSize(turn.state, job);
+    if (typeof size === "object") return tooLarge(turn, job, size);
+    putJob(turn, change);
+    saveMarks(turn, { ...marksOf(turn.state.jobs, job.id), isOneOff: true });
+    return json(runJson(turn.state, startRun(turn, job, undefined, { owner: principal, isOneOff: true })), 201);
+  }),
+  needsAgentList: (state: MarathonState, _params: Params, { body }: ApiRequestEvent): boolean => {
+    const job = readJob(body, state.config, 0);
+    return job.ok && checkOneOffSize(state, job.value) !== undefined;
+  },
+};
+
+/** A user waits for a one-off run, so even a single task that fits no agent is rejected. */
+function checkOneOffSize(state: MarathonState, job: Job): ReturnType<typeof checkRunSize> {
+  return checkRunSize(state, { ...job, parallelism: job.parallelism ?? 1 });
+}
+
+function tooLarge({ nowMs }: Turn, { id }: Job, size: RunTooLarge): ApiResponse {
+  const message = `Job '${id}' cannot start: ${renderCause(size, nowMs).text}`;
+  return refusalResponse({ kind: "unprocessable", code: "runTooLarge", message });
+}
 
 /** Returns the dry-run plan of a job change. It has the same format as for apps, with nothing to launch. */
 function jobDryRunPlan({ before, after }: JobChange, causes: readonly unknown[]): Record<string, unknown> {
@@ -137,6 +177,8 @@ function putJob(turn: Turn, { before, after }: JobChange): ApiResponse {
   const checked = checkDependencies(turn.state.jobs.jobs, after);
   if (!checked.ok) return refusalResponse(checked.error);
   saveJob(turn, after);
+  const { isOneOff, ...marks } = marksOf(turn.state.jobs, after.id);
+  if (isOneOff) saveMarks(turn, marks);
   scheduleJob(turn, after, before);
   publishJob(turn, before ? "job_updated" : "job_created", after);
   return json(jobJson(turn.state, after, new Set(), turn.nowMs), before ? 200 : 201);
@@ -228,14 +270,13 @@ function putSchedules(
   return shown ? json(scheduleJson(turn.state, shown, turn.nowMs), status) : { status };
 }
 
-export const createRun: Write = (turn, [id = ""]) =>
+export const createRun: Write = (turn, [id = ""], { principal }) =>
   withJob(turn, id, (job) => {
     if (turn.state.jobs.runs.countOf(id) >= maxConcurrentRuns)
       return conflict("conflict", `Job '${id}' has reached the limit of ${maxConcurrentRuns} active runs`);
     const size = checkRunSize(turn.state, job);
-    if (typeof size !== "object") return json(runJson(turn.state, startRun(turn, job)), 201);
-    const message = `Job '${id}' cannot start: ${renderCause(size, turn.nowMs).text}`;
-    return refusalResponse({ kind: "unprocessable", code: "runTooLarge", message });
+    if (typeof size === "object") return tooLarge(turn, job, size);
+    return json(runJson(turn.state, startRun(turn, job, undefined, { owner: principal })), 201);
   });
 
 /** Whether a new run of the job is too large for the agents that Marathon knows, or Marathon does not know their sizes. */
@@ -245,10 +286,23 @@ export function mayBeTooLarge(state: MarathonState, [id = ""]: Params): boolean 
 }
 
 export const stopRun: Write = (turn, [id = "", runId = ""]) =>
-  withJob(turn, id, () => {
-    const active: ActiveRun | undefined = turn.state.jobs.runs.ofJob(id).find(({ run }) => run.id === runId);
-    return active ? json(runJson(turn.state, stopRunEarly(turn, active, "stopped"))) : refusalResponse(runNotFound(runId));
+  withRun(turn, id, runId, (active) => json(runJson(turn.state, stopRunEarly(turn, active, "stopped"))));
+
+export const patchRun: Write = (turn, [id = "", runId = ""], { body }) =>
+  withRun(turn, id, runId, ({ run, spec }) => {
+    const patch = readRunPatch(body ?? {});
+    if (!patch.ok) return refusalResponse(patch.error);
+    const changed = { run: { ...run, job: { ...run.job, priority: patch.value.priority } }, spec };
+    saveRun(turn, changed);
+    return json(runJson(turn.state, changed));
   });
+
+function withRun(turn: Turn, id: string, runId: string, change: (active: ActiveRun) => ApiResponse): ApiResponse {
+  return withJob(turn, id, () => {
+    const active = turn.state.jobs.runs.ofJob(id).find(({ run }) => run.id === runId);
+    return active ? change(active) : refusalResponse(runNotFound(runId));
+  });
+}
 
 function withJob(turn: Turn, id: string, change: (job: Job) => ApiResponse): ApiResponse {
   const job = turn.state.jobs.jobs.get(id);

@@ -58,7 +58,7 @@ function begin(changes: ChangeState, turn: Turn, event: ApiRequestEvent | Overdu
     return scheduleNextStep(changes, turn);
   }
   if ("write" in route) {
-    if (mayAwaitAgents(changes, turn, event) && route.needsAgentList?.(turn.state, found.params))
+    if (mayAwaitAgents(changes, turn, event) && route.needsAgentList?.(turn.state, found.params, event))
       awaitAgents(changes, turn, event);
     else
       reply(

@@ -1,5 +1,6 @@
 /** Maps the routes declared in `@mesolite/api` to their handlers in the core. */
 import { appFields, type CoreOperationId, coreOperations, openApiDocument, pathPatternOf, toJsonSchema } from "@mesolite/api";
+import type { ApiRequestEvent } from "../messages.ts";
 import { forbidden, type MarathonAction } from "../permissions/permissions.ts";
 import { jobPath } from "../runspec/job/run-spec.ts";
 import { absoluteId } from "../runspec/path-id.ts";
@@ -26,7 +27,9 @@ import {
   createSchedule,
   deleteJob,
   deleteSchedule,
+  patchRun,
   stopRun,
+  submitRun,
   updateJob,
   updateSchedule,
   updateScheduledJob,
@@ -38,6 +41,7 @@ import { listQueue, resetQueueDelay } from "./queue.ts";
 import { planRebalance } from "./rebalance-plan.ts";
 import { cancelMoves, listMoves, startMoves } from "./rebalance.ts";
 import type { Change, Explain, Params, Preview, Read, Simulate, Write } from "./request.ts";
+import { getRunQueue } from "./run-queue.ts";
 import { deleteSecret, listSecrets, putSecret, sealBody } from "./secrets.ts";
 import { getService, listServices, listServiceWatchers } from "./services.ts";
 import { deleteAppTask, deleteAppTasks, deleteTasks, listTasks } from "./tasks.ts";
@@ -48,7 +52,7 @@ type Handler =
   | { readonly read: Read | Explain | Simulate }
   | {
       /** Whether the result depends on the cluster's agents, so that the write should wait for a fresh list of them. */
-      readonly needsAgentList?: (state: MarathonState, params: Params) => boolean;
+      readonly needsAgentList?: (state: MarathonState, params: Params, request: ApiRequestEvent) => boolean;
       readonly write: Write;
       readonly preview?: Preview;
       readonly sealBody?: typeof sealBody;
@@ -209,9 +213,12 @@ const handlers: Readonly<Record<CoreOperationId, Handler>> = {
   listRuns: readJob(listRuns),
   startRun: { ...writeJob(createRun), needsAgentList: mayBeTooLarge },
   getRun: readJob(getRun),
+  patchRun: writeJob(patchRun),
   stopRun: writeJob(stopRun),
   explainJob: readJob(explainJob),
   getJobQueue: { read: listWaitingRuns },
+  getRunQueue: { read: getRunQueue },
+  submitRun,
   createScheduledJob: createJob,
   putScheduledJob: updateScheduledJob,
 };

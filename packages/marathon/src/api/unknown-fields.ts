@@ -68,7 +68,7 @@ function documentAt(method: string, path: string): KnownFields | undefined {
   if (path === "/v2/apps") return method === "POST" ? app : { items: app };
   if (path.startsWith("/v2/apps/")) return app;
   if (path.startsWith("/v2/secrets/")) return secret;
-  if (/^\/v1\/jobs(?:\/[^/]+)?$|^\/v0\/scheduled-jobs/.test(path)) return job;
+  if (/^\/v1\/jobs(?:\/[^/]+)?$|^\/v1\/runs$|^\/v0\/scheduled-jobs/.test(path)) return job;
   if (/^\/v1\/jobs\/[^/]+\/schedules/.test(path)) return schedule;
   return /^\/v2\/groups(?:\/|$)/.test(path) ? group : undefined;
 }

@@ -64,7 +64,7 @@ function lastFailure({ jobs }: MarathonState, { id }: Job, nowMs: number): Cause
   const [run] = failed;
   if (!run || run.finishedAtMs < lastSuccessAtMs) return [];
   const { id: runId, ends, finishedAtMs: atMs } = run;
-  if (ends === "stopped" || ends === "startedTooLate") return [{ kind: ends, runId, agoMs: nowMs - atMs }];
+  if (ends) return [{ kind: ends, runId, agoMs: nowMs - atMs }];
   const task = decisiveTask(run.tasks, false);
   const { host = "", message = "", agentId } = task ?? {};
   return [{ kind: "tasksFail", runId, atMs, host, message, taskId: task?.id, agentId }];

@@ -107,6 +107,8 @@ function causeText(cause: WithoutText<Cause>, nowMs: number): string {
       return `the dependency ${cause.dependency} does not exist${cause.isBlocking ? ": remove the dependency" : " and is ignored"}`;
     case "stopped":
       return `the last run, ${cause.runId}, was stopped on request ${spanText(cause.agoMs)} ago`;
+    case "timeLimit":
+      return `the last run, ${cause.runId}, was stopped ${spanText(cause.agoMs)} ago because it reached its time limit`;
     case "startedTooLate":
       return `the last run, ${cause.runId}, failed ${spanText(cause.agoMs)} ago: it could not be placed within startingDeadlineSeconds`;
     case "preempted":

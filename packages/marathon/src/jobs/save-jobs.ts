@@ -40,6 +40,7 @@ export function forgetRun(turn: Turn, active: ActiveRun): void {
   turn.persist(storeKeys.jobRun(active.spec.id), undefined);
   removeLaunchRecords(turn, active.spec.id);
   clearTimer(turn, `run-start/${active.spec.id}`);
+  if (active.run.job.timeLimitSeconds !== undefined) clearTimer(turn, `run-limit/${active.spec.id}`);
 }
 
 /** Removes a job with its history and schedule progress. The caller removes its runs individually. */

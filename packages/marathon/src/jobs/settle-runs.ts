@@ -14,15 +14,16 @@ import {
   isFailing,
   type JobRun,
   lastInterrupted,
-  maxStoredRankTasks,
   maxStoredTasks,
+  rankTasksToStore,
   recentTasks,
 } from "../model/job-run.ts";
 import { publishRun } from "../outbox/job-events.ts";
 import { hasRanks } from "../runspec/job/run-spec.ts";
 import { historyOf } from "../state/job-state.ts";
-import { log, type Turn } from "../turn.ts";
+import { log, setTimer, type Turn } from "../turn.ts";
 import { startDependants } from "./dependants.ts";
+import { pruneOneOffJobs } from "./prune-one-off-jobs.ts";
 import { forgetRun, saveHistory, saveRun } from "./save-jobs.ts";
 import { setStartDeadline } from "./start-run.ts";
 
@@ -40,7 +41,7 @@ export function settleRuns(turn: Turn): void {
 }
 
 function settleRun(turn: Turn, before: ActiveRun): void {
-  const active = recordEndedTasks(turn, before);
+  const active = applyTimeLimit(turn, recordEndedTasks(turn, before));
   const { run, spec } = active;
   const live = turn.state.instances.ofApp(spec.id).filter(hasLiveTask);
   if (!run.ends && spec.instances === 0) return endRun(turn, active, true);
@@ -53,6 +54,17 @@ function settleRun(turn: Turn, before: ActiveRun): void {
   if (next === before) return;
   saveRun(turn, next); // The ranks without a task get a new one after the backoff.
   setStartDeadline(turn, next);
+}
+
+/** Ends a run whose oldest task has reached the time limit, or sets a timer for that moment. */
+function applyTimeLimit(turn: Turn, active: ActiveRun): ActiveRun {
+  const { run, spec } = active;
+  if (run.job.timeLimitSeconds === undefined || run.ends) return active;
+  const live = turn.state.instances.ofApp(spec.id).filter(hasLiveTask);
+  const atMs = Math.min(...live.map(({ task }) => task?.startedAtMs ?? Infinity)) + run.job.timeLimitSeconds * 1000;
+  if (atMs <= turn.nowMs) return withChanges(active, { ends: "timeLimit" });
+  if (atMs < Infinity) setTimer(turn, `run-limit/${spec.id}`, atMs, { kind: "steadyCheck", appId: spec.id });
+  return active;
 }
 
 /** Returns the run with the tasks that have terminated since it was last settled, or the same object if there are none. */
@@ -81,7 +93,7 @@ function isInterruption({ isPreempted, isAborted }: EndedTask): boolean {
 function withTask(active: ActiveRun, task: EndedTask): ActiveRun {
   const { run } = active;
   const { rank = 0, condition, isPreempted, isAborted } = task;
-  const tasks = recentTasks([...run.tasks, task], hasRanks(run.job) ? maxStoredRankTasks : maxStoredTasks);
+  const tasks = recentTasks([...run.tasks, task], hasRanks(run.job) ? rankTasksToStore(run) : maxStoredTasks);
   const changes = { tasks, taskCount: run.taskCount + 1, failedRanks: failedRanksOf(run) };
   const others = changes.failedRanks.filter((other) => other !== rank);
   if (isAborted) return withChanges(active, changes);
@@ -142,4 +154,5 @@ function endRun(turn: Turn, active: ActiveRun, isSuccess: boolean): void {
   if (!turn.state.jobs.jobs.has(job.id)) return;
   saveHistory(turn, withFinished(historyOf(turn.state.jobs, job.id), run, isSuccess, turn.nowMs));
   if (isSuccess) startDependants(turn, job.id);
+  if (run.isOneOff) pruneOneOffJobs(turn, job.id);
 }

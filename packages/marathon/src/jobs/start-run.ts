@@ -8,9 +8,18 @@ import { log, setTimer, type Turn } from "../turn.ts";
 import { saveMarks, saveRun } from "./save-jobs.ts";
 
 /** Starts a run. From now on it is managed like an app with one instance for each rank. */
-export function startRun(turn: Turn, job: Job, due?: JobRun["due"]): ActiveRun {
+export function startRun(turn: Turn, job: Job, due?: JobRun["due"], request?: Pick<JobRun, "owner" | "isOneOff">): ActiveRun {
   const role = enforcedJobRole(job.id, turn.state.root.groups, turn.state.config);
-  const run: JobRun = { id: newRunId(turn, job.id), job, createdAtMs: turn.nowMs, role, due, tasks: [], taskCount: 0 };
+  const run: JobRun = {
+    id: newRunId(turn, job.id),
+    job,
+    createdAtMs: turn.nowMs,
+    role,
+    due,
+    ...request,
+    tasks: [],
+    taskCount: 0,
+  };
   const active = { run, spec: specOfRun(run, turn.state.config) };
   saveRun(turn, active);
   saveMarks(turn, { ...marksOf(turn.state.jobs, job.id), lastStartAtMs: turn.nowMs });

@@ -1,5 +1,5 @@
 import { hasRanks } from "../runspec/job/run-spec.ts";
-import { type EndedTask, type JobRun, maxStoredRankTasks, maxStoredTasks, recentTasks } from "./job-run.ts";
+import { type EndedTask, type JobRun, maxStoredTasks, rankTasksToStore, recentTasks } from "./job-run.ts";
 
 /** The results of a job's runs. Deleted together with the job. */
 export interface JobHistory {
@@ -31,7 +31,7 @@ export function newHistory(jobId: string): JobHistory {
 
 export function withFinished(history: JobHistory, run: JobRun, isSuccess: boolean, nowMs: number): JobHistory {
   const { id, createdAtMs, due, ends, taskCount } = run;
-  const tasks = recentTasks(run.tasks, hasRanks(run.job) ? maxStoredRankTasks : maxStoredTasks / 2);
+  const tasks = recentTasks(run.tasks, hasRanks(run.job) ? rankTasksToStore(run) : maxStoredTasks / 2);
   const finished: FinishedRun = { id, createdAtMs, due, ends, tasks, taskCount, finishedAtMs: nowMs };
   const add = (runs: readonly FinishedRun[]): FinishedRun[] => [finished, ...runs].slice(0, maxStoredRuns);
   return isSuccess

@@ -6,15 +6,19 @@ import type { Instance } from "./instance.ts";
 /** An active run of a job. */
 export interface JobRun {
   readonly id: string;
-  /** The job's definition at the time the run started. */
+  /** The job's definition at the time the run started. Only its priority can change afterwards. */
   readonly job: Job;
   readonly createdAtMs: number;
   /** The role that the job's group enforced when the run began. If absent, the run has Marathon's default role. */
   readonly role?: string;
+  /** The principal whose request started the run. */
+  readonly owner?: string;
+  /** Set for the run that was submitted together with its job. */
+  readonly isOneOff?: true;
   /** Set only if a schedule started the run. */
   readonly due?: { readonly scheduleId: string; readonly atMs: number; readonly startByMs: number };
   /** Why the run is being terminated before its task exits. */
-  readonly ends?: "stopped" | "startedTooLate";
+  readonly ends?: "stopped" | "startedTooLate" | "timeLimit";
   /** The last terminated tasks, oldest first. See {@link recentTasks}. */
   readonly tasks: readonly EndedTask[];
   readonly taskCount: number;
@@ -89,7 +93,13 @@ export function recentTasks(tasks: readonly EndedTask[], count: number): readonl
  */
 export const maxStoredTasks = 10;
 /** The same limit for a run with ranks, in the history too. It keeps the largest history at about 500 KB. */
-export const maxStoredRankTasks = 16;
+const maxStoredRankTasks = 16;
+/** A one-off run keeps every rank of the largest gang, so that its client finds the output of short tasks too. */
+const maxStoredOneOffTasks = 128;
+
+export function rankTasksToStore({ isOneOff, job: { parallelism = 1 } }: JobRun): number {
+  return Math.max(maxStoredRankTasks, isOneOff ? Math.min(parallelism, maxStoredOneOffTasks) : 0);
+}
 
 /**
  * The maximum number of concurrent runs of one job. For comparison, a job that starts every minute and takes an hour has 60

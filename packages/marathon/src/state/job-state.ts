@@ -40,6 +40,8 @@ export function wallClockMs({ jobs }: { readonly jobs: Pick<JobState, "cron"> },
 export interface JobMarks {
   readonly jobId: string;
   readonly lastStartAtMs?: number;
+  /** Set if Marathon may delete the job after its run. Changing the definition clears it. */
+  readonly isOneOff?: true;
   /** For each schedule, the time up to which all due runs have been started or skipped. */
   readonly doneUntilMs: Readonly<Record<string, number>>;
   /** The last run that was due but not started. */

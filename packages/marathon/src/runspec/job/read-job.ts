@@ -5,6 +5,7 @@ import {
   parallelismRange,
   type Parsed,
   priorityRange,
+  runPatchSchema,
   type ScheduleDefinition as Schedule,
   scheduleFields,
 } from "@mesolite/api";
@@ -39,6 +40,11 @@ function withRange(found: Violation): Violation {
   const range = ranges.get(found.path);
   if (!range || !found.errors.some((error) => error === "error.min" || error === "error.max")) return found;
   return violation(found.path, `must be from ${range.min} to ${range.max}`);
+}
+
+export function readRunPatch(value: unknown): Result<Parsed<typeof runPatchSchema>, Refused> {
+  const read = readDefinition(runPatchSchema, value);
+  return read.ok ? read : err({ ...read.error, violations: read.error.violations.map(withRange) });
 }
 
 export function readSchedule(value: unknown, nowMs: number): Result<Schedule, Refused> {

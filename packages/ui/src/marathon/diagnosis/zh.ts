@@ -227,6 +227,7 @@ export const cause = renderer<Cause, "kind">("kind", {
     `上次修改定义时包含未知字段${path ? ` ${path}` : ""}，已被忽略${parent ? `。该字段应放在 ${parent} 中` : ""}${suggestion ? `。您是否想写 ${suggestion}？` : ""}`,
   missingDependency: ({ dependency, isBlocking }) => `依赖项 ${dependency} 不存在，${isBlocking ? "请删除此依赖" : "已被忽略"}`,
   stopped: ({ runId, agoMs }) => `最近一次运行（${runId}）于 ${span(agoMs)}前被手动停止`,
+  timeLimit: ({ runId, agoMs }) => `上次运行 ${runId} 因达到时间上限，已于 ${span(agoMs)}前被停止`,
   startedTooLate: ({ runId, agoMs }) =>
     `最近一次运行（${runId}）于 ${span(agoMs)}前失败：未能在 startingDeadlineSeconds 内调度到节点`,
   preempted: ({ host, message }) => `${host} 上的一个任务被抢占，已重新排队，这不算作失败${quoted("任务消息", message)}`,

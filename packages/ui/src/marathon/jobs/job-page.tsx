@@ -125,6 +125,7 @@ function About({ job, nowMs }: { job: Job; nowMs: number }): ReactNode {
     ...(job.priority === undefined ? [] : [messages.jobPriority(job.priority)]),
     ...(job.parallelism === undefined ? [] : [messages.tasksPerRun(job.parallelism)]),
     ...(job.gang ? [messages.gang] : []),
+    ...(job.timeLimitSeconds === undefined ? [] : [messages.timeLimit(span(job.timeLimitSeconds * 1000))]),
     ...(job.revocable ? [messages.revocable] : []),
   ];
   return (

@@ -1,0 +1,117 @@
+import { constants } from "node:os";
+import type { JobInput } from "@mesolite/api";
+import { ClientError } from "@mesolite/client";
+import type { Command } from "commander";
+import { type Addresses, addAddresses } from "../cluster/addresses.ts";
+import { fromMarathon, marathonAt, optional } from "../cluster/request.ts";
+import { clusterClientOf } from "../contexts/cluster-client.ts";
+import { queueRequest } from "../job/jobs-api.ts";
+import { note } from "../logs/note.ts";
+import { CommandError, report } from "../report.ts";
+import { cleanText, print } from "../terminal/print.ts";
+import { followRun, throughFailover } from "./follow-run.ts";
+import { type JobOptions, oneOffJob } from "./one-off-job.ts";
+import { noExitStatus } from "./run-result.ts";
+
+interface RunOptions extends JobOptions, Addresses {
+  readonly group?: string;
+  readonly detach?: true;
+}
+
+const help = `
+The command runs without a shell and without standard input. Ctrl-C stops the run.
+The exit status is that of the command, 124 at the time limit, or 125 if the run fails for another reason.
+
+Examples:
+  mesolite run -- hostname
+  mesolite run --image python:3 --cpus 4 --mem 8G --time-limit 2h -- python -c 'print(6 * 7)'
+  mesolite run --ranks 4 -- sh -c 'echo $MARATHON_JOB_RANK of $MARATHON_JOB_SIZE'
+`;
+
+const collect = (value: string, earlier: readonly string[] = []): string[] => [...earlier, value];
+
+export function addRunCommand(program: Command): void {
+  addAddresses(
+    program
+      .enablePositionalOptions()
+      .command("run")
+      .usage("[options] -- COMMAND...")
+      .description("Run a command on the cluster, print its output, and exit with its status")
+      .argument("[command...]", "the program and its arguments")
+      .passThroughOptions()
+      .option("--image <name>", "Docker image; the command is passed to its entry point, as with docker run")
+      .option("--cpus <number>", "CPUs per task; default: 1")
+      .option("--mem <size>", "memory per task, in MiB or such as 4G; default: 128")
+      .option("--gpus <number>", "GPUs per task")
+      .option("--ranks <number>", "start this many tasks together; each line of output starts with its rank")
+      .option("--time-limit <time>", "stop the run after it has run for this long, such as 30m or 2h")
+      .option("--priority <number>", "from -1000 to 1000; within a team, higher priorities start first")
+      .option("-e, --env <name=value>", "set a variable, or pass on a local one by name; repeatable", collect)
+      .option("--fetch <uri>", "download a file into the sandbox, such as artifact:///data/in.tar; repeatable", collect)
+      .option("--user <name>", "Unix user of the tasks")
+      .option("--name <name>", "start of the job's name; default: the program's name")
+      .option("--group <id>", "group of the job; default: the group of your team")
+      .option("-d, --detach", "print the job's ID and exit, without waiting for the run")
+      .addHelpText("after", help),
+  ).action((args: string[], options: RunOptions, command: Command) =>
+    report(() =>
+      run(args, options, command).catch((error: unknown) => {
+        throw error instanceof CommandError ? new CommandError(error.message, noExitStatus) : error;
+      }),
+    ),
+  );
+}
+
+async function run(args: readonly string[], options: RunOptions, command: Command): Promise<void> {
+  // A wrong address must fail here, because later requests are repeated until a leader responds.
+  await fromMarathon(options.marathon, marathonAt(options.marathon).info());
+  const job = oneOffJob(args, options.group ?? (await ownGroup(command)), options);
+  if (options.detach) {
+    await submit(job, options);
+    await print(`${job.id}\n`);
+    return note(`submitted. See "mesolite queue", "mesolite logs ${job.id}" and "mesolite job ${job.id}"`);
+  }
+  const stop = stopSignal(job.id);
+  await submit(job, options);
+  const { exitStatus, problem } = await queueRequest(followRun({ jobId: job.id, addresses: options, stop }));
+  if (stop.aborted) process.exit(Number(stop.reason));
+  if (problem !== undefined) note(`${job.id}: ${cleanText(problem)}`);
+  process.exitCode = exitStatus;
+}
+
+/** Returns the root group for an administrator, and on a cluster that has no users of its own. */
+async function ownGroup(command: Command): Promise<string> {
+  const { groups = [] } = (await optional(clusterClientOf(command).whoami())) ?? {};
+  if (groups.length > 1) throw new CommandError(`You belong to several groups. Select one with --group ${groups.join(" or ")}`);
+  return groups[0] ?? "/";
+}
+
+async function submit(job: JobInput, { marathon }: Addresses): Promise<void> {
+  await queueRequest(
+    throughFailover(() => marathonAt(marathon).jobs.submit(job)).catch((error: unknown) => {
+      // An earlier attempt was stored, and only its response was lost.
+      if (!(error instanceof ClientError && error.code === "alreadyExists")) throw error;
+    }),
+  );
+}
+
+/** Returns a signal that is aborted, with the exit status as its reason, when the user interrupts or the output is closed. */
+function stopSignal(jobId: string): AbortSignal {
+  const controller = new AbortController();
+  for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const)
+    process.on(signal, () => {
+      const exitStatus = 128 + constants.signals[signal];
+      if (!controller.signal.aborted) {
+        note(`stopping ${jobId}. Press Ctrl-C again to exit without waiting`);
+        return controller.abort(exitStatus);
+      }
+      // Programs such as timeout(1) and npx deliver one signal twice, so leave time for the request that stops the run.
+      setTimeout(() => {
+        note(`the run may still be active. To stop it, run "mesolite queue cancel ${jobId}"`);
+        process.exit(exitStatus);
+      }, 2_000).unref();
+    });
+  for (const stream of [process.stdout, process.stderr])
+    stream.setMaxListeners(0).on("error", () => controller.abort(128 + constants.signals.SIGPIPE));
+  return controller.signal;
+}
