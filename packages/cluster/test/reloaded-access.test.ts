@@ -158,7 +158,7 @@ test("each role can do its own work and nothing else", async () => {
     expect([request, statuses.map((status) => (status < 300 ? "allowed" : status))]).toEqual([request, expected]);
   }
   expect(await (await send("ann", marathon, "POST /v2/apps", app("/shop/new", "root"))).text()).toContain(
-    "but the role deployer in the group /shop allows only: shop",
+    "but the team shop may not run tasks as this user (allowed: shop)",
   );
   expect(await statusOf("vera", agent, "POST /api/v1", session(web.container))).toBe(403);
   expect(await statusOf("ann", agent, "POST /api/v1", session(db.container))).toBe(403);

@@ -56,6 +56,11 @@ export function removeTeam(state: ClusterState, name: string): Result<ClusterSta
   return ok({ ...state, teams: teamsOf(state).filter((team) => team.name !== name) });
 }
 
+/** Sends every team's quota and weight to the master again, after ZooKeeper has lost the master's newest data. */
+export function resendShares(state: ClusterState): Result<ClusterState, Refusal> {
+  return ok(state.teams?.length ? { ...state, teams: state.teams.map((team) => ({ ...team, pending: shareFields })) } : state);
+}
+
 export function membersByTeam({ users }: ClusterState): ReadonlyMap<string, readonly string[]> {
   const members = new Map<string, string[]>();
   for (const user of users)

@@ -99,10 +99,11 @@ function passwordText({ password }: NewUser): string {
   return `Password: ${password}\nThe password is shown only once. Use it with "mesolite login" and in the web UI.\n`;
 }
 
-function policyText({ groups, runAs }: User): string {
-  if (groups.length === 0) return "";
-  return `
-Tasks in ${groups.join(", ")} run as ${runAs.join(" or ")}, under the quota and policy that "mesolite team list NAME" shows.
-The policy also applies to changes by administrators. Running tasks are not affected.
-`;
+function policyText({ groups }: User): string {
+  const lines = groups.map((group) => {
+    const [, team] = group.split("/");
+    return `${group} has the quota and policy of the team ${team}. See "mesolite team list ${team}".\n`;
+  });
+  const scope = "A policy also applies to changes by administrators. Running tasks are not affected.";
+  return lines.length === 0 ? "" : `\n${lines.join("")}${scope}\n`;
 }
