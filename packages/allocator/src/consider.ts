@@ -147,11 +147,11 @@ function loadFree(pool: PoolView, agent: number, evaluation: Evaluation): boolea
 
 /** Removes the held resources from `evaluation`. */
 function withhold(hold: Hold | undefined, quota: QuotaState, node: QuotaHolder, { want }: Evaluation): void {
-  if (
-    hold === undefined ||
-    (quota.stage === "guarantees" && !hold.isGuaranteed && topLevelRole(hold.role) !== topLevelRole(node.path))
-  )
-    return;
+  if (hold === undefined) return;
+  if (quota.stage === "guarantees" && !hold.isGuaranteed) {
+    const owner = topLevelRole(node.path);
+    if (topLevelRole(hold.role) !== owner && hold.excluded?.includes(owner) !== true) return;
+  }
   for (let r = 0; r < want.length; r++) want[r] = Math.max(0, (want[r] as number) - (hold.amounts[r] ?? 0));
 }
 

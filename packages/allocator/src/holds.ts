@@ -25,7 +25,9 @@ export function setHold(pool: Pool, agentId: string, spec: HoldSpec | undefined)
     (pool.holds ??= new Map()).set(agent, hold);
     countHeld(pool, hold, 1);
   }
-  if (before === undefined || (spec !== undefined && (spec.isClosed || !before.isClosed))) return;
+  if (before === undefined) return;
+  const admitsMore = before.excluded?.some((role) => spec?.excluded?.includes(role) !== true) === true;
+  if (spec !== undefined && (spec.isClosed || !(before.isClosed || admitsMore))) return;
   noteGrowth(pool, agent, true);
   noteQuotaChange(pool);
 }

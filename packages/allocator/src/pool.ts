@@ -24,6 +24,8 @@ export interface Hold {
   readonly amounts: Amounts;
   /** Whether the task is within its role's guarantee. Other holds yield to the unsatisfied guarantees of other roles. */
   readonly isGuaranteed: boolean;
+  /** The top-level roles to whose guarantees the hold does not yield. */
+  readonly excluded?: readonly string[] | undefined;
   /** Whether all of the agent's resources are withheld, because they are about to be offered for the task. */
   readonly isClosed: boolean;
 }

@@ -11,17 +11,26 @@ import { withBug } from "./with-bug.mjs";
 
 const [index, maxSeeds] = process.argv.slice(2).map(Number);
 const bug = JSON.parse(readFileSync(new URL("planted-bugs.json", import.meta.url), "utf8"))[index];
-const { runSeeds } = await importSimulator();
+const { runBacklog, runSeeds } = await importSimulator();
 
 const seeds = Array.from({ length: maxSeeds }, (_, index) => index + 1);
 for (const seed of bug.seed === undefined ? seeds : [bug.seed, ...seeds.slice(0, -1)]) {
-  const [failure] = runSeeds(seed, 1).failures;
+  const failure = bug.backlog ? backlogFailure(seed) : runSeeds(seed, 1).failures[0];
   if (failure === undefined) continue;
   console.log(failure.split("\n", 1)[0]);
   process.exit(0);
 }
 console.log(`not found within ${maxSeeds} seeds: ${bug.name}`);
 process.exitCode = 1;
+
+function backlogFailure(seed) {
+  try {
+    return void runBacklog(seed);
+  } catch (error) {
+    if (error.name !== "Violation") throw error;
+    return `seed ${seed}: ${error.message}`;
+  }
+}
 
 /** Bundles the built simulator with the bug, and imports it. Loading its modules through loader hooks takes twice as long. */
 async function importSimulator() {

@@ -18,9 +18,12 @@ export function queuedApps(turn: Turn): string[] {
   const runs: ActiveRun[] = [];
   for (const entry of queue.values()) {
     const app = root.apps.get(entry.appId);
-    const active = app ? undefined : jobs.runs.get(entry.appId);
     if (app && !app.onEveryAgent && mayLaunch(turn, entry, app)) apps.push(app.id);
-    else if (active && mayLaunch(turn, entry, active.spec)) runs.push(active);
+  }
+  // A preempted run enters `queue` again at its end, but keeps its place among the runs of the same age.
+  for (const active of queue.size > apps.length ? jobs.runs.all() : []) {
+    const entry = queue.get(active.spec.id);
+    if (entry && mayLaunch(turn, entry, active.spec)) runs.push(active);
   }
   return runs.length === 0 ? apps : apps.concat(runs.sort(inQueueOrder).map(({ spec }) => spec.id));
 }

@@ -22,7 +22,7 @@ import { launchGangs } from "./launch-gangs.ts";
 import { launchReplacements } from "./launch-replacements.ts";
 import { launchSpread } from "./launch-spread.ts";
 import { launchableApps, launchSpecs } from "./launchable-apps.ts";
-import { skipIfTooSmall } from "./skip-small-offers.ts";
+import { isForOtherRole, skipIfTooSmall } from "./skip-small-offers.ts";
 import {
   appIdOfKey,
   attemptsPerLaunch,
@@ -255,6 +255,7 @@ function respond(turn: Turn, round: MatchRound, use: OfferUse): void {
 function launchFrom(turn: Turn, round: MatchRound, app: App, use: OfferUse, skippedBy: Set<string>): void {
   const { state, nowMs } = turn;
   const { offer } = use;
+  if (isForOtherRole(round, app, use)) return void (round.attempts += attemptsPerSkip);
   const run = state.jobs.runs.get(app.id)?.run;
   // `launchGangs` has already matched a gang against all offers.
   if (run?.job.gang) return void (round.attempts += attemptsPerSkip);

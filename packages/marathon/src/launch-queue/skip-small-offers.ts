@@ -14,6 +14,11 @@ import type { MatchRound, OfferUse } from "./use-offer.ts";
 /** Up to this number of waiting apps, each offer is matched in full, so that the statistics always have its first mismatch. */
 const maxShortQueue = 100;
 
+/** Whether a long queue skips the app, because the offer is for another role. Each role's backlog would otherwise slow all others. */
+export function isForOtherRole(round: MatchRound, app: App, { offer }: OfferUse): boolean {
+  return round.candidates.length > maxShortQueue && (offer.allocation_info?.role ?? app.role) !== app.role;
+}
+
 /** Returns whether the offer has been counted as unused, and need not be matched against the app. */
 export function skipIfTooSmall({ state, nowMs }: Turn, round: MatchRound, app: App, use: OfferUse): boolean {
   const reason = round.candidates.length > maxShortQueue ? shortageOf(app, use) : undefined;

@@ -7,6 +7,7 @@ import type { OfferRecord } from "../state/offer.ts";
 import { heldTasks, type HoldRecord, type WaitingRequest } from "../state/sharing.ts";
 import type { TaskRecord } from "../state/task.ts";
 import { log, type Turn } from "../turn.ts";
+import { streamingTeams } from "./hold-precedence.ts";
 import type { AgentPlan } from "./plan-holds.ts";
 import { preempt } from "./preempt.ts";
 import { isSameTeam, Shares } from "./shares.ts";
@@ -62,10 +63,17 @@ export function endHold({ state, allocator }: Turn, hold: HoldRecord): void {
   }
 }
 
-function withhold({ allocator }: Turn, hold: HoldRecord): void {
+function withhold(turn: Turn, hold: HoldRecord): void {
   const { request, entitlement, isClosed } = hold;
+  const excluded = (hold.excluded = streamingTeams(turn, hold));
   for (const [agentId, amounts] of neededBy(hold))
-    allocator.setHold(agentId, { role: request.role, amounts, isGuaranteed: entitlement === "guarantee", isClosed });
+    turn.allocator.setHold(agentId, {
+      role: request.role,
+      amounts,
+      isGuaranteed: entitlement === "guarantee",
+      isClosed,
+      excluded,
+    });
 }
 
 /** Returns the scalars that the hold collects, by agent ID. */
@@ -78,7 +86,11 @@ export function neededBy({ request, tasks }: HoldRecord): ReadonlyMap<string, Qu
 export function offerCompleteHolds(turn: Turn): void {
   for (const hold of turn.state.sharing.holds) {
     if (hold.offerIds) continue;
-    const isComplete = hasCollected(turn, hold) && namesAtLimit(turn, hold).length === 0 && !arePortsInUse(turn, hold);
+    const isComplete =
+      hasCollected(turn, hold) &&
+      namesAtLimit(turn, hold).length === 0 &&
+      !awaitsHeadroom(turn, hold) &&
+      !arePortsInUse(turn, hold);
     if (isComplete && !awaitsPorts(turn, hold)) offerHold(turn, hold);
     else if (hold.isClosed !== isComplete) {
       hold.isClosed = isComplete;
@@ -100,6 +112,13 @@ function namesAtLimit({ allocator }: Turn, hold: HoldRecord): readonly string[] 
   return [...amounts].flatMap(([name, millis]) =>
     (consumed.get(name) ?? 0) + heldTasks(hold) * millis > (limits.get(name) ?? Infinity) ? name : [],
   );
+}
+
+/** Whether the guarantees that the hold has kept from its agents have yet to be met elsewhere. */
+function awaitsHeadroom({ allocator }: Turn, hold: HoldRecord): boolean {
+  if (!hold.excluded?.length) return false;
+  const headroom = allocator.roleAccount(hold.request.role).headroom();
+  return [...hold.request.amounts].some(([name, millis]) => heldTasks(hold) * millis > (headroom.get(name) ?? Infinity));
 }
 
 /** Whether a task that is being killed, or is expected to finish, still has one of the request's fixed ports. */

@@ -1,3 +1,4 @@
+import { gangLabel } from "@mesolite/base";
 import { isPlainScalar, type Quantities, quantitiesContain, quantitiesOf, toPostRefinement } from "@mesolite/resources";
 import type { ExecutorInfo, Request, Resource, TaskInfo } from "@mesolite/wire";
 import type { AcceptedOffers } from "../state/accept.ts";
@@ -176,9 +177,12 @@ export function noteLaunch(
   const whole = executor ? quantitiesOf([...resources, ...(executor.resources ?? [])]) : own;
   if (!demand.isExplicit)
     noteLastTask(signsOf(demand, role), plainAmounts([...resources, ...(executor?.resources ?? [])]), nowMs);
+  // Other tasks of the same size must not make a gang look smaller. A framework that sets `version` names its gangs with it.
+  const gang = tasks[0]?.labels?.labels?.find(({ key }) => key === gangLabel)?.value;
   const covers = (request: WaitingRequest): boolean =>
     request.frameworkId === frameworkId &&
     request.role === role &&
+    (request.version === undefined || !request.isGang || gang === request.version) &&
     (request.isAssumed || quantitiesContain(whole, request.amounts));
   const isSameSize = ({ amounts, isAssumed }: WaitingRequest): boolean =>
     isAssumed || [...amounts].every(([name, millis]) => (own.get(name) ?? 0) <= millis);

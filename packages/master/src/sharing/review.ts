@@ -1,8 +1,9 @@
-import { topLevelRole } from "@mesolite/resources";
+import { quantitiesContain, topLevelRole } from "@mesolite/resources";
 import { addressOf } from "../state/framework.ts";
 import { type Entitlement, type GangSearch, heldTasks, type HoldRecord, type WaitingRequest } from "../state/sharing.ts";
 import type { Turn } from "../turn.ts";
 import { assumeDemand } from "./assumed-demand.ts";
+import { isAhead } from "./hold-precedence.ts";
 import { checkHold, endHold, offerCompleteHolds, rescindOverdueOffers, startHold } from "./holds.ts";
 import { type AgentPlan, type HoldPlan, planHolds } from "./plan-holds.ts";
 import { isWithinRate, preemptsFor } from "./preempt.ts";
@@ -70,8 +71,17 @@ export function reviewRequests(turn: Turn): void {
       agentIds: [...state.agents.keys()],
       work: 0,
     };
-    for (const request of inFairOrder(review, due))
-      if (review.work < workPerSlice) serve(review, request, holds.get(request) ?? []);
+    for (const request of inFairOrder(review, due)) {
+      if (review.work >= workPerSlice) break;
+      if (request.planAtMs > nowMs) continue;
+      serve(review, request, holds.get(request) ?? []);
+      // A deep queue has many requests of few sizes. What the first one did not find, those behind it will not find either.
+      const { obstacle, planAtMs } = request;
+      if (obstacle === undefined || planAtMs <= nowMs || holds.has(request)) continue;
+      for (const other of sharing.demands.get(request.frameworkId)?.requests ?? [])
+        if (!holds.has(other) && isAhead(request, other) && isAlike(turn, request, other))
+          Object.assign(other, { obstacle, planAtMs });
+    }
   }
   for (const hold of sharing.holds) rescindOverdueOffers(turn, hold);
   offerCompleteHolds(turn);
@@ -81,6 +91,18 @@ export function reviewRequests(turn: Turn): void {
     [...sharing.demands.values()].some(({ requests }) => requests.length > 0)
   )
     scheduleReview(turn, reviewIntervalMs);
+}
+
+function isAlike(turn: Turn, a: WaitingRequest, b: WaitingRequest): boolean {
+  return (
+    [a, b].every(
+      ({ isGang, isLongRunning, agentIds, ports, replaces }) =>
+        !(isGang || isLongRunning || agentIds || ports?.length || replaces),
+    ) &&
+    quantitiesContain(a.amounts, b.amounts) &&
+    quantitiesContain(b.amounts, a.amounts) &&
+    preemptsFor(turn, a).length >= preemptsFor(turn, b).length
+  );
 }
 
 function dropStaleDemands({ state }: Turn): void {

@@ -136,6 +136,8 @@ export interface HoldRecord {
   checkAtMs: number;
   /** Whether the agents have everything that is needed, and the hold only waits for their outstanding offers to return. */
   isClosed: boolean;
+  /** The latest result of `streamingTeams`. */
+  excluded?: readonly string[];
   /** Set once the resources have been offered. The allocator no longer withholds anything then. */
   offerIds: readonly string[] | undefined;
   /** The number of tasks that have been launched on those offers. */
