@@ -1,18 +1,18 @@
-// Replays one seeded workload (sharing/workload.mjs) on 1,000 simulated agents, with the real master core in virtual time:
+// Replays one seeded workload (sharing/workload.mjs) on 100 simulated agents, with the real master and Marathon cores:
 //
 // `static`: every agent is reserved for one role.
-// `drf`: a quota guarantee for the services and DRF for the rest, as in Apache Mesos. The gangs' framework collects offers.
-// `saving`: the same, but the frameworks send REQUEST. This is what the default flags give.
+// `drf`: a quota guarantee for the services and DRF for the rest, as in Apache Mesos.
+// `saving`: the same, but the master acts on REQUEST. This is what the default flags give.
 // `preemption`: the same with --preemptible_roles=backlog,adhoc, which enables preemption and lending.
 //
 // All figures except `longest review` depend only on the seed. The short form covers 20 minutes. --full covers an hour, and
 // includes `saving`. --seed selects another workload of the same kind, and --delay sets --preemption_delay in seconds.
 //
-//   node bench/sharing.mjs [static] [drf] [saving] [preemption] [--full] [--seed=N] [--delay=SECONDS]
+//   node bench/sharing.mjs [static] [drf] [saving] [preemption] [--full] [--agents=N] [--seed=N] [--delay=SECONDS]
 import { line, runDirectly, sized } from "./measure.mjs";
-import { QueueFramework } from "./sharing/queue-framework.mjs";
 import { Statistics } from "./sharing/statistics.mjs";
 import { graceMs, VirtualCluster } from "./sharing/virtual-cluster.mjs";
+import { VirtualMarathon } from "./sharing/virtual-marathon.mjs";
 import { agentSize, guarantee, makeWorkload, roles } from "./sharing/workload.mjs";
 
 /** The cluster starts empty, so the first minutes are not measured. */
@@ -26,7 +26,7 @@ function wholeNumberOption(name) {
   return Number(given.split("=")[1]);
 }
 
-const [workloadSeed = 1, delaySeconds] = ["seed", "delay"].map(wholeNumberOption);
+const [workloadSeed = 1, delaySeconds, agentCount = sized(100, 25)] = ["seed", "delay", "agents"].map(wholeNumberOption);
 const preemptionFlags = {
   preemptibleRoles: ["backlog", "adhoc"],
   ...(delaySeconds === undefined ? {} : { preemptionDelayMs: 1000 * delaySeconds }),
@@ -42,7 +42,7 @@ const policies = {
 export async function* run({ full = false, words = [] } = {}) {
   const unknown = words.find((word) => !Object.hasOwn(policies, word));
   if (unknown) throw new Error(`There is no case "${unknown}". The cases are: ${Object.keys(policies).join(", ")}.`);
-  const shape = { agents: sized(1000, 50), durationMs: sized(full ? 3_600_000 : 1_200_000, 2 * warmUpMs), seed: workloadSeed };
+  const shape = { agents: agentCount, durationMs: sized(full ? 3_600_000 : 1_200_000, 2 * warmUpMs), seed: workloadSeed };
   for (const name of words.length > 0 ? words : Object.keys(policies).filter((one) => full || one !== "saving")) {
     const policy = policies[name];
     const result = replay(policy, shape);
@@ -70,9 +70,10 @@ function replay({ isPartitioned = false, sendsRequests = false, flags = {} }, { 
     cluster.operate({ type: "UPDATE_QUOTA", update_quota: { quota_configs: [{ role: "services", guarantees }] } });
   }
   const statistics = new Statistics(cluster, agents);
-  const frameworks = new Map(roles.map((role) => [role.name, new QueueFramework({ cluster, role, statistics, sendsRequests })]));
+  const marathon = new VirtualMarathon({ cluster, statistics, sendsRequests, agents });
+  cluster.runUntil(1_000);
   for (const submission of makeWorkload({ agents, durationMs, seed }))
-    cluster.after(submission.atMs, () => frameworks.get(submission.role).submit(submission));
+    cluster.after(submission.atMs, () => marathon.submit(submission));
   cluster.runUntil(warmUpMs);
   statistics.reset();
   cluster.runUntil(durationMs);

@@ -1,4 +1,4 @@
-// Measures utilisation, waits and lost work from what the frameworks observe. It reads nothing from the master.
+// Measures utilisation, waits and lost work from what the framework observes. It reads nothing from the master.
 import { agentSize, guarantee, roles } from "./workload.mjs";
 
 /** The share that each role without a guarantee can claim even when all other roles want as much as they can get. */
@@ -38,11 +38,11 @@ export class Statistics {
   }
 
   /** @param tasks the tasks of one job. They are within the fair share if all of them are. */
-  queued(tasks) {
+  queued(tasks, isInitial = false) {
     this.#advance();
     for (const task of tasks) this.#addDemand(task, 1);
     // The initial backlog is submitted in one instant, so its first jobs only appear to be within the fair share.
-    const isFair = this.#clock.nowMs > 0 && this.#demand.get(tasks[0].role) <= fairShare * this.#cpus;
+    const isFair = !isInitial && this.#demand.get(tasks[0].role) <= fairShare * this.#cpus;
     for (const task of tasks) this.#waiting.add(Object.assign(task, { queuedAtMs: this.#clock.nowMs, isFair }));
   }
 

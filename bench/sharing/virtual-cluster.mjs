@@ -11,12 +11,14 @@ export const graceMs = 10_000;
 const taskStartMs = 500;
 
 /** The master's clock does not start at 0, because status updates carry timestamps. */
-const epochMs = 1_000_000_000_000;
+export const epochMs = 1_000_000_000_000;
 
 export class VirtualCluster {
   nowMs = 0;
   /** The most CPU time that one step of the master has spent on reviewing requests and holds. */
   longestReviewMs = 0;
+  /** Returns the run time of the task with the given ID. The framework sets this function. */
+  runMsOf;
   #master = new Master();
   #timers = new TimerHeap();
   /** The events that the master receives before the clock advances. */
@@ -47,14 +49,14 @@ export class VirtualCluster {
   }
 
   /** @returns a function that sends a call of the framework */
-  subscribe(framework_info, onEvent) {
+  subscribe(framework_info, suppressed_roles, onEvent) {
     const streamId = framework_info.name;
     let framework_id;
     this.#streams.set(streamId, (event) => {
       framework_id ??= event.subscribed.framework_id;
       onEvent(event);
     });
-    this.#inbox.push({ kind: "schedulerSubscribed", streamId, subscribe: { framework_info } });
+    this.#inbox.push({ kind: "schedulerSubscribed", streamId, subscribe: { framework_info, suppressed_roles } });
     return (call) =>
       this.#inbox.push({ kind: "schedulerCall", requestId: `r${this.#ids++}`, streamId, call: { framework_id, ...call } });
   }
@@ -62,6 +64,20 @@ export class VirtualCluster {
   /** Replaces the earlier action with the same `id`. */
   after(delayMs, action, id = `action-${this.#ids++}`) {
     this.#timers.set(id, this.nowMs + delayMs, action);
+  }
+
+  cancel(id) {
+    this.#timers.clear(id);
+  }
+
+  /** Returns the agents as Marathon polls them. */
+  listAgents() {
+    return [...this.#master.state.agents.values()].map(({ id, info }) => ({
+      agent: { agentId: id, host: info.hostname, attributes: [] },
+      isActive: true,
+      resources: [],
+      total: agentSize,
+    }));
   }
 
   runUntil(untilMs) {
@@ -97,14 +113,13 @@ export class VirtualCluster {
       throw new Error(`The master rejected the benchmark's input: ${effect.message}`);
   }
 
-  /** A task's command is its run time in milliseconds. */
   #receiveOnAgent(pid, { name, body }) {
     if (name === "mesos.internal.PingSlaveMessage") this.#send(pid, "PongSlaveMessage", {});
     else if (name === "mesos.internal.SlaveRegisteredMessage") this.#agentIds.set(pid, body.agent_id);
     else if (name === "mesos.internal.KillTaskMessage") this.#kill(pid, body.framework_id, body.task_id);
     else if (name === "mesos.internal.RunTaskMessage") {
-      const { task_id, command } = body.task;
-      const runMs = Number(command.value);
+      const { task_id } = body.task;
+      const runMs = this.runMsOf(task_id.value);
       this.#killable.add(task_id.value);
       this.after(taskStartMs, () => this.#update(pid, body.framework_id, task_id, "TASK_RUNNING"));
       if (runMs === Infinity) return;

@@ -15,7 +15,7 @@ const serviceSizes = [size(1, 4), size(2, 4), size(2, 8), size(4, 8)];
 const batchSizes = [size(1, 2), size(1, 4), size(1, 2), size(2, 4), size(2, 8), size(4, 8)];
 
 /**
- * Each role has one framework. `partition` is its fraction of the agents under static partitioning: the guarantee for the
+ * `partition` is a role's fraction of the agents under static partitioning: the guarantee for the
  * services, a third more than the average load for the roles with a modest load, and the rest for the backlog. `tasks` is the
  * range of a job's size on 1,000 agents. `queuedMs` is how much of the load has already arrived at the start.
  */
@@ -26,7 +26,7 @@ export const roles = [
     partition: 0.3,
     load: 0.55,
     sizes: batchSizes,
-    tasks: [50, 500],
+    tasks: [10, 100],
     medianMs: 3 * minuteMs,
     queuedMs: 10 * minuteMs,
   },
@@ -93,8 +93,8 @@ function jobs({ name: role, load, sizes, tasks, medianMs, queuedMs = 0, isGang =
     const taskSize = random.pick(sizes);
     const length = minTasks + random.int(maxTasks - minTasks + 1);
     const runMs = isGang ? Array.from({ length }).fill(runTimeMs()) : Array.from({ length }, runTimeMs);
-    const name = isGang ? `gang-${submissions.length}` : `${taskSize.cpus}x${taskSize.mem}`;
-    submissions.push({ atMs: Math.max(0, Math.round(atMs)), role, name, size: taskSize, runMs });
+    const name = `${role}-${submissions.length}`;
+    submissions.push({ atMs: Math.max(0, Math.round(atMs)), role, name, size: taskSize, runMs, isGang, isInitial: atMs <= 0 });
   }
   return submissions;
 }
