@@ -3,7 +3,7 @@ import { dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ClusterWarning, MachineReport, RestoreReport } from "@mesolite/api";
 import { storeKeys } from "@mesolite/marathon";
-import { mastersOf } from "@mesolite/membership";
+import { mastersOf, resendShares } from "@mesolite/membership";
 import { silentLog } from "@mesolite/runtime";
 import { readTextIfExists, writeFileAtomically, writeIfChanged, writeJson } from "../machine/machine-files.ts";
 import type { MasterContext } from "../sync/open-master.ts";
@@ -181,7 +181,7 @@ export class LossRecovery {
     const id = await readTextIfExists(this.#pendingIdFile);
     if (id === undefined) return;
     const context = this.#context;
-    await context.store.read();
+    await context.store.change(resendShares);
     const put = { key: storeKeys.frameworkId, value: Buffer.from(JSON.stringify(id)) };
     await seedStore({ zookeeper: context.zookeeper(), log: silentLog }, "marathon", [], [put]);
     await rm(this.#pendingIdFile);
