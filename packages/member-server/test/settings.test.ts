@@ -2,7 +2,7 @@ import { readdirSync, readFileSync, statSync } from "node:fs";
 import { dirname } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import type { SettingsChange, SettingsRequest } from "@mesolite/api";
-import { flag, notNegative } from "@mesolite/runtime";
+import { flag } from "@mesolite/runtime";
 import { FakeZooKeeper } from "@mesolite/zookeeper/testing";
 import { settingsPlan } from "../src/backup/settings-plan.ts";
 import { TestCluster } from "./test-cluster.ts";
@@ -19,7 +19,7 @@ async function open(marathon: string[] = []): Promise<{ cluster: TestCluster; a:
   const zookeeper = await FakeZooKeeper.start();
   onTestFinished(() => zookeeper.stop());
   const cluster = await TestCluster.open();
-  const rows = [flag("max_apps", "int", "7", "Limit", { meaning: notNegative }), flag("metrics", "toggle", "true", "Help")];
+  const rows = [flag("max_apps", "int", "7", "Limit"), flag("metrics", "toggle", "true", "Help")];
   cluster.daemons = [
     { name: "agent", flags: texts("gc_delay", "docker_config", "attributes", "master") },
     {
@@ -153,6 +153,7 @@ test("invalid changes are rejected, and a setting of the member daemon needs no 
     [{ key: "agent.gc_delay", value: "a".repeat(20_000) }, "at most 16384"],
     [{ key: "marathon.failover_timeout", value: "1" }, "kills all tasks"],
     [{ key: "marathon.mesos_role" }, "running tasks or stored data"],
+    [{ key: "member.backup_keep_recent", value: "0" }, "expected 1 to 1000"],
     [{ key: "agent.master", value: "a" }, "Mesolite connects the daemons"],
     [{ key: "agent.attributes", value: "rack:a" }, "--machine"],
     [{ key: "agent.attributes", value: "machine:a", machine: "b" }, "Mesolite sets the attribute"],

@@ -10,6 +10,8 @@ import { cleanText, print, writeErr } from "../terminal/print.ts";
 import { skipReasons, stateText } from "./show-settings.ts";
 
 const pollIntervalMs = 500;
+/** A master that has lost power must not hold up the progress for long. */
+const pollTimeoutMs = 10_000;
 /** A client that reaches only Marathon has no connection while a single master tries a value and rolls it back. */
 const maxOutageMs = 420_000;
 const seeHistory = '"mesolite config history" shows the progress';
@@ -41,7 +43,7 @@ async function change(command: Command, edits: SettingsRequest["edits"]): Promis
   const client = clusterClientOf(command);
   const body = { edits: edits.map((edit) => ({ ...edit, machine })) };
   const started = await clusterRequest(client.call("POST /settings/changes", { body }));
-  const result = wait ? await clusterRequest(follow(client, started)) : started;
+  const result = wait ? await clusterRequest(follow(clusterClientOf(command, pollTimeoutMs), started)) : started;
   if (json) await print(`${JSON.stringify(result)}\n`);
   if (result.state === "rolledBack") throw new CommandError(cleanText(`The change was rolled back. ${result.error}`));
   if (json) return;

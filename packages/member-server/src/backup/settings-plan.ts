@@ -2,6 +2,7 @@ import type { RestoreChange } from "@mesolite/api";
 import { oneLine } from "@mesolite/base";
 import {
   type ClusterState,
+  daemonOfKey,
   editsBetween,
   machineSettingsOf,
   ownValues,
@@ -45,5 +46,5 @@ export function settingsPlan(current: ClusterState, backup: ClusterState): Setti
     compare(before, after, ` on ${machine.name}`, machine.id);
   }
   const note = "Daemons whose settings change restart one machine at a time; `mesolite config history` shows the progress";
-  return { edits, changes, notes: edits.length > 0 ? [note] : [] };
+  return { edits, changes, notes: edits.some(({ key }) => daemonOfKey(key)) ? [note] : [] };
 }

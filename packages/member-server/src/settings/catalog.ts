@@ -65,6 +65,8 @@ export class Catalog {
     if (namesFile(spec, text)) return ok(text);
     if (spec.meaning && spec.meaning.convert(parsed.value as never) === undefined)
       return err(`expected ${spec.meaning.expected}`);
+    // Many rows accept any number, as Mesos and Marathon do, but a negative one is useful for none of them.
+    if (!spec.meaning && typeof parsed.value === "number" && parsed.value < 0) return err("expected 0 or more");
     const json = spec.type === "content" && /^[{[]/.test(text) ? parseJsonText(text, { isSecret: true }) : undefined;
     if (json?.ok === false) return err(`expected JSON: ${json.error}`);
     return ok(typeof parsed.value === "boolean" ? String(parsed.value) : text);
