@@ -43,7 +43,7 @@ test("a repeated init keeps the password, the identity, the ports and the flags"
   expect((JSON.parse(readFileSync(layout.state, "utf8")) as ClusterState).users).toMatchObject([
     { passwordSha256: sha256(password) },
   ]);
-  expect(await run({ flags: anyPorts })).toEqual({ ...config, flags: anyPorts });
+  expect(await run({ flags: anyPorts })).toEqual({ ...config, flagsRevision: 1, flags: anyPorts });
 });
 
 test("a run that would change the machine's identity is refused until the machine has left", async (context) => {
