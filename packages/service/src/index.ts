@@ -35,6 +35,7 @@ export { AgentQueries } from "./http/agent-queries.ts";
 export { decodePath } from "./http/decode-path.ts";
 export { EventStreams } from "./http/event-streams.ts";
 export { joinSlashes } from "./http/join-slashes.ts";
+export { largeChunks } from "./http/large-chunks.ts";
 export { asMarathonError, PendingReplies } from "./http/pending-replies.ts";
 export { readApiRequest } from "./http/read-api-request.ts";
 export { scrapeTarget, scrapeTargetsResponse, selectedDaemons } from "./http/scrape-targets.ts";

@@ -5,6 +5,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { FetchOwner } from "@mesolite/base";
 import type { ArtifactContent, ArtifactSource } from "@mesolite/containers";
 import { displayUrl, openUrl, readResponseText } from "@mesolite/net";
+import { largeChunks } from "@mesolite/service";
 
 const root = "/v2/artifacts/";
 /** Longer than Marathon waits for a replica that does not respond. */
@@ -62,12 +63,13 @@ export class ArtifactClient implements ArtifactSource {
 
   download({ sha256 }: ArtifactContent, file: string, signal: AbortSignal): Promise<void> {
     return this.#request("GET", `.sha256/${sha256}`, signal, async (response) => {
-      const cannotWrite = (error: Error): Promise<never> =>
-        Promise.reject(new FinalError(`cannot write to the fetcher cache: ${error.message}`));
+      const cannotWrite = (error: Error): never => {
+        throw new FinalError(`cannot write to the fetcher cache: ${error.message}`);
+      };
       const handle = await open(file, "w", 0o600).catch(cannotWrite);
       const hash = createHash("sha256");
       try {
-        for await (const chunk of response as AsyncIterable<Buffer>) {
+        for await (const chunk of largeChunks(response)) {
           hash.update(chunk);
           await handle.writeFile(chunk).catch(cannotWrite);
         }

@@ -13,9 +13,8 @@ import { print, writeErr } from "../terminal/print.ts";
 import { artifactRequest, failOnFile, filesText, readArtifacts, storePath } from "./artifacts-api.ts";
 
 const concurrency = 4;
-/** After the last byte, Marathon sends nothing until it has replicated the file. This allows for a rate of 10 MB/s. */
-const minSilenceMs = 45_000;
-const replicatedBytesPerMs = 10_000;
+const pingIntervalMs = 5_000;
+const pingTimeoutMs = 20_000;
 /** The client's own timer covers the whole upload. */
 const uploadTimeoutMs = 24 * 3_600_000;
 
@@ -108,9 +107,25 @@ async function upload(
   if (sha256 === storedHash) return undefined;
   const transport: Transport = async ({ url, method, headers, signal }) => {
     const body = Readable.from(chunksOf(handle, size), { objectMode: false });
-    const silenceMs = minSilenceMs + Math.round(size / replicatedBytesPerMs);
-    const response = await openUrl(url, { method, headers, signal, body, silenceMs, maxRedirects: 0 });
-    return { status: response.statusCode ?? 0, headers: {}, body: response.on("error", () => {}) };
+    // Marathon sends nothing while it replicates the file, so only another request shows whether its machine is still there.
+    const gone = new AbortController();
+    signal.addEventListener("abort", () => gone.abort());
+    const ping = { method: "OPTIONS", silenceMs: pingTimeoutMs, signal } as const;
+    const timer = setInterval(
+      () =>
+        void openUrl(new URL("/ping", url).href, ping).then(
+          (pong) => pong.on("error", () => {}).destroy(),
+          () => gone.abort(),
+        ),
+      pingIntervalMs,
+    );
+    try {
+      const options = { method, headers, body, silenceMs: uploadTimeoutMs, maxRedirects: 0 };
+      const response = await openUrl(url, { ...options, signal: gone.signal });
+      return { status: response.statusCode ?? 0, headers: {}, body: response.on("error", () => {}) };
+    } finally {
+      clearInterval(timer);
+    }
   };
   const client = new MarathonClient({
     url: marathon,

@@ -17,7 +17,7 @@ export function reserveBytes(disk: { readonly totalBytes: number; readonly freeB
 }
 
 /** Runs `work`, and aborts its signal with a user-facing error if free space in the directory drops below the reserve. */
-export async function guardDisk<T>(work: (signal: AbortSignal) => Promise<T>, directory = "."): Promise<T> {
+export async function guardDisk<T>(work: (signal: AbortSignal) => Promise<T>, directory = ".", cancel?: AbortSignal): Promise<T> {
   const stop = new AbortController();
   const before = await diskSpace(directory);
   const reserve = reserveBytes(before);
@@ -28,7 +28,10 @@ export async function guardDisk<T>(work: (signal: AbortSignal) => Promise<T>, di
   };
   // A failed poll says nothing about free space, so it is ignored.
   const timer = setInterval(() => void poll().catch(() => undefined), pollIntervalMs);
+  const onCancel = (): void => stop.abort(cancel?.reason);
+  cancel?.addEventListener("abort", onCancel);
   try {
+    cancel?.throwIfAborted();
     return await work(stop.signal);
   } catch (error) {
     if (stop.signal.aborted) throw stop.signal.reason;
@@ -37,6 +40,7 @@ export async function guardDisk<T>(work: (signal: AbortSignal) => Promise<T>, di
     throw full ? new Error(`the disk is full (${(error as Error).message})`, { cause: error }) : error;
   } finally {
     clearInterval(timer);
+    cancel?.removeEventListener("abort", onCancel);
   }
 }
 

@@ -183,7 +183,7 @@ export class Fetcher {
     const download = async (cancel: AbortSignal): Promise<FetchOutcome> => {
       try {
         this.#makeDirectory();
-        await guardDisk((full) => store.download(content, file, AbortSignal.any([cancel, full])), this.#directory);
+        await guardDisk((stop) => store.download(content, file, stop), this.#directory, cancel);
         return { kind: "done", bytes };
       } catch (error) {
         return cancel.aborted ? { kind: "cancelled" } : { kind: "failed", error: describeFetchError(error) };

@@ -2,6 +2,7 @@
  * The artifact store, as the leader runs it. Content becomes durable on a majority of the replicas before its name is committed, and
  * it is deleted only after a release is committed.
  */
+import { setImmediate as nextTurn } from "node:timers/promises";
 import type { Log } from "@mesolite/runtime";
 import { ArtifactProblem } from "./artifact-problem.ts";
 import { type ArtifactRecord, type Catalog, removalOf } from "./catalog.ts";
@@ -79,11 +80,11 @@ export class ArtifactStore {
     this.#stop.abort();
   }
 
-  /** Also finds a plain file that no scan has seen yet. */
+  /** Also finds a plain file that no scan has seen yet, or for which the catalog has no space. */
   async find(path: string): Promise<ArtifactRecord | undefined> {
     const plain = await this.#parts.replicas.local.plainFile(path);
-    if (plain) await this.#adopt(plain);
-    return this.catalog.get(path);
+    const isCurrent = plain && (await this.#adopt(plain)) !== "outdated";
+    return this.catalog.get(path) ?? (isCurrent ? { ...plain, uploadedAtMs: plain.modifiedAtMs } : undefined);
   }
 
   /** @throws ArtifactProblem */
@@ -185,10 +186,12 @@ export class ArtifactStore {
       if (released.has(sha256) && this.#isUnused(sha256)) await replica.drop(sha256, inventory.takenAtMs);
     for (const file of inventory.plainFiles) {
       if (catalog.get(file.path)?.sha256 === file.sha256) continue;
+      await nextTurn();
       if ((await this.#adopt(file)) === "outdated" && this.#parts.mayAct()) await replica.absorb(file.path, file.sha256);
     }
     for (const { sha256, sizeBytes } of inventory.intact) {
       if (released.has(sha256) || !this.#isUnused(sha256)) continue;
+      await nextTurn();
       const add = { path: `${lostAndFound}/${sha256}`, sha256, sizeBytes, uploadedAtMs: Date.now() };
       await catalog.change(() => {
         const isOrphan = this.#isUnused(sha256) && !catalog.releases.some((release) => release.sha256 === sha256);
@@ -208,7 +211,7 @@ export class ArtifactStore {
         (one) => one.path === path && one.atMs >= modifiedAtMs && (!current || one.sha256 === sha256),
       );
       isOutdated = wasRemoved || (current?.uploadedAtMs ?? -Infinity) >= modifiedAtMs || catalog.conflictOf(path) !== undefined;
-      if (isOutdated) return {};
+      if (isOutdated || (!current && catalog.total.files >= maxFiles)) return {};
       return { ...removalOf(current ? [current] : []), add: { path, sha256, sizeBytes, uploadedAtMs: modifiedAtMs } };
     });
     return isOutdated ? "outdated" : undefined;

@@ -7,6 +7,7 @@ import { Readable } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
 import { artifactPathProblem, artifactSizeText } from "@mesolite/api";
 import type { Log } from "@mesolite/runtime";
+import { largeChunks } from "@mesolite/service";
 import { ArtifactProblem } from "./artifact-problem.ts";
 import { type Content, type Inventory, isSha256, type PlainFile, type Replica } from "./replica.ts";
 
@@ -102,7 +103,7 @@ export class LocalReplica implements Replica {
     const hash = createHash("sha256");
     let [sizeBytes, checkedBytes] = [0, 0];
     try {
-      for await (const chunk of data) {
+      for await (const chunk of largeChunks(data)) {
         hash.update(chunk);
         await handle.writeFile(chunk);
         sizeBytes += chunk.length;

@@ -34,6 +34,14 @@ test("writes only verified content, and reads and deletes it", async () => {
   expect(await replica.read(content.sha256)).toBeUndefined();
 });
 
+test("transfers content of several chunks", async () => {
+  const replica = connect({ ...own, id: "leader" });
+  const data = "1234567".repeat(400_000);
+  const sha256 = hash("sha256", data);
+  await replica.write({ sha256, sizeBytes: data.length }, Readable.from([data]));
+  expect(hash("sha256", await text((await replica.read(sha256))!))).toBe(sha256);
+});
+
 test("rejects another key, and does not count a Marathon as its own peer", async () => {
   await expect(connect({ box: SecretBox.ofThisProcess(), id: "leader" }).inventory()).rejects.toThrow("not signed");
   const self = connect(own);

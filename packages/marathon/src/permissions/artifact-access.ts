@@ -24,7 +24,10 @@ export function forbiddenArtifact(state: AclState, caller: Caller, action: Artif
   if (isDeniedByRule) return denial;
   if (appPolicyOf(acls, path) && !forbidden(state, caller, action === "list" ? "view_apps" : "update_apps", path))
     return undefined;
-  return { ...denial, message: `${denial.message}. A deployer can use only the paths below its own groups, such as /GROUP/FILE` };
+  return {
+    ...denial,
+    message: `Only administrators and the deployers of its group may ${action} this artifact (${denial.message})`,
+  };
 }
 
 /**

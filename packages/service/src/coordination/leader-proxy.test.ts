@@ -98,3 +98,18 @@ test.each(Object.entries(badResponses))(
     expect((await fetch(`${standby}/v2/events`, { redirect: "manual" })).status).toBe(302); // The standby still works.
   },
 );
+
+test("the upload of an artifact fails when the leader changes, even if the connection stays open", async () => {
+  let leader: string = await serve(() => void (leader = "m2:8080"));
+  const timeouts = { connectTimeoutMs: 5_000, readTimeoutMs: 60_000 };
+  const proxy = new LeaderProxy({
+    self: "m1:8080",
+    leader: () => leader,
+    urlOf: (to) => `http://${to}`,
+    own: () => undefined,
+    ...timeouts,
+  });
+  onTestFinished(() => proxy.close());
+  const response = await fetch(`http://${await serve(proxy.listener)}/v2/artifacts/f`, { method: "PUT", body: "x" });
+  expect(await response.text()).toContain("the leader has changed");
+});

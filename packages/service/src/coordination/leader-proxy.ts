@@ -2,15 +2,7 @@ import { errorCodeOfStatus } from "@mesolite/api/errors";
 import type { IncomingMessage, RequestListener, ServerResponse } from "node:http";
 import { pipeline } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
-import {
-  allowEndlessBody,
-  responseSignal,
-  clientAddress,
-  clusterTls,
-  isTlsProblem,
-  type Tls,
-  undiciConnection,
-} from "@mesolite/net";
+import { allowEndlessBody, clientAddress, clusterTls, isTlsProblem, type Tls, undiciConnection } from "@mesolite/net";
 import type { Agent } from "undici";
 
 export interface LeaderProxyParts {
@@ -133,7 +125,7 @@ export class LeaderProxy {
       method: (incoming.method ?? "GET") as "GET",
       headers: this.#headersFor(incoming, leader, via),
       body: hasBody ? incoming : null,
-      ...(isArtifact && { headersTimeout: artifactTimeoutMs, signal: responseSignal(response) }),
+      ...(isArtifact && { headersTimeout: artifactTimeoutMs, signal: this.#whileLeading(leader, response) }),
       ...(isStream ? { bodyTimeout: 0 } : {}),
     });
     const headers = Object.entries(upstream.headers).filter(([name, value]) => value !== undefined && !hopByHop.has(name));
@@ -141,6 +133,17 @@ export class LeaderProxy {
     response.flushHeaders(); // Ensures that the client gets the status even if the body fails immediately.
     // If either side closes early, the other is closed too.
     pipeline(upstream.body, response, () => {});
+  }
+
+  /** Aborts when the client disconnects or the leader changes. A machine that has lost power does not close its connections. */
+  #whileLeading(leader: string, response: ServerResponse): AbortSignal {
+    const controller = new AbortController();
+    const timer = setInterval(() => {
+      if (!response.closed && this.#parts.leader() === leader) return;
+      clearInterval(timer);
+      controller.abort(new Error("the leader has changed"));
+    }, maxPollMs).unref();
+    return controller.signal;
   }
 
   /**
