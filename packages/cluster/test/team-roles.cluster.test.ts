@@ -7,7 +7,7 @@ import type { StateStore } from "../../member-server/src/member-context.ts";
 import { releaseRole } from "../../member-server/src/teams/release-role.ts";
 import { defaultShare, keepTeamsInSync, writeShare } from "../../member-server/src/teams/role-shares.ts";
 import { teamChanges } from "../../member-server/src/teams/team-changes.ts";
-import { readRoles, shareOf, teamStatuses } from "../../member-server/src/teams/team-status.ts";
+import { readRoles, shareOf, teamStatuses, withUncountedApps } from "../../member-server/src/teams/team-status.ts";
 import { addTeam, changeTeam, type ClusterState, resendShares } from "../../membership/src/index.ts";
 import * as start from "./start.ts";
 
@@ -90,20 +90,22 @@ test("a team that the master rejects stays pending, and does not block the other
   expect(teamChanges(store.current, backup)).toMatchObject([{ id: "data", action: "delete" }]);
 });
 
-test("a role is released only if its group has no apps or jobs", async () => {
-  const { daemon, master, share, context } = await open();
+test("apps in another role are reported, and keep the team from being removed", async () => {
+  const { daemon, store, master, share, context } = await open();
   const dir = scratchDir("teams");
   onTestFinished(() => dir.remove());
   const server = await start.marathon(dir.path, daemon);
   onTestFinished(() => server.stop());
   const marathon = new MarathonClient({ url: server.url });
   const release = (team: string) => releaseRole({ ...context, marathon: () => marathon }, team);
-  await marathon.connection.request("POST", "/v2/apps", { body: { id: "/shop/web", cmd: "true", instances: 0 } });
+  await marathon.connection.request("POST", "/v2/apps", { body: { id: "/shop/web", cmd: "true", instances: 1 } });
   await marathon.connection.request("POST", "/v1/jobs", {
     body: { id: "shop.report", run: { cmd: "true", cpus: 1, mem: 32, disk: 0 } },
   });
   const limited = { guarantee: {}, limit: { cpus: 1 }, weight: 2 };
   for (const role of ["shop", "sho"]) await writeShare(master, role, defaultShare, limited);
+  const [shop] = await withUncountedApps(await teamStatuses(store.current, master), marathon);
+  expect(shop?.warnings).toEqual([expect.stringContaining("does not count 1 of its apps")]);
   await expect(release("shop")).rejects.toThrow("/shop/web, /shop/report");
   await release("sho");
   expect([await share("shop"), await share("sho")]).toEqual([limited, defaultShare]);

@@ -18,7 +18,14 @@ test("users are added, reset and removed, and every machine follows", { timeout:
   await rejects(a.client().addUser({ name: "ann", role: "viewer" }), "alreadyExists");
   await rejects(a.client().removeUser("admin"), "conflict");
 
+  // The stand-in master takes no quota, so the change is stored with a warning.
+  const data = await a.client().call("POST /teams", { body: { name: "data", weight: 2 } });
+  expect(data.warnings).toEqual([expect.stringContaining("not applied the new weight")]);
+  expect(a.read("acls")).toContain('"/data/%"');
+  expect((await a.client(loginOf(ann)).call("GET /teams")).teams.map(({ name }) => name)).toEqual(["shop"]);
+
   for (const client of [a.client(loginOf(ann)), a.client(b.credential)]) {
+    await rejects(client.call("POST /teams/{name}", { params: { name: "shop" }, body: { limit: {} } }), "forbidden");
     await rejects(client.users(), "forbidden");
     await rejects(client.addUser({ name: "eve", role: "admin" }), "forbidden");
     await rejects(client.removeUser("ann"), "forbidden");
@@ -27,7 +34,7 @@ test("users are added, reset and removed, and every machine follows", { timeout:
 
   const renewed = await a.client(loginOf(ann)).resetPassword("ann");
   await rejects(a.client(loginOf(ann)).whoami(), "unauthenticated");
-  expect(await a.client(loginOf(renewed)).whoami()).toMatchObject({ principal: "ann", role: "deployer" });
+  expect(await a.client(loginOf(renewed)).whoami()).toMatchObject({ principal: "ann", role: "deployer", teams: ["shop"] });
 
   await a.client().removeUser("ann");
   await rejects(a.client(loginOf(renewed)).whoami(), "unauthenticated");

@@ -83,9 +83,11 @@ function frameworkPermissions(user: User): Permissions {
 
 function deployerPermissions(user: User): Permissions {
   const apps = user.groups.flatMap(patternsOf);
-  const tasks = [...user.groups.map((group) => `group:${group}`), ...rolesOf(user).map((role) => `role:${role}`)];
+  const roles = rolesOf(user).map((role) => `role:${role}`);
+  const tasks = [...user.groups.map((group) => `group:${group}`), ...roles];
   return {
     ...frameworkPermissions(user),
+    ...(roles.length > 0 && { teardown_frameworks: [user.name, ...roles] }),
     view_apps: apps,
     create_apps: apps,
     update_apps: apps,

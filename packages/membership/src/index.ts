@@ -10,7 +10,7 @@ export * from "./rejoin.ts";
 export * from "./removal.ts";
 export * from "./repair-plan.ts";
 export * from "./standing.ts";
-export { isWithinGroup, teamNamesOf, teamsOf } from "./team-groups.ts";
+export { isWithinGroup, teamNameOf, teamNamesOf, teamsOf } from "./team-groups.ts";
 export * from "./teams.ts";
 export * from "./voters.ts";
 export * from "./users.ts";

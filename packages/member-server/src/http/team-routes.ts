@@ -6,13 +6,13 @@ import { ClusterError, orThrow } from "../cluster-error.ts";
 import type { MasterContext } from "../sync/open-master.ts";
 import { releaseRole } from "../teams/release-role.ts";
 import { masterTimeoutMs, syncTeams } from "../teams/role-shares.ts";
-import { teamStatuses } from "../teams/team-status.ts";
+import { teamStatuses, withUncountedApps } from "../teams/team-status.ts";
 import { awaitReload } from "./await-reload.ts";
 import { readJsonBody, type Routes } from "./route.ts";
 
 export const teamRoutes = {
   async listTeams(_request, { role, teams: own = [] }, context) {
-    const teams = await teamStatuses(context.store.current, context.master(masterTimeoutMs));
+    const teams = await statusesOf(context);
     return jsonResponse({ teams: teams.filter(({ name }) => role === "admin" || role === "viewer" || own.includes(name)) });
   },
   async addTeam(request, caller, context) {
@@ -41,11 +41,16 @@ export const teamRoutes = {
   },
 } satisfies Routes<MasterContext>;
 
+async function statusesOf(context: MasterContext): Promise<readonly TeamStatus[]> {
+  const teams = await teamStatuses(context.store.current, context.master(masterTimeoutMs));
+  return withUncountedApps(teams, context.marathon(masterTimeoutMs));
+}
+
 /** The change is already stored, so a failure here is a warning, and the background loop finishes the work. */
 async function applied(context: MasterContext, name: string): Promise<TeamStatus> {
   const rejection = (await syncTeams(context).catch(() => undefined))?.get(name);
   await awaitReload(context);
-  const team = (await teamStatuses(context.store.current, context.master(masterTimeoutMs))).find((one) => one.name === name);
+  const team = (await statusesOf(context)).find((one) => one.name === name);
   if (!team) throw new ClusterError("notFound", `Another request has removed the team ${name}`);
   return rejection === undefined ? team : { ...team, warnings: [...team.warnings, rejection] };
 }

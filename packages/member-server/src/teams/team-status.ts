@@ -1,7 +1,7 @@
 /** Adds the members, the usage and the warnings to the stored teams. */
 import type { TeamStatus } from "@mesolite/api";
-import type { MasterClient } from "@mesolite/client";
-import { type ClusterState, membersByTeam, teamsOf } from "@mesolite/membership";
+import type { MarathonClient, MasterClient } from "@mesolite/client";
+import { type ClusterState, isWithinGroup, membersByTeam, teamNameOf, teamsOf } from "@mesolite/membership";
 import { defaultShare, type Share, withShare } from "./role-shares.ts";
 
 type Amounts = Share["limit"];
@@ -54,6 +54,22 @@ export async function teamStatuses(state: ClusterState, master: MasterClient): P
         );
     }
     return { ...team, members: members.get(team.name) ?? [], used, warnings };
+  });
+}
+
+/** Warns about apps that are older than their team and still use another role, because the team's usage would be misleading. */
+export async function withUncountedApps(teams: readonly TeamStatus[], marathon: MarathonClient): Promise<readonly TeamStatus[]> {
+  const limited = teams.filter(({ guarantee, limit }) => Object.keys({ ...guarantee, ...limit }).length > 0);
+  const uncounted = new Map(limited.map(({ name }) => [name, [] as string[]]));
+  const apps =
+    limited.length > 0 ? await marathon.apps.list({ fields: ["apps", "id", "role", "instances"] }).catch(() => []) : [];
+  for (const { id, role = "*", instances } of apps)
+    if (instances > 0 && !isWithinGroup(role, teamNameOf(id))) uncounted.get(teamNameOf(id))?.push(id);
+  return teams.map((team) => {
+    const count = uncounted.get(team.name)?.length ?? 0;
+    // The apps are not named, because the deployer of a subgroup may not see all of them.
+    const warning = `The quota does not count ${count} of its apps, whose role is not ${team.name}. An app without volumes moves to that role when it is changed and restarted`;
+    return count === 0 ? team : { ...team, warnings: [...team.warnings, warning] };
   });
 }
 

@@ -19,6 +19,9 @@ const newTeam: Team = {
   policy: { container_root: true },
 };
 
+/** The word for a list that allows nothing, as in `mesolite team set`. */
+const emptyList = "none";
+
 const listDefaults: Readonly<Record<string, string>> = {
   networks: "host, container/bridge",
   hosts: messages.anyFree,
@@ -109,7 +112,7 @@ function ShareFields({ team, change, edit, disabled }: FieldsProps): ReactNode {
               <TextField
                 key={resource}
                 {...numeric}
-                label={isSize(resource) ? `${label} (MiB)` : label}
+                label={isSize(resource) ? messages.inMib(label) : label}
                 defaultValue={team[part][resource]}
                 change={(text) => editAmount(part, resource, text)}
               />
@@ -158,7 +161,7 @@ function PolicyFields({ team, change, edit, disabled }: FieldsProps): ReactNode 
         return member in messages.policySwitches || typeof value === "boolean" ? (
           <Switch key={member} {...common} initial={value === true} />
         ) : (
-          <ListField key={member} {...common} initial={value ?? null} placeholder={listDefaults[member] ?? "none"} />
+          <ListField key={member} {...common} initial={value ?? null} placeholder={listDefaults[member] ?? emptyList} />
         );
       })}
     </div>
@@ -195,14 +198,14 @@ function ListField({
   ...input
 }: InputProps<readonly string[] | null> & { readonly placeholder: string }): ReactNode {
   const id = useId();
-  const [text, setText] = useState(initial ? initial.join("\n") || "none" : "");
+  const [text, setText] = useState(initial ? initial.join("\n") || emptyList : "");
   const edit = (edited: string): void => {
     const entries = edited
       .split("\n")
       .map((line) => line.trim())
       .filter(Boolean);
     setText(edited);
-    change(entries.length === 0 ? null : entries.join() === "none" ? [] : entries);
+    change(entries.length === 0 ? null : entries.join() === emptyList ? [] : entries);
   };
   return (
     <div className="field">
