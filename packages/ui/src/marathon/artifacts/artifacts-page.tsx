@@ -80,7 +80,7 @@ function columns(replicas: number, remove: (path: string) => void): CellColumn<S
       title: messages.path,
       value: ({ path }) => path,
       cell: ({ path, sha256 }) => (
-        <a href={`..${artifactRoute(path)}`} title={`SHA-256 ${sha256}`}>
+        <a href={`..${artifactRoute(path)}`} title={messages.downloadHint(sha256)}>
           <b>{path}</b>
         </a>
       ),

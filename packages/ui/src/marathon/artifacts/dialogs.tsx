@@ -47,8 +47,7 @@ export function UploadDialog({ list, close }: { list: ArtifactList; close: () =>
         </div>
         {files.map(pathOf).map((path) => (
           <p key={path}>
-            <code className="mono">artifact://{path}</code>{" "}
-            {list.artifacts.some((one) => one.path === path) && <b>{messages.replaces}</b>}
+            <code className="mono">{path}</code> {list.artifacts.some((one) => one.path === path) && <b>{messages.replaces}</b>}
           </p>
         ))}
       </div>
