@@ -58,3 +58,22 @@ test("requests have limits, defaults and deprecated fields, and responses have t
   expect(response?.required).toContain("cpus");
   expect(response?.properties).not.toHaveProperty("uris");
 });
+
+/** Yields the name that a client generator derives for each object in a schema. */
+function* modelNames(schema: Json, name: string): Generator<string> {
+  const { type, properties = {}, items, additionalProperties, anyOf = [] } = schema;
+  if (type === "object") yield name;
+  for (const [key, field] of Object.entries(properties as Json)) yield* modelNames(field as Json, name + key);
+  if (items) yield* modelNames(items as Json, `${name}Item`);
+  if (additionalProperties) yield* modelNames(additionalProperties as Json, `${name}AdditionalProperty`);
+  for (const [i, option] of (anyOf as Json[]).entries()) yield* modelNames(option, `${name}Type${i}`);
+}
+
+test.each(documents)("a generator can make a model for every object of the %s API", (_name, whole) => {
+  const schemas = Object.entries<Json>((whole as typeof document).components.schemas);
+  // openapi-python-client processes such an object twice, and then drops it as a duplicate.
+  const inline = schemas.flatMap(([name, schema]) => (schema["type"] === "object" ? [] : [...modelNames(schema, name)]));
+  expect(inline).toEqual([]);
+  const names = schemas.flatMap(([name, schema]) => [...modelNames(schema, name)]).map((name) => name.replaceAll("_", "").toLowerCase());
+  expect(names.filter((name, i) => names.indexOf(name) !== i)).toEqual([]);
+});
