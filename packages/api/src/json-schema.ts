@@ -1,6 +1,6 @@
 /** Converts schemas to JSON Schema 2020-12, the dialect of OpenAPI 3.1. */
 import { assert, unreachable } from "@mesolite/base";
-import type { Annotations, AnySchema, Fields } from "./schema.ts";
+import { type Annotations, type AnySchema, type Fields, Schema } from "./schema.ts";
 
 export type JsonSchema = Readonly<Record<string, unknown>>;
 
@@ -49,9 +49,34 @@ function referenceTo(
     // Register the schema before converting it, because a schema may contain itself.
     const entry = { shape: schema.shape, json: {} };
     components.set(key, entry);
-    entry.json = { description, ...shapeJson(schema, direction, components) };
+    entry.json = { description, ...shapeJson(withNamedParts(schema, name), direction, components) };
   }
   return { $ref: `#/components/schemas/${key}` };
+}
+
+/**
+ * Turns the objects in a named union or array into components, such as `CauseNoOffers`. Client generators give inline objects
+ * names that change with their position, or fail to generate them.
+ */
+function withNamedParts(schema: AnySchema, name: string): AnySchema {
+  const { shape, annotations } = schema;
+  const named = (part: AnySchema, suffix: string): AnySchema => {
+    if (part.annotations.component) return part;
+    if (part.shape.type !== "object" && part.shape.type !== "record") return withNamedParts(part, name + suffix);
+    return part.describe(part.annotations.description ?? `A variant of ${name}.`).named(name + suffix);
+  };
+  if (shape.type === "array") return new Schema({ ...shape, items: named(shape.items, "Item") }, annotations);
+  if (shape.type !== "union") return schema;
+  const tags = shape.options.map(tagOf);
+  const options = shape.options.map((option, i) => named(option, tags[i] && tags.indexOf(tags[i]) === i ? tags[i] : `Type${i}`));
+  return new Schema({ ...shape, options }, annotations);
+}
+
+/** Returns the value that identifies a variant, in PascalCase, or "" if its first field is not an enum. */
+function tagOf({ shape }: AnySchema): string {
+  const first = shape.type === "object" ? Object.values(shape.fields)[0]?.shape : undefined;
+  const tag = first?.type === "enum" ? String(first.values[0]) : "";
+  return tag.replace(/(?:^|[\W_]+)(.?)/g, (_, letter: string) => letter.toUpperCase());
 }
 
 function shapeJson({ shape }: AnySchema, direction: Direction, components: Components | undefined): JsonSchema {
