@@ -254,3 +254,44 @@ describe("POST /prospects", () => {
     expect(send(new BusyCluster({}, 0), "POST /prospects?framework_id=F", body).status).toBe(400),
   );
 });
+
+describe("GET /explain for tasks that do not fit the empty agents", () => {
+  const textFor = (cluster: BusyCluster, options: Work["options"]): string | undefined => {
+    cluster.add("etl", options);
+    cluster.run(3_000);
+    return fact(cluster, "role=etl", "tooLarge")?.text;
+  };
+
+  test("names only the resource that is lacking, and how much of it an agent has", () => {
+    expect(textFor(new BusyCluster(), { size: "cpus:1;mem:8192", tasks: 1 })).toBe(
+      "a task needs mem 8192, but no usable agent has more than mem 4096 in total",
+    );
+  });
+
+  test("says that there are too few agents for a gang of small tasks", () => {
+    expect(textFor(new BusyCluster(), { size: small, tasks: 20, request: { gang: true, max_per_agent: 1 } })).toBe(
+      "a gang needs 20 times cpus 1 and mem 128, but the usable agents have room for only 3 of its tasks even when they are empty, with at most 1 on each agent",
+    );
+  });
+
+  test("counts the agents that are large enough but excluded", () => {
+    const cluster = new BusyCluster();
+    cluster.world.newAgent("cpus:16;mem:4096;gpus:1").register();
+    expect(textFor(cluster, { size: "cpus:8;mem:128", tasks: 1 })).toContain("1 other agent is large enough, but");
+  });
+
+  test("still names who holds the resources of an unmet guarantee", () => {
+    const { cluster } = fullCluster();
+    cluster.setQuota("etl", { guarantee: 5 });
+    textFor(cluster, { size: "cpus:5;mem:128", tasks: 1 });
+    expect(sharingOf(cluster, "role=etl").facts.map(({ kind }) => kind)).toEqual(["quota", "tooLarge", "holder"]);
+  });
+});
+
+test("GET /explain names the limit of the parent to a sub-role", () => {
+  const cluster = new BusyCluster();
+  cluster.setQuota("data", { limit: 2 });
+  cluster.add("data/x", { size: small, tasks: 4 });
+  cluster.run(3_000);
+  expect(texts(sharingOf(cluster, "role=data/x").remedies)).toEqual(["raise the quota limit of role data by cpus 1"]);
+});
