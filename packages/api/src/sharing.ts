@@ -8,6 +8,7 @@ const needs = amountsSchema.describe("The resources that one task needs.");
 const hosts = array(string(), "The host names of the first few agents.");
 const agents = integer("The number of agents.");
 const leftMs = number("The remaining time in milliseconds.");
+const teams = array(string(), "The teams whose settings to change, if every role belongs to a team.").optional();
 const tasks = integer("The number of tasks.");
 const name = string("The name of the request, such as an app ID. Empty if it has none, or if the caller may not view it.");
 const request = { ...frameworkFields, name, tasks };
@@ -32,7 +33,12 @@ const sharingFactSchema = union(
       },
       "The free resources are not enough.",
     ),
-    object({ kind: literal("tooLarge"), needs, tasks, text }, "The tasks would not fit even if the agents were empty."),
+    object({ kind: literal("tooLarge"), needs, tasks,
+largest: amountsSchema.describe("For each resource that every usable agent lacks, the largest total of one agent.").optional(),
+fitting: integer("The number of tasks that the usable agents could run if they were empty.").optional(),
+maxPerAgent: integer("The limit on the tasks per agent, if there is one.").optional(),
+excluded: integer("The number of agents that are large enough, but that the tasks cannot use.").optional(),
+text }, "The tasks would not fit even if the agents were empty."),
     object(
       {
         kind: literal("holder"),
@@ -139,16 +145,16 @@ const sharingRemedySchema = union(
   [
     object({ kind: literal("awaitHold"), text }, "Wait: the master is already making room."),
     object(
-      { kind: literal("enablePreemption"), roles: array(string(), "The roles to add."), text },
+      { kind: literal("enablePreemption"), roles: array(string(), "The roles to add."), teams, text },
       "Add roles to --preemptible_roles, so that their tasks give way.",
     ),
     object(
-      { kind: literal("enableLending"), role, text },
+      { kind: literal("enableLending"), role, teams, text },
       "Add the waiting role to --preemptible_roles, so that it may borrow idle guarantees.",
     ),
-    object({ kind: literal("raiseGuarantee"), role, amounts, text }, "Raise the role's guarantee, so that it may preempt."),
-    object({ kind: literal("lowerGuarantees"), role, amounts, text }, "Lower the guarantee of this role."),
-    object({ kind: literal("raiseLimit"), role, amounts, text }, "Raise the role's quota limit."),
+    object({ kind: literal("raiseGuarantee"), role, amounts, teams, text }, "Raise the role's guarantee, so that it may preempt."),
+    object({ kind: literal("lowerGuarantees"), role, amounts, teams, text }, "Lower the guarantee of this role."),
+    object({ kind: literal("raiseLimit"), role, amounts, teams, text }, "Raise the role's quota limit."),
     object({ kind: literal("offerTimeout"), ...frameworkFields, text }, "Set --offer_timeout, so that unused offers return."),
     object({ kind: literal("stopTasks"), ...frameworkFields, amounts, text }, "Scale down the largest other holder."),
     object(

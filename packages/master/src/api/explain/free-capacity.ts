@@ -2,7 +2,6 @@ import {
   isAllocatableTo,
   isRevocable,
   type Quantities,
-  quantitiesOf,
   type Resource,
   reservationRole,
   toMillis,
@@ -121,18 +120,6 @@ function freeOn(
   if (!hold || hold.offerIds) return amounts;
   const tasks = hold.tasks.get(agentId) ?? 0;
   return amounts.map((millis, i) => Math.max(0, millis - tasks * (hold.request.amounts.get(names[i]!) ?? 0)));
-}
-
-/** Whether the tasks would fit if the agents were empty. */
-export function fitsEmptyAgents({ state }: ApiContext, need: Need, agentIds: readonly string[]): boolean {
-  let fitting = 0;
-  for (const id of agentIds) {
-    const total = quantitiesOf(state.agents.get(id)?.total ?? []);
-    const counts = [...need.amounts].map(([name, millis]) => Math.floor((total.get(name) ?? 0) / millis));
-    fitting += Math.min(need.maxPerAgent, ...counts);
-    if (fitting >= need.tasks) return true;
-  }
-  return false;
 }
 
 export function positive(amounts: Iterable<readonly [string, number]>): Quantities {

@@ -1,13 +1,15 @@
 import type { RoleSharing } from "@mesolite/api";
+import { policyOfRole } from "@mesolite/http-api";
 import { isStrictSubrole, isWithinRoles, type Quantities, quantitiesToNumbers, topLevelRole } from "@mesolite/resources";
 import { isWaiting } from "../../sharing/review.ts";
 import type { WaitingRequest } from "../../state/sharing.ts";
-import { fitsEmptyAgents, type FreeCapacity, freeCapacity, type Need, only, positive } from "./free-capacity.ts";
+import { type FreeCapacity, freeCapacity, type Need, only, positive } from "./free-capacity.ts";
 import { holderFacts, type Holding, holdingsOf, isWithinGuarantee } from "./holder-facts.ts";
 import { headroomFindings, idleGuaranteeFact, limitRemedies, ownQuotaFacts, unmetGuarantee } from "./quota-facts.ts";
 import { heldForOthers, holdFacts, needOf, obstacleFact, predictPreemption, preemptedFacts } from "./request-facts.ts";
 import { renderSharing } from "./sharing-messages.ts";
 import type { FactData, Findings, RemedyData, SharingQuery } from "./sharing-query.ts";
+import { tooLargeFact } from "./too-large-fact.ts";
 import { visibleNames } from "./visible-names.ts";
 
 /** The size that stands in for an unknown task size: the default resources of an executor. */
@@ -50,9 +52,17 @@ export function explainSharing(query: SharingQuery): SharingResult {
   );
   const facts = [...ownQuotaFacts(query), ...found.facts, ...progress, ...preempted];
   return {
-    sharing: renderSharing(role, { facts, remedies: isMakingRoom ? [{ kind: "awaitHold" }] : found.remedies }),
+    sharing: renderSharing(role, { facts, remedies: isMakingRoom ? [{ kind: "awaitHold" }] : found.remedies.map((remedy) => withTeams(query, remedy)) }),
     lackingOn: isShort && !isTooLarge ? capacity.lackingOn : undefined,
   };
+}
+
+/** The quota of a team's role, and whether it is preemptible, are settings of the team. */
+function withTeams({ context }: SharingQuery, remedy: RemedyData): RemedyData {
+  if (remedy.kind === "awaitHold" || remedy.kind === "addAgent" || "frameworkId" in remedy) return remedy;
+  const roles = "roles" in remedy ? remedy.roles : [remedy.role];
+  const teams = roles.flatMap((role) => policyOfRole(context.state.flags.acls, role)?.policy.team ?? []);
+  return teams.length === roles.length ? { ...remedy, teams: [...new Set(teams)] } : remedy;
 }
 
 function waitingRequests({ context, frameworks, role, requestName }: SharingQuery): readonly WaitingRequest[] {
@@ -139,8 +149,15 @@ function waitingFindings(query: SharingQuery, need: Need, capacity: FreeCapacity
     amounts: quantitiesToNumbers(need.amounts),
     ...(unplaced > 1 && { tasks: unplaced }),
   };
-  if (scarce.length > 0 && need.isKnown && !fitsEmptyAgents(context, need, agentIds))
-    return { facts: [{ kind: "tooLarge", needs: addAgent.amounts, tasks: need.tasks }], remedies: [addAgent] };
+  const tooLarge = scarce.length > 0 && need.isKnown ? tooLargeFact(context, need, agentIds) : undefined;
+  if (tooLarge) {
+    // If others hold what the role is guaranteed, smaller tasks may not start either.
+    const owed = [...only(scarce, unmetGuarantee(query, topLevelRole(role)))]
+      .filter(([name, millis]) => (capacity.free.get(name) ?? 0) < millis)
+      .map(([name]) => name);
+    const holders = owed.length > 0 ? holderFacts(query, holdingsOf(query, owed), capacity) : [];
+    return { facts: [tooLarge, ...holders], remedies: [addAgent] };
+  }
   const limit = limitRemedies(query, need);
   if (limit.length > 0) return { facts: [], remedies: limit };
   const headroom = headroomFindings(query, need);

@@ -23,7 +23,7 @@ function factText(fact: FactData): string {
     case "shortage":
       return shortageText(fact);
     case "tooLarge":
-      return `the usable agents are too small even when they are empty: ${needText(fact.needs, fact.tasks)}`;
+      return tooLargeText(fact) + excludedText(fact);
     case "holder":
       return holderText(fact);
     case "otherHolders":
@@ -64,6 +64,20 @@ function shortageText({ needs, tasks, free, largest }: FactOf<"shortage">): stri
   return `the cluster is too full: ${need}the usable agents have only ${amounts(free)} free, and at most ${amounts(largest)} on one agent`;
 }
 
+function tooLargeText({ needs, tasks, largest = {}, fitting = 0, maxPerAgent }: FactOf<"tooLarge">): string {
+  const limit = maxPerAgent === undefined ? "" : `, with at most ${maxPerAgent} on each agent`;
+  if (fitting > 0)
+    return `${needText(needs, tasks)}, but the usable agents have room for only ${fitting} of its tasks even when they are empty${limit}`;
+  const lacking = Object.entries(needs).filter(([name]) => name in largest);
+  if (lacking.length === 0) return `${needText(needs, 1)}, but no usable agent has all of these together`;
+  return `${needText(Object.fromEntries(lacking), 1)}, but no usable agent has more than ${amounts(largest)} in total`;
+}
+
+function excludedText({ excluded = 0 }: FactOf<"tooLarge">): string {
+  if (excluded === 0) return "";
+  return `. ${count(excluded, "other agent is", "other agents are")} large enough, but inactive, or excluded by constraints or capabilities`;
+}
+
 function needText(needs: FactOf<"tooLarge">["needs"], tasks: number): string {
   return tasks === 1 ? `a task needs ${amounts(needs)}` : `a gang needs ${tasks} times ${amounts(needs)}`;
 }
@@ -101,7 +115,7 @@ function obstacleText({ obstacle, canPreempt, leftMs = 0 }: FactOf<"notHeld">): 
     case "nothingToFree":
       return `not enough running tasks are likely to finish, and ${preemption}`;
     case "backoff":
-      return `the last hold led to no launch, so the next attempt is in ${spanText(leftMs)}`;
+      return `the last hold led to no launch, or to a task that failed within 5 minutes, so the next attempt is in ${spanText(leftMs)}`;
     case "savingDisabled":
       return `--request_hold_timeout disables saving up, and ${preemption}`;
     case "nextFreed":
@@ -112,19 +126,24 @@ function obstacleText({ obstacle, canPreempt, leftMs = 0 }: FactOf<"notHeld">): 
 }
 
 function remedyText(remedy: RemedyData): string {
+  const teams = ("teams" in remedy && remedy.teams) || [];
+  const command = (option: string): string => teams.map((team) => `"mesolite team set ${team} ${option}"`).join(" and ");
+  const using = (option: string): string => (teams.length > 0 ? ` with ${command(option)}` : "");
   switch (remedy.kind) {
     case "awaitHold":
       return "wait: the master is already making room";
     case "enablePreemption":
+      if (teams.length > 0) return `run ${command("--preemptible")}, so that those tasks give way`;
       return `add ${remedy.roles.map((role) => `"${role}"`).join(" and ")} to the master's --preemptible_roles, so that the tasks of ${remedy.roles.length === 1 ? "that role" : "those roles"} give way`;
     case "enableLending":
+      if (teams.length > 0) return `run ${command("--preemptible")}, so that the team may borrow unused guarantees`;
       return `add "${remedy.role}" to the master's --preemptible_roles, so that the role may borrow unused guarantees`;
     case "raiseGuarantee":
-      return `raise the quota guarantee of role ${remedy.role} by ${amounts(remedy.amounts)}, so that preemptible tasks give way`;
+      return `raise the quota guarantee of role ${remedy.role} by ${amounts(remedy.amounts)}${using("--guarantee")}, so that preemptible tasks give way`;
     case "lowerGuarantees":
-      return `lower the quota guarantee of role ${remedy.role} by ${amounts(remedy.amounts)}`;
+      return `lower the quota guarantee of role ${remedy.role} by ${amounts(remedy.amounts)}${using("--guarantee")}`;
     case "raiseLimit":
-      return `raise the quota limit of role ${remedy.role} by ${amounts(remedy.amounts)}`;
+      return `raise the quota limit of role ${remedy.role} by ${amounts(remedy.amounts)}${using("--limit")}`;
     case "offerTimeout":
       return `set the master's --offer_timeout, so that ${frameworkText(remedy)} cannot keep offers that it does not use`;
     case "stopTasks":
