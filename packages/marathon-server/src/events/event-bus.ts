@@ -1,5 +1,6 @@
 import { eventJson, optInEventTypes, type PublishedEvent, type CanView } from "@mesolite/marathon";
 import { type EventStream, type HttpRequest, openEventStream, sseFrame, sseHeartbeat } from "@mesolite/net";
+import { classicEventJson, isClassicRequest } from "../http/classic-api.ts";
 import { type RecentEvent, RecentEvents } from "./recent-events.ts";
 
 export interface EventBusOptions {
@@ -17,9 +18,10 @@ interface Subscriber {
   /** The requested event types. Empty means all types except job events. */
   readonly types: ReadonlySet<string>;
   readonly sees: CanView;
+  readonly toJson: typeof eventJson;
 }
 
-/** Delivers events to the subscribers of GET /v2/events. Each event is framed once for all subscribers. */
+/** Delivers events to the subscribers of GET /v2/events. Each event is framed once for each format. */
 export class EventBus {
   readonly #options: EventBusOptions;
   readonly #subscribers = new Set<Subscriber>();
@@ -47,7 +49,8 @@ export class EventBus {
         onDetached(request.remoteAddress, reason === "slow");
       },
     });
-    const subscriber: Subscriber = { stream, types: new Set(request.query.getAll("event_type")), sees };
+    const toJson = isClassicRequest(request) ? classicEventJson : eventJson;
+    const subscriber: Subscriber = { stream, types: new Set(request.query.getAll("event_type")), sees, toJson };
     this.#subscribers.add(subscriber);
     const missed = this.#missedBy(subscriber, request.headers["last-event-id"]?.toString());
     if (missed !== "") stream.send(missed); // Send the missed events as one frame, because separate frames could exceed the buffer limit.
@@ -57,22 +60,28 @@ export class EventBus {
   publish(published: PublishedEvent): void {
     const event = this.recent.add(published);
     if (this.#subscribers.size === 0) return;
-    const frame = Buffer.from(this.#frameOf(event));
-    for (const subscriber of this.#subscribers) if (wants(subscriber, event)) subscriber.stream.send(frame);
+    const frames = new Map<Subscriber["toJson"], Buffer>();
+    for (const subscriber of this.#subscribers) {
+      if (!wants(subscriber, event)) continue;
+      const frame = frames.get(subscriber.toJson) ?? Buffer.from(this.#frameOf(event, subscriber));
+      frames.set(subscriber.toJson, frame);
+      subscriber.stream.send(frame);
+    }
   }
 
   #missedBy(subscriber: Subscriber, lastId: string | undefined): string {
     if (lastId === undefined) return "";
     const missed = this.recent.after(lastId);
+    if (!missed && subscriber.toJson === classicEventJson) return "";
     if (!missed) return sseFrame("events_missed", JSON.stringify({ eventType: "events_missed", lastEventId: lastId }));
     return missed
       .filter((event) => wants(subscriber, event))
-      .map((event) => this.#frameOf(event))
+      .map((event) => this.#frameOf(event, subscriber))
       .join("");
   }
 
-  #frameOf({ event, number }: RecentEvent): string {
-    return sseFrame(event.eventType, eventJson(event), this.recent.idOf(number));
+  #frameOf({ event, number }: RecentEvent, { toJson }: Subscriber): string {
+    return sseFrame(event.eventType, toJson(event), this.recent.idOf(number));
   }
 
   closeAll(): void {

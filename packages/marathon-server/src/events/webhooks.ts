@@ -1,5 +1,6 @@
 import { eventJson, optInEventTypes, type PublishedEvent } from "@mesolite/marathon";
 import { fetchText, displayUrl } from "@mesolite/net";
+import { classicEventJson } from "../http/classic-api.ts";
 
 export interface WebhooksOptions {
   /** The URLs of `--http_endpoints`. */
@@ -42,7 +43,7 @@ export class Webhooks {
     for (const url of this.#targets.keys()) if (!urls.has(url)) this.#remove(url);
     if (urls.size === 0) return;
     const json = eventJson(event);
-    for (const url of urls) this.#add(url, json);
+    for (const url of urls) this.#add(url, url.endsWith("#classic") ? classicEventJson(event) : json);
   }
 
   close(): void {

@@ -1,5 +1,6 @@
 import type { ApiError } from "@mesolite/api";
 import type { RequestListener } from "node:http";
+import { withoutClassicBase } from "./classic-api.ts";
 
 const uncountedPaths: ReadonlySet<string | undefined> = new Set(["/v2/events", "/v2/services::watch", "/v2/certificates/keys"]);
 
@@ -12,7 +13,7 @@ export function limitRequests(listener: RequestListener, max: number | undefined
   if (max === undefined) return listener;
   let inProgress = 0;
   return (request, response) => {
-    if (uncountedPaths.has(request.url?.split("?", 1)[0])) return listener(request, response);
+    if (uncountedPaths.has(withoutClassicBase(request.url ?? "").split("?", 1)[0])) return listener(request, response);
     if (inProgress >= max) {
       const message = `Too many concurrent requests! Allowed: ${max}.`;
       return void response

@@ -27,6 +27,7 @@ import type { Turn } from "../turn.ts";
 import { flag, json, refusalResponse } from "./responses.ts";
 import { jobJson, runJson, scheduleJson } from "./job-json.ts";
 import { jobNotFound, runNotFound, scheduleNotFound } from "./jobs-read.ts";
+import { jobWithExtensions } from "./keep-extensions.ts";
 import type { Params, Preview, Write } from "./request.ts";
 
 /** How a request changes the definition of a job. */
@@ -65,15 +66,17 @@ const resolveOneOff: Resolve = (state, params, request, nowMs) => {
 };
 
 /** Keeps the existing schedules, which have their own routes. */
-const resolveUpdate: Resolve = (state, [id = ""], { body }, nowMs) => {
+const resolveUpdate: Resolve = (state, [id = ""], request, nowMs) => {
   const before = state.jobs.jobs.get(id);
+  const body = jobWithExtensions(request, before);
   return before ? changeTo(state, before, { ...asObject(body), id, schedules: before.schedules }, nowMs) : err(jobNotFound(id));
 };
 
 /** Replaces a job including its schedules. With `mayCreate`, a Mesolite extension, a missing job is created. */
-const resolveWhole: Resolve = (state, [id = ""], { body, query }, nowMs) => {
+const resolveWhole: Resolve = (state, [id = ""], request, nowMs) => {
   const before = state.jobs.jobs.get(id);
-  return before || flag(query, "mayCreate") ? changeTo(state, before, { ...asObject(body), id }, nowMs) : err(jobNotFound(id));
+  const body = jobWithExtensions(request, before);
+  return before || flag(request.query, "mayCreate") ? changeTo(state, before, { ...asObject(body), id }, nowMs) : err(jobNotFound(id));
 };
 
 function changeTo(state: MarathonState, before: Job | undefined, body: unknown, nowMs: number): Result<JobChange, Refusal> {

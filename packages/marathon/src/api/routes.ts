@@ -34,6 +34,7 @@ import {
   updateSchedule,
   updateScheduledJob,
 } from "./jobs-write.ts";
+import { keepingExtensions } from "./keep-extensions.ts";
 import { getMetrics, getPrometheusMetrics } from "./metrics.ts";
 import { getPod, getPodStatus, getPodVersion, listPods, listPodStatuses, listPodVersions } from "./pods-read.ts";
 import { createPod, deletePod, deletePodInstance, deletePodInstances, putPod } from "./pods-write.ts";
@@ -126,8 +127,8 @@ const handlers: Readonly<Record<CoreOperationId, Handler>> = {
   listApps: { read: listApps },
   listAppSummaries: { read: listAppSummaries },
   createApp: { change: createApp },
-  putApps: { change: putApps },
-  patchApps: { change: patchApps },
+  putApps: { change: keepingExtensions("apps", putApps) },
+  patchApps: { change: keepingExtensions("apps", patchApps) },
   restartApp: { change: restartApp },
   rollBackApp: { change: rollBackOneApp },
   listAppVersions: readApp(listAppVersions),
@@ -137,8 +138,8 @@ const handlers: Readonly<Record<CoreOperationId, Handler>> = {
   killAppTask: { change: deleteAppTask },
   explainApp: { read: explainApp },
   getApp: readApp(getApp),
-  putApp: { change: putOneApp },
-  patchApp: { change: patchOneApp },
+  putApp: { change: keepingExtensions("app", putOneApp) },
+  patchApp: { change: keepingExtensions("app", patchOneApp) },
   deleteApp: { change: deleteApp },
   listPods: { read: listPods },
   createPod: { change: createPod },
@@ -151,13 +152,13 @@ const handlers: Readonly<Record<CoreOperationId, Handler>> = {
   restartPod: { change: restartPod },
   rollBackPod: { change: rollBackOnePod },
   getPod: readApp(getPod),
-  putPod: { change: putPod },
+  putPod: { change: keepingExtensions("pod", putPod) },
   deletePod: { change: deletePod },
   listTasks: { read: listTasks },
   killTasks: { change: deleteTasks },
   getRootGroup: { read: getGroup },
   createGroup: { change: createGroup },
-  putRootGroup: { change: putGroup },
+  putRootGroup: { change: keepingExtensions("group", putGroup) },
   deleteRootGroup: { change: deleteGroup },
   listRootGroupVersions: { read: (state, _params, request, nowMs) => listGroupVersions(state, ["/"], request, nowMs) },
   getRootGroupVersion: {
@@ -169,7 +170,7 @@ const handlers: Readonly<Record<CoreOperationId, Handler>> = {
   listGroupApps: { read: listGroupApps },
   getGroup: { read: getGroup },
   createSubgroup: { change: createGroup },
-  putGroup: { change: putGroup },
+  putGroup: { change: keepingExtensions("group", putGroup) },
   patchGroup: { change: patchGroup },
   deleteGroup: { change: deleteGroup },
   apply: { change: applyDefinitions },
