@@ -5,7 +5,7 @@ import { startCluster } from "./cluster.ts";
 import { checkAppearance } from "./appearance.ts";
 import { openBrowser } from "./pages.ts";
 
-test("creates a job with the form, runs it, shows its output, changes its schedule and deletes it", async (context) => {
+test("creates, runs, edits and deletes a job, changes the queue, and runs a command", async (context) => {
   need(context, "chromium");
   await using cluster = await startCluster();
   await using browser = await openBrowser();
@@ -53,6 +53,24 @@ test("creates a job with the form, runs it, shows its output, changes its schedu
   await page.getByRole("button", { name: "Delete" }).click();
   await page.getByRole("dialog").getByRole("button", { name: "Delete" }).click();
   await page.getByText("There are no jobs yet").waitFor();
+
+  const huge = { id: "huge", run: { cmd: "true", cpus: 1_000 } };
+  for (const path of ["/v1/jobs", "/v1/jobs/huge/runs"]) await page.request.post(cluster.marathonUrl + path, { data: huge });
+  const queue = page.getByRole("table", { name: "Queue" });
+  const dialog = page.getByRole("dialog");
+  await queue.getByRole("row").filter({ hasText: "huge" }).getByRole("button", { name: "Priority" }).click();
+  await dialog.getByLabel("Priority", { exact: true }).fill("77");
+  await dialog.getByRole("button", { name: "Set priority" }).click();
+  await queue.getByText("77").waitFor();
+  barriers.push(...(await checkAppearance(page, "job-queue", queue)));
+  await queue.getByRole("button", { name: "Stop" }).click();
+  await dialog.getByRole("button", { name: "Stop" }).click();
+  await queue.waitFor({ state: "detached" });
+  await page.getByRole("button", { name: "Run a command" }).click();
+  await dialog.getByLabel("Shell command").fill("true");
+  await dialog.getByLabel("CPUs").fill("0.1");
+  await dialog.getByRole("button", { name: "Run now" }).click();
+  await runs.getByText("Succeeded").waitFor();
   expect(barriers).toEqual([]);
   // Marathon rejects February 30 with a 422.
   expect(errors.filter((error) => !error.includes("422"))).toEqual([]);

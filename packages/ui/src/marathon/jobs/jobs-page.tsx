@@ -1,8 +1,9 @@
 import { useQuery } from "@tanstack/react-query";
 import { Link } from "@tanstack/react-router";
-import type { ReactNode } from "react";
+import { lazy, type ReactNode, Suspense, useState } from "react";
 import { Ago } from "../../shared/ago.tsx";
 import { MaybeStale } from "../../shared/banner.tsx";
+import { Button } from "../../shared/button.tsx";
 import { DataTable } from "../../shared/data-table.tsx";
 import type { CellColumn } from "../../shared/table-layout.tsx";
 import { span } from "../../shared/format.ts";
@@ -13,22 +14,29 @@ import { Name } from "../../shared/name.tsx";
 import { type JobRow, jobRow } from "./job-rows.ts";
 import { jobs } from "./jobs.ts";
 import { messages } from "./messages.ts";
+import { RunQueue } from "./run-queue.tsx";
+
+const RunCommandDialog = lazy(async () => ({ default: (await import("./run-dialogs.tsx")).RunCommandDialog }));
 
 /** Lists all jobs with the outcome of their last run and the time of their next run. */
 export function JobsPage(): ReactNode {
   const { data, error, dataUpdatedAt } = useQuery(jobs);
+  const [isSubmitting, setSubmitting] = useState(false);
   return (
     <>
       <div className="bar">
         <h1>{messages.jobs}</h1>
         <span className="push" />
+        <Button className="writes" onClick={() => setSubmitting(true)}>{messages.runCommand}</Button>
         <Link className="btn main writes" to="/jobs/create">
           {messages.createJob}
         </Link>
       </div>
+      <Suspense>{isSubmitting && <RunCommandDialog close={() => setSubmitting(false)} />}</Suspense>
       <Problem error={error} what={data ? messages.staleData : messages.noResponseFromMarathon} />
       {data && (
         <MaybeStale isOld={error !== null} sinceMs={dataUpdatedAt}>
+          <RunQueue />
           <DataTable
             label={messages.jobs}
             rows={data.map(jobRow)}
