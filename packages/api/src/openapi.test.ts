@@ -74,6 +74,8 @@ test.each(documents)("a generator can make a model for every object of the %s AP
   // openapi-python-client processes such an object twice, and then drops it as a duplicate.
   const inline = schemas.flatMap(([name, schema]) => (schema["type"] === "object" ? [] : [...modelNames(schema, name)]));
   expect(inline).toEqual([]);
-  const names = schemas.flatMap(([name, schema]) => [...modelNames(schema, name)]).map((name) => name.replaceAll("_", "").toLowerCase());
+  const names = schemas
+    .flatMap(([name, schema]) => [...modelNames(schema, name)])
+    .map((name) => name.replaceAll("_", "").toLowerCase());
   expect(names.filter((name, i) => names.indexOf(name) !== i)).toEqual([]);
 });

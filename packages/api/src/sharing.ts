@@ -33,12 +33,21 @@ const sharingFactSchema = union(
       },
       "The free resources are not enough.",
     ),
-    object({ kind: literal("tooLarge"), needs, tasks,
-largest: amountsSchema.describe("For each resource that every usable agent lacks, the largest total of one agent.").optional(),
-fitting: integer("The number of tasks that the usable agents could run if they were empty.").optional(),
-maxPerAgent: integer("The limit on the tasks per agent, if there is one.").optional(),
-excluded: integer("The number of agents that are large enough, but that the tasks cannot use.").optional(),
-text }, "The tasks would not fit even if the agents were empty."),
+    object(
+      {
+        kind: literal("tooLarge"),
+        needs,
+        tasks,
+        largest: amountsSchema
+          .describe("For each resource that every usable agent lacks, the largest total of one agent.")
+          .optional(),
+        fitting: integer("The number of tasks that the usable agents could run if they were empty.").optional(),
+        maxPerAgent: integer("The limit on the tasks per agent, if there is one.").optional(),
+        excluded: integer("The number of agents that are large enough, but that the tasks cannot use.").optional(),
+        text,
+      },
+      "The tasks would not fit even if the agents were empty.",
+    ),
     object(
       {
         kind: literal("holder"),
@@ -152,7 +161,10 @@ const sharingRemedySchema = union(
       { kind: literal("enableLending"), role, teams, text },
       "Add the waiting role to --preemptible_roles, so that it may borrow idle guarantees.",
     ),
-    object({ kind: literal("raiseGuarantee"), role, amounts, teams, text }, "Raise the role's guarantee, so that it may preempt."),
+    object(
+      { kind: literal("raiseGuarantee"), role, amounts, teams, text },
+      "Raise the role's guarantee, so that it may preempt.",
+    ),
     object({ kind: literal("lowerGuarantees"), role, amounts, teams, text }, "Lower the guarantee of this role."),
     object({ kind: literal("raiseLimit"), role, amounts, teams, text }, "Raise the role's quota limit."),
     object({ kind: literal("offerTimeout"), ...frameworkFields, text }, "Set --offer_timeout, so that unused offers return."),

@@ -14,7 +14,13 @@ it.each([
   ["/v2/groups/shop?", { groups: [{ id: "eu", apps: [{ ...sent, id: "web" }] }] }],
 ])("PUT %s keeps the fields that the client cannot see", (path, body) => {
   const c = cluster(1);
-  c.http("POST", "/v2/apps", { ...sent, ...extensions, cmd: "old", expose: { host: "a.test", port: "http" }, portDefinitions: [http] });
+  c.http("POST", "/v2/apps", {
+    ...sent,
+    ...extensions,
+    cmd: "old",
+    expose: { host: "a.test", port: "http" },
+    portDefinitions: [http],
+  });
   expect(c.http("PUT", `${path}force=true&classic=true`, body).status).toBe(200);
   const { app } = c.http("GET", "/v2/apps/shop/eu/web").json;
   expect(app).toMatchObject({ ...extensions, cmd: "new", portDefinitions: [{ name: "admin" }, http] });
@@ -23,7 +29,11 @@ it.each([
 });
 
 it.each([
-  ["/v2/pods", { containers: [{ name: "c", exec: { command: { shell: "x" } }, resources: { cpus: 1, mem: 32 } }] }, "drainSeconds"],
+  [
+    "/v2/pods",
+    { containers: [{ name: "c", exec: { command: { shell: "x" } }, resources: { cpus: 1, mem: 32 } }] },
+    "drainSeconds",
+  ],
   ["/v1/jobs", { run: { cmd: "x" } }, "priority"],
 ])("PUT %s keeps them only under /classic", (path, definition, field) => {
   const c = cluster(1);

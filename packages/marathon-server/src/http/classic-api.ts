@@ -67,5 +67,7 @@ function* textPieces(body: NonNullable<HttpResponse["body"]>): Generator<string>
   for (const part of typeof body === "string" || body instanceof Uint8Array ? [body] : body)
     // An empty part is passed on, because it lets other work run.
     for (let at = 0; at === 0 || at < part.length; at += pieceLength)
-      yield typeof part === "string" ? part.slice(at, at + pieceLength) : decoder.decode(part.subarray(at, at + pieceLength), { stream: true });
+      yield typeof part === "string"
+        ? part.slice(at, at + pieceLength)
+        : decoder.decode(part.subarray(at, at + pieceLength), { stream: true });
 }

@@ -76,7 +76,9 @@ const resolveUpdate: Resolve = (state, [id = ""], request, nowMs) => {
 const resolveWhole: Resolve = (state, [id = ""], request, nowMs) => {
   const before = state.jobs.jobs.get(id);
   const body = jobWithExtensions(request, before);
-  return before || flag(request.query, "mayCreate") ? changeTo(state, before, { ...asObject(body), id }, nowMs) : err(jobNotFound(id));
+  return before || flag(request.query, "mayCreate")
+    ? changeTo(state, before, { ...asObject(body), id }, nowMs)
+    : err(jobNotFound(id));
 };
 
 function changeTo(state: MarathonState, before: Job | undefined, body: unknown, nowMs: number): Result<JobChange, Refusal> {

@@ -31,7 +31,11 @@ export function keepingExtensions(kind: "app" | "apps" | "pod" | "group", change
     };
     const id = absoluteId(params[0] ?? "/");
     const body =
-      kind === "group" ? yield* completeGroup(sent, id, complete) : kind === "apps" ? yield* completeList(sent, id, complete) : complete(sent, id);
+      kind === "group"
+        ? yield* completeGroup(sent, id, complete)
+        : kind === "apps"
+          ? yield* completeList(sent, id, complete)
+          : complete(sent, id);
     return yield* change(now, params, { ...request, body });
   };
 }

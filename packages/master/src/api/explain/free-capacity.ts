@@ -1,11 +1,4 @@
-import {
-  isAllocatableTo,
-  isRevocable,
-  type Quantities,
-  type Resource,
-  reservationRole,
-  toMillis,
-} from "@mesolite/resources";
+import { isAllocatableTo, isRevocable, type Quantities, type Resource, reservationRole, toMillis } from "@mesolite/resources";
 import { offerBan } from "../../accounting/offer-ban.ts";
 import { isOverdue } from "../../sharing/survey.ts";
 import type { ApiContext } from "../../views/context.ts";

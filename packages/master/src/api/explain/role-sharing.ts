@@ -52,7 +52,10 @@ export function explainSharing(query: SharingQuery): SharingResult {
   );
   const facts = [...ownQuotaFacts(query), ...found.facts, ...progress, ...preempted];
   return {
-    sharing: renderSharing(role, { facts, remedies: isMakingRoom ? [{ kind: "awaitHold" }] : found.remedies.map((remedy) => withTeams(query, remedy)) }),
+    sharing: renderSharing(role, {
+      facts,
+      remedies: isMakingRoom ? [{ kind: "awaitHold" }] : found.remedies.map((remedy) => withTeams(query, remedy)),
+    }),
     lackingOn: isShort && !isTooLarge ? capacity.lackingOn : undefined,
   };
 }

@@ -4,7 +4,11 @@ import type { Need } from "./free-capacity.ts";
 import type { FactData } from "./sharing-query.ts";
 
 /** Returns why the tasks would not fit even if the usable agents were empty, or undefined if they would. */
-export function tooLargeFact({ state }: ApiContext, { amounts, tasks, maxPerAgent }: Need, usableIds: readonly string[]): FactData | undefined {
+export function tooLargeFact(
+  { state }: ApiContext,
+  { amounts, tasks, maxPerAgent }: Need,
+  usableIds: readonly string[],
+): FactData | undefined {
   const usable = new Set(usableIds);
   const largest = new Map<string, number>();
   let [fitting, excluded] = [0, 0];

@@ -27,7 +27,9 @@ export function JobsPage(): ReactNode {
       <div className="bar">
         <h1>{messages.jobs}</h1>
         <span className="push" />
-        <Button className="writes" onClick={() => setSubmitting(true)}>{messages.runCommand}</Button>
+        <Button className="writes" onClick={() => setSubmitting(true)}>
+          {messages.runCommand}
+        </Button>
         <Link className="btn main writes" to="/jobs/create">
           {messages.createJob}
         </Link>

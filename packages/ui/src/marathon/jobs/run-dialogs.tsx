@@ -59,15 +59,37 @@ export function RunCommandDialog({ close }: Pick<Props, "close">): ReactNode {
     timeLimitSeconds: minutes && Math.ceil(minutes * 60),
     run: { cmd: typed.commandLine || undefined, cpus, mem, gpus, docker: typed.runImage ? { image: typed.runImage } : undefined },
   };
-  const submit = useAction(() => marathon.jobs.submit(job), () => navigate({ to: "/jobs/$jobId", params: { jobId } }));
+  const submit = useAction(
+    () => marathon.jobs.submit(job),
+    () => navigate({ to: "/jobs/$jobId", params: { jobId } }),
+  );
   const set = (key: keyof Typed, value: string | number): void => setChanges({ ...changes, [key]: String(value) });
   return (
-    <PlanDialog title={messages.runCommand} confirm={messages.runNow} isDisabled={!typed.commandLine && !typed.runImage} close={close} {...propsOf(submit)}>
+    <PlanDialog
+      title={messages.runCommand}
+      confirm={messages.runNow}
+      isDisabled={!typed.commandLine && !typed.runImage}
+      close={close}
+      {...propsOf(submit)}
+    >
       {textFields.map((key) => (
-        <TextInput key={key} mb="xs" label={messages[key]} value={typed[key] ?? ""} onChange={(event) => set(key, event.currentTarget.value)} />
+        <TextInput
+          key={key}
+          mb="xs"
+          label={messages[key]}
+          value={typed[key] ?? ""}
+          onChange={(event) => set(key, event.currentTarget.value)}
+        />
       ))}
       {numberFields.map((key) => (
-        <NumberInput key={key} mb="xs" label={messages[key]} min={0} value={typed[key] ?? ""} onChange={(value) => set(key, value)} />
+        <NumberInput
+          key={key}
+          mb="xs"
+          label={messages[key]}
+          min={0}
+          value={typed[key] ?? ""}
+          onChange={(value) => set(key, value)}
+        />
       ))}
     </PlanDialog>
   );

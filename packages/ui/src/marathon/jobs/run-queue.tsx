@@ -36,7 +36,14 @@ export function RunQueue(): ReactNode {
       {data && waiting.length > 0 && (
         <>
           <h2>{messages.runQueue}</h2>
-          <DataTable label={messages.runQueue} rows={waiting} columns={columns(choose)} rowKey={({ jobId, id }) => `${jobId} ${id}`} empty="" isOrdered />
+          <DataTable
+            label={messages.runQueue}
+            rows={waiting}
+            columns={columns(choose)}
+            rowKey={({ jobId, id }) => `${jobId} ${id}`}
+            empty=""
+            isOrdered
+          />
           {data.omitted > 0 && <p className="muted">{messages.omittedRuns(data.omitted)}</p>}
           {data.hidden > 0 && <p className="muted">{messages.hiddenRuns(data.hidden)}</p>}
           <h2 className="apart">{messages.allJobs}</h2>
@@ -55,15 +62,30 @@ function columns(choose: (choice: Choice) => void): CellColumn<QueuedRun>[] {
       value: ({ jobId }) => jobId,
       cell: ({ jobId }) => (
         <PlainLink to="/jobs/$jobId" params={{ jobId }}>
-          <b><Name text={jobId} /></b>
+          <b>
+            <Name text={jobId} />
+          </b>
         </PlainLink>
       ),
     },
     { key: "role", title: messages.runRole, width: "9%", isOptional: true, value: ({ role }) => role },
     { key: "position", title: messages.queuePosition, width: "90px", numeric: true, value: ({ position = 0 }) => position },
-    { key: "priority", title: messages.runPriority, width: "90px", numeric: true, isOptional: true, value: ({ priority }) => priority },
+    {
+      key: "priority",
+      title: messages.runPriority,
+      width: "90px",
+      numeric: true,
+      isOptional: true,
+      value: ({ priority }) => priority,
+    },
     { key: "owner", title: messages.runOwner, width: "9%", isOptional: true, value: ({ owner = "" }) => owner },
-    { key: "state", title: messages.state, width: "26%", value: reasonOf, cell: (run) => <StateLabel tone="wait">{reasonOf(run)}</StateLabel> },
+    {
+      key: "state",
+      title: messages.state,
+      width: "26%",
+      value: reasonOf,
+      cell: (run) => <StateLabel tone="wait">{reasonOf(run)}</StateLabel>,
+    },
     {
       key: "actions",
       title: messages.runActions,
@@ -72,8 +94,12 @@ function columns(choose: (choice: Choice) => void): CellColumn<QueuedRun>[] {
       value: () => "",
       cell: (run) => (
         <>
-          <Button className="writes" isSmall onClick={() => choose({ Dialog: dialogs.priority, run })}>{messages.runPriority}</Button>{" "}
-          <Button className="writes" isSmall onClick={() => choose({ Dialog: dialogs.stop, run })}>{messages.stopRun}</Button>
+          <Button className="writes" isSmall onClick={() => choose({ Dialog: dialogs.priority, run })}>
+            {messages.runPriority}
+          </Button>{" "}
+          <Button className="writes" isSmall onClick={() => choose({ Dialog: dialogs.stop, run })}>
+            {messages.stopRun}
+          </Button>
         </>
       ),
     },

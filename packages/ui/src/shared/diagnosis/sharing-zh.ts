@@ -50,10 +50,13 @@ export const fact = renderer<SharingFact, "kind">("kind", {
       ? `集群已满：${needed}可用节点上没有空闲的 ${Object.keys(free).map(resourceName).join("、")}`
       : `集群资源不足：${needed}可用节点上共空闲 ${amounts(free)}，单个节点最多空闲 ${amounts(largest)}`;
   },
-  tooLarge: ({ needs, tasks, largest = {}, fitting = 0, excluded = 0 }) => [`可用节点即使完全空闲也放不下：${need(needs, tasks)}`,
-...(Object.keys(largest).length > 0 ? [`单个节点最多只有 ${amounts(largest)}`] : []),
-...(fitting > 0 ? [`最多只能容纳 ${fitting} 个任务`] : []),
-...(excluded > 0 ? [`另有 ${excluded} 个节点足够大，但未激活或不符合约束、能力要求`] : [])].join("；"),
+  tooLarge: ({ needs, tasks, largest = {}, fitting = 0, excluded = 0 }) =>
+    [
+      `可用节点即使完全空闲也放不下：${need(needs, tasks)}`,
+      ...(Object.keys(largest).length > 0 ? [`单个节点最多只有 ${amounts(largest)}`] : []),
+      ...(fitting > 0 ? [`最多只能容纳 ${fitting} 个任务`] : []),
+      ...(excluded > 0 ? [`另有 ${excluded} 个节点足够大，但未激活或不符合约束、能力要求`] : []),
+    ].join("；"),
   holder: (item) =>
     [
       `${framework(item)}占用了 ${amounts(item.amounts)}`,
@@ -87,8 +90,14 @@ export const fact = renderer<SharingFact, "kind">("kind", {
 
 export const remedy = renderer<SharingRemedy, "kind">("kind", {
   awaitHold: () => "请等待：主节点已在腾出资源",
-  enablePreemption: ({ roles, teams }) => teams ? `将团队 ${teams.join("、")} 设为可抢占，使其任务让出资源` : `将角色 ${roles.join("、")} 加入主节点的 --preemptible_roles，使其任务让出资源`,
-  enableLending: ({ role, teams }) => teams ? `将团队 ${teams.join("、")} 设为可抢占，使其可以借用未使用的配额保证` : `将角色 ${role} 加入主节点的 --preemptible_roles，使其可以借用未使用的配额保证`,
+  enablePreemption: ({ roles, teams }) =>
+    teams
+      ? `将团队 ${teams.join("、")} 设为可抢占，使其任务让出资源`
+      : `将角色 ${roles.join("、")} 加入主节点的 --preemptible_roles，使其任务让出资源`,
+  enableLending: ({ role, teams }) =>
+    teams
+      ? `将团队 ${teams.join("、")} 设为可抢占，使其可以借用未使用的配额保证`
+      : `将角色 ${role} 加入主节点的 --preemptible_roles，使其可以借用未使用的配额保证`,
   raiseGuarantee: (item) => `调高角色 ${item.role} 的配额保证，使可抢占的任务让出资源，需增加：${amounts(item.amounts)}`,
   lowerGuarantees: (item) => `调低角色 ${item.role} 的配额保证，需减少：${amounts(item.amounts)}`,
   raiseLimit: (item) => `调高角色 ${item.role} 的配额上限，需增加：${amounts(item.amounts)}`,
