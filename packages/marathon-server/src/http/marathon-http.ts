@@ -36,6 +36,7 @@ import { dryRunWithCluster } from "../dry-run/dry-run-with-cluster.ts";
 import { rejectionOnFullDisk } from "../full-disk.ts";
 import { inSlices } from "../in-slices.ts";
 import { LoggingRoute } from "./logging-route.ts";
+import { acceptClassicBase, withClassicResponses } from "./classic-api.ts";
 import { ResponseCache } from "./response-cache.ts";
 import { wholeApi } from "../auth/marathon-auth.ts";
 import type { MarathonOptions } from "../marathon-options.ts";
@@ -160,8 +161,8 @@ export function marathonHttp(parts: MarathonHttpParts): RequestListener {
   };
   for (const [id, { method, path }] of Object.entries(serverOperations))
     app.route(method === "GET" ? ["GET", "HEAD"] : method, routerPathOf(path), handlers[id as ServerOperationId]);
-  app.route("*", "*", read);
-  return app.listener;
+  app.route("*", "*", withClassicResponses(read));
+  return acceptClassicBase(app.listener);
 }
 
 /** Converts a path template to the syntax of the HTTP router. */

@@ -110,7 +110,7 @@ export class LeaderProxy {
     const isEncrypted = "encrypted" in incoming.socket;
     const origin = await urlOf(leader, isEncrypted);
     const url = incoming.url ?? "/";
-    const isEvents = url === "/v2/events" || url.startsWith("/v2/events?");
+    const isEvents = /^(?:\/classic\/*)?\/v2\/events(?:\?|$)/.test(url);
     const isStream = isEvents || url.startsWith("/terminals?"); // Event streams and terminals can be idle indefinitely.
     if (isEvents && !isFromOwnPage(incoming)) {
       return void response.writeHead(302, { Location: `${origin}${url}` }).end();
