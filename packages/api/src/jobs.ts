@@ -168,7 +168,7 @@ export const runQueueSchema = object(
   {
     runs: array(queuedRun, "The waiting runs by position, followed by the other active runs."),
     omitted: integer("The number of runs that `limit` has left out."),
-    hidden: integer("The number of waiting runs that the caller may not view."),
+    restricted: integer("The number of waiting runs that the caller may not view."),
   },
   "The active runs of all jobs.",
 ).named("RunQueue");

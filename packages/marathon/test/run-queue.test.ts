@@ -93,8 +93,8 @@ describe("the queue", () => {
     const { ann, olga } = backlog();
     ann("POST", "/v1/jobs", job("eng.huge", 64));
     ann("POST", "/v1/jobs/eng.huge/runs");
-    const { runs, hidden } = ann("GET", "/v1/runs").json;
-    expect([lines(runs), hidden]).toEqual([["1 eng.a ann resources", "2 eng.b ann behind", "3 eng.huge ann noAgent"], 1]);
+    const { runs, restricted } = ann("GET", "/v1/runs").json;
+    expect([lines(runs), restricted]).toEqual([["1 eng.a ann resources", "2 eng.b ann behind", "3 eng.huge ann noAgent"], 1]);
     expect(olga("GET", "/v1/runs?limit=2").json).toMatchObject({ runs: [{ role: "ops" }, { role: "eng" }], omitted: 3 });
     expect(olga("GET", "/v1/runs?limit=x").status).toBe(400);
   });

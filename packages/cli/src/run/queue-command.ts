@@ -37,7 +37,7 @@ export function addQueueCommand(program: Command): void {
 async function queueListing({ marathon, limit, json }: ListOptions): Promise<Listing> {
   const { jobs } = marathonAt(marathon);
   const queue = await queueRequest(jobs.queue({ limit: Number(limit) }));
-  const { runs, omitted, hidden } = queue;
+  const { runs, omitted, restricted } = queue;
   const first = json ? [] : runs.filter(({ reason }) => reason === "resources").slice(0, maxExplained);
   const details = await Promise.all(
     first.map(async ({ jobId }) => {
@@ -64,7 +64,7 @@ async function queueListing({ marathon, limit, json }: ListOptions): Promise<Lis
     empty: 'There are no active runs. Start one with "mesolite run -- COMMAND"',
     warnings: [
       omitted > 0 ? `Runs beyond --limit: ${omitted}` : undefined,
-      hidden > 0 ? `Waiting runs of other teams: ${hidden}` : undefined,
+      restricted > 0 ? `Waiting runs of other teams: ${restricted}` : undefined,
     ],
   };
 }

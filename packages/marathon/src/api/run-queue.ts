@@ -48,7 +48,7 @@ function* queuePieces(
   limit: number,
 ): Generator<string> {
   const capacities = new Map<string, number>();
-  let [visible, hidden, checks] = [0, 0, 0];
+  let [visible, restricted, checks] = [0, 0, 0];
   const fitsCluster = ({ run, spec }: ActiveRun): boolean => {
     const shape = JSON.stringify([instanceAmounts(spec), spec.constraints, spec.container?.type]);
     if (!capacities.has(shape)) checks += now.state.agents.byId.size;
@@ -59,7 +59,7 @@ function* queuePieces(
   yield '{"runs":[';
   for (const entry of entries) {
     const isWaiting = entry.position !== undefined;
-    if (!canView(jobPath(entry.active.run.job.id))) hidden += Number(isWaiting);
+    if (!canView(jobPath(entry.active.run.job.id))) restricted += Number(isWaiting);
     else if (++visible <= limit) {
       const reason = isWaiting ? reasonOf(now, entry, fitsCluster(entry.active)) : undefined;
       yield `${visible > 1 ? "," : ""}${JSON.stringify(entryJson(entry, reason))}`;
@@ -68,7 +68,7 @@ function* queuePieces(
     checks = 0;
     yield "";
   }
-  yield `],"omitted":${Math.max(0, visible - limit)},"hidden":${hidden}}`;
+  yield `],"omitted":${Math.max(0, visible - limit)},"restricted":${restricted}}`;
 }
 
 function reasonOf(now: ReadContext, { active: { spec }, position }: Entry, fitsCluster: boolean): QueuedRun["reason"] {

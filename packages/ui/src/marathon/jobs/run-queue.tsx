@@ -45,7 +45,7 @@ export function RunQueue(): ReactNode {
             isOrdered
           />
           {data.omitted > 0 && <p className="muted">{messages.omittedRuns(data.omitted)}</p>}
-          {data.hidden > 0 && <p className="muted">{messages.hiddenRuns(data.hidden)}</p>}
+          {data.restricted > 0 && <p className="muted">{messages.hiddenRuns(data.restricted)}</p>}
           <h2 className="apart">{messages.allJobs}</h2>
         </>
       )}
