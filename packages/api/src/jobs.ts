@@ -173,10 +173,10 @@ export const runQueueSchema = object(
   "The active runs of all jobs.",
 ).named("RunQueue");
 
-export const runPatchSchema = object(
+export const runPrioritySchema = object(
   { priority: integer("The new priority. The job keeps its own.").min(priorityRange.min).max(priorityRange.max) },
-  "A change to an active run.",
-).named("JobRunPatch");
+  "The priority of an active run.",
+).named("JobRunPriority");
 
 export type QueuedRun = Infer<typeof queuedRun>;
 export type RunQueue = Infer<typeof runQueueSchema>;

@@ -215,7 +215,7 @@ export class MarathonClient {
     queue: ({ limit, signal }: CallOptions & { readonly limit?: number } = {}): Promise<api.RunQueue> =>
       this.connection.get("/v1/runs", { signal, query: { limit } }),
     setPriority: (id: string, runId: string, priority: number, options?: CallOptions): Promise<WriteResult> =>
-      this.write("PATCH", `${jobPath(id)}/runs/${encodeSegment(runId)}`, { ...options, body: { priority } }),
+      this.write("PUT", `${jobPath(id)}/runs/${encodeSegment(runId)}/priority`, { ...options, body: { priority } }),
     stopRun: (id: string, runId: string, options?: CallOptions): Promise<WriteResult> =>
       this.write("POST", `${jobPath(id)}/runs/${encodeSegment(runId)}/actions/stop`, { ...options, body: {} }),
     addSchedule: (id: string, schedule: api.ScheduleInput, options?: CallOptions): Promise<WriteResult<api.Schedule>> =>

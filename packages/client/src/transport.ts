@@ -1,7 +1,7 @@
 /** Sends one HTTP request, and resolves when the response headers have arrived. It may follow redirects or return them. */
 export type Transport = (request: TransportRequest) => Promise<TransportResponse>;
 
-export type Method = "GET" | "POST" | "PUT" | "PATCH" | "DELETE";
+export type Method = "GET" | "POST" | "PUT" | "DELETE";
 
 export interface TransportRequest {
   readonly method: Method;

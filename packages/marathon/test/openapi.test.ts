@@ -125,7 +125,7 @@ it("every route of the core returns a success that matches the document", () => 
     "/v1/jobs/k/explain",
   );
   change("POST", "/v1/runs", { ...job, id: "once" });
-  send("PATCH", `/v1/jobs/j/runs/${run.id}`, { priority: 1 });
+  send("PUT", `/v1/jobs/j/runs/${run.id}/priority`, { priority: 1 });
   get("/v1/runs");
   send("POST", `/v1/jobs/j/runs/${run.id}/actions/stop`);
   get("/v1/jobs?embed=activeRuns,history,historySummary", "/v1/jobs/j");

@@ -86,7 +86,7 @@ describe("the queue", () => {
     c.advance(10_000);
     otto("POST", "/v1/runs", job("ops.a"));
     ann("POST", "/v1/runs", job("eng.a"));
-    return { ...all, path: `/v1/jobs/eng.b/runs/${ann("POST", "/v1/runs", job("eng.b")).json.id}` };
+    return { ...all, path: `/v1/jobs/eng.b/runs/${ann("POST", "/v1/runs", job("eng.b")).json.id}/priority` };
   }
 
   it("shows position, owner and reason, and only counts the runs of other teams", () => {
@@ -101,9 +101,9 @@ describe("the queue", () => {
 
   it("stores a new priority, which reorders only the run's own role", () => {
     const { c, ann, otto, olga, path } = backlog();
-    expect(otto("PATCH", path, { priority: 5 }).status).toBe(403);
-    expect(ann("PATCH", path, { priority: 5_000 }).text).toContain("must be from -1000 to 1000");
-    expect(ann("PATCH", path, { priority: 5 }).status).toBe(200);
+    expect(otto("PUT", path, { priority: 5 }).status).toBe(403);
+    expect(ann("PUT", path, { priority: 5_000 }).text).toContain("must be from -1000 to 1000");
+    expect(ann("PUT", path, { priority: 5 }).status).toBe(200);
     c.restart();
     c.advance(5_000);
     expect(lines(olga("GET", "/v1/runs").json.runs)).toEqual([

@@ -19,7 +19,7 @@ import { forbiddenSecret } from "../permissions/forbidden-secrets.ts";
 import { forbidden, type Caller } from "../permissions/permissions.ts";
 import type { App } from "../runspec/app/app.ts";
 import { violation } from "../runspec/failure.ts";
-import { pathInJob, readJob, readRunPatch, readSchedule } from "../runspec/job/read-job.ts";
+import { pathInJob, readJob, readRunPriority, readSchedule } from "../runspec/job/read-job.ts";
 import { jobPath, runSpecOf, shownJob } from "../runspec/job/run-spec.ts";
 import { marksOf } from "../state/job-state.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
@@ -293,11 +293,11 @@ export function mayBeTooLarge(state: MarathonState, [id = ""]: Params): boolean 
 export const stopRun: Write = (turn, [id = "", runId = ""]) =>
   withRun(turn, id, runId, (active) => json(runJson(turn.state, stopRunEarly(turn, active, "stopped"))));
 
-export const patchRun: Write = (turn, [id = "", runId = ""], { body }) =>
+export const putRunPriority: Write = (turn, [id = "", runId = ""], { body }) =>
   withRun(turn, id, runId, ({ run, spec }) => {
-    const patch = readRunPatch(body ?? {});
-    if (!patch.ok) return refusalResponse(patch.error);
-    const changed = { run: { ...run, job: { ...run.job, priority: patch.value.priority } }, spec };
+    const read = readRunPriority(body ?? {});
+    if (!read.ok) return refusalResponse(read.error);
+    const changed = { run: { ...run, job: { ...run.job, priority: read.value.priority } }, spec };
     saveRun(turn, changed);
     return json(runJson(turn.state, changed));
   });

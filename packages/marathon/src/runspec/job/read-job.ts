@@ -5,7 +5,7 @@ import {
   parallelismRange,
   type Parsed,
   priorityRange,
-  runPatchSchema,
+  runPrioritySchema,
   type ScheduleDefinition as Schedule,
   scheduleFields,
 } from "@mesolite/api";
@@ -42,8 +42,8 @@ function withRange(found: Violation): Violation {
   return violation(found.path, `must be from ${range.min} to ${range.max}`);
 }
 
-export function readRunPatch(value: unknown): Result<Parsed<typeof runPatchSchema>, Refused> {
-  const read = readDefinition(runPatchSchema, value);
+export function readRunPriority(value: unknown): Result<Parsed<typeof runPrioritySchema>, Refused> {
+  const read = readDefinition(runPrioritySchema, value);
   return read.ok ? read : err({ ...read.error, violations: read.error.violations.map(withRange) });
 }
 
