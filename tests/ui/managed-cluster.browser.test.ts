@@ -109,6 +109,7 @@ async function mockClusterApi() {
     if (route === "DELETE /users/ann") api.users.pop();
     const { role, joinTokens, users } = api;
     if (route.startsWith("GET /settings")) return { settings, unknown: [], changes: [failedChange] };
+    if (route.startsWith("POST /frameworks")) return { name: "chronos", files: { "env.sh": "", secret: "s" }, notes: [] };
     if (route === "GET /status") return status;
     return route === "GET /backups"
       ? backups
@@ -165,11 +166,21 @@ test("shows the machines to everybody, and lets an administrator manage join tok
   await page.getByRole("button", { name: "Remove ann" }).click();
   await press("Remove");
   await row("Users", "ann").waitFor({ state: "hidden" });
+  await page.getByRole("button", { name: "Connect a framework" }).click();
+  await dialog.getByLabel("Name of the framework").fill("chronos");
+  await dialog.getByLabel("Team").fill("data");
+  await press("Create the files");
+  const secretLink = dialog.getByRole("link", { name: "secret" });
+  problems.push(...(await checkAppearance(page, "managed-cluster-framework", secretLink)));
+  const [download] = await Promise.all([page.waitForEvent("download"), secretLink.click()]);
+  expect([download.suggestedFilename(), await text(await download.createReadStream())]).toEqual(["secret", "s"]);
+  await press("Done");
   expect(api.writes).toEqual([
     'POST /join-tokens {"role":"master","lifetimeSeconds":86400}',
     'POST /users {"name":"ann","role":"deployer","groups":["/shop","/blog"]}',
     "DELETE /join-tokens/f3a9c1",
     "DELETE /users/ann",
+    'POST /frameworks/chronos/config {"team":"data"}',
   ]);
 
   api.role = "viewer";
