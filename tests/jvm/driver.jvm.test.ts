@@ -1,9 +1,9 @@
 /** Tests Java frameworks written for libmesos, with Mesolite's driver ahead of their Mesos jar on the class path. */
 // @module-tag slow
-import { existsSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test, vi } from "vitest";
 import { registered, startCluster, type TestCluster } from "../support/cluster.ts";
 import { eventually } from "../support/eventually.ts";
 import { json } from "../support/http.ts";
@@ -267,6 +267,26 @@ test("error() finishes before run() returns, and a list of masters may contain o
   newPuppet([`id=${await idOf(first)}`]);
   await first.waitForOutput("ended ");
   expect(first.output).toContain("error Framework failed over\nended DRIVER_ABORTED");
+});
+
+test("the password of the login context goes only to the context's masters", async () => {
+  const server = createServer(({ headers }, response) => response.writeHead(403).end(`got ${headers.authorization}`));
+  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
+  cleanups.push(
+    () => server.close().closeAllConnections(),
+    () => vi.unstubAllEnvs(),
+  );
+  const { port } = server.address() as AddressInfo;
+  const prod = { master: [`http://127.0.0.1:${port}`], zookeeper: "zk://127.0.0.1:1/mesos", principal: "etl", secret: 'a"\\b' };
+  mkdirSync(`${scratch.path}/mesolite`, { recursive: true });
+  writeFileSync(`${scratch.path}/mesolite/contexts.json`, JSON.stringify({ format: 1, current: "prod", contexts: { prod } }));
+  vi.stubEnv("XDG_CONFIG_HOME", scratch.path);
+  const errorAt = (master: string): Promise<string> => newPuppet([], master).waitForOutput("error ");
+  for (const master of ["mesolite", prod.zookeeper, `127.0.0.1:${port}`])
+    expect(await errorAt(master)).toContain(`got Basic ${btoa(`etl:${prod.secret}`)}`);
+  expect(await errorAt(`localhost:${port}`)).toContain("got undefined");
+  vi.stubEnv("MESOLITE_MASTER", `localhost:${port}`);
+  expect(await errorAt("mesolite")).toContain("got undefined");
 });
 
 test("a framework can start before its master", async () => {

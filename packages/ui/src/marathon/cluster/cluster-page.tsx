@@ -44,7 +44,7 @@ export function ClusterPage(): ReactNode {
           />
         </MaybeStale>
       )}
-      {data && caller && caller.role !== "viewer" && <Frameworks caller={caller} />}
+      {(data ?? error) && caller && caller.role !== "viewer" && <Frameworks caller={caller} />}
       {(data ?? error) && caller?.role === "admin" && (
         <>
           <JoinTokens />
