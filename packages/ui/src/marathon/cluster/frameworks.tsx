@@ -8,6 +8,8 @@ import { useAction } from "../use-action.ts";
 import { messages } from "./messages.ts";
 import { cluster } from "./queries.ts";
 
+const command = "mesolite framework config NAME";
+
 const texts = catalogue({
   en: {
     frameworks: "Frameworks",
@@ -43,7 +45,7 @@ export function Frameworks({ caller }: { caller: Whoami }): ReactNode {
         <Button onClick={() => setOpen(true)}>{texts.connect}</Button>
       </div>
       <p className="muted">
-        {texts.intro} <code className="mono">mesolite framework config NAME</code>
+        {texts.intro} <code className="mono">{command}</code>
       </p>
       {isOpen && <Connect caller={caller} close={() => setOpen(false)} />}
     </section>
