@@ -10,7 +10,8 @@ function changeOf(line: string) {
 test.each<[string, object]>([
   ["--limit mem=1.5GB,gpus=none --limit disk:100", { limit: { cpus: 4, mem: 1536, disk: 100 } }],
   ["--guarantee none --no-preemptible", { guarantee: {}, preemptible: false }],
-  ["--local-fetch /a,/b --local-fetch /c", { policy: { local_fetches: ["/a", "/b", "/c"] } }],
+  ["--local-fetch /a,/b --local-fetch /c", { policy: { local_fetches: ["/a,/b", "/c"] } }],
+  ["--listen-port 80,443", { policy: { listen_ports: ["80", "443"] } }],
   ["--docker-parameter mount=a,b", { policy: { docker_parameters: ["mount=a,b"] } }],
   ["--host none --network default --no-container-root", { policy: { hosts: [], networks: null, container_root: false } }],
 ])("%s changes nothing else", (line, change) => {

@@ -27,8 +27,8 @@ export function addTeamOptions(command: Command): Command {
     .option("--no-preemptible", "never preempt the team's tasks (default)")
     .option("--run-as <users>", "the Unix users of the team's tasks, the default first (default: nobody)", commaList);
   for (const { member, name, isList, help } of policyOptions) {
-    // The value of a Docker parameter can contain commas.
-    if (isList) command.option(`--${name} <value>`, help, member === "docker_parameters" ? repeated : commaList);
+    // Paths and Docker parameters can contain commas. Splitting one from an error message would allow more than it names.
+    if (isList) command.option(`--${name} <value>`, help, /(hosts|ports)$/.test(member) ? commaList : repeated);
     else command.option(`--${name}`, `allow ${help}`).option(`--no-${name}`, `the opposite of --${name}`);
   }
   return command;
