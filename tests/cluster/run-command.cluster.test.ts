@@ -58,14 +58,17 @@ test("/classic hides added fields in responses and events, and a write keeps the
     fetch(`${base}/apps/web?partialUpdate=false&force=true`, { method: "PUT", body: JSON.stringify(body) });
   await put(full, { cmd: "old", instances: 0, drainSeconds: 7 });
   const { apps } = await json<{ apps: object[] }>(`${classic}/apps`);
-  const events = await fetch(`${classic}/events?event_type=api_post_event`, { headers: { Accept: "text/event-stream" } });
+  const events = await fetch(`${classic}/events?event_type=api_post_event&event_type=deployment_success`, {
+    headers: { Accept: "text/event-stream" },
+  });
   await put(classic, { ...apps[0], cmd: "new" });
   let seen = JSON.stringify(apps);
   for await (const chunk of events.body ?? []) {
     seen += Buffer.from(chunk).toString();
-    if (/api_post_event.*\n\r?\n/s.test(seen)) break;
+    if (seen.includes("api_post_event") && seen.includes("deployment_success") && seen.endsWith("\n")) break;
   }
   expect(seen).toMatch(/"cmd":"old".*"cmd":"new"/s);
+  expect(seen).toContain('"plan":{"original":{},"target":{},"id"');
   expect(seen).not.toContain("drainSeconds");
   expect(await json(`${full}/apps/web`)).toMatchObject({ app: { cmd: "new", drainSeconds: 7 } });
 });

@@ -1,6 +1,9 @@
 /**
  * The fields that Apache Marathon and Metronome have, by the name of a schema or the path of an object in it. Both products are
  * finished, so this table does not grow: a field that is added to a schema is left out under `/classic`.
+ *
+ * Three fields of Marathon 1.9 are omitted because marathon-python rejects them: an app's `tasksStats`, a group's `enforceRole`
+ * and a queue item's `role`.
  */
 export const classicFields: Readonly<Record<string, string>> = {
   AddHealthCheckEvent: "appId version healthCheck eventType timestamp",
@@ -11,7 +14,7 @@ export const classicFields: Readonly<Record<string, string>> = {
     cmd args user env executor constraints fetch portDefinitions requirePorts container healthChecks check
     readinessChecks dependencies upgradeStrategy labels acceptedResourceRoles networks secrets taskKillGracePeriodSeconds
     unreachableStrategy killSelection residency tty role version versionInfo uris ports ipAddress tasksStaged
-    tasksRunning tasksHealthy tasksUnhealthy deployments readinessCheckResults lastTaskFailure tasks taskStats tasksStats`,
+    tasksRunning tasksHealthy tasksUnhealthy deployments readinessCheckResults lastTaskFailure tasks taskStats`,
   "App.deployments": "id",
   "App.ipAddress": "discovery groups labels networkName",
   "App.ipAddress.discovery": "ports",
@@ -61,7 +64,7 @@ export const classicFields: Readonly<Record<string, string>> = {
   FailedHealthCheckEvent: "appId taskId instanceId healthCheck eventType timestamp",
   FinishedJobRun: "id createdAt finishedAt tasks",
   FrameworkMessageEvent: "executorId slaveId message eventType timestamp",
-  Group: "id apps pods dependencies version enforceRole groups",
+  Group: "id apps pods dependencies version groups",
   GroupChangeFailedEvent: "groupId version reason eventType timestamp",
   GroupChangeSuccessEvent: "groupId version eventType timestamp",
   GroupVersionList: "versions",
@@ -165,7 +168,7 @@ export const classicFields: Readonly<Record<string, string>> = {
   Problem: "message details deployments",
   "Problem.deployments": "id",
   Queue: "queue",
-  QueueItem: "count role delay since processedOffersSummary lastUnusedOffers app pod",
+  QueueItem: "count delay since processedOffersSummary lastUnusedOffers app pod",
   "QueueItem.delay": "timeLeftSeconds overdue",
   ReadinessCheck: "name protocol path portName intervalSeconds timeoutSeconds httpStatusCodesForReady preserveLastResponse",
   ReadinessCheckResult: "name ready lastResponse taskId",

@@ -59,7 +59,9 @@ export function withClassicResponses(handle: ApiHandler): ApiHandler {
 }
 
 export function classicEventJson(event: PublishedEvent): string {
-  return [...filterJson([eventJson(event)], classicFilterOf(eventSchemas[event.eventType]))].join("");
+  const json = [...filterJson([eventJson(event)], classicFilterOf(eventSchemas[event.eventType]))].join("");
+  // Plans have the light format, but older clients fail unless both groups of the full format are present.
+  return event.eventType.startsWith("deployment_") ? json.replace('"plan":{', '"plan":{"original":{},"target":{},') : json;
 }
 
 function* textPieces(body: NonNullable<HttpResponse["body"]>): Generator<string> {
