@@ -26,8 +26,8 @@ export interface Claim {
 }
 
 /**
- * A hold yields to an earlier request of its own queue, and to another team's guarantee. It yields to a fair share only if a task
- * of its role would: the role is preemptible, and has the larger share even without the hold.
+ * A hold yields to an earlier request of its own queue, and to another team's guarantee. It yields to a fair share only once, and
+ * only if a task of its role would: the role is preemptible, and has the larger share even without the hold.
  */
 export function yieldsTo(hold: HoldRecord, { view, shares, request, entitlement, preemptsFor }: Claim): boolean {
   const { role, amounts } = hold.request;
@@ -41,6 +41,7 @@ export function yieldsTo(hold: HoldRecord, { view, shares, request, entitlement,
   }
   if (hold.isPreempting || !preemptsFor.includes("fairShare") || !isWithinRoles(role, view.state.flags.preemptibleRoles))
     return false;
+  if (hold.request.wasDisplaced) return false;
   const without = shares.fork();
   without.add(role, amounts, -heldTasks(hold));
   return without.compare(role, request.role) >= 0;

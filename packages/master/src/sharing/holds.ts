@@ -43,6 +43,7 @@ export function startHold(turn: Turn, request: WaitingRequest, agents: readonly 
   };
   for (const { agentId } of agents) {
     const displaced = state.sharing.holdsByAgent.get(agentId);
+    if (displaced && displaced.request.role !== request.role) displaced.request.wasDisplaced = true;
     if (displaced) endHold(turn, displaced);
     state.sharing.holdsByAgent.set(agentId, hold);
   }

@@ -190,6 +190,7 @@ export function noteLaunch(
   const request = used?.request ?? demand.requests.find((one) => one.count > 0 && covers(one) && isSameSize(one));
   if (!request) return;
   request.count = Math.max(0, request.count - 1);
+  request.wasDisplaced = false;
   if (used?.isPreempting !== true) request.progressAtMs = nowMs;
   for (const other of demand.requests) if (isAhead(other, request)) other.overtakenAtMs = nowMs;
   if (!used) return;

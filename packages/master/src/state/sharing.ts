@@ -34,6 +34,8 @@ export interface WaitingRequest extends RequestDetails {
   progressAtMs: number;
   /** The time of the last launch for a request that is behind this one. */
   overtakenAtMs?: number;
+  /** Whether another role has displaced a hold of the request since its last launch. */
+  wasDisplaced?: boolean;
   /** When the latest tasks were added to `count`, newest first. Tasks are assumed to launch in the order of their arrival. */
   arrivals: readonly { readonly atMs: number; readonly count: number }[];
   /** The earliest time of the next attempt to find agents. */

@@ -103,7 +103,10 @@ class Predictor {
     const left = [...victims];
     for (let task = 0; task < tasks; task++) {
       const taken: Candidate[] = [];
-      while (left.length > 0 && (task === tasks - 1 || size.some((millis, i) => millis > available[i]!))) {
+      // The last task also takes the victims that only make room under the quota limit.
+      const isLast = task === tasks - 1;
+      while (left.length > 0) {
+        if (!isLast && !size.some((millis, i) => millis > available[i]!)) break;
         const victim = left.shift() as Candidate;
         available = available.map((millis, i) => millis + victim.amounts[i]!);
         taken.push(victim);
