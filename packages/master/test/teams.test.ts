@@ -26,6 +26,7 @@ function aclsOf(teamsOf: Readonly<Record<string, readonly string[]>> = members, 
       register_frameworks: [...trusted, ...rules((team) => [team, `${team}/%`])],
       run_tasks: trusted,
       reserve_resources: trusted,
+      teardown_frameworks: own,
       view_tasks: own,
       access_sandboxes: own,
       launch_nested_container_sessions_as_user: own,
@@ -129,6 +130,14 @@ describe("a team's framework", () => {
     expect(resume(own)).toBeUndefined();
   });
 
+  it("can be torn down by its team, unlike Marathon in the same role", () => {
+    const world = newWorld();
+    const [own, marathon] = [join(world), join(world, { principal: "marathon", roles: ["data"] })];
+    const tearDown = ({ id = "" }: FakeScheduler, principal: string): number =>
+      world.operate({ type: "TEARDOWN", teardown: { framework_id: { value: id } } }, principal).status;
+    expect([tearDown(own, "bob"), tearDown(marathon, "ann"), tearDown(own, "ann")]).toEqual([403, 403, 200]);
+  });
+
   it("is disconnected when its user is removed, while other frameworks stay", () => {
     const world = newWorld();
     const scheduler = join(world);
@@ -153,7 +162,7 @@ const forbidden: readonly (readonly [string, Part])[] = [
     "mount this path",
     container({ volumes: [{ mode: "RW", container_path: "a", source: { type: "HOST_PATH", host_path: { path: "/srv" } } }] }),
   ],
-  ["read this path", container({ volumes: [{ mode: "RO", container_path: "/a", host_path: "link" }] })],
+  ["symbolic link", container({ volumes: [{ mode: "RO", container_path: "/a", host_path: "link" }] })],
   ["external volume", container({ volumes: [{ mode: "RW", container_path: "/a", source: { docker_volume: { name: "a" } } }] })],
   ["SYS_ADMIN", container({ linux_info: { effective_capabilities: { capabilities: ["SYS_ADMIN"] } } })],
   ["share_pid_namespace", container({ linux_info: { share_pid_namespace: true } })],

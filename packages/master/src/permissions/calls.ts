@@ -1,4 +1,4 @@
-import { type AclAction, type Acls, userOf } from "@mesolite/http-api";
+import { type AclAction, type Acls, teamOf, userOf } from "@mesolite/http-api";
 import type { ExecutorInfo, FrameworkInfo, master, TaskInfo } from "@mesolite/wire";
 import { rolesOf } from "../state/framework-info.ts";
 import type { FrameworkRecord } from "../state/framework.ts";
@@ -19,7 +19,9 @@ export function drainPermissions({ mark_gone }: master.Call_DrainAgent): readonl
 /** No permission is needed for an unknown framework, because TEARDOWN fails for it anyway. */
 export function teardownPermissions({ framework_id }: master.Call_Teardown, { frameworks }: MasterState): readonly Permission[] {
   const framework = frameworks.get(framework_id.value);
-  return framework ? [{ action: "teardown_frameworks", object: framework.info.principal }] : [];
+  return framework
+    ? [{ action: "teardown_frameworks", object: framework.info.principal, scope: { role: teamOf(framework.info) } }]
+    : [];
 }
 
 export function weightPermissions({ weight_infos = [] }: master.Call_UpdateWeights): readonly Permission[] {

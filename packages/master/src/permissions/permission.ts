@@ -1,9 +1,11 @@
-import { type AclAction, type Acls, refusalText } from "@mesolite/http-api";
+import { type AclAction, type Acls, denialMessage, type TaskScope, Viewer } from "@mesolite/http-api";
 
 /** An action on an object that `--acls` may deny. */
 export interface Permission {
   readonly action: AclAction;
   readonly object?: string | undefined;
+  /** Lets a rule match by `role:NAME` as well. */
+  readonly scope?: TaskScope;
 }
 
 /**
@@ -17,9 +19,7 @@ export function permissionProblem(
   permissions: readonly Permission[],
 ): string | undefined {
   if (acls === undefined) return undefined;
-  for (const permission of permissions) {
-    const refusal = refusalText(acls, { ...permission, principal });
-    if (refusal !== undefined) return refusal;
-  }
-  return undefined;
+  const viewer = new Viewer(acls, principal);
+  const denied = permissions.find(({ action, object, scope }) => !viewer.may(action, object, scope));
+  return denied && denialMessage({ ...denied, principal });
 }

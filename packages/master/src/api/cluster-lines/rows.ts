@@ -1,4 +1,4 @@
-import type { Viewer } from "@mesolite/http-api";
+import { teamOf, type Viewer } from "@mesolite/http-api";
 import { nonRevocable, type Resource, revocable, toMillis } from "@mesolite/resources";
 import type { Task, TaskStatus } from "@mesolite/wire";
 import { type AgentRecord, type FrameworkRecord, isActive, type MachineRecord, type OfferRecord } from "../../state/index.ts";
@@ -99,7 +99,7 @@ export function frameworkRow(
   viewer: Viewer,
 ): FrameworkRow {
   const state = endedMs > 0 ? "completed" : phase;
-  const mayTearDown = viewer.may("teardown_frameworks", info.principal);
+  const mayTearDown = viewer.may("teardown_frameworks", info.principal, { role: teamOf(info) });
   return [
     id,
     info.name,
