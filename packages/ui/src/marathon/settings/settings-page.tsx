@@ -88,6 +88,7 @@ export function SettingsPage(): ReactNode {
               label={messages.recentChanges}
               rows={rows}
               columns={changeColumns}
+              initialOrder={{ key: "time", descending: true }}
               rowKey={({ id }) => String(id)}
               empty={messages.noSettingsChange}
             />
