@@ -54,7 +54,8 @@ async function taskListing(name: string | undefined, { all, standalone, ...addre
     warnings: [
       containers?.silent.length ? `These agents did not respond: ${containers.silent.join(", ")}` : undefined,
       problem && `${problem}\nShowing only Marathon's tasks.`,
-      hidden,
+      // A deployer never sees the tasks of other teams, so the note matters only if nothing is listed.
+      rows.length === 0 ? hidden : undefined,
       missingWarning(missing, nowMs),
     ],
   };
