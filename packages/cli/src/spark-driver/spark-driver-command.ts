@@ -7,7 +7,7 @@ import { writeErr, writeOut } from "../terminal/print.ts";
 const more = `
 Only the path is printed to standard output, so it can be used in a command line:
 
-  spark-submit --master mesos://127.0.0.1:5050 --driver-class-path "$(mesolite spark-driver)" app.py
+  spark-submit --master mesos://mesolite --driver-class-path "$(mesolite spark-driver)" app.py
 
 Spark 4 has no Mesos support. To run it in standalone mode, see "mesolite example spark-standalone".
 For other Java or Scala frameworks, put the JAR on the class path before the framework's Mesos JAR.
@@ -26,7 +26,7 @@ export function printDriverPath(jar: string): void {
   writeOut(`${jar}\n`);
   // Omit the example if a user at a terminal captures the output, as in `$(mesolite spark-driver)`.
   if (process.stderr.isTTY && !process.stdout.isTTY) return;
-  writeErr(`spark-submit --master mesos://127.0.0.1:5050 --driver-class-path ${jar} app.py\n`);
+  writeErr(`spark-submit --master mesos://mesolite --driver-class-path ${jar} app.py\n`);
 }
 
 function missing(jar: string): string {
