@@ -46,7 +46,7 @@ function aclsOf(teamsOf: Readonly<Record<string, readonly string[]>> = members, 
 
 function newWorld(): World {
   const world = new World({ acls: aclsOf() });
-  world.newAgent("cpus:100;mem:100000;disk:2048").register();
+  world.newAgent("cpus:100;mem:100000;disk:2048").register({ confines_executors: true });
   return world;
 }
 
@@ -193,6 +193,17 @@ describe("a team's policy", () => {
       launchAs(shape, scheduler, "t", part);
       expect(scheduler.lastStatus).toMatchObject({ state: "TASK_ERROR", message: expect.stringContaining(message) });
     }
+  });
+
+  it("runs no custom executor on an agent that would not check its nested containers", () => {
+    const world = new World({ acls: aclsOf() });
+    world.newAgent().register();
+    const scheduler = join(world);
+    const executor = { executor_id: { value: "e" }, command: { value: "run" } };
+    const { lastOffer } = scheduler;
+    scheduler.launch(lastOffer, taskOn(lastOffer, "custom", "cpus:1", { command: undefined, executor }), taskOn(lastOffer, "plain", "cpus:1"));
+    expect(tasksOf(world, scheduler).map(({ id }) => id)).toEqual(["plain"]);
+    expect(scheduler.events.find(({ update }) => update)?.update?.status.message).toContain("Upgrade the agent");
   });
 
   it("confines a custom executor, which takes further tasks", () => {

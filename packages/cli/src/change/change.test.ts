@@ -17,7 +17,7 @@ async function marathon(there: Record<string, unknown>) {
       if (request.method === "DELETE") delete there[path];
       const lists: Record<string, unknown> = { "/v2/deployments": [], "/v2/apps": { apps: [] }, "/v2/pods/::status": [] };
       const found = request.method === "GET" ? (there[path] ?? lists[path]) : { deploymentId: "d" };
-      response.writeHead(found ? 200 : 404).end(JSON.stringify(found ?? { message: `'${path}' does not exist` }));
+      response.writeHead(found === 403 ? 403 : found ? 200 : 404).end(JSON.stringify(found ?? { message: `'${path}' does not exist` }));
     });
   });
   const write = vi.spyOn(process.stdout, "write").mockReturnValue(true);
@@ -78,4 +78,11 @@ test("does not mistake the list of a group's apps for a group", async () => {
   const { requests, options } = await marathon({ "/v2/groups/shop/apps": { apps: [] } });
   await expect(restart("/shop/apps", options)).rejects.toThrow("App /shop/apps not found");
   expect(requests).toEqual([]);
+});
+
+test("a deployer removes its job, although it may not read an app of that name", async () => {
+  const { requests, options } = await marathon({ ...there(), "/v2/apps/report": 403, "/v2/apps/other": 403 });
+  await remove("report", options);
+  expect(requests).toEqual([expect.stringMatching(/^DELETE \/v1\/jobs\/report/)]);
+  await expect(remove("other", options)).rejects.toThrow("/v2/apps/other");
 });
