@@ -1,4 +1,4 @@
-// Replays one seeded workload (sharing/workload.mjs) on 100 simulated agents, with the real master and Marathon cores:
+// Replays one seeded workload (sharing/workload.mjs) on 1,000 simulated agents, with the real master and Marathon cores:
 //
 // `static`: every agent is reserved for one role.
 // `drf`: a quota guarantee for the services and DRF for the rest, as in Apache Mesos.
@@ -26,7 +26,7 @@ function wholeNumberOption(name) {
   return Number(given.split("=")[1]);
 }
 
-const [workloadSeed = 1, delaySeconds, agentCount = sized(100, 25)] = ["seed", "delay", "agents"].map(wholeNumberOption);
+const [workloadSeed = 1, delaySeconds, agentCount = sized(1000, 25)] = ["seed", "delay", "agents"].map(wholeNumberOption);
 const preemptionFlags = {
   preemptibleRoles: ["backlog", "adhoc"],
   ...(delaySeconds === undefined ? {} : { preemptionDelayMs: 1000 * delaySeconds }),

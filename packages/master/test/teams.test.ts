@@ -201,7 +201,11 @@ describe("a team's policy", () => {
     const scheduler = join(world);
     const executor = { executor_id: { value: "e" }, command: { value: "run" } };
     const { lastOffer } = scheduler;
-    scheduler.launch(lastOffer, taskOn(lastOffer, "custom", "cpus:1", { command: undefined, executor }), taskOn(lastOffer, "plain", "cpus:1"));
+    scheduler.launch(
+      lastOffer,
+      taskOn(lastOffer, "custom", "cpus:1", { command: undefined, executor }),
+      taskOn(lastOffer, "plain", "cpus:1"),
+    );
     expect(tasksOf(world, scheduler).map(({ id }) => id)).toEqual(["plain"]);
     expect(scheduler.events.find(({ update }) => update)?.update?.status.message).toContain("Upgrade the agent");
   });

@@ -152,6 +152,7 @@ function registerMessage(state: AgentState) {
     resource_version_uuid: versionMessage(state),
     operations: listOperations(state),
     ...(!state.config.containerizers.includes("docker") && { no_images: true }),
+    confines_executors: true,
   };
   return { name: "mesos.internal.RegisterSlaveMessage", body } as const;
 }
@@ -181,6 +182,7 @@ function reregisterMessage(state: AgentState) {
     resource_version_uuid: versionMessage(state),
     operations: listOperations(state),
     ...(!state.config.containerizers.includes("docker") && { no_images: true }),
+    confines_executors: true,
     ...(state.config.reconfigurationPolicy === "any" && { may_move: true }),
   };
   return { name: "mesos.internal.ReregisterSlaveMessage", body } as const;

@@ -17,7 +17,9 @@ async function marathon(there: Record<string, unknown>) {
       if (request.method === "DELETE") delete there[path];
       const lists: Record<string, unknown> = { "/v2/deployments": [], "/v2/apps": { apps: [] }, "/v2/pods/::status": [] };
       const found = request.method === "GET" ? (there[path] ?? lists[path]) : { deploymentId: "d" };
-      response.writeHead(found === 403 ? 403 : found ? 200 : 404).end(JSON.stringify(found ?? { message: `'${path}' does not exist` }));
+      response
+        .writeHead(found === 403 ? 403 : found ? 200 : 404)
+        .end(JSON.stringify(found ?? { message: `'${path}' does not exist` }));
     });
   });
   const write = vi.spyOn(process.stdout, "write").mockReturnValue(true);

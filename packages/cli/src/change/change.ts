@@ -1,6 +1,6 @@
 /** Changes the number of instances of an app or pod without a definition file. */
 import type { Group, Plan } from "@mesolite/api";
-import { change, marathonAt, optional } from "../cluster/request.ts";
+import { attempt, bestEffort, change, marathonAt, optional } from "../cluster/request.ts";
 import { print } from "../terminal/print.ts";
 import { jobRequest } from "../job/jobs-api.ts";
 import { supportsDryRuns } from "../plan/dry-run.ts";
@@ -8,7 +8,7 @@ import { outageErrors } from "../plan/outage-errors.ts";
 import { planReport } from "../plan/plan-report.ts";
 import { CommandError } from "../report.ts";
 import { deployChange, type Options } from "./deploy-change.ts";
-import { find, findApp, type Found } from "./find-app.ts";
+import { find, findApp, type Found, idOf } from "./find-app.ts";
 import { confirmDeletion, type ConfirmOptions } from "../terminal/confirm.ts";
 import { volumeText } from "../volumes/volume.ts";
 import { findVolumes } from "../volumes/volumes.ts";
@@ -41,9 +41,11 @@ export async function restart(name: string, options: Options): Promise<void> {
 /** Removes an app, a pod or a job. With `recursive`, also removes a group and its contents. */
 export async function remove(name: string, options: Options & ConfirmOptions & { readonly recursive?: true }): Promise<void> {
   const client = marathonAt(options.marathon);
-  const found = await find(name, options.marathon);
+  const job = name.includes("/") ? undefined : await bestEffort(client.jobs.get(name));
+  // A deployer's job `data.report` is in its group, but it may not read the app `/data.report`.
+  const app = job && (await attempt(client.apps.get(idOf(name))));
+  const found = app?.kind === "failed" && app.isForbidden ? undefined : await find(name, options.marathon);
   if (!found) {
-    const job = name.includes("/") ? undefined : await optional(client.jobs.get(name));
     if (!job) throw new CommandError(`App${name.includes("/") ? "" : " or job"} ${name} not found`);
     await jobRequest(client.jobs.remove(name, { stopRuns: true }));
     return print(`Removed job ${name} with its schedules and history\n`);

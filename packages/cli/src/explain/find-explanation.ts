@@ -50,6 +50,7 @@ export async function findExplanation(name: string, { marathon, master }: Addres
     throw new CommandError(
       `No app, job, framework or role is named ${name} (checked ${shown(marathon)} and ${shown(master)}). ${ids}`,
     );
+  if (app.isForbidden) throw new CommandError(`No app, job, framework or role that you may view is named ${name}. ${ids}`);
   throw new CommandError(
     `No framework or role is named ${name} at ${shown(master)}. ${ids} Apps could not be checked: ${app.message}`,
   );

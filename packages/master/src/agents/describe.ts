@@ -21,6 +21,7 @@ export interface AgentClaim {
   readonly version?: string | undefined;
   readonly agent_capabilities?: readonly AgentInfo_Capability[] | undefined;
   readonly resource_version_uuid?: UUID | undefined;
+  readonly confines_executors?: boolean | undefined;
   readonly no_images?: boolean | undefined;
   readonly operations?: internal.UpdateSlaveMessage_Operations | undefined;
 }
@@ -37,6 +38,7 @@ export type AgentDescription = Pick<
   | "listsOperations"
   | "mayIgnoreVolumes"
   | "cannotRunImages"
+  | "confinesExecutors"
 >;
 
 /**
@@ -65,6 +67,7 @@ export function describeAgent(state: MasterState, from: string, claim: AgentClai
     total: total.value,
     checkpointed,
     cannotRunImages: claim.no_images || undefined,
+    confinesExecutors: claim.confines_executors || undefined,
     listsOperations: claim.operations && true,
     ...(claim.resource_version_uuid ? { resourceVersion: claim.resource_version_uuid.value } : {}),
   };

@@ -14,6 +14,7 @@ import {
   teamOf,
 } from "@mesolite/http-api";
 import { type ExecutorInfo, type TaskInfo, withExecutorSecrets } from "@mesolite/wire";
+import type { AgentRecord } from "../state/agent.ts";
 import type { FrameworkRecord } from "../state/framework.ts";
 import type { MasterState } from "../state/master-state.ts";
 import { launchProblem } from "./calls.ts";
@@ -26,7 +27,12 @@ export interface Launch {
 }
 
 /** Returns the launch as the agent must run it, or the reason why the framework may not make it. */
-export function authorizeLaunch(state: MasterState, framework: FrameworkRecord, launch: Launch): Result<Launch> {
+export function authorizeLaunch(
+  state: MasterState,
+  framework: FrameworkRecord,
+  agent: AgentRecord,
+  launch: Launch,
+): Result<Launch> {
   const { acls } = state.flags;
   const team = teamOf(framework.info);
   if (team === undefined) {
@@ -44,6 +50,8 @@ export function authorizeLaunch(state: MasterState, framework: FrameworkRecord, 
       ? part
       : { ...part, command: { ...part.command, user } };
   const { tasks, executor = tasks[0]?.executor } = launch;
+  if (executor?.command && !agent.confinesExecutors)
+    return err(`${agent.info.hostname} cannot apply the policy of the team ${team} to a custom executor. Upgrade the agent`);
   // An executor's container also has the persistent volumes of its tasks.
   const outer = executor && { ...executor, resources: [executor, ...tasks].flatMap(({ resources = [] }) => resources) };
   const parts = outer ? [outer, ...tasks] : tasks;

@@ -27,9 +27,11 @@ export interface RegisterSlaveMessage {
   readonly resource_version_uuid?: UUID | undefined;
   readonly operations?: UpdateSlaveMessage_Operations | undefined;
   readonly no_images?: boolean | undefined;
+  readonly confines_executors?: boolean | undefined;
 }
 
 export function writeRegisterSlaveMessage(w: Writer, m: RegisterSlaveMessage): void {
+  if (m.confines_executors !== undefined) w.bool(8088, m.confines_executors);
   if (m.no_images !== undefined) w.bool(8080, m.no_images);
   if (m.operations !== undefined) { const at = w.open(); writeUpdateSlaveMessage_Operations(w, m.operations); w.close(8002, at); }
   if (m.resource_version_uuid !== undefined) { const at = w.open(); writeUUID(w, m.resource_version_uuid); w.close(42, at); }
@@ -88,6 +90,9 @@ export function readRegisterSlaveMessage(r: Reader, into?: RegisterSlaveMessage)
       case 8080:
         m.no_images = r.bool();
         break;
+      case 8088:
+        m.confines_executors = r.bool();
+        break;
       default:
         r.skip(tag);
     }
@@ -117,6 +122,9 @@ export function textRegisterSlaveMessage(m: RegisterSlaveMessage): string {
   if (m.no_images !== undefined) {
     text += ',"no_images":' + jsonPlain(m.no_images);
   }
+  if (m.confines_executors !== undefined) {
+    text += ',"confines_executors":' + jsonPlain(m.confines_executors);
+  }
   return `${text}}`;
 }
 
@@ -128,6 +136,7 @@ export const RegisterSlaveMessage: MessageCodec<RegisterSlaveMessage> = /* @__PU
   ["resource_version_uuid", 5, "optional", "message", () => UUID],
   ["operations", 1000, "optional", "message", () => UpdateSlaveMessage_Operations],
   ["no_images", 1010, "optional", "bool"],
+  ["confines_executors", 1011, "optional", "bool"],
 ]);
 
 /** mesos.internal.ReregisterSlaveMessage */
@@ -144,9 +153,11 @@ export interface ReregisterSlaveMessage {
   readonly operations?: UpdateSlaveMessage_Operations | undefined;
   readonly may_move?: boolean | undefined;
   readonly no_images?: boolean | undefined;
+  readonly confines_executors?: boolean | undefined;
 }
 
 export function writeReregisterSlaveMessage(w: Writer, m: ReregisterSlaveMessage): void {
+  if (m.confines_executors !== undefined) w.bool(8088, m.confines_executors);
   if (m.no_images !== undefined) w.bool(8080, m.no_images);
   if (m.may_move !== undefined) w.bool(8008, m.may_move);
   if (m.operations !== undefined) { const at = w.open(); writeUpdateSlaveMessage_Operations(w, m.operations); w.close(8002, at); }
@@ -249,6 +260,9 @@ export function readReregisterSlaveMessage(r: Reader, into?: ReregisterSlaveMess
       case 8080:
         m.no_images = r.bool();
         break;
+      case 8088:
+        m.confines_executors = r.bool();
+        break;
       default:
         r.skip(tag);
     }
@@ -293,6 +307,9 @@ export function textReregisterSlaveMessage(m: ReregisterSlaveMessage): string {
   if (m.no_images !== undefined) {
     text += ',"no_images":' + jsonPlain(m.no_images);
   }
+  if (m.confines_executors !== undefined) {
+    text += ',"confines_executors":' + jsonPlain(m.confines_executors);
+  }
   return `${text}}`;
 }
 
@@ -309,6 +326,7 @@ export const ReregisterSlaveMessage: MessageCodec<ReregisterSlaveMessage> = /* @
   ["operations", 1000, "optional", "message", () => UpdateSlaveMessage_Operations],
   ["may_move", 1001, "optional", "bool"],
   ["no_images", 1010, "optional", "bool"],
+  ["confines_executors", 1011, "optional", "bool"],
 ]);
 
 /** mesos.internal.SlaveRegisteredMessage */
