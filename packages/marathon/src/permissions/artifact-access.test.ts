@@ -2,6 +2,7 @@ import type { FetchOwner } from "@mesolite/base";
 import type { Acls } from "@mesolite/http-api";
 import { expect, test } from "vitest";
 import { type ArtifactAction, forbiddenArtifact, forbiddenArtifactFetch } from "./artifact-access.ts";
+import { forbidden } from "./permissions.ts";
 
 const acls: Acls = {
   permissive: false,
@@ -12,6 +13,7 @@ const acls: Acls = {
       { principals: ["denied"], objects: "NONE" },
     ],
     view_apps: [{ principals: ["viewer"], objects: "ANY" }],
+    create_apps: [{ principals: ["ann"], objects: ["/ab/%"] }],
     update_apps: [{ principals: ["ann", "denied"], objects: ["/a/%", "/other/%"] }],
   },
 };
@@ -46,4 +48,12 @@ test.each<[Partial<FetchOwner>, string[]]>([
 ])("a task of %j may fetch %j", (given, allowed) => {
   const owner = { frameworkId: "marathon", executorId: "e", roles: ["*"], ...given };
   expect(paths.filter((path) => !forbiddenArtifactFetch(state, { principal: "agent" }, owner, path))).toEqual(allowed);
+});
+
+test("a denial suggests a name only if the caller may use it", () => {
+  const put = (principal: string) => forbiddenArtifact(state, { principal }, "write", "/etl.py")?.message;
+  const create = (principal: string) => forbidden(state, { principal }, "create_apps", "/nightly")?.message;
+  expect(put("ann")).toContain("such as '/a/etl.py'");
+  expect(create("ann")).toContain("such as '/ab/nightly' (for a job, 'ab.nightly')");
+  for (const message of [put("viewer"), create("viewer")]) expect(message).not.toContain("such as");
 });

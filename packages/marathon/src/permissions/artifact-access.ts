@@ -4,7 +4,7 @@ import { appPolicyOf, coversApp, decide, policyOfRole } from "@mesolite/http-api
 import { instanceIdOfTask } from "../model/task-id.ts";
 import type { Forbidden } from "../refusal.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
-import { aclIdOf, type Caller, forbidden } from "./permissions.ts";
+import { aclIdOf, type Caller, forbidden, inOwnGroup } from "./permissions.ts";
 
 export type ArtifactAction = "list" | "read" | "write";
 
@@ -24,9 +24,11 @@ export function forbiddenArtifact(state: AclState, caller: Caller, action: Artif
   if (isDeniedByRule) return denial;
   if (appPolicyOf(acls, path) && !forbidden(state, caller, action === "list" ? "view_apps" : "update_apps", path))
     return undefined;
+  const own = action === "write" ? inOwnGroup(state, caller, "update_apps", path) : undefined;
+  const hint = own === undefined ? "" : `. Use a path in your group, such as '${own}'`;
   return {
     ...denial,
-    message: `Only administrators and the deployers of its group may ${action} this artifact (${denial.message})`,
+    message: `Only administrators and the deployers of its group may ${action} this artifact (${denial.message})${hint}`,
   };
 }
 

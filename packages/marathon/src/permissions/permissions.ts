@@ -72,7 +72,23 @@ export function forbidden(
   object: string,
 ): Forbidden | undefined {
   const message = acls && refusalText(acls, { principal, action, object });
-  return message === undefined ? undefined : { kind: "forbidden", message };
+  if (message === undefined) return undefined;
+  const own = action === "create_apps" ? inOwnGroup({ config: { acls } }, { principal }, action, object) : undefined;
+  const hint = own && `. Use a name in your group, such as '${own}' (for a job, '${own.slice(1).replaceAll("/", ".")}')`;
+  return { kind: "forbidden", message: message + (hint ?? "") };
+}
+
+/** Moves the last segment of a path into the group of a team in which the caller has the permission, if there is one. */
+export function inOwnGroup(
+  { config: { acls } }: AclState,
+  { principal }: Caller,
+  action: MarathonAction,
+  path: string,
+): string | undefined {
+  const name = path.slice(path.lastIndexOf("/") + 1);
+  return acls?.appPolicies
+    ?.flatMap(({ role, apps }) => (role !== undefined && apps.includes(`/${role}/%`) ? [`/${role}/${name}`] : []))
+    .find((object) => decide(acls, { principal, action, object }).isAllowed);
 }
 
 /** Returns an error unless a rule allows the caller to fetch the private keys of a proxy group. The group `*` means all. */
