@@ -1,4 +1,7 @@
 // `mesolite run`, `mesolite queue` and /classic on one agent with 2 CPUs.
+import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join, relative } from "node:path";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { json } from "../support/http.ts";
 import { runProgram, start } from "../support/program.ts";
@@ -51,6 +54,37 @@ test("a run says why it waits, can be reordered, and stops on Ctrl-C", async () 
   expect(waiting.child.exitCode).toBe(130);
   expect(await json(`${cluster.marathonUrl}/v1/runs`)).toMatchObject({ runs: [] });
 });
+
+test("a queued run keeps its local files, and cp downloads its output", async () => {
+  const dir = await mkdtemp(join(tmpdir(), "mesolite-run-"));
+  onTestFinished(() => rm(dir, { recursive: true }));
+  const local = (name: string) => relative(".", join(dir, name));
+  const detach = async (...args: string[]) => {
+    const { output } = await cli("run", "--detach", "--group=/data", ...args);
+    return /^data\.\S+$/m.exec(output)?.[0] ?? expect.fail(output);
+  };
+  const bytes = Buffer.from([0, 255, 13, 10, 200]);
+  await writeFile(local("etl"), "#!/bin/sh\ncp 'my in.csv' out; exec sleep 99", { mode: 0o755 });
+  await writeFile(local("my in.csv"), bytes);
+  const busy = await detach("--cpus=2", "sleep", "99");
+  const args = ["--fetch", local("etl"), "--fetch", local("my in.csv"), "./etl"];
+  const first = await detach(...args);
+  await writeFile(local("my in.csv"), "changed");
+  const second = await detach(...args);
+  expect((await cli("logs", first)).output).toContain('is waiting to start. Run "mesolite queue"');
+  expect((await cli("queue", "cancel", busy)).status).toBe(0);
+  for (const id of [first, second])
+    await expect.poll(() => cli("cp", `${id}:out`, dir), { timeout: 30_000 }).toMatchObject({ status: 0 });
+  expect((await cli("cp", `${second}:out`, "-")).output).toBe("changed");
+  expect((await cli("queue", "cancel", first, "unknown", second)).status).toBe(1);
+  await expect.poll(() => json(`${cluster.marathonUrl}/v1/runs`), { timeout: 30_000 }).toMatchObject({ runs: [] });
+  await cli("cp", `${first}:out`, dir);
+  expect(await cli("cp", `${first}:none`, local("out"))).toEqual({
+    status: 1,
+    output: expect.stringContaining("none was not found"),
+  });
+  expect(await readFile(local("out"))).toEqual(bytes);
+}, 120_000);
 
 test("/classic hides added fields in responses and events, and a write keeps them", async () => {
   const [full, classic] = [`${cluster.marathonUrl}/v2`, `${cluster.marathonUrl}/classic/v2`];

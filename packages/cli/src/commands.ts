@@ -40,6 +40,7 @@ export const commands: Readonly<Record<string, () => Promise<(program: Command) 
   top: async () => (await import("./top/top-command.ts")).addTopCommand,
   usage: async () => (await import("./usage/usage-command.ts")).addUsageCommand,
   logs: async () => (await import("./logs/logs-command.ts")).addLogsCommand,
+  cp: async () => (await import("./cp/cp-command.ts")).addCpCommand,
   exec: async () => (await import("./exec/exec-command.ts")).addExecCommand,
   explain: async () => (await import("./explain/explain-command.ts")).addExplainCommand,
   drain: async () => (await import("./drain/drain-command.ts")).addDrainCommands,

@@ -67,6 +67,7 @@ Monitoring and troubleshooting
   agents [AGENT]      list agents with their state and allocated resources, or show one with its tasks
   services [APP]      show the addresses of apps, which instances receive traffic, and why an app receives none
   logs APP|JOB|TASK   print task logs; -f follows them across restarts
+  cp NAME:FILE [DEST] download a file from the sandbox of an app, job or task
   history APP         show the restart count of an app, and its changes, deployments and task failures
   events [APP|GROUP]  list the changes, deployments and task failures of all apps; --watch follows them
   exec TASK -- COMMAND

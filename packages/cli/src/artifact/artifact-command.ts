@@ -3,7 +3,7 @@ import { type Addresses, addAddresses } from "../cluster/addresses.ts";
 import { report } from "../report.ts";
 import { addYesOption } from "../terminal/confirm.ts";
 import { addListingOptions, type ListingOptions } from "../terminal/listing.ts";
-import { exitOnBrokenPipe } from "../terminal/print.ts";
+import { exitOnBrokenPipe, print } from "../terminal/print.ts";
 import { getArtifact, listArtifacts, removeArtifacts, type RemoveOptions } from "./artifacts.ts";
 import { putArtifacts } from "./put-artifacts.ts";
 
@@ -25,7 +25,9 @@ export function addArtifactCommand(program: Command): void {
       "after",
       "\nA team's paths start with its group, as in /data/app.jar. If PATH ends with a slash, the file keeps its name. Unchanged files are not transferred again.\n",
     )
-    .action((file: string, path: string, { marathon }: Addresses) => report(() => putArtifacts(file, path, marathon)));
+    .action((file: string, path: string, { marathon }: Addresses) =>
+      report(async () => print(await putArtifacts(file, path, marathon))),
+    );
   command("get <path> [file]", "download a file, by default to the current directory; - is standard output").action(
     (path: string, file: string | undefined, { marathon }: Addresses) => report(() => getArtifact(path, file ?? ".", marathon)),
   );

@@ -1,8 +1,4 @@
-import { randomUUID } from "node:crypto";
-import { createWriteStream, statSync } from "node:fs";
-import { lstat, rename, rm } from "node:fs/promises";
-import { basename, dirname, join } from "node:path";
-import { pipeline } from "node:stream/promises";
+import { basename } from "node:path";
 import { type ArtifactList, artifactRoute, artifactSizeText } from "@mesolite/api";
 import type { Addresses } from "../cluster/addresses.ts";
 import { marathonAt } from "../cluster/request.ts";
@@ -10,6 +6,7 @@ import { CommandError } from "../report.ts";
 import { confirmDeletion, type ConfirmOptions } from "../terminal/confirm.ts";
 import { fieldLines, type ListingOptions, sections, showListing, table } from "../terminal/listing.ts";
 import { print } from "../terminal/print.ts";
+import { saveDownload } from "../terminal/save-download.ts";
 import { artifactRequest, artifactTimeoutMs, failOnFile, filesText, readArtifacts, storePath } from "./artifacts-api.ts";
 
 export type RemoveOptions = Addresses & ConfirmOptions & { readonly recursive?: true };
@@ -48,25 +45,7 @@ export async function getArtifact(given: string, file: string, marathon: string)
     path,
     marathonAt(marathon, artifactTimeoutMs).connection.open("GET", artifactRoute(path)),
   );
-  await artifactRequest(
-    path,
-    file === "-" ? pipeline(body, process.stdout, { end: false }) : save(body, file, basename(path)),
-  ).catch(failOnFile);
-}
-
-/** An interrupted download leaves an existing file unchanged. */
-async function save(body: AsyncIterable<Uint8Array>, file: string, name: string): Promise<void> {
-  const target = statSync(file, { throwIfNoEntry: false })?.isDirectory() ? join(file, name) : file;
-  // A rename would replace a device, a pipe or a link.
-  if ((await lstat(target).catch(() => undefined))?.isFile() === false) return pipeline(body, createWriteStream(target));
-  const draft = join(dirname(target), `.download-${randomUUID()}`);
-  try {
-    await pipeline(body, createWriteStream(draft));
-    await rename(draft, target);
-  } finally {
-    await rm(draft, { force: true });
-  }
-  await print(`Downloaded ${target}\n`);
+  await artifactRequest(path, saveDownload(body, file, basename(path))).catch(failOnFile);
 }
 
 export async function removeArtifacts(given: string, options: RemoveOptions): Promise<void> {

@@ -9,7 +9,7 @@ import { MarathonClient, type Transport } from "@mesolite/client";
 import { openUrl } from "@mesolite/net";
 import { serverGroupOf } from "../cluster/server-group.ts";
 import { CommandError } from "../report.ts";
-import { print, writeErr } from "../terminal/print.ts";
+import { writeErr } from "../terminal/print.ts";
 import { artifactRequest, failOnFile, filesText, readArtifacts, storePath } from "./artifacts-api.ts";
 
 const concurrency = 4;
@@ -23,11 +23,12 @@ interface Source {
   readonly path: string;
 }
 
-export function putArtifacts(file: string, given: string, marathon: string): Promise<void> {
+/** @returns a line that reports the result */
+export function putArtifacts(file: string, given: string, marathon: string): Promise<string> {
   return put(file, given, marathon).catch(failOnFile);
 }
 
-async function put(file: string, given: string, marathon: string): Promise<void> {
+async function put(file: string, given: string, marathon: string): Promise<string> {
   const isDirectory = file !== "-" && (await stat(file)).isDirectory();
   const keepsName = given.endsWith("/") && !isDirectory;
   if (keepsName && file === "-") throw new CommandError(`Standard input has no name. Add one to ${given}`);
@@ -55,8 +56,8 @@ async function put(file: string, given: string, marathon: string): Promise<void>
   };
   await Promise.all(Array.from({ length: concurrency }, work));
   const [uri, size] = [`artifact://${root.replace(/[%?#]/g, encodeURIComponent)}`, artifactSizeText(uploadedBytes)];
-  if (isDirectory) await print(`Uploaded ${filesText(uploaded)} (${size}) to ${uri}/; ${sources.length - uploaded} unchanged\n`);
-  else await print(uploaded === 0 ? `${uri} is unchanged\n` : `Uploaded ${uri} (${size})\n`);
+  if (isDirectory) return `Uploaded ${filesText(uploaded)} (${size}) to ${uri}/; ${sources.length - uploaded} unchanged\n`;
+  return uploaded === 0 ? `${uri} is unchanged\n` : `Uploaded ${uri} (${size})\n`;
 }
 
 /** Follows symbolic links. @param ancestors the real paths of the enclosing directories */

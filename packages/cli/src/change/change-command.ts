@@ -22,7 +22,7 @@ export function addChangeCommands(program: Command): void {
     .option("-y, --yes", "delete the volumes without asking for confirmation")
     .action((task: string, options: KillOptions) => act(() => kill(task, options)));
   addYesOption(add(program, "remove <name>", "Delete an app or pod with its persistent volumes, or a job with its schedules"))
-    .option("-r, --recursive", "delete a group and everything in it")
+    .option("-r, --recursive", "delete a group with its apps and pods; its jobs stay")
     .action((name: string, options: Parameters<typeof remove>[1]) => act(() => remove(name, options)));
 }
 

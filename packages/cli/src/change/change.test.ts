@@ -88,3 +88,11 @@ test("a deployer removes its job, although it may not read an app of that name",
   expect(requests).toEqual([expect.stringMatching(/^DELETE \/v1\/jobs\/report/)]);
   await expect(remove("other", options)).rejects.toThrow("/v2/apps/other");
 });
+
+test("names the jobs that stay when their group is removed", async () => {
+  const { options } = await marathon({ ...there(), "/v1/jobs": [{ id: "shop.nightly" }, { id: "shopping.list" }] });
+  const write = vi.spyOn(process.stderr, "write").mockReturnValue(true);
+  onTestFinished(() => write.mockRestore());
+  await remove("/shop", { ...options, recursive: true });
+  expect(write.mock.calls.join()).toContain('runs: shop.nightly. Remove each with "mesolite remove JOB"');
+});

@@ -46,6 +46,7 @@ export async function remove(name: string, options: Options & ConfirmOptions & {
   const app = job && (await attempt(client.apps.get(idOf(name))));
   const found = app?.kind === "failed" && app.isForbidden ? undefined : await find(name, options.marathon);
   if (!found) {
+    if (!job && options.recursive) await noteRemainingJobs(idOf(name), options);
     if (!job) throw new CommandError(`App${name.includes("/") ? "" : " or job"} ${name} not found`);
     await jobRequest(client.jobs.remove(name, { stopRuns: true }));
     return print(`Removed job ${name} with its schedules and history\n`);
@@ -58,10 +59,22 @@ export async function remove(name: string, options: Options & ConfirmOptions & {
     );
   await confirmDataLoss(found, options);
   await deployChange({ id, isGroup: kind === "groups" }, client[kind].remove(id, { force: options.force }), options);
+  if (kind === "groups") await noteRemainingJobs(id, options);
   if (!options.wait) return;
   if (await optional<object>(client[kind].get(id)))
     throw new CommandError(`${id} still exists: another client rolled back its removal`);
   await print(`Removed ${id}\n`);
+}
+
+async function noteRemainingJobs(group: string, { marathon }: Options): Promise<void> {
+  const jobs = (await bestEffort(marathonAt(marathon).jobs.list())) ?? [];
+  const ids = jobs.map(({ id }) => id).filter((id) => `/${id.replaceAll(".", "/")}`.startsWith(`${group}/`));
+  if (ids.length === 0) return;
+  const names = ids.slice(0, 5).join(", ") + (ids.length > 5 ? ` and ${ids.length - 5} more (see "mesolite job")` : "");
+  await print(
+    `The jobs of ${group} stay, with their schedules and runs: ${names}. Remove each with "mesolite remove JOB"\n`,
+    process.stderr,
+  );
 }
 
 /** Names the persistent volumes that a delete destroys, and asks for confirmation if there are any. */

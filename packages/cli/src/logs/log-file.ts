@@ -26,7 +26,11 @@ export interface LogFile {
   /** Returns the file's current content from `offset` on, and the offset of the first returned byte. */
   download(
     offset?: number,
-  ): Promise<{ readonly start: number; readonly chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array> }>;
+  ): Promise<{
+    readonly isMissing?: true;
+    readonly start: number;
+    readonly chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
+  }>;
 }
 
 export interface LogPage {
@@ -119,7 +123,11 @@ export function logFile(
     },
     download: async (offset = 0) => {
       const response = await first(({ connection }) => connection.open("GET", "/files/download", { query: { path, offset } }));
-      return { start: Number(response?.headers["x-start-offset"] ?? 0), chunks: response?.body ?? [] };
+      return {
+        start: Number(response?.headers["x-start-offset"] ?? 0),
+        chunks: response?.body ?? [],
+        ...(!response && { isMissing: true }),
+      };
     },
   };
 }

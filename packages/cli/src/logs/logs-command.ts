@@ -44,7 +44,7 @@ function sinceOf(text: string): number {
   return timeMs;
 }
 
-function rankOf(text: string): number {
+export function rankOf(text: string): number {
   if (!/^\d{1,9}$/.test(text)) throw new InvalidArgumentError("Expected a whole number. Ranks start at 0.");
   return Number(text);
 }

@@ -28,15 +28,7 @@ const linesOfSeveral = 10;
  * @throws CommandError
  */
 export async function logs(name: string, options: LogsOptions): Promise<void> {
-  const { tasks: listed, hidden } = await clusterTasks(options);
-  const tasks = await withEndedTasks(listed, name, options);
-  const named = targetOf(tasks, name) ?? (await appWithoutTasks(name, options, hidden));
-  if (typeof named === "string") throw new CommandError(named);
-  const { rank } = options;
-  const target = rank === undefined ? named : withRank(named, rank);
-  const all = options.previous ? [requirePrevious(tasks, target)] : presentTasks(tasks, target);
-  if (rank !== undefined && all.length === 0 && options.follow !== true)
-    throw new CommandError(`${named.name} has no task with rank ${rank}. ${ranksText(named, tasks, rank)}`);
+  const { tasks, target, all } = await selectTasks(name, options);
   const present = all.slice(0, maxTasks);
   if (all.length > maxTasks)
     note(`showing only ${maxTasks} of ${all.length} instances; specify a task to see another one ("mesolite ps" lists them)`);
@@ -60,6 +52,28 @@ export async function logs(name: string, options: LogsOptions): Promise<void> {
   if (present.length === 0)
     note(`${target.name} has no running tasks yet; waiting for the first one (run "mesolite explain ${target.name}" to see why)`);
   await follow(target, tasks, followed, timeline, options);
+}
+
+interface Selection {
+  /** Every known task. */
+  readonly tasks: readonly Task[];
+  readonly target: Target;
+  /** The tasks that the name and the options select. */
+  readonly all: readonly Task[];
+}
+
+/** @throws CommandError */
+export async function selectTasks(name: string, options: LogsOptions): Promise<Selection> {
+  const { tasks: listed, hidden } = await clusterTasks(options);
+  const tasks = await withEndedTasks(listed, name, options);
+  const named = targetOf(tasks, name) ?? (await appWithoutTasks(name, options, hidden));
+  if (typeof named === "string") throw new CommandError(named);
+  const { rank } = options;
+  const target = rank === undefined ? named : withRank(named, rank);
+  const all = options.previous ? [requirePrevious(tasks, target)] : presentTasks(tasks, target);
+  if (rank !== undefined && all.length === 0 && options.follow !== true)
+    throw new CommandError(`${named.name} has no task with rank ${rank}. ${ranksText(named, tasks, rank)}`);
+  return { tasks, target, all };
 }
 
 function requirePrevious(tasks: readonly Task[], target: Target): Task {
@@ -100,6 +114,8 @@ async function appWithoutTasks(name: string, { marathon, follow }: LogsOptions, 
   const none = (message: string): CommandError => new CommandError(hidden === undefined ? message : `${message}. ${hidden}`);
   const client = marathonAt(marathon);
   if ((await bestEffort(client.jobs.get(name)))?.id === name) {
+    if (follow !== true && (await bestEffort(client.jobs.runs(name)))?.some(({ tasks }) => tasks.length === 0))
+      throw new CommandError(`${name} is waiting to start. Run "mesolite queue" to see why`);
     if (follow !== true) throw none(`${name} has not had any tasks yet. Start it with "mesolite job run ${name}"`);
     return { kind: "app", name, includes: ({ app }) => app === name };
   }

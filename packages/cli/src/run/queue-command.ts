@@ -18,7 +18,7 @@ type ListOptions = Addresses & ListingOptions & { readonly limit: string };
 export function addQueueCommand(program: Command): void {
   const queue = program
     .command("queue")
-    .usage("[list] | priority JOB NUMBER [RUN] | cancel JOB [RUN]")
+    .usage("[list] | priority JOB NUMBER [RUN] | cancel JOB [RUN]...")
     .description("List the waiting and running job runs, change their priority, or cancel them");
   const add = (name: string, description: string, isDefault = false): Command =>
     addAddresses(queue.command(name, { isDefault }).description(description));
@@ -29,8 +29,8 @@ export function addQueueCommand(program: Command): void {
     (id: string, priority: string, run: string | undefined, options: Addresses) =>
       report(() => setPriority(id, priority, run, options)),
   );
-  add("cancel <job> [run]", "cancel the active runs of a job, or one run").action(
-    (id: string, run: string | undefined, options: Addresses) => report(() => stopRuns(id, run, options)),
+  add("cancel <job...>", "cancel the active runs of each job, or only the runs whose IDs follow it").action(
+    (names: string[], options: Addresses) => report(() => cancel(names, options)),
   );
 }
 
@@ -86,4 +86,20 @@ async function setPriority(id: string, priority: string, run: string | undefined
     await queueRequest(jobs.setPriority(id, runId, Number(priority)));
     await print(`Run ${runId} of ${id} has priority ${priority}\n`);
   }
+}
+
+/** A name that fails does not keep the others from being canceled. */
+async function cancel(names: readonly string[], addresses: Addresses): Promise<void> {
+  const isRun = (index: number): boolean => index > 0 && /^\d{14}|[A-Z]/.test(names[index] ?? "");
+  const problems: string[] = [];
+  let job = "";
+  for (const [index, name] of names.entries()) {
+    if (!isRun(index)) job = name;
+    if (!isRun(index) && isRun(index + 1)) continue;
+    await stopRuns(job, isRun(index) ? name : undefined, addresses).catch((error: unknown) => {
+      if (!(error instanceof CommandError)) throw error;
+      problems.push(error.message);
+    });
+  }
+  if (problems.length > 0) throw new CommandError(problems.join("\n"));
 }

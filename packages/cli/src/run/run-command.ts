@@ -10,6 +10,7 @@ import { note } from "../logs/note.ts";
 import { CommandError, report } from "../report.ts";
 import { cleanText, print } from "../terminal/print.ts";
 import { followRun, throughFailover } from "./follow-run.ts";
+import { withLocalFiles } from "./local-files.ts";
 import { type JobOptions, oneOffJob } from "./one-off-job.ts";
 import { noExitStatus } from "./run-result.ts";
 
@@ -22,8 +23,15 @@ const help = `
 The command runs without a shell and without standard input. Ctrl-C stops the run.
 The exit status is that of the command, 124 at the time limit, or 125 if the run fails for another reason.
 
+A relative path in --fetch is uploaded from this computer; an absolute path is a file on the agent.
+To download an output file, run "mesolite cp JOB:FILE .".
+
+--ranks sets MARATHON_JOB_RANK, MARATHON_JOB_SIZE and MARATHON_JOB_HOSTS in each task. It is not an MPI launcher:
+the copies of an MPI program would run independently. For MPI, see "mesolite example mpi".
+
 Examples:
   mesolite run -- hostname
+  mesolite run --fetch etl.py --fetch in.csv -- python3 etl.py in.csv
   mesolite run --image python:3 --cpus 4 --mem 8G --time-limit 2h -- python -c 'print(6 * 7)'
   mesolite run --ranks 4 -- sh -c 'echo $MARATHON_JOB_RANK of $MARATHON_JOB_SIZE'
 `;
@@ -43,11 +51,11 @@ export function addRunCommand(program: Command): void {
       .option("--cpus <number>", "CPUs per task; default: 1")
       .option("--mem <size>", "memory per task, in MiB or such as 4G; default: 128")
       .option("--gpus <number>", "GPUs per task")
-      .option("--ranks <number>", "start this many tasks together; each line of output starts with its rank")
+      .option("--ranks <number>", "start this many copies together; each line of output starts with its rank")
       .option("--time-limit <time>", "stop the run after it has run for this long, such as 30m or 2h")
       .option("--priority <number>", "from -1000 to 1000; within a team, higher priorities start first")
       .option("-e, --env <name=value>", "set a variable, or pass on a local one by name; repeatable", collect)
-      .option("--fetch <uri>", "download a file into the sandbox, such as artifact:///data/in.tar; repeatable", collect)
+      .option("--fetch <uri>", "put a file into the sandbox, such as ./etl.py or artifact:///data/in.tar; repeatable", collect)
       .option("--user <name>", "Unix user of the tasks")
       .option("--name <name>", "start of the job's name; default: the program's name")
       .option("--group <id>", "group of the job; default: the group of your team")
@@ -65,7 +73,7 @@ export function addRunCommand(program: Command): void {
 async function run(args: readonly string[], options: RunOptions, command: Command): Promise<void> {
   // A wrong address must fail here, because later requests are repeated until a leader responds.
   await fromMarathon(options.marathon, marathonAt(options.marathon).info());
-  const job = oneOffJob(args, options.group ?? (await ownGroup(command)), options);
+  const job = await withLocalFiles(oneOffJob(args, options.group ?? (await ownGroup(command)), options), options.marathon);
   if (options.detach) {
     await submit(job, options);
     await print(`${job.id}\n`);

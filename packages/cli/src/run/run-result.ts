@@ -24,6 +24,11 @@ export function failureOf({ reason, lastTask }: Pick<FinishedJobRun, "reason" | 
   if (reason !== undefined) return { exitStatus: noExitStatus, problem: "the run was canceled" };
   const { message = "no message", rank } = lastTask ?? {};
   const problem = `${rank === undefined ? "the run" : `rank ${rank}`} failed: ${message}`;
+  if (message.startsWith("Memory limit exceeded"))
+    return {
+      exitStatus: noExitStatus,
+      problem: `${problem.replace(/\s*MEMORY STATISTICS.*/s, "")}. Request more memory with --mem`,
+    };
   const [, code, signal] = exitPattern.exec(message) ?? [];
   if (code !== undefined) return { exitStatus: Number(code), problem: rank === undefined ? undefined : problem };
   const [number] = Object.entries(signalNames).find(([, name]) => name === signal) ?? [];

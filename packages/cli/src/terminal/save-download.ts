@@ -1,0 +1,26 @@
+import { randomUUID } from "node:crypto";
+import { createWriteStream, statSync } from "node:fs";
+import { lstat, rename, rm } from "node:fs/promises";
+import { dirname, join } from "node:path";
+import { pipeline } from "node:stream/promises";
+import { print } from "./print.ts";
+
+/** Writes to a file, into a directory, or to standard output (-). An interrupted download leaves an existing file unchanged. */
+export async function saveDownload(
+  body: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
+  file: string,
+  name: string,
+): Promise<void> {
+  if (file === "-") return pipeline(body, process.stdout, { end: false });
+  const target = statSync(file, { throwIfNoEntry: false })?.isDirectory() ? join(file, name) : file;
+  // A rename would replace a device, a pipe or a link.
+  if ((await lstat(target).catch(() => undefined))?.isFile() === false) return pipeline(body, createWriteStream(target));
+  const draft = join(dirname(target), `.download-${randomUUID()}`);
+  try {
+    await pipeline(body, createWriteStream(draft));
+    await rename(draft, target);
+  } finally {
+    await rm(draft, { force: true });
+  }
+  await print(`Downloaded ${target}\n`);
+}
