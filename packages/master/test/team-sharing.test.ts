@@ -62,3 +62,37 @@ test.each([
   const works = ["data/a", "data/b", "data/c"].map((role) => start(cluster, role));
   expect([other, ...works].map((work) => cluster.running(work))).toEqual([12 - cpus, cpus / 3, cpus / 3, cpus / 3]);
 });
+
+test.each([
+  { cpus: 3, apps: 1, preemptibleRoles: ["data"] },
+  { cpus: 4, apps: 1, preemptibleRoles: ["data", "ml"] },
+  { cpus: 4, apps: 3, preemptibleRoles: ["data", "ml"] },
+  { cpus: 3, apps: 1, preemptibleRoles: ["data", "ml"], others: { mem: { value: 4096 } } },
+])("the last victim for a guarantee may take a team below its own, for good: %j", ({ cpus, apps, preemptibleRoles, others }) => {
+  const cluster = new BusyCluster({ preemptibleRoles });
+  const quota = (role, value) => ({ role, guarantees: { cpus: { value }, ...others } });
+  cluster.world.operate({ type: "UPDATE_QUOTA", update_quota: { quota_configs: [quota("data", 8), quota("ml", 4)] } });
+  const job = start(cluster, "data", { size: "cpus:3;mem:128", tasks: 3 }, 3_000);
+  const app = start(cluster, "data", { size: "cpus:0.1;mem:32", tasks: apps, request: { max_per_agent: 1 } }, 3_000);
+  expect([job, app].map((work) => cluster.running(work))).toEqual([3, apps]);
+  const ml = start(cluster, "ml", { size: `cpus:${cpus};mem:128`, tasks: 1 }, 8_000);
+  expect(cluster.running(ml)).toBe(1);
+  // The outcome must not depend on the delay for reverse preemptions.
+  cluster.world.state.sharing.preemptedAtMs.clear();
+  // This task is within the guarantee of data, and fits only in the place of another.
+  start(cluster, "data", { size: "cpus:1.5;mem:128", tasks: 1 }, 15_000);
+  expect([job, app, ml].map((work) => cluster.running(work))).toEqual([2, apps, 1]);
+  expect([job, ml].map((work) => work.preempted.length)).toEqual([1, 0]);
+});
+
+test.each([
+  [8, 6, 1],
+  [9, 6, 0],
+  [8, 0, 0],
+])("a team that uses 9 CPUs with a guarantee of %i loses, to a guarantee of %i, %i tasks", (own, other, victims) => {
+  const cluster = new BusyCluster({ preemptibleRoles: ["data"] });
+  cluster.setQuota("data", { guarantee: own });
+  cluster.setQuota("ml", { guarantee: other });
+  const [data] = ["data", "ml"].map((role) => start(cluster, role, { size: "cpus:3;mem:128", tasks: 3 }));
+  expect(data.preempted).toHaveLength(victims);
+});
