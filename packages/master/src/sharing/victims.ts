@@ -62,7 +62,7 @@ export function pickVictims(
     const isWhole = isGang(best) && isForShare && best.runTimeMs < gangProtectionMs;
     const [held, factor] = [heldBy(best), isWhole ? 1 : (Math.min(1, part) * best.tasks.length) / best.total];
     shares.add(best.role, held, -factor);
-    if (mayGiveWay(search, shares, best.role, short)) {
+    if (mayGiveWay(search, shares, best.role, short) || isBorrowing(search, best.role, short, [...victims, best])) {
       victims.push(best);
       missing = missing.map((millis, i) => millis - best.amounts[i]!);
       left = left.filter((other) => other !== best);
@@ -80,7 +80,11 @@ export function pickVictims(
 export function possibleVictimRoles(search: VictimSearch): (role: string) => boolean {
   const known = new Map<string, boolean>();
   return (role) => {
-    if (!known.has(role)) known.set(role, isRival(search, role) && mayGiveWay(search, search.shares, role, []));
+    if (!known.has(role))
+      known.set(
+        role,
+        isRival(search, role) && (mayGiveWay(search, search.shares, role, []) || isBorrowing(search, role, [], [])),
+      );
     return known.get(role) === true;
   };
 }
@@ -174,6 +178,27 @@ function mayGiveWay(search: VictimSearch, shares: Shares, victimRole: string, sh
   returned.add(role, amounts, -surge);
   returned.add(victimRole, amounts, surge);
   return returned.compare(victimRole, role) >= 0;
+}
+
+/**
+ * Whether the victim's team exceeds its guarantee until its last victim, the largest, has gone, in a resource that is also
+ * guaranteed to the waiting role. The team may end below its guarantee. It cannot claim the resource back, because the waiting role
+ * stays within its own guarantee, even counting the surge of a rolling update.
+ */
+function isBorrowing(search: VictimSearch, victimRole: string, short: readonly string[], victims: readonly Candidate[]): boolean {
+  const { shares, names, entitlement } = search;
+  const { role } = search.request;
+  if (entitlement !== "guarantee" || isSameTeam(role, victimRole) || shares.entitlement(role, names) !== "guarantee")
+    return false;
+  const guarantees = shares.guarantees(victimRole);
+  const contested = short.some((name) => guarantees.has(name)) ? short : names;
+  const held = victims.filter((victim) => isSameTeam(victim.role, victimRole)).map(heldBy);
+  return contested.some((name) => {
+    if (!guarantees.has(name) || !shares.guarantees(role).has(name)) return false;
+    const amounts = held.map((one) => one.get(name) ?? 0);
+    const beforeLast = amounts.reduce((sum, millis) => sum + millis, 0) - Math.max(0, ...amounts);
+    return Math.round(shares.unmet(victimRole, name) + beforeLast) < 0;
+  });
 }
 
 function isReversal(
