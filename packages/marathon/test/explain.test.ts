@@ -236,3 +236,16 @@ it("reports when Marathon will next revive offers, which is rate limited", () =>
   c.advance(10_000);
   expect(kinds(c, "/second")).toEqual(["nothingToLaunch"]);
 });
+
+it.each(["policy", "group"])("does not suggest another role to an app whose %s fixes its role", (fixedBy) => {
+  const teams = ["data", "ml"];
+  const appPolicies = teams.map((role) => ({ apps: [`/${role}/%`], role, unrestricted: true }));
+  const acls = { permissive: true, rules: {}, appPolicies };
+  const c = cluster(1, fixedBy === "policy" ? { acls } : { newGroupEnforceRole: "top" });
+  for (const team of teams) c.http("POST", "/v2/apps", sleepApp(`/${team}/big`, 1, { cpus: 5 }));
+  c.advance(20_000);
+  const answers = teams.map((team) => explained(c, `/${team}/big`));
+  expect(answers.map(({ role }) => role)).toEqual(teams);
+  expect(JSON.stringify(answers)).toContain("lower cpus");
+  expect(JSON.stringify(answers)).not.toContain("change the role");
+});
