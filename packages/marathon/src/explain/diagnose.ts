@@ -9,6 +9,8 @@ import { type FitChange, smallestFit } from "../matching/smallest-fit.ts";
 import { hasLiveTask } from "../model/instance.ts";
 import { isForeignRoles, isShortage, type Mismatch } from "../model/mismatch.ts";
 import type { App } from "../runspec/app/app.ts";
+import { enforcedRole } from "../runspec/app/read-app.ts";
+import { teamRoleOf } from "../runspec/team-role.ts";
 import { instancesOf } from "../state/coverage.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { type CauseData, causesOf, isOfferCause, waitingSpec } from "./causes.ts";
@@ -97,10 +99,18 @@ export function needsOf({ cpus, mem, disk, gpus, networkBandwidth }: App): Amoun
   return { cpus, mem, disk, gpus, ...(networkBandwidth !== undefined && { network_bandwidth: networkBandwidth }) };
 }
 
+/** Whether no change to the definition could make an offer for another role usable. A job cannot choose its role. */
+function hasFixedRole({ root, config }: MarathonState, { id }: App): boolean {
+  return !root.apps.has(id) || (teamRoleOf(config, id) ?? enforcedRole(id, root.groups, config)) !== undefined;
+}
+
 function unmatched(state: MarathonState, app: App, nowMs: number): AgentMismatch[] {
   const { config, homeRegion } = state;
   const placed = placedInstances(state, app);
-  const offers = [...(state.queue.get(app.id)?.stats.lastOffers.values() ?? [])];
+  const isFixed = hasFixedRole(state, app);
+  const offers = [...(state.queue.get(app.id)?.stats.lastOffers.values() ?? [])].filter(
+    ({ offer }) => !isFixed || (offer.allocation_info?.role ?? app.role) === app.role,
+  );
   const found = offers.map(({ offer, mismatches, atMs }) => ({
     ...agentMismatchOf(app, offer, mismatches, placed, { config, homeRegion, nowMs }),
     atMs,
