@@ -172,9 +172,10 @@ test("server-sent events are parsed when they arrive one byte at a time, from a 
   ]);
 });
 
-test("only the Node.js transport depends on Node.js", () => {
+test("only the Node.js transport and the contexts depend on Node.js", () => {
   const src = join(import.meta.dirname, "../src");
   const usesNode = (file: string): boolean =>
-    /"node:|@mesolite\/net|node-transport|\bBuffer\b|\bprocess\./.test(readFileSync(join(src, file), "utf8"));
-  expect(readdirSync(src).filter(usesNode)).toEqual(["node-transport.ts"]);
+    /"node:|@mesolite\/net|node-transport|contexts\/|\bBuffer\b|\bprocess\./.test(readFileSync(join(src, file), "utf8"));
+  const shared = readdirSync(src).filter((name) => name !== "contexts");
+  expect(shared.filter(usesNode)).toEqual(["node-transport.ts"]);
 });

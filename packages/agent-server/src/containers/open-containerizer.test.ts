@@ -25,6 +25,7 @@ function open(isolation: string, systemdRuntimeDir?: string): Promise<OpenedCont
     core: { workDir: join(place, "work"), containerizers: ["mesos"], switchUser: false },
     isolation: { isolation, hierarchy: join(place, "cgroup"), root: "mesos", cpus: 1, enableCfs: false, disk: {} },
     systemdRuntimeDir,
+    info: {},
     fetcher: { cacheDir: join(place, "fetch"), cacheBytes: 1e6, stallTimeoutMs: 5_000 },
     log: createLogger({ program: "mesos-agent", terminal: { write: (line) => (lines += line) } }),
   } as unknown as AgentOptions);

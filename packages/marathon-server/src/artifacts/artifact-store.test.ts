@@ -16,6 +16,7 @@ import type { SizeLimits } from "./size-limits.ts";
 
 const root = mkdtempSync(join(tmpdir(), "mesolite-replicas-"));
 vi.useFakeTimers({ toFake: ["Date"] });
+afterAll(() => void vi.useRealTimers());
 afterAll(() => rmSync(root, { recursive: true }));
 
 const sha = (content: string): string => hash("sha256", content);
