@@ -1,3 +1,4 @@
+// @module-tag slow
 // Runs real ZooKeeper servers on loopback addresses.
 import { expect, test } from "vitest";
 import { eventually } from "../../../tests/support/eventually.ts";

@@ -18,7 +18,9 @@ import {
 import { expectEveryRow } from "../shop.ts";
 import { expectServed } from "../web.ts";
 
-const asEtl = (lines: string): string => `export MESOLITE_CONTEXT=etl\n${lines}`;
+/** A short job finishes before the JVM's optimizations pay off. */
+const quickJvm = "-XX:TieredStopAtLevel=1";
+const asEtl = (lines: string): string => `export MESOLITE_CONTEXT=etl SPARK_SUBMIT_OPTS=${quickJvm}\n${lines}`;
 
 /** Writes an example, and runs the last block of its README. */
 async function followReadme(example: string): Promise<string> {
@@ -78,7 +80,9 @@ export function teams(): void {
   step("a Spark job and a new file survive a power cut of the leading master", async () => {
     await on.laptop.run(asEtl("mesolite example together; touch busy"));
     const job = on.laptop.start(
-      asEtl("exec spark/submit -c spark.executor.cores=4 -c spark.cores.max=12 together/slow-sum.py busy"),
+      asEtl(
+        `exec spark/submit -c spark.executor.cores=4 -c spark.cores.max=12 -c spark.executor.extraJavaOptions=${quickJvm} together/slow-sum.py busy`,
+      ),
     );
     await job.waitForOutput("slow-sum has started", waitMs);
     const leader = on[(await status()).masterLeader as Name];
