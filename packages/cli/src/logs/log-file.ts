@@ -24,9 +24,7 @@ export interface LogFile {
   /** Returns the offset before which all lines of a task log are known to be older than the time. */
   startSince(timeMs: number): Promise<number>;
   /** Returns the file's current content from `offset` on, and the offset of the first returned byte. */
-  download(
-    offset?: number,
-  ): Promise<{
+  download(offset?: number): Promise<{
     readonly isMissing?: true;
     readonly start: number;
     readonly chunks: AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
