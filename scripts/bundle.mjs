@@ -32,8 +32,8 @@ const { output } = await build.write({
   codeSplitting: {
     groups: [
       { name: "base", test: /packages\/base\/src\/(flags\/|(assert|bytes|duration|one-line|result|span-text)\.ts)/ },
-      // The group also takes the modules that this one imports: the contexts file, output and error reporting.
-      { name: "cli-base", test: /packages\/cli\/src\/contexts\/select-context\.ts/ },
+      // The group also takes the modules that these import: the contexts file, output and error reporting.
+      { name: "cli-base", test: /cli\/src\/contexts\/(select|machine)-context\.ts|member-server\/src\/machine\/layout\.ts/ },
       // Every command that contacts a cluster loads these clients together.
       { name: "client", test: /packages\/client\/src\/(mesos-client|node-transport)\.ts/ },
     ],
