@@ -95,7 +95,7 @@ async function initAndJoin(agents: readonly TestMachine[], laptop: TestMachine):
   await laptop.run(`echo ${deployer.password} | ${login} --principal etl --password-stdin; mesolite context show --ca > ca.pem`);
   const crash = async (): Promise<void> => {
     for (const machine of agents) for (const daemon of ["master", "marathon", "agent"]) machine.signal(daemon, "SIGKILL");
-    await laptop.run("sleep 5; until mesolite apps && [ $(mesolite agents | grep -c active) = 3 ]; do sleep 2; done");
+    await laptop.run("sleep 5; until mesolite apps && [ $(mesolite agents | grep -ciw active) = 3 ]; do sleep 2; done");
   };
   const curlMaster = `curl --location-trusted --cacert ca.pem -u admin:${password} https://${first.ip}:5050`;
   return { agents, group: "/data", crash, curlMaster };
