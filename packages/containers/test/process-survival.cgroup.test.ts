@@ -139,7 +139,7 @@ test("after a crash during a fetch, the command counts as never started, and a s
   const containerizer = await world.make();
   expect((await containerizer.recover([spec])).get(spec.containerId)).toEqual({ kind: "neverStarted" });
   expect((await containerizer.launch({ ...spec, uris: [] }, 2)).kind).toBe("started");
-  await until(() => existsSync(marks), 5000);
+  await until(() => existsSync(marks) && readFileSync(marks, "utf8") !== "", 5000);
   expect(readFileSync(marks, "utf8")).toBe("ran\n");
   await containerizer.destroy(spec.containerId);
   await containerizer.close();
