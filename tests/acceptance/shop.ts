@@ -83,14 +83,14 @@ export async function servicesOpenTo(client: TestMachine, server = on.b): Promis
   const ports = () => server.run("docker ps --format '{{.Ports}}'");
   await poll(ports).toMatch(/^(?=[^]*->5432)(?=[^]*->6379)/);
   const listing = await ports();
+  // The client has PostgreSQL's image, so it also gets a host port for 5432, on which nothing listens.
+  const hostPortsOf = (port: number) => new Set(listing.match(new RegExp(`\\d+(?=->${port})`, "g"))?.map(Number));
   const probes = [
     ["postgres", 5432, (port: number) => `pg_isready -t 3 -U postgres -h ${server.ip} -p ${port}`],
     ["redis", 6379, (port: number) => `timeout 3 redis-cli -h ${server.ip} -p ${port} ping`],
   ] as const;
   const results = probes.flatMap(([name, port, command]) =>
-    [Number(new RegExp(`(\\d+)->${port}`).exec(listing)?.[1]), port].map(async (one) =>
-      (await client.attempt(command(one))).status === 0 ? [name] : [],
-    ),
+    [...hostPortsOf(port), port].map(async (one) => ((await client.attempt(command(one))).status === 0 ? [name] : [])),
   );
   return (await Promise.all(results)).flat();
 }
