@@ -57,3 +57,6 @@ export * from "./usage.ts";
 export * from "./cluster-settings.ts";
 export * from "./artifacts.ts";
 export * from "./framework-config.ts";
+export * from "./volumes.ts";
+export * from "./volume-operations.ts";
+export * from "./volume-backups.ts";

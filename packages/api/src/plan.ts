@@ -5,7 +5,7 @@ import { reasonCountSchema } from "./offer-explanation.ts";
 import { array, boolean, enumOf, type Infer, integer, literal, number, object, string, union, unknown } from "./schema.ts";
 import { labelIssueFields } from "./service-status.ts";
 import { entitlementSchema } from "./sharing.ts";
-import { volumeSchema } from "./tasks.ts";
+import { volumeSchema } from "./volumes.ts";
 
 const differenceSchema = object(
   {

@@ -1,6 +1,6 @@
-/** Tasks, persistent volumes and the state of instances, as responses show them. */
+/** Tasks and the state of instances, as responses show them. */
 import { timestamp } from "./definition-parts.ts";
-import { array, boolean, enumOf, type Infer, type Input, integer, number, object, string } from "./schema.ts";
+import { array, boolean, enumOf, type Infer, type Input, integer, object, string } from "./schema.ts";
 
 export const conditionSchema = enumOf(
   [
@@ -131,39 +131,6 @@ export const readinessCheckResults = array(
   "The results of readiness checks. They exist only during a deployment.",
 );
 
-export const volumeSchema = object(
-  {
-    id: string("The ID of the volume."),
-    persistenceId: string("The Mesos persistence ID, which is the name of the directory on the agent."),
-    appId: string(
-      "The app or pod that owns the volume. If the volume no longer has an owner, the app or pod that owned it last.",
-    ),
-    instanceId: string(
-      "The instance that owns the volume. If the volume no longer has an owner, the instance that owned it last.",
-    ),
-    containerPath: string("The path in the container."),
-    sizeMiB: number(
-      "The size of the volume. For a volume that was retained by an older Mesolite release, this field is absent until the agent reports the size.",
-    ).optional(),
-    role: string("The role of the reservation."),
-    agentId: string("The ID of the agent."),
-    host: string("The host name of the agent."),
-    state: enumOf(
-      ["in-use", "suspended", "retained", "deleting", "missing"],
-      "The state of the volume. `in-use`: its instance is running or about to start. `suspended`: its app was scaled down. `retained`: it has no owner. `deleting`: its deletion was requested, but it has not been destroyed yet. `missing`: the agent does not have the volume.",
-    ),
-    retainedAt: timestamp("The time at which the volume lost its owner.").optional(),
-    retainedBecause: enumOf(["appRemoved", "restored", "imported", "discovered"], "Why the volume has no owner.").optional(),
-  },
-  "A persistent volume.",
-).named("Volume");
-
-export const volumeListSchema = object({ volumes: array(volumeSchema, "The volumes.") }, "A list of persistent volumes.").named(
-  "VolumeList",
-);
-
-export const volumeResponseSchema = object({ volume: volumeSchema }, "One persistent volume.").named("VolumeResponse");
-
 export type Condition = Infer<typeof conditionSchema>;
 export type LocalVolume = Infer<typeof localVolume>;
 export type HealthCheckResult = Infer<typeof healthCheckResult>;
@@ -173,6 +140,3 @@ export type KilledTask = Infer<typeof killedTaskSchema>;
 export type TaskIds = Input<typeof taskIdsSchema>;
 export type TaskFailure = Infer<typeof taskFailureSchema>;
 export type ReadinessCheckResult = Infer<typeof readinessCheckResults>[number];
-export type Volume = Infer<typeof volumeSchema>;
-export type VolumeList = Infer<typeof volumeListSchema>;
-export type VolumeResponse = Infer<typeof volumeResponseSchema>;

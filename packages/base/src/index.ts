@@ -33,3 +33,4 @@ export * from "./turn.ts";
 export * from "./uuid.ts";
 export { gangLabel, jobPriorityLabel } from "./preemption-labels.ts";
 export { signalNames } from "./signal-names.ts";
+export type * from "./volume-transfer.ts";

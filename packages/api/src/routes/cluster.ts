@@ -9,7 +9,7 @@ import { array, enumOf, integer, string } from "../schema.ts";
 import { secretListSchema, secretSchema, secretValueSchema } from "../secrets.ts";
 import { serviceListSchema, serviceResponseSchema } from "../service-status.ts";
 import { serviceWatcherListSchema } from "../services.ts";
-import { volumeListSchema, volumeResponseSchema } from "../tasks.ts";
+import { volumeListSchema, volumeResponseSchema } from "../volumes.ts";
 import { json, returns } from "./shared-parts.ts";
 
 const selectedIds = array(string(), "Selects apps, pods or groups by ID. The default is all of them.").optional();

@@ -1,0 +1,25 @@
+import { array, boolean, type Infer, number, object, string } from "./schema.ts";
+import { timestamp } from "./definition-parts.ts";
+
+export const volumeBackupSchema = object(
+  {
+    id: string("The ID of the restic snapshot."),
+    time: timestamp("The time of the data."),
+    target: string("The app, pod, job or named volume."),
+    volumes: array(string("A name."), "The volumes in the backup."),
+    sizeBytes: number("The size of the data.").optional(),
+    isScheduled: boolean("The backup schedule saved it."),
+  },
+  "A backup of volumes.",
+).named("VolumeBackup");
+
+export const volumeBackupListSchema = object(
+  {
+    backups: array(volumeBackupSchema, "The backups that the caller may see, newest first."),
+    hasRepository: boolean("Whether the cluster has a backup repository."),
+    problem: string("Why the repository could not be read. The list is then the last one that was read.").optional(),
+  },
+  "A list of volume backups.",
+).named("VolumeBackupList");
+
+export type VolumeBackup = Infer<typeof volumeBackupSchema>;

@@ -1,0 +1,50 @@
+import { array, boolean, enumOf, type Infer, number, object, string } from "./schema.ts";
+import { timestamp } from "./definition-parts.ts";
+
+export const volumeSchema = object(
+  {
+    id: string("The ID of the volume."),
+    name: string("The full name of a named volume, such as `/shop/media`. A volume of one instance has none.").optional(),
+    usedBy: array(string("An ID."), "The apps, pods and jobs that mount a named volume.").optional(),
+    usedMiB: number("The space that the data used at the last measurement.").optional(),
+    isUnlimited: boolean("The volume has no size limit, and `sizeMiB` is only what it reserves.").optional(),
+    isNearlyFull: boolean("The data is close to the size limit.").optional(),
+    lastBackupAt: timestamp("The time of the latest backup.").optional(),
+    lacksBackup: boolean("The volume should have a recent backup, and has none.").optional(),
+    operationId: string("The operation that is working on the volume.").optional(),
+    persistenceId: string("The Mesos persistence ID, which is the name of the directory on the agent."),
+    appId: string(
+      "The app or pod that owns the volume. If the volume no longer has an owner, the app or pod that owned it last.",
+    ),
+    instanceId: string(
+      "The instance that owns the volume. If the volume no longer has an owner, the instance that owned it last.",
+    ),
+    containerPath: string("The path in the container."),
+    sizeMiB: number(
+      "The size of the volume. For a volume that was retained by an older Mesolite release, this field is absent until the agent reports the size.",
+    ).optional(),
+    role: string("The role of the reservation."),
+    agentId: string("The ID of the agent."),
+    host: string("The host name of the agent."),
+    state: enumOf(
+      ["in-use", "suspended", "retained", "deleting", "missing"],
+      "The state of the volume. `in-use`: its instance is running or about to start. `suspended`: its app was scaled down. `retained`: it has no owner. `deleting`: its deletion was requested, but it has not been destroyed yet. `missing`: the agent does not have the volume.",
+    ),
+    retainedAt: timestamp("The time at which the volume lost its owner.").optional(),
+    retainedBecause: enumOf(
+      ["appRemoved", "restored", "imported", "discovered", "dropped", "moved", "replaced"],
+      "Why the volume has no owner.",
+    ).optional(),
+  },
+  "A persistent volume.",
+).named("Volume");
+
+export const volumeListSchema = object({ volumes: array(volumeSchema, "The volumes.") }, "A list of persistent volumes.").named(
+  "VolumeList",
+);
+
+export const volumeResponseSchema = object({ volume: volumeSchema }, "One persistent volume.").named("VolumeResponse");
+
+export type Volume = Infer<typeof volumeSchema>;
+export type VolumeList = Infer<typeof volumeListSchema>;
+export type VolumeResponse = Infer<typeof volumeResponseSchema>;
