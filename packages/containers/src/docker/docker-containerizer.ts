@@ -256,6 +256,15 @@ export class DockerContainerizer implements Containerizer {
     }
   }
 
+  /** @throws EngineError */
+  async setPaused(containerId: string, isPaused: boolean): Promise<void> {
+    const container = this.#containers.get(containerId);
+    if (container?.phase !== "running") return;
+    const status = (await inspect(this.#engine, container.engineId))?.State.Status;
+    if (status === (isPaused ? "running" : "paused"))
+      await this.#engine.call({ method: "POST", path: `/containers/${container.engineId}/${isPaused ? "pause" : "unpause"}` });
+  }
+
   async updateResources(containerId: string, resources: ContainerResources): Promise<void> {
     const container = this.#containers.get(containerId);
     if (container?.phase !== "running") return;

@@ -47,7 +47,9 @@ export async function inspect(engine: Engine, container: string, signal?: AbortS
     const inspected = await engine.call<Partial<InspectResponse> | undefined>(call);
     if (!inspected?.State || !inspected.Config || !inspected.HostConfig || !inspected.NetworkSettings)
       throw new EngineError("the Docker Engine's inspect response does not contain the container's state", undefined);
-    return inspected as InspectResponse;
+    // Unlike Docker, Podman can report a paused container as not running.
+    const Running = inspected.State.Running || inspected.State.Status === "paused";
+    return { ...inspected, State: { ...inspected.State, Running } } as InspectResponse;
   } catch (error) {
     if (error instanceof EngineError && error.status === 404) return undefined;
     throw error;
