@@ -31,6 +31,13 @@ export interface WriteResult<Body = unknown> {
   readonly warnings: readonly string[];
 }
 
+interface TargetOptions extends CallOptions {
+  /** An app, a pod, a job or a volume. */
+  readonly target?: string | undefined;
+}
+
+type VolumeOperations = api.Infer<typeof api.volumeOperationListSchema>;
+
 export interface RollbackOptions extends ChangeOptions {
   /** Default: the last version that was healthy. */
   readonly version?: string | undefined;
@@ -275,9 +282,11 @@ export class MarathonClient {
       { dryRun, signal }: CallOptions & { readonly dryRun?: boolean } = {},
     ): Promise<WriteResult<api.Evacuation>> =>
       this.write("PUT", `/v2/evacuations/${encodeSegment(agentId)}`, { signal, body, query: { dryRun } }),
-    /** Ends or cancels an evacuation. */
-    remove: (agentId: string, options?: CallOptions): Promise<WriteResult> =>
-      this.write("DELETE", `/v2/evacuations/${encodeSegment(agentId)}`, options),
+    /** Ends or cancels an evacuation. The status is 202 if Marathon is going to reactivate the agent. */
+    remove: (
+      agentId: string,
+      { reactivate, signal }: CallOptions & { readonly reactivate?: boolean } = {},
+    ): Promise<WriteResult> => this.write("DELETE", `/v2/evacuations/${encodeSegment(agentId)}`, { signal, query: { reactivate } }),
   };
 
   /** A rebalance moves stateless instances to new or emptier agents. `ids` selects apps, pods or groups. */
@@ -293,7 +302,28 @@ export class MarathonClient {
       this.write("DELETE", "/v2/rebalance", { signal, query: { id: ids } }),
   };
 
+  /** Moves, backups, restores, exports and imports of volumes. */
+  readonly volumeOperations = {
+    list: async ({ target, signal }: TargetOptions = {}): Promise<readonly api.VolumeOperation[]> =>
+      (await this.connection.get<VolumeOperations>("/v2/volume-operations", { signal, query: { target } })).operations,
+    get: (id: string, options?: CallOptions): Promise<api.VolumeOperation> =>
+      this.connection.get(`/v2/volume-operations/${encodeSegment(id)}`, options),
+    /** Returns one operation for each set of volumes that stay together. */
+    start: async (
+      body: api.VolumeOperationRequest,
+      { dryRun, signal }: CallOptions & { readonly dryRun?: boolean | undefined } = {},
+    ): Promise<readonly api.VolumeOperation[]> =>
+      (await this.write<VolumeOperations>("POST", "/v2/volume-operations", { signal, body, query: { dryRun } })).body.operations,
+    cancel: async (id: string, options?: CallOptions): Promise<api.VolumeOperation> =>
+      (await this.write<api.VolumeOperation>("DELETE", `/v2/volume-operations/${encodeSegment(id)}`, options)).body,
+  };
+
   readonly volumes = {
+    /** Changes the size in the definitions that use the volume. Without a size, the volume has no limit. */
+    resize: (id: string, sizeMiB: number | undefined, options?: ChangeOptions): Promise<WriteResult> =>
+      this.write("PUT", `/v2/volumes/${encodeSegment(id)}/size`, { ...options, body: { sizeMiB } }),
+    backups: ({ target, signal }: TargetOptions = {}): Promise<api.Infer<typeof api.volumeBackupListSchema>> =>
+      this.connection.get("/v2/volume-backups", { signal, query: { target } }),
     /** `app` limits the list to an app, a pod or a group. */
     list: async ({ app, signal }: CallOptions & { readonly app?: string } = {}): Promise<readonly api.Volume[]> =>
       (await this.connection.get<api.VolumeList>("/v2/volumes", { signal, query: { app } })).volumes,

@@ -37,7 +37,7 @@ function evacuationJson(now: ReadContext, evacuation: ActiveEvacuation, caller: 
     remaining: apps.reduce((sum, { status, instances }) => (status === "kept" ? sum : sum + instances), 0),
     apps: apps
       .filter(({ appId }) => canView(appId))
-      .map(({ appId, instances, method, status }) => ({ appId, instances, method, status, text: evacuationText({ status }) })),
+      .map(({ host: _host, ...app }) => ({ ...app, text: evacuationText(app) })),
   };
 }
 

@@ -1,5 +1,6 @@
 import type { ClusterFacts, FactQuery } from "../explain/cluster-facts.ts";
 import type { ApiResponse, ApiRequestEvent, Query } from "../messages.ts";
+import type { DrainFacts } from "../model/agent-check.ts";
 import type { SecretSeal } from "../model/stored-secret.ts";
 import type { Sliced } from "../slices.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
@@ -30,6 +31,7 @@ export interface ApiRequest {
   readonly principal?: string | undefined;
   /** Encrypts a secret before it reaches the core. Absent if no key is configured. */
   readonly seal?: SecretSeal | undefined;
+  readonly drainFacts?: DrainFacts | undefined;
   readonly process?: ProcessView | undefined;
 }
 

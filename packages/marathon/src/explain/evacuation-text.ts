@@ -13,6 +13,7 @@ const texts: Readonly<Record<EvacuatedApp["status"], string>> = {
 };
 
 /** Describes what the evacuation of an app's instances is waiting for. */
-export function evacuationText({ status }: Pick<EvacuatedApp, "status">): string {
+export function evacuationText({ method, status }: Pick<EvacuatedApp, "method" | "status">): string {
+  if (method === "persistentVolume" && status === "moving") return "waiting for its volumes to move";
   return texts[status];
 }

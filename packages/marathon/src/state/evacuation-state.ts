@@ -1,3 +1,5 @@
+import type { Evacuation, EvacuationRequest } from "@mesolite/api";
+import type { AgentState } from "../model/agent-check.ts";
 import { hasLiveTask, type Instance } from "../model/instance.ts";
 import type { InstanceIndex } from "./instance-index.ts";
 
@@ -12,11 +14,42 @@ export interface EvacuationRecord {
   readonly whileDeactivated?: true | undefined;
   /** The IDs of the apps that no other agent could ever run. */
   readonly unmovableApps: readonly string[];
+  readonly deadline?: { readonly atMs: number; readonly forces: boolean } | undefined;
+  readonly leaveData?: true | undefined;
+  readonly moveVolumes?: true | undefined;
+  /** The move that this evacuation has started last, until its result is known. */
+  readonly volumeMove?: { readonly operationId: string; readonly volumeIds: readonly string[] } | undefined;
+  /** Why moves have failed, by volume ID. They are retried only on request, because each attempt may stop an app. */
+  readonly failedMoves?: Readonly<Record<string, string>> | undefined;
+  readonly drain?: Drain | undefined;
+}
+
+/** The steps around an evacuation, which are calls to the master. */
+export interface Drain {
+  readonly lastStep: NonNullable<EvacuationRequest["lastStep"]>;
+  readonly step: NonNullable<Evacuation["step"]>;
+  /** Why Marathon may not send the calls. If this is set, the operator sends them. */
+  readonly manualBecause?: string | undefined;
+}
+
+/** What the master has reported about the agent in this term. */
+export interface AgentWatch {
+  /** The check whose result is due. It is stale if the request has changed since, because the result may predate the change. */
+  pending?: { readonly id: number; isStale: boolean } | undefined;
+  agentState?: AgentState | undefined;
+  missingSinceMs?: number | undefined;
+  problem?: string | undefined;
 }
 
 export interface ActiveEvacuation extends EvacuationRecord {
   /** The instances that were on the agent at the start, by app ID. No instance is launched there afterwards. */
   readonly instanceIds: ReadonlyMap<string, readonly string[]>;
+  readonly watch?: AgentWatch | undefined;
+}
+
+/** Returns the part of an evacuation that is stored. */
+export function recordOf({ instanceIds: _ids, watch: _watch, ...record }: ActiveEvacuation): EvacuationRecord {
+  return record;
 }
 
 /** Keyed by agent ID. */
