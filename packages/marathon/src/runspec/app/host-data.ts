@@ -1,0 +1,99 @@
+/** The data that an app keeps on its machine outside Marathon's volumes. Marathon can neither copy nor back up this data. */
+import { composeServiceLabel } from "@mesolite/base";
+import type { App } from "./app.ts";
+
+/** Lists, with commas, the host paths and Docker volumes that are the same on every machine or hold nothing worth keeping. */
+export const portablePathsLabel = "MESOLITE_PORTABLE_PATHS";
+
+/** An app mounts these to use or observe the machine that it runs on, whichever that is. */
+const systemPaths: readonly string[] = [
+  ...["/dev", "/proc", "/sys", "/run", "/var/run", "/var/lock", "/lib/modules", "/usr/lib/modules", "/usr/share/zoneinfo"],
+  ...["/etc/localtime", "/etc/timezone", "/etc/hosts", "/etc/hostname", "/etc/resolv.conf", "/etc/machine-id", "/etc/os-release"],
+  ...["/etc/passwd", "/etc/group", "/etc/ssl/certs", "/tmp/.X11-unix", "/var/lib/docker/containers", "/var/log/journal"],
+  ...["/usr/bin/docker"],
+];
+
+/** Like `systemPaths`, except that a subdirectory may belong to an app. */
+const systemRoots: ReadonlySet<string> = new Set(["/", "/tmp", "/var/log", "/var/lib/docker", "/var/lib/docker/volumes"]);
+
+/** Removable disks are mounted here, below a system path. */
+const mediaPath = "/run/media";
+
+type Mounts = Pick<App, "container" | "pod"> & Partial<Pick<App, "labels" | "onEveryAgent">>;
+
+const cache = new WeakMap<Mounts, readonly string[]>();
+
+/** Returns the host paths and the names of the local Docker volumes to which the app can write data. */
+export function hostDataOf(app: Mounts): readonly string[] {
+  if (!app.container && !app.pod) return [];
+  const known = cache.get(app);
+  if (known) return known;
+  const portable = (app.labels?.[portablePathsLabel] ?? "").split(",").flatMap((path) => normalise(path.trim()) || []);
+  const sources = new Set(writableSources(app).map(normalise));
+  const data = [...sources].filter((path) => !isSystemPath(path) && !portable.some((parent) => isWithin(path, parent)));
+  cache.set(app, data);
+  return data;
+}
+
+/** Whether the app always returns to its host data, as Docker users expect. Other apps do so only after a drain. */
+export function staysWithHostData(app: Mounts): boolean {
+  return app.labels?.[composeServiceLabel] !== undefined && !app.onEveryAgent && hostDataOf(app).length > 0;
+}
+
+/** Whether Docker parameters mount a volume that is not host data, because it is anonymous or belongs to a storage driver. */
+export function hasOtherDockerVolume(app: Mounts): boolean {
+  return dockerSources(app).includes("");
+}
+
+export function isWithin(path: string, parent: string): boolean {
+  return path === parent || path.startsWith(parent === "/" ? parent : `${parent}/`);
+}
+
+function isSystemPath(path: string): boolean {
+  if (systemRoots.has(path) || /\.sock(et)?$/.test(path)) return true;
+  return !isWithin(path, mediaPath) && systemPaths.some((parent) => isWithin(path, parent));
+}
+
+function normalise(path: string): string {
+  if (!path.startsWith("/")) return path;
+  const segments: string[] = [];
+  for (const segment of path.split("/")) {
+    if (segment === "..") segments.pop();
+    else if (segment !== "" && segment !== ".") segments.push(segment);
+  }
+  return `/${segments.join("/")}`;
+}
+
+/** A relative host path lies in the sandbox, or in a volume that is mounted there. */
+function writableSources(app: Mounts): string[] {
+  const mounts = app.pod?.containers.flatMap(({ volumeMounts }) => volumeMounts) ?? [];
+  const written = new Set(mounts.flatMap(({ name, readOnly }) => (readOnly ? [] : name)));
+  return [
+    ...(app.pod?.volumes ?? []).flatMap(({ name, host }) => (host?.startsWith("/") && written.has(name) ? host : [])),
+    ...(app.container?.volumes ?? []).flatMap(({ hostPath, external, mode }) => {
+      if (external?.options?.["dvdi/driver"] === "local") return external.name ?? [];
+      return hostPath?.startsWith("/") && mode !== "RO" ? hostPath : [];
+    }),
+    ...dockerSources(app).filter((source) => source !== ""),
+  ];
+}
+
+/** Returns the source of each writable mount among the Docker parameters, or "" if the machine does not keep it. */
+function dockerSources({ container }: Mounts): string[] {
+  const parameters = container?.docker?.parameters ?? [];
+  const defaultDriver = parameters.find(({ key }) => key === "volume-driver")?.value;
+  const local = (source = "", driver = "local"): string => (source.startsWith("/") || driver === "local" ? source : "");
+  return parameters.flatMap(({ key, value }) => {
+    if (key === "volumes-from") return value.endsWith(":ro") ? [] : value.replace(/:rw$/, "");
+    if (key === "volume") {
+      const [source, target, options = ""] = value.split(":");
+      return options.split(",").includes("ro") ? [] : target === undefined ? "" : local(source, defaultDriver);
+    }
+    if (key !== "mount") return [];
+    const pairs = value.split(",").map((field) => field.split("="));
+    const fields = new Map(pairs.map(([name, text = "true"]) => [name, text]));
+    const isReadOnly = ["true", "1"].includes(fields.get("readonly") ?? fields.get("ro") ?? "");
+    if (isReadOnly || fields.get("type") === "tmpfs") return [];
+    return local(fields.get("source") ?? fields.get("src"), fields.get("volume-driver"));
+  });
+}

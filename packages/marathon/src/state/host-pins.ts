@@ -1,0 +1,28 @@
+/** The stored record of the machines on which an app has host data. */
+export interface HostPin {
+  readonly appId: string;
+  /** The app's host paths and local Docker volumes. */
+  readonly paths: readonly string[];
+  /** Oldest first. Empty after the app has been released, until it is launched again. */
+  readonly hosts: readonly PinnedHost[];
+  /** Set once the app has been removed. A service of the same group that mounts one of the paths returns to the data. */
+  readonly removedAtMs?: number | undefined;
+}
+
+export interface PinnedHost {
+  /** Identifies the machine, because the data outlives an agent ID. */
+  readonly host: string;
+  /** The agent that last ran the app there. */
+  readonly agentId: string;
+  /** The number of instances that belong on the machine. */
+  readonly instances: number;
+  /** Set from the start of a drain until the instances have returned. */
+  readonly isDrained?: true | undefined;
+}
+
+/** Keyed by app ID. */
+export type HostPins = Map<string, HostPin>;
+
+export function newHostPins(records: readonly HostPin[]): HostPins {
+  return new Map(records.map((pin) => [pin.appId, pin]));
+}
