@@ -17,6 +17,7 @@ import {
   killSelection,
   labels,
   linuxInfo,
+  namedVolume,
   natural,
   network,
   path,
@@ -94,6 +95,7 @@ const volume = object(
     ).optional(),
     mode: enumOf(["RO", "RW"], "Read-only or read-write. A persistent volume must be `RW`.", anyCase).optional("`RW`"),
     persistent: persistentVolume.optional(),
+    named: namedVolume.optional(),
     external: object(
       {
         name: string(
@@ -110,7 +112,7 @@ const volume = object(
     ).optional(),
     secret: text(`${secretKey} The value of that secret is mounted as a file at \`containerPath\`.`).optional(),
   },
-  "A volume. Set exactly one of `hostPath`, `persistent`, `external` and `secret`.",
+  "A volume. Set exactly one of `hostPath`, `persistent`, `named`, `external` and `secret`.",
 ).named("AppVolume");
 
 const docker = object(
@@ -137,9 +139,10 @@ const container = object(
     type: enumOf(["MESOS", "DOCKER"], "The containerizer that runs the task.", anyCase).lateDefault("DOCKER"),
     docker: docker.optional(),
     linuxInfo: linuxInfo.optional(),
-    volumes: array(volume, "The volumes. Each has exactly one of `hostPath`, `persistent`, `external` and `secret`.").lateDefault(
-      [],
-    ),
+    volumes: array(
+      volume,
+      "The volumes. Each has exactly one of `hostPath`, `persistent`, `named`, `external` and `secret`.",
+    ).lateDefault([]),
     portMappings: array(portMapping, "The ports of a container that does not use the host network.").optional(
       "one port named `default`, unless the app uses the host network",
     ),
@@ -414,6 +417,8 @@ export type AppDefinition = Infer<typeof appDefinitionSchema>;
 export type PortDefinition = Infer<typeof portDefinition>;
 export type PortMapping = Infer<typeof portMapping>;
 export type AppVolume = Infer<typeof volume>;
+export type NamedVolume = Infer<typeof namedVolume>;
+export type VolumeBackupSettings = NonNullable<NamedVolume["backup"]>;
 export type Protocol = Infer<typeof protocol>;
 export type DockerImage = Infer<typeof docker>;
 export type Container = Infer<typeof container>;

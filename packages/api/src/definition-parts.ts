@@ -203,23 +203,72 @@ export const linuxInfo = object(
   "Linux settings of a container.",
 ).named("LinuxInfo");
 
+function keptBackups(description: string): Schema<number | undefined> {
+  return natural(description).max(100_000).optional("the cluster's setting");
+}
+
+const volumeBackup = object(
+  {
+    enabled: boolean("Whether the volume is backed up on a schedule.").optional("`true`"),
+    schedule: text("A cron expression in UTC, such as `0 3 * * *`.").optional("the cluster's setting"),
+    keepLast: keptBackups("The number of latest backups to keep."),
+    keepDaily: keptBackups("The number of days for which the last backup is kept."),
+    keepWeekly: keptBackups("The number of weeks for which the last backup is kept."),
+    keepMonthly: keptBackups("The number of months for which the last backup is kept."),
+    before: text("A shell command that runs in the container before a backup.").max(8192).optional(),
+    after: text("A shell command that runs in the container after a backup.").max(8192).optional(),
+    timeoutSeconds: integer("The time limit for each of `before` and `after`.").min(1).max(86_400).optional(),
+    maxPauseSeconds: natural(
+      "A backup or an export fails instead of pausing the containers for longer than this. With 0, they are never paused.",
+    )
+      .max(86_400)
+      .optional("60"),
+  },
+  "How the volume is backed up. A change does not restart the tasks. Mesolite only.",
+).named("VolumeBackupSettings");
+
+const copyImage = boolean(
+  "Whether an empty new volume starts with the files and the owner that the image has at its path. Mesolite only.",
+).optional("`false`");
+
+const diskType = enumOf(
+  ["root", "path", "mount"],
+  "The disk type. `root` uses part of the agent's main disk, `path` uses part of an additional disk, and `mount` uses an entire additional disk.",
+  anyCase,
+);
+
+const diskConstraints = array(
+  array(string()),
+  'Constraints on the mount point of the disk. Each has the form `["path", "LIKE" or "UNLIKE", regular expression]`. Not allowed if `type` is `root`.',
+);
+
 export const persistentVolume = object(
   {
-    type: enumOf(
-      ["root", "path", "mount"],
-      "The disk type. `root` uses part of the agent's main disk, `path` uses part of an additional disk, and `mount` uses an entire additional disk.",
-      anyCase,
-    ).lateDefault("root"),
+    type: diskType.lateDefault("root"),
     size: natural("The size in MiB. It must be greater than 0."),
     maxSize: natural("The maximum size of an acceptable disk, in MiB. Applies if `type` is `mount`.").optional(),
     profileName: text("The profile that the disk must have.").optional(),
-    constraints: array(
-      array(string()),
-      'Constraints on the mount point of the disk. Each has the form `["path", "LIKE" or "UNLIKE", regular expression]`. Not allowed if `type` is `root`.',
-    ).lateDefault([]),
+    constraints: diskConstraints.lateDefault([]),
+    copyImage,
+    backup: volumeBackup.optional(),
   },
   "Disk space that is reserved for one instance. The instance always restarts on the same agent and keeps its data.",
 ).named("PersistentVolume");
+
+export const namedVolume = object(
+  {
+    name: text(
+      "The name of the volume in the definition's group, such as `media`, or its full name within the same top-level group, such as `/shop/media`.",
+    ),
+    size: integer("The size limit in MiB. If several definitions set a size, the largest applies.").min(1).optional("no limit"),
+    type: diskType.optional("`root`"),
+    constraints: diskConstraints.optional(),
+    subPath: path("The directory in the volume to mount. It is created if it does not exist.").optional("the whole volume"),
+    copyImage,
+    backup: volumeBackup.optional(),
+  },
+  "A volume that belongs to a group. The apps, pods and jobs that mount it share its data, and run on its agent. Mesolite only.",
+).named("NamedVolume");
 
 export const command = object(
   {

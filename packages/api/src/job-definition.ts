@@ -6,6 +6,7 @@ import {
   envValue,
   forcePullDescription,
   labels,
+  namedVolume,
   natural,
   networkDescriptions,
   networkModes,
@@ -107,6 +108,7 @@ const ucr = object(
 const volume = object({
   containerPath: text("The path in the container."),
   hostPath: text("The path on the agent to mount.").optional(),
+  named: namedVolume.optional(),
   mode: enumOf(["RO", "RW"], "Read-only or read-write.").optional("`RW`"),
   secret: text(`${secretKey} The value of that secret is mounted as a file at \`containerPath\`.`).optional(),
 });
@@ -139,7 +141,7 @@ const run = object(
     docker: docker.optional(),
     ucr: ucr.optional(),
     networks: array(network, "The networks that the task joins. If none are listed, the task uses the host network.").default([]),
-    volumes: array(volume, "The volumes. Each has either `hostPath` or `secret`.").default([]),
+    volumes: array(volume, "The volumes. Each has exactly one of `hostPath`, `named` and `secret`.").default([]),
     maxLaunchDelay: integer("The maximum delay in seconds between two attempts.").min(1).default(3600),
     taskKillGracePeriodSeconds: number("The time between SIGTERM and SIGKILL when a run is stopped.")
       .min(0)

@@ -10,6 +10,7 @@ import { clearTimer, type Turn } from "../turn.ts";
 export function saveJob(turn: Turn, job: Job): void {
   turn.state.jobs.jobs.set(job.id, job);
   turn.state.jobs.bySecret.set(job);
+  turn.state.jobs.byVolume.set(job, turn.state.config);
   turn.persist(storeKeys.job(job.id), job);
 }
 
@@ -45,9 +46,10 @@ export function forgetRun(turn: Turn, active: ActiveRun): void {
 
 /** Removes a job with its history and schedule progress. The caller removes its runs individually. */
 export function forgetJob(turn: Turn, id: string): void {
-  const { jobs, bySecret, marks, histories, cron } = turn.state.jobs;
+  const { jobs, bySecret, byVolume, marks, histories, cron } = turn.state.jobs;
   jobs.delete(id);
   bySecret.delete(id);
+  byVolume.delete(id);
   cron.nextMs.delete(id);
   cron.due.delete(id);
   turn.persist(storeKeys.job(id), undefined);

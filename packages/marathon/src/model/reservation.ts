@@ -14,6 +14,10 @@ export interface Reservation {
 export interface ReservedVolume {
   readonly containerPath: string;
   readonly uuid: string;
+  /** The full name of a named volume. Mesos has it as a shared volume, and `containerPath` is `sandboxPathOf(name)`. */
+  readonly name?: string | undefined;
+  /** The UUID of the first volume, if this one has replaced it in a move or a restore. */
+  readonly originId?: string | undefined;
   /** Absent in records of older releases and of Apache Marathon. */
   readonly sizeMiB?: number | undefined;
   /**
@@ -39,9 +43,10 @@ export function volumesExcept(
 }
 
 /** The inverse of {@link persistenceIdOf}. Returns undefined for a resource that is not a volume of Marathon. */
-export function volumeOf({ disk, scalar }: Resource): ReservedVolume | undefined {
+export function volumeOf({ disk, scalar, shared }: Resource): ReservedVolume | undefined {
   const [, containerPath, uuid] = /^[^#]+#(.+)#([^#]+)$/s.exec(disk?.persistence?.id ?? "") ?? [];
-  return containerPath === undefined || uuid === undefined ? undefined : { containerPath, uuid, sizeMiB: scalar?.value };
+  if (containerPath === undefined || uuid === undefined) return undefined;
+  return { containerPath, uuid, sizeMiB: scalar?.value, ...(shared && { name: containerPath.replaceAll("@", "/") }) };
 }
 
 /** Returns the name of the volume's directory on the agent: "/db/pg", "data" -> "db_pg#data#<uuid>". */

@@ -6,10 +6,12 @@ import type { App } from "../runspec/app/app.ts";
 import { runSpecId, runSpecOf } from "../runspec/job/run-spec.ts";
 import { timestampOf } from "../runspec/timestamp.ts";
 import { JobSecretIndex } from "./job-secret-index.ts";
+import { JobVolumeIndex } from "./job-volume-index.ts";
 
 export interface JobState {
   readonly jobs: Map<string, Job>;
   readonly bySecret: JobSecretIndex;
+  readonly byVolume: JobVolumeIndex;
   readonly runs: RunIndex;
   readonly histories: Map<string, JobHistory>;
   readonly marks: Map<string, JobMarks>;
@@ -56,7 +58,15 @@ export type SkipReason = "missed" | "forbidden" | "tooMany";
 
 export function newJobState(): JobState {
   const cron = { nextMs: new Map(), due: new Set<string>(), wakeAtMs: Infinity, aheadMs: 0 };
-  return { jobs: new Map(), bySecret: new JobSecretIndex(), runs: new RunIndex(), histories: new Map(), marks: new Map(), cron };
+  return {
+    jobs: new Map(),
+    bySecret: new JobSecretIndex(),
+    byVolume: new JobVolumeIndex(),
+    runs: new RunIndex(),
+    histories: new Map(),
+    marks: new Map(),
+    cron,
+  };
 }
 
 export function marksOf({ marks }: JobState, jobId: string): JobMarks {
@@ -75,7 +85,10 @@ export function recoverJobs(all: <T>(prefix: string) => T[], config: MarathonCon
     histories: new Map(all<JobHistory>("job-history/").map((history) => [history.jobId, history])),
     marks: new Map(all<JobMarks>("job-marks/").map((marks) => [marks.jobId, marks])),
   };
-  for (const job of state.jobs.values()) state.bySecret.set(job);
+  for (const job of state.jobs.values()) {
+    state.bySecret.set(job);
+    state.byVolume.set(job, config);
+  }
   for (const run of all<JobRun>("job-runs/").sort((a, b) => a.createdAtMs - b.createdAtMs)) {
     state.runs.set({ run, spec: specOfRun(run, config) });
   }

@@ -16,9 +16,9 @@ export interface InstanceVolumes {
 /**
  * Why volumes have no owner. `appRemoved`: a group update or a rollback removed their app. `restored`: the restored backup does not
  * contain their instance. `imported`: the import could not take over their instance. `discovered`: an agent has them, and the store has
- * no record of them.
+ * no record of them. `dropped`: the definition no longer has them. `moved`, `replaced`: an operation has switched to new volumes.
  */
-export type RetentionReason = "appRemoved" | "restored" | "imported" | "discovered";
+export type RetentionReason = "appRemoved" | "restored" | "imported" | "discovered" | "dropped" | "moved" | "replaced";
 
 /** Volumes without an owner. They stay until a client deletes them, or until their app needs another instance. */
 export interface RetainedVolumes extends InstanceVolumes {
@@ -40,6 +40,20 @@ export interface RetainedVolumes extends InstanceVolumes {
 export interface VolumeDeletion extends InstanceVolumes {
   /** The volumes are believed to be destroyed. The record stays for a while, in case the operation did not reach the agent. */
   readonly isDone?: boolean;
+}
+
+/**
+ * The current copy of a named volume. `appId` is the volume's full name, and `instanceId` identifies its reservation, although no
+ * such instance exists. Other copies are therefore retained and deleted in the same way as the volumes of instances.
+ */
+export interface NamedVolumeRecord extends InstanceVolumes {
+  readonly volumes: readonly [ReservedVolume];
+  /** The configurations that were launched with the volume and may still have tasks. Their definitions may be gone. */
+  readonly mountedBy?: readonly VolumeMounter[];
+}
+
+export interface VolumeMounter extends Pick<Instance, "appId" | "configVersion"> {
+  readonly isWritable: boolean;
 }
 
 /** Retained volumes by instance id and by app. */
@@ -65,8 +79,10 @@ export class RetainedIndex extends Map<string, RetainedVolumes> {
   }
 }
 
-/** Everything about persistent volumes that is not part of an instance. All maps are keyed by instance id. */
+/** Everything about persistent volumes that is not part of an instance. Maps are keyed by instance id, unless noted. */
 export interface VolumeState {
+  /** Keyed by full name. */
+  readonly named: Map<string, NamedVolumeRecord>;
   readonly retained: RetainedIndex;
   readonly deletions: Map<string, VolumeDeletion>;
   /**
@@ -88,10 +104,15 @@ export interface VolumeState {
   nextPollAtMs: number;
 }
 
-export function newVolumeState(retained: readonly RetainedVolumes[], deletions: readonly VolumeDeletion[]): VolumeState {
+export function newVolumeState(
+  retained: readonly RetainedVolumes[],
+  deletions: readonly VolumeDeletion[],
+  named: readonly NamedVolumeRecord[] = [],
+): VolumeState {
   const index = new RetainedIndex();
   for (const one of retained) index.set(one.instanceId, one);
   return {
+    named: new Map(named.map((record) => [record.appId, record])),
     retained: index,
     deletions: new Map(deletions.map((deletion) => [deletion.instanceId, deletion])),
     cleanups: new Map(),

@@ -2,6 +2,7 @@ import type { JobDefinition as Job } from "@mesolite/api";
 import { must } from "@mesolite/base";
 import type { MarathonConfig } from "../../config.ts";
 import type { RawApp, App } from "../app/app.ts";
+import { fullVolumeName } from "../app/named-mounts.ts";
 import { enforcedRole, type Groups, newApp } from "../app/read-app.ts";
 import { teamRoleOf } from "../team-role.ts";
 
@@ -64,7 +65,21 @@ export function hasRanks({ parallelism, gang }: Job): boolean {
   return parallelism !== undefined || gang === true;
 }
 
-function containerOf({ run: { docker, ucr, volumes, networks } }: Job): RawApp["container"] {
+/** Returns a job's volumes with full names, because the ID of a run is not in the job's group. */
+function volumesOf({ id, run }: Job): Job["run"]["volumes"] {
+  return run.volumes.map((volume) => {
+    const { named } = volume;
+    return named ? { ...volume, named: { ...named, name: fullVolumeName(named.name, jobPath(id)) } } : volume;
+  });
+}
+
+export function volumeNamesOfJob(job: Job): readonly string[] {
+  return [...new Set(volumesOf(job).flatMap(({ named }) => named?.name ?? []))];
+}
+
+function containerOf(job: Job): RawApp["container"] {
+  const { docker, ucr, networks } = job.run;
+  const volumes = volumesOf(job);
   const common = { volumes, portMappings: [] };
   if (docker) return { ...common, type: "DOCKER", docker };
   if (ucr) {

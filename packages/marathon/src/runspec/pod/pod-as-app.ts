@@ -1,7 +1,7 @@
 import type { PodContainer } from "@mesolite/api";
 import { fromMillis, toMillis } from "@mesolite/resources";
 import type { App, HealthCheck, VersionInfo } from "../app/app.ts";
-import type { Pod } from "./pod.ts";
+import { isWrittenBy, type Pod } from "./pod.ts";
 import { hasPersistentVolumes } from "./read-pod.ts";
 
 /**
@@ -12,6 +12,7 @@ export function podAsApp(pod: Pod, versionInfo: VersionInfo): App {
   const { id, containers, labels, networks, role, version, executorResources, volumes } = pod;
   const { backoff, upgrade, placement, killSelection, unreachableStrategy } = pod.scheduling;
   const isResident = hasPersistentVolumes(volumes);
+  const stored = [...dataVolumes(pod), ...namedVolumes(pod)];
   const roles = placement.acceptedResourceRoles;
   return {
     id,
@@ -34,7 +35,7 @@ export function podAsApp(pod: Pod, versionInfo: VersionInfo): App {
     requirePorts: false,
     expose: pod.expose,
     drainSeconds: pod.drainSeconds,
-    container: isResident ? { type: "MESOS", volumes: dataVolumes(pod) } : undefined,
+    container: stored.length > 0 ? { type: "MESOS", volumes: stored } : undefined,
     healthChecks: containers.flatMap(({ healthCheck }) => (healthCheck ? [asHealthCheck(healthCheck)] : [])),
     readinessChecks: [],
     dependencies: [],
@@ -67,6 +68,12 @@ function dataVolumes({ volumes }: Pod): NonNullable<App["container"]>["volumes"]
     const { type = "root", constraints = [], ...rest } = persistent;
     return [{ containerPath: name, mode: "RW" as const, persistent: { type, constraints, ...rest } }];
   });
+}
+
+function namedVolumes({ volumes, containers }: Pod): NonNullable<App["container"]>["volumes"] {
+  return volumes.flatMap(({ name, named }) =>
+    named ? { containerPath: name, mode: isWrittenBy(containers, name) ? "RW" : "RO", named } : [],
+  );
 }
 
 /**

@@ -19,6 +19,11 @@ export function endpointsOf({ containers }: Pick<Pod, "containers">): readonly P
   return containers.flatMap((container) => container.endpoints.map((endpoint) => ({ container, endpoint })));
 }
 
+/** Whether any of the containers mounts the pod's volume for writing. */
+export function isWrittenBy(containers: readonly PodContainer[], volume: string): boolean {
+  return containers.some(({ volumeMounts }) => volumeMounts.some(({ name, readOnly }) => name === volume && !readOnly));
+}
+
 /** The app that represents a pod: see `podAsApp`. */
 interface PodInstances {
   readonly pod?: Pod;

@@ -1,0 +1,43 @@
+/** The named volumes in a definition. The apps that represent pods and job runs list theirs in the same way as any app. */
+import type { NamedVolume } from "@mesolite/api";
+import { absoluteId, parentId } from "../path-id.ts";
+import type { App } from "./app.ts";
+
+/** One mount of a named volume. `name` is the full name, such as `/shop/media`. */
+export interface NamedMount extends NamedVolume {
+  readonly containerPath: string;
+  readonly isWritable: boolean;
+}
+
+interface WithVolumes {
+  readonly container?: { readonly volumes?: readonly { readonly named?: unknown; readonly mode?: string }[] };
+}
+
+export function hasNamedVolumes({ container }: WithVolumes): boolean {
+  return container?.volumes?.some(({ named }) => named !== undefined) ?? false;
+}
+
+export function writesNamedVolume({ container }: WithVolumes): boolean {
+  return container?.volumes?.some(({ named, mode }) => named !== undefined && mode !== "RO") ?? false;
+}
+
+/** Definitions keep a name as it was written, so that a copy in another group gets that group's volume. */
+export function fullVolumeName(name: string, definitionId: string): string {
+  return absoluteId(name, parentId(definitionId));
+}
+
+export function namedMountsOf({ id, container }: Pick<App, "id" | "container">): readonly NamedMount[] {
+  return (container?.volumes ?? []).flatMap(({ named, containerPath, mode }) =>
+    named ? { ...named, name: fullVolumeName(named.name, id), containerPath, isWritable: mode !== "RO" } : [],
+  );
+}
+
+/** Returns each full name once. */
+export function volumeNamesOf(app: Pick<App, "id" | "container">): readonly string[] {
+  return hasNamedVolumes(app) ? [...new Set(namedMountsOf(app).map(({ name }) => name))] : [];
+}
+
+/** Returns the directory of the sandbox that has the whole volume: "/shop/media" -> "@shop@media". Mounts refer to it. */
+export function sandboxPathOf(name: string): string {
+  return name.replaceAll("/", "@");
+}

@@ -1,0 +1,65 @@
+/** Who uses a named volume. All names are full names. */
+import { hasLiveTask, type Instance } from "../model/instance.ts";
+import type { App } from "../runspec/app/app.ts";
+import { volumeNamesOf } from "../runspec/app/named-mounts.ts";
+import type { MarathonState } from "./marathon-state.ts";
+import type { VolumeMounter } from "./volume-state.ts";
+
+type Definitions = Pick<MarathonState, "root" | "jobs">;
+
+export interface VolumeUser {
+  /** The ID of the app, pod or job. */
+  readonly id: string;
+  readonly isJob: boolean;
+  /** For a job, an app that has the job's path as its ID. */
+  readonly spec: App;
+}
+
+/** Returns the current definitions that mount a volume, whether or not they have instances. */
+export function usersOfVolume({ root, jobs }: Definitions, name: string): readonly VolumeUser[] {
+  const apps = (root.tally.volumeUsers.get(name) ?? []).flatMap((id) => root.apps.get(id) ?? []);
+  return [
+    ...apps.map((spec) => ({ id: spec.id, isJob: false, spec })),
+    ...Array.from(jobs.byVolume.mounting(name), ([id, spec]) => ({ id, isJob: true, spec })),
+  ];
+}
+
+/** Returns the apps, pods and job runs whose next launch mounts a volume. */
+export function specsOfVolume(state: Definitions, name: string): readonly App[] {
+  return usersOfVolume(state, name)
+    .flatMap(({ id, isJob, spec }) => (isJob ? state.jobs.runs.ofJob(id).map((run) => run.spec) : spec))
+    .filter((spec) => volumeNamesOf(spec).includes(name));
+}
+
+/** Returns the volumes that must be on the same agent as `names` because they have common users, and all of their users. */
+export function connectedVolumes(
+  state: Definitions,
+  names: readonly string[],
+): { readonly names: readonly string[]; readonly users: readonly VolumeUser[] } {
+  const found = new Set(names);
+  const users = new Map<string, VolumeUser>();
+  for (const name of found) {
+    for (const user of usersOfVolume(state, name)) {
+      if (users.has(user.id)) continue;
+      users.set(user.id, user);
+      for (const other of volumeNamesOf(user.spec)) found.add(other);
+    }
+  }
+  return { names: [...found], users: [...users.values()] };
+}
+
+/** Returns the instances whose task may have the volume mounted, including those of removed apps and of older versions. */
+export function liveUsersOfVolume(state: Pick<MarathonState, "volumes" | "instances">, name: string): readonly Instance[] {
+  const record = state.volumes.named.get(name);
+  return record?.mountedBy?.flatMap((mounter) => liveInstancesOf(state, mounter, record.agent.agentId)) ?? [];
+}
+
+export function liveInstancesOf(
+  { instances }: Pick<MarathonState, "instances">,
+  { appId, configVersion }: VolumeMounter,
+  agentId: string,
+): readonly Instance[] {
+  return instances
+    .ofApp(appId)
+    .filter((one) => one.configVersion === configVersion && hasLiveTask(one) && one.agent?.agentId === agentId);
+}
