@@ -42,6 +42,8 @@ export interface BackupTransfer {
   readonly tags: readonly string[];
   readonly parentSnapshotId?: string | undefined;
   readonly hooks: readonly BackupHook[];
+  /** The transfer fails instead of pausing containers for longer. With 0, they are never paused. */
+  readonly maxPauseMs?: number | undefined;
 }
 
 export interface RestoreTransfer {
@@ -52,6 +54,8 @@ export interface RestoreTransfer {
 /** Waits for a tar file at `PUT /volumes/transfers/ID/content`. */
 export interface ImportTransfer {
   readonly kind: "import";
+  /** The size of the volume, if it has one. */
+  readonly maxBytes?: number | undefined;
   readonly to: VolumeLocation;
 }
 
@@ -60,6 +64,8 @@ export interface ExportTransfer {
   readonly kind: "export";
   readonly from: VolumeLocation;
   readonly hooks: readonly BackupHook[];
+  /** The transfer fails instead of pausing containers for longer. With 0, they are never paused. */
+  readonly maxPauseMs?: number | undefined;
 }
 
 /** What Marathon's core asks for. It contains no address and no secret. */
