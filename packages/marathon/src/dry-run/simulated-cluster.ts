@@ -20,7 +20,7 @@ import type { Instance } from "../model/instance.ts";
 import { isForeignRoles, isShortage, isTransient, type Mismatch } from "../model/mismatch.ts";
 import { portsOf } from "../runspec/app/app-ports.ts";
 import type { App } from "../runspec/app/app.ts";
-import { localVolumesOf } from "../runspec/app/resident.ts";
+import { localVolumesOf, reservedMiB } from "../runspec/app/resident.ts";
 import type { Sliced } from "../slices.ts";
 import type { ReadContext } from "../turn.ts";
 import { release, offerOf, type AvailableCapacity, type SimulatedAgent, simulatedAgentsOf, take } from "./available-capacity.ts";
@@ -100,7 +100,7 @@ export class SimulatedCluster {
     const added = localVolumesOf(app).filter(
       ({ containerPath, persistent }) => persistent.type === "root" && !paths.includes(containerPath),
     );
-    const more = growth(former, { ...app, disk: added.reduce((sum, { persistent }) => sum + persistent.size, app.disk) });
+    const more = growth(former, { ...app, disk: added.reduce((sum, { persistent }) => sum + reservedMiB(persistent), app.disk) });
     const ports = former ? undefined : matchPorts(portsOf(app), pool.portRanges(free), this.context.random);
     const others = state.instances.ofApp(app.id).filter(({ id, reservation }) => reservation && id !== instance.id);
     const mismatches: Mismatch[] = [

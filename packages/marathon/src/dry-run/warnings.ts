@@ -1,7 +1,7 @@
 import type { LabelIssue, PlanWarning, VolumeChange, WithoutText } from "@mesolite/api";
 import { warningText } from "../explain/messages.ts";
 import type { App } from "../runspec/app/app.ts";
-import { localVolumesOf } from "../runspec/app/resident.ts";
+import { localVolumesOf, reservedMiB } from "../runspec/app/resident.ts";
 import type { Root } from "../runspec/root.ts";
 import { steadyMs } from "../versions/version-health.ts";
 
@@ -23,10 +23,10 @@ export function warningsOf(app: App, root: Root, { replacesAll, volumes, labelIs
   if (replacesAll && canary && canary.instances >= app.instances) warnings.push({ code: "canariesCoverAll" });
   for (const { containerPath, persistent } of localVolumesOf(app)) {
     const reused = volumes.find(
-      (one) => one.action === "reuse" && one.containerPath === containerPath && (one.sizeMiB ?? Infinity) < persistent.size,
+      (one) => one.action === "reuse" && one.containerPath === containerPath && (one.sizeMiB ?? Infinity) < reservedMiB(persistent),
     );
     if (reused?.sizeMiB !== undefined)
-      warnings.push({ code: "volumeKeepsSize", containerPath, sizeMiB: reused.sizeMiB, requestedMiB: persistent.size });
+      warnings.push({ code: "volumeKeepsSize", containerPath, sizeMiB: reused.sizeMiB, requestedMiB: reservedMiB(persistent) });
   }
   for (const issue of labelIssues) warnings.push({ code: "ignoredLabel", ...issue });
   return warnings.map((warning) => ({ ...warning, text: warningText(warning) }));

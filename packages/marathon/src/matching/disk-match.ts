@@ -1,6 +1,7 @@
 import { patternOf } from "@mesolite/base/pattern";
 import type { Resource } from "@mesolite/wire";
 import type { PersistentVolume } from "../runspec/app/app.ts";
+import { reservedMiB } from "../runspec/app/resident.ts";
 
 /** A PATH or MOUNT disk and its remaining space in MiB. */
 export interface Disk {
@@ -26,13 +27,14 @@ export interface DiskPlace {
 export function matchDisks(volumes: readonly PersistentVolume[], disks: readonly Disk[]): DiskMatch {
   const leftMiB = disks.map((disk) => disk.leftMiB);
   const places = new Map<PersistentVolume, DiskPlace>();
-  for (const volume of [...volumes].sort((a, b) => b.size - a.size)) {
+  for (const volume of [...volumes].sort((a, b) => reservedMiB(b) - reservedMiB(a))) {
     const open = disks.flatMap(({ resource }, i) => (suits(volume, resource) ? [{ disk: i, left: leftMiB[i] ?? 0 }] : []));
+    const wanted = reservedMiB(volume);
     const isMount = volume.type === "mount";
-    const fitting = open.filter(({ left }) => left >= volume.size && left <= (volume.maxSize ?? Infinity));
+    const fitting = open.filter(({ left }) => left >= wanted && left <= (volume.maxSize ?? Infinity));
     const [best] = fitting.sort((a, b) => (isMount ? a.left - b.left : b.left - a.left));
-    if (!best) return { ok: false, wanted: volume.size, available: Math.max(0, ...open.map(({ left }) => left)) };
-    const sizeMiB = isMount ? best.left : volume.size;
+    if (!best) return { ok: false, wanted, available: Math.max(0, ...open.map(({ left }) => left)) };
+    const sizeMiB = isMount ? best.left : wanted;
     leftMiB[best.disk] = best.left - sizeMiB;
     places.set(volume, { disk: best.disk, sizeMiB });
   }

@@ -87,6 +87,31 @@ export function addVolumes(
   return volumes.length > 0 ? made : { ...made, operations: [] };
 }
 
+/**
+ * Gives an unused volume another size. Growing reserves unreserved disk of the volume's kind, and shrinking unreserves the rest.
+ * @returns the operations, and the volume that results from them
+ */
+export function resizeOperations(
+  volume: Resource,
+  sizeMiB: number,
+): { readonly operations: readonly Offer_Operation[]; readonly volume: Resource } {
+  const byMiB = sizeMiB - (volume.scalar?.value ?? 0);
+  if (byMiB === 0) return { operations: [], volume };
+  const scalar = { value: Math.abs(byMiB) };
+  const disk = { ...withoutVolume(volume), scalar };
+  const operations: Offer_Operation[] =
+    byMiB > 0
+      ? [
+          { type: "RESERVE", reserve: { resources: [disk] } },
+          { type: "GROW_VOLUME", grow_volume: { volume, addition: disk } },
+        ]
+      : [
+          { type: "SHRINK_VOLUME", shrink_volume: { volume, subtract: scalar } },
+          { type: "UNRESERVE", unreserve: { resources: [disk] } },
+        ];
+  return { operations, volume: { ...volume, scalar: { value: sizeMiB } } };
+}
+
 export function newVolumes(
   wanted: readonly LocalVolume[],
   disks: readonly Resource[],
@@ -106,6 +131,6 @@ function asVolume(reserved: Resource, appId: string, volume: ReservedVolume, pri
   return { ...reserved, disk: { ...reserved.disk, persistence, volume: { container_path: volume.containerPath, mode: "RW" } } };
 }
 
-function withoutVolume({ disk, ...rest }: Resource): Resource {
+function withoutVolume({ disk, shared: _, ...rest }: Resource): Resource {
   return disk?.source === undefined ? rest : { ...rest, disk: { source: disk.source } };
 }

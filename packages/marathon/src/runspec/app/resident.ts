@@ -2,6 +2,7 @@
  * Helpers for apps with persistent volumes, whose instances stay on the agent that has their data. Marathon calls these apps
  * resident.
  */
+import { unlimitedVolumeMiB } from "@mesolite/resources";
 import type { App, PersistentVolume, Volume, RawApp } from "./app.ts";
 import { segmentsOf } from "../path-id.ts";
 
@@ -17,6 +18,11 @@ export function isResident({ container }: WithVolumes | Pick<RawApp, "container"
 
 export function localVolumesOf({ container }: Pick<App, "container">): readonly LocalVolume[] {
   return (container?.volumes ?? []).filter(isLocalVolume);
+}
+
+/** Returns the disk that a persistent or named volume reserves. */
+export function reservedMiB({ size }: { readonly size?: number | undefined }): number {
+  return size ?? unlimitedVolumeMiB;
 }
 
 export function isLocalVolume(volume: Volume): volume is LocalVolume {

@@ -53,7 +53,7 @@ function validatePersistent({ type, size, maxSize, constraints }: PersistentVolu
   const found: Violation[] = [];
   if (size === 0) found.push(violation(`${path}/size`, "must be more than 0 MiB"));
   if (maxSize !== undefined && type !== "mount") found.push(violation(`${path}/maxSize`, "Only mount volumes can have maxSize"));
-  if (maxSize !== undefined && maxSize <= size) found.push(violation(`${path}/maxSize`, "Max size must be larger than size"));
+  if (maxSize !== undefined && maxSize <= (size ?? 0)) found.push(violation(`${path}/maxSize`, "Max size must be larger than size"));
   if (constraints.length > 0 && type === "root")
     found.push(violation(`${path}/constraints`, "Constraints on root volumes are not supported"));
   constraints.forEach((constraint, i) => {

@@ -1,0 +1,22 @@
+/** What an agent has found out about one of its volumes. */
+export interface VolumeReport {
+  readonly uuid: string;
+  /** The disk that the volume reserves. */
+  readonly sizeMiB: number;
+  /** The disk of the same kind that is neither reserved nor allocated, and by which the volume could therefore grow. */
+  readonly freeMiB: number;
+  /** The root of a PATH or MOUNT disk. Absent for the agent's main disk. */
+  readonly disk?: string | undefined;
+  /** Absent until the first measurement has finished. */
+  readonly usedMiB?: number | undefined;
+  /** The volume's directory does not exist. */
+  readonly isMissing?: boolean | undefined;
+}
+
+/** The volumes of an agent have changed since its last report. */
+export interface VolumesMeasuredEvent {
+  readonly kind: "volumesMeasured";
+  readonly agentId: string;
+  /** `gone`: the agent was marked gone, or the master does not know it. */
+  readonly volumes: readonly VolumeReport[] | "gone";
+}
