@@ -18,6 +18,7 @@ import { newCertificateState } from "./state/certificate-state.ts";
 import { DeploymentIndex } from "./state/deployment-index.ts";
 import { activeEvacuations } from "./state/evacuation-state.ts";
 import { newHealthState } from "./state/health-state.ts";
+import { newHostPins } from "./state/host-pins.ts";
 import { recoverJobs } from "./state/job-state.ts";
 import { newKillState } from "./state/kill-state.ts";
 import { newKnownAgents } from "./state/known-agents.ts";
@@ -30,6 +31,7 @@ import { newReviveState } from "./state/revive-state.ts";
 import { newServiceState } from "./state/service-state.ts";
 import { newSpreadState } from "./state/spread-state.ts";
 import { VersionAuthors } from "./state/version-authors.ts";
+import { VolumeOperations } from "./state/volume-operation-state.ts";
 import { newVolumeState } from "./state/volume-state.ts";
 import { storeKeys } from "./store-keys.ts";
 import type { StoredRecords } from "./stored-records.ts";
@@ -73,13 +75,15 @@ export function recoverState(
       [...versions, ...rootVersions].map((one) => one.version),
     ),
     instances,
-    volumes: newVolumeState(all(storeKeys.retainedVolumes("")), all(storeKeys.volumeDeletion(""))),
+    volumes: newVolumeState(all(storeKeys.retainedVolumes("")), all(storeKeys.volumeDeletion("")), all(storeKeys.namedVolume("/"))),
+    volumeOperations: new VolumeOperations(all(storeKeys.volumeOperation(""))),
     jobs: recoverJobs(all, config),
     secrets: new Map(all<StoredSecret>("secrets/").map((secret) => [secret.name, secret])),
     certificates: newCertificateState(read(storeKeys.acmeAccount) as AcmeAccount | undefined, all(storeKeys.acmeHost(""))),
     deployments: recoverDeployments(all<DeploymentPlan>("deployments/").map(upgradeChange).map(upgradeProven)),
     evacuations: activeEvacuations(all(storeKeys.evacuation("")), instances),
     moves: newMoveState(all(storeKeys.move(""))),
+    hostPins: newHostPins(all(storeKeys.hostPin("/"))),
     queue: new Map(),
     coverage: new Map(),
     history: new AppHistories(all(storeKeys.historyEntry("")), all(storeKeys.restarts("/")), (id) =>

@@ -25,6 +25,8 @@ export const storeKeys = {
   endpoint: (instanceId: string): string => `endpoints/${instanceId}`,
   watcher: (id: string): string => `watchers/${id}`,
   retainedVolumes: (instanceId: string): string => `retained-volumes/${instanceId}`,
+  namedVolume: (name: string): string => `named-volumes${name}`,
+  volumeOperation: (id: string): string => `volume-operations/${id}`,
   volumeDeletion: (instanceId: string): string => `volume-deletions/${instanceId}`,
   /**
    * The key prefix of legacy records. Under this prefix, release 3a85261 stored reservations that it intended to destroy,
@@ -35,6 +37,7 @@ export const storeKeys = {
   evacuation: (agentId: string): string => `evacuations/${agentId}`,
   lastAutoscaling: (appId: string): string => `last-autoscaling${appId}`,
   move: (instanceId: string): string => `moves/${instanceId}`,
+  hostPin: (appId: string): string => `host-pins${appId}`,
   failure: (appId: string): string => `failures${appId}`,
   historyEntry: (id: number | ""): string => `history/${id}`,
   restarts: (appId: string): string => `restarts${appId}`,

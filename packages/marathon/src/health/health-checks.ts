@@ -6,6 +6,7 @@ import { scheduleCheck } from "../probes/watch-health.ts";
 import type { HealthCheck } from "../runspec/app/app.ts";
 import type { HealthResult } from "../state/health-state.ts";
 import { definitionOf } from "../state/spec-of.ts";
+import { mayBePaused } from "../state/volume-operation-state.ts";
 import type { Turn } from "../turn.ts";
 import { applyHealth } from "./apply-health.ts";
 import { nextResult } from "./check-result.ts";
@@ -66,7 +67,7 @@ export function onHealthProbed(turn: Turn, instanceId: string, index: number, re
   if (!instance || !check || instance.condition !== "Running") return;
   const before = turn.state.health.results.get(instanceId)?.get(index);
   const verdict = verdictOf(check, result);
-  if (verdict.kind === "ignored") return;
+  if (verdict.kind === "ignored" || (verdict.kind === "failed" && mayBePaused(turn.state, app, instanceId))) return;
   if (verdict.kind === "failed" && isInGrace(turn, instanceId, check, before)) {
     const untilMs = graceEndMs(turn, instanceId, check);
     turn.state.health.excused.set(instanceId, { cause: verdict.cause, untilMs });

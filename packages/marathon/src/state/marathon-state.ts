@@ -13,6 +13,7 @@ import type { Coverage } from "./coverage.ts";
 import type { DeploymentIndex } from "./deployment-index.ts";
 import type { Evacuations } from "./evacuation-state.ts";
 import type { HealthState } from "./health-state.ts";
+import type { HostPins } from "./host-pins.ts";
 import type { InstanceIndex } from "./instance-index.ts";
 import type { JobState } from "./job-state.ts";
 import type { KillState } from "./kill-state.ts";
@@ -27,6 +28,7 @@ import type { ReviveState } from "./revive-state.ts";
 import type { ServiceState } from "./service-state.ts";
 import type { SpreadState } from "./spread-state.ts";
 import type { VersionAuthors } from "./version-authors.ts";
+import type { VolumeOperations } from "./volume-operation-state.ts";
 import type { VolumeState } from "./volume-state.ts";
 
 /**
@@ -52,6 +54,7 @@ export interface MarathonState {
   readonly authors: VersionAuthors;
   readonly instances: InstanceIndex;
   readonly volumes: VolumeState;
+  readonly volumeOperations: VolumeOperations;
   readonly jobs: JobState;
   /** Keyed by secret name. */
   readonly secrets: Map<string, StoredSecret>;
@@ -59,6 +62,7 @@ export interface MarathonState {
   readonly deployments: DeploymentIndex;
   readonly evacuations: Evacuations;
   readonly moves: MoveState;
+  readonly hostPins: HostPins;
   /** The launch queue, with one entry for each app that has had something to launch. */
   readonly queue: Map<string, QueueEntry>;
   /** One entry for each app with `onEveryAgent`. */

@@ -1,0 +1,93 @@
+import type { Amounts, VolumeOperation } from "@mesolite/api";
+import type { Transfer, VolumeLocation } from "@mesolite/base";
+import type { AgentInfo } from "./instance.ts";
+import type { ReservedVolume } from "./reservation.ts";
+
+/** Volumes under one reservation. `instanceId` is the ID in the reservation's labels, also for a named volume. */
+export interface VolumeCopy {
+  readonly instanceId: string;
+  readonly appId: string;
+  readonly frameworkId: string;
+  readonly role: string;
+  readonly agent: AgentInfo;
+  readonly volumes: readonly ReservedVolume[];
+  readonly sinceMs: number;
+}
+
+/** The volumes of one instance, or one named volume. */
+export interface VolumeSet {
+  /** The ID of the app or pod, or the full name of the named volume. */
+  readonly owner: string;
+  readonly isNamed: boolean;
+  readonly role: string;
+  /** Absent if the volumes have never been created. */
+  readonly current?: VolumeCopy | undefined;
+  readonly parts: readonly VolumePart[];
+  /** The new volumes, one for each part. Set when Marathon requests their reservation. */
+  readonly next?: VolumeCopy | undefined;
+}
+
+export interface VolumePart {
+  readonly containerPath: string;
+  /** The ID of the current volume. */
+  readonly uuid?: string | undefined;
+  readonly sizeMiB?: number | undefined;
+  /** Where the data of the new volume comes from. A backup and an export have no new volume. */
+  readonly source?: DataSource | undefined;
+}
+
+export type DataSource =
+  | { readonly kind: "copy"; readonly uuid: string; readonly agentId: string; readonly from: VolumeLocation }
+  | { readonly kind: "restore"; readonly snapshotId: string; readonly name: string }
+  | { readonly kind: "import" };
+
+/** One attempt at a transfer. No ID is used twice, so the result of an earlier attempt cannot complete a later one. */
+export interface TransferOrder {
+  readonly id: string;
+  readonly agentId: string;
+  readonly transfer: Transfer;
+}
+
+/** The stored form of an operation. */
+export interface VolumeOperationRecord extends Pick<
+  VolumeOperation,
+  "id" | "kind" | "target" | "volumeIds" | "stops" | "from" | "step" | "message" | "backup" | "isScheduled"
+> {
+  /** Orders the operations. */
+  readonly sequence: number;
+  /** The `sequence` of the first operation of the same request. */
+  readonly batch: number;
+  readonly principal?: string | undefined;
+  readonly sets: readonly VolumeSet[];
+  /** The agent of the new volumes. Without it, Marathon chooses one. */
+  readonly to?: Pick<AgentInfo, "agentId" | "host"> | undefined;
+  readonly waitsForCapacity?: boolean | undefined;
+  /** The ID in the labels of the resources that are held for the users of named volumes. */
+  readonly holdId?: string | undefined;
+  /** What one instance of each user needed when the new agent was chosen. */
+  readonly checkedAmounts?: Readonly<Record<string, Amounts>> | undefined;
+  readonly order?: TransferOrder | undefined;
+  /** The number of transfers that the current step has completed. */
+  readonly passes: number;
+  /** The number of failed attempts in the current step. */
+  readonly failures: number;
+  readonly retryAtMs?: number | undefined;
+  readonly startedAtMs: number;
+  /** When the current step began. */
+  readonly sinceMs: number;
+  readonly finishedAtMs?: number | undefined;
+}
+
+/** Whether the operation fills new volumes and switches to them. The others only read. */
+export function isReplacing({ kind }: Pick<VolumeOperation, "kind">): boolean {
+  return kind === "move" || kind === "restore" || kind === "import";
+}
+
+/** Returns the new volumes that are not in use yet, and may be incomplete. */
+export function partialCopiesOf({ step, sets, finishedAtMs }: VolumeOperationRecord): readonly VolumeCopy[] {
+  return step === "starting" || finishedAtMs !== undefined ? [] : sets.flatMap(({ next }) => next ?? []);
+}
+
+export function destinationOf({ sets, to }: VolumeOperationRecord): VolumeOperationRecord["to"] {
+  return sets[0]?.next?.agent ?? to;
+}
