@@ -25,6 +25,8 @@ export interface AgentCheckedEvent {
 
 /** What the server has learned from the master before it passes on a request that starts or cancels a drain. */
 export interface DrainFacts {
+  /** The step up to which the permissions were checked. */
+  readonly lastStep?: string | undefined;
   /** Why the master could not be asked. */
   readonly error?: string | undefined;
   /** The master's message if it denies the caller one of the calls. */
