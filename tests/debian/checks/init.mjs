@@ -76,6 +76,13 @@ void test("init installs units that serve an app, an upgrade keeps its task, and
   writeFileSync("/tmp/web.json", JSON.stringify({ id: "/web", cmd, cpus: 0.5, mem: 128, expose: { host: ip } }));
   await eventually("the app is deployed", () => run("mesolite", "apply", "/tmp/web.json"));
   const task = await servedPid();
+
+  run("mesolite", "team", "add", "data");
+  const confined = `id -un; test ! -e /proc/${task}`;
+  equal(run("mesolite", "run", "--group=/data", "--cpus=0.1", "--", "sh", "-c", confined), "nobody\n");
+  const dns = pidOf("mesolite@dns");
+  run("mesolite", "config", "set", "dns.ttl", "7");
+  notEqual(pidOf("mesolite@dns"), dns);
   const before = daemonPids();
 
   match(run("mesolite", "init"), /is ready/);
