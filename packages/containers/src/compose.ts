@@ -42,6 +42,7 @@ export function composeContainerizers(backends: Backends): Containerizer {
       (await owners.get(containerId)?.signal(containerId, signal)) ?? err("the container is not running"),
     updateResources: async (containerId: string, resources: ContainerResources) =>
       owners.get(containerId)?.updateResources(containerId, resources),
+    setPaused: async (containerId, isPaused) => owners.get(containerId)?.setPaused?.(containerId, isPaused),
     setGpus: async (containerId, gpus) => owners.get(containerId)?.setGpus?.(containerId, gpus),
     onExit(listener: (exited: ContainerExited) => void): () => void {
       const stops = all.map((backend) => backend.onExit(listener));

@@ -102,6 +102,12 @@ export interface Containerizer {
    * @throws if access could not be changed
    */
   setGpus?(containerId: string, gpus: readonly string[]): Promise<void>;
+  /**
+   * Suspends or resumes the processes of a running container, but not those of its nested containers. The caller must also resume
+   * a container that could not be paused.
+   * @throws if the state could not be changed
+   */
+  setPaused?(containerId: string, isPaused: boolean): Promise<void>;
   /** Calls `listener` when a running container is throttled. Returns a function that removes the listener. */
   onThrottled(listener: (held: ContainerThrottled) => void): () => void;
   /**

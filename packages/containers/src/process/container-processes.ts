@@ -1,4 +1,5 @@
 /** Finds and signals a container's processes: by its cgroup if it has one, and otherwise by its supervisor's session. */
+import { readdir, readFile } from "node:fs/promises";
 import { setTimeout as sleep } from "node:timers/promises";
 import { err, ok, type Result } from "@mesolite/base";
 import type { Cgroups } from "../cgroup/cgroups.ts";
@@ -122,6 +123,33 @@ export async function killMembers(container: ContainerIdentity, cgroups: Cgroups
     if (freeze) setFrozen(cgroups, container.containerId, false);
     await sleep(2 ** round > 500 ? 500 : 2 ** round);
   }
+}
+
+const stopTimeoutMs = 20_000;
+
+/**
+ * Suspends every process of the container. It uses SIGSTOP, because not every container has a freezer. A thread stops only after
+ * its current write, and may fork until then.
+ * @throws if a process keeps running
+ */
+export async function stopMembers(container: ContainerIdentity, cgroups: Cgroups | undefined): Promise<void> {
+  const stopped = new Set<number>();
+  for (const untilMs = performance.now() + stopTimeoutMs; performance.now() < untilMs; await sleep(2)) {
+    const running = (await membersOf(container, cgroups)).filter((pid) => !stopped.has(pid));
+    if (running.length === 0) return;
+    for (const pid of running) signalProcess(pid, "SIGSTOP");
+    for (const pid of running) if (await isStopped(pid)) stopped.add(pid);
+  }
+  throw new Error(`a process is still running after ${stopTimeoutMs / 1000} s`);
+}
+
+async function isStopped(pid: number): Promise<boolean> {
+  for (const thread of await readdir(`/proc/${pid}/task`).catch(() => [])) {
+    if ("TtZX".includes(readProcess(Number(thread))?.state ?? "X")) continue;
+    // After vfork, a thread cannot stop before its child executes a program, and that child may be stopped.
+    if (!/clone|fork/.test(await readFile(`/proc/${thread}/wchan`, "latin1").catch(() => ""))) return false;
+  }
+  return true;
 }
 
 function setFrozen(cgroups: Cgroups | undefined, containerId: string, frozen: boolean): void {

@@ -48,6 +48,7 @@ import {
   recentTable,
   signalCommand,
   signalMembers,
+  stopMembers,
 } from "./container-processes.ts";
 import { unrunnable } from "./launch-script.ts";
 import { withGrantedGroups } from "./grant-access.ts";
@@ -194,6 +195,13 @@ export class ProcessContainerizer implements Containerizer {
     if (signal !== constants.signals.SIGTERM) return err(`cannot send signal ${signal}: the container does not run a command`);
     await this.kill(containerId, "SIGTERM");
     return ok(undefined);
+  }
+
+  async setPaused(containerId: string, isPaused: boolean): Promise<void> {
+    const container = this.#containers.get(containerId);
+    if (container?.phase !== "running") return;
+    if (isPaused) return stopMembers(container, this.#options.cgroups);
+    for (const pid of await membersOf(container, this.#options.cgroups)) signalProcess(pid, "SIGCONT");
   }
 
   async updateResources(containerId: string, resources: ContainerResources): Promise<void> {
