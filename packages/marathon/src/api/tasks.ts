@@ -1,6 +1,7 @@
 import { type KilledTask, taskIdsSchema, type TaskList } from "@mesolite/api";
 import { recordKills } from "../history/record-history.ts";
 import { requestKill } from "../instances/kill-service.ts";
+import { releaseHost } from "../instances/pin-hosts.ts";
 import { decommission } from "../instances/update-instance.ts";
 import type { ApiResponse, ApiRequestEvent } from "../messages.ts";
 import { hasLiveTask, isLaunching, isSuspended, isUnreachable, type Instance } from "../model/instance.ts";
@@ -129,6 +130,7 @@ function killNow(turn: Turn, withTask: readonly Instance[], wipe: boolean): ApiR
  * persistent volumes.
  */
 export function killInstance(turn: Turn, instance: Instance, wipe: boolean): void {
+  if (wipe && instance.agent) releaseHost(turn, instance.appId, instance.agent.host);
   if (wipe) wipeInstance(turn, instance);
   else if (isUnreachable(instance) && !instance.reservation) decommission(turn, instance);
   else if (hasLiveTask(instance)) requestKill(turn, instance.id);

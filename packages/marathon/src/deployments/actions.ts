@@ -11,7 +11,7 @@ import {
   isUnreachable,
   type Instance,
 } from "../model/instance.ts";
-import { maxConcurrentInstances, replaceMoves, strategyOf } from "../model/replace.ts";
+import { maxConcurrentInstances, provenAtMs, replaceMoves, strategyOf } from "../model/replace.ts";
 import { isAwaited, isReady } from "../probes/readiness-checks.ts";
 import type { App } from "../runspec/app/app.ts";
 import { isResident } from "../runspec/app/resident.ts";
@@ -149,12 +149,6 @@ export function isHealthyForDeployment(app: App, instance: Instance): boolean {
 }
 
 /**
- * How long an instance without checks must run before it counts as working. A task whose program is missing or has an invalid
- * option exits within this time.
- */
-export const minUptimeMs = 2_000;
-
-/**
  * Returns the time until an instance has run long enough to count as steady, or 0 if it already has. The wait ensures that a
  * crash at startup is detected while a rollback is still possible. It applies only to apps with a deployment deadline or
  * canaries.
@@ -168,13 +162,9 @@ function isSteady(turn: Turn, app: App, instance: Instance, leftMs = steadyInMs(
   return leftMs === 0;
 }
 
-/**
- * Whether a new instance has run long enough to replace an old one. `minUptimeMs` applies only if the app still has old instances
- * and has neither health checks nor readiness checks.
- */
+/** Whether a new instance has run long enough to replace an old one. */
 function isProven(turn: Turn, app: App, instance: Instance, hasOldInstances: boolean): boolean {
-  const hasChecks = app.healthChecks.length + app.readinessChecks.length > 0;
-  const uptimeLeftMs = hasChecks || !hasOldInstances ? 0 : Math.max(0, instance.sinceMs + minUptimeMs - turn.nowMs);
+  const uptimeLeftMs = hasOldInstances ? Math.max(0, provenAtMs(app, instance) - turn.nowMs) : 0;
   return isSteady(turn, app, instance, Math.max(uptimeLeftMs, steadyInMs(app, instance, turn.nowMs)));
 }
 

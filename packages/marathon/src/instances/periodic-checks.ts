@@ -57,7 +57,11 @@ export function checkUnreachable(turn: Turn): void {
     const strategy = instance.unreachableStrategy;
     if (escalatesAtMs(turn.state, instance) <= turn.nowMs) retire(turn, instance);
     if (sinceMs === undefined || strategy === "disabled" || !hasLiveTask(instance)) continue;
-    const shouldExpunge = sinceMs + strategy.expungeAfterSeconds * 1000 <= turn.nowMs;
+    // The replacement of a pinned instance waits for the same machine. If the task returns with it, it must not get a second writer.
+    const isAwaited =
+      turn.state.hostPins.has(instance.appId) &&
+      (instance.condition === "Unreachable" || instances.tallyOf(instance.appId).scheduled > 0);
+    const shouldExpunge = !isAwaited && sinceMs + strategy.expungeAfterSeconds * 1000 <= turn.nowMs;
     const shouldDeactivate = instance.condition === "Unreachable" && sinceMs + strategy.inactiveAfterSeconds * 1000 <= turn.nowMs;
     if (!shouldExpunge && !shouldDeactivate) continue;
     if (left-- === 0) return setTimer(turn, "unreachable", turn.nowMs, { kind: "unreachableCheck" });

@@ -6,6 +6,7 @@ import { containerTaskIdOf, executorIdOf, taskIdOf } from "../model/task-id.ts";
 import type { App } from "../runspec/app/app.ts";
 import { endpointsOf } from "../runspec/pod/pod.ts";
 import type { Turn } from "../turn.ts";
+import { pinLaunch } from "./pin-hosts.ts";
 import { putInstance } from "./update-instance.ts";
 
 type Provisioned = Instance & { readonly task: Task };
@@ -37,6 +38,7 @@ export function provision(
     reservation,
   };
   putInstance(turn, next);
+  pinLaunch(turn, app);
   return next;
 }
 

@@ -8,7 +8,7 @@ export interface MoveRecord extends Pick<Move, "appId" | "instanceId" | "from" |
   /** When the move entered its current status. */
   readonly sinceMs: number;
   readonly timeoutMs: number;
-  /** Set from the status `starting` on. */
+  /** Set in the status `starting`, as soon as the app has room for an additional instance. */
   readonly replacementId?: string | undefined;
 }
 

@@ -2,6 +2,9 @@
 import type { App } from "../runspec/app/app.ts";
 import { isResident } from "../runspec/app/resident.ts";
 import { hasExternalVolume } from "../runspec/app/external-volumes.ts";
+import { staysWithHostData } from "../runspec/app/host-data.ts";
+import { writesNamedVolume } from "../runspec/app/named-mounts.ts";
+import type { Instance } from "./instance.ts";
 
 export interface ReplaceCounts {
   /** The target number of new instances. */
@@ -52,17 +55,23 @@ export function capacityBounds(wanted: number, strategy: Strategy, healthy: numb
   return strategy.isResident ? { minHealthy: minHealthy - 1, maxCapacity } : { minHealthy, maxCapacity: maxCapacity + 1 };
 }
 
-type Sizes = Pick<App, "container" | "upgradeStrategy" | "instanceNumbers" | "onEveryAgent">;
+type Sizes = Pick<App, "container" | "upgradeStrategy" | "instanceNumbers" | "onEveryAgent" | "labels">;
 
 /**
  * Returns the effective upgrade strategy. An external volume can be attached to only one instance, so the old instance is stopped
  * first regardless of the app's strategy.
  */
-export function strategyOf({ container, upgradeStrategy, instanceNumbers, onEveryAgent }: Sizes): Strategy {
+export function strategyOf(app: Sizes): Strategy {
+  const { container, upgradeStrategy, instanceNumbers, onEveryAgent } = app;
   if (container && hasExternalVolume(container)) return { minimumHealthCapacity: 0, maximumOverCapacity: 0 };
   // The replacement needs the instance number or the agent of the old instance, so it cannot start until the old instance is gone.
   if (instanceNumbers || onEveryAgent) return { ...upgradeStrategy, maximumOverCapacity: 0, isResident: true };
-  return isResident({ container }) ? { ...upgradeStrategy, isResident: true } : upgradeStrategy;
+  // As with Docker Compose, two versions of a service do not write to the same directory, unless the service has its own strategy.
+  const { minimumHealthCapacity, maximumOverCapacity, canary } = upgradeStrategy;
+  const isDefault = minimumHealthCapacity === 1 && maximumOverCapacity === 1 && !canary;
+  if ((isDefault || maximumOverCapacity === 0) && staysWithHostData(app))
+    return { ...upgradeStrategy, maximumOverCapacity: 0, isResident: true };
+  return isResident(app) || writesNamedVolume(app) ? { ...upgradeStrategy, isResident: true } : upgradeStrategy;
 }
 
 /**
@@ -94,6 +103,17 @@ export function replaceMoves(counts: ReplaceCounts, strategy: Strategy): Replace
   const killUnhealthy = Math.min(oldUnhealthy, Math.max(missingCapacity, surplus));
   const killHealthy = Math.min(oldHealthy, clamp(healthy - minHealthy));
   return { start, killHealthy, killUnhealthy, isDone: newReady >= wanted && oldHealthy + oldUnhealthy + oldDying === 0 };
+}
+
+/**
+ * How long an instance without checks must run before it counts as working. A task whose program is missing or has an invalid
+ * option exits within this time.
+ */
+const minUptimeMs = 2_000;
+
+/** Returns the time from which a running instance that has passed its checks may replace another instance. */
+export function provenAtMs({ healthChecks, readinessChecks }: App, { sinceMs }: Instance): number {
+  return healthChecks.length + readinessChecks.length > 0 ? 0 : sinceMs + minUptimeMs;
 }
 
 function clamp(value: number): number {

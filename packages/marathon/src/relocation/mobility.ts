@@ -1,6 +1,9 @@
+import { strategyOf } from "../model/replace.ts";
 import type { App } from "../runspec/app/app.ts";
 import { hasExternalVolume } from "../runspec/app/external-volumes.ts";
-import { hasOtherDockerVolume, hostDataOf, staysWithHostData } from "../runspec/app/host-data.ts";
+import { hasOtherDockerVolume, hostDataOf } from "../runspec/app/host-data.ts";
+import { hasNamedVolumes } from "../runspec/app/named-mounts.ts";
+import { isResident } from "../runspec/app/resident.ts";
 
 /** How an instance of an app can get to another machine. */
 export interface Mobility {
@@ -24,11 +27,11 @@ export interface Mobility {
  */
 export function mobilityOf(app: App, mayLeaveData = false): Mobility {
   const hostData = hostDataOf(app);
-  const hasVolumes = (app.container?.volumes ?? []).some((one) => one.persistent ?? ("named" in one && one.named));
+  const hasVolumes = isResident(app) || hasNamedVolumes(app);
   const hasExternal = hasExternalVolume(app.container ?? {});
   const facts = { hostData, isStateless: !hasVolumes && !hasExternal && hostData.length === 0 && !hasOtherDockerVolume(app) };
   if (app.onEveryAgent) return { method: "everyAgent", ...facts };
   if (hasVolumes) return { method: "persistentVolume", ...facts };
   if (hostData.length > 0 && !mayLeaveData) return { method: "hostData", ...facts };
-  return { method: app.instanceNumbers || hasExternal || staysWithHostData(app) ? "stopFirst" : "replace", ...facts };
+  return { method: hasExternal || strategyOf(app).isResident ? "stopFirst" : "replace", ...facts };
 }

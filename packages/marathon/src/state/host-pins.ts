@@ -1,7 +1,7 @@
 /** The stored record of the machines on which an app has host data. */
 export interface HostPin {
   readonly appId: string;
-  /** The app's host paths and local Docker volumes. */
+  /** The app's host paths and local Docker volumes. Empty if the data is in anonymous Docker volumes. */
   readonly paths: readonly string[];
   /** Oldest first. Empty after the app has been released, until it is launched again. */
   readonly hosts: readonly PinnedHost[];
@@ -16,8 +16,8 @@ export interface PinnedHost {
   readonly agentId: string;
   /** The number of instances that belong on the machine. */
   readonly instances: number;
-  /** Set from the start of a drain until the instances have returned. */
-  readonly isDrained?: true | undefined;
+  /** Set for an app that is pinned only until its instances have returned to this machine. */
+  readonly isHeld?: true | undefined;
 }
 
 /** Keyed by app ID. */

@@ -1,0 +1,97 @@
+/** Keeps the next instance of an app on a machine that has its host data. `instances/pin-hosts.ts` records the machines. */
+import { type AgentInfo, counts, hasLiveTask, type Instance, isNew } from "../model/instance.ts";
+import type { Mismatch } from "../model/mismatch.ts";
+import type { App } from "../runspec/app/app.ts";
+import { hostDataOf, isWithin, staysWithHostData } from "../runspec/app/host-data.ts";
+import { hasNamedVolumes } from "../runspec/app/named-mounts.ts";
+import { parentId } from "../runspec/path-id.ts";
+import type { HostPin, HostPins, PinnedHost } from "../state/host-pins.ts";
+import type { MarathonState } from "../state/marathon-state.ts";
+import { meetsConstraint } from "./constraints.ts";
+
+type PinState = Pick<MarathonState, "hostPins" | "instances">;
+export type Machine = Pick<AgentInfo, "agentId" | "host">;
+
+/** A machine keeps its host name if it gets a new agent ID, and its agent ID if it gets a new address. */
+export function isSameMachine(a: Machine, b: Machine | undefined): boolean {
+  return a.host === b?.host || a.agentId === b?.agentId;
+}
+
+export function hostDataMismatches(state: PinState, app: App, agent: Machine): Mismatch[] {
+  const isAllowed = requiredHostsOf(state, app)?.some((host) => isSameMachine(host, agent)) ?? true;
+  return isAllowed ? [] : [{ reason: "NoCorrespondingReservationFound" }];
+}
+
+/** Returns the machines on one of which the app's next instance must start, or undefined if it may start anywhere. */
+export function requiredHostsOf(state: PinState, app: App): readonly PinnedHost[] | undefined {
+  if (state.hostPins.size === 0) return undefined;
+  const pin = state.hostPins.get(app.id);
+  const hosts = pin && appliesTo(pin, app) ? pin.hosts.filter((host) => allowsHost(app, host)) : [];
+  if (hosts.length === 0) return inheritedHosts(state.hostPins, app);
+  const live = state.instances.ofApp(app.id).filter(occupiesHost);
+  // An update that starts its replacements first puts each of them next to an old instance.
+  const placed = live.length < app.instances ? live : live.filter((instance) => isNew(app, instance));
+  const countOn = countByMachine(placed);
+  const vacant: PinnedHost[] = [];
+  let missing = Math.max(1, app.instances - placed.length);
+  for (const host of hosts) {
+    const vacancies = host.instances - countOn(host);
+    if (vacancies <= 0) continue;
+    vacant.push(host);
+    if ((missing -= vacancies) <= 0) return vacant;
+  }
+  // The app has been scaled up. The replicas of a service share their data, unless the definition separates them.
+  if (!staysWithHostData(app)) return undefined;
+  const unused = hosts.filter((host) => countOn(host) === 0);
+  return unused.length > 0 ? unused : separatesInstances(app) ? undefined : hosts;
+}
+
+export function occupiesHost(instance: Instance): boolean {
+  return counts(instance) && hasLiveTask(instance);
+}
+
+export function countByMachine(instances: readonly Instance[]): (machine: Machine) => number {
+  const [byHost, byAgent] = [new Map<string | undefined, number>(), new Map<string | undefined, number>()];
+  for (const { agent } of instances) {
+    byHost.set(agent?.host, (byHost.get(agent?.host) ?? 0) + 1);
+    byAgent.set(agent?.agentId, (byAgent.get(agent?.agentId) ?? 0) + 1);
+  }
+  return ({ host, agentId }) => Math.max(byHost.get(host) ?? 0, byAgent.get(agentId) ?? 0);
+}
+
+/** A constraint that rules out a machine by its name is consent to leave the data there. */
+export function allowsHost({ constraints }: App, { host }: Machine): boolean {
+  return constraints.every((one) => !/^@?hostname$/.test(one[0] ?? "") || meetsConstraint(one, { host, attributes: [] }, []));
+}
+
+/** Returns the pins of the apps in the same group that have one of the paths, including removed apps. */
+export function pinsSharing(pins: HostPins, appId: string, paths: readonly string[]): HostPin[] {
+  const group = parentId(appId);
+  return [...pins.values()].filter(
+    (pin) => pin.appId.startsWith(group) && parentId(pin.appId) === group && overlaps(pin.paths, paths),
+  );
+}
+
+export function overlaps(some: readonly string[], others: readonly string[]): boolean {
+  return some.some((a) => others.some((b) => isWithin(a, b) || isWithin(b, a)));
+}
+
+/** A pin outlives the definition that needed it, in case that definition is deployed again. */
+function appliesTo({ paths, removedAtMs }: HostPin, app: App): boolean {
+  if (app.onEveryAgent) return false;
+  if (removedAtMs !== undefined) return staysWithHostData(app) && overlaps(paths, hostDataOf(app));
+  return paths.length === 0 || hostDataOf(app).length > 0;
+}
+
+/** A new or renamed service starts where another service of its project has the same data, unless something else places it. */
+function inheritedHosts(pins: HostPins, app: App): readonly PinnedHost[] | undefined {
+  if (!staysWithHostData(app) || app.constraints.some(([, operator]) => operator !== "UNIQUE")) return undefined;
+  if (pins.has(app.id) && hasNamedVolumes(app)) return undefined;
+  const sharing = pinsSharing(pins, app.id, hostDataOf(app)).filter(({ hosts }) => hosts.length > 0);
+  const usedUntilMs = ({ removedAtMs }: HostPin): number => removedAtMs ?? Number.MAX_SAFE_INTEGER;
+  return sharing.sort((a, b) => usedUntilMs(b) - usedUntilMs(a))[0]?.hosts;
+}
+
+function separatesInstances({ constraints, spread }: App): boolean {
+  return !!spread?.length || constraints.some(([, operator = ""]) => ["UNIQUE", "MAX_PER", "GROUP_BY"].includes(operator));
+}
