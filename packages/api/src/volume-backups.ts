@@ -9,6 +9,7 @@ export const volumeBackupSchema = object(
     volumes: array(string("A name."), "The volumes in the backup."),
     sizeBytes: number("The size of the data.").optional(),
     isScheduled: boolean("The backup schedule saved it."),
+    isFromOtherCluster: boolean("Another cluster saved it. A restore uses it only if the request has its ID.").optional(),
   },
   "A backup of volumes.",
 ).named("VolumeBackup");
@@ -18,6 +19,7 @@ export const volumeBackupListSchema = object(
     backups: array(volumeBackupSchema, "The backups that the caller may see, newest first."),
     hasRepository: boolean("Whether the cluster has a backup repository."),
     problem: string("Why the repository could not be read. The list is then the last one that was read.").optional(),
+    warnings: array(string("A sentence."), "For an administrator: what is wrong with the cluster's backups.").optional(),
   },
   "A list of volume backups.",
 ).named("VolumeBackupList");

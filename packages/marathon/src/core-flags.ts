@@ -2,6 +2,8 @@
 // code of the core.
 import { flag, inRange, portNumbers } from "@mesolite/base/flags";
 
+const keptBackups = { meaning: inRange(0, 100_000, "0 to 100000") };
+
 export const marathonCoreFlags = {
   autoscaleIntervalMs: flag(
     "autoscale_interval",
@@ -10,6 +12,12 @@ export const marathonCoreFlags = {
     "Interval in milliseconds at which Marathon measures and scales the apps that set autoscale",
     { meaning: inRange(1000, 3_600_000, "between 1000 and 3600000") },
   ),
+  backupRepository: flag("backup_repository", "string", undefined, "The restic repository for backups of volumes: s3:https://HOST/BUCKET, sftp:USER@HOST:/PATH, or a directory that all machines share"),
+  backupSchedule: flag("backup_schedule", "string", "0 3 * * *", "When volumes are backed up: a cron expression in UTC, or off"),
+  backupKeepLast: flag("backup_keep_last", "int", "7", "Number of latest backups of a volume to keep", keptBackups),
+  backupKeepDaily: flag("backup_keep_daily", "int", "7", "Number of days for which a volume's last backup is kept", keptBackups),
+  backupKeepWeekly: flag("backup_keep_weekly", "int", "4", "Number of weeks for which a volume's last backup is kept", keptBackups),
+  backupKeepMonthly: flag("backup_keep_monthly", "int", "6", "Number of months for which a volume's last backup is kept", keptBackups),
   daemonPorts: flag(
     "daemon_ports",
     "list",
