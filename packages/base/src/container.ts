@@ -103,13 +103,20 @@ export interface ContainerVolume {
   readonly isShared?: boolean;
   /** Whether the host path holds data that outlives tasks. If such a path is missing, the container must not start. */
   readonly isPersistent?: boolean;
-  /** For a pod's container: the root directory of the pod's persistent volume. `hostPath` is inside this directory. */
+  /** For a mount of a persistent volume of the task or its pod: the volume's directory. `hostPath` is inside this directory. */
   readonly persistentRoot?: string;
+  /** The rest of `hostPath` after `persistentRoot`, if the agent must create that directory and must not follow links to it. */
+  readonly subPath?: string;
   /**
    * The access that other containers have to the same persistent volume. Those containers may run as different users. Absent if
    * no other container uses the volume.
    */
   readonly otherUsers?: "read" | "write" | undefined;
+  /**
+   * Whether an empty persistent volume gets the files that the image has at its mount point. With either value, the volume keeps its
+   * owners and modes, like a Docker volume.
+   */
+  readonly copyImage?: boolean;
   /** The size limit of a persistent volume. */
   readonly sizeMiB?: number | undefined;
   readonly containerPath: string;
@@ -389,3 +396,33 @@ export const publishedPortsFileName = "published-ports";
  * executor's sandbox) to the volume's `copyImage`.
  */
 export const copyImageLabel = "MESOLITE_COPY_IMAGE";
+
+/** The body of an agent's `POST /images/inspect`. */
+export interface ImageQuery {
+  readonly image: string;
+  readonly pull: "never" | "missing" | "always";
+  /** A Docker config with credentials for the registry. */
+  readonly pullConfig?: string | undefined;
+}
+
+/** What an image declares. Its environment is left out, because it may contain credentials. */
+export interface ImageDetails {
+  readonly id: string;
+  readonly volumes: readonly string[];
+  /** Such as `5432/tcp`. */
+  readonly ports: readonly string[];
+  readonly healthCheck?: {
+    readonly test: readonly string[];
+    readonly intervalSeconds?: number | undefined;
+    readonly timeoutSeconds?: number | undefined;
+    readonly startPeriodSeconds?: number | undefined;
+    readonly retries?: number | undefined;
+  };
+}
+
+export type ImageReport =
+  | { readonly state: "found"; readonly image: ImageDetails }
+  | { readonly state: "missing" }
+  /** The work continues. Repeating the query returns its result. */
+  | { readonly state: "pending" }
+  | { readonly state: "failed"; readonly message: string };

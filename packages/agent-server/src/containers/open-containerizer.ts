@@ -35,6 +35,7 @@ export interface OpenedContainerizer {
   readonly fetches: () => FetchStatistics;
   /** Removes the unused images that this agent has pulled. @throws EngineError */
   readonly pruneImages: (excludedImages: readonly string[]) => Promise<void>;
+  readonly inspectImage: DockerContainerizer["inspectImage"];
   /** The isolators in effect. Undefined if the mesos containerizer is disabled. */
   readonly isolation: string | undefined;
   /** A warning that says why command tasks can exceed their resources. Undefined if they cannot. */
@@ -139,6 +140,8 @@ export async function openContainerizer(options: AgentOptions): Promise<OpenedCo
     containerizer: { ...all, recover, close },
     fetches: () => launching.fetcher.statistics,
     pruneImages: async (excludedImages) => backends.docker?.pruneImages(excludedImages),
+    inspectImage: async (query) =>
+      backends.docker?.inspectImage(query) ?? { state: "failed", message: "the agent runs no images" },
     isolation: chosen?.names,
     limitsWarning,
     resolverNote,

@@ -12,6 +12,7 @@ import type { CommandInfo, ContainerInfo, Resource, TaskInfo } from "@mesolite/w
 import { parentSandbox } from "../state/sandbox-path.ts";
 import { beforeKillOf } from "./check-probe.ts";
 import { executorOverheadMemMiB } from "./command-executor-info.ts";
+import { withCopyImage } from "./copy-image.ts";
 import { containerVolumes, dockerSpec } from "./docker-spec.ts";
 import { asDockerContainer } from "./engine-container.ts";
 import { type ContainerContext, containerEnvironment } from "./environment.ts";
@@ -57,7 +58,9 @@ export function containerSpec(given: LaunchRequest, context: SpecContext): Resul
   const isOwn = task !== given && task.command?.value !== undefined;
   const command = containerCommand(task.command, isOwn ? "mesos" : containerizer.value);
   if (!command.ok) return command;
-  const outer = { sharedDir: sharedDirOf(context), around: context.around };
+  const persistent = taskVolumes(task.resources ?? none, context.kept, context.config.workDir);
+  if (!persistent.ok) return persistent;
+  const outer = { sharedDir: sharedDirOf(context), around: context.around, persistent: persistent.value };
   const docker = containerizer.value === "docker" && task.container ? dockerSpec(task, task.container, outer) : ok(undefined);
   if (!docker.ok) return docker;
   const linux = containerizer.value === "mesos" && task.container ? linuxSettings(task.container) : ok(undefined);
@@ -65,10 +68,8 @@ export function containerSpec(given: LaunchRequest, context: SpecContext): Resul
   const wanted = task.container?.volumes;
   const volumes = containerizer.value === "mesos" && wanted ? containerVolumes(wanted, outer) : ok(none);
   if (!volumes.ok) return volumes;
-  const persistent = taskVolumes(task.resources ?? none, context.kept, context.config.workDir);
-  if (!persistent.ok) return persistent;
   const size = containerResources(task, context.kind === "command" ? executorOverheadMemMiB : 0);
-  return ok({
+  const spec: ContainerSpec = {
     containerId: context.containerId,
     parent: context.parentId,
     frameworkId: context.frameworkId,
@@ -91,7 +92,8 @@ export function containerSpec(given: LaunchRequest, context: SpecContext): Resul
     environment: containerEnvironment(task, context, containerizer.value),
     user: context.config.switchUser ? (nonEmpty(task.command?.user) ?? nonEmpty(context.framework.user)) : undefined,
     uris: fetchUris(task.command, context),
-  });
+  };
+  return ok(withCopyImage(spec, given, context.around));
 }
 
 /**

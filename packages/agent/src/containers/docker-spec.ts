@@ -15,11 +15,13 @@ import { linuxParameters } from "./linux-settings.ts";
 import type { Launchable } from "../state/task-run.ts";
 import { encryptedSecret } from "./secrets.ts";
 
-/** The parent of a nested container. */
+/** What the source of a volume can refer to. */
 interface ParentContext {
   /** The parent's sandbox, in which the tasks of a group share directories. */
   readonly sharedDir: string | undefined;
   readonly around: ContainerSpec | undefined;
+  /** The task's own persistent volumes. */
+  readonly persistent?: readonly ContainerVolume[];
 }
 
 /**
@@ -115,7 +117,10 @@ export function containerVolumes(volumes: readonly Volume[], context: VolumeCont
   return ok(result);
 }
 
-function containerVolume(volume: Volume, { driver: oldDriver, sharedDir, around }: VolumeContext): Result<ContainerVolume> {
+function containerVolume(
+  volume: Volume,
+  { driver: oldDriver, sharedDir, around, persistent = [] }: VolumeContext,
+): Result<ContainerVolume> {
   const base = { containerPath: volume.container_path, readOnly: volume.mode === "RO" };
   const source = volume.source;
   if (source?.secret) return ok({ containerPath: volume.container_path, readOnly: true, secret: encryptedSecret(source.secret) });
@@ -135,6 +140,8 @@ function containerVolume(volume: Volume, { driver: oldDriver, sharedDir, around 
       return err(`${subject}: '${path}' must be inside the task group's sandbox: use a relative path without '..'`);
     return ok({ ...base, ...(persistentHostPath(path, around) ?? { hostPath: `${sharedDir}/${path}`, isShared: true }) });
   }
+  if (source?.type === "SANDBOX_PATH" && source.sandbox_path?.type === "SELF")
+    return mountOfPersistent(base, source.sandbox_path.path, [...persistent, ...(around?.volumes ?? [])]);
   const hostPath = volume.host_path ?? (source?.type === "HOST_PATH" ? source.host_path?.path : undefined);
   if (hostPath === undefined) {
     return err(
@@ -148,6 +155,27 @@ function containerVolume(volume: Volume, { driver: oldDriver, sharedDir, around 
   }
   if (hostPath.split("/").includes("..")) return err(`Volume ${volume.container_path}: the host path must not contain '..'`);
   return ok({ ...base, hostPath });
+}
+
+/** Mounts a persistent volume, or a directory in it, at another path. */
+function mountOfPersistent(mount: ContainerVolume, path: string, volumes: readonly ContainerVolume[]): Result<ContainerVolume> {
+  const root = volumes.find(({ isPersistent, containerPath }) => isPersistent && `${path}/`.startsWith(`${containerPath}/`));
+  if (root?.hostPath === undefined || path.split("/").includes(".."))
+    return err(
+      `Volume ${mount.containerPath}: the sandbox path '${path}' must be in a persistent volume, and must not contain '..'`,
+    );
+  const names = path
+    .slice(root.containerPath.length)
+    .split("/")
+    .filter((name) => name !== "" && name !== ".");
+  return ok({
+    containerPath: mount.containerPath,
+    readOnly: mount.readOnly || root.readOnly,
+    hostPath: [root.hostPath, ...names].join("/"),
+    persistentRoot: root.hostPath,
+    otherUsers: root.otherUsers,
+    ...(names.length > 0 && { subPath: names.join("/") }),
+  });
 }
 
 /** If `path` is inside a persistent volume of the parent container, returns its location on the host. */

@@ -6,7 +6,7 @@ import { composeDefaultVolumeMiB, composeLimitedVolumesLabel, composeServiceLabe
 import { scalarTotal, isPersistentVolume } from "@mesolite/resources";
 import type { ExecutorInfo, TaskInfo } from "@mesolite/wire";
 
-/** Removes the limit from the volumes of a Compose service that were declared without a size. */
+/** Removes the limit from the per-instance volumes of a Compose service that were declared without a size. */
 export function withoutImpliedSizes(
   volumes: readonly ContainerVolume[],
   { labels }: Pick<TaskInfo, "labels">,
@@ -15,7 +15,7 @@ export function withoutImpliedSizes(
   if (label(composeServiceLabel) === undefined) return volumes;
   const limited = label(composeLimitedVolumesLabel)?.split("/") ?? [];
   return volumes.map((volume) =>
-    volume.sizeMiB === composeDefaultVolumeMiB && !limited.includes(volume.containerPath)
+    volume.sizeMiB === composeDefaultVolumeMiB && volume.otherUsers === undefined && !limited.includes(volume.containerPath)
       ? { ...volume, sizeMiB: undefined }
       : volume,
   );

@@ -1,5 +1,12 @@
 import { type ContainerVolume, err, ok, type Result } from "@mesolite/base";
-import { isPersistentVolume, isSameVolume, reservationRole, type Resource, type Resources } from "@mesolite/resources";
+import {
+  isPersistentVolume,
+  isSameVolume,
+  reservationRole,
+  type Resource,
+  type Resources,
+  unlimitedVolumeMiB,
+} from "@mesolite/resources";
 
 /**
  * Converts the persistent volumes among the resources of a task or executor to container volumes. On failure, returns a message
@@ -15,7 +22,8 @@ export function taskVolumes(resources: Resources, kept: Resources, workDir: stri
     const hostPath = volumePath(workDir, resource);
     // An executor and its first task may list the same volume.
     if (volumes.some((one) => one.hostPath === hostPath && one.containerPath === containerPath)) continue;
-    const volume = { hostPath, containerPath, readOnly: mode === "RO", isPersistent: true, sizeMiB: resource.scalar?.value };
+    const sizeMiB = resource.scalar?.value === unlimitedVolumeMiB ? undefined : resource.scalar?.value;
+    const volume = { hostPath, containerPath, readOnly: mode === "RO", isPersistent: true, sizeMiB };
     volumes.push(resource.shared ? { ...volume, otherUsers: "write" } : volume);
   }
   return ok(volumes);

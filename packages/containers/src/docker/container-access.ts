@@ -7,7 +7,7 @@ import { relative } from "node:path";
 import { type ContainerSpec, type ContainerVolume, ok, type Result, volumesOf } from "@mesolite/base";
 import { shareDirectory } from "../sandbox/access-group.ts";
 import { makeBelow, type Owner, withDirectory } from "../sandbox/directory-handle.ts";
-import { allowTraversal, ownVolumes, persistentDirectory, shareVolumes } from "../sandbox/persistent-volumes.ts";
+import { allowTraversal, assignGroups, ownVolumes, persistentDirectory, shareVolumes } from "../sandbox/persistent-volumes.ts";
 import { transferOwnership } from "../sandbox/transfer-ownership.ts";
 import { sourceOf } from "./create-body.ts";
 
@@ -17,13 +17,15 @@ export interface ContainerAccess {
   readonly user: string;
   /** The current owner of the sandbox. Undefined means the agent's user. */
   readonly sandboxOwner: Owner | undefined;
+  /** The directories of the volumes with `copyImage` that have no files. */
+  readonly emptyVolumes: ReadonlySet<string>;
   readonly signal: AbortSignal;
 }
 
 /** Call before the container is created. Returns the supplementary groups that the container needs. */
 export async function shareWithContainer({ spec, user }: ContainerAccess): Promise<Result<readonly number[]>> {
   if (knownUid(user) === 0) return ok([]);
-  const groups = await shareVolumes(volumesOf(spec), isRoot());
+  const groups = await (isRoot() ? assignGroups(volumesOf(spec)) : shareVolumes(volumesOf(spec), undefined));
   if (!groups.ok || isRoot()) return groups;
   return ok([shareDirectory(spec.sandboxDir, 0o070), ...groups.value]);
 }
@@ -33,7 +35,7 @@ export async function shareWithContainer({ spec, user }: ContainerAccess): Promi
  * @param readUsers reads the users of the image
  */
 export async function chownForContainer(
-  { spec, user, sandboxOwner, signal }: ContainerAccess,
+  { spec, user, sandboxOwner, emptyVolumes, signal }: ContainerAccess,
   readUsers: () => Promise<ReadonlyMap<string, number>>,
 ): Promise<Result<Owner | undefined>> {
   const volumes = volumesOf(spec);
@@ -50,8 +52,10 @@ export async function chownForContainer(
   // A new owner gets group 0. A group id from the image is not used, because it could match an unrelated group on the host.
   const owner = uid === sandboxOwner?.uid ? sandboxOwner : { uid, gid: 0 };
   if (owner !== sandboxOwner) await withDirectory(spec.sandboxDir, (directory) => transferOwnership(directory, owner, signal));
-  const owned = await ownVolumes(volumes, owner, signal);
+  const owned = await ownVolumes(volumes, owner, signal, emptyVolumes);
   if (!owned.ok) return owned;
+  const shared = await shareVolumes(volumes, uid);
+  if (!shared.ok) return shared;
   await createMountSources(spec.sandboxDir, volumes, owner);
   return ok(owner);
 }

@@ -139,6 +139,7 @@ function addVolumes(
   mappedSandbox: string,
 ): Result<void> {
   for (const volume of volumes) {
+    if (volume.subPath !== undefined) continue; // See `mountSubPaths`.
     if (volume.hostPath === undefined && volume.volumeName === undefined) {
       body.Volumes[volume.containerPath] = {};
       continue;

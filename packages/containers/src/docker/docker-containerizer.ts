@@ -13,6 +13,8 @@ import {
   type ContainerResources,
   type ContainerSpec,
   type ContainerUsage,
+  type ImageQuery,
+  type ImageReport,
   type RecoveredContainer,
   type Result,
   type SessionSpec,
@@ -47,6 +49,7 @@ import { openDockerSession, openDockerTerminal } from "./docker-session.ts";
 import { type StatsResponse, usageFrom, withNested } from "./docker-usage.ts";
 import { Engine } from "./engine.ts";
 import { ImageGc, type ImageGcOptions } from "./image-gc.ts";
+import { ImageInspector } from "./image-inspector.ts";
 import { probeNetwork } from "./network-probe.ts";
 import { ImagePuller } from "./pull.ts";
 import { recoverContainers } from "./recover-containers.ts";
@@ -55,6 +58,8 @@ import { engineStorage } from "./engine-storage.ts";
 import { RemoveLater } from "./remove-later.ts";
 import { readHomeConfig } from "./sandbox-config.ts";
 import { SharedCalls } from "./shared-calls.ts";
+import { releaseSubPaths } from "./sub-path-mounts.ts";
+import { VolumeSeeder } from "./volume-seeder.ts";
 
 export interface DockerContainerizerOptions {
   readonly runtimeDir: string;
@@ -96,6 +101,7 @@ export class DockerContainerizer implements Containerizer {
   readonly #removeLater: RemoveLater;
   readonly #imageGc: ImageGc | undefined;
   readonly #dependencies: DockerLaunchDependencies;
+  readonly #inspector: ImageInspector;
   readonly #isolation: DockerIsolation;
   readonly #containers = new Map<string, DockerContainer>();
   readonly #sessions = new OpenSessions();
@@ -124,6 +130,7 @@ export class DockerContainerizer implements Containerizer {
       onThrottled: (throttled) => this.#events.emitThrottled(throttled),
       onLimit: (containerId) => void this.kill(containerId, "SIGKILL"),
     });
+    const settings = { sandboxDirectory: options.sandboxDirectory, ownerTag: tag };
     this.#dependencies = {
       engine: this.#engine,
       socketPath: resolve(options.socketPath),
@@ -132,9 +139,11 @@ export class DockerContainerizer implements Containerizer {
       files: this.#files,
       launching,
       isolators: options.isolators,
-      settings: { sandboxDirectory: options.sandboxDirectory, ownerTag: tag },
+      settings,
+      seeder: new VolumeSeeder(this.#engine, settings, this.#removeLater),
       switchUser: options.switchUser && process.getuid?.() === 0,
     };
+    this.#inspector = new ImageInspector(this.#engine, this.#dependencies.puller);
   }
 
   /**
@@ -158,6 +167,10 @@ export class DockerContainerizer implements Containerizer {
   /** Removes the unused images that this agent has pulled. @throws EngineError */
   async pruneImages(excludedImages: readonly string[]): Promise<void> {
     await this.#imageGc?.prune(excludedImages);
+  }
+
+  inspectImage(query: ImageQuery): Promise<ImageReport> {
+    return this.#inspector.inspect(query);
   }
 
   async storage(containerId: string): Promise<EngineStorage | undefined> {
@@ -196,6 +209,7 @@ export class DockerContainerizer implements Containerizer {
       ok: false as const,
       error: error.message,
     }));
+    await releaseSubPaths(this.#files.subPathDirectory(spec.containerId));
     if (!launched.ok) {
       await this.#logs.remove(spec.containerId);
       // Remove the container, because the engine may have started it even though the launch failed. The wait has a timeout, so

@@ -19,6 +19,11 @@ export class DockerFiles {
     mkdirSync(`${this.#root}/${containerId}`, { recursive: true });
   }
 
+  /** This is outside the container's directory, which is removed with everything in it. */
+  subPathDirectory(containerId: string): string {
+    return `${this.#root}-subpaths/${containerId}`;
+  }
+
   exists(containerId: string): boolean {
     return existsSync(`${this.#root}/${containerId}`);
   }

@@ -22,12 +22,13 @@ import type { DockerFiles } from "./docker-files.ts";
 import { inspect } from "./docker-recovery.ts";
 import { type Engine, EngineError, type InspectResponse } from "./engine.ts";
 import { imageUsers } from "./image-users.ts";
-import { parseDockerConfig } from "./registry-auth.ts";
 import { parseImageName } from "./image-name.ts";
 import { adaptToPodman } from "./podman.ts";
 import type { ImageDefaults, ImagePuller } from "./pull.ts";
 import type { ContainerBody } from "./run-options.ts";
-import { readSandboxConfig, type SandboxConfig } from "./sandbox-config.ts";
+import { parsePullConfig, readSandboxConfig, type SandboxConfig } from "./sandbox-config.ts";
+import { mountSubPaths, ownSubPaths } from "./sub-path-mounts.ts";
+import type { VolumeSeeder } from "./volume-seeder.ts";
 
 export interface DockerLaunchDependencies {
   readonly engine: Engine;
@@ -36,6 +37,7 @@ export interface DockerLaunchDependencies {
   /** Returns the engine's default log driver. */
   readonly defaultLogDriver: () => Promise<string | undefined>;
   readonly puller: ImagePuller;
+  readonly seeder: VolumeSeeder;
   readonly files: DockerFiles;
   readonly launching: Launching;
   readonly isolators: readonly Isolator[];
@@ -95,14 +97,16 @@ export async function launchDocker(
     onUri,
   });
   if (!fetched.ok) return fetched;
-  const ownConfig = (): SandboxConfig => configOf(spec.docker?.pullConfig) ?? readSandboxConfig(sandbox.directory, user.value);
+  const ownConfig = (): SandboxConfig =>
+    parsePullConfig(spec.docker?.pullConfig) ?? readSandboxConfig(sandbox.directory, user.value);
   const image = await (spec.command.kind === "none"
     ? dependencies.puller.ensureHolder()
     : ensureImage(spec.docker, dependencies.puller, ownConfig, signal, progress));
   if (!image.ok) return image;
   const defaults = image.value || undefined; // A holder's image has no defaults.
   if (spec.docker.startsInSandbox && !defaults?.directory) body.value["WorkingDir"] = dependencies.settings.sandboxDirectory;
-  const access = defaults && { spec, user: userOf(body.value) || defaults.user, sandboxOwner: user.value, signal };
+  const emptyVolumes = await dependencies.seeder.seed(spec, parseImageName(spec.docker.image).full, signal);
+  const access = defaults && { spec, emptyVolumes, user: userOf(body.value) || defaults.user, sandboxOwner: user.value, signal };
   const groups = access ? await shareWithContainer(access) : ok([]);
   if (!groups.ok) return groups;
   addGroups(body.value, groups.value);
@@ -111,6 +115,12 @@ export async function launchDocker(
   progress({ kind: "starting" });
   for (const { Type, Source } of body.value.HostConfig.Mounts ?? [])
     if (Type === "bind" && !existsSync(Source)) await createMountSource(Source);
+  const subPaths = await mountSubPaths(
+    spec,
+    dependencies.files.subPathDirectory(spec.containerId),
+    dependencies.settings.sandboxDirectory,
+  );
+  if (subPaths.length > 0) (body.value.HostConfig.Mounts ??= []).push(...subPaths);
   limitEngineLog(body.value, await dependencies.defaultLogDriver());
   await adaptToPodman(body.value, dependencies.engine);
   const create = { method: "POST", path: "/containers/create", query: { name: container.name }, body: body.value } as const;
@@ -119,6 +129,7 @@ export async function launchDocker(
   if (access) {
     const owner = await chownForContainer(access, () => imageUsers(dependencies.engine, Id, signal));
     if (!owner.ok) return owner;
+    if (owner.value) await ownSubPaths(subPaths, owner.value.uid);
     await logs.add(spec, owner.value, rotation.value.value, source);
   }
   const attached = await within(attachTimeoutMs, (timeout) => unlessAborted(logs.open(spec.containerId), timeout), signal).catch(
@@ -172,19 +183,6 @@ async function ensureImage(
   });
   const pulled = await Promise.race([puller.pull(image, ownConfig()), cancelled]);
   return pulled.ok ? ok(await puller.defaultsOf(image)) : pulled;
-}
-
-/**
- * Parses the registry credentials in a task's `pullConfig` secret. If the task has one, no other configuration in the sandbox is
- * used.
- */
-function configOf(text: string | undefined): SandboxConfig | undefined {
-  if (text === undefined) return undefined;
-  try {
-    return { config: parseDockerConfig(text) };
-  } catch (error) {
-    return { warning: `the secret in pullConfig is not a valid Docker configuration: ${(error as Error).message}` };
-  }
 }
 
 /** The container has already started, so the outcome is "started" even if the inspect request fails. */

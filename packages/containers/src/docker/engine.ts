@@ -1,6 +1,6 @@
 /** A minimal client for the Docker Engine's HTTP API, over its unix socket. */
 import { type ClientRequest, type IncomingMessage, request } from "node:http";
-import { addAbortSignal, type Duplex } from "node:stream";
+import { addAbortSignal, type Duplex, Readable } from "node:stream";
 import { timedOutAfterMs, unlessAborted, within } from "../deadline.ts";
 import { networkErrorText } from "../probe/network-error.ts";
 
@@ -16,10 +16,10 @@ export class EngineError extends Error {
 }
 
 export interface EngineCall {
-  readonly method: "GET" | "POST" | "DELETE";
+  readonly method: "GET" | "POST" | "PUT" | "DELETE";
   readonly path: string;
   readonly query?: Readonly<Record<string, string>>;
-  /** Sent as JSON, except that a byte array is sent unchanged as a tar archive. */
+  /** Sent as JSON, except that a byte array or a stream is sent unchanged as a tar archive. */
   readonly body?: unknown;
   readonly headers?: Readonly<Record<string, string>>;
   readonly signal?: AbortSignal;
@@ -125,9 +125,12 @@ export class Engine {
   #request(call: EngineCall, failed: (error: EngineError) => void): ClientRequest {
     const query = call.query === undefined ? "" : `?${new URLSearchParams(call.query)}`;
     const isArchive = call.body instanceof Uint8Array;
-    const body = call.body === undefined ? undefined : isArchive ? (call.body as Uint8Array) : JSON.stringify(call.body);
+    const stream = call.body instanceof Readable ? call.body : undefined;
+    const body =
+      call.body === undefined || stream ? undefined : isArchive ? (call.body as Uint8Array) : JSON.stringify(call.body);
     const headers = {
       ...call.headers,
+      ...(stream && { "content-type": "application/x-tar" }),
       ...(body !== undefined && {
         "content-type": isArchive ? "application/x-tar" : "application/json",
         "content-length": Buffer.byteLength(body),
@@ -137,7 +140,9 @@ export class Engine {
     const sent = request({ socketPath: this.#socketPath, method, path: path + query, headers, signal, agent: false });
     sent.on("error", (error) => failed(this.#failed(error, signal)));
     sent.on("close", () => failed(this.#failed(new Error("the connection was closed without a response"), signal)));
-    return sent.end(body);
+    if (!stream) return sent.end(body);
+    stream.on("error", (cause) => sent.destroy(new EngineError(cause.message, undefined, { cause })));
+    return stream.pipe(sent);
   }
 
   /**
@@ -242,8 +247,10 @@ export interface InspectResponse {
     readonly ExitCode: number;
     readonly OOMKilled: boolean;
     readonly Error: string;
+    readonly StartedAt?: string;
     readonly FinishedAt: string;
   };
+  readonly Mounts?: readonly { readonly Name?: string; readonly Source: string; readonly Destination: string }[];
   readonly Config: { readonly StopSignal?: string; readonly Tty?: boolean; readonly Env?: readonly string[] };
   readonly HostConfig: {
     readonly NetworkMode?: string;

@@ -6,6 +6,7 @@ import { memoryLimitationOf, signalContainer } from "./docker-exit.ts";
 import type { DockerLaunchDependencies } from "./docker-launch.ts";
 import { classifyMissing, inspect, type KnownContainer, listMesosContainers, removeIfNotStarted } from "./docker-recovery.ts";
 import type { RemoveLater } from "./remove-later.ts";
+import { releaseSubPaths } from "./sub-path-mounts.ts";
 
 export interface RecoveryDependencies extends DockerLaunchDependencies {
   /** Recovered containers are added here. */
@@ -26,6 +27,7 @@ export async function recoverContainers(
   parts: RecoveryDependencies,
 ): Promise<ReadonlyMap<string, RecoveredContainer>> {
   await parts.launching.runner.clearTools();
+  for (const id of parts.files.list()) await releaseSubPaths(parts.files.subPathDirectory(id));
   const known = await listMesosContainers(parts.engine, parts.settings.ownerTag);
   const wanted = new Set(specs.map((spec) => spec.containerId));
   const recovered = new Map<string, RecoveredContainer>();

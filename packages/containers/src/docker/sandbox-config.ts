@@ -76,3 +76,16 @@ function openIfExists(path: string): number | undefined {
     throw error;
   }
 }
+
+/**
+ * Parses the registry credentials in a task's `pullConfig` secret. If the task has one, no other configuration in the sandbox is
+ * used.
+ */
+export function parsePullConfig(text: string | undefined): SandboxConfig | undefined {
+  if (text === undefined) return undefined;
+  try {
+    return { config: parseDockerConfig(text) };
+  } catch (error) {
+    return { warning: `the secret in pullConfig is not a valid Docker configuration: ${(error as Error).message}` };
+  }
+}

@@ -1,9 +1,9 @@
 /** Gives the user of a process container access to its volumes, and to the path that leads to its sandbox. */
 import { statSync } from "node:fs";
-import { type ContainerSpec, ok, type Result } from "@mesolite/base";
+import { type ContainerSpec, err, ok, type Result } from "@mesolite/base";
 import { isAccessGroup, shareDirectory } from "../sandbox/access-group.ts";
 import { guardedMode } from "../sandbox/guard-nested-sandboxes.ts";
-import { closeVolumes, ownVolumes, persistentDirectory, shareVolumes } from "../sandbox/persistent-volumes.ts";
+import { closeVolumes, ownVolumes, persistentDirectory, shareVolumes, withSubPath } from "../sandbox/persistent-volumes.ts";
 import { makeSharedVolumes, parentSandbox } from "../sandbox/shared-volumes.ts";
 import type { SystemUser } from "./system-user.ts";
 
@@ -22,8 +22,13 @@ export async function grantAccess(
   const isOwner = command.kind !== "none" && process.getuid?.() === 0;
   const owned = await (isOwner ? ownVolumes(volumes, user ?? { uid: 0, gid: 0 }, signal) : closeVolumes(volumes));
   if (!owned.ok) return owned;
+  try {
+    for (const volume of volumes) await withSubPath(volume, user);
+  } catch (error) {
+    return err((error as Error).message);
+  }
   if (!user || !isOwner) return ok(user);
-  const shared = await shareVolumes(volumes);
+  const shared = await shareVolumes(volumes, user.uid);
   return shared.ok ? ok(withGroups(user, [...groups, ...shared.value])) : shared;
 }
 

@@ -41,11 +41,18 @@ export async function withDirectory<T>(path: string, use: (stablePath: string) =
 
 /**
  * Creates the missing directories of `names` below `base`, with this owner and mode. Existing directories are not changed.
+ * @param use is called with a stable path of the last directory
  * @throws if a link or a file is in the way
  */
-export async function makeBelow(base: string, names: readonly string[], owner: Owner | undefined, mode: number): Promise<void> {
+export async function makeBelow(
+  base: string,
+  names: readonly string[],
+  owner: Owner | undefined,
+  mode: number,
+  use?: (directory: string) => Promise<void>,
+): Promise<void> {
   const [name, ...rest] = names;
-  if (name === undefined) return;
+  if (name === undefined) return use?.(base);
   const isNew = await mkdir(`${base}/${name}`, mode).then(
     () => true,
     () => false, // Ignore the error. If the directory does not already exist, `withDirectory` below reports the problem.
@@ -53,6 +60,6 @@ export async function makeBelow(base: string, names: readonly string[], owner: O
   await withDirectory(`${base}/${name}`, async (directory) => {
     if (isNew && owner) await chown(directory, owner.uid, owner.gid);
     if (isNew) await chmod(directory, mode); // Set the mode again, because mkdir applied the umask to it.
-    await makeBelow(directory, rest, owner, mode);
+    await makeBelow(directory, rest, owner, mode, use);
   });
 }

@@ -49,6 +49,18 @@ export async function dryRunWithCluster(
   }
 }
 
+/** Returns the first page of the agents that the master could offer in a role, or undefined if the request fails. */
+export async function activeAgents(
+  { masterUrl, frameworkId }: Pick<MarathonState, "masterUrl" | "frameworkId">,
+  role: string,
+  authorization: string | undefined,
+): Promise<readonly Offer[] | undefined> {
+  if (masterUrl === undefined || frameworkId === undefined) return undefined;
+  const endpoint = { url: `${clusterUrl(masterUrl)}/prospects`, authorization };
+  const capacity = await fetchCapacity(endpoint, frameworkId, role, 1).catch(() => undefined);
+  return capacity?.agents.map(({ offer }) => offer);
+}
+
 /** The master did not report the available capacity. */
 class MasterRequestError extends Error {
   readonly problem: WithoutProblem<MasterProblem>;

@@ -1,0 +1,32 @@
+import { array, enumOf, type Infer, integer, number, object, string } from "./schema.ts";
+
+const healthCheck = object(
+  {
+    test: array(string(), "`CMD` and the arguments, or `CMD-SHELL` and a shell command."),
+    intervalSeconds: number("The time between checks.").optional(),
+    timeoutSeconds: number("The time limit of a check.").optional(),
+    startPeriodSeconds: number("The time during which failures do not count.").optional(),
+    retries: integer("The number of failures that make a container unhealthy.").optional(),
+  },
+  "The `HEALTHCHECK`.",
+);
+
+export const imageInspectionSchema = object(
+  {
+    state: enumOf(["found", "pending", "failed"], "With `pending`, an agent is still pulling the image: repeat the request."),
+    message: string("Why the inspection failed.").optional(),
+    image: object(
+      {
+        id: string("The ID of the image."),
+        volumes: array(string(), "The paths of its `VOLUME` instructions."),
+        ports: array(string(), "The ports of its `EXPOSE` instructions, such as `5432/tcp`."),
+        healthCheck: healthCheck.optional(),
+      },
+      "What the image declares.",
+    ).optional(),
+    onlyOn: array(string(), "With `locate`: the hosts that have the image, if another agent failed to pull it.").optional(),
+  },
+  "The result of inspecting the image of an app.",
+).named("ImageInspection");
+
+export type ImageInspection = Infer<typeof imageInspectionSchema>;

@@ -1,0 +1,62 @@
+/**
+ * Mounts a subdirectory of a persistent volume. The engine follows links in a mount's source, and another user of the volume can
+ * replace the directory with one at any time. So the agent opens the directory without following links, and gives the engine a
+ * temporary bind mount of what it has opened.
+ */
+import { execFile } from "node:child_process";
+import { existsSync } from "node:fs";
+import { chown, mkdir, opendir, rmdir, stat } from "node:fs/promises";
+import { resolve } from "node:path";
+import { promisify } from "node:util";
+import { type ContainerSpec, volumesOf } from "@mesolite/base";
+import { systemPath } from "../process/system-program.ts";
+import { withSubPath } from "../sandbox/persistent-volumes.ts";
+
+type SubPathMount = Readonly<{ Type: "bind"; Source: string; Target: string; ReadOnly: boolean }>;
+
+/**
+ * An agent without root privileges cannot mount, and only checks the path.
+ * @param base a directory for the container that does not exist yet. Pass it to `releaseSubPaths` after the start.
+ * @throws an error with a user-facing message
+ */
+export async function mountSubPaths(spec: ContainerSpec, base: string, mappedSandbox: string): Promise<readonly SubPathMount[]> {
+  const volumes = volumesOf(spec).filter(({ subPath }) => subPath !== undefined);
+  const canMount = process.getuid?.() === 0;
+  if (volumes.length > 0 && canMount) {
+    await releaseSubPaths(base);
+    await mkdir(base, { recursive: true, mode: 0o700 });
+    // An engine that does not see the agent's mounts then fails to find the source, instead of mounting an empty directory.
+    await run("mount", "-n", "-t", "tmpfs", "-o", "mode=700,size=1m", "subpaths", base);
+  }
+  const mounts: SubPathMount[] = [];
+  for (const [i, volume] of volumes.entries()) {
+    const Source = canMount ? `${base}/${i}` : (volume.hostPath ?? "");
+    await withSubPath(volume, undefined, async (directory) => {
+      if (!canMount) return;
+      await mkdir(Source);
+      await run("mount", "-n", "--no-canonicalize", "--bind", directory.replace("self", String(process.pid)), Source);
+    });
+    mounts.push({ Type: "bind", Source, Target: resolve(mappedSandbox, volume.containerPath), ReadOnly: volume.readOnly });
+  }
+  return mounts;
+}
+
+/** Gives the directories that nobody has used yet to the container's user. */
+export async function ownSubPaths(mounts: readonly SubPathMount[], uid: number): Promise<void> {
+  for (const { Source, ReadOnly } of mounts) {
+    if (ReadOnly || (await stat(Source)).uid !== 0) continue;
+    const entries = await opendir(Source);
+    if ((await entries.read().finally(() => entries.close())) === null) await chown(Source, uid, -1);
+  }
+}
+
+/** Never removes files, because they would be those of a volume. */
+export async function releaseSubPaths(base: string): Promise<void> {
+  if (!existsSync(base)) return;
+  await run("umount", "-n", "--lazy", base).catch(() => undefined);
+  await rmdir(base).catch(() => undefined);
+}
+
+async function run(program: string, ...args: readonly string[]): Promise<void> {
+  await promisify(execFile)(program, args, { env: { PATH: systemPath(), LC_ALL: "C" }, timeout: 30_000 });
+}
