@@ -128,7 +128,8 @@ function reservedFor(resource: Resource, role: string, claim: Claim): Resource {
 
 function asVolume(reserved: Resource, appId: string, volume: ReservedVolume, principal: string | undefined): Resource {
   const persistence = { id: persistenceIdOf(appId, volume), principal };
-  return { ...reserved, disk: { ...reserved.disk, persistence, volume: { container_path: volume.containerPath, mode: "RW" } } };
+  const disk = { ...reserved.disk, persistence, volume: { container_path: volume.containerPath, mode: "RW" as const } };
+  return { ...reserved, disk, ...(volume.name !== undefined && { shared: {} }) };
 }
 
 function withoutVolume({ disk, shared: _, ...rest }: Resource): Resource {

@@ -12,12 +12,13 @@ type Owners = Pick<MarathonState, "volumes" | "instances">;
 
 /**
  * Returns the retained volumes that `app` can reuse. A volume is reusable if the app declares a volume with the same container
- * path. Size and type are ignored.
+ * path. Size and type are ignored. The copy that a move or a restore has left behind is outdated, and is never reused.
  */
-export function usableBy(app: App, { role, volumes }: RetainedVolumes): readonly ReservedVolume[] {
+export function usableBy(app: App, { role, reason, volumes }: RetainedVolumes): readonly ReservedVolume[] {
+  if (role !== app.role || reason === "moved" || reason === "replaced") return [];
   const paths = localVolumesOf(app).map(({ containerPath }) => containerPath);
   // If two volumes have the same path, choose the later one in the list, because it was used more recently.
-  return role === app.role ? paths.flatMap((path) => volumes.findLast(({ containerPath }) => containerPath === path) ?? []) : [];
+  return paths.flatMap((path) => volumes.findLast(({ containerPath, name }) => containerPath === path && !name) ?? []);
 }
 
 /** Returns the retained volumes that the next instances of an app will use. */
