@@ -26,6 +26,12 @@ const marathonPermissions: Permissions = {
     "resize_volumes",
     "unreserve_resources",
     "destroy_volumes",
+    "transfer_volumes",
+    // Marathon finishes drains, after it has checked that the caller has these permissions too.
+    "deactivate_agents",
+    "reactivate_agents",
+    "drain_agents",
+    "mark_agents_gone",
     // Marathon reads the following for its own callers: in explanations, in dry runs and in the web UI.
     "view_frameworks",
     "view_tasks",

@@ -83,6 +83,7 @@ const table = {
   mark_resource_providers_gone: providers,
   view_resource_providers: providers,
   prune_images: { member: "images", kind: "whole" },
+  transfer_volumes: { member: "volumes", kind: "whole", needsRule: true },
   view_apps: apps,
   create_apps: apps,
   update_apps: apps,
