@@ -147,12 +147,12 @@ function fraction(description: string): Schema<number> {
 export const upgradeStrategy = object(
   {
     minimumHealthCapacity: fraction("The fraction of the instances that must stay healthy during an update.").computedDefault(
-      "0 for an app with the label `MARATHON_SINGLE_INSTANCE_APP`, 0.5 with a persistent or external volume, and otherwise 1",
+      "0 for an app with the label `MARATHON_SINGLE_INSTANCE_APP`, 0.5 with a persistent, external or writable named volume, and otherwise 1",
     ),
     maximumOverCapacity: fraction(
       "How many additional instances may run during an update, as a fraction of the requested number of instances.",
     ).computedDefault(
-      "0 if there is a persistent volume, an external volume or the app label `MARATHON_SINGLE_INSTANCE_APP`, and otherwise 1",
+      "0 if there is a persistent, external or writable named volume or the app label `MARATHON_SINGLE_INSTANCE_APP`, and otherwise 1",
     ),
     deadlineSeconds: integer(
       "The time limit for a deployment. If a deployment takes longer, it fails and is rolled back. Mesolite only.",
@@ -245,7 +245,7 @@ const diskConstraints = array(
 export const persistentVolume = object(
   {
     type: diskType.lateDefault("root"),
-    size: natural("The size in MiB. It must be greater than 0."),
+    size: natural("The size in MiB. It must be greater than 0.").optional("no limit"),
     maxSize: natural("The maximum size of an acceptable disk, in MiB. Applies if `type` is `mount`.").optional(),
     profileName: text("The profile that the disk must have.").optional(),
     constraints: diskConstraints.lateDefault([]),
@@ -333,7 +333,7 @@ export const spread = array(
   .optional("spread over agents, unless Marathon runs with `--disable_spread_instances`");
 
 export const roleDefault =
-  "the name of the top-level group if that group sets `enforceRole`, otherwise `--mesos_role`. If this results in `*` and the definition has a persistent volume, the first segment of the ID is used instead";
+  "the name of the top-level group if that group sets `enforceRole`, otherwise `--mesos_role`. If this results in `*` and the definition has a persistent or named volume, the first segment of the ID is used instead. The users of named volumes of the root group get the role `volumes`";
 
 export const acceptedRolesDescription =
   "The resources to accept. List `*` to accept unreserved resources. List the value of `role` to accept resources that are reserved for that role.";

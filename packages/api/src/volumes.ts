@@ -14,18 +14,19 @@ export const volumeSchema = object(
     operationId: string("The operation that is working on the volume.").optional(),
     persistenceId: string("The Mesos persistence ID, which is the name of the directory on the agent."),
     appId: string(
-      "The app or pod that owns the volume. If the volume no longer has an owner, the app or pod that owned it last.",
+      "The app or pod that owns the volume. If the volume no longer has an owner, the app or pod that owned it last. For a named volume, its full name.",
     ),
     instanceId: string(
-      "The instance that owns the volume. If the volume no longer has an owner, the instance that owned it last.",
+      "The instance that owns the volume. If the volume no longer has an owner, the instance that owned it last. For a named volume, the ID of its reservation.",
     ),
-    containerPath: string("The path in the container."),
+    containerPath: string("The path in the container. For a named volume, the last segment of its name."),
     sizeMiB: number(
       "The size of the volume. For a volume that was retained by an older Mesolite release, this field is absent until the agent reports the size.",
     ).optional(),
     role: string("The role of the reservation."),
     agentId: string("The ID of the agent."),
     host: string("The host name of the agent."),
+    machine: string("The name of the agent's machine, in a cluster from `mesolite init`.").optional(),
     state: enumOf(
       ["in-use", "suspended", "retained", "deleting", "missing"],
       "The state of the volume. `in-use`: its instance is running or about to start. `suspended`: its app was scaled down. `retained`: it has no owner. `deleting`: its deletion was requested, but it has not been destroyed yet. `missing`: the agent does not have the volume.",

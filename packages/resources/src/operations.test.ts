@@ -157,7 +157,6 @@ it.each<[Result<Conversion>, string]>([
   [destroyConversion([reservedTo(disk(1), "a")]), "is not a persistent volume"],
   [growConversion(volume("v", 1, "a"), disk(1)), "cannot grow by disk:1, which is a different kind of disk"],
   [growConversion(volume("v", 1, "a"), reservedTo(disk(0), "a")), "must grow by more than zero"],
-  [growConversion({ ...volume("v", 1, "a"), ...shared }, reservedTo(disk(1), "a")), "is shared and cannot be resized"],
   [shrinkConversion(volume("v", 1, "a"), 1_000), "cannot shrink to zero: destroy it instead"],
   [shrinkConversion(mounted, 1_000), "occupies a whole device and cannot be resized"],
 ])("rejects an invalid operation with an error message: %#", (conversion, message) => {

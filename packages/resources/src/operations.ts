@@ -4,7 +4,7 @@ import type { Resource, Resources } from "./types.ts";
 import { addResources, containsResources, normalize, resourcesEqual, subtractResources, withScalarMillis } from "./algebra.ts";
 import { formatResource, formatResources } from "./format.ts";
 import { isDivisible } from "./identity.ts";
-import { isDynamicallyReserved, isPersistentVolume, isReserved, isRevocable, isShared } from "./predicates.ts";
+import { isDynamicallyReserved, isPersistentVolume, isReserved, isRevocable } from "./predicates.ts";
 import { resourceToPostRefinement, toPostRefinement } from "./refinement.ts";
 import { toMillis } from "./scalar.ts";
 
@@ -181,7 +181,6 @@ function volumeProblem(volume: Resource): string | undefined {
 
 function resizeProblem(volume: Resource): string | undefined {
   if (!isPersistentVolume(volume)) return `${nameOf(volume)} is not a persistent volume`;
-  if (isShared(volume)) return `${nameOf(volume)} is shared and cannot be resized`;
   return isDivisible(diskOf(volume).disk ?? {}) ? undefined : `${nameOf(volume)} occupies a whole device and cannot be resized`;
 }
 

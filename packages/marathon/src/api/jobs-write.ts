@@ -6,11 +6,12 @@ import { renderCause } from "../explain/messages.ts";
 import { scheduleJob } from "../jobs/cron-scheduler.ts";
 import { checkRunSize, type RunTooLarge } from "../jobs/run-size.ts";
 import { forgetJob, forgetRun, saveJob, saveMarks, saveRun } from "../jobs/save-jobs.ts";
-import { stopRunEarly, startRun } from "../jobs/start-run.ts";
+import { stopRunEarly, startRun, volumeRoleOf } from "../jobs/start-run.ts";
 import type { ApiResponse, ApiRequestEvent } from "../messages.ts";
 import { type ActiveRun, maxConcurrentRuns } from "../model/job-run.ts";
 import { unavailableSecrets } from "../model/stored-secret.ts";
 import { publishJob } from "../outbox/job-events.ts";
+import { forbiddenMount } from "../permissions/forbidden-mount.ts";
 import { invalid, type Refusal } from "../refusal.ts";
 import { forbiddenByPolicy, withDefaultUser } from "../permissions/app-policies.ts";
 import { forbiddenIfHidden } from "../permissions/conceal.ts";
@@ -20,10 +21,11 @@ import { forbidden, type Caller } from "../permissions/permissions.ts";
 import type { App } from "../runspec/app/app.ts";
 import { violation } from "../runspec/failure.ts";
 import { pathInJob, readJob, readRunPriority, readSchedule } from "../runspec/job/read-job.ts";
-import { jobPath, runSpecOf, shownJob } from "../runspec/job/run-spec.ts";
+import { jobPath, runSpecOf, shownJob, enforcedJobRole } from "../runspec/job/run-spec.ts";
 import { marksOf } from "../state/job-state.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import type { Turn } from "../turn.ts";
+import { mountConflict } from "../volumes/mount-conflicts.ts";
 import { flag, json, refusalResponse } from "./responses.ts";
 import { jobJson, runJson, scheduleJson } from "./job-json.ts";
 import { jobNotFound, runNotFound, scheduleNotFound } from "./jobs-read.ts";
@@ -105,10 +107,12 @@ function definitionRoute(wanted: Resolve, perform: Perform = putJob): { readonly
     const refusal =
       forbidden(state, request, before ? "update_apps" : "create_apps", path) ??
       forbiddenSecret(state, request, before && appOf(before), appOf(after)) ??
+      forbiddenMount(state, request, before && appOf(before), appOf(after)) ??
       forbiddenByPolicy(state.config, before && appOf(before), appOf(after), (field) =>
         pathInJob(field, after.run.ucr !== undefined),
       ) ??
-      forbiddenDependency(state, request, before && parentPaths(before), parentPaths(after));
+      forbiddenDependency(state, request, before && parentPaths(before), parentPaths(after)) ??
+      conflictingMount(state, change.value, appOf);
     return refusal ? err(refusal) : change;
   };
   return {
@@ -125,6 +129,15 @@ function definitionRoute(wanted: Resolve, perform: Perform = putJob): { readonly
       return json(jobDryRunPlan(change.value, lacking ? [renderCause(lacking, nowMs)] : []));
     },
   };
+}
+
+function conflictingMount(state: MarathonState, { before, after }: JobChange, appOf: (job: Job) => App): Refusal | undefined {
+  const withRole = (job: Job): App => {
+    const spec = appOf(job);
+    return { ...spec, role: enforcedJobRole(job.id, state.root.groups, state.config) ?? volumeRoleOf(state, job) ?? spec.role };
+  };
+  const conflict = mountConflict(state, before && withRole(before), withRole(after));
+  return conflict === undefined ? undefined : invalid([violation("/run/volumes", conflict)]);
 }
 
 function parentPaths({ dependencies }: Job): readonly string[] {

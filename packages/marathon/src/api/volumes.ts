@@ -4,33 +4,54 @@ import { err, ok, type Result } from "@mesolite/base";
 import { recordDeletion } from "../instances/volume-records.ts";
 import type { ReservedVolume } from "../model/reservation.ts";
 import type { Refusal } from "../refusal.ts";
-import { forbidden, viewOf } from "../permissions/permissions.ts";
+import { forbidden, viewOf, type CanView } from "../permissions/permissions.ts";
+import { jobPath } from "../runspec/job/run-spec.ts";
 import { absoluteId, isWithin } from "../runspec/path-id.ts";
 import type { Turn } from "../turn.ts";
 import { allVolumes } from "../volumes/list-volumes.ts";
-import { wipeInstance } from "../volumes/remove-volumes.ts";
+import { wipeInstance, deleteNamedVolume } from "../volumes/remove-volumes.ts";
 import { json, refusalResponse } from "./responses.ts";
 import { arrayPieces, objectPieces } from "./json-pieces.ts";
 import type { Preview, Read, Write } from "./request.ts";
 
-/** Lists persistent volumes. `?app=` restricts the list to one app, pod or group. */
+/** Lists persistent volumes. `?app=` restricts the list to the volumes that one app, pod or group owns or mounts. */
 export const listVolumes: Read = (state, _params, request) => {
   const canView = viewOf(state, request);
   const scope = absoluteId(request.query["app"]?.[0] ?? "/");
-  const volumes = [...allVolumes(state)].filter(({ appId }) => isWithin(appId, scope) && canView(appId));
+  const volumes = [...allVolumes(state)]
+    .filter(({ appId }) => canView(appId))
+    .map((volume) => withVisibleUsers(volume, canView))
+    .filter(({ appId, usedBy = [] }) => [appId, ...usedBy].some((id) => isWithin(pathOf(id), scope)));
   volumes.sort((a, b) => (a.persistenceId < b.persistenceId ? -1 : 1));
   const pieces = arrayPieces(volumes, (volume) => JSON.stringify(volume));
   return { status: 200, body: objectPieces<VolumeList>("volumes", pieces) };
 };
 
+function pathOf(userId: string): string {
+  return userId.startsWith("/") ? userId : jobPath(userId);
+}
+
+function withVisibleUsers(volume: Volume, canView: CanView): Volume {
+  return volume.usedBy ? { ...volume, usedBy: volume.usedBy.filter((id) => canView(pathOf(id))) } : volume;
+}
+
 function deletableVolume(...[state, [id = ""], request]: Parameters<Preview>): Result<Volume, Refusal> {
-  const volume = [...allVolumes(state)].find((one) => one.id === id || one.persistenceId === id);
+  const found = [...allVolumes(state)].find((one) => one.id === id || one.persistenceId === id);
+  const volume = found && withVisibleUsers(found, viewOf(state, request));
   if (!volume || !viewOf(state, request)(volume.appId))
     return err({ kind: "notFound", code: "volumeNotFound", message: `Volume '${id}' does not exist` });
   const refusal = forbidden(state, request, "delete_apps", volume.appId);
   if (refusal) return err(refusal);
+  if (volume.operationId !== undefined)
+    return err({
+      kind: "conflict",
+      code: "inUse",
+      message: `Volume '${id}' is in use by operation ${volume.operationId}. Wait for the operation, or cancel it`,
+    });
   if (volume.state !== "in-use") return ok(volume);
-  const message = `Volume '${id}' is in use by ${volume.appId}. Scale down ${volume.appId}, wipe instance ${volume.instanceId}, or delete ${volume.appId}`;
+  const message = volume.usedBy
+    ? `Volume ${volume.name} is in use by ${volume.usedBy.join(", ") || "a task"}. Stop or delete everything that mounts it, and wait for the tasks to end`
+    : `Volume '${id}' is in use by ${volume.appId}. Scale down ${volume.appId}, wipe instance ${volume.instanceId}, or delete ${volume.appId}`;
   return err({ kind: "conflict", code: "inUse", message });
 }
 
@@ -38,7 +59,9 @@ function deletableVolume(...[state, [id = ""], request]: Parameters<Preview>): R
  * Destroys a volume. If the volume belongs to a suspended instance, the instance is removed too, and its other volumes are
  * retained.
  */
-function destroy(turn: Turn, { id, instanceId }: Volume): void {
+function destroy(turn: Turn, { id, instanceId, name = "" }: Volume): void {
+  const record = turn.state.volumes.named.get(name);
+  if (record?.instanceId === instanceId) return deleteNamedVolume(turn, record);
   const isNamed = ({ uuid }: ReservedVolume): boolean => uuid === id;
   const instance = turn.state.instances.get(instanceId);
   const kept = turn.state.volumes.retained.get(instanceId);

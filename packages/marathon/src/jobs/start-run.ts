@@ -2,14 +2,20 @@ import type { JobDefinition as Job } from "@mesolite/api";
 import { hasLiveTask } from "../model/instance.ts";
 import { type ActiveRun, type JobRun, retryDeadlineMs } from "../model/job-run.ts";
 import { publishRun } from "../outbox/job-events.ts";
-import { enforcedJobRole, runSpecId } from "../runspec/job/run-spec.ts";
+import { enforcedJobRole, runSpecId, volumeNamesOfJob } from "../runspec/job/run-spec.ts";
 import { marksOf, specOfRun } from "../state/job-state.ts";
+import { roleOfVolume } from "../state/volume-users.ts";
 import { log, setTimer, type Turn } from "../turn.ts";
 import { saveMarks, saveRun } from "./save-jobs.ts";
 
+/** A job cannot set a role, so it follows its named volumes. */
+export function volumeRoleOf(state: Turn["state"], job: Job): string | undefined {
+  return volumeNamesOfJob(job).flatMap((name) => roleOfVolume(state, name) ?? [])[0];
+}
+
 /** Starts a run. From now on it is managed like an app with one instance for each rank. */
 export function startRun(turn: Turn, job: Job, due?: JobRun["due"], request?: Pick<JobRun, "owner" | "isOneOff">): ActiveRun {
-  const role = enforcedJobRole(job.id, turn.state.root.groups, turn.state.config);
+  const role = volumeRoleOf(turn.state, job) ?? enforcedJobRole(job.id, turn.state.root.groups, turn.state.config);
   const run: JobRun = {
     id: newRunId(turn, job.id),
     job,

@@ -2,9 +2,13 @@ import { capacityOn, instanceAmounts, limitOf, tasksThatFit } from "../matching/
 import { constraintValue, constraintValueOfInstance } from "../matching/constraint-value.ts";
 import { meetsConstraint } from "../matching/constraints.ts";
 import { avoidsGpuAgents, constraintMismatches, usesImage } from "../matching/match-offer.ts";
+import { isSameMachine, requiredHostsOf } from "../matching/pinned-hosts.ts";
 import { type PlacedInstance, placedInstances } from "../matching/placed-instances.ts";
+import { volumeObstacle } from "../matching/volume-obstacle.ts";
+import { VolumePlacement } from "../matching/volume-placement.ts";
 import type { AgentInfo } from "../model/instance.ts";
 import type { App } from "../runspec/app/app.ts";
+import { hasNamedVolumes } from "../runspec/app/named-mounts.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import type { EligibleAgents } from "../state/request-state.ts";
 
@@ -24,12 +28,14 @@ export class AgentSearch {
   readonly eligible = new Map<string, EligibleAgents>();
   /** Set if a result depends on the agents that Marathon knows, so that an outdated agent list would matter. */
   usesAgentList = false;
+  readonly volumes: VolumePlacement;
   readonly #state: MarathonState;
   #checks = 0;
   #hasNewResults = false;
 
   constructor(state: MarathonState) {
     this.#state = state;
+    this.volumes = new VolumePlacement(state);
   }
 
   get isExhausted(): boolean {
@@ -62,13 +68,18 @@ export class AgentSearch {
   agentIdsOf(app: App): readonly string[] | undefined {
     const { evacuations, agents: known, instances } = this.#state;
     const { agents, isRestricted } = this.#eligibleOf(app);
-    const isAnyAgent = !isRestricted && evacuations.size === 0;
+    const hasVolumes = hasNamedVolumes(app);
+    if (hasVolumes && volumeObstacle(this.#state, app)) return [];
+    const pinned = requiredHostsOf(this.#state, app);
+    const isAnyAgent = !isRestricted && !pinned && !hasVolumes && evacuations.size === 0;
     if (isAnyAgent && (agents.length > 0 || known.byId.size === 0)) return undefined;
     this.usesAgentList = true;
     if (agents.length === 0) return [];
     const placed = app.constraints.length > 0 ? placedInstances(this.#state, app) : [];
     this.#checks += app.constraints.length * instances.countOf(app.id);
     const tests = placed.length > 0 ? app.constraints.map((constraint) => testOf(constraint, placed)) : [];
+    if (hasVolumes) tests.push((agent) => this.volumes.allows(app, agent.agentId, agent));
+    if (pinned) tests.push((agent) => pinned.some((one) => isSameMachine(one, agent)));
     const ids: string[] = [];
     for (const { agent } of agents) {
       this.#checks += 0.1 + tests.length / 5;

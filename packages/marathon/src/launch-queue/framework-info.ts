@@ -51,6 +51,7 @@ export function frameworkInfo(state: MarathonState, roles: readonly string[]): F
       { type: "TASK_KILLING_STATE" },
       { type: "REGION_AWARE" },
       { type: "RESERVATION_REFINEMENT" },
+      { type: "SHARED_RESOURCES" },
       ...gpus,
       ...(state.acceptsRevocable ? [{ type: "REVOCABLE_RESOURCES" as const }] : []),
     ],

@@ -6,9 +6,11 @@ import { agentOfOffer } from "../instances/provision.ts";
 import { type Match, matchOffer } from "../matching/match-offer.ts";
 import type { PlacedInstance } from "../matching/placed-instances.ts";
 import type { App } from "../runspec/app/app.ts";
+import { hasNamedVolumes } from "../runspec/app/named-mounts.ts";
 import { queueEntry } from "../scaling/launch-backoff.ts";
-import { recordPartlyFitting, recordUnused, recordUsed } from "../state/offer-stats.ts";
+import { recordPartlyFitting, recordUsed } from "../state/offer-stats.ts";
 import type { Turn } from "../turn.ts";
+import { matchContextOf, recordMismatch } from "./match-context.ts";
 import { keyOf, launch, type MatchRound, moveToEnd, type OfferUse, scheduledOf, useOf } from "./use-offer.ts";
 
 /** The number of gangs at the head of a role's queue that are matched against offers. Each costs one attempt per offer. */
@@ -100,10 +102,23 @@ function planBehindEarlier(
   }
 }
 
-/** Fills one offer after the other, so that the gang uses few agents. */
 function planGang(turn: Turn, round: MatchRound, spec: App, uses: readonly OfferUse[]): Plan {
-  const { config, random, homeRegion } = turn.state;
-  const context = { config, random, homeRegion, nowMs: turn.nowMs };
+  if (!hasNamedVolumes(spec)) return fillOffers(turn, round, spec, uses);
+  // All users of a named volume run on one agent.
+  let members: Plan["members"] = [];
+  for (const use of uses) {
+    const plan = fillOffers(turn, round, spec, [use]);
+    if (plan.members.length === spec.instances) return plan;
+    plan.cancel();
+    if (plan.members.length > members.length) members = plan.members;
+  }
+  return { members, cancel: () => {} };
+}
+
+/** Fills one offer after the other, so that the gang uses few agents. */
+function fillOffers(turn: Turn, round: MatchRound, spec: App, uses: readonly OfferUse[]): Plan {
+  const first = matchContextOf(turn, round);
+  const later = { ...first, namedVolumes: undefined }; // The first member creates the named volumes.
   const { stats } = queueEntry(turn, spec.id);
   const members: Plan["members"][number][] = [];
   const placed: PlacedInstance[] = [];
@@ -114,9 +129,9 @@ function planGang(turn: Turn, round: MatchRound, spec: App, uses: readonly Offer
     checkpoints.push(pool.checkpoint());
     for (let fitted = 0; members.length < spec.instances; fitted++) {
       round.attempts++;
-      const result = matchOffer(spec, offer, pool, placed, context);
+      const result = matchOffer(spec, offer, pool, placed, members.length === 0 ? first : later);
       if (!result.ok) {
-        if (fitted === 0) recordUnused(stats, offer, result.mismatches, turn.nowMs);
+        if (fitted === 0) recordMismatch(stats, spec, offer, result.mismatches, turn.nowMs);
         else recordPartlyFitting(stats, offer);
         break;
       }

@@ -5,6 +5,7 @@ import { recordUnused, recordUsed } from "../state/offer-stats.ts";
 import type { Turn } from "../turn.ts";
 import { launchableCount } from "./launch-limit.ts";
 import { mayLaunch } from "./launchable-apps.ts";
+import { matchContextOf } from "./match-context.ts";
 import { canLaunchMore, launch, type MatchRound, placedOf, useOf } from "./use-offer.ts";
 
 /**
@@ -13,7 +14,6 @@ import { canLaunchMore, launch, type MatchRound, placedOf, useOf } from "./use-o
  */
 export function launchReplacements(turn: Turn, round: MatchRound): void {
   const { state, nowMs } = turn;
-  const { config, random, homeRegion } = state;
   for (const { appId, instanceId, to } of state.moves.active.values()) {
     const instance = state.instances.get(replacementIdOf(state.moves, appId) ?? "");
     const [app, entry] = [state.root.apps.get(appId), state.queue.get(appId)];
@@ -24,7 +24,7 @@ export function launchReplacements(turn: Turn, round: MatchRound): void {
       if (!canLaunchMore(turn, use)) continue;
       // Only the replacement may take the place of the old instance in a constraint, because the move can still fail.
       const others = placedOf(turn, round, app).filter(({ id }) => id !== instanceId);
-      const result = matchOffer(app, offer, use.pool, others, { config, random, nowMs, homeRegion });
+      const result = matchOffer(app, offer, use.pool, others, matchContextOf(turn, round));
       if (!result.ok) {
         recordUnused(entry.stats, offer, result.mismatches, nowMs);
         continue;

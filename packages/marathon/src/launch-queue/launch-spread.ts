@@ -3,10 +3,11 @@ import { EvenChoice } from "../matching/even-choice.ts";
 import { matchOffer } from "../matching/match-offer.ts";
 import type { App } from "../runspec/app/app.ts";
 import { queueEntry } from "../scaling/launch-backoff.ts";
-import { recordUnused, recordUsed } from "../state/offer-stats.ts";
+import { recordUsed } from "../state/offer-stats.ts";
 import { specOf } from "../state/spec-of.ts";
 import type { Turn } from "../turn.ts";
 import { launchSpecs } from "./launchable-apps.ts";
+import { matchContextOf, recordMismatch } from "./match-context.ts";
 import { canLaunchMore, keyOf, launch, moveToEnd, placedOf, type MatchRound, scheduledOf, useOf } from "./use-offer.ts";
 
 /**
@@ -36,7 +37,7 @@ function mayUseSpread({ state }: Turn, { id, spread }: App): boolean {
  */
 function launchEvenly(turn: Turn, round: MatchRound, app: App, fields: readonly string[], maxAttempts: number): boolean {
   const { state, nowMs } = turn;
-  const { config, random, homeRegion, matchProgress } = state;
+  const { matchProgress } = state;
   const scheduled = scheduledOf(turn, round, app);
   const key = keyOf(app);
   if (scheduled.length === 0 || state.launchTokens <= 0 || round.attempts > maxAttempts || matchProgress.isFinished(key))
@@ -57,12 +58,10 @@ function launchEvenly(turn: Turn, round: MatchRound, app: App, fields: readonly 
     if (!instance || !offer) break;
     const use = useOf(turn, round, offer);
     round.attempts++;
-    const result = canLaunchMore(turn, use)
-      ? matchOffer(app, offer, use.pool, placed, { config, random, nowMs, homeRegion })
-      : undefined;
+    const result = canLaunchMore(turn, use) ? matchOffer(app, offer, use.pool, placed, matchContextOf(turn, round)) : undefined;
     if (!result?.ok) {
       choice.drop(offer);
-      if (result && !used.has(offer.id.value)) recordUnused(stats, offer, result.mismatches, nowMs);
+      if (result && !used.has(offer.id.value)) recordMismatch(stats, app, offer, result.mismatches, nowMs);
       continue;
     }
     launch(turn, round, app, use, { instance, pool: use.pool }, result.match);

@@ -3,17 +3,19 @@ import { extendDiscovery } from "../every-agent/update-coverage.ts";
 import { agentOfOffer } from "../instances/provision.ts";
 import { freeShareOf, spreadsByDefault } from "../matching/even-choice.ts";
 import { matchOffer } from "../matching/match-offer.ts";
+import { VolumePlacement } from "../matching/volume-placement.ts";
 import type { Mismatch } from "../model/mismatch.ts";
 import type { App } from "../runspec/app/app.ts";
 import { isResident } from "../runspec/app/resident.ts";
 import { queueEntry } from "../scaling/launch-backoff.ts";
 import { addKnownAgent } from "../state/known-agents.ts";
-import { recordUnused, recordUsed } from "../state/offer-stats.ts";
+import { recordUsed } from "../state/offer-stats.ts";
 import { specOf } from "../state/spec-of.ts";
 import { recordOffer } from "../state/spread-state.ts";
 import { setTimer, type Turn } from "../turn.ts";
 import { launchedFrom } from "../versions/canaries.ts";
 import { reclaimVolumes } from "../volumes/reclaim-volumes.ts";
+import { resizeNamedVolumes } from "../volumes/resize-named.ts";
 import { discoverInOffer } from "../volumes/unowned-reservations.ts";
 import { type LaunchCandidate, candidatesWithVolumes } from "../volumes/reserved-launch.ts";
 import { coverAgent } from "./cover-agent.ts";
@@ -22,6 +24,7 @@ import { launchGangs } from "./launch-gangs.ts";
 import { launchReplacements } from "./launch-replacements.ts";
 import { launchSpread } from "./launch-spread.ts";
 import { launchableApps, launchSpecs } from "./launchable-apps.ts";
+import { matchContextOf, recordMismatch } from "./match-context.ts";
 import { isForOtherRole, skipIfTooSmall } from "./skip-small-offers.ts";
 import {
   appIdOfKey,
@@ -64,7 +67,7 @@ export function addOffers(turn: Turn, offers: readonly Offer[]): void {
     discoverInOffer(turn, offer);
     if (!state.agents.byId.has(offer.agent_id.value)) addKnownAgent(state.agents, agentOfOffer(offer));
     recordOffer(state.spread, offer, offer.allocation_info?.role ?? state.config.mesosRole);
-    if (reclaimVolumes(turn, offer)) continue;
+    if (reclaimVolumes(turn, offer) || resizeNamedVolumes(turn, offer)) continue;
     if (state.evacuations.has(offer.agent_id.value)) evacuated.push(offer);
     else if (state.offers.size < maxQueuedOffers) {
       state.offers.set(offer.id.value, offer);
@@ -95,6 +98,7 @@ export function processOffers(turn: Turn): void {
     covered: new Map(),
     agents: new Map(),
     uses: new Map(),
+    volumes: new VolumePlacement(turn.state),
     declined: [],
     resent: [],
     attempts: 0,
@@ -268,7 +272,7 @@ function launchFrom(turn: Turn, round: MatchRound, app: App, use: OfferUse, skip
   const stats = queueEntry(turn, app.id).stats;
   const before = launchCount(use);
   let unused: readonly Mismatch[] | undefined;
-  const { config, random, homeRegion } = state;
+  const context = matchContextOf(turn, round);
   const specs = launchSpecs(turn, app);
   for (const spec of specs) {
     const placed = placedOf(turn, round, spec);
@@ -276,7 +280,7 @@ function launchFrom(turn: Turn, round: MatchRound, app: App, use: OfferUse, skip
       if (!canLaunchMore(turn, use)) break;
       round.attempts++;
       const others = start.instance.reservation ? placed.filter(({ id }) => id !== start.instance.id) : placed;
-      const result = matchOffer(spec, offer, start.pool, others, { config, random, nowMs, homeRegion });
+      const result = matchOffer(spec, offer, start.pool, others, context);
       if (!result.ok) {
         unused ??= result.mismatches;
         if (start.pool === use.pool) break; // The remaining instances have the same requirements, so they would not fit either.
@@ -292,7 +296,7 @@ function launchFrom(turn: Turn, round: MatchRound, app: App, use: OfferUse, skip
   if (app.spread?.length) return void (round.attempts += attemptsPerSkip);
   if (!unused && specs.some((spec) => skippedBy.has(keyOf(spec)))) return;
   unused ??= isResident(app) ? [{ reason: "NoCorrespondingReservationFound" }] : undefined;
-  if (unused) recordUnused(stats, offer, unused, nowMs);
+  if (unused) recordMismatch(stats, app, offer, unused, nowMs);
 }
 
 /**

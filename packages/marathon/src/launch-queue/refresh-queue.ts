@@ -1,4 +1,5 @@
 import type { App } from "../runspec/app/app.ts";
+import { volumeNamesOf } from "../runspec/app/named-mounts.ts";
 import { delayLeftMs, queueEntry, validBackoff } from "../scaling/launch-backoff.ts";
 import { type Coverage, instancesOf } from "../state/coverage.ts";
 import { newOfferStats } from "../state/offer-stats.ts";
@@ -6,6 +7,7 @@ import { wantRevive } from "../state/revive-state.ts";
 import { specOf } from "../state/spec-of.ts";
 import type { Turn } from "../turn.ts";
 import { heldUpdateOf } from "../versions/canaries.ts";
+import { requestResize } from "../volumes/resize-named.ts";
 import { launchableCount } from "./launch-limit.ts";
 import { waitingSpecs } from "./launchable-apps.ts";
 
@@ -22,6 +24,7 @@ export function refreshQueue(turn: Turn, appId: string): void {
     state.queue.delete(appId);
     return;
   }
+  for (const name of volumeNamesOf(app)) requestResize(turn, name);
   const coverage = state.coverage.get(appId);
   if (coverage) return refreshVacancies(turn, app, coverage);
   const scheduled = state.instances.tallyOf(appId).scheduled;

@@ -8,6 +8,7 @@ import { placedInstances } from "../matching/placed-instances.ts";
 import { rankLabel, rankVariables, withLabels } from "../matching/rank-info.ts";
 import { launchGroup } from "../matching/task-group.ts";
 import { taskInfo } from "../matching/task-info.ts";
+import type { VolumePlacement } from "../matching/volume-placement.ts";
 import type { Instance } from "../model/instance.ts";
 import type { App } from "../runspec/app/app.ts";
 import { isResident } from "../runspec/app/resident.ts";
@@ -16,6 +17,7 @@ import { podOf } from "../runspec/pod/pod.ts";
 import { replacementIdOf } from "../state/move-state.ts";
 import type { Turn } from "../turn.ts";
 import { launchedFrom } from "../versions/canaries.ts";
+import { withNamedVolumes } from "../volumes/named-launch.ts";
 import { releaseFrom } from "../volumes/unowned-reservations.ts";
 import { markGoneIfVolumesOffered, reservedLaunchOf, type LaunchCandidate } from "../volumes/reserved-launch.ts";
 import { launchableCount } from "./launch-limit.ts";
@@ -33,6 +35,7 @@ export interface MatchRound {
   readonly agents: Map<string, RoleAgents>;
   /** Keyed by offer ID. */
   readonly uses: Map<string, OfferUse>;
+  readonly volumes: VolumePlacement;
   readonly declined: Offer[];
   readonly resent: Offer[];
   attempts: number;
@@ -103,7 +106,7 @@ export function launch(
   const instance = provision(turn, start.instance, app, offer, match, reserved?.reservation);
   operations.push(...(reserved?.operations ?? []));
   const enforceRole = enforceRoleOf(turn, app.id);
-  const fitted = reserved?.match ?? match;
+  const fitted = withNamedVolumes(turn, app, use, reserved?.match ?? match);
   const { config, random } = state;
   const pod = podOf(app);
   const job = state.jobs.runs.get(app.id)?.run.job;

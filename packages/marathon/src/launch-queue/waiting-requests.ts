@@ -8,7 +8,7 @@ import { isShortage, type Mismatch } from "../model/mismatch.ts";
 import { holderOf } from "../model/reservation.ts";
 import { portsOf } from "../runspec/app/app-ports.ts";
 import type { App } from "../runspec/app/app.ts";
-import { isResident } from "../runspec/app/resident.ts";
+import { isResident, reservedMiB } from "../runspec/app/resident.ts";
 import { replacementIdOf } from "../state/move-state.ts";
 import { specOf } from "../state/spec-of.ts";
 import type { Turn } from "../turn.ts";
@@ -32,6 +32,8 @@ export interface Demand {
   readonly replaces?: number;
   /** For an instance with a reservation, what it needs in addition. */
   readonly growth?: Amounts;
+  /** The root disk for the named volumes that the first launch creates. */
+  readonly volumesMiB?: number;
 }
 
 /** Returns the instances that wait only for free resources. The roles take turns, and each role's demands are in queue order. */
@@ -65,7 +67,19 @@ export function demandsOf(turn: Turn, search: AgentSearch): readonly Demand[] {
       }
       const agentIds = search.agentIdsOf(spec);
       if (agentIds?.length === 0 || (isGang && !search.hasRoomFor(spec, count))) continue;
-      add(name, { name, spec, count, isGang, agentIds, isJob: job !== undefined, replaces: surplusOf(turn, item.spec) });
+      const volumesMiB = search.volumes
+        .newVolumes(spec)
+        .reduce((sum, one) => sum + (one.type === "root" ? reservedMiB(one) : 0), 0);
+      add(name, {
+        name,
+        spec,
+        count,
+        isGang,
+        agentIds,
+        volumesMiB,
+        isJob: job !== undefined,
+        replaces: surplusOf(turn, item.spec),
+      });
     }
   }
   return [...demands.values()];
@@ -149,9 +163,22 @@ function* vacancyDemands(turn: Turn): Generator<Demand> {
 }
 
 /** Returns undefined for a task that needs no scalar resources. */
-export function requestOf({ name, spec, count, isGang, agentIds, isJob, replaces, growth }: Demand): Request | undefined {
+export function requestOf({
+  name,
+  spec,
+  count,
+  isGang,
+  agentIds,
+  isJob,
+  replaces,
+  growth,
+  volumesMiB,
+}: Demand): Request | undefined {
   const allocation_info = { role: spec.role };
-  const amounts = Object.entries(growth ?? instanceAmounts(spec));
+  const own = growth ?? instanceAmounts(spec);
+  // New volumes are needed only once. The other instances are requested when the first has chosen the agent.
+  const tasks = volumesMiB && !isGang ? 1 : count;
+  const amounts = Object.entries(volumesMiB ? { ...own, disk: (own["disk"] ?? 0) + Math.ceil(volumesMiB / tasks) } : own);
   if (amounts.length === 0) return undefined;
   const limit = maxPerAgent(spec);
   const resources = amounts.map(([name, value]): Resource => ({ name, type: "SCALAR", scalar: { value }, allocation_info }));
@@ -160,7 +187,7 @@ export function requestOf({ name, spec, count, isGang, agentIds, isJob, replaces
   const ids = agentIds?.map((value) => ({ value }));
   return {
     name,
-    count,
+    count: tasks,
     gang: isGang || undefined,
     resources,
     // Unlike `agent_ids`, `agent_id` tells the master that entries with the same name are separate requests.

@@ -2,7 +2,7 @@
 import type { Amounts } from "@mesolite/api";
 import { toMillis } from "@mesolite/resources";
 import type { App } from "../runspec/app/app.ts";
-import { localVolumesOf } from "../runspec/app/resident.ts";
+import { localVolumesOf, reservedMiB } from "../runspec/app/resident.ts";
 import type { KnownAgent, KnownAgents } from "../state/known-agents.ts";
 import { constraintValue } from "./constraint-value.ts";
 import { constraintMismatches, scalarNames, wantedAmount } from "./match-offer.ts";
@@ -10,7 +10,7 @@ import { constraintMismatches, scalarNames, wantedAmount } from "./match-offer.t
 /** Returns the scalar resources of one new instance, including its executor and its volumes on the root disk. */
 export function instanceAmounts(app: App): Amounts {
   const volumesMiB = localVolumesOf(app).reduce(
-    (sum, { persistent }) => sum + (persistent.type === "root" ? persistent.size : 0),
+    (sum, { persistent }) => sum + (persistent.type === "root" ? reservedMiB(persistent) : 0),
     0,
   );
   const amounts = scalarNames.map((name) => [name, wantedAmount(app, name) + (name === "disk" ? volumesMiB : 0)] as const);

@@ -9,6 +9,7 @@ import { hostnameOf, parentId } from "../runspec/path-id.ts";
 import { secretName } from "../runspec/secret-uses.ts";
 import { secretReference } from "../secrets/secret-values.ts";
 import type { TaskPlacement } from "./environment.ts";
+import { namedMount } from "./volume-mounts.ts";
 
 interface BoundPort {
   readonly host_port: number;
@@ -25,7 +26,7 @@ export function containerInfo(app: App, place: TaskPlacement, bridgeName: string
   if (!container) return undefined;
   const tty_info = app.tty ? {} : undefined;
   // Persistent volumes are passed in the task's resources instead.
-  const volumes = container.volumes.filter((volume) => !isLocalVolume(volume)).map((volume) => wireVolume(volume, app.secrets));
+  const volumes = container.volumes.filter((volume) => !isLocalVolume(volume)).map((volume) => wireVolume(volume, app));
   const linux_info = container.linuxInfo && wireLinuxInfo(container.linuxInfo);
   const ports: PortsOn = (network) => boundPorts(container, place, network);
   if (container.type === "DOCKER") {
@@ -104,10 +105,11 @@ function networkInfos(app: App, ports: PortsOn, bridgeName: string): readonly Ne
     }));
 }
 
-function wireVolume(volume: Volume, secrets: App["secrets"]): WireVolume {
+function wireVolume(volume: Volume, { id, secrets }: App): WireVolume {
   if (volume.secret !== undefined) return secretVolume(volume.containerPath, secretOf(secrets, volume.secret));
   if (volume.external) return wireExternal(volume);
-  return { mode: volume.mode ?? "RW", container_path: volume.containerPath, host_path: volume.hostPath };
+  const mount = { mode: volume.mode ?? "RW", container_path: volume.containerPath };
+  return volume.named ? namedMount(id, volume.named, mount, false) : { ...mount, host_path: volume.hostPath };
 }
 
 /** A volume that mounts the value of a secret as a file. */

@@ -1,11 +1,12 @@
 import type { MarathonConfig } from "../config.ts";
 import type { App } from "../runspec/app/app.ts";
+import { hasNamedVolumes } from "../runspec/app/named-mounts.ts";
 import { constraintValue, constraintValueOfInstance, type Place } from "./constraint-value.ts";
 import type { PlacedInstance } from "./placed-instances.ts";
 
 /** Whether the app is spread over agents without having a `spread` field. `spread: []` turns this off. */
-export function spreadsByDefault({ spread, onEveryAgent }: App, { spreadInstances }: MarathonConfig): boolean {
-  return spreadInstances && spread === undefined && !onEveryAgent;
+export function spreadsByDefault({ spread, onEveryAgent, container }: App, { spreadInstances }: MarathonConfig): boolean {
+  return spreadInstances && spread === undefined && !onEveryAgent && !hasNamedVolumes({ container });
 }
 
 /**

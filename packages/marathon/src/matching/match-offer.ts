@@ -1,15 +1,17 @@
-import type { Random } from "@mesolite/base";
+import { type Random, must } from "@mesolite/base";
 import { fromMillis, fullDiskAttribute, hasMarker, noImagesAttribute, noVolumesAttribute, toMillis } from "@mesolite/resources";
 import type { Offer, Resource } from "@mesolite/wire";
 import type { MarathonConfig } from "../config.ts";
 import { isShortage, type Mismatch, type ResourceShortfall } from "../model/mismatch.ts";
 import { portsOf } from "../runspec/app/app-ports.ts";
 import type { App, PersistentVolume } from "../runspec/app/app.ts";
-import { isResident } from "../runspec/app/resident.ts";
+import { hasNamedVolumes } from "../runspec/app/named-mounts.ts";
+import { isResident, reservedMiB } from "../runspec/app/resident.ts";
 import { constraintValue, constraintValueOfInstance, placeOfOffer, type Place } from "./constraint-value.ts";
 import { meetsConstraint } from "./constraints.ts";
 import { type DiskPlace, matchDisks } from "./disk-match.ts";
 import { reservedRole, unreserved, type OfferPool } from "./offer-pool.ts";
+import { hostDataMismatches } from "./pinned-hosts.ts";
 import type { PlacedInstance } from "./placed-instances.ts";
 import { matchPorts, type PortMatch } from "./port-match.ts";
 
@@ -20,8 +22,13 @@ export interface Match {
   readonly executorResources: readonly Resource[];
   /** The disk for each persistent volume that must be created. */
   readonly disks: readonly Resource[];
+  /** The disk for each named volume that must be created, by full name. */
+  readonly namedDisks?: ReadonlyMap<string, Resource> | undefined;
   readonly hostPorts: readonly (number | undefined)[];
 }
+
+/** A named volume that does not exist yet. */
+export type NewVolume = PersistentVolume & { readonly name: string };
 
 export type MatchResult =
   | { readonly ok: true; readonly match: Match }
@@ -34,6 +41,13 @@ export interface MatchContext {
   readonly nowMs: number;
   /** The master's region. Agents in other regions are used only by apps with a `@region` constraint. */
   readonly homeRegion?: string;
+  /** Keeps an app on the machines that have its host data. */
+  readonly hostData?: Parameters<typeof hostDataMismatches>[0];
+  /**
+   * Returns the named volumes that a launch would create, or undefined if the app's named volumes rule out the offer. Without this
+   * function, named volumes are ignored.
+   */
+  readonly namedVolumes?: ((app: App, offer: Offer) => readonly NewVolume[] | undefined) | undefined;
 }
 
 /**
@@ -51,8 +65,14 @@ export function matchOffer(
 ): MatchResult {
   const offered = offer.allocation_info?.role ?? app.role;
   if (offered !== app.role) return refuse([{ reason: "UnfulfilledRole", wanted: app.role, offered }]);
+  if (context.hostData && pool.instanceId === undefined) {
+    const elsewhere = hostDataMismatches(context.hostData, app, { agentId: offer.agent_id.value, host: offer.hostname });
+    if (elsewhere.length > 0) return refuse(elsewhere);
+  }
   const roles = usableRoles(app, pool);
-  const volumes = pool.lackingVolumes(app).map(({ persistent }) => persistent);
+  const named = context.namedVolumes && hasNamedVolumes(app) ? context.namedVolumes(app, offer) : [];
+  if (!named) return refuse([{ reason: "NoCorrespondingReservationFound" }]);
+  const volumes = [...named, ...pool.lackingVolumes(app).map(({ persistent }) => persistent)];
   // Mesos does not let a task mix revocable and regular CPUs.
   const isRevocable = app.revocable === true && pool.hasRevocableCpus(app.cpus);
   const regular = isRevocable ? { ...app, cpus: 0 } : app;
@@ -70,9 +90,12 @@ export function matchOffer(
     ...pool.takePorts(hostPortsOf(ports), roles),
   ];
   const executorResources = takeScalars(app, pool, roles, executorAmountOf);
+  const taken = takeDisks(volumes, pool, disks.places);
+  const namedDisks =
+    named.length > 0 ? new Map(named.map(({ name }, i) => [name, must(taken[i], "disk of a volume")])) : undefined;
   return {
     ok: true,
-    match: { resources, executorResources, disks: takeDisks(volumes, pool, disks.places), hostPorts: ports.hostPorts },
+    match: { resources, executorResources, disks: taken.slice(named.length), namedDisks, hostPorts: ports.hostPorts },
   };
 }
 
@@ -87,7 +110,7 @@ export function agentMismatches(app: App, offer: Offer, placed: readonly PlacedI
 }
 
 export function volumeSupportMismatches(app: App, offer: Offer): Mismatch[] {
-  return hasMarker(offer, noVolumesAttribute) && isResident(app)
+  return hasMarker(offer, noVolumesAttribute) && (isResident(app) || hasNamedVolumes(app))
     ? [{ reason: "NoCorrespondingReservationFound", needsUpgrade: true }]
     : [];
 }
@@ -104,7 +127,7 @@ function takeDisks(volumes: readonly PersistentVolume[], pool: OfferPool, places
   const left = [...places];
   return volumes.flatMap((volume) => {
     const place = isOnOwnDisk(volume) ? left.shift() : undefined;
-    return place ? pool.takeDisk(place.disk, place.sizeMiB) : pool.take("disk", volume.size, new Set([unreserved]));
+    return place ? pool.takeDisk(place.disk, place.sizeMiB) : pool.take("disk", reservedMiB(volume), new Set([unreserved]));
   });
 }
 
@@ -203,9 +226,9 @@ export function wantedAmount(app: App, name: ScalarName): number {
 }
 
 function shortfalls(app: App, pool: OfferPool, roles: ReadonlySet<string>, volumes: readonly PersistentVolume[]): Mismatch[] {
-  const forVolumes = volumes.reduce((sum, volume) => (isOnOwnDisk(volume) ? sum : sum + volume.size), 0);
+  const forVolumes = volumes.reduce((sum, volume) => (isOnOwnDisk(volume) ? sum : sum + reservedMiB(volume)), 0);
   return scalars.flatMap(([name, reason]) => {
-    const wanted = wantedAmount(app, name) + (name === "disk" ? forVolumes : 0);
+    const wanted = wantedAmount(app, name) + (name === "disk" && roles.has(unreserved) ? forVolumes : 0);
     const available = pool.available(name, roles);
     if (wanted > available) return [{ reason, wanted, available }];
     // A new volume needs unreserved disk. Spare disk in the instance's existing reservation cannot be used for it.

@@ -26,6 +26,7 @@ import { wireEnvironment } from "./environment.ts";
 import type { Match } from "./match-offer.ts";
 import { type PodPlacement, podEnvironment } from "./pod-environment.ts";
 import { wireLabels } from "./task-info.ts";
+import { copyImageLabels, namedMount } from "./volume-mounts.ts";
 
 /**
  * Builds the LAUNCH_GROUP operation for a pod instance. Each container is a task, and the Mesos default executor holds the
@@ -119,7 +120,7 @@ function containerTask(
     },
     check: container.check && generalCheck(container.check, portOf),
     kill_policy: graceSeconds === undefined ? undefined : { grace_period: { nanoseconds: graceSeconds * 1e9 } },
-    labels: wireLabels(container.labels),
+    labels: wireLabels({ ...container.labels, ...copyImageLabels(pod.id, pod.volumes) }),
     limits:
       limits.length === 0
         ? undefined
@@ -177,6 +178,7 @@ function containerInfo(pod: Pod, { image, volumeMounts, tty, linuxInfo }: PodCon
     if (!volume) return [];
     if (volume.secret !== undefined) return [secretVolume(mountPath, secretOf(pod.secrets, volume.secret))];
     const base = { container_path: mountPath, mode: readOnly ? ("RO" as const) : ("RW" as const) };
+    if (volume.named) return [namedMount(pod.id, volume.named, base, true)];
     if (volume.host !== undefined) return [{ ...base, host_path: volume.host }];
     return [{ ...base, source: { type: "SANDBOX_PATH", sandbox_path: { type: "PARENT", path: name } } }];
   });

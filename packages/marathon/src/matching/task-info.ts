@@ -12,6 +12,7 @@ import { containerInfo } from "./container-info.ts";
 import { environmentOf, type TaskPlacement, wireEnvironment } from "./environment.ts";
 import { generalCheckInfo, mesosHealthCheck } from "./health-info.ts";
 import type { Match } from "./match-offer.ts";
+import { copyImageLabels } from "./volume-mounts.ts";
 
 /** Builds the TaskInfo that launches one task of an app with the matched resources. */
 export function taskInfo(
@@ -37,6 +38,7 @@ export function taskInfo(
   const path = executorPath(app, config);
   const executor =
     path === undefined ? undefined : customExecutor(app, path, taskId, command, container, match.executorResources);
+  const volumes = app.container?.volumes.map((volume) => ({ ...volume, name: volume.containerPath })) ?? [];
   const task: TaskInfo = {
     name: hostnameOf(app.id),
     task_id: { value: taskId },
@@ -45,7 +47,7 @@ export function taskInfo(
     health_check: mesosHealthCheck(app, place),
     check: generalCheckInfo(app, place),
     kill_policy,
-    labels: wireLabels({ ...app.labels, ...beforeKillLabels(app) }),
+    labels: wireLabels({ ...app.labels, ...beforeKillLabels(app), ...copyImageLabels(app.id, volumes) }),
     discovery: discoveryInfo(app, place),
     limits: limits(app),
     ...(executor ? { executor } : { command, container }),

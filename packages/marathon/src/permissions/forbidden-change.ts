@@ -8,6 +8,7 @@ import { forbiddenByPolicy } from "./app-policies.ts";
 import { concealed, forbiddenMember, type Requester } from "./conceal.ts";
 import { forbiddenClaim } from "./forbidden-claims.ts";
 import { forbiddenDependency } from "./forbidden-dependency.ts";
+import { forbiddenMount } from "./forbidden-mount.ts";
 import { forbiddenCertificate, forbiddenSecret } from "./forbidden-secrets.ts";
 import type { MarathonAction } from "./permissions.ts";
 import { forbiddenGrowth } from "./within-quota.ts";
@@ -48,6 +49,7 @@ export function forbiddenChange(
     const { before, after } = apps[id] ?? {};
     const refusal =
       forbiddenSecret(state, caller, before, after) ??
+      forbiddenMount(state, caller, before, after) ??
       forbiddenCertificate(state, caller, before, after) ??
       forbiddenByPolicy(state.config, before, after) ??
       forbiddenGrowth(state, caller, before, after) ??

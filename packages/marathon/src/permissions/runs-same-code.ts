@@ -1,6 +1,6 @@
 import type { App } from "../runspec/app/app.ts";
 import { inCurrentFormat } from "../runspec/app/read-app.ts";
-import { isSameConfig } from "../runspec/app/same-config.ts";
+import { isSameConfig, backupsOf } from "../runspec/app/same-config.ts";
 import type { Pod } from "../runspec/pod/pod.ts";
 import { inRole } from "../runspec/team-role.ts";
 
@@ -9,9 +9,15 @@ import { inRole } from "../runspec/team-role.ts";
  * field counts as a change to the code that runs, so fields that are added later are covered by default.
  */
 export function runsSameCode(before: App, changed: App): boolean {
+  if (backupCommandsOf(before) !== backupCommandsOf(changed)) return false;
   const after = inRole(changed, before.role);
   const resized = after.pod && before.pod ? { ...after, pod: podSizedAs(after.pod, before.pod) } : appSizedAs(after, before);
   return isSameConfig(before, resized) || isSameConfig(inCurrentFormat(before), inCurrentFormat(resized));
+}
+
+/** These commands run in the containers, although changing them restarts nothing. */
+function backupCommandsOf(app: App): string {
+  return JSON.stringify(backupsOf(app).map(({ before, after }) => [before, after]));
 }
 
 const sizeAndRolloutFields = [

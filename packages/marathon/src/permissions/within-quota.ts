@@ -2,6 +2,7 @@
 import type { AppPolicy } from "@mesolite/http-api";
 import type { Forbidden } from "../refusal.ts";
 import type { App } from "../runspec/app/app.ts";
+import { hasNamedVolumes } from "../runspec/app/named-mounts.ts";
 import { isResident } from "../runspec/app/resident.ts";
 import { teamRoleOf } from "../runspec/team-role.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
@@ -37,7 +38,7 @@ export function forbiddenGrowth(
   before: App | null | undefined,
   after: App | null | undefined,
 ): Forbidden | undefined {
-  if (!after || !isResident(after)) return undefined;
+  if (!after || !(isResident(after) || hasNamedVolumes(after))) return undefined;
   const role = teamRoleOf(state.config, after.id) ?? after.role;
   if (role === after.role || !forbidden(state, caller, "update_apps", "/")) return undefined;
   if (before) {
@@ -57,9 +58,22 @@ function maxInstancesOf({ instances, autoscale, onEveryAgent }: App): number {
   return onEveryAgent ? Infinity : Math.max(instances, autoscale?.maxInstances ?? 0);
 }
 
-function sizesOf({ cpus, mem, disk, gpus, networkBandwidth, executorResources, resourceLimits, pod }: App): readonly number[] {
-  const limits = pod ? pod.containers.map((container) => container.resourceLimits) : [resourceLimits];
+function sizesOf({
+  cpus,
+  mem,
+  disk,
+  gpus,
+  networkBandwidth,
+  executorResources,
+  resourceLimits,
+  pod,
+  container,
+}: App): readonly number[] {
+  const limits = pod ? pod.containers.map((one) => one.resourceLimits) : [resourceLimits];
+  const volumes = container?.volumes.flatMap(({ persistent, named }) => persistent ?? named ?? []) ?? [];
   return [
+    volumes.reduce((sum, { size = 0 }) => sum + size, 0),
+    volumes.filter(({ size }) => size === undefined).length,
     ...[cpus, mem, disk, gpus, networkBandwidth, executorResources?.cpus, executorResources?.mem, executorResources?.disk],
     ...limits.flatMap((limit) => [limit?.cpus, limit?.mem]),
   ].map((size = 0) => (size === "unlimited" ? Infinity : size));

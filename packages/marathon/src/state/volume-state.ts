@@ -1,5 +1,6 @@
 import type { AgentInfo, Instance } from "../model/instance.ts";
 import { confirmedVolumes, type ReservedVolume } from "../model/reservation.ts";
+import { VolumeReports } from "./volume-reports.ts";
 
 /** Persistent volumes that were created for one instance. The labels of their reservation name that instance. */
 export interface InstanceVolumes {
@@ -50,10 +51,52 @@ export interface NamedVolumeRecord extends InstanceVolumes {
   readonly volumes: readonly [ReservedVolume];
   /** The configurations that were launched with the volume and may still have tasks. Their definitions may be gone. */
   readonly mountedBy?: readonly VolumeMounter[];
+  /** Tasks that have no instance any more, and may still be writing. No writer is launched until the master reports their end. */
+  readonly strayTaskIds?: readonly string[] | undefined;
 }
 
 export interface VolumeMounter extends Pick<Instance, "appId" | "configVersion"> {
   readonly isWritable: boolean;
+}
+
+/** Named volumes by full name, and by the apps and runs in `mountedBy`. */
+export class NamedIndex extends Map<string, NamedVolumeRecord> {
+  readonly #byMounter = new Map<string, Set<string>>();
+
+  override set(name: string, record: NamedVolumeRecord): this {
+    this.#forget(name);
+    for (const { appId } of record.mountedBy ?? [])
+      this.#byMounter.set(appId, (this.#byMounter.get(appId) ?? new Set<string>()).add(name));
+    return super.set(name, record);
+  }
+
+  override delete(name: string): boolean {
+    this.#forget(name);
+    return super.delete(name);
+  }
+
+  mountedBy(appId: string): readonly NamedVolumeRecord[] {
+    return [...(this.#byMounter.get(appId) ?? [])].flatMap((name) => this.get(name) ?? []);
+  }
+
+  #forget(name: string): void {
+    for (const { appId } of this.get(name)?.mountedBy ?? []) {
+      const names = this.#byMounter.get(appId);
+      if (names?.delete(name) && names.size === 0) this.#byMounter.delete(appId);
+    }
+  }
+}
+
+/** The latest attempt to give a named volume another size. */
+export interface NamedResize {
+  readonly uuid: string;
+  readonly sizeMiB: number;
+  /** Whether the users are kept stopped. */
+  readonly isHolding: boolean;
+  /** How often the users have been stopped for this size. */
+  readonly stops: number;
+  /** When the operation was first sent during this stop. */
+  readonly sentAtMs?: number | undefined;
 }
 
 /** Retained volumes by instance id and by app. */
@@ -82,7 +125,12 @@ export class RetainedIndex extends Map<string, RetainedVolumes> {
 /** Everything about persistent volumes that is not part of an instance. Maps are keyed by instance id, unless noted. */
 export interface VolumeState {
   /** Keyed by full name. */
-  readonly named: Map<string, NamedVolumeRecord>;
+  readonly named: NamedIndex;
+  /** Keyed by full name. This map is not stored. */
+  readonly resizes: Map<string, NamedResize>;
+  readonly reports: VolumeReports;
+  /** Whether a poll has ended, so that the named volumes that the store does not know have been found. */
+  hasPolled: boolean;
   readonly retained: RetainedIndex;
   readonly deletions: Map<string, VolumeDeletion>;
   /**
@@ -111,8 +159,13 @@ export function newVolumeState(
 ): VolumeState {
   const index = new RetainedIndex();
   for (const one of retained) index.set(one.instanceId, one);
+  const byName = new NamedIndex();
+  for (const record of named) byName.set(record.appId, record);
   return {
-    named: new Map(named.map((record) => [record.appId, record])),
+    named: byName,
+    resizes: new Map(),
+    reports: new VolumeReports(),
+    hasPolled: false,
     retained: index,
     deletions: new Map(deletions.map((deletion) => [deletion.instanceId, deletion])),
     cleanups: new Map(),

@@ -1,9 +1,9 @@
 /** Who uses a named volume. All names are full names. */
 import { hasLiveTask, type Instance } from "../model/instance.ts";
-import type { App } from "../runspec/app/app.ts";
-import { volumeNamesOf } from "../runspec/app/named-mounts.ts";
+import type { App, PersistentVolume } from "../runspec/app/app.ts";
+import { volumeNamesOf, namedMountsOf } from "../runspec/app/named-mounts.ts";
 import type { MarathonState } from "./marathon-state.ts";
-import type { VolumeMounter } from "./volume-state.ts";
+import type { VolumeMounter, NamedVolumeRecord, RetainedVolumes } from "./volume-state.ts";
 
 type Definitions = Pick<MarathonState, "root" | "jobs">;
 
@@ -62,4 +62,37 @@ export function liveInstancesOf(
   return instances
     .ofApp(appId)
     .filter((one) => one.configVersion === configVersion && hasLiveTask(one) && one.agent?.agentId === agentId);
+}
+
+/** Returns the named volumes that an instance's live task has mounted. */
+export function mountsOfInstance(
+  { volumes }: Pick<MarathonState, "volumes">,
+  instance: Instance,
+): readonly { readonly record: NamedVolumeRecord; readonly isWritable: boolean }[] {
+  if (volumes.named.size === 0 || !hasLiveTask(instance)) return [];
+  return volumes.named.mountedBy(instance.appId).flatMap((record) => {
+    const mounter = record.mountedBy?.find((one) => one.appId === instance.appId && one.configVersion === instance.configVersion);
+    return mounter && record.agent.agentId === instance.agent?.agentId ? { record, isWritable: mounter.isWritable } : [];
+  });
+}
+
+/**
+ * Returns the disk that a volume should have: the largest size that any user sets, and the first type that one sets.
+ * @param launched a definition that may no longer be current, such as that of a job run
+ */
+export function declaredDisk(state: Definitions, name: string, launched?: App): PersistentVolume {
+  const specs = [...usersOfVolume(state, name).map(({ spec }) => spec), ...(launched ? [launched] : [])];
+  const mounts = specs.flatMap(namedMountsOf).filter((mount) => mount.name === name);
+  const { type = "root", constraints = [] } = mounts.find((mount) => mount.type !== undefined) ?? {};
+  return { type, constraints, size: mounts.reduce((largest, { size = 0 }) => Math.max(largest, size), 0) || undefined };
+}
+
+/** Returns the role of a volume's reservation, or before its creation, the role of the apps and pods that mount it. */
+export function roleOfVolume({ root, volumes }: Pick<MarathonState, "root" | "volumes">, name: string): string | undefined {
+  return volumes.named.get(name)?.role ?? root.apps.get(root.tally.volumeUsers.get(name)?.[0] ?? "")?.role;
+}
+
+/** Returns the copies of a volume that were found on agents, and that the store did not know. */
+export function discoveredCopies({ volumes }: Pick<MarathonState, "volumes">, name: string): readonly RetainedVolumes[] {
+  return volumes.retained.ofApp(name).filter((kept) => kept.reason === "discovered" && kept.volumes[0]?.name === name);
 }

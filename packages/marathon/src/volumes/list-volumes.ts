@@ -4,13 +4,18 @@ import { hasVolume, type ReservedVolume, persistenceIdOf, volumesExcept } from "
 import { localVolumesOf } from "../runspec/app/resident.ts";
 import { timestampOf } from "../runspec/timestamp.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
-import { type InstanceVolumes, type RetainedVolumes, volumesOfInstance } from "../state/volume-state.ts";
+import { operationOfVolume } from "../state/volume-operation-state.ts";
+import { isVolumeLost } from "../state/volume-reports.ts";
+import { type InstanceVolumes, type RetainedVolumes, volumesOfInstance, type NamedVolumeRecord } from "../state/volume-state.ts";
+import { liveUsersOfVolume, specsOfVolume, usersOfVolume } from "../state/volume-users.ts";
+import { usageOf } from "./volume-sizes.ts";
 
-type VolumeView = Pick<MarathonState, "root" | "instances" | "volumes">;
+type VolumeView = Pick<MarathonState, "root" | "instances" | "volumes" | "jobs" | "volumeOperations">;
 
 export function* allVolumes(state: VolumeView): Generator<Volume> {
   const { instances, volumes } = state;
   for (const instance of instances.withReservation()) yield* ownedVolumes(state, instance);
+  for (const record of volumes.named.values()) yield namedVolume(state, record);
   for (const kept of volumes.retained.values()) yield* retainedVolumes(state, kept);
   for (const deletion of volumes.deletions.values()) {
     if (deletion.isDone) continue;
@@ -26,25 +31,44 @@ export function ownedVolumes(state: VolumeView, instance: Instance): readonly Vo
   return owner?.volumes.map((volume) => infoOf(state, owner, volume, hasVolume(deleted, volume) ? "deleting" : status)) ?? [];
 }
 
+export function namedVolume(state: VolumeView, record: NamedVolumeRecord): Volume {
+  const name = record.appId;
+  const usedBy = usersOfVolume(state, name).map(({ id }) => id);
+  const isInUse = specsOfVolume(state, name).some(({ instances }) => instances > 0) || liveUsersOfVolume(state, name).length > 0;
+  const status = isInUse ? "in-use" : usedBy.length > 0 ? "suspended" : "retained";
+  return {
+    ...infoOf(state, record, record.volumes[0], status),
+    usedBy,
+    ...(status === "retained" && { retainedBecause: "appRemoved" }),
+  };
+}
+
 export function retainedVolumes(state: VolumeView, kept: RetainedVolumes): readonly Volume[] {
   const retention = { retainedAt: timestampOf(kept.sinceMs), retainedBecause: kept.reason };
   return kept.volumes.map((volume) => ({ ...infoOf(state, kept, volume, "retained"), ...retention }));
 }
 
-function infoOf({ root, volumes }: VolumeView, owner: InstanceVolumes, volume: ReservedVolume, status: Volume["state"]): Volume {
+function infoOf(state: VolumeView, owner: InstanceVolumes, volume: ReservedVolume, status: Volume["state"]): Volume {
   const { appId, instanceId, role, agent } = owner;
-  const { uuid, containerPath } = volume;
-  const defined = localVolumesOf(root.apps.get(appId) ?? {}).find((one) => one.containerPath === containerPath);
+  const { root, volumes } = state;
+  const { uuid, containerPath, name } = volume;
+  const app = name === undefined ? root.apps.get(appId) : undefined;
+  const defined = localVolumesOf(app ?? {}).find((one) => one.containerPath === containerPath);
+  const machine = agent.attributes.find((attribute) => attribute.name === "machine");
   return {
     id: uuid,
+    name,
     persistenceId: persistenceIdOf(appId, volume),
     appId,
     instanceId,
-    containerPath,
+    containerPath: name?.slice(name.lastIndexOf("/") + 1) ?? containerPath,
     sizeMiB: volume.sizeMiB ?? defined?.persistent.size,
+    ...usageOf(volumes, volume, app),
+    operationId: operationOfVolume(state, uuid)?.id,
     role,
     agentId: agent.agentId,
     host: agent.host,
-    state: status !== "deleting" && volumes.missing.has(uuid) ? "missing" : status,
+    machine: machine?.text?.value ?? machine?.scalar?.value.toString(),
+    state: status !== "deleting" && isVolumeLost(volumes, agent.agentId, uuid) ? "missing" : status,
   };
 }

@@ -13,6 +13,7 @@ import { replaceKnownAgents } from "../state/known-agents.ts";
 import { recordActiveAgents } from "../state/spread-state.ts";
 import { type InstanceVolumes, volumesOfInstance } from "../state/volume-state.ts";
 import type { Turn } from "../turn.ts";
+import { adoptDiscovered, checkNamedVolumes } from "./track-named.ts";
 import { discoverVolumes, ownReservations, unwantedResources } from "./unowned-reservations.ts";
 
 /**
@@ -41,7 +42,13 @@ export function pollReservations(turn: Turn): void {
 
 /** @param agents all agents that are registered with the master; undefined if the request failed */
 export function onReservationsListed(turn: Turn, agents: readonly AgentReservations[] | undefined): void {
-  if (!agents) return requestPendingCleanups(turn);
+  turn.state.volumes.hasPolled = true;
+  if (agents) compareReservations(turn, agents);
+  else requestPendingCleanups(turn);
+  adoptDiscovered(turn);
+}
+
+function compareReservations(turn: Turn, agents: readonly AgentReservations[]): void {
   const { spread, subscribedRoles } = turn.state;
   replaceKnownAgents(turn.state.agents, agents);
   const activeIds = agents.flatMap(({ agent, isActive }) => (isActive ? agent.agentId : []));
@@ -66,6 +73,7 @@ export function onReservationsListed(turn: Turn, agents: readonly AgentReservati
   for (const [instanceId, { agentId }] of cleanups) if (!activeAgents.has(agentId)) cleanups.delete(instanceId);
   checkDeletions(turn, listed, activeAgents);
   findMissing(turn, listed, activeAgents, holders);
+  checkNamedVolumes(turn, listed, activeAgents);
 }
 
 /**

@@ -22,7 +22,11 @@ export function reclaimVolumes(turn: Turn, offer: Offer): boolean {
   if (!root) return false;
   const { instances, volumes, config } = turn.state;
   const idle = [...instances.withReservation()].filter((instance) => !hasLiveTask(instance) || isUnreachable(instance));
-  const owners = [...idle.flatMap((instance) => volumesOfInstance(instance, turn.nowMs) ?? []), ...volumes.retained.values()];
+  const owners = [
+    ...idle.flatMap((instance) => volumesOfInstance(instance, turn.nowMs) ?? []),
+    ...volumes.retained.values(),
+    ...volumes.named.values(),
+  ];
   const operations: Offer_Operation[] = [];
   let freeMiB = root.scalar?.value ?? 0;
   for (const owner of owners) {

@@ -1,14 +1,17 @@
 /** What happens to persistent volumes when their instance or app is removed. */
-import { decommission } from "../instances/update-instance.ts";
-import { recordDeletion } from "../instances/volume-records.ts";
+import { removeNamed } from "../instances/named-records.ts";
+import { decommission, retire } from "../instances/update-instance.ts";
+import { recordDeletion, minPollIntervalMs, requestCleanup } from "../instances/volume-records.ts";
 import type { Instance } from "../model/instance.ts";
 import type { ReservedVolume } from "../model/reservation.ts";
 import type { App } from "../runspec/app/app.ts";
 import { isResident } from "../runspec/app/resident.ts";
 import type { RootChange } from "../runspec/root.ts";
-import { volumesOfInstance } from "../state/volume-state.ts";
+import { volumesOfInstance, type NamedVolumeRecord } from "../state/volume-state.ts";
+import { liveUsersOfVolume } from "../state/volume-users.ts";
 import type { Turn } from "../turn.ts";
 import { reusableVolumes } from "./reuse-retained.ts";
+import { pollWithin } from "./track-named.ts";
 
 /**
  * Removes an instance at a client's request, and destroys its volumes.
@@ -37,4 +40,14 @@ function releaseApp(turn: Turn, app: App, isDeleted: boolean): void {
     if (isDeleted) wipeInstance(turn, instance);
     else decommission(turn, instance);
   }
+}
+
+/** Destroys a named volume at a client's request. The next launch that mounts it creates an empty one. */
+export function deleteNamedVolume(turn: Turn, record: NamedVolumeRecord): void {
+  const users = liveUsersOfVolume(turn.state, record.appId); // Only a missing volume can have any.
+  removeNamed(turn, record.appId);
+  for (const instance of users) retire(turn, instance);
+  recordDeletion(turn, record);
+  requestCleanup(turn, record);
+  pollWithin(turn, minPollIntervalMs);
 }

@@ -11,8 +11,10 @@ import type { AgentInfo } from "../model/instance.ts";
 import { hasVolume, type Holder, holderOf, volumeOf, volumesExcept } from "../model/reservation.ts";
 import { appIdOfTask } from "../model/task-id.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
+import type { NamedVolumeRecord } from "../state/volume-state.ts";
 import { log, type Turn } from "../turn.ts";
 import { releaseOperations } from "./reserve-operations.ts";
+import { onNamedSeen, pollWithin } from "./track-named.ts";
 
 /** The resources on one agent that are reserved for one instance. */
 export interface HeldResources extends Holder {
@@ -30,7 +32,7 @@ export function ownReservations(state: MarathonState, resources: readonly Resour
     if (held) held.resources.push(resource);
     else found.set(holder.instanceId, { ...holder, role: reservedRole(resource), resources: [resource] });
   }
-  return [...found.values()].filter((held) => isOwn(state, held));
+  return [...found.values()].filter((held) => isOwn(state, held) || namedRecordOf(state, held));
 }
 
 /**
@@ -41,6 +43,12 @@ function isOwn({ frameworkId, instances, volumes }: MarathonState, { instanceId,
   return (
     label === frameworkId || volumes.retained.has(instanceId) || volumes.deletions.has(instanceId) || !!instances.get(instanceId)
   );
+}
+
+/** Returns the named volume whose current copy is in a reservation. */
+function namedRecordOf({ volumes }: MarathonState, { instanceId, resources }: HeldResources): NamedVolumeRecord | undefined {
+  const record = volumes.named.get(resources.flatMap((resource) => volumeOf(resource)?.name ?? [])[0] ?? "");
+  return record?.instanceId === instanceId ? record : undefined;
 }
 
 /**
@@ -58,13 +66,25 @@ export function discoverVolumes(turn: Turn, held: HeldResources, agent: AgentInf
   const { instanceId, frameworkId, role, number } = held;
   const seen = held.resources.flatMap((resource) => volumeOf(resource) ?? []);
   for (const { uuid } of seen) volumes.missing.delete(uuid);
+  const named = namedRecordOf(turn.state, held);
+  if (named && seen[0]) return onNamedSeen(turn, named, seen[0], agent);
   const owned = instances.get(instanceId)?.reservation?.volumes;
   const unowned = volumesExcept(volumesExcept(seen, owned), volumes.deletions.get(instanceId)?.volumes);
   const known = volumes.retained.get(instanceId);
   const isSamePlace = known?.agent.agentId === agent.agentId && known.agent.host === agent.host;
   const complete = isSamePlace ? known.volumes.filter(({ sizeMiB }) => sizeMiB !== undefined) : [];
   if (volumesExcept(unowned, complete).length === 0) return;
-  const record = { instanceId, appId: appIdOfTask(instanceId), frameworkId, role, agent, volumes: unowned, sinceMs: turn.nowMs };
+  const name = unowned[0]?.name;
+  if (name !== undefined) pollWithin(turn, 0); // Other agents may have other copies.
+  const record = {
+    instanceId,
+    appId: name ?? appIdOfTask(instanceId),
+    frameworkId,
+    role,
+    agent,
+    volumes: unowned,
+    sinceMs: turn.nowMs,
+  };
   // The number of the last incarnation is unknown. Use the current time in seconds, so that the next task does not reuse an earlier
   // task ID. A coarser unit would not do, because a crashing app counts on from the number of an earlier discovery.
   const incarnation = Math.floor(turn.nowMs / 1_000);
@@ -90,7 +110,8 @@ export function releaseFrom(turn: Turn, offer: Offer): readonly Offer_Operation[
 function noteCleanup(turn: Turn, { instanceId }: HeldResources, unwanted: readonly Resource[], host: string): void {
   const { retained, deletions, cleanups, releasedSincePoll } = turn.state.volumes;
   const destroyed = unwanted.flatMap((resource) => volumeOf(resource) ?? []);
-  for (const { uuid } of destroyed) log(turn, "info", `Destroying volume ${uuid} of ${appIdOfTask(instanceId)} on ${host}`);
+  for (const { uuid, name } of destroyed)
+    log(turn, "info", `Destroying volume ${uuid} of ${name ?? appIdOfTask(instanceId)} on ${host}`);
   const [kept, deletion] = [retained.get(instanceId), deletions.get(instanceId)];
   if (kept && !kept.isTrimmed) putRetained(turn, { ...kept, isTrimmed: true });
   if (deletion && !deletion.isDone && destroyed.length > 0) putDeletion(turn, { ...deletion, isDone: true });

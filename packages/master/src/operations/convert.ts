@@ -82,9 +82,11 @@ export function possibleOf({ possible, checkpointed }: AgentRecord): readonly (r
  */
 const maxPossible = 20;
 
-/** Rescinds offers that contain a shared volume which has just been destroyed. */
+/** Rescinds offers that contain a shared volume which has just been destroyed or resized. */
 function rescindDestroyedVolumes(turn: Turn, agentId: string, { consumed, converted }: Conversion): void {
-  const gone = consumed.filter((one) => isShared(one) && !converted.some((other) => isSameVolume(one, other)));
+  const gone = consumed.filter(
+    (one) => isShared(one) && !converted.some((other) => isSameVolume(one, other) && one.scalar?.value === other.scalar?.value),
+  );
   if (gone.length === 0) return;
   for (const offer of offersOnAgent(turn, agentId))
     if (offer.resources.some((held) => gone.some((volume) => isSameVolume(volume, held)))) rescindOffer(turn, offer);

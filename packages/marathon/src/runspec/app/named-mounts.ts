@@ -1,6 +1,6 @@
 /** The named volumes in a definition. The apps that represent pods and job runs list theirs in the same way as any app. */
 import type { NamedVolume } from "@mesolite/api";
-import { absoluteId, parentId } from "../path-id.ts";
+import { absoluteId, parentId, segmentsOf } from "../path-id.ts";
 import type { App } from "./app.ts";
 
 /** One mount of a named volume. `name` is the full name, such as `/shop/media`. */
@@ -40,4 +40,14 @@ export function volumeNamesOf(app: Pick<App, "id" | "container">): readonly stri
 /** Returns the directory of the sandbox that has the whole volume: "/shop/media" -> "@shop@media". Mounts refer to it. */
 export function sandboxPathOf(name: string): string {
   return name.replaceAll("/", "@");
+}
+
+/** Returns the top-level group of a definition or a volume, or undefined in the root group. */
+export function topGroupOf(id: string): string | undefined {
+  return segmentsOf(parentId(id))[0];
+}
+
+/** Returns the role that all users of a volume get in place of "*", for which nothing can be reserved. */
+export function namedVolumeRole(id: string): string {
+  return topGroupOf(id) ?? "volumes";
 }

@@ -1,5 +1,6 @@
 import { appFields } from "@mesolite/api";
 import type { App, Artifact, RawApp } from "./app.ts";
+import { hasNamedVolumes, namedVolumeRole, writesNamedVolume } from "./named-mounts.ts";
 import { normaliseCheck, normaliseHealthChecks, normaliseReadinessCheck } from "./normalise-checks.ts";
 import {
   isHostNetworking,
@@ -57,10 +58,17 @@ export function normaliseApp(raw: RawApp, base: string, defaults: AppDefaults, v
     networks,
     unreachableStrategy: unreachableStrategy(raw),
     residency: normaliseResidency(raw),
-    role: raw.role ?? (isResident(raw) && defaults.role === "*" ? residentRole(id) : defaults.role),
+    role: raw.role ?? defaultRoleOf(raw, id, defaults.role),
     version,
     versionInfo: { lastScalingAt: version, lastConfigChangeAt: version },
   });
+}
+
+/** Volumes cannot be reserved for the role "*", so an app with volumes gets another default. */
+export function defaultRoleOf(app: Pick<RawApp, "container">, id: string, configured: string): string {
+  if (configured !== "*") return configured;
+  if (hasNamedVolumes(app)) return namedVolumeRole(id);
+  return isResident(app) ? residentRole(id) : configured;
 }
 
 /** Old web UIs sent an empty value for operators that take none. */
@@ -94,7 +102,7 @@ export function isSingleInstance(labels: Readonly<Record<string, string>>): bool
  */
 function defaultUpgradeStrategy(labels: App["labels"], container: App["container"]): App["upgradeStrategy"] {
   if (isSingleInstance(labels)) return { minimumHealthCapacity: 0, maximumOverCapacity: 0 };
-  if (container && (hasExternalVolume(container) || isResident({ container })))
+  if (container && (hasExternalVolume(container) || isResident({ container }) || writesNamedVolume({ container })))
     return { minimumHealthCapacity: 0.5, maximumOverCapacity: 0 };
   return { minimumHealthCapacity: 1, maximumOverCapacity: 1 };
 }
@@ -111,9 +119,13 @@ function acceptedResourceRoles(raw: RawApp, defaults: AppDefaults): App["accepte
  */
 const everyAgentExpungeSeconds = 3600;
 
-/** By default, an instance with persistent volumes is not replaced while its agent is unreachable. */
+/** By default, an instance that writes to volumes is not replaced while its agent is unreachable. */
 function unreachableStrategy(raw: RawApp): App["unreachableStrategy"] {
-  if (raw.unreachableStrategy === "disabled" || (raw.unreachableStrategy === undefined && isResident(raw))) return "disabled";
+  if (
+    raw.unreachableStrategy === "disabled" ||
+    (raw.unreachableStrategy === undefined && (isResident(raw) || writesNamedVolume(raw)))
+  )
+    return "disabled";
   if (raw.unreachableStrategy === undefined && raw.onEveryAgent)
     return { inactiveAfterSeconds: 0, expungeAfterSeconds: everyAgentExpungeSeconds };
   return {

@@ -4,10 +4,12 @@ import type { MarathonConfig } from "../../config.ts";
 import type { App, RawApp } from "./app.ts";
 import { appToJson } from "./app-json.ts";
 import { violation, type Refused } from "../failure.ts";
+import { hasNamedVolumes, writesNamedVolume } from "./named-mounts.ts";
 import { isSingleInstance, normaliseApp, type AppDefaults } from "./normalise-app.ts";
 import { absoluteId, segmentsOf } from "../path-id.ts";
 import type { GroupNode } from "../root.ts";
 import { missingField, readDefinition } from "../read-json.ts";
+import { isResident } from "./resident.ts";
 import { validateRaw } from "./validate-raw.ts";
 
 /** The `enforceRole` setting of each group, by ID. */
@@ -71,7 +73,25 @@ export function updatedApp(existing: App, raw: RawApp, config: MarathonConfig, v
     if (raw.instances === undefined) delete merged["instances"];
     if (raw.unreachableStrategy === undefined) delete merged["unreachableStrategy"];
   }
-  return normaliseApp(merged as RawApp, "/", defaultsFor(config, existing.id, groups), version);
+  return normaliseApp(
+    { ...merged, ...defaultsForNewVolumes(existing, raw) } as RawApp,
+    "/",
+    defaultsFor(config, existing.id, groups),
+    version,
+  );
+}
+
+/** Resets the settings that do not suit an app's first volume, unless the update sets them. */
+function defaultsForNewVolumes(existing: App, raw: RawApp): Partial<RawApp> {
+  const becomesResident = isResident(raw) && !isResident(existing);
+  const startsWriting = becomesResident || (writesNamedVolume(raw) && !writesNamedVolume(existing));
+  const keepsStrategy = raw.upgradeStrategy !== undefined || isSingleInstance(raw.labels ?? {});
+  return {
+    ...(existing.role === "*" && (becomesResident || hasNamedVolumes(raw)) && { role: raw.role }),
+    ...(becomesResident && { acceptedResourceRoles: raw.acceptedResourceRoles }),
+    ...(startsWriting && { unreachableStrategy: raw.unreachableStrategy }),
+    ...(startsWriting && !keepsStrategy && { upgradeStrategy: { ...existing.upgradeStrategy, maximumOverCapacity: 0 } }),
+  };
 }
 
 /** Applies the current release's normalization to an app that may have been stored by an older release. */

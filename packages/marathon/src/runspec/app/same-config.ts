@@ -1,5 +1,5 @@
 import { isSameJson } from "@mesolite/base";
-import { appFields, podFields } from "@mesolite/api";
+import { appFields, podFields, type PodVolume, type VolumeBackupSettings } from "@mesolite/api";
 import { runsSameTasks } from "../fields.ts";
 import type { Pod } from "../pod/pod.ts";
 import { portsOf } from "./app-ports.ts";
@@ -14,14 +14,32 @@ export function isSameConfig(a: App, b: App): boolean {
   return a.pod === b.pod && runsSameTasks(appFields, appWithoutLiveSettings(a), appWithoutLiveSettings(b));
 }
 
-/** Compares the settings that `isSameConfig` ignores: the instance count, autoscaling and the traffic settings. */
+/** Compares the settings that `isSameConfig` ignores: the instance count, autoscaling, and the traffic and backup settings. */
 export function hasSameLiveSettings(a: App, b: App): boolean {
   return isSameJson(liveSettingsOf(a), liveSettingsOf(b));
 }
 
 function liveSettingsOf(app: App): readonly unknown[] {
   const clusterPorts = portsOf(app).map(({ clusterPort }) => clusterPort);
-  return [app.instances, app.autoscale, app.expose, app.drainSeconds, app.upgradeStrategy.canary?.weight, clusterPorts];
+  return [
+    app.instances,
+    app.autoscale,
+    app.expose,
+    app.drainSeconds,
+    app.upgradeStrategy.canary?.weight,
+    clusterPorts,
+    backupsOf(app),
+  ];
+}
+
+/** Returns the backup settings of each volume of an app or pod. */
+export function backupsOf({ container }: App): readonly VolumeBackupSettings[] {
+  return container?.volumes.map(({ persistent, named }) => (persistent ?? named)?.backup ?? {}) ?? [];
+}
+
+function withoutBackup<V extends Pick<PodVolume, "persistent" | "named">>(volume: V): V {
+  const key = volume.named ? "named" : "persistent";
+  return volume[key]?.backup ? { ...volume, [key]: { ...volume[key], backup: undefined } } : volume;
 }
 
 /** Removes the nested settings. `runsSameTasks` ignores those at the top level. */
@@ -31,13 +49,18 @@ function appWithoutLiveSettings(app: App): App {
     ...app,
     upgradeStrategy: withoutWeight(upgradeStrategy),
     portDefinitions: portDefinitions?.map(withoutClusterPort),
-    container: container && { ...container, portMappings: container.portMappings?.map(withoutClusterPort) },
+    container: container && {
+      ...container,
+      volumes: container.volumes.map(withoutBackup),
+      portMappings: container.portMappings?.map(withoutClusterPort),
+    },
   };
 }
 
 function podWithoutLiveSettings(pod: Pod): Pod {
   return {
     ...pod,
+    volumes: pod.volumes.map(withoutBackup),
     scheduling: { ...pod.scheduling, upgrade: withoutWeight(pod.scheduling.upgrade) },
     containers: pod.containers.map((container) => ({ ...container, endpoints: container.endpoints.map(withoutClusterPort) })),
   };

@@ -1,15 +1,15 @@
 import type { App } from "./app.ts";
 import { validateAutoscale } from "./autoscale-settings.ts";
 import { violation, type Violation } from "../failure.ts";
-import { isSingleInstance } from "./normalise-app.ts";
+import { isSingleInstance, defaultRoleOf } from "./normalise-app.ts";
 import { checkAppId, checkId, segmentsOf } from "../path-id.ts";
 import { validateAppSecrets } from "../secret-uses.ts";
 import { validateService } from "../service/validate-service.ts";
 import { validateChecks } from "./validate-checks.ts";
 import { validateContainer } from "./validate-container.ts";
 import { validateConstraints } from "../validate-constraints.ts";
+import { validateNamedUser } from "./validate-named.ts";
 import { validatePorts } from "./validate-ports.ts";
-import { isResident, residentRole } from "./resident.ts";
 import { validateEveryAgent } from "./validate-every-agent.ts";
 import { validateResident } from "./validate-resident.ts";
 import { maxIdLength, uuidLength } from "@mesolite/base";
@@ -36,6 +36,7 @@ export function validateApp(app: App, rules: ValidationRules): readonly Violatio
     ...validateChecks(app),
     ...validateRoles(app, rules),
     ...validateResident(app),
+    ...validateNamedUser(app),
     ...validateLimits(app, rules),
     ...validateAppSecrets(app),
     ...validateEveryAgent(app),
@@ -89,7 +90,7 @@ export function validateRoles(app: App, rules: ValidationRules): Violation[] {
   const found: Violation[] = [];
   const segments = segmentsOf(app.id);
   const groupRole = segments.length > 1 ? segments[0] : undefined;
-  const defaultRole = isResident(app) && rules.defaultRole === "*" ? residentRole(app.id) : rules.defaultRole;
+  const defaultRole = defaultRoleOf(app, app.id, rules.defaultRole);
   const own = rules.enforcedRole === undefined ? [defaultRole, groupRole] : [rules.enforcedRole];
   const allowed = [...own, rules.existingRole].filter((role) => role !== undefined);
   if (!allowed.includes(app.role)) {

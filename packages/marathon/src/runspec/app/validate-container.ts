@@ -3,6 +3,7 @@ import { violation, type Violation } from "../failure.ts";
 import { hasExternalVolume, validateExternal, validateSoleHolder } from "./external-volumes.ts";
 import { validateLinuxInfo } from "../linux-info.ts";
 import { isLocalVolume } from "./resident.ts";
+import { validateBackup, validateMountPath, validateNamedVolume } from "./validate-named.ts";
 import { validateLocalVolume } from "./validate-resident.ts";
 
 /** Rejects container settings that cannot be applied to the task, instead of silently dropping them. */
@@ -11,7 +12,9 @@ export function validateContainer(app: App, features: readonly string[]): readon
   if (!container) return [];
   return [
     ...validateImage(container),
-    ...container.volumes.flatMap((volume, i) => validateVolume(volume, `/container/volumes(${i})`, container.type, features)),
+    ...container.volumes.flatMap((volume, i) =>
+      validateVolume(app, volume, `/container/volumes(${i})`, container.type, features),
+    ),
     ...(hasExternalVolume(container) ? validateSoleHolder(app) : []),
   ];
 }
@@ -27,9 +30,23 @@ function validateImage({ type, docker, linuxInfo }: Container): Violation[] {
   return found;
 }
 
-function validateVolume(volume: Volume, path: string, type: Container["type"], features: readonly string[]): Violation[] {
-  const kinds = [volume.hostPath, volume.persistent, volume.external, volume.secret].filter((kind) => kind !== undefined);
-  if (kinds.length !== 1) return [violation(path, "must have exactly one of hostPath, persistent, external, secret")];
-  if (isLocalVolume(volume)) return [...validateLocalVolume(volume, path)];
+function validateVolume(
+  app: App,
+  volume: Volume,
+  path: string,
+  type: Container["type"],
+  features: readonly string[],
+): Violation[] {
+  const kinds = [volume.hostPath, volume.persistent, volume.named, volume.external, volume.secret].filter(
+    (kind) => kind !== undefined,
+  );
+  if (kinds.length !== 1) return [violation(path, "must have exactly one of hostPath, persistent, named, external, secret")];
+  if (isLocalVolume(volume))
+    return [...validateLocalVolume(volume, path), ...validateBackup(app, volume.persistent.backup, `${path}/persistent/backup`)];
+  if (volume.named)
+    return [
+      ...validateMountPath(app, volume.containerPath, `${path}/containerPath`),
+      ...validateNamedVolume(app, volume.named, path),
+    ];
   return volume.external ? validateExternal(volume, path, type, features) : [];
 }

@@ -11,11 +11,12 @@ import {
 } from "@mesolite/api";
 import { err, ok, type Result } from "@mesolite/base";
 import type { MarathonConfig } from "../../config.ts";
+import { topGroupOf } from "../app/named-mounts.ts";
 import { validateApp } from "../app/validate-app.ts";
 import { groupByPath, type Refused, type Violation, violation } from "../failure.ts";
 import { readDefinition } from "../read-json.ts";
 import { timestampOf } from "../timestamp.ts";
-import { runSpecOf } from "./run-spec.ts";
+import { runSpecOf, jobPath, volumeNamesOfJob } from "./run-spec.ts";
 import { cronScheduleProblem } from "./cron-schedule.ts";
 
 /** Parses a job and checks all rules that do not depend on other jobs. */
@@ -95,7 +96,8 @@ function runViolations(job: Job, config: MarathonConfig, nowMs: number): Violati
   if (cmd === undefined && args.length === 0 && !docker && !ucr)
     return [violation("/run", "must have cmd, args, or an image in docker or ucr")];
   // Also validate the job as an app, to reject settings that cannot be applied to a task.
-  const app = runSpecOf(job, "/job", config, timestampOf(nowMs));
+  const group = volumeNamesOfJob(job).length > 0 ? topGroupOf(jobPath(job.id)) : undefined;
+  const app = runSpecOf(job, group === undefined ? "/job" : `/${group}/job`, config, timestampOf(nowMs));
   const rules = { enableFeatures: config.enableFeatures, defaultRole: config.mesosRole };
   // Unlike an app, a job may have both cmd and args.
   return validateApp(args.length > 0 ? { ...app, cmd: undefined } : app, rules).map(({ path, errors }) => ({

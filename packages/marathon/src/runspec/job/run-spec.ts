@@ -3,6 +3,7 @@ import { must } from "@mesolite/base";
 import type { MarathonConfig } from "../../config.ts";
 import type { RawApp, App } from "../app/app.ts";
 import { fullVolumeName } from "../app/named-mounts.ts";
+import { defaultRoleOf } from "../app/normalise-app.ts";
 import { enforcedRole, type Groups, newApp } from "../app/read-app.ts";
 import { teamRoleOf } from "../team-role.ts";
 
@@ -21,10 +22,11 @@ export function shownJob(stored: StoredJob): Job {
  */
 export function runSpecOf(job: StoredJob, id: string, config: MarathonConfig, version: string): App {
   const { run, labels } = job;
+  const container = containerOf(job);
   const raw: RawApp = {
     id,
     labels,
-    role: config.mesosRole,
+    role: defaultRoleOf({ container }, jobPath(job.id), config.mesosRole),
     instances: job.parallelism ?? 1,
     // The tasks of a run gain nothing from being spread, and packing them leaves room for large tasks.
     spread: hasRanks(job) ? [] : undefined,
@@ -46,9 +48,11 @@ export function runSpecOf(job: StoredJob, id: string, config: MarathonConfig, ve
         : [[attribute, operator, value]],
     ),
     fetch: run.artifacts,
-    container: containerOf(job),
+    container,
     networks: run.networks,
     portDefinitions: [],
+    // A run does not wait for an unreachable agent, even if it writes to a named volume.
+    unreachableStrategy: {},
     taskKillGracePeriodSeconds: run.taskKillGracePeriodSeconds,
     backoffSeconds: 1,
     backoffFactor: 2,

@@ -2,16 +2,15 @@ import { err, must, type Result } from "@mesolite/base";
 import { type Parsed, podFields, type PodScheduling, type PodVolume } from "@mesolite/api";
 import type { MarathonConfig } from "../../config.ts";
 import type { Network } from "../app/app.ts";
-import type { AppDefaults } from "../app/normalise-app.ts";
+import { type AppDefaults, defaultRoleOf } from "../app/normalise-app.ts";
 import { defaultsFor, type Groups } from "../app/read-app.ts";
-import { residentRole } from "../app/resident.ts";
 import { type Refused, violation } from "../failure.ts";
 import { definitionOf, withNewFields } from "../fields.ts";
 import { parserOf } from "../parser-of.ts";
 import { absoluteId } from "../path-id.ts";
 import { missingField, readDefinition } from "../read-json.ts";
 import { normaliseExpose } from "../service/exposures.ts";
-import type { Pod } from "./pod.ts";
+import { type Pod, isWrittenBy } from "./pod.ts";
 
 export type RawPod = Parsed<typeof podFields>;
 
@@ -28,6 +27,7 @@ export function newPod(raw: RawPod, base: string, config: MarathonConfig, versio
   const id = absoluteId(raw.id ?? "/", base);
   const defaults = defaultsFor(config, id, groups);
   const hasData = hasPersistentVolumes(raw.volumes ?? []);
+  const volumes = raw.volumes?.map((volume) => ({ ...volume, containerPath: volume.name }));
   const { cpus = 0.1, mem = 32, disk = 10 } = raw.executorResources ?? {};
   return definitionOf(podFields, raw, {
     id,
@@ -37,7 +37,7 @@ export function newPod(raw: RawPod, base: string, config: MarathonConfig, versio
     expose: normaliseExpose(raw.expose),
     scheduling: schedulingOf(raw, hasData, defaults),
     executorResources: { cpus, mem, disk },
-    role: raw.role ?? (hasData && defaults.role === "*" ? residentRole(id) : defaults.role),
+    role: raw.role ?? defaultRoleOf({ container: { volumes } }, id, defaults.role),
   });
 }
 
@@ -55,14 +55,15 @@ function networksOf({ networks = [] }: RawPod, { defaultNetworkName }: AppDefaul
 function schedulingOf(raw: RawPod, hasData: boolean, defaults: AppDefaults): PodScheduling {
   const given = raw.scheduling ?? must(parserOf(podFields.fields.scheduling).parse({}), "the default scheduling");
   const roles = given.placement.acceptedResourceRoles;
-  const unreachable = given.unreachableStrategy ?? (hasData ? "disabled" : {});
+  const writes = hasData || raw.volumes?.some(({ name, named }) => named && isWrittenBy(raw.containers ?? [], name));
+  const unreachable = given.unreachableStrategy ?? (writes ? "disabled" : {});
   return {
     ...given,
     placement: {
       ...given.placement,
       acceptedResourceRoles: roles.length > 0 || hasData ? [...new Set(roles)] : (defaults.acceptedResourceRoles ?? []),
     },
-    upgrade: hasData
+    upgrade: writes
       ? { minimumHealthCapacity: 0.5, maximumOverCapacity: 0, ...given.upgrade }
       : { minimumHealthCapacity: 1, maximumOverCapacity: 1, ...given.upgrade },
     unreachableStrategy:

@@ -2,6 +2,7 @@ import type { Endpoint, PodContainer, PodVolume } from "@mesolite/api";
 import type { App } from "../app/app.ts";
 import { validateAutoscale } from "../app/autoscale-settings.ts";
 import { type ValidationRules, validateIds, validateLimits, validateRoles } from "../app/validate-app.ts";
+import { validateBackup, validateNamedUser, validateNamedVolume } from "../app/validate-named.ts";
 import { validateNetworks } from "../app/validate-ports.ts";
 import { hasRepeats } from "../app/validate-raw.ts";
 import { validateLocalVolume, validateResident } from "../app/validate-resident.ts";
@@ -25,6 +26,7 @@ export function validatePod(app: App, pod: Pod, rules: ValidationRules): readonl
     ...validateNetworks(app),
     ...validateRoles(app, rules),
     ...validateResident(app),
+    ...validateNamedUser(app),
     ...validateLimits(app, rules),
     ...validateAutoscale(app),
   ];
@@ -129,10 +131,13 @@ function validateVolumes(app: App, { volumes }: Pod): Violation[] {
   const local = (app.container?.volumes ?? []).filter(isLocalVolume);
   return volumes.flatMap((volume, i) => {
     const path = `/volumes(${i})`;
-    const kinds = [volume.host, volume.persistent, volume.secret].filter((kind) => kind !== undefined);
-    if (kinds.length > 1) return [violation(path, "may have only one of host, persistent, secret")];
+    const kinds = [volume.host, volume.persistent, volume.named, volume.secret].filter((kind) => kind !== undefined);
+    if (kinds.length > 1) return [violation(path, "may have only one of host, persistent, named, secret")];
+    if (volume.named) return validateNamedVolume(app, volume.named, path);
     const kept = volume.persistent && local.find(({ containerPath }) => containerPath === volume.name);
-    return kept ? validateLocalVolume(kept, path) : validateHostPath(volume, path);
+    return kept
+      ? [...validateLocalVolume(kept, path), ...validateBackup(app, kept.persistent.backup, `${path}/persistent/backup`)]
+      : validateHostPath(volume, path);
   });
 }
 

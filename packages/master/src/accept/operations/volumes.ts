@@ -49,8 +49,12 @@ export const destroy: Convert = checked((agent, operation) => {
 
 /**
  * GROW_VOLUME adds disk from the same reservation to a persistent volume, and SHRINK_VOLUME releases some. The data is left in
- * place, even if it exceeds the new size.
+ * place, even if it exceeds the new size. Unlike in Apache Mesos, a shared volume can be resized too, while no task uses it.
  */
-export const resizeVolume: Convert = checked((agent, operation) =>
-  agent.capabilities.has("RESIZE_VOLUME") ? operationConversion(operation) : err(`agent ${agent.id} cannot resize volumes`),
-);
+export const resizeVolume: Convert = checked((agent, operation) => {
+  if (!agent.capabilities.has("RESIZE_VOLUME")) return err(`agent ${agent.id} cannot resize volumes`);
+  const volume = (operation.type === "GROW_VOLUME" ? operation.grow_volume : operation.shrink_volume)?.volume;
+  if (volume?.shared && agent.used.some((held) => isSameVolume(volume, held)))
+    return err(`volume '${volume.disk?.persistence?.id}' is shared and cannot be resized while a task uses it`);
+  return operationConversion(operation);
+});

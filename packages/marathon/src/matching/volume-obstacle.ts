@@ -1,0 +1,67 @@
+import { hasLiveTask, type Instance } from "../model/instance.ts";
+import type { App } from "../runspec/app/app.ts";
+import { type NamedMount, namedMountsOf } from "../runspec/app/named-mounts.ts";
+import type { MarathonState } from "../state/marathon-state.ts";
+import { specOf } from "../state/spec-of.ts";
+import { isVolumeLost } from "../state/volume-reports.ts";
+import type { NamedVolumeRecord } from "../state/volume-state.ts";
+import { discoveredCopies, liveInstancesOf } from "../state/volume-users.ts";
+
+export interface VolumeObstacle {
+  readonly name: string;
+  readonly why: "lost" | "copies" | "role" | "split" | "resizing" | "previousWriter";
+  readonly host?: string;
+  /** The volume's role, the volume on another agent, or the task that still writes. */
+  readonly other?: string;
+}
+
+/** Returns why no agent can run a definition with its named volumes, until a user does something about it. */
+export function lastingObstacle(state: Pick<MarathonState, "volumes">, spec: App): VolumeObstacle | undefined {
+  let first: NamedVolumeRecord | undefined;
+  for (const { name } of namedMountsOf(spec)) {
+    const record = state.volumes.named.get(name);
+    if (!record && discoveredCopies(state, name).length > 0) return { name, why: "copies" };
+    if (!record) continue;
+    const { agentId, host } = record.agent;
+    if (isVolumeLost(state.volumes, agentId, record.volumes[0].uuid)) return { name, host, why: "lost" };
+    if (record.role !== spec.role) return { name, host, why: "role", other: record.role };
+    first ??= record;
+    if (first.agent.agentId !== agentId) return { name, host, why: "split", other: first.appId };
+  }
+  return undefined;
+}
+
+/** Returns why the named volumes of a definition prevent its launch now, whatever is offered. */
+export function volumeObstacle(state: MarathonState, spec: App): VolumeObstacle | undefined {
+  return lastingObstacle(state, spec) ?? namedMountsOf(spec).flatMap((mount) => passingObstacle(state, spec, mount) ?? [])[0];
+}
+
+function passingObstacle(state: MarathonState, spec: App, { name, isWritable }: NamedMount): VolumeObstacle | undefined {
+  const record = state.volumes.named.get(name);
+  if (!record) return undefined;
+  const { host } = record.agent;
+  if (state.volumes.resizes.get(name)?.isHolding) return { name, host, why: "resizing" };
+  const other = isWritable ? (record.strayTaskIds?.[0] ?? predecessorOf(state, spec, record)?.task?.id) : undefined;
+  return other === undefined ? undefined : { name, host, why: "previousWriter", other };
+}
+
+/**
+ * Returns a running writer that the next task of `spec` may be meant to replace: one whose app was removed, suspended or has dropped
+ * the volume, as in a rename, or one of its own if it allows no over-capacity.
+ */
+function predecessorOf(state: MarathonState, spec: App, record: NamedVolumeRecord): Instance | undefined {
+  for (const mounter of record.mountedBy ?? []) {
+    const current = specOf(state, mounter.appId);
+    const isReplaced =
+      mounter.appId === spec.id
+        ? isAtCapacity(state, current ?? spec)
+        : !current?.instances || !namedMountsOf(current).some(({ name, isWritable }) => name === record.appId && isWritable);
+    const [found] = mounter.isWritable && isReplaced ? liveInstancesOf(state, mounter, record.agent.agentId) : [];
+    if (found) return found;
+  }
+  return undefined;
+}
+
+function isAtCapacity({ instances }: MarathonState, app: App): boolean {
+  return app.upgradeStrategy.maximumOverCapacity === 0 && instances.countWhere(app.id, hasLiveTask) >= app.instances;
+}
