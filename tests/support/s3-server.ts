@@ -1,0 +1,64 @@
+/** A real S3 server: SeaweedFS from conda-forge. */
+import { execFileSync } from "node:child_process";
+import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { homedir } from "node:os";
+import { join } from "node:path";
+import { start } from "./program.ts";
+import { freePorts } from "./scratch.ts";
+import { testPem } from "./test-certificates.ts";
+
+const version = "4.18";
+const [accessKey, secretKey] = ["test-access-key", "test-secret-key"];
+
+function installSeaweed(): string {
+  const home = join(homedir(), `.cache/mesolite-examples/seaweedfs-${version}`);
+  if (!existsSync(join(home, "installed"))) {
+    rmSync(home, { recursive: true, force: true });
+    execFileSync("micromamba", ["create", "--yes", "--prefix", home, "--channel", "conda-forge", `seaweedfs=${version}`]);
+    writeFileSync(join(home, "installed"), "");
+  }
+  return join(home, "bin/weed");
+}
+
+interface Options {
+  /** The network of a test machine, as in `machine.host`. The default is loopback. */
+  readonly host?: { readonly ip: string; readonly prefix: readonly string[] };
+  /** Serves HTTPS with a certificate of `testCa`. */
+  readonly hasTls?: boolean;
+}
+
+/** Needs micromamba. restic creates the bucket. */
+export async function startS3Server(dir: string, { host: { ip, prefix } = { ip: "127.0.0.1", prefix: [] }, hasTls }: Options = {}) {
+  mkdirSync(dir, { recursive: true });
+  const identities = [{ name: "test", credentials: [{ accessKey, secretKey }], actions: ["Admin", "Read", "Write", "List"] }];
+  writeFileSync(join(dir, "s3.json"), JSON.stringify({ identities }));
+  writeFileSync(join(dir, "s3.pem"), testPem([ip]));
+  const listeners = ["s3", "master", "volume", "filer"].flatMap((part) => [`${part}.port`, `${part}.port.grpc`]);
+  const ports = await freePorts(listeners.length);
+  const [program = "", ...args] = [
+    ...prefix,
+    installSeaweed(),
+    ...["-logtostderr", "server", "-dir=.", "-ip=127.0.0.1", "-master.telemetry=false", "-master.peers=none"],
+    ...["-master.volumeSizeLimitMB=256", "-volume.max=100", "-filer.localSocket=filer.sock", "-s3.localSocket=s3.sock"],
+    ...["-s3", "-s3.config=s3.json", `-s3.ip.bind=${ip}`, "-s3.port.iceberg=0"],
+    ...(hasTls ? ["-s3.cert.file=s3.pem", "-s3.key.file=s3.pem"] : []),
+    ...listeners.map((name, index) => `-${name}=${ports[index]}`),
+  ];
+  const server = start(program, args, { cwd: dir });
+  const stop = async (): Promise<void> => void (await server.stop("SIGKILL"));
+  await server.waitForOutput("Start Seaweed S3 API Server", 120_000).catch(async (error: unknown) => {
+    await stop();
+    throw error;
+  });
+  const port = ports[0] ?? 0;
+  const repository = `s3:${hasTls ? "https" : "http"}://${ip}:${port}/backups`;
+  return {
+    port,
+    repository,
+    /** For restic and `mesolite init --restore`. */
+    env: { AWS_ACCESS_KEY_ID: accessKey, AWS_SECRET_ACCESS_KEY: secretKey },
+    /** The arguments of `mesolite config set`. */
+    settings: [`backup.repository=${repository}`, `backup.s3_access_key=${accessKey}`, `backup.s3_secret_key=${secretKey}`],
+    stop,
+  };
+}
