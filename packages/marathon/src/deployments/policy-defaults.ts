@@ -4,6 +4,7 @@
  */
 import { defaultUserAfter, defaultUserOf } from "../permissions/app-policies.ts";
 import type { App } from "../runspec/app/app.ts";
+import { hasNamedVolumes } from "../runspec/app/named-mounts.ts";
 import { isResident, residentRole } from "../runspec/app/resident.ts";
 import type { RootDraft } from "../runspec/root.ts";
 import { inRole, teamRoleOf } from "../runspec/team-role.ts";
@@ -33,7 +34,8 @@ export function keepRoles(state: MarathonState, draft: RootDraft): Sliced<void> 
 export function applyPolicyDefaults(state: MarathonState, draft: RootDraft, isRequested: boolean): Sliced<void> {
   return rewrite(state, draft, (app, before) => {
     const role = teamRoleOf(state.config, app.id);
-    const moved = role !== undefined && app.role === before?.role && !isResident(app) ? inRole(app, role) : app;
+    const isReserved = isResident(app) || (hasNamedVolumes(app) && hasNamedVolumes(before ?? {}));
+    const moved = role !== undefined && app.role === before?.role && !isReserved ? inRole(app, role) : app;
     if (!isRequested) return moved;
     const defaultUser = defaultUserAfter(state.config, before, moved);
     if (defaultUser === defaultUserOf(moved)) return moved;

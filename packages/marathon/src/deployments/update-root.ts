@@ -24,6 +24,7 @@ import type { Sliced } from "../slices.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import type { ReadContext, Turn } from "../turn.ts";
 import { inheritedRollouts } from "../versions/canaries.ts";
+import { mountViolations } from "../volumes/mount-conflicts.ts";
 import { releaseRemovedApps } from "../volumes/remove-volumes.ts";
 import { encodeUpdate, type EncodedUpdate } from "./encode-update.ts";
 import { planDeployment } from "./plan.ts";
@@ -146,6 +147,8 @@ function* prepare(now: ReadContext, edit: Edit, options: UpdateOptions): Sliced<
     ...(yield* validateRoot(before, after, diff, newApps(draft), state.config, reserved, access)),
   ]);
   if (violations.length > 0) return err(invalid(violations));
+  const conflicts = access ? mountViolations(state, after, diff) : [];
+  if (conflicts.length > 0) return err(invalid(groupByPath(conflicts)));
   const taken = options.by === "marathon" ? undefined : yield* forbiddenNames(state, options.by, diff);
   if (taken) return err(taken);
   const restarting = unfinishedRestarts(conflicting, after);

@@ -12,6 +12,7 @@ import { forgetHealth, watchHealth } from "../probes/watch-health.ts";
 import { storeKeys } from "../store-keys.ts";
 import type { Turn } from "../turn.ts";
 import { killFinished, requestKill } from "./kill-service.ts";
+import { releaseMounts } from "./named-records.ts";
 import { recordVacancy } from "./record-vacancy.ts";
 import { releaseReservation } from "./volume-records.ts";
 
@@ -64,6 +65,7 @@ export function expungeInstance(turn: Turn, instance: Instance): void {
   turn.state.instances.delete(instance.id);
   forgetEndpoint(turn, instance);
   releaseReservation(turn, instance);
+  releaseMounts(turn, instance);
   recordVacancy(turn, instance);
   if (isUnreachable(instance) && turn.state.jobs.runs.get(instance.appId))
     turn.lostInstances.set(instance.appId, [...(turn.lostInstances.get(instance.appId) ?? []), instance]);
