@@ -13,7 +13,7 @@ function view(all: readonly ReturnType<typeof instance>[], force = false): never
     root: { apps: new Map([["/a", { instances: 1, upgradeStrategy: { minimumHealthCapacity: 1 } }]]) },
     instances: { all: () => all, countWhere: (_: string, matches: (one: object) => boolean) => all.filter(matches).length },
     deployments: { hasApp: () => false },
-    evacuations: new Map([["old", { agentId: "old", force }]]),
+    evacuations: new Map([["old", { agentId: "old", force, unmovableApps: [] }]]),
     kills: { draining: new Map(), waiting: new Set(), inFlight: new Map() },
   } as never;
 }

@@ -1,5 +1,7 @@
+import { composeServiceLabel } from "@mesolite/base";
 import type { MarathonEvent, MarathonState } from "@mesolite/marathon";
 import { Violation } from "../violation.ts";
+import { hostDataRoot } from "./kept-host-data.ts";
 
 /** The part of Marathon's state that the checks read. */
 export type EvacuationView = Pick<MarathonState, "root" | "instances" | "deployments" | "evacuations" | "kills">;
@@ -31,6 +33,10 @@ export class SafeEvacuations {
         throw new Violation("evacuation", `task ${task.id} was launched on the evacuated agent ${evacuation.agentId}`);
       const app = root.apps.get(appId);
       if (!app || !isOwn || evacuation.force || reservation || app.onEveryAgent || deployments.hasApp(appId)) continue;
+      // An instance cannot be replaced first if its data keeps it on the agent, or must have only one writer.
+      const hasHostData = app.container?.volumes.some(({ hostPath }) => hostPath?.startsWith(hostDataRoot));
+      if (hasHostData && (!evacuation.leaveData || composeServiceLabel in app.labels)) continue;
+      if (app.container?.volumes.some(({ named }) => named) || evacuation.unmovableApps.includes(appId)) continue;
       if (!this.#up.has(id) || !isRunning(instance) || !isStopped(instance)) continue;
       const min = Math.ceil(app.instances * app.upgradeStrategy.minimumHealthCapacity) - (app.instanceNumbers ? 1 : 0);
       const up = instances.countWhere(appId, isUp);
