@@ -89,6 +89,7 @@ export const directoryOrder = {
     "permissions/",
     "matching/",
     // Event handlers.
+    "volume-backups/",
     "outbox/",
     "history/",
     "endpoints/",
@@ -104,7 +105,6 @@ export const directoryOrder = {
     "autoscale/",
     "launch-queue/",
     "jobs/",
-    "volume-backups/",
     "volume-operations/",
     "deployments/",
     "evacuation/",

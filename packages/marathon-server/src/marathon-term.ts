@@ -47,7 +47,7 @@ import { marathonHttp } from "./http/marathon-http.ts";
 import type { MarathonOptions } from "./marathon-options.ts";
 import { masterListener } from "./mesos/master-listener.ts";
 import { Probes } from "./health/probe.ts";
-import { EvacuationWatch } from "./mesos/evacuation-watch.ts";
+import { checkAgent } from "./mesos/check-agent.ts";
 import { getAgent } from "./mesos/get-agent.ts";
 import { listReservations } from "./mesos/list-reservations.ts";
 import { MissingAgentsWatch } from "./mesos/missing-agents-watch.ts";
@@ -93,7 +93,6 @@ export class MarathonTerm implements Term {
   readonly #services: ServiceFeed;
   readonly #callbacks: Webhooks | undefined;
   readonly #certificates: CertificateManager;
-  readonly #evacuations: EvacuationWatch;
   readonly #missingAgents: MissingAgentsWatch;
   readonly #usageCollector: UsageCollector;
   readonly #notices: NoticeReporter;
@@ -148,12 +147,6 @@ export class MarathonTerm implements Term {
     this.#runner = this.#drive();
     const { masterCredential } = options;
     const authorization = masterCredential && basicAuthorization(masterCredential);
-    this.#evacuations = new EvacuationWatch({
-      evacuations: () => this.#core.state.evacuations,
-      getAgent: (agentId) => getAgent(this.#client.masterUrl, agentId, authorization),
-      endEvacuation: (agentId) => this.#endEvacuation(agentId),
-      warn: (message) => log.warn(message),
-    });
     this.#missingAgents = new MissingAgentsWatch({
       masterUrl: () => this.#client.masterUrl,
       authorization,
@@ -218,7 +211,6 @@ export class MarathonTerm implements Term {
     // Otherwise the first request that needs the claims would index all of them in one step.
     await inSlices(term.#core.indexClaims());
     term.#certificates.start();
-    term.#evacuations.start();
     term.#missingAgents.start();
     term.#notices.start();
     artifacts?.start();
@@ -236,7 +228,6 @@ export class MarathonTerm implements Term {
     this.#stopAclsWatch?.();
     this.#certificates.stop();
     this.#artifacts?.stop();
-    this.#evacuations.stop();
     this.#missingAgents.stop();
     this.#usageCollector.stop();
     this.#notices.stop();
@@ -295,6 +286,7 @@ export class MarathonTerm implements Term {
         },
         updateServices: ({ update }) => this.#services.update(update),
         servicesSynced: () => this.#services.markSynced(),
+        checkAgent: (check) => void this.#checkAgent(check),
         probe: (probe) => void this.#probe(probe),
         listReservations: () => void this.#listReservations(),
         measureUsage: ({ agentIds }) => this.#usageCollector.measure(agentIds),
@@ -322,10 +314,10 @@ export class MarathonTerm implements Term {
     if (status !== 204) throw new Error("Marathon could not store the state of the order");
   }
 
-  /** The reply is ignored, because the next poll repeats a request that was rejected. */
-  #endEvacuation(agentId: string): void {
-    const request = { method: "DELETE", path: `/v2/evacuations/${agentId}`, query: {}, remoteAddress: "" };
-    this.#runner.dispatch({ kind: "apiRequest", requestId: randomUUID(), ...request, isInternal: true });
+  async #checkAgent({ agentId, checkId, call }: Extract<MarathonEffect, { kind: "checkAgent" }>): Promise<void> {
+    const { masterCredential } = this.#parts.options;
+    const access = { masterUrl: this.#client.masterUrl, authorization: masterCredential && basicAuthorization(masterCredential) };
+    this.#feed({ kind: "agentChecked", agentId, checkId, ...(await checkAgent(access, agentId, call)) });
   }
 
   async #probe(probe: ProbeEffect): Promise<void> {

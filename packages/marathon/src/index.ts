@@ -13,6 +13,7 @@ export * from "./runspec/app/app.ts";
 export * from "./runspec/timestamp.ts";
 export * from "./model/mismatch.ts";
 export { withCommonHeaders } from "./api/find-route.ts";
+export { imageLookup } from "./api/image-lookup.ts";
 export { listNotices } from "./api/list-notices.ts";
 export { type ApiResult, handleApi } from "./api/handle-api.ts";
 export type { DryRun, DryRunResponse } from "./api/dry-run.ts";

@@ -7,6 +7,7 @@ import { makeAutoscaleDecisions, startAutoscaleRound, updateAutoscaler } from ".
 import { withAcls } from "./config.ts";
 import { onPauseEnded } from "./deployments/promote.ts";
 import { resumeDeployments } from "./deployments/run-deployments.ts";
+import { advanceDrain, onAgentChecked, resumeDrains } from "./evacuation/run-drains.ts";
 import { onHealthCheckDue, onHealthProbed } from "./health/health-checks.ts";
 import { retryKills } from "./instances/kill-service.ts";
 import { checkOverdue, checkScale, checkUnreachable, overdueInitialDelayMs } from "./instances/periodic-checks.ts";
@@ -102,6 +103,8 @@ function handle(turn: Turn, event: Exclude<MarathonEvent, StartedEvent>, changes
       return onDisconnected(turn);
     case "schedulerCallFailed":
       return onCallFailed(turn, event);
+    case "agentChecked":
+      return onAgentChecked(turn, event);
     case "apiRequest":
       return performWrite(changes, turn, event);
     case "probeFinished":
@@ -181,6 +184,7 @@ function onStarted(turn: Turn, { keys }: StoredRecords): void {
     setStartDeadline(turn, active);
   }
   setCronTimer(turn);
+  resumeDrains(turn);
   turn.persist(storeKeys.root, state.root.version);
   turn.persist(storeKeys.healthRecordedAfter, state.healthRecordedAfter);
   setTimer(turn, "scale-check", nowMs + config.scaleAppsInitialDelayMs, { kind: "scaleCheck" });
@@ -221,6 +225,8 @@ function onTimer(turn: Turn, timer: MarathonTimer, changes: ChangeState): void {
       return checkUnreachable(turn);
     case "killRetry":
       return retryKills(turn);
+    case "evacuationCheck":
+      return advanceDrain(turn, timer.agentId);
     case "drainTimedOut":
       return onDrainTimedOut(turn, timer.instanceId);
     case "watcherExpired":

@@ -6,6 +6,7 @@ import type { FrameworkInfo, Resource, scheduler } from "@mesolite/wire";
 import type { MarathonConfig } from "./config.ts";
 import type { PublishedEvent } from "./events/event-types.ts";
 import type { AcmeChange } from "./model/acme-records.ts";
+import type { AgentCheckedEvent, CheckAgentEffect, DrainFacts } from "./model/agent-check.ts";
 import type { AgentInfo } from "./model/instance.ts";
 
 /** The input events of the Marathon core. */
@@ -21,6 +22,7 @@ export type MarathonEvent =
   /** The SUBSCRIBE stream closed. The driver reconnects after the next `subscribe` effect. */
   | { readonly kind: "schedulerDisconnected" }
   | SchedulerCallFailedEvent
+  | AgentCheckedEvent
   | ApiRequestEvent
   /** The result of `listReservations`. `agents` is absent if the request failed. */
   | { readonly kind: "reservationsListed"; readonly agents?: readonly AgentReservations[] | undefined }
@@ -112,7 +114,8 @@ export interface ApiRequestEvent {
   readonly remoteAddress: string;
   /** The authenticated principal. */
   readonly principal?: string | undefined;
-  /** Set if the server process itself deletes an evacuation, which needs no permission. */
+  readonly drainFacts?: DrainFacts | undefined;
+  /** Set in the recordings of older releases, whose server deleted evacuations with a request that needs no permission. */
   readonly isInternal?: true;
   /** For DELETE /v2/leader, the compressed backup that `restore` names. The server process has read and checked it. */
   readonly restoreContent?: Uint8Array;
@@ -127,6 +130,7 @@ export type MarathonTimer =
   | { readonly kind: "overdueCheck" }
   | { readonly kind: "unreachableCheck" }
   | { readonly kind: "killRetry" }
+  | { readonly kind: "evacuationCheck"; readonly agentId: string }
   /** An instance has been draining for its `drainSeconds`. */
   | { readonly kind: "drainTimedOut"; readonly instanceId: string }
   /** A disconnected watcher has not reconnected in time. */
@@ -178,6 +182,7 @@ export type MarathonEffect =
   | { readonly kind: "callScheduler"; readonly call: scheduler.Call }
   | ({ readonly kind: "publish" } & PublishedEvent)
   | ProbeEffect
+  | CheckAgentEffect
   /** Sends an update to all service watch streams. The first updates of a term contain all services. */
   | { readonly kind: "updateServices"; readonly update: ServiceUpdate }
   /** The updates so far contain all services. Emitted once per term. */

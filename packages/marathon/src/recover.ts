@@ -14,6 +14,7 @@ import { emptyRoot, type GroupNode, newRoot, type RootChange } from "./runspec/r
 import { timestampOf } from "./runspec/timestamp.ts";
 import { AppHistories } from "./state/app-histories.ts";
 import { newAutoscaleState } from "./state/autoscale-state.ts";
+import { newBackupState, type VolumeRecovery } from "./state/backup-state.ts";
 import { newCertificateState } from "./state/certificate-state.ts";
 import { DeploymentIndex } from "./state/deployment-index.ts";
 import { activeEvacuations } from "./state/evacuation-state.ts";
@@ -77,6 +78,7 @@ export function recoverState(
     instances,
     volumes: newVolumeState(all(storeKeys.retainedVolumes("")), all(storeKeys.volumeDeletion("")), all(storeKeys.namedVolume("/"))),
     volumeOperations: new VolumeOperations(all(storeKeys.volumeOperation(""))),
+    backups: newBackupState(read(storeKeys.openedRepository) as string | undefined, read(storeKeys.volumeRecovery) as VolumeRecovery | undefined),
     jobs: recoverJobs(all, config),
     secrets: new Map(all<StoredSecret>("secrets/").map((secret) => [secret.name, secret])),
     certificates: newCertificateState(read(storeKeys.acmeAccount) as AcmeAccount | undefined, all(storeKeys.acmeHost(""))),

@@ -2,17 +2,18 @@ import { assert } from "@mesolite/base";
 import { updateAutoscaler } from "./autoscale/run-autoscalers.ts";
 import { keepStableScale } from "./deployments/actions.ts";
 import { advance, deploymentBusyWith } from "./deployments/run-deployments.ts";
-import { advanceEvacuations, scaleAndRelocate } from "./evacuation/run-evacuations.ts";
+import { drainMarks, wakeEvacuatedApps } from "./evacuation/drain-marks.ts";
 import { updateCoverage, keepOnePerAgent, retireOnUnmatchedAgents } from "./every-agent/update-coverage.ts";
 import { recordNotes } from "./history/deployment-history.ts";
+import { pinHosts } from "./instances/pin-hosts.ts";
 import { settleRuns } from "./jobs/settle-runs.ts";
 import { processOffers } from "./launch-queue/process-offers.ts";
 import { refreshQueue } from "./launch-queue/refresh-queue.ts";
 import { settleOfferDemand } from "./launch-queue/revive.ts";
-import { advanceMoves } from "./rebalance/run-moves.ts";
+import { advanceMoves, moveMarks } from "./rebalance/move-queue.ts";
+import { relocate } from "./relocation/relocate.ts";
 import { decommissionAll, scaleTo } from "./scaling/scale-app.ts";
 import { publishServices } from "./services/publish-services.ts";
-import { replacementIdOf } from "./state/move-state.ts";
 import { markServiceChanged } from "./state/service-state.ts";
 import { specOf } from "./state/spec-of.ts";
 import { setTimer, type Turn } from "./turn.ts";
@@ -47,15 +48,17 @@ function settleApps(turn: Turn): void {
     const touched = turn.takeTouched();
     for (const appId of touched) {
       recordNotes(turn, appId);
+      pinHosts(turn, appId);
       updateCoverage(turn, appId);
       updateAutoscaler(turn, appId);
       preferRetained(turn, appId);
     }
     advanceDeployments(turn, touched);
-    advanceEvacuations(turn, touched);
+    wakeEvacuatedApps(turn, touched);
     for (const appId of touched) {
+      const isRelocating = relocate(turn, appId, [...drainMarks(turn, appId), ...moveMarks(turn, appId)]);
       if (deploymentBusyWith(turn, appId)) keepStableScale(turn, appId);
-      else keepScale(turn, appId);
+      else if (!isRelocating) keepScale(turn, appId);
       refreshQueue(turn, appId);
       recordIfSteady(turn, appId);
       markServiceChanged(turn.state.services, appId);
@@ -75,8 +78,7 @@ function advanceDeployments(turn: Turn, touched: readonly string[]): void {
 function keepScale(turn: Turn, appId: string): void {
   const app = specOf(turn.state, appId);
   if (!app) return decommissionAll(turn, appId);
-  if (replacementIdOf(turn.state.moves, appId) !== undefined) return scaleTo(turn, app, app.instances + 1);
-  if (!app.onEveryAgent) return scaleAndRelocate(turn, app);
+  if (!app.onEveryAgent) return scaleTo(turn, app, app.instances);
   keepOnePerAgent(turn, app);
   retireOnUnmatchedAgents(turn, app);
 }

@@ -27,6 +27,8 @@ export const storeKeys = {
   retainedVolumes: (instanceId: string): string => `retained-volumes/${instanceId}`,
   namedVolume: (name: string): string => `named-volumes${name}`,
   volumeOperation: (id: string): string => `volume-operations/${id}`,
+  openedRepository: "opened-repository",
+  volumeRecovery: "volume-recovery",
   volumeDeletion: (instanceId: string): string => `volume-deletions/${instanceId}`,
   /**
    * The key prefix of legacy records. Under this prefix, release 3a85261 stored reservations that it intended to destroy,

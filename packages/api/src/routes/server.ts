@@ -1,7 +1,9 @@
 /** The routes for streams, files, agents and the web UI. The server handles them without the core. */
+import { appFields } from "../app-definition.ts";
 import { artifactListSchema } from "../artifacts.ts";
 import { certificateKeysSchema } from "../certificates.ts";
 import { eventSchema } from "../events.ts";
+import { imageInspectionSchema } from "../images.ts";
 import { type Errors, type Operation, optionalText } from "../operation.ts";
 import { appsUsageSchema, scrapeTargetsSchema, usageHistorySchema } from "../resource-usage.ts";
 import { array, boolean, enumOf, integer, object, record, string, unknown } from "../schema.ts";
@@ -89,6 +91,15 @@ export const serverHandledOperations = {
     body: json(watchReportSchema),
     responses: { 204: { description: "The report was accepted." } },
     errors: { 404: ["notFound"], 422: ["invalidField"] },
+  },
+  inspectImage: {
+    method: "POST",
+    path: "/v2/images::inspect",
+    summary: "Have an agent inspect the image of an app definition, and pull it if necessary",
+    query: { locate: boolean("Also check whether the agents that lack the image can pull it.").optional() },
+    body: json(appFields),
+    responses: { 200: returns(imageInspectionSchema) },
+    errors: { 422: ["validationFailed", "invalidField"] },
   },
   listRecentEvents: {
     method: "GET",

@@ -34,6 +34,7 @@ import { indexPage } from "./index-page.ts";
 import { explainWithCluster } from "../explain/explain-with-cluster.ts";
 import { dryRunWithCluster } from "../dry-run/dry-run-with-cluster.ts";
 import { rejectionOnFullDisk } from "../full-disk.ts";
+import { inspectImage } from "../images/image-route.ts";
 import { inSlices } from "../in-slices.ts";
 import { LoggingRoute } from "./logging-route.ts";
 import { acceptClassicBase, withClassicResponses } from "./classic-api.ts";
@@ -132,6 +133,7 @@ export function marathonHttp(parts: MarathonHttpParts): RequestListener {
     getCertificateKeys: (request) => getCertificateKeys(parts, request, caller(request)),
     watchServices: (request) => watchServices(parts, request, caller(request)),
     reportWatch: (request) => reportWatch(parts, request, caller(request)),
+    inspectImage: (request) => inspectImage(parts, request, caller(request)),
     getLogLevel: (request) => refuse(request, "view_marathon", "config") ?? logging.show(),
     setLogLevel: async (request) =>
       refuse(request, "update_marathon", "config") ?? logging.change(Buffer.from(await request.readBody(4096)).toString()),

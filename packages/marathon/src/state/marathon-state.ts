@@ -8,6 +8,7 @@ import type { App } from "../runspec/app/app.ts";
 import type { Root, RootChange } from "../runspec/root.ts";
 import type { AppHistories } from "./app-histories.ts";
 import type { AutoscaleState } from "./autoscale-state.ts";
+import type { BackupState } from "./backup-state.ts";
 import type { CertificateState } from "./certificate-state.ts";
 import type { Coverage } from "./coverage.ts";
 import type { DeploymentIndex } from "./deployment-index.ts";
@@ -55,6 +56,7 @@ export interface MarathonState {
   readonly instances: InstanceIndex;
   readonly volumes: VolumeState;
   readonly volumeOperations: VolumeOperations;
+  readonly backups: BackupState;
   readonly jobs: JobState;
   /** Keyed by secret name. */
   readonly secrets: Map<string, StoredSecret>;

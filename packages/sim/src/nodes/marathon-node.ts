@@ -39,6 +39,8 @@ export interface MarathonNodeParts {
     state: MarathonState,
     agentId: string,
   ) => { readonly event: MarathonEvent; readonly delayMs: number } | undefined;
+  /** Performs a `checkAgent` effect. Absent in a cluster without drains. */
+  readonly checkAgent?: (check: Extract<MarathonEffect, { kind: "checkAgent" }>, respond: (event: MarathonEvent) => void) => void;
   readonly backups: MarathonBackups;
   readonly note: (text: string) => void;
   /** Called after Marathon has handled an event. */
@@ -173,7 +175,7 @@ export class MarathonNode implements SchedulerClient {
       if (status !== undefined && status >= 500) throw new InvariantError(`${method} ${path} returned status ${status}`);
       onResponse(status);
     };
-    const result = handleApi(marathon.state, request, this.#parts.queue.nowMs);
+    const result = handleApi(marathon.state, { ...request, drainFacts: {} }, this.#parts.queue.nowMs);
     if (result.kind === "response") return finish(result.response.status);
     if (result.kind === "explain") return finish(result.respond({}).status);
     if (result.kind === "dryRun") throw new InvariantError("only checkDryRun may request a dry run");
@@ -293,6 +295,10 @@ export class MarathonNode implements SchedulerClient {
         note(`${this.process.name} -> ${describe(effect.call)}`);
         if (effect.call.acknowledge) this.#parts.acknowledged(this, effect.call.acknowledge);
         return streams.call(this, this.marathon ? withSecretValues(this.marathon.state, effect.call, openSimSeal) : effect.call);
+      case "checkAgent": {
+        const { incarnation } = this.process;
+        return this.#parts.checkAgent?.(effect, (event) => this.incarnation() === incarnation && this.process.deliverAfter(1, event));
+      }
       case "probe":
         return this.#probe(effect);
       case "reply":

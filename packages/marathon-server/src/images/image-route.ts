@@ -1,0 +1,66 @@
+import type { ImageQuery, ImageReport } from "@mesolite/base";
+import { type Caller, imageLookup, type MarathonState } from "@mesolite/marathon";
+import { agentAuthorization, clusterUrl, fetchText, type HttpRequest, type HttpResponse, jsonResponse } from "@mesolite/net";
+import { activeAgents } from "../dry-run/dry-run-with-cluster.ts";
+import { errorResponse } from "../http/error-response.ts";
+import type { MarathonOptions } from "../marathon-options.ts";
+import { findImage, type ImageAgent } from "./find-image.ts";
+
+interface ImageRouteParts {
+  readonly options: Pick<MarathonOptions, "secrets">;
+  readonly state: () => MarathonState;
+  readonly agentAddress: (agentId: string) => Promise<string | undefined>;
+  readonly authorization?: string | undefined;
+}
+
+/** Two consecutive requests must fit into the default `--leader_proxy_read_timeout`. */
+const deadlineMs = 4_000;
+const maxBytes = 2 ** 20;
+
+/** Handles `POST /v2/images::inspect`. */
+export async function inspectImage(parts: ImageRouteParts, request: HttpRequest, caller: Caller): Promise<HttpResponse> {
+  const text = Buffer.from(await request.readBody(maxBytes)).toString();
+  let definition: unknown;
+  try {
+    definition = JSON.parse(text);
+  } catch {
+    return errorResponse(400, "invalidJson", "Invalid JSON");
+  }
+  const state = parts.state();
+  const lookup = imageLookup(state, caller, definition);
+  if (!lookup.ok) return { ...lookup.error, contentType: "application/json" };
+  const { image, forcesPull, pullSecret = "", role, inUse, isSuitable } = lookup.value;
+  const offers = await activeAgents(state, role, parts.authorization);
+  if (!offers) return jsonResponse({ state: "failed", message: "Marathon cannot get the list of agents from the master" });
+  const sealed = state.secrets.get(pullSecret)?.sealed;
+  const secret = sealed === undefined ? undefined : parts.options.secrets?.decrypt(Buffer.from(sealed, "base64"), pullSecret);
+  const pullConfig = secret && Buffer.from(secret).toString();
+  const agents = offers.filter(isSuitable).map(({ hostname, agent_id: { value: id } }): ImageAgent => ({
+    host: hostname,
+    isInUse: inUse.has(id),
+    // Only the agent that pulls gets the credentials.
+    ask: (pull) => askAgent(parts, id, { image, pull, pullConfig: pull === "never" ? undefined : pullConfig }),
+  }));
+  return jsonResponse(await findImage(agents, { forcesPull, locates: request.query.get("locate") === "true" }));
+}
+
+async function askAgent(parts: ImageRouteParts, agentId: string, query: ImageQuery): Promise<ImageReport> {
+  try {
+    const address = await parts.agentAddress(agentId);
+    if (address === undefined) throw new Error("the agent is not registered");
+    const url = `${clusterUrl(address)}/images/inspect`;
+    const authorization = agentAuthorization(parts.authorization, url);
+    const { status, text } = await fetchText(url, {
+      json: JSON.stringify(query),
+      authorization,
+      deadlineMs,
+      maxBytes,
+      maxRedirects: 0,
+    });
+    if (status === 404) throw new Error("the agent is too old to inspect images; upgrade it");
+    if (status !== 200) throw new Error(`the agent responded with ${status} ${text.slice(0, 200)}`);
+    return JSON.parse(text) as ImageReport;
+  } catch (error) {
+    return { state: "failed", message: (error as Error).message };
+  }
+}
