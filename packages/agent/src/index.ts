@@ -9,7 +9,7 @@ export * from "./state/framework-record.ts";
 export { gpuCount, numberedGpus } from "./state/gpu.ts";
 export * from "./state/message.ts";
 export type { LoadAverages, OversubscriptionConfig, ResourceEstimator } from "./state/oversubscription.ts";
-export { volumesOnDisk } from "./resources/volumes-on-disk.ts";
+export { locateVolumes, volumesOnDisk } from "./resources/volumes-on-disk.ts";
 export * from "./sandboxes/sandbox-gc.ts";
 export * from "./state/agent-state.ts";
 export type { AgentDirectory } from "./state/event.ts";

@@ -43,6 +43,8 @@ export { type Launching, type LaunchingOptions, startLaunching } from "./process
 export { canMountResolver } from "./process/resolver-mounts.ts";
 export { ownerTag } from "./process/script-runner.ts";
 export { ProcessContainerizer, type ProcessContainerizerOptions } from "./process/process-containerizer.ts";
+export { withPauses } from "./pauses.ts";
+export { isAccessGroup } from "./sandbox/access-group.ts";
 export { restrictVolume } from "./sandbox/persistent-volumes.ts";
 export { withDecryptedSecrets, type SecretOptions } from "./secrets/decrypt-secrets.ts";
 export * from "./scripted/index.ts";

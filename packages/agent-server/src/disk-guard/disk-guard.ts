@@ -133,13 +133,19 @@ export class DiskGuard {
     const { workDir, minFreeBytes, statfs = (path) => statfsSync(path) } = this.#options;
     try {
       const { bsize, blocks, bavail, files, ffree } = statfs(workDir);
-      return unit === "bytes"
-        ? { free: bavail * bsize, min: Math.min(minFreeBytes, blocks * bsize * maxProtectedShare) }
-        : { free: ffree, min: Math.min(minFreeInodes, files * maxProtectedShare) };
+      return { free: unit === "bytes" ? bavail * bsize : ffree, min: protectedSpace(minFreeBytes, blocks * bsize, files)[unit] };
     } catch {
       return { free: 0, min: 0 };
     }
   }
+}
+
+/** Returns what the guard keeps free on a file system of the given size. */
+export function protectedSpace(minFreeBytes: number, bytes: number, inodes: number): Readonly<Record<DiskUnit, number>> {
+  return {
+    bytes: Math.min(minFreeBytes, bytes * maxProtectedShare),
+    inodes: Math.min(minFreeInodes, inodes * maxProtectedShare),
+  };
 }
 
 function amountText(amount: number, unit: DiskUnit): string {

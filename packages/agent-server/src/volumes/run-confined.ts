@@ -14,12 +14,12 @@ export interface ConfinedCommand {
   readonly program: string;
   readonly args: readonly string[];
   readonly volumes: readonly { readonly name: string; readonly path: string; readonly isWritable?: boolean }[];
-  /** Shows all of the host's directories, and not only those of the system. */
+  /** Shows all of the host's directories and processes. Such a program must stop its own children if the agent dies. */
   readonly seesHost?: boolean;
   /** Nothing is inherited from the agent. */
   readonly environment?: Readonly<Record<string, string | undefined>>;
   readonly signal: AbortSignal;
-  /** Sent on abort, before SIGKILL. The default is SIGTERM. */
+  /** Sent on abort, before SIGKILL. Only for a program that sees the host. */
   readonly stopSignal?: NodeJS.Signals;
   /** Also connects file descriptor 3, as `child.stdio[3]`. */
   readonly hasChannel?: boolean;
@@ -38,6 +38,10 @@ export interface ConfinedProcess {
   /** Settles when the program and its children have exited. Rejects after an abort, or if the program could not be confined. */
   readonly exited: Promise<ConfinedExit>;
 }
+
+/** The name and the path of the volume of a program that uses only one. */
+export const volumeName = "data";
+export const volumeMount: string = `/volumes/${volumeName}`;
 
 /** The new root is assembled over a directory that every host has and that none of the programs needs. */
 const root = "/sys";
@@ -62,6 +66,7 @@ export function runConfined(command: ConfinedCommand): ConfinedProcess {
   signal.throwIfAborted();
   const isRoot = process.getuid?.() === 0;
   const unshare = [requireProgram("unshare"), ...(isRoot ? [] : ["--map-root-user"]), "--mount", "--propagation=slave"];
+  if (!command.seesHost) unshare.push("--pid", "--kill-child");
   const shell = ["/bin/sh", "-ec", setupScript(command, isRoot), "sh", ...command.args];
   const child = spawn(requireProgram("setpriv"), ["--pdeathsig=KILL", ...unshare, ...shell], {
     cwd: "/",
@@ -93,7 +98,7 @@ function waitForExit(child: ChildProcessWithoutNullStreams, { signal, stopSignal
     }
   };
   const stop = (): void => {
-    kill(stopSignal ?? "SIGTERM");
+    kill(stopSignal ?? "SIGKILL");
     // Unread output would block the program, and delay the `close` event forever.
     child.stdout.unpipe().resume();
     child.stdin.destroy();

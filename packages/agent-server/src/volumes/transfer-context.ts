@@ -20,12 +20,16 @@ export interface TransferContext {
   readonly signal: AbortSignal;
   readonly containerizer: Containerizer;
   readonly workDir: string;
+  /** The value of `--min_free_disk`. */
+  readonly minFreeBytes?: number | undefined;
   /** @throws TransferError if the agent has no such volume, or if its directory is missing */
   volume(location: VolumeLocation): LocalVolume;
   /** Returns the containers that mount one of the volumes now, including a pod's parent container. */
   users(volumes: readonly LocalVolume[]): readonly VolumeUser[];
   /** Makes new containers of the volumes wait until the returned function is called, or the transfer ends. */
   delayLaunches(volumes: readonly LocalVolume[]): () => void;
+  /** Returns a private directory, which is removed when the transfer ends. */
+  scratch(): Promise<string>;
   progress(doneBytes: number, totalBytes?: number): void;
   warn(message: string): void;
 }

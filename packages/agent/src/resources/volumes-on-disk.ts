@@ -1,4 +1,5 @@
-import { isPersistentVolume } from "@mesolite/resources";
+import type { VolumeLocation } from "@mesolite/base";
+import { isPersistentVolume, reservationRole } from "@mesolite/resources";
 import { containerizerOf } from "../containers/container-spec.ts";
 import { taskVolumes, volumePath } from "../containers/task-volumes.ts";
 import type { AgentState } from "../state/agent-state.ts";
@@ -7,6 +8,14 @@ export interface VolumeOnDisk {
   readonly path: string;
   /** Whether a running container uses the volume and may run as a different user than the owner of the volume's directory. */
   readonly hasOtherUsers: boolean;
+}
+
+export function locateVolumes({ kept, config }: AgentState): readonly (VolumeLocation & { readonly path: string })[] {
+  return kept.resources.filter(isPersistentVolume).map((volume) => ({
+    role: reservationRole(volume) ?? "*",
+    persistenceId: volume.disk?.persistence?.id ?? "",
+    path: volumePath(config.workDir, volume),
+  }));
 }
 
 /** The directories of all persistent volumes of this agent. */

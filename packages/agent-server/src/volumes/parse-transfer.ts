@@ -1,0 +1,92 @@
+import type { CopyTransfer, Transfer, TransferRequest } from "@mesolite/base";
+import { HttpError } from "@mesolite/net";
+
+/** Returns the path of the first invalid field. Unknown fields are allowed, because Marathon may be newer than the agent. */
+type Check = (value: unknown, path: string) => string | undefined;
+
+/** Each volume is a mount, and part of one command line. */
+const maxListLength = 256;
+
+function is(test: (value: unknown) => boolean): Check {
+  return (value, path) => (test(value) ? undefined : path);
+}
+
+function optional(check: Check): Check {
+  return (value, path) => (value === undefined ? undefined : check(value, path));
+}
+
+function list(check: Check, minLength = 0): Check {
+  return (value, path) =>
+    Array.isArray(value) && value.length >= minLength && value.length <= maxListLength
+      ? value.map((item, index) => check(item, `${path}[${index}]`)).find(Boolean)
+      : path;
+}
+
+function object(fields: Readonly<Record<string, Check>>): Check {
+  return (value, path) =>
+    isObject(value)
+      ? Object.entries(fields)
+          .map(([name, check]) => check(value[name], `${path}.${name}`))
+          .find(Boolean)
+      : path;
+}
+
+function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
+  return typeof value === "object" && value !== null;
+}
+
+const text = is((value) => typeof value === "string" && !value.includes("\0"));
+const amount = is((value) => typeof value === "number" && value >= 0);
+const snapshotId = is((value) => typeof value === "string" && /^[\da-f]{8,64}$/.test(value));
+const location = object({ role: text, persistenceId: text });
+const hook = object({ frameworkId: text, taskId: text, before: optional(text), after: optional(text), timeoutMs: amount });
+const consistency = { hooks: list(hook), maxPauseMs: optional(amount) };
+const repository = object({
+  location: text,
+  passphrase: text,
+  environment: (value, path) => (isObject(value) ? list(text)(Object.values(value), path) : path),
+});
+const copy = object({
+  sourceAgentId: text,
+  volumes: list(object({ from: location, to: location }), 1),
+  isFinal: is((value) => typeof value === "boolean"),
+});
+
+const requests: Readonly<Record<Transfer["kind"], Check>> = {
+  copy: object({ transfer: copy, source: optional(object({ address: text, grant: text })) }),
+  backup: object({
+    transfer: object({
+      volumes: list(object({ from: location, name: text }), 1),
+      tags: list(text),
+      parentSnapshotId: optional(snapshotId),
+      ...consistency,
+    }),
+    repository,
+  }),
+  restore: object({ transfer: object({ volumes: list(object({ snapshotId, name: text, to: location }), 1) }), repository }),
+  import: object({ transfer: object({ to: location, maxBytes: optional(amount) }) }),
+  export: object({ transfer: object({ from: location, ...consistency }) }),
+};
+const hasKind = object({ transfer: object({ kind: is((kind) => typeof kind === "string" && Object.hasOwn(requests, kind)) }) });
+
+/** @throws HttpError */
+export function parseTransferRequest(body: Uint8Array): TransferRequest {
+  return parse(body, (value, path) => hasKind(value, path) ?? requests[(value as TransferRequest).transfer.kind](value, path));
+}
+
+/** @throws HttpError */
+export function parseCopyTransfer(body: Uint8Array): CopyTransfer {
+  return parse(body, copy);
+}
+
+function parse<T>(body: Uint8Array, check: Check): T {
+  let value: unknown;
+  try {
+    value = JSON.parse(Buffer.from(body).toString());
+  } catch {
+    throw new HttpError(400, "The body is not valid JSON");
+  }
+  const invalid = check(value, "body");
+  if (invalid !== undefined) throw new HttpError(400, `${invalid} is missing or invalid`);
+  return value as T;
+}
