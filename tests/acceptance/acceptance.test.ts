@@ -10,6 +10,7 @@ import { operations } from "./scenarios/operations.ts";
 import { repairs } from "./scenarios/repairs.ts";
 import { teams } from "./scenarios/teams.ts";
 import { upgrade } from "./scenarios/upgrade.ts";
+import { volumes } from "./scenarios/volumes.ts";
 
 useMachines();
 
@@ -18,6 +19,7 @@ describe("access", access);
 describe("repairs", repairs);
 describe("mistakes", mistakes);
 describe("teams", teams);
+describe("volumes", volumes);
 describe("operations", operations);
 // Add scenarios above this line. The following ones destroy machines.
 describe("disasters", disasters);

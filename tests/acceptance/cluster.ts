@@ -8,10 +8,11 @@ import { eventually } from "../support/eventually.ts";
 import { openTestMachines, type TestMachine, type TestMachines, testNetwork } from "../support/machines/cluster-machines.ts";
 import { enableFirewall } from "../support/machines/firewall.ts";
 import { onMachineWith } from "../support/needs.ts";
+import { startS3Server } from "../support/s3-server.ts";
 import { scratchDir } from "../support/scratch.ts";
 import { importImages } from "./images.ts";
 
-const names = ["a", "b", "c", "worker", "replacement", "rescue", "solo", "laptop"] as const;
+const names = ["a", "b", "c", "worker", "vault", "replacement", "rescue", "solo", "laptop"] as const;
 export type Name = (typeof names)[number];
 
 export interface Task {
@@ -32,11 +33,12 @@ export const on = {} as Record<Name, TestMachine>;
 export const welcome = { masterToken: "", agentToken: "", login: "", password: "" };
 
 let machines: TestMachines<Name> | undefined;
+let s3: Awaited<ReturnType<typeof startS3Server>> | undefined;
 let failedStep: string | undefined;
 
 export function useMachines(): void {
   const programs = ["docker", "zookeeper", "curlAndJq", "dig", "postgresql", "redis", "nginx", "ufw"] as const;
-  const { beforeAll, afterAll } = onMachineWith("root", "netns", "cgroupV1", "mpi", "pip", ...programs);
+  const { beforeAll, afterAll } = onMachineWith("root", "netns", "cgroupV1", "mpi", "pip", "micromamba", ...programs);
   let scratch: ReturnType<typeof scratchDir> | undefined;
   beforeAll(async () => {
     scratch = scratchDir("acceptance");
@@ -47,6 +49,7 @@ export function useMachines(): void {
     await on.laptop.boot(`${testNetwork}.100`); // Outside the range that the firewalls open to machines.
   }, 900_000);
   afterAll(async () => {
+    await s3?.stop();
     await machines?.close();
     scratch?.remove();
   });
@@ -85,6 +88,12 @@ async function startServices(machine: TestMachine): Promise<void> {
   expect(await machine.run("ip route add default dev eth0; iptables -S INPUT")).toContain("-P INPUT DROP");
   const engine = machine.start("exec dockerd --storage-driver overlay2");
   await engine.waitForOutput("API listen on", waitMs);
+}
+
+/** Starts an S3 server outside the cluster, and returns the settings for it. */
+export async function startRepository(): Promise<readonly string[]> {
+  s3 = await startS3Server(`${on.laptop.root}/s3`, { host: on.laptop.host });
+  return s3.settings;
 }
 
 export function printTime(what: string, sinceMs: number, target = ""): void {

@@ -52,10 +52,11 @@ export function importImages(socket: string): void {
       "/usr/bin/id",
       "/usr/bin/chown",
       "/usr/bin/setpriv",
-      ...["postgres", "initdb", "psql", "pg_isready"].map((name) => `${postgres}/bin/${name}`),
+      ...["postgres", "initdb", "psql", "pg_isready", "pgbench", "pg_amcheck"].map((name) => `${postgres}/bin/${name}`),
     ],
     [
       `${postgres}/lib/plpgsql.so`,
+      `${postgres}/lib/amcheck.so`,
       `${postgres}/lib/dict_snowball.so`,
       `/usr/share/postgresql/${version}`,
       "/usr/share/zoneinfo/UTC",

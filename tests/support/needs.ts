@@ -33,7 +33,8 @@ const missing = {
       : "needs ZooKeeper and a Java runtime (package zookeeper)",
   jdk: () => (spawnSync("javac", ["-version"]).status === 0 ? undefined : "needs a JDK (package default-jdk-headless)"),
   pip: () => (spawnSync("python3", ["-m", "pip", "--version"]).status === 0 ? undefined : "needs pip (package python3-pip)"),
-  micromamba: () => (spawnSync("micromamba", ["--version"]).status === 0 ? undefined : "needs micromamba, to install libmesos"),
+  micromamba: () =>
+    spawnSync("micromamba", ["--version"]).status === 0 ? undefined : "needs micromamba, to install programs from conda-forge",
   maven: () => (spawnSync("mvn", ["-version"]).status === 0 ? undefined : "needs Maven and a Java runtime (package maven)"),
   mpi: () =>
     spawnSync("mpirun", ["--version"]).status === 0 && spawnSync("/usr/bin/python3", ["-c", "import mpi4py"]).status === 0

@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { expect } from "vitest";
 import { eventually } from "../../support/eventually.ts";
+import { expectEveryTransaction, expectNoCorruption } from "../bank.ts";
 import {
   applyLines,
   asAdmin,
@@ -160,5 +161,12 @@ export function disasters(): void {
     await on.laptop.run("mesolite restart /db");
     await poll(() => on.laptop.run("mesolite logs /db")).toMatch(new RegExp(`started ${dbTasks[0]}\\n.*started `));
     await expectServed("worker", "rescue", "worker");
+  });
+
+  step("the rebuilt cluster restores the lost master's database from S3, and does not start one that has no backup", async () => {
+    await expectEveryTransaction();
+    await expectNoCorruption();
+    expect(JSON.parse(await asAdmin("volumes /shop/db --json"))).toMatchObject([{ state: "missing" }]);
+    expect(await runningIds("/shop/db")).toEqual([]);
   });
 }

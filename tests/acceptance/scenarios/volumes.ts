@@ -1,0 +1,75 @@
+import type { Volume } from "@mesolite/api";
+import { expect } from "vitest";
+import { bankFile, bankSql, expectEveryTransaction, expectNoCorruption, inBank, underPgbench } from "../bank.ts";
+import {
+  asAdmin,
+  asDeployer,
+  healthyHosts,
+  ipsOf,
+  joinToken,
+  type Name,
+  on,
+  poll,
+  printTime,
+  provision,
+  runningIds,
+  startRepository,
+  step,
+} from "../cluster.ts";
+
+const db = "/shop/bank/db";
+const listed = async (): Promise<Volume[]> => JSON.parse(await asDeployer("volumes /shop/bank --json"));
+const current = async (): Promise<Volume | undefined> => (await listed()).find(({ state }) => state !== "retained");
+
+async function moveTo(machine: Name): Promise<void> {
+  if ((await current())?.machine !== machine) await asDeployer(`volumes move ${db} --to ${machine} --yes --timeout 150secs`);
+  await poll(() => healthyHosts(db)).toEqual(ipsOf(machine));
+}
+
+/** Adds and destroys the machine `vault`. Leaves a backup repository, and the bank's database on machine b. */
+export function volumes(): void {
+  step("PostgreSQL's volume is reported as nearly full, and is enlarged under pgbench", async () => {
+    on.laptop.write("bank.yaml", bankFile("80m"));
+    await Promise.all([asDeployer("apply bank.yaml --timeout 150secs"), provision(on.vault)]);
+    await inBank("pgbench --initialize --scale=2 --quiet");
+    await bankSql("create table receipts (id uuid primary key)");
+    await on.vault.setUp(`join ${await joinToken("agent")}`);
+    await poll(() => asDeployer(`explain ${db} || true`)).toContain("mesolite volumes resize");
+    await underPgbench(() => asDeployer(`volumes resize ${db} 400MB --timeout 150secs`));
+    await poll(current).toMatchObject({ name: "/shop/bank/accounts", sizeMiB: 400 });
+    await expectEveryTransaction();
+  });
+
+  step("it is moved and drained off its machine under pgbench, and loses no committed transaction", async () => {
+    await underPgbench(async () => {
+      const startedMs = Date.now();
+      await moveTo("vault");
+      printTime("Move of PostgreSQL", startedMs);
+    });
+    expect(await listed()).toContainEqual(expect.objectContaining({ state: "retained", retainedBecause: "moved" }));
+    await underPgbench(() => asAdmin("drain vault --move-volumes --timeout 150secs"));
+    expect((await current())?.machine).not.toBe("vault");
+    await expectEveryTransaction();
+    await asAdmin("undrain vault");
+    await moveTo("vault");
+  });
+
+  step("it is backed up to S3 under pgbench, without a restart", async () => {
+    await asAdmin(`config set ${(await startRepository()).join(" ")} backup.schedule=off`);
+    const tasks = await runningIds(db);
+    await underPgbench(() => asDeployer(`volumes backup ${db} --timeout 150secs`), false);
+    expect(await runningIds(db)).toEqual(tasks);
+    expect(await asDeployer(`volumes ${db}`)).toMatch(/vault +400 MiB +in-use +[\d.]+ MiB +.* ago/);
+  });
+
+  step("its machine is destroyed, no empty database starts, and one command restores it", async () => {
+    await on.vault.powerOff();
+    await poll(() => asDeployer(`explain ${db} || true`)).toContain("mesolite volumes restore");
+    await asAdmin("cluster remove vault --yes");
+    await poll(current).toMatchObject({ state: "missing" });
+    expect(await runningIds(db)).toEqual([]);
+    await asDeployer(`volumes restore ${db} --to b --yes --timeout 150secs`);
+    await expectEveryTransaction();
+    await expectNoCorruption();
+  });
+}
