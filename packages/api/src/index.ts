@@ -60,3 +60,4 @@ export * from "./framework-config.ts";
 export * from "./volumes.ts";
 export * from "./volume-operations.ts";
 export * from "./volume-backups.ts";
+export type { ImageInspection } from "./images.ts";

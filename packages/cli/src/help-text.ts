@@ -42,7 +42,9 @@ Apps
   promote APP         promote a canary deployment, replacing the remaining instances
 
 Persistent volumes
-  volumes [APP]       list volumes with their owner, agent, size and state
+  volumes [APP]       list volumes with their machine, used space and last backup
+  volumes move APP    move its data to another machine; also resize, export and import
+  volumes backup APP  save its data in the backup repository; also restore and backups
   volumes delete ID   destroy a volume that is not in use
 
 Secrets

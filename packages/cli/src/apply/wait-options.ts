@@ -26,7 +26,7 @@ export function addWaitOptions(command: Command): Command {
     );
 }
 
-function toMs(text: string): number {
+export function toMs(text: string): number {
   const parsed = typedDurationMs(text);
   if (!parsed.ok) throw new InvalidArgumentError(`${parsed.error}.`);
   return parsed.value;

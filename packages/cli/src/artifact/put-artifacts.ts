@@ -5,18 +5,12 @@ import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { Readable } from "node:stream";
 import { artifactPathProblem, artifactRoute, artifactSizeText } from "@mesolite/api";
-import { MarathonClient, type Transport } from "@mesolite/client";
-import { openUrl } from "@mesolite/net";
-import { serverGroupOf } from "../cluster/server-group.ts";
+import { uploadStream } from "../cluster/upload.ts";
 import { CommandError } from "../report.ts";
 import { writeErr } from "../terminal/print.ts";
 import { artifactRequest, failOnFile, filesText, readArtifacts, storePath } from "./artifacts-api.ts";
 
 const concurrency = 4;
-const pingIntervalMs = 5_000;
-const pingTimeoutMs = 20_000;
-/** The client's own timer covers the whole upload. */
-const uploadTimeoutMs = 24 * 3_600_000;
 
 interface Source {
   readonly file: string;
@@ -106,40 +100,12 @@ async function upload(
   for await (const chunk of chunksOf(handle, size)) hash.update(chunk);
   const sha256 = hash.digest("hex");
   if (sha256 === storedHash) return undefined;
-  const transport: Transport = async ({ url, method, headers, signal }) => {
-    const body = Readable.from(chunksOf(handle, size), { objectMode: false });
-    // Marathon sends nothing while it replicates the file, so only another request shows whether its machine is still there.
-    const gone = new AbortController();
-    signal.addEventListener("abort", () => gone.abort());
-    const ping = { method: "OPTIONS", silenceMs: pingTimeoutMs, signal } as const;
-    const timer = setInterval(
-      () =>
-        void openUrl(new URL("/ping", url).href, ping).then(
-          (pong) => pong.on("error", () => {}).destroy(),
-          () => gone.abort(),
-        ),
-      pingIntervalMs,
-    );
-    try {
-      const options = { method, headers, body, silenceMs: uploadTimeoutMs, maxRedirects: 0 };
-      const response = await openUrl(url, { ...options, signal: gone.signal });
-      return { status: response.statusCode ?? 0, headers: {}, body: response.on("error", () => {}) };
-    } finally {
-      clearInterval(timer);
-    }
-  };
-  const client = new MarathonClient({
-    url: marathon,
-    timeoutMs: uploadTimeoutMs,
-    transport,
-    locator: serverGroupOf("marathon", marathon),
-  });
+  const openBody = (): Readable => Readable.from(chunksOf(handle, size), { objectMode: false });
   const headers = { "Content-Type": "application/octet-stream", "Content-Length": `${size}` };
   // An upload is idempotent, so the client may repeat it on another server, as it does with a read.
-  const { body } = await artifactRequest(
+  await artifactRequest(
     path,
-    client.connection.open("PUT", artifactRoute(path), { query: { sha256 }, headers, isReadOnly: true }),
+    uploadStream(marathon, artifactRoute(path), openBody, { query: { sha256 }, headers, isReadOnly: true }),
   );
-  for await (const _ of body);
   return size;
 }

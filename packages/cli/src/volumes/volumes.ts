@@ -1,12 +1,17 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { artifactSizeText, type Plan, type Volume } from "@mesolite/api";
+import { agoText } from "../apps/app-table.ts";
+import { follow, type Options } from "../change/deploy-change.ts";
 import type { Addresses } from "../cluster/addresses.ts";
 import { change, marathonAt, optional } from "../cluster/request.ts";
+import { outageErrors } from "../plan/outage-errors.ts";
+import { planReport } from "../plan/plan-report.ts";
 import { confirmDeletion, type ConfirmOptions } from "../terminal/confirm.ts";
 import { type ListingOptions, showListing, table } from "../terminal/listing.ts";
 import { print } from "../terminal/print.ts";
 import { withProgress } from "../terminal/progress.ts";
 import { CommandError } from "../report.ts";
-import { sizeText, type Volume, volumeText } from "./volume.ts";
+import { sizeText, volumeText } from "./volume.ts";
 
 /** Returns undefined if this Marathon has no such route. @param scope an app, a pod or a group */
 export function findVolumes(marathon: string, scope = "/"): Promise<readonly Volume[] | undefined> {
@@ -23,14 +28,72 @@ async function requireVolumes(marathon: string, scope?: string): Promise<readonl
 export function listVolumes(scope: string | undefined, options: Addresses & ListingOptions): Promise<void> {
   return showListing(options, async () => {
     const volumes = await requireVolumes(options.marathon, scope);
-    const rows = volumes.map((one) => [one.id, one.appId, one.containerPath, one.host, sizeText(one), one.state]);
+    const rows = volumes.map((one) => [
+      one.id,
+      one.usedBy?.join(",") || one.appId,
+      one.name ?? one.containerPath,
+      one.machine ?? one.host,
+      sizeText(one),
+      one.state,
+      one.usedMiB === undefined ? "-" : artifactSizeText(one.usedMiB * 2 ** 20),
+      one.lastBackupAt === undefined ? "none" : agoText(one.lastBackupAt, Date.now()),
+      noteOf(one),
+    ]);
     return {
       json: volumes,
       isCompact: true,
-      text: () => table(["VOLUME", "OWNER", "PATH", "AGENT", "SIZE", "STATE"], rows),
+      text: () => table(["VOLUME", "OWNER", "PATH", "AGENT", "SIZE", "STATE", "USED", "BACKUP", "NOTE"], rows),
       empty: `There are no persistent volumes${scope === undefined ? "" : ` of ${scope}`}.`,
     };
   });
+}
+
+function noteOf({ state, retainedBecause, operationId, isNearlyFull, lacksBackup }: Volume): string {
+  const notes = [
+    state === "retained" && retainedBecause === "moved" && "old copy, from before a move",
+    state === "retained" && retainedBecause === "replaced" && "old copy, from before a restore or import",
+    operationId !== undefined && `operation ${operationId.slice(0, 8)} in progress`,
+    isNearlyFull && "nearly full",
+    lacksBackup && "no recent backup",
+  ];
+  return notes.filter(Boolean).join("; ");
+}
+
+export async function resizeVolume(target: string, size: string, options: Options): Promise<void> {
+  const sizeMiB = /^(none|unlimited)$/i.test(size) ? undefined : parseSizeMiB(size);
+  const all = await requireVolumes(options.marathon);
+  const isTarget = (id: string | undefined): boolean => id === target || id === `/${target}`;
+  const mounted = all.filter(
+    (one) => ["in-use", "suspended"].includes(one.state) && [one.name ?? one.appId, ...(one.usedBy ?? [])].some(isTarget),
+  );
+  // The instances of an app share one definition.
+  const choices = [...new Map(mounted.map((one) => [one.name ?? one.containerPath, one])).values()];
+  if (choices.length > 1)
+    throw new CommandError(
+      `${target} has ${choices.length} volumes. Name one by its ID:\n  ${choices.map(volumeText).join("\n  ")}`,
+    );
+  const volume = choices[0] ?? volumeNamed(target, all);
+  if (!options.force) {
+    const dryRun = marathonAt(options.marathon).write<Plan>("PUT", `/v2/volumes/${volume.id}/size`, {
+      query: { dryRun: true },
+      body: { sizeMiB },
+    });
+    const plan = (await change(target, dryRun)).body;
+    if (outageErrors(plan).length > 0) throw new CommandError(`${planReport(plan)}${outageErrors(plan).join("\n")}`);
+  }
+  const result = await change(target, marathonAt(options.marathon).volumes.resize(volume.id, sizeMiB, { force: options.force }));
+  const id = (volume.usedBy ?? [volume.appId]).find((user) => user.startsWith("/"));
+  if (result.deploymentId !== undefined && id !== undefined) await follow(result.deploymentId, { id }, options);
+  const limit = sizeMiB === undefined ? "no limit" : `${sizeMiB} MiB`;
+  await print(`Set the size to ${limit}. Change it in your file too, because "mesolite apply" uses the file's size\n`);
+}
+
+/** A number without a unit means MiB, as in a definition. */
+function parseSizeMiB(text: string): number {
+  const [, amount, unit = "m"] = /^(\d{1,9}(?:\.\d+)?) ?(?:([mgt])i?b?)?$/.exec(text.toLowerCase()) ?? [];
+  const sizeMiB = Math.ceil(Number(amount) * 1024 ** "mgt".indexOf(unit));
+  if (!(sizeMiB > 0)) throw new CommandError(`Expected a size such as 500MB or 20GB, or "none", got "${text}"`);
+  return sizeMiB;
 }
 
 /** How long the command waits for the volumes to be destroyed. An agent that is connected needs a few seconds. */
@@ -67,6 +130,9 @@ export async function deleteVolumes(
 }
 
 function volumeNamed(name: string, volumes: readonly Volume[]): Volume {
+  const isOldCopy = ({ retainedBecause }: Volume): boolean => retainedBecause === "moved" || retainedBecause === "replaced";
+  const named = volumes.find((one) => one.name === name && one.state !== "deleting" && !isOldCopy(one));
+  if (named) return named;
   const isPrefix = (id: string): boolean => name.length >= minPrefixLength && id.startsWith(name);
   const [found, ...others] = volumes.filter(({ id, persistenceId }) => persistenceId === name || id === name || isPrefix(id));
   if (!found) throw new CommandError(`Volume ${name} not found. Run "mesolite volumes" to list volume IDs.`);
