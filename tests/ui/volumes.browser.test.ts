@@ -4,6 +4,7 @@ import { expect, test } from "vitest";
 import { eventually } from "../support/eventually.ts";
 import { json } from "../support/http.ts";
 import { need } from "../support/needs.ts";
+import { scratchDir } from "../support/scratch.ts";
 import { type Cluster, startApps, startCluster } from "./cluster.ts";
 import { checkAppearance } from "./appearance.ts";
 import { openBrowser } from "./pages.ts";
@@ -32,7 +33,10 @@ test("a retained volume is listed, named in a plan and deleted; destroying an ap
   const retained = rowOf(page, shortId(orders));
   await retained.getByText("A rollback or a group update removed the app or pod that owned this volume").waitFor();
   expect(await retained.innerText()).toMatch(/\/old\/orders.*data.*10 MiB.*Retained.*ago/s);
-  expect(await rowOf(page, shortId(db)).getByRole("button").count(), "a volume in use has no delete button").toBe(0);
+  expect(
+    await rowOf(page, shortId(db)).getByRole("button", { name: "Delete" }).count(),
+    "a volume in use has no delete button",
+  ).toBe(0);
   const violations = [...(await checkAppearance(page, "volumes", retained))];
 
   await page.goto(`${cluster.marathonUrl}/ui/#/create`);
@@ -65,6 +69,44 @@ test("a retained volume is listed, named in a plan and deleted; destroying an ap
   await page.getByText("There are no applications yet").waitFor();
   expect(violations).toEqual([]);
   expect(errors).toEqual([]);
+});
+
+test("a volume is enlarged, backed up, restored, moved, exported and imported", async (context) => {
+  need(context, "chromium");
+  const scratch = scratchDir("repository");
+  context.onTestFinished(scratch.remove);
+  const repository = [`--backup_repository=${scratch.path}/restic`, "--backup_passphrase=correct-horse", "--backup_schedule=off"];
+  await using cluster = await startCluster(["--agents", "2", "--", ...repository]);
+  await using browser = await openBrowser();
+  const { page, errors } = browser;
+  const dialog = page.getByRole("dialog");
+  await startApps(cluster.marathonUrl, [residentApp("/db")]);
+  const first = await volumeIn(cluster, "/db", "in-use");
+  await page.goto(`${cluster.marathonUrl}/ui/#/volumes`);
+  const latest = page.getByRole("list", { name: "Recent operations" }).getByRole("listitem").first();
+  const violations: unknown[] = [];
+  const run = async (name: string, fill?: () => Promise<unknown>): Promise<void> => {
+    await page.getByRole("button", { name: `Actions for ${shortId(await volumeIn(cluster, "/db", "in-use"))}` }).click();
+    await page.getByRole("menuitem", { name }).click();
+    await fill?.();
+    await dialog.getByRole("button", { name, exact: true }).click();
+    if (name !== "Resize") await expect.poll(() => latest.innerText()).toMatch(new RegExp(`^${name} /db.*Done`, "s"));
+  };
+
+  await expect.poll(() => json(`${cluster.marathonUrl}/v2/deployments`)).toEqual([]);
+  await run("Resize", () => dialog.getByLabel("Size in MiB").fill("30"));
+  await rowOf(page, "30 MiB").waitFor();
+  await run("Back up");
+  await run("Restore", async () =>
+    violations.push(...(await checkAppearance(page, "volume-restore", dialog.getByText("The data is from")))),
+  );
+  await rowOf(page, shortId(first)).getByText("from before a restore").waitFor();
+  await run("Move");
+  expect((await volumeIn(cluster, "/db", "in-use")).agentId).not.toBe(first.agentId);
+  const [download] = await Promise.all([page.waitForEvent("download"), run("Export")]);
+  await run("Import", async () => dialog.getByLabel("Tar file").setInputFiles(await download.path()));
+  violations.push(...(await checkAppearance(page, "volume-operations", latest)));
+  expect([violations, errors]).toEqual([[], []]);
 });
 
 /** Delays matching requests until the returned function is called. */

@@ -1,13 +1,10 @@
 import { type ArtifactList, artifactRoute } from "@mesolite/api";
-import { MarathonClient, type Transport } from "@mesolite/client";
 import { queryOptions } from "@tanstack/react-query";
-import { clientOptions } from "../../shared/http.ts";
 import { marathon } from "../client.ts";
+import { uploadFile } from "../upload-file.ts";
 
 /** No event reports changes to artifacts, so they are polled. */
 const pollMs = 10_000;
-/** The client's timer covers the whole upload. */
-const uploadTimeoutMs = 24 * 3_600_000;
 
 export const artifacts = queryOptions({
   queryKey: ["artifacts"],
@@ -24,17 +21,6 @@ export const artifacts = queryOptions({
   refetchInterval: pollMs,
 });
 
-/** The browser streams the file from disk. */
-export function uploadArtifact(path: string, file: File): Promise<unknown> {
-  const transport: Transport = async ({ url, headers, signal }) => {
-    const response = await fetch(url, { method: "PUT", headers, body: file, signal });
-    async function* body(): AsyncGenerator<Uint8Array> {
-      yield new Uint8Array(await response.arrayBuffer());
-    }
-    return { status: response.status, headers: {}, body: body() };
-  };
-  const client = new MarathonClient({ ...clientOptions(".."), timeoutMs: uploadTimeoutMs, transport });
-  return client.write("PUT", artifactRoute(path), { headers: { "Content-Type": "application/octet-stream" } });
-}
+export const uploadArtifact = (path: string, file: File): Promise<unknown> => uploadFile(artifactRoute(path), file);
 
 export const deleteArtifact = (path: string): Promise<unknown> => marathon.write("DELETE", artifactRoute(path));

@@ -11,6 +11,11 @@ export const volumeMessages = catalogue({
     path: "Path",
     agent: "Agent",
     size: "Size",
+    used: "Used",
+    lastBackup: "Last backup",
+    noLimit: "no limit",
+    nearlyFull: "Nearly full",
+    noRecentBackup: "No recent backup",
     unknownSize: "unknown",
     volumesOf: (id: string) => `Volumes of ${id}`,
     showAllVolumes: "Show all volumes",
@@ -30,7 +35,7 @@ export const volumeMessages = catalogue({
     stateNotes: {
       suspended: "The app or pod that owns this volume was scaled down. It uses the data again when it is scaled up.",
       deleting: "The data is destroyed when the agent next offers the volume.",
-      missing: "The agent does not have this volume. Delete the volume so that its instance can start on a new, empty volume.",
+      missing: "The agent does not have this volume. Restore it from a backup, or delete it to start with an empty one.",
     },
     retentionReasons: {
       appRemoved: "A rollback or a group update removed the app or pod that owned this volume.",
@@ -56,12 +61,14 @@ export const volumeMessages = catalogue({
     planned: {
       delete: (n: number) => `${plural(n, "volume")} ${byCount(n, "is deleted with its", "are deleted with their")} data`,
       retain: (n: number) => `${plural(n, "volume")} ${byCount(n, "is retained with its", "are retained with their")} data`,
+      resize: (n: number) => `${plural(n, "volume")} ${byCount(n, "is", "are")} resized`,
       reuse: (n: number) => `${plural(n, "retained volume")} ${byCount(n, "is", "are")} reused`,
       skip: (n: number) => `${plural(n, "retained volume")} ${byCount(n, "is", "are")} not used`,
     } satisfies Record<VolumeAction, (n: number) => string>,
     plannedNotes: {
       delete: "This cannot be undone, not even by a rollback.",
       retain: "The data stays on the agent until you create the app or pod again, or delete the volume.",
+      resize: "The data is kept, and its tasks restart.",
       reuse: "Instances start with the existing data. To start without it, delete the volume first.",
       skip: "The new definition uses a different role, or has no volume at that path. The data is still retained.",
     } satisfies Record<VolumeAction, string>,
@@ -78,6 +85,11 @@ export const volumeMessages = catalogue({
     path: "路径",
     agent: "代理节点",
     size: "大小",
+    used: "已用",
+    lastBackup: "最近备份",
+    noLimit: "不限",
+    nearlyFull: "即将写满",
+    noRecentBackup: "近期没有备份",
     unknownSize: "未知",
     volumesOf: (id) => `${id} 的持久卷`,
     showAllVolumes: "显示所有持久卷",
@@ -90,7 +102,7 @@ export const volumeMessages = catalogue({
     stateNotes: {
       suspended: "所有者已缩容，扩容时会重新使用这些数据。",
       deleting: "代理节点下次提供此卷时，数据即被销毁。",
-      missing: "代理节点上没有此卷。删除后，其实例会使用空卷启动。",
+      missing: "代理节点上没有此卷。请从备份恢复，或删除它以使用空卷启动。",
     },
     retentionReasons: {
       appRemoved: "回滚或分组更新移除了它的所有者。",
@@ -112,12 +124,14 @@ export const volumeMessages = catalogue({
     planned: {
       delete: (n) => `删除 ${n} 个卷及其数据`,
       retain: (n) => `保留 ${n} 个卷及其数据`,
+      resize: (n) => `调整 ${n} 个卷的大小`,
       reuse: (n) => `重新使用 ${n} 个已保留的卷`,
       skip: (n) => `不使用 ${n} 个已保留的卷`,
     },
     plannedNotes: {
       delete: "此操作无法撤销，回滚也不能恢复数据。",
       retain: "数据会留在代理节点上，直到重新创建其所有者或您删除该卷。",
+      resize: "数据会保留，任务将重启。",
       reuse: "实例会使用现有数据启动。如不需要这些数据，请先删除该卷。",
       skip: "此定义的角色不同，或在该路径上没有卷。数据继续保留。",
     },

@@ -1,32 +1,52 @@
 import type { Volume } from "@mesolite/api";
+import { Ago } from "../../shared/ago.tsx";
 import { Button } from "../../shared/button.tsx";
 import { mib } from "../../shared/format.ts";
 import { PlainLink } from "../../shared/plain-link.tsx";
 import type { CellColumn } from "../../shared/table-layout.tsx";
 import { messages } from "../messages.ts";
 import { volumeMessages } from "./messages.ts";
+import { VolumeMenu } from "./volume-menu.tsx";
 import { VolumeStatus } from "./volume-status.tsx";
-import { agentName, shortId } from "./volume.ts";
+import { agentName, shortId, type VolumeCommand } from "./volume.ts";
+
+export interface Selection {
+  readonly volume: Volume;
+  readonly command: VolumeCommand | "delete";
+}
+
+function ownersOf({ appId, usedBy }: Volume): readonly string[] {
+  return usedBy?.length ? usedBy : [appId];
+}
+
+function limitText({ sizeMiB, isUnlimited }: Volume): string {
+  if (isUnlimited) return volumeMessages.noLimit;
+  return sizeMiB === undefined ? volumeMessages.unknownSize : mib(sizeMiB);
+}
 
 /**
  * @param appIds the IDs of the existing apps and pods. A volume's owner may not be among them, because the last owner of a
  * retained volume has usually been deleted
  */
-export function volumeColumns(appIds: ReadonlySet<string>, onDelete: (volume: Volume) => void): CellColumn<Volume>[] {
+export function volumeColumns(appIds: ReadonlySet<string>, select: (selection: Selection) => void): CellColumn<Volume>[] {
   return [
     {
       key: "owner",
       title: volumeMessages.owner,
-      width: "18%",
-      value: ({ appId }) => appId,
-      cell: ({ appId }) =>
-        appIds.has(appId) ? (
-          <PlainLink to="/apps/$appId" params={{ appId }}>
-            <b>{appId}</b>
-          </PlainLink>
-        ) : (
-          appId
-        ),
+      width: "14%",
+      value: (volume) => ownersOf(volume).join(" "),
+      cell: (volume) =>
+        ownersOf(volume).map((appId) => (
+          <div key={appId}>
+            {appIds.has(appId) ? (
+              <PlainLink to="/apps/$appId" params={{ appId }}>
+                <b>{appId}</b>
+              </PlainLink>
+            ) : (
+              appId
+            )}
+          </div>
+        )),
     },
     {
       key: "id",
@@ -40,11 +60,17 @@ export function volumeColumns(appIds: ReadonlySet<string>, onDelete: (volume: Vo
         </span>
       ),
     },
-    { key: "path", title: volumeMessages.path, width: "10%", isOptional: true, value: ({ containerPath }) => containerPath },
+    {
+      key: "path",
+      title: volumeMessages.path,
+      width: "10%",
+      isOptional: true,
+      value: ({ name, containerPath }) => name ?? containerPath,
+    },
     {
       key: "agent",
       title: volumeMessages.agent,
-      width: "15%",
+      width: "10%",
       isOptional: true,
       value: agentName,
       cell: (volume) => <span className="mono">{agentName(volume)}</span>,
@@ -56,7 +82,24 @@ export function volumeColumns(appIds: ReadonlySet<string>, onDelete: (volume: Vo
       isOptional: true,
       numeric: true,
       value: ({ sizeMiB = 0 }) => sizeMiB,
-      cell: ({ sizeMiB }) => (sizeMiB === undefined ? volumeMessages.unknownSize : mib(sizeMiB)),
+      cell: limitText,
+    },
+    {
+      key: "used",
+      title: volumeMessages.used,
+      width: "100px",
+      isOptional: true,
+      numeric: true,
+      value: ({ usedMiB = 0 }) => usedMiB,
+      cell: ({ usedMiB }) => (usedMiB === undefined ? "–" : mib(usedMiB)),
+    },
+    {
+      key: "backup",
+      title: volumeMessages.lastBackup,
+      width: "110px",
+      isOptional: true,
+      value: ({ lastBackupAt = "" }) => lastBackupAt,
+      cell: ({ lastBackupAt }) => (lastBackupAt === undefined ? "–" : <Ago atMs={Date.parse(lastBackupAt)} />),
     },
     {
       key: "state",
@@ -67,22 +110,25 @@ export function volumeColumns(appIds: ReadonlySet<string>, onDelete: (volume: Vo
     {
       key: "actions",
       title: messages.actions,
-      width: "88px",
+      width: "120px",
       actions: true,
       value: () => "",
-      cell: (volume) =>
-        volume.state !== "in-use" &&
-        volume.state !== "deleting" && (
-          <Button
-            className="writes"
-            isSmall
-            look="quiet"
-            aria-label={volumeMessages.deleteLabel(shortId(volume))}
-            onClick={() => onDelete(volume)}
-          >
-            {volumeMessages.delete}
-          </Button>
-        ),
+      cell: (volume) => (
+        <>
+          {volume.state !== "in-use" && volume.state !== "deleting" && (
+            <Button
+              className="writes"
+              isSmall
+              look="quiet"
+              aria-label={volumeMessages.deleteLabel(shortId(volume))}
+              onClick={() => select({ volume, command: "delete" })}
+            >
+              {volumeMessages.delete}
+            </Button>
+          )}
+          <VolumeMenu volume={volume} choose={(command) => select({ volume, command })} />
+        </>
+      ),
     },
   ];
 }

@@ -6,14 +6,14 @@ import { agentName, shortId } from "./volume.ts";
 
 /** Identifies a volume in one line: its id, path, owner, agent and size. */
 export function VolumeName({ volume }: { volume: Volume }): ReactNode {
-  const { id, containerPath, appId, sizeMiB } = volume;
+  const { id, containerPath, name = containerPath, appId, sizeMiB, isUnlimited } = volume;
   return (
     <span className="volume-name">
       <span className="mono" title={id}>
         {shortId(volume)}
       </span>
-      {` · ${volumeMessages.description(containerPath, appId, agentName(volume))}`}
-      {sizeMiB !== undefined && (
+      {` · ${volumeMessages.description(name, appId, agentName(volume))}`}
+      {sizeMiB !== undefined && !isUnlimited && (
         <>
           {" · "}
           <span className="size">{mib(sizeMiB)}</span>

@@ -15,7 +15,7 @@ const tones: Readonly<Record<VolumeState, Tone>> = {
 
 /** The state of a volume, with an explanation unless the volume is in use. */
 export function VolumeStatus({ volume }: { volume: Volume }): ReactNode {
-  const { state, retainedAt } = volume;
+  const { state, retainedAt, isNearlyFull, lacksBackup } = volume;
   const note = noteOf(volume);
   return (
     <>
@@ -24,6 +24,16 @@ export function VolumeStatus({ volume }: { volume: Volume }): ReactNode {
         <span className="muted">
           <Ago atMs={Date.parse(retainedAt)} />
         </span>
+      )}
+      {isNearlyFull && (
+        <div>
+          <StateLabel tone="bad">{volumeMessages.nearlyFull}</StateLabel>
+        </div>
+      )}
+      {lacksBackup && (
+        <div>
+          <StateLabel tone="wait">{volumeMessages.noRecentBackup}</StateLabel>
+        </div>
       )}
       {note !== undefined && <div className="note">{note}</div>}
     </>

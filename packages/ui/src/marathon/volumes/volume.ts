@@ -1,13 +1,14 @@
-import type { Volume, VolumeChange } from "@mesolite/api";
+import type { Volume, VolumeOperation } from "@mesolite/api";
 
 /** The volume states, in the display order of the filter chips. */
 export const volumeStates = ["in-use", "suspended", "retained", "deleting", "missing"] as const;
 export type VolumeState = Volume["state"];
+export type VolumeCommand = VolumeOperation["kind"] | "resize";
 export type RetentionReason = NonNullable<Volume["retainedBecause"]>;
 
 /** The most serious action comes first. */
-export const volumeActions = ["delete", "retain", "reuse", "skip"] as const;
-export type VolumeAction = VolumeChange["action"];
+export const volumeActions = ["delete", "retain", "resize", "reuse", "skip"] as const;
+export type VolumeAction = (typeof volumeActions)[number];
 
 /** The first group of the UUID, which `mesolite volumes delete` also accepts. */
 export function shortId({ id }: Volume): string {
@@ -15,6 +16,6 @@ export function shortId({ id }: Volume): string {
 }
 
 /** An imported volume may have no host name yet. */
-export function agentName({ host, agentId }: Volume): string {
-  return host === "" ? agentId : host;
+export function agentName({ machine, host, agentId }: Volume): string {
+  return machine ?? (host || agentId);
 }

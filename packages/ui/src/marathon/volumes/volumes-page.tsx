@@ -9,18 +9,19 @@ import { Problem } from "../../shared/problem.tsx";
 import { apps, isGone } from "../api.ts";
 import { messages } from "../messages.ts";
 import { volumeMessages } from "./messages.ts";
-import { volumeColumns } from "./volume-columns.tsx";
+import { OperationList } from "./operation-list.tsx";
+import { type Selection, volumeColumns } from "./volume-columns.tsx";
 import { type VolumeState, volumeStates } from "./volume.ts";
 import { volumes } from "./volumes.ts";
 
-const DeleteVolume = lazy(async () => ({ default: (await import("./delete-volume.tsx")).DeleteVolume }));
+const VolumeDialog = lazy(async () => ({ default: (await import("./volume-dialogs.tsx")).VolumeDialog }));
 const route = getRouteApi("/volumes");
 
 /** Lists persistent volumes. `?app=` and `?state=` filter the list. */
 export function VolumesPage(): ReactNode {
   const { app } = route.useSearch();
   const { data, error, dataUpdatedAt } = useQuery(volumes(app));
-  const [selected, select] = useState<Volume>();
+  const [selected, select] = useState<Selection>();
   return (
     <>
       <div className="bar">
@@ -32,21 +33,22 @@ export function VolumesPage(): ReactNode {
         )}
       </div>
       {isGone(error) ? <Banner>{volumeMessages.unsupported}</Banner> : <Problem error={error} what={volumeMessages.notLoaded} />}
+      <OperationList scope={app} />
       {data && (
         <MaybeStale isOld={error !== null} sinceMs={dataUpdatedAt}>
-          <VolumeList all={data} onDelete={select} />
+          <VolumeList all={data} select={select} />
         </MaybeStale>
       )}
-      <Suspense>{selected && <DeleteVolume volume={selected} close={() => select(undefined)} />}</Suspense>
+      <Suspense>{selected && <VolumeDialog {...selected} close={() => select(undefined)} />}</Suspense>
     </>
   );
 }
 
-function VolumeList({ all, onDelete }: { all: readonly Volume[]; onDelete: (volume: Volume) => void }): ReactNode {
+function VolumeList({ all, select }: { all: readonly Volume[]; select: (selection: Selection) => void }): ReactNode {
   const { app, state } = route.useSearch();
   const navigate = useNavigate();
   const existing = useQuery(apps).data;
-  const columns = useMemo(() => volumeColumns(new Set(existing?.map(({ id }) => id)), onDelete), [existing, onDelete]);
+  const columns = useMemo(() => volumeColumns(new Set(existing?.map(({ id }) => id)), select), [existing, select]);
   const rows = useMemo(() => (state === undefined ? all : all.filter((volume) => volume.state === state)), [all, state]);
   const filter = (next: VolumeState | "all"): void =>
     void navigate({

@@ -1,0 +1,52 @@
+import type { VolumeOperation, VolumeOperationRequest } from "@mesolite/api";
+import { MarathonClient } from "@mesolite/client";
+import { queryOptions } from "@tanstack/react-query";
+import { clientOptions } from "../../shared/http.ts";
+import { isGone } from "../api.ts";
+import { uploadFile } from "../upload-file.ts";
+
+/** Marathon may read the backup repository before it responds. */
+const marathon = new MarathonClient({ ...clientOptions(".."), timeoutMs: 90_000 });
+const activePollMs = 1000;
+const idlePollMs = 5000;
+
+export function isActive({ finishedAt }: VolumeOperation): boolean {
+  return finishedAt === undefined;
+}
+
+export const operations = queryOptions({
+  queryKey: ["volumeOperations"],
+  queryFn: ({ signal }) => marathon.volumeOperations.list({ signal }),
+  refetchInterval: ({ state }) => !isGone(state.error) && (state.data?.some(isActive) ? activePollMs : idlePollMs),
+});
+
+export const backups = (target: string) =>
+  queryOptions({
+    queryKey: ["volumeBackups", target],
+    queryFn: ({ signal }) => marathon.volumes.backups({ target, signal }),
+    gcTime: 0,
+  });
+
+export const operationPlan = (request: VolumeOperationRequest) =>
+  queryOptions({
+    queryKey: ["volumePlan", request],
+    queryFn: () => marathon.volumeOperations.start(request, { dryRun: true }),
+    gcTime: 0,
+  });
+
+export const cancelOperation = (id: string): Promise<unknown> => marathon.volumeOperations.cancel(id);
+
+/** Starts an operation. For an import, also uploads the file, and for an export, hands the download to the browser. */
+export async function startOperation(request: VolumeOperationRequest, file: File | undefined): Promise<void> {
+  const started = await marathon.volumeOperations.start(request);
+  let operation = started[0];
+  if (!operation || (request.kind !== "export" && request.kind !== "import")) return;
+  while (operation.step !== "copying") {
+    if (!isActive(operation)) throw new Error(operation.message ?? operation.step);
+    await new Promise((resolve) => setTimeout(resolve, activePollMs));
+    operation = await marathon.volumeOperations.get(operation.id);
+  }
+  const path = `/v2/volume-operations/${operation.id}/content`;
+  if (file) await uploadFile(path, file);
+  else Object.assign(document.createElement("a"), { href: `..${path}`, download: `${operation.target.slice(1)}.tar` }).click();
+}

@@ -1,0 +1,158 @@
+import type { Plan, Volume, VolumeOperation } from "@mesolite/api";
+import { useQuery } from "@tanstack/react-query";
+import { type ComponentProps, type ReactNode, useEffect, useId, useState } from "react";
+import { ago } from "../../shared/format.ts";
+import { PlanDialog } from "../../shared/plan-dialog.tsx";
+import { Problem } from "../../shared/problem.tsx";
+import { marathon } from "../client.ts";
+import { Choice } from "../cluster/dialogs.tsx";
+import { useAction } from "../use-action.ts";
+import { DeleteVolume } from "./delete-volume.tsx";
+import { operationMessages as texts } from "./operation-messages.ts";
+import { backups, operationPlan, startOperation } from "./operations.ts";
+import { VolumeName } from "./volume-name.tsx";
+import type { VolumeCommand } from "./volume.ts";
+
+interface Props {
+  readonly volume: Volume;
+  readonly close: () => void;
+}
+
+const typingPauseMs = 400;
+
+export function VolumeDialog({ command, ...props }: Props & { command: VolumeCommand | "delete" }): ReactNode {
+  if (command === "delete") return <DeleteVolume {...props} />;
+  return command === "resize" ? <ResizeDialog {...props} /> : <OperationDialog {...props} kind={command} />;
+}
+
+function ResizeDialog({ volume, close }: Props): ReactNode {
+  const [size, setSize] = useState(volume.isUnlimited ? "" : String(volume.sizeMiB ?? ""));
+  const resize = useAction(async () => {
+    const sizeMiB = size === "" ? undefined : Number(size);
+    const plan = await marathon.write<Plan>("PUT", `/v2/volumes/${volume.id}/size`, {
+      query: { dryRun: true },
+      body: { sizeMiB },
+    });
+    const stopped = plan.body.apps.find(({ outage }) => outage);
+    if (stopped) throw new Error(texts.wouldNotStart(stopped.id));
+    await marathon.volumes.resize(volume.id, sizeMiB);
+  }, close);
+  const { resize: title } = texts.actions;
+  return (
+    <PlanDialog
+      title={title}
+      confirm={title}
+      isPending={resize.isPending}
+      error={resize.error}
+      run={() => resize.run(false)}
+      close={close}
+    >
+      <p>
+        <VolumeName volume={volume} />
+      </p>
+      <div className="form">
+        <Field
+          label={texts.size}
+          hint={texts.sizeHint}
+          type="number"
+          min={1}
+          value={size}
+          onChange={({ target }) => setSize(target.value)}
+        />
+      </div>
+      <p>{texts.restarts((volume.usedBy ?? [volume.appId]).join(", "))}</p>
+    </PlanDialog>
+  );
+}
+
+function OperationDialog({ volume, kind, close }: Props & { kind: VolumeOperation["kind"] }): ReactNode {
+  const [typed, setTyped] = useState({ to: "", from: "", backup: "" });
+  const [settled, settle] = useState(typed);
+  useEffect(() => {
+    const timer = setTimeout(() => settle(typed), typingPauseMs);
+    return () => clearTimeout(timer);
+  }, [typed]);
+  const [file, setFile] = useState<File>();
+  const [to, from, backup] = [settled.to, settled.from, settled.backup].map((text) => text.trim() || undefined);
+  const request = { kind, target: volume.id, to, from, backup };
+  const action = useAction(() => startOperation(request, file), close);
+  const plan = useQuery({ ...operationPlan(request), enabled: !action.isPending });
+  const saved = useQuery({ ...backups(from ?? volume.id), enabled: kind === "restore" }).data?.backups ?? [];
+  return (
+    <PlanDialog
+      title={texts.actions[kind]}
+      confirm={texts.actions[kind]}
+      isDisabled={!plan.isSuccess || typed !== settled}
+      isPending={action.isPending}
+      error={action.error}
+      run={() => action.run(false)}
+      close={close}
+    >
+      <p>
+        <VolumeName volume={volume} />
+      </p>
+      <div className="form">
+        {kind === "restore" && (
+          <>
+            <Field
+              label={texts.source}
+              hint={texts.sourceHint}
+              value={typed.from}
+              onChange={({ target }) => setTyped({ ...typed, from: target.value, backup: "" })}
+            />
+            <Choice
+              label={texts.backup}
+              options={{ "": texts.latest, ...Object.fromEntries(saved.map(({ id, time }) => [id, timeText(time)])) }}
+              value={typed.backup}
+              change={(id: string) => setTyped({ ...typed, backup: id })}
+            />
+          </>
+        )}
+        {(kind === "move" || kind === "restore") && (
+          <Field
+            label={texts.machine}
+            hint={texts.machineHint}
+            value={typed.to}
+            onChange={({ target }) => setTyped({ ...typed, to: target.value })}
+          />
+        )}
+        {kind === "import" && (
+          <Field
+            label={texts.file}
+            hint={texts.fileHint}
+            type="file"
+            required
+            onChange={({ target }) => setFile(target.files?.[0])}
+          />
+        )}
+      </div>
+      <p>{texts.effects[kind]}</p>
+      {plan.data?.map((planned) => (
+        <p key={planned.volumeIds.join()}>
+          <b>
+            {planned.backup && `${texts.usesBackup(timeText(planned.backup.time))} `}
+            {planned.to !== undefined && `${texts.goesTo(planned.to)} `}
+            {planned.stops.length > 0 && texts.restarts(planned.stops.join(", "))}
+          </b>{" "}
+          {planned.message}
+        </p>
+      ))}
+      <Problem error={plan.error} what={texts.impossible} />
+    </PlanDialog>
+  );
+}
+
+function timeText(time: string): string {
+  return `${time.slice(0, 19).replace("T", " ")} UTC (${ago(Date.parse(time), Date.now())})`;
+}
+
+function Field({ label, hint, ...input }: { label: string; hint: string } & ComponentProps<"input">): ReactNode {
+  const id = useId();
+  return (
+    <div className="field">
+      <label htmlFor={id}>{label}</label>
+      <input id={id} spellCheck={false} autoComplete="off" {...input} />
+      <p className="muted">{hint}</p>
+    </div>
+  );
+}
