@@ -131,7 +131,6 @@ it("preserves allocation info, so that a conversion applies to an offer", () => 
 });
 
 const revocable = { revocable: {} };
-const shared = { shared: {} };
 const mounted = { ...volume("v", 5, "a"), disk: { ...volume("v", 5, "a").disk, source: { type: "MOUNT" as const } } };
 
 it.each<[Result<Conversion>, string]>([

@@ -16,6 +16,8 @@ export interface ReservedVolume {
   readonly uuid: string;
   /** The full name of a named volume. Mesos has it as a shared volume, and `containerPath` is `sandboxPathOf(name)`. */
   readonly name?: string | undefined;
+  /** The UUID of the first volume, if this one has replaced it in a move or a restore. */
+  readonly originId?: string | undefined;
   /** Absent in records of older releases and of Apache Marathon. */
   readonly sizeMiB?: number | undefined;
   /**

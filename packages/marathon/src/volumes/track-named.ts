@@ -12,6 +12,7 @@ import { definitionOf } from "../state/spec-of.ts";
 import type { NamedVolumeRecord, VolumeMounter } from "../state/volume-state.ts";
 import { discoveredCopies, liveUsersOfVolume, mountsOfInstance } from "../state/volume-users.ts";
 import { log, type Turn } from "../turn.ts";
+import { isAgentGone } from "./confirm.ts";
 import { requestResize } from "./resize-named.ts";
 
 /** How often Marathon looks for the agent of a volume that has unreachable users. It may return under a new ID. */
@@ -44,6 +45,7 @@ export function trackMounts(turn: Turn, before: Instance | undefined, status: Ta
         removeNamed(turn, name);
       else pollWithin(turn, minPollIntervalMs);
     }
+    if (isAgentGone(status)) state.volumes.reports.set(record.agent.agentId, "gone");
     if (condition === "Unreachable") pollWithin(turn, absentPollIntervalMs);
     if (isTerminal(condition)) wakeUsers(turn, name);
     requestResize(turn, name);
