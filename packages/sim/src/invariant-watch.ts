@@ -7,6 +7,7 @@ import type { Amounts } from "./invariants/amounts.ts";
 import { AnnouncedDeployments } from "./invariants/announced-deployments.ts";
 import { checkOnePerAgent } from "./invariants/covered-agents.ts";
 import { SafeEvacuations } from "./invariants/evacuations.ts";
+import { KeptHostData } from "./invariants/kept-host-data.ts";
 import { SafeMoves } from "./invariants/safe-moves.ts";
 import { checkExecutors } from "./invariants/executor-invariants.ts";
 import { checkReservations, isHeldAgain } from "./invariants/kept-volumes.ts";
@@ -54,6 +55,7 @@ export class InvariantWatch {
   readonly #canaries = new PausedCanaries();
   readonly #rollbacks = new AutomaticRollbacks();
   readonly #evacuations = new SafeEvacuations();
+  readonly #hostData = new KeptHostData();
   readonly #moves = new SafeMoves();
   #leaderTaskIds: ReadonlySet<string> = new Set();
   readonly #launchedTaskIds = new Set<string>();
@@ -154,6 +156,7 @@ export class InvariantWatch {
     const ids = taskIds(state);
     this.#canaries.stepped(state, event, event.kind === "started" ? ids : this.#leaderTaskIds);
     this.#evacuations.stepped(state, event, event.kind === "started" ? ids : this.#leaderTaskIds);
+    this.#hostData.stepped(state, event, event.kind === "started" ? ids : this.#leaderTaskIds);
     this.#rollbacks.stepped(state, event);
     if (event.kind === "started") this.#moves.reset();
     this.#moves.stepped(state);

@@ -33,7 +33,7 @@ export interface SeedReport {
   readonly traceHash: number;
 }
 
-type Variant = Pick<Shape, "onDrivers" | "requiresAuthentication" | "autoscales" | "movesInstances" | "runsImages">;
+type Variant = Pick<Shape, "onDrivers" | "requiresAuthentication" | "autoscales" | "keepsHostData" | "movesInstances" | "runsImages">;
 
 const faultPhaseMs = 15 * 60_000;
 /**
@@ -73,6 +73,7 @@ export function runSeed(seed: number, variant: Variant = {}): SeedReport {
     world.clients.operators.master.settle();
     world.clients.machines?.settle();
     world.clients.evacuations?.settle();
+    world.clients.hostData?.settle();
     world.clients.moves?.settle();
     world.clients.jobs?.settle();
     world.clients.batch?.settle();

@@ -55,6 +55,8 @@ export interface Shape {
   readonly onDrivers?: boolean;
   /** Adds an autoscaled app with a changing load. */
   readonly autoscales?: boolean;
+  /** Adds apps with writable host paths, and drains their agents. */
+  readonly keepsHostData?: boolean;
   /** Whether an operator moves instances between agents, as a rebalance does. */
   readonly movesInstances?: boolean;
   /** Adds an app with an image, and Docker on some machines. */
@@ -183,6 +185,7 @@ export class World {
       podsRandom: hasPods ? podsRandom : undefined,
       autoscales: shape.autoscales ?? false,
       runsImages: shape.runsImages,
+      keepsHostData: shape.keepsHostData,
       movesInstances: shape.movesInstances,
     });
     const { serviceWatchers, operators } = this.clients;

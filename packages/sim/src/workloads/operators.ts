@@ -15,6 +15,7 @@ import { JobOperator } from "./job-operator.ts";
 import { MachineOperator } from "./machine-operator.ts";
 import { MarathonOperator } from "./marathon-operator.ts";
 import { MasterOperator } from "./master-operator.ts";
+import { HostDataOperator } from "./host-data-operator.ts";
 import { MoveOperator } from "./move-operator.ts";
 import { OperatorSubscriber } from "./operator-subscriber.ts";
 import type { ScriptedFramework } from "./scripted-framework.ts";
@@ -33,6 +34,7 @@ export interface Clients {
   readonly operators: Operators;
   readonly machines: MachineOperator | undefined;
   readonly evacuations: EvacuationOperator | undefined;
+  readonly hostData: HostDataOperator | undefined;
   readonly moves: MoveOperator | undefined;
   readonly canaries: CanaryOperator | undefined;
   readonly stopImages: (() => void) | undefined;
@@ -68,6 +70,7 @@ interface Chances {
   readonly podsRandom: Random | undefined;
   readonly autoscales: boolean;
   readonly runsImages?: boolean | undefined;
+  readonly keepsHostData?: boolean | undefined;
   readonly movesInstances?: boolean | undefined;
 }
 
@@ -75,7 +78,7 @@ interface Chances {
 export function drawClients(
   seed: number,
   cluster: Cluster,
-  { rulesRandom, hasRules, podsRandom, autoscales, movesInstances, runsImages }: Chances,
+  { rulesRandom, hasRules, podsRandom, autoscales, keepsHostData, movesInstances, runsImages }: Chances,
 ): Clients {
   const { queue, random, masters, agents, frameworks, marathons, backups } = cluster;
   const leader = (): MarathonNode => cluster.leadingMarathon ?? random.pick(marathons);
@@ -117,6 +120,9 @@ export function drawClients(
     machines: drawMachineOperator(seed, cluster, operators.master),
     evacuations: evacuationsRandom.chance(0.4)
       ? new EvacuationOperator(queue, evacuationsRandom, () => cluster.leadingMarathon)
+      : undefined,
+    hostData: keepsHostData
+      ? new HostDataOperator(queue, new Random(seed ^ 0x0da7a), () => cluster.leadingMarathon, operators.marathon)
       : undefined,
     moves: movesInstances
       ? new MoveOperator(queue, new Random(seed ^ 0x0eba1a9c), () => cluster.leadingMarathon, operators.marathon)
