@@ -256,11 +256,27 @@ const tooLarge = {
     .optional(),
   needs: amountsSchema.describe("The resources that one task needs. Present only if no agent is large enough.").optional(),
 };
+const hostData = {
+  paths: array(string(), "The writable host paths and local Docker volumes."),
+  hosts: array(string(), "Up to ten of the machines that have the data."),
+  isCompose: boolean("Whether the app is a Compose service, which stays with its data also outside drains."),
+};
+
 const quota = { role, lacking: amountsSchema.describe("The amount that is missing."), text };
 const schedule = {
   scheduleId: string("The schedule ID."),
   cron: string("The cron expression."),
   timezone: string("The time zone."),
+  text,
+};
+
+const volumeTarget = string("What identifies the volume in a `mesolite volumes` command.");
+const volumeFields = {
+  volumeId: string("The ID of the volume."),
+  volume: string("The container path, or the full name of a named volume."),
+  target: volumeTarget,
+  host,
+  sizeMiB: number("The size limit. Absent if there is none.").optional(),
   text,
 };
 
@@ -441,6 +457,10 @@ export const causeSchema = union(
         taskId: string(
           "The ID of the most recent task of one of the waiting instances. To discard that instance's data, kill this task with wipe=true.",
         ),
+        volume: string("The full name of the volume, if it is a named volume. `taskId` is then empty.").optional(),
+        target: volumeTarget.optional(),
+        volumeId: string("The lost volume whose deletion lets the instance start without it.").optional(),
+        isAgentGone: boolean("For `missing`: the agent is no longer part of the cluster.").optional(),
         why: enumOf(["unreachable", "notOffered", "doesNotFit", "missing"], "Why the volume cannot be used."),
         leftMs: number(
           "The time until a replacement instance starts without the data. Absent if the instance is never replaced.",
@@ -450,6 +470,33 @@ export const causeSchema = union(
         text,
       },
       "Instances are waiting for the agent that has their persistent volumes.",
+    ),
+    object(
+      {
+        kind: literal("volumeNearlyFull"),
+        ...volumeFields,
+        usedMiB: number("The size of the data."),
+        suggestedMiB: number("A larger size for which the agent has room. Absent if the volume must move first.").optional(),
+        isCompose: boolean("Whether the definition comes from a Compose file."),
+      },
+      "The data of a volume is close to its size limit, or exceeds it.",
+    ),
+    object(
+      {
+        kind: literal("volumeKeepsSize"),
+        ...volumeFields,
+        requestedMiB: number("The size in the definition, if any.").optional(),
+      },
+      "A volume could not get the size in its definition when its task started.",
+    ),
+    object(
+      {
+        kind: literal("waitsForHostData"),
+        ...hostData,
+        why: enumOf(["drained", "notOffered", "doesNotFit"], "Why the machine cannot run the instance."),
+        text,
+      },
+      "Instances are waiting for the machine that has the data of their writable host paths.",
     ),
     object({ kind: literal("quotaLimit"), ...quota }, "Launching another task would exceed the role's quota limit."),
     object({ kind: literal("headroom"), ...quota }, "The free resources are set aside for the quota guarantees of other roles."),
@@ -595,6 +642,7 @@ const failureKindSchema = enumOf(
     "diskFull",
     "memoryLimit",
     "diskLimit",
+    "volumeLimit",
     "commandNotFound",
     "commandNotExecutable",
     "fetchFailed",
@@ -727,6 +775,7 @@ export const appExplanationSchema = object(
       "The results of the offer checks. Only the latest offer of each agent is counted.",
     ).optional(),
     addresses: array(serviceAddressSchema, "The addresses of the app. Absent if there are none.").optional(),
+    hostData: object({ ...hostData, text }, "Present if host data keeps the app on its machines.").optional(),
     trafficProblems: array(serviceProblemSchema, "Why the app receives no traffic. Absent if there is no problem.").optional(),
     autoscale: autoscaleStatusSchema
       .describe("The last autoscaling decision. Present only if the app sets `autoscale`.")

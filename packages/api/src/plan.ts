@@ -44,7 +44,7 @@ const planWarningSchema = union(
         requestedMiB: number("The size that the definition requests."),
         text,
       },
-      "An existing volume is reused and keeps its current size.",
+      "A volume keeps its size, because its data does not fit in the requested size, or its agent has no room.",
     ),
     object({ code: literal("ignoredLabel"), ...labelIssueFields, text }, "A load balancer label has no effect."),
   ],
@@ -52,13 +52,24 @@ const planWarningSchema = union(
 ).named("PlanWarning");
 export type PlanWarning = Infer<typeof planWarningSchema>;
 
+export const volumeSizeSchema = object(
+  {
+    sizeMiB: integer("The new size limit.")
+      .min(1)
+      .max(2 ** 31 - 1)
+      .optional("no limit"),
+  },
+  "A request to change the size of a volume.",
+).named("VolumeSize");
+
 const volumeChangeSchema = object(
   {
     ...volumeSchema.fields,
     action: enumOf(
-      ["delete", "retain", "reuse", "skip"],
-      "What happens to the volume. `delete`: the volume is destroyed. `retain`: the volume keeps its data, but no longer has an owner. `reuse`: an instance starts on this retained volume. `skip`: this retained volume has a different role or path, so the app starts without it.",
+      ["delete", "retain", "reuse", "skip", "resize"],
+      "What happens to the volume. `delete`: the volume is destroyed. `retain`: the volume keeps its data, but no longer has an owner. `reuse`: an instance starts on this retained volume. `skip`: this retained volume has a different role or path, so the app starts without it. `resize`: the volume gets another size and keeps its data.",
     ),
+    newSizeMiB: number("For `resize`, the new size. Absent if the limit is removed.").optional(),
   },
   "What a change does to a persistent volume.",
 );
@@ -102,6 +113,7 @@ const appPlanSchema = object(
       "The canary phase. Present if the update pauses after it has replaced the canary instances.",
     ).optional(),
     volumes: array(volumeChangeSchema, "The affected persistent volumes.").optional(),
+    addedVolumes: array(string(), "The volumes that existing instances get, and that start empty.").optional(),
     warnings: array(string(), "The warnings in English.").optional(),
     warningDetails: array(planWarningSchema, "The same warnings as in `warnings`, with codes and parameters.").optional(),
     stopsFirst: boolean("True if the update stops old instances before their replacements are ready.").optional(),

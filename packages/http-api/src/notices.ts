@@ -1,13 +1,22 @@
 /** The problems that Marathon reports to the master, whose web UI lists them under "Needs attention". */
 
 /** The kinds of notices, from most to least severe. */
-export const noticeKinds = ["crashing", "unhealthy", "waiting", "jobFailed", "promotion", "slowDeployment"] as const;
+export const noticeKinds = [
+  "dataLost",
+  "crashing",
+  "unhealthy",
+  "volumeFull",
+  "waiting",
+  "jobFailed",
+  "promotion",
+  "slowDeployment",
+] as const;
 
 /** An app, pod or job that needs an operator. */
 export interface Notice {
   readonly kind: (typeof noticeKinds)[number];
   readonly id: string;
-  /** The number of restarts of a crashing app, or of unhealthy or waiting instances. 0 for the other kinds. */
+  /** The number of restarts of a crashing app, or of unhealthy or waiting instances, or the used percentage of a volume. 0 for the other kinds. */
   readonly count: number;
   /** When the problem began, if that is known. */
   readonly sinceMs?: number | undefined;

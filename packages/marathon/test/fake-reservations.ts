@@ -5,6 +5,7 @@ import {
   createConversion,
   destroyConversion,
   isPersistentVolume,
+  operationConversion,
   reservationRole,
   type Resources,
   subtractResources,
@@ -39,16 +40,19 @@ export class FakeReservations {
   /** Applies an offer operation. Throws if a real master would reject it. */
   apply(agentId: string, operation: Offer_Operation): void {
     const kept = this.of(agentId);
-    const { reserve, unreserve, create, destroy } = operation;
+    const { reserve, unreserve, create, destroy, grow_volume, shrink_volume } = operation;
     if (reserve) this.#reserved.set(agentId, addResources(kept, unallocate(reserve.resources)));
     if (unreserve) this.#take(agentId, unallocate(unreserve.resources));
     if (create) this.#convert(agentId, must(createConversion(unallocate(create.volumes))));
     if (destroy) this.#convert(agentId, must(destroyConversion(unallocate(destroy.volumes))));
+    if (!grow_volume && !shrink_volume) return;
+    const { consumed, converted } = must(operationConversion(operation));
+    this.#convert(agentId, { consumed: unallocate(consumed), converted: unallocate(converted) });
   }
 
   /** Returns the unused reserved resources, as they appear in an offer to the role. */
   free(agentId: string, role: string, used: Resources): Resource[] {
-    const left = subtractResources(this.of(agentId), unallocate(used));
+    const left = subtractResources(this.of(agentId), unallocate(used.filter(({ shared }) => !shared)));
     return left.filter((one) => reservationRole(one) === role).map((one) => ({ ...one, allocation_info: { role } }));
   }
 

@@ -282,7 +282,10 @@ describe("explain reports where the data of an instance that cannot start is", (
   it("when the agent is unreachable", () => {
     const { c, host } = ended();
     c.update(taskOf(c, "/pg"), "TASK_UNREACHABLE");
-    expect(causes(c)[0]).toBe(`waitsForData: the data of 1 instance is on agent ${host}, which is unreachable`);
+    expect(causes(c)[0]).toBe(
+      `waitsForData: the data of 1 instance is on agent ${host}, which is unreachable. If the machine is permanently lost, restore a ` +
+        `backup with "mesolite volumes restore /pg", or start without the data with "mesolite kill --wipe ${tasks(c, "/pg")[0].id}"`,
+    );
   });
 
   it("when the volume is not offered, although other resources are", () => {
@@ -402,18 +405,6 @@ describe("data is deleted", () => {
     c.update(lost!.info.task_id.value, "TASK_RUNNING");
     c.advance(60_000);
     expect(places(c, "/pg").map((place) => place.split(" ")[1])).toEqual(names(c));
-  });
-
-  it("with an agent that an operator has marked as gone", () => {
-    const c = cluster(2);
-    c.http("POST", "/v2/apps", resident("/pg"));
-    c.advance(30_000);
-    const [task] = c.running("/pg");
-    c.away.add(task!.agent.id);
-    c.update(task!.info.task_id.value, "TASK_GONE_BY_OPERATOR");
-    c.advance(30_000);
-    expect(c.running("/pg").map(({ agent }) => agent.id)).not.toEqual([task!.agent.id]);
-    expect(c.running("/pg")).toHaveLength(1);
   });
 });
 

@@ -489,16 +489,16 @@ describe("a dry run warns", () => {
     expect(warnings(c, { cmd: "v2", upgradeStrategy, dependencies: ["/group", "/group/b"] })).toBeUndefined();
   });
 
-  it("about a retained volume that is smaller than the definition specifies", () => {
+  it("about a retained volume that cannot shrink to the size in the definition", () => {
     const c = cluster(1, { mesosRole: "apps" });
     c.http("PUT", "/v2/groups/g", { apps: [resident("/g/db", 1)] });
     c.advance(30_000);
     c.http("PUT", "/v2/groups/g", { apps: [] });
     c.advance(30_000);
-    const volumes = [{ containerPath: "data", mode: "RW", persistent: { size: 500 } }];
+    const volumes = [{ containerPath: "data", mode: "RW", persistent: { size: 50 } }];
     expect(warnings(c, resident("/g/db", 1), "/g/db")).toBeUndefined();
     expect(warnings(c, resident("/g/db", 1, { container: { type: "MESOS", volumes } }), "/g/db")).toEqual([
-      expect.stringMatching(/keeps its size of \d+ MiB.*500 MiB/),
+      expect.stringMatching(/keeps its size of \d+ MiB.*50 MiB/),
     ]);
   });
 });

@@ -21,6 +21,15 @@ export interface SampleResult {
   readonly finish: (sample: UsageSample, store: UsageStore) => HttpReply;
 }
 
+/** Asks the agent server to pass the used bytes of these volume directories to `finish`. Unmeasured ones are omitted. */
+export interface VolumesResult {
+  readonly kind: "volumes";
+  readonly paths: readonly string[];
+  /** Whether a user waits for the result, and expects it to include the latest writes. */
+  readonly isFresh: boolean;
+  readonly finish: (sizes: ReadonlyMap<string, number | "missing">) => HttpReply;
+}
+
 /** A valid call of a subscribed executor. The response is 202, or 503 if the core's queue is full. */
 export interface ExecutorCallResult {
   readonly kind: "executorCall";

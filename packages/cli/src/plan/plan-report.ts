@@ -33,6 +33,7 @@ function appLines(app: AppPlan): string[] {
     ...differenceLines(differences),
     ...canaryLines(app),
     ...volumeLines(app.volumes ?? []),
+    ...(app.addedVolumes ?? []).map((path) => `  creates the empty volume ${JSON.stringify(path)}`),
     ...(app.warnings ?? []).map((warning) => `  warning: ${warning}`),
     ...(places.length > 0 ? [`  fits, for example on ${shortened(places).join(", ")}`] : []),
     ...(app.preempts ?? []).map(({ text }) => `  ${text}`),
@@ -63,15 +64,19 @@ function canaryLines({ id, canary }: AppPlan): string[] {
   ];
 }
 
-const volumeTexts: Readonly<Record<VolumeChange["action"], (volume: string) => string>> = {
+const volumeTexts: Readonly<Record<VolumeChange["action"], (volume: string, change: VolumeChange) => string>> = {
   delete: (volume) => `DELETES ${volume} and its data`,
   retain: (volume) => `retains ${volume}: the data is kept, but the volume has no owner`,
   reuse: (volume) => `reuses the data of retained ${volume}`,
   skip: (volume) => `does not use retained ${volume}, because the definition has a different role or path`,
+  resize: (volume, { newSizeMiB }) =>
+    newSizeMiB === undefined
+      ? `removes the size limit of ${volume}`
+      : `resizes ${volume} to ${newSizeMiB} MiB and keeps its data`,
 };
 
 function volumeLines(volumes: readonly VolumeChange[]): string[] {
-  return volumes.map((volume) => `  ${volumeTexts[volume.action](volumeText(volume))}`);
+  return volumes.map((volume) => `  ${volumeTexts[volume.action](volumeText(volume), volume)}`);
 }
 
 /** The maximum number of non-fitting agents to show. The closest matches are shown. */

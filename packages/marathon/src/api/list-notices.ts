@@ -1,6 +1,7 @@
 import { appState, appStateEmbeds } from "@mesolite/api";
 import { maxNotices, type Notice, noticeKinds, type NoticeReport } from "@mesolite/http-api";
 import { pauseSeconds } from "../deployments/deployment-timers.ts";
+import { volumeProblemOf } from "../explain/volume-causes.ts";
 import type { App } from "../runspec/app/app.ts";
 import { timestampOf } from "../runspec/timestamp.ts";
 import { delayLeftMs } from "../scaling/launch-backoff.ts";
@@ -27,8 +28,10 @@ const embed: ReadonlySet<AppEmbed> = new Set(["counts", ...appStateEmbeds]);
 export function* listNotices(state: MarathonState, nowMs: number): Sliced<NoticeReport> {
   const byKind = new Map<Notice["kind"], Notice[]>(noticeKinds.map((kind) => [kind, []]));
   for (const app of state.root.apps.values()) {
-    const problem = problemOf(state, app, nowMs);
-    if (problem) byKind.get(problem.kind)?.push({ ...problem, id: app.id, user: userOf(app) });
+    const ofVolume = volumeNotice(state, app, nowMs);
+    // Lost data is the reason why the app waits.
+    for (const problem of [ofVolume, ofVolume?.kind === "dataLost" ? undefined : problemOf(state, app, nowMs)])
+      if (problem) byKind.get(problem.kind)?.push({ ...problem, id: app.id, user: userOf(app) });
     yield workPerApp;
   }
   for (const [id, { lastFailureAtMs: sinceMs, lastSuccessAtMs = 0, failed }] of state.jobs.histories) {
@@ -39,6 +42,12 @@ export function* listNotices(state: MarathonState, nowMs: number): Sliced<Notice
   }
   const all = [...byKind.values()].flat();
   return { notices: all.slice(0, maxNotices), omitted: Math.max(0, all.length - maxNotices) };
+}
+
+function volumeNotice(state: MarathonState, app: App, nowMs: number): Omit<Notice, "id"> | undefined {
+  const problem = volumeProblemOf(state, app, nowMs);
+  if (problem?.kind !== "volumeNearlyFull") return problem && { kind: "dataLost", count: 0 };
+  return { kind: "volumeFull", count: Math.floor((100 * problem.usedMiB) / (problem.sizeMiB ?? Infinity)) };
 }
 
 function problemOf(state: MarathonState, app: App, nowMs: number): Omit<Notice, "id"> | undefined {

@@ -12,7 +12,7 @@ import { sized } from "../state/coverage.ts";
 import type { ReadContext } from "../turn.ts";
 import { canariesOf } from "../versions/canaries.ts";
 import { differencesBetween, differencesOf } from "./differences.ts";
-import { volumeChanges } from "./volume-changes.ts";
+import { addedVolumes, sizeChanges, volumeChanges } from "./volume-changes.ts";
 import { warningsOf } from "./warnings.ts";
 
 /** The effects of a change that Marathon can determine without querying the master. */
@@ -36,13 +36,18 @@ export function* summarizeChange(
     plan.steps.flatMap(({ actions }) => actions.filter(({ action }) => action === "RestartApplication").map(({ app }) => app)),
   );
   const apps: AppPlan[] = [];
+  const listed = new Set<string>();
   for (const [id, { before, after }] of Object.entries(plan.change.apps)) {
     const restarts = restarting.has(id);
     const canaries = restarts && after ? canariesOf(plan, sized(state, after)) : undefined;
-    const volumes = volumeChanges(now, before, after, deletesVolumes);
+    const { resized = [], unchanged = [] } = after ? sizeChanges(now, root, after, restarts) : {};
+    // A named volume is listed only with its first user.
+    const unlisted = resized.filter((volume) => !listed.has(volume.id) && listed.add(volume.id));
+    const volumes = [...volumeChanges(now, before, after, deletesVolumes), ...unlisted];
+    const added = before && after ? addedVolumes(now, before, after) : [];
     const replacesAll = restarts && canaries === undefined && !plan.isReturn && state.instances.countWhere(id, counts) > 0;
     const warnings = after
-      ? warningsOf(sized(state, after), root, { replacesAll, volumes, labelIssues: newLabelIssuesOf(before, after) })
+      ? warningsOf(sized(state, after), root, { replacesAll, unchanged, labelIssues: newLabelIssuesOf(before, after) })
       : [];
     apps.push({
       id,
@@ -53,6 +58,7 @@ export function* summarizeChange(
       stopsFirst: restarts && after && stopsFirst(sized(state, after)) ? true : undefined,
       canary: canaries === undefined ? undefined : { ...after?.upgradeStrategy.canary, instances: canaries },
       volumes: volumes.length > 0 ? volumes : undefined,
+      addedVolumes: added.length > 0 ? added : undefined,
       ...(warnings.length > 0 && { warnings: warnings.map(({ text }) => text), warningDetails: warnings }),
       ...movesOf(
         state.instances.ofApp(id).filter((instance) => counts(instance) && hasLiveTask(instance)),

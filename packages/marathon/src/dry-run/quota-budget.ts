@@ -31,3 +31,16 @@ export function quotaShortfall(budget: Budget, app: App): QuotaLack | undefined 
   }
   return undefined;
 }
+
+/** Charges what an instance needs beyond its reservation, unless that exceeds the role's limit. */
+export function spendAmounts(
+  { role, quotaLimit }: Budget,
+  amounts: readonly { readonly name: string; readonly amount: number }[],
+): QuotaLack | undefined {
+  const lacking = amounts
+    .map(({ name, amount }) => [name, Math.round((amount - (quotaLimit[name] ?? Infinity)) * 1000) / 1000] as const)
+    .filter(([, amount]) => amount > 0);
+  if (lacking.length > 0) return { kind: "quotaLimit", role, lacking: Object.fromEntries(lacking) };
+  for (const { name, amount } of amounts) if (quotaLimit[name] !== undefined) quotaLimit[name] -= amount;
+  return undefined;
+}

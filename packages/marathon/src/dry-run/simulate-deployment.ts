@@ -126,7 +126,7 @@ function* advance(cluster: SimulatedCluster, simulated: SimulatedApp): Sliced<bo
   const { start, stop } = movesOf(simulated);
   for (const instance of old.splice(0, stop)) {
     if (simulated.isRestart) outcome.stopped.push(instance);
-    if (instance.reservation) homes.unshift(instance); // Reuse the most recently used volumes first.
+    if (instance.reservation && isResident(simulated.app)) homes.unshift(instance); // Reuse the most recently used volumes first.
     else cluster.end(instance);
   }
   outcome.waiting += start;

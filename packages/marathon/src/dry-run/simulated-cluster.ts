@@ -23,10 +23,12 @@ import type { App } from "../runspec/app/app.ts";
 import { localVolumesOf, reservedMiB } from "../runspec/app/resident.ts";
 import type { Sliced } from "../slices.ts";
 import type { ReadContext } from "../turn.ts";
+import { mountedVolumes } from "../volumes/mounted-volumes.ts";
+import { sizeAtLaunch } from "../volumes/volume-sizes.ts";
 import { release, offerOf, type AvailableCapacity, type SimulatedAgent, simulatedAgentsOf, take } from "./available-capacity.ts";
 import { newLedger, record } from "./ledger.ts";
 import type { PlacementResult } from "./placement-result.ts";
-import { type Budget, budgetOf, quotaShortfall, spend } from "./quota-budget.ts";
+import { type Budget, budgetOf, quotaShortfall, spend, spendAmounts } from "./quota-budget.ts";
 
 /**
  * The maximum number of attempts to fit a task on an agent during one simulation. This many attempts take about half a second in
@@ -88,29 +90,44 @@ export class SimulatedCluster {
     const { agentId = "", host = "" } = instance.agent ?? {};
     const home = { instances: 1, agentId, host, taskId: instance.task?.id ?? "" };
     const site = this.#byAgent.get(agentId);
-    if (instance.reservation?.volumes.some(({ uuid }) => state.volumes.missing.has(uuid)))
-      return void outcome.atHome.push({ ...home, why: "missing" });
+    const mounted = mountedVolumes(state, app, [instance]).filter((one) => one.app);
+    if (mounted.some(({ isLost }) => isLost)) return void outcome.atHome.push({ ...home, why: "missing" });
     if (!site) return void outcome.atHome.push({ ...home, why: "notOffered", mismatches: [] });
     // An instance that is rebuilt from retained volumes has no CPU, memory or ports reserved, so `former` is undefined for it.
     const former = state.instances.get(instance.id) && (this.#definitionOf(instance) ?? app);
     const offer = offerOf(site, app.role);
     const pool = new OfferPool(offer);
     const free = new Set([unreserved]);
-    const paths = instance.reservation?.volumes.map(({ containerPath }) => containerPath) ?? [];
-    const added = localVolumesOf(app).filter(
-      ({ containerPath, persistent }) => persistent.type === "root" && !paths.includes(containerPath),
-    );
-    const more = growth(former, { ...app, disk: added.reduce((sum, { persistent }) => sum + reservedMiB(persistent), app.disk) });
-    const ports = former ? undefined : matchPorts(portsOf(app), pool.portRanges(free), this.context.random);
+    const onRootDisk = localVolumesOf(app).filter(({ persistent }) => persistent.type === "root");
+    const disk = onRootDisk.reduce((sum, { containerPath, persistent }) => {
+      const old = mounted.find(({ volume }) => volume.containerPath === containerPath);
+      return sum + (old ? sizeAtLaunch(state.volumes, old.volume, old.wantedMiB, app) - old.sizeMiB : reservedMiB(persistent));
+    }, app.disk);
+    const more = growth(former, { ...app, disk });
+    const ownPorts = former ? (instance.task?.hostPorts ?? []).map((port) => ({ begin: port, end: port })) : [];
+    const ports = matchPorts(portsOf(app), [...ownPorts, ...pool.portRanges(free)], this.context.random);
     const others = state.instances.ofApp(app.id).filter(({ id, reservation }) => reservation && id !== instance.id);
     const mismatches: Mismatch[] = [
       ...agentMismatches(app, offer, others, this.context),
       ...more.flatMap(({ name, amount }) =>
         pool.available(name, free) < amount ? shortageOf(name, amount, pool.available(name, free)) : [],
       ),
-      ...(ports?.ok === false ? [portShortage(ports)] : []),
+      ...(ports.ok ? [] : [portShortage(ports)]),
     ];
     if (mismatches.length > 0) return void outcome.atHome.push({ ...home, why: "doesNotFit", mismatches });
+    const budget = this.#budgets.get(app.role);
+    const overQuota = budget && spendAmounts(budget, more);
+    if (overQuota) {
+      outcome.lack = overQuota;
+      return void outcome.atHome.push({ ...home, why: "notOffered", mismatches: [] });
+    }
+    take(
+      site,
+      pool.takePorts(
+        portsOf(app).flatMap(({ hostPort }) => hostPort || []),
+        free,
+      ),
+    );
     take(
       site,
       more.flatMap(({ name, amount }) => pool.take(name, amount, free)),

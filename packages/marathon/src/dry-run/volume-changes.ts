@@ -1,12 +1,15 @@
 import type { Volume, VolumeChange } from "@mesolite/api";
-import { counts } from "../model/instance.ts";
-import { volumesExcept } from "../model/reservation.ts";
+import { counts, hasLiveTask, type Instance } from "../model/instance.ts";
+import { hasVolume, volumesExcept } from "../model/reservation.ts";
 import type { App } from "../runspec/app/app.ts";
-import { isResident } from "../runspec/app/resident.ts";
+import { isResident, localVolumesOf } from "../runspec/app/resident.ts";
+import type { Root } from "../runspec/root.ts";
 import { dormantOf } from "../scaling/scale-app.ts";
 import type { ReadContext } from "../turn.ts";
-import { ownedVolumes, retainedVolumes } from "../volumes/list-volumes.ts";
-import { reusableVolumes, usableBy } from "../volumes/reuse-retained.ts";
+import { allVolumes, ownedVolumes, retainedVolumes } from "../volumes/list-volumes.ts";
+import { reusableVolumes, usableBy, volumesAtLaunch } from "../volumes/reuse-retained.ts";
+import { type MountedVolume, mountedVolumes } from "../volumes/mounted-volumes.ts";
+import { limitMiB, sizeAtLaunch } from "../volumes/volume-sizes.ts";
 
 /** @param isDeleted whether the change is an explicit delete */
 export function volumeChanges(
@@ -24,21 +27,66 @@ export function volumeChanges(
     const reusable = reusableVolumes(state, before).flatMap((kept) => retainedVolumes(state, kept));
     return isDeleted ? as("delete", [...owned, ...reusable]) : as("retain", owned);
   }
-  const retained = state.volumes.retained.ofApp(after.id);
-  if (retained.length === 0) return [];
-  const lacking = Math.max(0, after.instances - state.instances.countWhere(after.id, counts));
-  const next = new Set(
-    dormantOf(now, after)
-      .slice(0, lacking)
-      .map(({ id }) => id),
+  const instances = instancesAfter(now, after);
+  const used = instances.flatMap((instance) => volumesAtLaunch(state, after, instance));
+  const paths = localVolumesOf(after).map(({ containerPath }) => containerPath);
+  const owned = before && isResident(before) ? state.instances.ofApp(after.id).flatMap((one) => ownedVolumes(state, one)) : [];
+  return [
+    ...as(
+      "retain",
+      owned.filter(({ containerPath }) => !paths.includes(containerPath)),
+    ),
+    ...state.volumes.retained.ofApp(after.id).flatMap((kept) => {
+      const reused = kept.volumes.filter((volume) => hasVolume(used, volume));
+      const isOutdated = kept.reason === "moved" || kept.reason === "replaced";
+      const skipped = before || isOutdated ? [] : volumesExcept(kept.volumes, usableBy(after, kept));
+      return [
+        ...as("reuse", retainedVolumes(state, { ...kept, volumes: reused })),
+        ...as("skip", retainedVolumes(state, { ...kept, volumes: skipped })),
+      ];
+    }),
+  ];
+}
+
+/** Returns the instances that a resident app keeps or resumes. */
+function instancesAfter(now: ReadContext, app: App): readonly Instance[] {
+  if (!isResident(app)) return [];
+  const kept = now.state.instances.ofApp(app.id).filter((instance) => counts(instance) && instance.reservation);
+  return [...kept, ...dormantOf(now, app).slice(0, Math.max(0, app.instances - kept.length))];
+}
+
+/** Returns the paths of the volumes that an update adds, and for which some instance has no data. */
+export function addedVolumes(now: ReadContext, before: App, after: App): readonly string[] {
+  const pathsOf = (app: App): string[] => localVolumesOf(app).map(({ containerPath }) => containerPath);
+  const added = pathsOf(after).filter((path) => !pathsOf(before).includes(path));
+  const used = added.length === 0 ? [] : instancesAfter(now, after).flatMap((one) => volumesAtLaunch(now.state, after, one));
+  return added.filter((path) => used.filter(({ containerPath }) => containerPath === path).length < after.instances);
+}
+
+/**
+ * Returns the volumes that get another size, and those that should but cannot.
+ * @param restarts whether the running instances are launched again
+ */
+export function sizeChanges(
+  now: ReadContext,
+  root: Root,
+  app: App,
+  restarts: boolean,
+): { readonly resized: readonly VolumeChange[]; readonly unchanged: readonly MountedVolume[] } {
+  const { state } = now;
+  const launched = instancesAfter(now, app).filter((instance) => restarts || !hasLiveTask(instance));
+  const { jobs, volumes, instances } = state;
+  const differing = mountedVolumes({ root, jobs, volumes, instances }, app, launched).filter(
+    ({ sizeMiB, wantedMiB, isWholeDisk, isLost }) => !isLost && (isWholeDisk ? sizeMiB < wantedMiB : sizeMiB !== wantedMiB),
   );
-  return retained.flatMap((kept) => {
-    const usable = usableBy(after, kept);
-    const reused = next.has(kept.instanceId) ? usable : [];
-    const skipped = before ? [] : volumesExcept(kept.volumes, usable);
-    return [
-      ...as("reuse", retainedVolumes(state, { ...kept, volumes: reused })),
-      ...as("skip", retainedVolumes(state, { ...kept, volumes: skipped })),
-    ];
+  const isPossible = (one: MountedVolume): boolean =>
+    !one.isWholeDisk && sizeAtLaunch(volumes, one.volume, one.wantedMiB, one.app) === one.wantedMiB;
+  const limits = new Map(
+    differing.filter(isPossible).map((one) => [one.volume.uuid, limitMiB(one.wantedMiB, one.volume.containerPath, one.app)]),
+  );
+  const resized = (limits.size === 0 ? [] : [...allVolumes(state)]).flatMap((volume): VolumeChange[] => {
+    const limit = limits.get(volume.id);
+    return limit === undefined ? [] : [{ ...volume, action: "resize", newSizeMiB: limit === Infinity ? undefined : limit }];
   });
+  return { resized, unchanged: differing.filter((one) => !isPossible(one)) };
 }

@@ -23,6 +23,7 @@ export function adviceFor(findings: Findings, capacity?: ClusterCapacity): Advic
 }
 
 function chooseAdvice({ needs, causes, agents }: Findings, capacity: ClusterCapacity | undefined): AdviceData[] {
+  if (causes.some((cause) => cause.kind === "waitsForData" && cause.why === "missing")) return []; // The cause has the commands.
   const failed = causes.find((cause) => cause.kind === "tasksFail");
   const isFixable = failed !== undefined && agentLossText(failed) === undefined;
   const fixes: AdviceData[] = isFixable ? [{ kind: "mend", code: "fixTasks", failure: classifyTaskFailure(failed) }] : [];

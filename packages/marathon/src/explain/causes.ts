@@ -21,7 +21,9 @@ import { instancesOf } from "../state/coverage.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { unconfirmedSinceMs } from "../state/missing-agents.ts";
 import { dataCauses } from "./data-causes.ts";
+import { hostDataCauses } from "./host-data.ts";
 import { reportsBeforeKillFailure, reportsBeforeKillRunning } from "./uncoded-text.ts";
+import { sizeCauses } from "./volume-causes.ts";
 
 /** The code and parameters of a cause. */
 export type CauseData = WithoutText<Cause>;
@@ -53,19 +55,24 @@ export function causesOf(state: MarathonState, app: App, nowMs: number): CauseDa
   const queued = queueCauses(state, waitingSpec(state, app), nowMs);
   const waitsForOffers = queued.some(isWaitingForOffers);
   const data = dataCauses(state, app, waitsForOffers, nowMs);
+  const hostData = waitsForOffers ? hostDataCauses(state, waitingSpec(state, app)) : [];
+  const isHostAway = hostData.some(({ why }) => why !== "doesNotFit");
   // If all waiting instances must run on the agents that hold their volumes, omit the causes about offers. Offers from other
   // agents would not help these instances.
-  const others =
-    waitsForOffers && !hasUnpinnedInstance(state, app) ? queued.filter((cause) => !isWaitingForOffers(cause)) : queued;
+  const isPinned = (): boolean => data.some(({ volume }) => volume !== undefined) || !hasUnpinnedInstance(state, app);
+  const others = isHostAway || (waitsForOffers && isPinned()) ? queued.filter((cause) => !isWaitingForOffers(cause)) : queued;
   return [
+    ...data.filter(({ why }) => why === "missing"),
     ...unconfirmed(state, app),
     ...waiting,
     ...instanceCauses(state, app, nowMs),
-    ...data,
+    ...data.filter(({ why }) => why !== "missing"),
+    ...hostData,
     ...others,
     ...outdated(state, app),
     ...evacuationCauses(state, app, waitsForOffers, nowMs),
     ...moveCauses(state, app, nowMs),
+    ...sizeCauses(state, app),
   ];
 }
 

@@ -4,7 +4,11 @@ import { volumeSupportMismatches } from "../matching/match-offer.ts";
 import { type Instance, isScheduled, isUnreachable } from "../model/instance.ts";
 import { isForeignAgent } from "../model/mismatch.ts";
 import type { App } from "../runspec/app/app.ts";
+import { volumeNamesOf } from "../runspec/app/named-mounts.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
+import { isVolumeLost } from "../state/volume-reports.ts";
+import { volumesAtLaunch } from "../volumes/reuse-retained.ts";
+import { startsEmptyAtMs } from "../volumes/settle-volumes.ts";
 
 export type WaitsForData = WithoutText<Extract<Cause, { kind: "waitsForData" }>>;
 
@@ -21,10 +25,43 @@ export function dataCauses(state: MarathonState, app: App, waitsForOffers: boole
     const key = `${agentId} ${why.why}`;
     const known = byAgent.get(key);
     if (!known && byAgent.size === maxAgents) continue;
-    const first = known ?? { kind: "waitsForData", instances: 0, agentId, host, taskId: instance.task?.id ?? "", ...why };
+    // A restore of the app would also replace the data of its other instances.
+    const target = state.instances.countOf(app.id) === 1 ? app.id : instance.reservation?.volumes[0]?.uuid.slice(0, 8);
+    const first = known ?? { kind: "waitsForData", instances: 0, agentId, host, taskId: instance.task?.id ?? "", target, ...why };
     byAgent.set(key, { ...first, instances: first.instances + 1 });
   }
-  return [...byAgent.values()];
+  return [...byAgent.values(), ...namedDataCauses(state, app)];
+}
+
+/** Reports the named volumes that are lost, or whose agent is absent while instances need it. */
+export function namedDataCauses({ volumes, instances, agents }: MarathonState, app: App): WaitsForData[] {
+  return volumeNamesOf(app).flatMap((name): WaitsForData[] => {
+    const record = volumes.named.get(name);
+    if (!record) return [];
+    const [{ agentId, host }, { uuid }] = [record.agent, record.volumes[0]];
+    const { counted, scheduled, unreachable } = instances.tallyOf(app.id);
+    const cause = { kind: "waitsForData", instances: counted, agentId, host, taskId: "", volume: name, target: name } as const;
+    if (isVolumeLost(volumes, agentId, uuid))
+      return [{ ...cause, why: "missing", volumeId: uuid, isAgentGone: volumes.reports.ofAgent(agentId) === "gone" }];
+    return scheduled + unreachable > 0 && !agents.byId.has(agentId) ? [{ ...cause, why: "unreachable" }] : [];
+  });
+}
+
+type WaitReason = Pick<WaitsForData, "why" | "leftMs" | "mismatches" | "volumeId" | "isAgentGone">;
+
+function lossOf(state: MarathonState, app: App, instance: Instance, nowMs: number): WaitReason | undefined {
+  const agentId = instance.agent?.agentId ?? "";
+  const all = volumesAtLaunch(state, app, instance);
+  const lost = all.filter(({ uuid }) => isVolumeLost(state.volumes, agentId, uuid));
+  if (lost.length === 0) return undefined;
+  const atMs = Math.min(startsEmptyAtMs(state, app, instance), escalatesAtMs(state, instance));
+  return {
+    why: "missing",
+    // Wiping the instance is one command for all its volumes, but it would also destroy those that still exist.
+    volumeId: lost.length > 1 && lost.length === all.length ? undefined : lost[0]?.uuid,
+    isAgentGone: state.volumes.reports.ofAgent(agentId) === "gone",
+    leftMs: atMs === Infinity ? undefined : Math.max(0, atMs - nowMs),
+  };
 }
 
 function waitReasonOf(
@@ -33,14 +70,15 @@ function waitReasonOf(
   instance: Instance,
   waitsForOffers: boolean,
   nowMs: number,
-): Pick<WaitsForData, "why" | "leftMs" | "mismatches"> | undefined {
+): WaitReason | undefined {
   if (!instance.reservation || instance.goal !== "Running") return undefined;
+  const loss = lossOf(state, app, instance, nowMs);
+  if (loss) return loss;
   if (isUnreachable(instance)) {
     const atMs = escalatesAtMs(state, instance);
     return atMs === Number.POSITIVE_INFINITY ? { why: "unreachable" } : { why: "unreachable", leftMs: Math.max(0, atMs - nowMs) };
   }
   if (!waitsForOffers || !isScheduled(instance)) return undefined;
-  if (instance.reservation.volumes.some(({ uuid }) => state.volumes.missing.has(uuid))) return { why: "missing" };
   const last = state.queue.get(instance.appId)?.stats.lastOffers.get(instance.agent?.agentId ?? "");
   // An agent that was downgraded to a version without volume support still has the volume on its disk, but does not offer it.
   const unsupported = last ? volumeSupportMismatches(app, last.offer) : [];

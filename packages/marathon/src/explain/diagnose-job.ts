@@ -2,15 +2,17 @@ import type { JobDefinition as Job } from "@mesolite/api";
 import { checkRunSize } from "../jobs/run-size.ts";
 import { hasLiveTask } from "../model/instance.ts";
 import { type ActiveRun, decisiveTask, maxConcurrentRuns } from "../model/job-run.ts";
-import { enforcedJobRole } from "../runspec/job/run-spec.ts";
+import { enforcedJobRole, jobPath, runSpecOf } from "../runspec/job/run-spec.ts";
 import { nextAfter } from "../runspec/job/cron-schedule.ts";
 import { timestampOf } from "../runspec/timestamp.ts";
 import { historyOf, marksOf, wallClockMs } from "../state/job-state.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import type { CauseData } from "./causes.ts";
+import { namedDataCauses } from "./data-causes.ts";
 import { diagnoseApp, type Diagnosis } from "./diagnose.ts";
 import { jobHeadline } from "./messages.ts";
 import { runCauses } from "./run-causes.ts";
+import { sizeCauses } from "./volume-causes.ts";
 
 /**
  * Diagnoses a job. An active run is diagnosed in the same way as an app. If no run is active, the diagnosis reports how the last
@@ -37,6 +39,7 @@ export function diagnoseJob(state: MarathonState, job: Job, nowMs: number, mayVi
         ...skipped,
         ...lastFailure(state, job, nowMs),
         ...[checkRunSize(state, job)].filter((size) => typeof size === "object"),
+        ...volumeCauses(state, job),
         ...missingDependencies(state, job),
         ...nextRun(job, wallClockMs(state, nowMs)),
       ],
@@ -53,6 +56,11 @@ export function diagnoseJob(state: MarathonState, job: Job, nowMs: number, mayVi
     headline: jobHeadline(id, { id: run.id, isWaiting: isWaiting(state, shown), ageMs, activeRuns: active.length }),
     causes: [...runCauses(state, shown, diagnosis.causes, nowMs, mayView), ...skipped],
   };
+}
+
+function volumeCauses(state: MarathonState, job: Job): CauseData[] {
+  const spec = runSpecOf(job, jobPath(job.id), state.config, "");
+  return [...namedDataCauses(state, spec), ...sizeCauses(state, spec)];
 }
 
 function isWaiting({ instances }: MarathonState, { spec }: ActiveRun): boolean {

@@ -14,6 +14,7 @@ import { teamRoleOf } from "../runspec/team-role.ts";
 import { instancesOf } from "../state/coverage.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { type CauseData, causesOf, isOfferCause, waitingSpec } from "./causes.ts";
+import { describeHostData } from "./host-data.ts";
 import { type LargestApps, largestApps } from "./largest-apps.ts";
 import { patchForAll } from "./patch-for-all.ts";
 import { diagnoseTraffic } from "./traffic-problems.ts";
@@ -66,6 +67,7 @@ export function diagnoseApp(state: MarathonState, app: App, nowMs: number, mayVi
     causes: [...definitionCauses(state, app), ...causes.map((cause) => visiblePart(cause, mayView))],
     addresses: traffic?.addresses.length ? traffic.addresses : undefined,
     trafficProblems: traffic?.problems.length ? traffic.problems : undefined,
+    hostData: causes.some(({ kind }) => kind === "waitsForHostData") ? undefined : describeHostData(state, app),
     autoscale: autoscaleStatusOf(state, app),
     lastTaskFailure: state.failures.get(app.id),
     processedOffers: stats?.processed ?? 0,

@@ -7,6 +7,8 @@ import type { MarathonState } from "../state/marathon-state.ts";
 import { type CauseData, causesOf } from "./causes.ts";
 import { causesAmong, visiblePart } from "./diagnose.ts";
 import { mismatchText, renderCause } from "./messages.ts";
+import { type VolumeProblem, volumeProblemOf } from "./volume-causes.ts";
+import { volumeProblemText } from "./volume-messages.ts";
 
 type Kind = CauseData["kind"];
 
@@ -21,6 +23,7 @@ const preferredKinds: Readonly<Partial<Record<AppState, readonly Kind[]>>> = {
     "waitsForSecrets",
     "waitsForData",
     "offersDoNotFit",
+    "waitsForHostData",
     "noOffers",
     "noAgentMatches",
     "agentsWithoutInstance",
@@ -40,7 +43,10 @@ export function mainReason(
   nowMs: number,
   canView: CanView,
 ): string | undefined {
-  if (current === "running" || current === "suspended") return undefined;
+  if (current === "suspended") return undefined;
+  const ofVolume = volumeProblemOf(state, app, nowMs);
+  if (ofVolume && (current === "running" || isBlocking(ofVolume))) return oneLine(volumeProblemText(ofVolume));
+  if (current === "running") return undefined;
   const causes = causesOf(state, app, nowMs).filter(({ kind }) => kind !== "nothingToLaunch");
   const [cause = causes[0]] = (preferredKinds[current] ?? []).flatMap((kind) => causes.filter((one) => one.kind === kind));
   if (cause === undefined) return undefined;
@@ -49,6 +55,10 @@ export function mainReason(
   if (cause.kind === "tasksFail" && cause.message !== "")
     return oneLine(`the last task failed: ${cause.message.split("\n\n", 1)[0]}`);
   return oneLine(renderCause(visiblePart(cause, canView), nowMs).text);
+}
+
+function isBlocking(problem: VolumeProblem): boolean {
+  return problem.kind === "waitsForData" || problem.usedMiB > (problem.sizeMiB ?? Infinity);
 }
 
 /** Returns the mismatches of the recent offer that has the fewest. */

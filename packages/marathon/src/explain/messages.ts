@@ -23,6 +23,8 @@ import { watcherName } from "../services/watchers.ts";
 import { fieldOf } from "./patch-for-all.ts";
 import { labelIssueText } from "./traffic-messages.ts";
 import { evacuationText } from "./evacuation-text.ts";
+import { hostDataWaitText } from "./host-data.ts";
+import { dataName, keptSizeText, lostDataRemedy, nearlyFullText, volumeProblemText } from "./volume-messages.ts";
 
 type CauseOf<K extends Cause["kind"]> = WithoutText<Extract<Cause, { kind: K }>>;
 type ChangeOf<K extends FitChange["kind"]> = WithoutText<Extract<FitChange, { kind: K }>>;
@@ -53,6 +55,8 @@ function causeText(cause: WithoutText<Cause>, nowMs: number): string {
       return `${count(cause.instances, "instance runs", "instances run")} on ${cause.host}, which is being drained: ${evacuationText(cause)}`;
     case "agentsEvacuated":
       return `Marathon starts no tasks on agents that are being drained: ${cause.agentIds.join(", ")}. "mesolite undrain AGENT" cancels a drain`;
+    case "waitsForHostData":
+      return hostDataWaitText(cause);
     case "rebalancing":
       return `rebalancing, move of an instance from ${cause.from} to ${cause.to}: ${moveText(cause)}`;
     case "outdated":
@@ -83,6 +87,10 @@ function causeText(cause: WithoutText<Cause>, nowMs: number): string {
       return `${are(cause.instances)} on ${unreachableAgentText(cause)}${cause.leftMs === undefined ? "" : `: replacement starts in ${spanText(cause.leftMs)} unless the agent reconnects`}`;
     case "waitsForData":
       return dataText(cause);
+    case "volumeNearlyFull":
+      return nearlyFullText(cause);
+    case "volumeKeepsSize":
+      return keptSizeText(cause);
     case "quotaLimit":
       return `another task would exceed the quota limit of role ${cause.role} by ${amountsText(cause.lacking)}`;
     case "headroom":
@@ -195,10 +203,10 @@ const agentStates = {
   gone: "was marked gone",
 } satisfies Record<Exclude<AgentStatus["kind"], "registered">, string>;
 
-function dataText({ instances, host, why, leftMs, mismatches = [], agentStatus }: CauseOf<"waitsForData">): string {
-  const data = `the data of ${count(instances, "instance")}`;
-  if (why === "missing")
-    return `${data} no longer exists on agent ${host}. To start without that data, delete the missing volume: see "mesolite volumes"`;
+function dataText(cause: CauseOf<"waitsForData">): string {
+  const { host, why, leftMs, mismatches = [], agentStatus } = cause;
+  const replacement = leftMs === undefined ? "" : `. A replacement without the data starts in ${spanText(leftMs)}`;
+  if (why === "missing") return `${volumeProblemText(cause)}. Unless the data returns, ${lostDataRemedy(cause)}${replacement}`;
   const state =
     agentStatus && agentStatus.kind !== "registered"
       ? agentStates[agentStatus.kind]
@@ -208,8 +216,9 @@ function dataText({ instances, host, why, leftMs, mismatches = [], agentStatus }
           doesNotFit: `cannot run the task: ${mismatches.map(mismatchText).join("; ")}`,
         }[why];
   const reason = agentStatus?.kind === "registered" ? `: ${agentStatus.offers.text}` : "";
-  const replacement = leftMs === undefined ? "" : `. A replacement without the data starts in ${spanText(leftMs)}`;
-  return `${data} is on agent ${host}, which ${state}${reason}${replacement}`;
+  const isAbsent = agentStatus ? agentStatus.kind !== "registered" : why === "unreachable";
+  const remedy = isAbsent ? `. If the machine is permanently lost, ${lostDataRemedy(cause)}` : "";
+  return `${dataName(cause)} is on agent ${host}, which ${state}${reason}${remedy}${replacement}`;
 }
 
 function stoppingText({ instances, host, agentStatus }: CauseOf<"ending">): string {
@@ -417,6 +426,7 @@ const failureAdvice: Readonly<Record<TaskFailureKind, string>> = {
   diskFull: freeDiskText,
   memoryLimit: "raise mem: the tasks exceed their memory limit",
   diskLimit: "raise disk: the tasks exceed their disk limit",
+  volumeLimit: "enlarge the volume: its data exceeds its size",
   commandNotFound: "fix the command: the program was not found on the agent or in the image",
   commandNotExecutable: "fix the command: the program is not executable",
   fetchFailed: "check the URIs in fetch: a download failed",

@@ -32,6 +32,7 @@ export function classifyTaskFailure({
 }): TaskFailureKind {
   // A task that fills its agent's disk is killed with the same reason as one that exceeds its own limit.
   if (message.includes("disk is full")) return "diskFull";
+  if (/^Persistent volume .* limit exceeded/.test(message)) return "volumeLimit";
   return failuresByReason.get(reason) ?? failuresByMessage.find(([pattern]) => pattern.test(message))?.[1] ?? "other";
 }
 

@@ -1,6 +1,7 @@
 /** All changes to the records of retained and deleted volumes go through these functions, which also update the store. */
 import type { Instance } from "../model/instance.ts";
 import { type ReservedVolume, volumesExcept } from "../model/reservation.ts";
+import { isResident } from "../runspec/app/resident.ts";
 import { wantRevive } from "../state/revive-state.ts";
 import { type InstanceVolumes, retainedOf, type RetainedVolumes, type VolumeDeletion } from "../state/volume-state.ts";
 import { storeKeys } from "../store-keys.ts";
@@ -27,6 +28,15 @@ export function putRetained(turn: Turn, record: RetainedVolumes): void {
 export function adoptRetained(turn: Turn, { id, reservation }: Instance): void {
   const kept = turn.state.volumes.retained.get(id);
   if (kept) putRetained(turn, { ...kept, volumes: volumesExcept(kept.volumes, reservation?.volumes) });
+}
+
+/** Records that an instance has given up volumes, or has taken retained ones back, because its definition has changed. */
+export function exchangeVolumes(turn: Turn, before: Instance, after: Instance): void {
+  const record = before.reservation?.isConfirmed ? retainedOf(before, "dropped", turn.nowMs) : undefined;
+  if (!record) return;
+  adoptRetained(turn, after);
+  const volumes = volumesExcept(record.volumes, after.reservation?.volumes);
+  if (volumes.length > 0) retain(turn, { ...record, agent: after.agent ?? record.agent, volumes, isTrimmed: true });
 }
 
 /** Adds volumes to those that are already retained for the same instance. */
@@ -70,10 +80,12 @@ export function recordDeletion(turn: Turn, owner: InstanceVolumes, volumes: read
  * next offer or the next poll of the master.
  */
 export function releaseReservation(turn: Turn, instance: Instance): void {
-  const record = retainedOf(instance, "appRemoved", turn.nowMs);
+  if (!instance.reservation) return;
+  const app = turn.state.root.apps.get(instance.appId);
+  const record = retainedOf(instance, app && !isResident(app) ? "dropped" : "appRemoved", turn.nowMs);
   if (!record) return;
   const volumes = volumesExcept(record.volumes, turn.state.volumes.deletions.get(instance.id)?.volumes);
-  if (instance.reservation?.isConfirmed && volumes.length > 0) retain(turn, { ...record, volumes });
+  if (instance.reservation.isConfirmed && volumes.length > 0) retain(turn, { ...record, volumes });
   requestCleanup(turn, record);
   pollSoon(turn);
 }

@@ -41,9 +41,14 @@ export function matchDisks(volumes: readonly PersistentVolume[], disks: readonly
   return { ok: true, places: volumes.flatMap((volume) => places.get(volume) ?? []) };
 }
 
+/** Returns the root of a PATH or MOUNT disk, or undefined for the agent's main disk. */
+export function diskRootOf({ disk }: Pick<Resource, "disk">): string | undefined {
+  return disk?.source && (disk.source.path?.root ?? disk.source.mount?.root ?? "");
+}
+
 function suits({ type, profileName, constraints }: PersistentVolume, { disk }: Resource): boolean {
   const source = disk?.source;
   if (source?.type !== (type === "mount" ? "MOUNT" : "PATH") || source.profile !== profileName) return false;
-  const root = source.path?.root ?? source.mount?.root ?? "";
+  const root = diskRootOf({ disk }) ?? "";
   return constraints.every(([, operator, value = ""]) => patternOf(value)?.matches(root) === (operator === "LIKE"));
 }

@@ -13,7 +13,7 @@ import type { Offer, Resource } from "@mesolite/wire";
 import { hasVolume, holderOf, type ReservedVolume, volumeOf } from "../model/reservation.ts";
 import type { App } from "../runspec/app/app.ts";
 import { type LocalVolume, localVolumesOf } from "../runspec/app/resident.ts";
-import type { Disk } from "./disk-match.ts";
+import { type Disk, diskRootOf } from "./disk-match.ts";
 
 /** One resource of an offer and its remaining amount. Scalars are in thousandths, as in Mesos. */
 interface Entry {
@@ -46,9 +46,13 @@ export class OfferPool {
   readonly instanceId: string | undefined;
   /** The persistent volumes of that instance. */
   readonly volumes: readonly Resource[];
+  /** The new size of each of these volumes that the launch resizes. */
+  readonly newSizes = new Map<Resource, number>();
   readonly #entries: Entry[];
   /** PATH and MOUNT disks, which are used only for volumes. */
   readonly #disks: readonly Entry[];
+  /** Space on such disks that was reserved for the instance, but that a lost operation did not make part of a volume. */
+  readonly #spareDisks: readonly Entry[];
   readonly #revocableCpus: readonly Entry[];
 
   /** @param owner set if the pool is for the reservation of one instance. `owner.others` is the general pool of the same offer. */
@@ -66,6 +70,7 @@ export class OfferPool {
     const entries = usable.filter((r) => !r.disk?.source).map(entryOf);
     const shared = others ? others.#entries.filter((e) => isUnreserved(e) && e.resource.name !== "ports") : [];
     this.#entries = [...entries.sort((a, b) => isUnreserved(a) - isUnreserved(b)), ...shared];
+    this.#spareDisks = owner ? usable.filter((r) => r.disk?.source).map(entryOf) : [];
     this.#disks = others ? others.#disks : usable.filter((r) => r.disk?.source && reservedRole(r) === unreserved).map(entryOf);
   }
 
@@ -89,6 +94,34 @@ export class OfferPool {
     const entry = must(this.#disks[index], "disk of the offer");
     entry.leftMilli -= toMillis(sizeMiB);
     return { ...entry.resource, scalar: { value: sizeMiB } };
+  }
+
+  /** Returns by how much the volumes grow in total on each disk. The key is `diskRootOf`. */
+  growth(): ReadonlyMap<string | undefined, number> {
+    const byDisk = new Map<string | undefined, number>();
+    for (const [volume, sizeMiB] of this.newSizes) {
+      const root = diskRootOf(volume);
+      byDisk.set(root, (byDisk.get(root) ?? 0) + sizeMiB - (volume.scalar?.value ?? 0));
+    }
+    return byDisk;
+  }
+
+  /** Returns the remaining space on a disk that is reserved for the instance, and the space that is unreserved. */
+  spaceOn(root: string | undefined): { readonly spareMiB: number; readonly freeMiB: number } {
+    const sum = (entries: readonly Entry[]): number => fromMillis(entries.reduce((milli, one) => milli + one.leftMilli, 0));
+    return { spareMiB: sum(this.#onDisk(root, true)), freeMiB: sum(this.#onDisk(root, false)) };
+  }
+
+  /** Takes the unreserved disk for the {@link growth}. The instance's {@link surplus} is unreserved first, and covers a part. */
+  takeGrowth(): void {
+    for (const [root, byMiB] of this.growth())
+      takeFrom(this.#onDisk(root, false), Math.max(0, byMiB - this.spaceOn(root).spareMiB));
+  }
+
+  #onDisk(root: string | undefined, isOwn: boolean): readonly Entry[] {
+    return [...this.#entries, ...this.#disks, ...this.#spareDisks].filter(
+      ({ resource }) => resource.name === "disk" && diskRootOf(resource) === root && (holderOf(resource) !== undefined) === isOwn,
+    );
   }
 
   /** Returns the reservation roles of the offer's resources, including "*" and including resources that are used up. */
@@ -132,7 +165,7 @@ export class OfferPool {
 
   /** Returns the resources that are reserved for the instance but were not taken. */
   surplus(): readonly Resource[] {
-    return this.#entries.flatMap(({ resource, leftMilli, ranges }): Resource[] => {
+    return [...this.#entries, ...this.#spareDisks].flatMap(({ resource, leftMilli, ranges }): Resource[] => {
       if (!holderOf(resource)) return [];
       if (ranges.length > 0) return [{ ...resource, ranges: { range: [...ranges] } }];
       return leftMilli > 0 ? [{ ...resource, scalar: { value: fromMillis(leftMilli) } }] : [];

@@ -115,22 +115,22 @@ function withContainer(turn: Turn, instance: Instance, own: Instance, moved: Ins
 function settle(turn: Turn, before: Instance, next: Instance, status: TaskStatus): void {
   if (isTerminal(next.condition)) {
     if (next.condition === "Failed" || next.condition === "Finished") recordCrash(turn, next);
-    // An agent that is marked gone never offers its volumes again, so an app must not wait for them.
-    const removed = isAgentGone(status) ? { ...next, reservation: undefined } : next;
-    if (next.goal === "Decommissioned") return expungeInstance(turn, publishing(turn, removed));
+    if (next.reservation && next.agent && isAgentGone(status)) turn.state.volumes.reports.set(next.agent.agentId, "gone");
+    if (next.goal === "Decommissioned") return expungeInstance(turn, publishing(turn, next));
     // Draining an agent is not a failure of the app, so its tasks are relaunched immediately, regardless of earlier failures.
     if (isDrained(status)) resetDelay(turn, next.appId);
     // A kill is intentional and does not count as a failure.
     else if (before.condition !== next.condition && next.condition !== "Killed") addDelay(turn, next, status);
     recordTermination(turn, next, status);
     // With `onEveryAgent`, the agent's next offer creates a new instance.
-    if (hasLostReservation(next, status) || turn.state.coverage.has(next.appId))
-      return expungeInstance(turn, publishing(turn, removed));
+    if (hasLostReservation(next) || turn.state.coverage.has(next.appId)) return expungeInstance(turn, publishing(turn, next));
   }
-  if (next.condition === "Unreachable" && shouldExpunge(turn, next)) return expungeInstance(turn, publishing(turn, next));
+  // The replacement of a pinned instance waits for the same machine, with which the task may return.
+  const isPinned = turn.state.hostPins.has(next.appId) && next.goal === "Running";
+  if (next.condition === "Unreachable" && !isPinned && shouldExpunge(turn, next)) return expungeInstance(turn, publishing(turn, next));
   // Mark an unreachable `onEveryAgent` instance as inactive immediately, unless the app sets a delay. Other apps wait, so that they
   // do not start a replacement too early. That is unnecessary here, because this instance is never replaced on another agent.
-  const isMissed = next.condition === "Unreachable" && turn.state.coverage.has(next.appId) && !isAwaited(next);
+  const isMissed = next.condition === "Unreachable" && (isPinned || turn.state.coverage.has(next.appId)) && !isAwaited(next);
   putInstance(turn, isMissed ? { ...next, condition: "UnreachableInactive" } : next);
   // If the instance was stopped while it was unreachable, kill its task now that it is reachable again.
   if (next.goal === "Stopped" && hasLiveTask(next) && !isUnreachable(next)) requestKill(turn, next.id);

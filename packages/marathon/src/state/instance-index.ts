@@ -30,6 +30,8 @@ export interface Tally {
   shownUnhealthy: number;
   /** {@link isUnreachable} */
   unreachable: number;
+  /** Instances that have a reservation. */
+  reserved: number;
 }
 
 const emptyTally: Readonly<Tally> = {
@@ -43,6 +45,7 @@ const emptyTally: Readonly<Tally> = {
   shownHealthy: 0,
   shownUnhealthy: 0,
   unreachable: 0,
+  reserved: 0,
 };
 
 /**
@@ -215,6 +218,7 @@ export class InstanceIndex {
 
   #count(siblings: AppInstances, instance: Instance, by: 1 | -1): void {
     count(siblings.tally, instance, by);
+    if (instance.reservation) siblings.tally.reserved += by;
     countOnAgent(siblings, instance, by);
     if (instance.agent && this.#missingAgentIds.has(instance.agent.agentId)) this.#countUnconfirmed(instance, by);
     if (instance.reservation && isUnreachable(instance)) addCount(this.#awaited, instance.role, by);

@@ -18,11 +18,11 @@ export function withReservation(instance: Instance, { uuid }: TaskStatus): Insta
 }
 
 /**
- * Whether a terminated instance has lost its reservation, because the agent is marked gone or the reservation was never
- * confirmed. Such an instance is replaced by a new one. If its volumes turn out to exist, they are retained.
+ * Whether a terminated instance may have no reservation, because it was never confirmed. Such an instance is replaced by a new
+ * one. If its volumes turn out to exist, they are retained.
  */
-export function hasLostReservation({ reservation }: Instance, status: TaskStatus): boolean {
-  return reservation !== undefined && (!reservation.isConfirmed || isAgentGone(status));
+export function hasLostReservation({ reservation }: Instance): boolean {
+  return reservation?.isConfirmed === false;
 }
 
 export function isAgentGone({ state, reason }: TaskStatus): boolean {

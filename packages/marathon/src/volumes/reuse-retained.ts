@@ -7,6 +7,7 @@ import { isResident, localVolumesOf } from "../runspec/app/resident.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import type { RetainedVolumes } from "../state/volume-state.ts";
 import type { Turn } from "../turn.ts";
+import { isVolumeLost } from "../state/volume-reports.ts";
 
 type Owners = Pick<MarathonState, "volumes" | "instances">;
 
@@ -21,10 +22,30 @@ export function usableBy(app: App, { role, reason, volumes }: RetainedVolumes): 
   return paths.flatMap((path) => volumes.findLast(({ containerPath, name }) => containerPath === path && !name) ?? []);
 }
 
+/** An app that has consented to start without lost data does not wait for it again. */
+function awaitedBy({ volumes }: Pick<Owners, "volumes">, app: App, kept: RetainedVolumes): readonly ReservedVolume[] {
+  const mayStartEmpty = app.residency?.taskLostBehavior === "RELAUNCH_AFTER_TIMEOUT";
+  return usableBy(app, kept).filter(({ uuid }) => !mayStartEmpty || !isVolumeLost(volumes, kept.agent.agentId, uuid));
+}
+
+/**
+ * Returns the existing volumes that an instance uses when it is launched from `app`: its own, except those that the definition has
+ * dropped, and those that an earlier definition dropped and this one has again.
+ */
+export function volumesAtLaunch(
+  state: Pick<Owners, "volumes">,
+  app: App,
+  { id, reservation }: Instance,
+): readonly ReservedVolume[] {
+  const kept = state.volumes.retained.get(id);
+  const all = [...(reservation?.volumes ?? []), ...(kept ? awaitedBy(state, app, kept) : [])];
+  return localVolumesOf(app).flatMap(({ containerPath }) => all.find((one) => one.containerPath === containerPath) ?? []);
+}
+
 /** Returns the retained volumes that the next instances of an app will use. */
 export function reusableVolumes({ volumes, instances }: Owners, app: App): readonly RetainedVolumes[] {
   if (volumes.retained.size === 0 || !isResident(app)) return [];
-  const usable = volumes.retained.ofApp(app.id).map((kept) => ({ ...kept, volumes: usableBy(app, kept) }));
+  const usable = volumes.retained.ofApp(app.id).map((kept) => ({ ...kept, volumes: awaitedBy({ volumes }, app, kept) }));
   return usable.filter((kept) => kept.volumes.length > 0 && !instances.get(kept.instanceId));
 }
 

@@ -53,9 +53,6 @@ export const refusedDatabases: readonly Refusal[] = given.map(([name, volume, mo
 
 /** PUT /v2/apps//db, for an existing `database` app. */
 export const refusedChanges: readonly Refusal[] = [
-  ["the size", { container: { volumes: [{ ...data, persistent: { size: 11 } }] } }, "/container/volumes"],
-  ["the container path", { container: { volumes: [{ ...data, containerPath: "other" }] } }, "/container/volumes"],
-  ["to having no volumes", { container: { volumes: [] } }, "/container/volumes"],
-  ["ports", { ports: [0, 0] }, "/"],
+  ["the disk type", { container: { type: "MESOS", volumes: [{ ...data, persistent: { type: "path" } }] } }, "/container/volumes"],
   ["the role", { role: "other" }, "/role"],
 ];

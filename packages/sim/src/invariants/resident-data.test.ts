@@ -2,12 +2,12 @@ import type { ContainerSpec } from "@mesolite/base";
 import type { Resource } from "@mesolite/resources";
 import { expect, it } from "vitest";
 import { checkHomes, ResidentData, type ResidentView } from "./resident-data.ts";
-import type { MarathonEvent } from "@mesolite/marathon";
+import { defaultConfig, Marathon, type MarathonEvent } from "@mesolite/marathon";
 
 const path = "/sim/volumes/roles/app-1/app-1#data#u";
 
-function container(taskId: string, hostPath?: string): ContainerSpec {
-  const volumes = hostPath === undefined ? [] : [{ hostPath, containerPath: "data", readOnly: false, isPersistent: true }];
+function container(taskId: string, hostPath?: string, sizeMiB?: number): ContainerSpec {
+  const volumes = hostPath === undefined ? [] : [{ hostPath, containerPath: "data", readOnly: false, isPersistent: true, sizeMiB }];
   return { taskId, volumes } as unknown as ContainerSpec;
 }
 
@@ -21,6 +21,12 @@ it("detects an instance that starts without its data, or with different data", (
     expect(() => data.launched(container("app-1.instance-a._app.3", other))).toThrow(`its data is in ${path}`);
 });
 
+it("detects a limit that is lowered below the data", () => {
+  const data = new ResidentData();
+  for (const sizeMiB of [16, undefined, 24]) data.launched(container("app-1.instance-a._app.1", path, sizeMiB));
+  expect(() => data.launched(container("app-1.instance-a._app.2", path, 16))).toThrow("too small for its data");
+});
+
 it.each<[string, string, object, boolean]>([
   ["DELETE", "/v2/apps/app-1", {}, true],
   ["DELETE", "/v2/apps/app-1/tasks", { wipe: ["true"] }, true],
@@ -31,11 +37,11 @@ it.each<[string, string, object, boolean]>([
   ["PUT", "/v2/groups", {}, false],
 ])("%s %s %j allows the destruction of a volume: %s", (method, url, query, isDeleted) => {
   const instance = { id: "i", appId: "/app-1", reservation: { volumes: [{ containerPath: "data", uuid: "u" }] } };
-  const volumes = { retained: new Map(), deletions: new Map(), missing: new Set() };
+  const marathon = new Marathon();
+  marathon.step({ kind: "started", seed: 1, recovered: new Map(), config: defaultConfig }, 0);
   const view = {
-    root: { apps: new Map() },
+    ...marathon.state,
     instances: { all: () => [instance], withReservation: () => [instance], get: () => instance },
-    volumes,
   };
   const data = new ResidentData();
   data.beforeStep(view as unknown as ResidentView, { kind: "apiRequest", method, path: url, query } as MarathonEvent);

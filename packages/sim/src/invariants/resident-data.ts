@@ -1,5 +1,5 @@
 import type { AgentState } from "@mesolite/agent";
-import type { ContainerSpec } from "@mesolite/base";
+import type { ContainerSpec, ContainerVolume } from "@mesolite/base";
 import {
   agentOfOffer,
   type AgentReservations,
@@ -13,7 +13,7 @@ import { scalarTotal } from "@mesolite/resources";
 import { Violation } from "../violation.ts";
 
 /** The part of Marathon's state that the checks read. */
-export type ResidentView = Pick<MarathonState, "root" | "instances" | "volumes">;
+export type ResidentView = Pick<MarathonState, "root" | "instances" | "volumes" | "jobs" | "volumeOperations">;
 
 interface KeptBy {
   readonly name: string;
@@ -21,13 +21,16 @@ interface KeptBy {
   readonly resources: AgentState["kept"]["resources"];
 }
 
+/** The size of the data in every simulated volume. */
+const dataMiB = 20;
+
 /**
  * Tracks the volumes of Marathon's apps. A volume may be destroyed only after a client has deleted the volume, deleted its app,
  * or wiped its instance.
  */
 export class ResidentData {
-  /** The volume directory of each instance. */
-  readonly #homes = new Map<string, string>();
+  /** For each instance, the volume that it last had at each container path. */
+  readonly #homes = new Map<string, Map<string, ContainerVolume>>();
   /** The persistence IDs of the volumes that may be destroyed because a client requested it. */
   readonly #deleted = new Set<string>();
 
@@ -45,15 +48,25 @@ export class ResidentData {
     }
   }
 
-  /** Checks that an instance always starts on the same volume directory. */
+  /**
+   * Checks that an instance always finds the same directory at a path, even after a definition without that path, and that no
+   * limit is lowered below the data.
+   */
   launched({ taskId, volumes }: ContainerSpec): void {
-    const [path] = volumes.flatMap(({ isPersistent, hostPath }) => (isPersistent && hostPath?.includes("#") ? hostPath : []));
-    const instanceId = instanceOf(taskId);
-    const home = this.#homes.get(instanceId);
-    if (home !== undefined && home !== path)
-      throw new Violation("data", `${taskId} starts on ${path ?? "no volume"}, but its data is in ${home}`);
-    if (path === undefined) return;
-    this.#homes.set(instanceId, path);
+    // A named volume, whose path starts with "@", does not belong to the instance.
+    const own = volumes.filter(({ isPersistent, hostPath = "" }) => isPersistent && /#[^@].*#/.test(hostPath));
+    const homes = this.#homes.get(instanceOf(taskId)) ?? new Map<string, ContainerVolume>();
+    const [first] = homes.values();
+    if (first && own.length === 0)
+      throw new Violation("data", `${taskId} starts on no volume, but its data is in ${first.hostPath}`);
+    for (const volume of own) {
+      const { hostPath = "", sizeMiB = Infinity } = homes.get(volume.containerPath) ?? volume;
+      if (hostPath !== volume.hostPath && !this.isDeleted(hostPath))
+        throw new Violation("data", `${taskId} starts on ${volume.hostPath}, but its data is in ${hostPath}`);
+      if (hostPath === volume.hostPath && (volume.sizeMiB ?? Infinity) < Math.min(sizeMiB, dataMiB))
+        throw new Violation("data", `${hostPath} has shrunk to ${volume.sizeMiB} MiB, which is too small for its data`);
+      this.#homes.set(instanceOf(taskId), homes.set(volume.containerPath, volume));
+    }
   }
 
   /** @param path the path of a volume that is being destroyed */
@@ -82,6 +95,17 @@ export function reservationsAt(
   }));
 }
 
+/** Returns what the agents would report about their volumes. The simulated disks are much larger than all volumes. */
+export function volumeReportsOf(agents: readonly AgentReservations[] = []) {
+  return agents.flatMap(({ agent: { agentId }, resources }) => {
+    const volumes = resources.flatMap(({ disk, scalar }) => {
+      const uuid = disk?.persistence?.id.split("#").at(-1);
+      return uuid === undefined ? [] : { uuid, sizeMiB: scalar?.value ?? 0, freeMiB: 1_000, usedMiB: dataMiB };
+    });
+    return volumes.length > 0 ? { kind: "volumesMeasured" as const, agentId, volumes } : [];
+  });
+}
+
 /**
  * Checks at quiescence that each resident instance has its reservation and volumes on exactly the agent that Marathon expects.
  * Agents must hold nothing for other instances, except volumes that Marathon lists as retained.
@@ -105,7 +129,7 @@ export function checkHomes(
       homes.set(instanceId, machine);
     }
   }
-  for (const { id, reservation, agent } of instances.all()) {
+  for (const { id, reservation, agent, condition } of instances.all()) {
     if (!reservation || isGone(agent?.agentId ?? "")) continue;
     const home = homes.get(id);
     if (home?.agentId !== agent?.agentId)
@@ -113,8 +137,14 @@ export function checkHomes(
         "data",
         `the data of ${id} is on ${home?.name ?? "no machine"}, but Marathon expects it on ${agent?.agentId}`,
       );
-    const volumes = home?.resources.filter((one) => one.disk?.persistence && holderOf(one)?.instanceId === id) ?? [];
-    if (volumes.length !== reservation.volumes.length)
-      throw new Violation("data", `${id} has ${volumes.length} volumes of ${reservation.volumes.length}`);
+    const held = home?.resources.filter((one) => one.disk?.persistence && holderOf(one)?.instanceId === id) ?? [];
+    const resourceOf = ({ uuid }: { readonly uuid: string }) => held.find(({ disk }) => disk?.persistence?.id.endsWith(uuid));
+    const dropped = retained.get(id)?.volumes.filter(resourceOf) ?? [];
+    const owned = reservation.volumes.filter((volume) => !volume.isPending || resourceOf(volume));
+    if (held.length - dropped.length !== owned.length)
+      throw new Violation("data", `${id} has ${held.length - dropped.length} volumes of ${owned.length}`);
+    const wrong = condition === "Running" && owned.find((volume) => resourceOf(volume)?.scalar?.value !== volume.sizeMiB);
+    if (wrong)
+      throw new Violation("data", `volume ${wrong.uuid} of ${id} does not have its recorded size of ${wrong.sizeMiB} MiB`);
   }
 }

@@ -49,6 +49,17 @@ interface PodScript {
   readonly upgrade?: Record<string, unknown>;
 }
 
+/** Resizes, adds or drops volumes, or changes the ports. The smallest size is too small for the simulated data. */
+function drawVolumes(random: Random): Record<string, unknown> {
+  const paths = random.pick([["data"], ["data"], ["data", "logs"], ["data", "logs"], ["logs"], []]);
+  const volumes = paths.map((containerPath) => ({
+    containerPath,
+    persistent: { size: random.pick([16, 24, 32, 48, undefined]) },
+  }));
+  const portDefinitions = Array.from({ length: 1 + random.int(2) }, () => ({ port: 0 }));
+  return { container: { type: "MESOS", volumes }, ...(random.chance(0.3) && { portDefinitions }) };
+}
+
 function podBody({ id, instances, commands, isUnhealthy, upgrade }: PodScript): unknown {
   const check = { exec: { command: { shell: sickCheck } }, gracePeriodSeconds: 5, intervalSeconds: 5, maxConsecutiveFailures: 2 };
   const containers = commands.map((shell, i) => ({
@@ -180,7 +191,11 @@ export class MarathonOperator {
         return this.write("update", app.id, {
           method: "PUT",
           path,
-          body: { ...this.#change(), ...(this.#routes?.chance(0.5) && drawRoutes(this.#routes)) },
+          body: {
+            ...this.#change(),
+            ...(app.keepsData && this.#data && drawVolumes(this.#data)),
+            ...(this.#routes?.chance(0.5) && drawRoutes(this.#routes)),
+          },
           query: this.#force(),
         });
       case 5:

@@ -149,6 +149,10 @@ function noticeText({ kind, id, count, sinceMs }: Notice, nowMs: number): Pick<L
         tone: "wait",
         text: count > 0 ? messages.waitingApp(id, count, time) : messages.matchesNoAgent(id),
       };
+    case "dataLost":
+      return { word: messages.dataLost, tone: "bad", text: messages.lostVolume(id) };
+    case "volumeFull":
+      return { word: messages.lowSpace, tone: count < 100 ? "wait" : "bad", text: messages.fullVolume(id, count) };
     case "jobFailed":
       return { word: messages.failed, tone: "bad", text: messages.failedJob(id, time) };
     case "promotion":

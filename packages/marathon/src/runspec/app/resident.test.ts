@@ -69,8 +69,8 @@ describe("an update", () => {
     expect(problemsOf(change)).toEqual([]);
   });
 
-  it("cannot add a persistent volume to an app that has none", () => {
-    const plain = read({ id: "/db", cmd: "x", role: "db" });
-    expect(problemsOf({ container: { type: "MESOS", volumes: [data] } }, plain)).toEqual(["/container/volumes"]);
+  it("may add a persistent volume to an app that has none, and change its role then", () => {
+    const plain = read({ id: "/db", cmd: "x" });
+    expect(problemsOf({ role: "db", container: { type: "MESOS", volumes: [data] } }, plain)).toEqual([]);
   });
 });

@@ -1,6 +1,5 @@
 import { compilePattern } from "@mesolite/base/pattern";
 import type { App, PersistentVolume } from "./app.ts";
-import { portsOf } from "./app-ports.ts";
 import { violation, type Violation } from "../failure.ts";
 import { isResident, type LocalVolume, localVolumesOf } from "./resident.ts";
 import { hasRepeats } from "./validate-raw.ts";
@@ -53,7 +52,8 @@ function validatePersistent({ type, size, maxSize, constraints }: PersistentVolu
   const found: Violation[] = [];
   if (size === 0) found.push(violation(`${path}/size`, "must be more than 0 MiB"));
   if (maxSize !== undefined && type !== "mount") found.push(violation(`${path}/maxSize`, "Only mount volumes can have maxSize"));
-  if (maxSize !== undefined && maxSize <= (size ?? 0)) found.push(violation(`${path}/maxSize`, "Max size must be larger than size"));
+  if (maxSize !== undefined && maxSize <= (size ?? 0))
+    found.push(violation(`${path}/maxSize`, "Max size must be larger than size"));
   if (constraints.length > 0 && type === "root")
     found.push(violation(`${path}/constraints`, "Constraints on root volumes are not supported"));
   constraints.forEach((constraint, i) => {
@@ -70,38 +70,23 @@ function constraintProblem([field, operator, value, ...more]: readonly string[])
   return pattern.ok ? undefined : `'${value}' ${pattern.error}`;
 }
 
-/**
- * Rejects changes to a resident app's volumes, host ports or role. These are fixed when an instance first starts and its volumes
- * are created.
- */
+/** Rejects changes to the role and to the disk of a volume. Both are fixed when the volume is created. */
 export function validateResidentUpdate(before: App, after: App): readonly Violation[] {
-  if (!isResident(before) && !isResident(after)) return [];
+  if (!isResident(before) || !isResident(after)) return [];
   const found: Violation[] = [];
-  if (volumesText(before) !== volumesText(after))
-    found.push(violation("/container/volumes", "Persistent volumes can not be changed!"));
-  if (hostPortsText(before) !== hostPortsText(after)) {
-    const reason =
-      "Services with persistent volumes configured may not change host ports. If you need to make this change, please create a new service.";
-    found.push(violation("/", reason));
+  for (const { containerPath, persistent } of localVolumesOf(after)) {
+    const old = localVolumesOf(before).find((one) => one.containerPath === containerPath);
+    if (!old || diskText(old.persistent) === diskText(persistent)) continue;
+    const reason = `the type, maxSize, profileName and constraints of the volume "${containerPath}" cannot be changed. To use another disk, add a volume with another name`;
+    found.push(violation("/container/volumes", reason));
   }
-  if (before.role !== after.role)
-    found.push(
-      violation("/role", `cannot be changed, because the app's persistent volumes are reserved for role ${before.role}`),
-    );
-  return found;
+  return before.role === after.role ? found : [...found, fixedRole(before.role)];
 }
 
-function volumesText(app: App): string {
-  const volumes = localVolumesOf(app).map(({ containerPath, persistent: { type, size, maxSize, profileName, constraints } }) =>
-    JSON.stringify([containerPath, type, size, maxSize, profileName, constraints]),
-  );
-  return volumes.sort().join();
+export function fixedRole(role: string): Violation {
+  return violation("/role", `cannot be changed, because the app's persistent volumes are reserved for role ${role}`);
 }
 
-/** Returns the host ports as text for comparison. The result does not depend on the order of the ports. */
-function hostPortsText(app: App): string {
-  return portsOf(app)
-    .map(({ hostPort }) => String(hostPort))
-    .sort()
-    .join();
+function diskText({ type, maxSize, profileName, constraints }: PersistentVolume): string {
+  return JSON.stringify([type, maxSize, profileName, constraints]);
 }

@@ -1,4 +1,4 @@
-import type { Explanation } from "@mesolite/api";
+import type { Cause, Explanation } from "@mesolite/api";
 import { useQuery } from "@tanstack/react-query";
 import { useNavigate } from "@tanstack/react-router";
 import type { ReactNode } from "react";
@@ -24,10 +24,20 @@ import { useAction } from "../use-action.ts";
  */
 export function useWhy(app: App, queued: QueueItem | undefined): Explanation | "pending" | undefined {
   const isWanted = isUnfinished(app, queued);
-  const { data, isPending } = useQuery(explanation(app.id, isWanted));
-  if (!isWanted) return undefined;
+  const volumes = app.pod?.spec.volumes ?? app.container?.volumes ?? [];
+  const hasData = volumes.some(({ persistent, named }) => persistent ?? named);
+  const { data, isPending } = useQuery(explanation(app.id, isWanted || hasData));
+  if (!isWanted) {
+    const causes = hasData ? data?.causes.filter(isAboutVolume) : undefined;
+    return data && causes?.length ? { ...data, causes, help: [] } : undefined;
+  }
   if (!data) return isPending ? "pending" : undefined;
   return mainCauses(data).length + data.agents.length > 0 || masterNote(data) !== undefined ? data : undefined;
+}
+
+/** A volume may need attention although all instances are running. */
+function isAboutVolume({ kind }: Cause): boolean {
+  return kind === "volumeNearlyFull" || kind === "volumeKeepsSize" || kind === "waitsForData";
 }
 
 interface Props {

@@ -23,7 +23,11 @@ function withoutCommands(cause: Cause): string {
   if (cause.kind === "waitsForPromotion")
     return `The canaries are running. The other instances are replaced when ${cause.promotesItself ? "the pause ends or " : ""}you promote the update.`;
   if (cause.kind !== "waitsForData" || cause.why !== "missing") return cause.text;
-  return `The data of ${plural(cause.instances, "instance")} no longer exists on agent ${cause.host}. To start on an empty volume, delete the missing volume.`;
+  const data = cause.volume === undefined ? `The data of ${plural(cause.instances, "instance")}` : `The volume ${cause.volume}`;
+  const loss = cause.isAgentGone
+    ? `was on agent ${cause.host}, which is no longer in the cluster`
+    : `no longer exists on agent ${cause.host}`;
+  return `${data} ${loss}. Restore a backup, or delete the missing volume to start on an empty one.`;
 }
 
 export const mismatchText = (mismatch: Mismatch): string => translate(mismatch, mismatch.text ?? mismatch.reason, zh.mismatch);

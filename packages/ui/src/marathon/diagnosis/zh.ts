@@ -98,7 +98,9 @@ const agentStates: Readonly<Record<Exclude<AgentStatus["kind"], "registered">, s
 };
 
 function waitsForData({ instances, host, why, leftMs, agentStatus, ...rest }: CauseOf<"waitsForData">): string {
-  if (why === "missing") return `节点 ${host} 上已没有 ${instances} 个实例的数据。如需用空卷启动，请删除丢失的卷`;
+  const data = rest.volume === undefined ? `${instances} 个实例的数据` : `卷 ${rest.volume} 的数据`;
+  const lost = rest.isAgentGone ? `${data}位于已离开集群的节点 ${host}` : `节点 ${host} 上已没有 ${data}`;
+  if (why === "missing") return `${lost}。请从备份恢复；如需用空卷启动，请删除丢失的卷`;
   const own = {
     unreachable: "已失联",
     notOffered: "的邀约中还没有出现这些卷",
@@ -109,7 +111,7 @@ function waitsForData({ instances, host, why, leftMs, agentStatus, ...rest }: Ca
       ? `${own}：${agentOffers(agentStatus.offers) ?? agentStatus.offers.text}`
       : ((agentStatus && agentStates[agentStatus.kind]) ?? own);
   const replacement = leftMs === undefined ? "" : `。${span(leftMs)}后将启动不带这些数据的替代实例`;
-  return `${instances} 个实例的数据位于节点 ${host}，而该节点${state}${replacement}`;
+  return `${data}位于节点 ${host}，而该节点${state}${replacement}`;
 }
 
 function stopping({ instances, host, agentStatus }: CauseOf<"ending">): string {
@@ -162,9 +164,9 @@ export const cause = renderer<Cause, "kind">("kind", {
   waitsForDeployment,
   waitsForPromotion: ({ promotesItself }) =>
     `金丝雀实例已在运行。${promotesItself ? "暂停结束或" : ""}您确认继续更新后，才会替换其余实例`,
-  evacuating: ({ instances, host, status }) => {
+  evacuating: ({ instances, host, method, status }) => {
     const progress = {
-      moving: "正在等待替代实例启动并通过检查",
+      moving: method === "persistentVolume" ? "正在等待卷迁移完成" : "正在等待替代实例启动并通过检查",
       waitsForCapacity: "其他节点都无法容纳替代实例，而 minimumHealthCapacity 不允许直接停止",
       waitsForHealth: "按照 minimumHealthCapacity 的要求，正在等待其他节点上的实例恢复健康",
       waitsForDeployment: "正在等待部署完成；已暂停的部署需要确认继续或回滚",
@@ -175,6 +177,8 @@ export const cause = renderer<Cause, "kind">("kind", {
     }[status];
     return `${instances} 个实例运行在正在排空的节点 ${host} 上：${progress}`;
   },
+  waitsForHostData: ({ paths, hosts, why }) =>
+    `正在等待 ${hosts.join("、")}，应用的数据在该机器的 ${paths.join("、") || "Docker 卷"} 中。该机器${{ drained: "已被排空", notOffered: "未提供资源", doesNotFit: "无法再运行一个实例" }[why]}。如需放弃这些数据并在其他机器上启动，请添加约束 ["hostname", "UNLIKE", "${hosts[0]}"]，或使用 --leave-data 排空该机器`,
   rebalancing: ({ from, to, status, reason, message }) =>
     `重新均衡，将一个实例从 ${from} 迁移到 ${to}：${moveStatusesZh[status]}${reason ? `，${moveReasonsZh[reason].slice(0, -1)}` : ""}${quoted("任务消息", message)}`,
   agentsEvacuated: ({ agentIds }) =>
@@ -211,6 +215,10 @@ export const cause = renderer<Cause, "kind">("kind", {
   unreachable: ({ instances, host, leftMs }) =>
     `${instances} 个实例所在的节点${host === undefined ? "" : `（${host}${instances > 1 ? " 等" : ""}）`}已失联${leftMs === undefined ? "" : `。若节点未恢复，将在 ${span(leftMs)}后开始替换`}`,
   waitsForData,
+  volumeNearlyFull: ({ volume, host, usedMiB, sizeMiB = 0, suggestedMiB }) =>
+    `节点 ${host} 上的卷“${volume}”已使用 ${mib(usedMiB)}，上限为 ${mib(sizeMiB)}。超出上限的任务可能被终止。${suggestedMiB === undefined ? "该节点没有剩余空间，请先迁移该卷再扩容" : "请扩大该卷"}`,
+  volumeKeepsSize: ({ volume, host }) =>
+    `节点 ${host} 上的卷“${volume}”与定义中的大小不一致。任务重启时，如果节点有足够空间且容得下现有数据，就会调整大小`,
   quotaLimit: ({ role, lacking }) => `再启动一个任务会超出角色 ${role} 的配额上限（尚缺：${amounts(lacking)}）`,
   headroom: ({ role, lacking }) => `空闲资源需留作其他角色的配额保证，角色 ${role} 无法使用（尚缺：${amounts(lacking)}）`,
   looksForAgents: () => "Marathon 已向所有节点请求邀约，以确定哪些节点符合条件",
@@ -267,6 +275,7 @@ export const failureAdvice: Readonly<Record<TaskFailureKind, string>> = {
   commandNotFound: "节点或镜像中找不到该程序，请检查命令",
   commandNotExecutable: "该程序不可执行，请检查命令",
   fetchFailed: "文件下载失败，请检查 fetch 中的地址",
+  volumeLimit: "请扩大卷：数据已超出卷的大小",
   volumeUnusable: "请检查节点上的卷目录：挂载其磁盘，或从备份恢复该目录",
   unknownUser: "请将 user 设为节点上存在的用户",
   imageFailed: "请检查镜像名称和镜像仓库的凭据",
@@ -325,7 +334,7 @@ export const warning = renderer<PlanWarning, "code">("code", {
     `新实例至少运行 ${minSeconds} 秒才算成功，因此无法满足 ${deadlineSeconds} 秒的期限`,
   canariesCoverAll: () => "金丝雀实例已涵盖全部实例，因此更新不会暂停",
   volumeKeepsSize: ({ containerPath, sizeMiB, requestedMiB }) =>
-    `卷“${containerPath}”将保持现有的 ${mib(sizeMiB)}，不会扩大到定义中的 ${mib(requestedMiB)}`,
+    `卷“${containerPath}”将保持现有的 ${mib(sizeMiB)}，不会调整为定义中的 ${mib(requestedMiB)}`,
   ignoredLabel,
 });
 

@@ -1,0 +1,43 @@
+/** The English texts of the causes that concern the data in volumes. */
+import type { Cause, WithoutText } from "@mesolite/api";
+
+type CauseOf<K extends Cause["kind"]> = WithoutText<Extract<Cause, { kind: K }>>;
+
+/** States that data is lost or that a volume is nearly full, without the remedy. */
+export function volumeProblemText(cause: CauseOf<"waitsForData" | "volumeNearlyFull">): string {
+  if (cause.kind === "waitsForData") {
+    const { isAgentGone, host } = cause;
+    return `${dataName(cause)} ${isAgentGone ? `was on agent ${host}, which is no longer in the cluster` : `no longer exists on agent ${host}`}`;
+  }
+  const { volume, host, usedMiB, sizeMiB = 0 } = cause;
+  return `the volume "${volume}" on ${host} is ${usedMiB >= sizeMiB ? "full" : "nearly full"}: ${usedMiB} of ${sizeMiB} MiB used`;
+}
+
+export function dataName({ volume, instances }: CauseOf<"waitsForData">): string {
+  return volume === undefined ? `the data of ${instances} ${instances === 1 ? "instance" : "instances"}` : `the volume ${volume}`;
+}
+
+/** Gives the commands for both ways to continue without the original volume. */
+export function lostDataRemedy({ target, volumeId, taskId }: CauseOf<"waitsForData">): string {
+  if (target === undefined) return 'restore a backup, or delete the volume to start without its data: see "mesolite volumes"';
+  const restore = `restore a backup with "mesolite volumes restore ${target}"`;
+  if (volumeId === undefined && taskId === "") return restore;
+  const consent = volumeId === undefined ? `kill --wipe ${taskId}` : `volumes delete ${volumeId.slice(0, 8)}`;
+  return `${restore}, or start without the data with "mesolite ${consent}"`;
+}
+
+export function nearlyFullText(cause: CauseOf<"volumeNearlyFull">): string {
+  const { target, suggestedMiB, isCompose } = cause;
+  const remedy =
+    suggestedMiB === undefined
+      ? `Its agent has no room for a larger volume: run "mesolite volumes move ${target}", and then "mesolite volumes resize ${target} SIZE"`
+      : `To enlarge it, run "mesolite volumes resize ${target} ${suggestedMiB}MiB"`;
+  const file = isCompose ? ". Also set the volume's x-mesolite.size in the Compose file" : "";
+  return `${volumeProblemText(cause)}. A task that exceeds the size may be killed. ${remedy}${file}`;
+}
+
+export function keptSizeText({ volume, host, sizeMiB, requestedMiB }: CauseOf<"volumeKeepsSize">): string {
+  const [has, wanted] = [sizeMiB, requestedMiB].map((size) => (size === undefined ? "no limit" : `${size} MiB`));
+  const condition = (requestedMiB ?? Infinity) > (sizeMiB ?? Infinity) ? "its agent has room" : "its data fits";
+  return `the volume "${volume}" on ${host} has ${has}, but the definition requests ${wanted}. It is resized when its tasks restart, if ${condition} then`;
+}
