@@ -18,6 +18,9 @@ export const volumeBackupListSchema = object(
   {
     backups: array(volumeBackupSchema, "The backups that the caller may see, newest first."),
     hasRepository: boolean("Whether the cluster has a backup repository."),
+    readAt: timestamp(
+      "When the repository was last read. Absent, with an empty list, until a new leader has read it.",
+    ).optional(),
     problem: string("Why the repository could not be read. The list is then the last one that was read.").optional(),
     warnings: array(string("A sentence."), "For an administrator: what is wrong with the cluster's backups.").optional(),
   },

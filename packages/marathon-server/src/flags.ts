@@ -1,8 +1,13 @@
 /** The flags of `marathon`. Names and defaults are those of Marathon 1.11 and 0.15. This module must not load daemon code. */
+import type { FlagMeaning } from "@mesolite/base/flags";
 import { marathonCoreFlags } from "@mesolite/marathon/core-flags";
 import { coreFlagTable, flag, type Flags, inRange, oneOf } from "@mesolite/runtime";
 import { auditLogFlag, tokenFlags, zookeeperFlags } from "@mesolite/service/common-flags";
 import { ignoredFlags } from "./ignored-flags.ts";
+
+function matching(pattern: RegExp, expected: string): FlagMeaning<string, string> {
+  return { expected, convert: (text) => (pattern.test(text) ? text : undefined) };
+}
 
 export const marathonFlags = [
   auditLogFlag,
@@ -344,6 +349,36 @@ export const marathonFlags = [
     "10000",
     "Time in milliseconds within which a callback URL must respond. Event delivery to slower URLs is paused",
     { hidden: true },
+  ),
+
+  // Access to --backup_repository
+  flag("backup_passphrase", "string", undefined, "Passphrase of the backup repository. By default, one is generated"),
+  flag(
+    "backup_recovery_passphrase",
+    "string",
+    undefined,
+    "The cluster's recovery passphrase, which also opens the backup repository. Set by mesolite init and join",
+  ),
+  flag("backup_s3_access_key", "string", undefined, "Access key ID for an S3 backup repository"),
+  flag("backup_s3_secret_key", "string", undefined, "Secret access key for an S3 backup repository"),
+  flag("backup_s3_region", "string", undefined, "Region of an S3 backup repository, if the server requires one"),
+  flag("backup_ca_certificate", "content", undefined, "Certificate of the private CA of an S3 backup repository", {
+    meaning: matching(/-----BEGIN CERTIFICATE-----/, "a PEM certificate"),
+  }),
+  flag(
+    "backup_ssh_key",
+    "content",
+    undefined,
+    "Private key, without a passphrase, for an SFTP backup repository. By default, each daemon uses the SSH keys of its user",
+  ),
+  flag(
+    "backup_ssh_host_key",
+    "content",
+    undefined,
+    "Public host key of an SFTP backup repository. By default, each daemon uses the known hosts of its user",
+    {
+      meaning: matching(/\S AAAA/, "a public key, as ssh-keyscan prints it"),
+    },
   ),
 
   ...ignoredFlags,

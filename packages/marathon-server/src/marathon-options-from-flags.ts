@@ -27,6 +27,7 @@ import {
   withoutCredentials,
   zookeeperSecurity,
 } from "@mesolite/service";
+import { repositoryFromFlags } from "./backup/repository-options.ts";
 import { acmeOptionsFromFlags } from "./certificates/acme-options.ts";
 import type { MarathonOptions } from "./marathon-options.ts";
 import type { MarathonServerFlags } from "./flags.ts";
@@ -73,6 +74,7 @@ export function marathonOptionsFromFlags(flags: MarathonServerFlags, log: Logger
     acls: aclsFlag("marathon", flags, log, invalidFlag),
     secrets,
     acme: acmeOptionsFromFlags(flags, secrets !== undefined),
+    repository: repositoryFromFlags(flags, zk === undefined ? dataDir : undefined, log),
     proxyTimeouts: {
       connectTimeoutMs: flags.leader_proxy_connection_timeout,
       readTimeoutMs: flags.leader_proxy_read_timeout,

@@ -2,7 +2,7 @@ import type { Acls, Credential, Credentials, AuthConfig } from "@mesolite/http-a
 import type { MarathonConfig } from "@mesolite/marathon";
 import type { IdentityFiles } from "@mesolite/net";
 import type { Logger } from "@mesolite/runtime";
-import type { SecretBox, CoordinationOptions, Reloading } from "@mesolite/service";
+import type { SecretBox, CoordinationOptions, Reloading, RepositorySettings } from "@mesolite/service";
 import type { AcmeOptions } from "./certificates/acme-options.ts";
 import type { MarathonServerFlags } from "./flags.ts";
 
@@ -62,6 +62,8 @@ export interface MarathonOptions {
   readonly secrets?: SecretBox | undefined;
   /** If absent, Marathon orders no certificates. */
   readonly acme?: AcmeOptions | undefined;
+  /** The repository for backups of volumes. */
+  readonly repository?: RepositorySettings | undefined;
   /** Origins whose pages may call the API, or `*`. */
   readonly allowOrigins: readonly string[];
   /** The connection counts as lost after this many missed heartbeats from the master. Default 5. */

@@ -34,6 +34,7 @@ export interface BackupState {
   /** The number of backups that have finished in this term, and the last of them, which a listing may have missed. */
   recorded: number;
   unlisted: readonly SavedBackup[];
+  readAtMs?: number;
   problem?: string | undefined;
   retentionProblem?: string | undefined;
   /** The wall-clock time of the last check. */

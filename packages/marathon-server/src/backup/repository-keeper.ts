@@ -1,0 +1,180 @@
+import { join } from "node:path";
+import type { BackupRepository } from "@mesolite/base";
+import { appsPerSlice, type MarathonState, type Sliced } from "@mesolite/marathon";
+import {
+  type BackupsCheckedEvent,
+  expiredClusterBackups,
+  expiredVolumeBackups,
+  repositoryProblem,
+  type SavedBackup,
+  savedBackupOf,
+} from "@mesolite/marathon/volume-backups";
+import { listSnapshots, openRepository, ResticError, type ResticSnapshot, runRestic } from "@mesolite/service";
+import { inSlices } from "../in-slices.ts";
+import type { MarathonOptions } from "../marathon-options.ts";
+
+const checkIntervalMs = 3_000;
+/** The repository is also read after backups, but at most every `minListIntervalMs`, which is also the delay after a failure. */
+const listIntervalMs = 600_000;
+const minListIntervalMs = 20_000;
+/** A prune reads all indexes, and delays backups and restores. */
+const pruneIntervalMs = 6 * 3_600_000;
+const pruneTimeoutMs = 2 * 3_600_000;
+/** Backups matter more than their deletion, so the schedule waits for an idle repository only in this part of each hour. */
+const holdMs = 900_000;
+/** No backup that is still running needs a first pass of this age. */
+const unfinishedAgeMs = 86_400_000;
+/** Far below the kernel's limit for a command line. */
+const maxForgotten = 1_000;
+
+interface Parts {
+  readonly options: Pick<MarathonOptions, "repository" | "dataDir" | "log">;
+  readonly state: () => MarathonState;
+  readonly feed: (event: BackupsCheckedEvent) => void;
+}
+
+/** Opens the backup repository for the leader, reports its content to the core, and deletes the backups that have expired. */
+export class RepositoryKeeper {
+  readonly #parts: Parts;
+  readonly #stopped = new AbortController();
+  readonly #restic: { readonly cacheDir: string; readonly signal: AbortSignal };
+  #timer: NodeJS.Timeout | undefined;
+  #opened: Promise<BackupRepository> | undefined;
+  /** Never rejects. While it is pending, restic may hold the repository's exclusive lock. */
+  #cleaning: Promise<void> | undefined;
+  #isWorking = false;
+  #listed = { atMs: -Infinity, recorded: 0 };
+  /** The last listing, until the retention has been applied to it. */
+  #unchecked: readonly ResticSnapshot[] | undefined;
+  #waitingSinceMs: number | undefined;
+  #unlockedAtMs = -Infinity;
+  #prunedAtMs = -Infinity;
+  #needsPrune = false;
+  readonly #problems: { problem?: string | undefined; retentionProblem?: string | undefined } = {};
+
+  constructor(parts: Parts) {
+    this.#parts = parts;
+    this.#restic = { cacheDir: join(parts.options.dataDir, "restic-cache"), signal: this.#stopped.signal };
+  }
+
+  start(): void {
+    if (!this.#parts.options.repository) return;
+    this.#timer = setInterval(() => void this.check(), checkIntervalMs).unref();
+    void this.check();
+  }
+
+  stop(): void {
+    clearInterval(this.#timer);
+    this.#stopped.abort();
+  }
+
+  /** Call it only for a transfer that the core has ordered, which keeps a prune from starting. @throws an error for the user */
+  async repository(): Promise<BackupRepository> {
+    await this.#cleaning;
+    return this.#open();
+  }
+
+  /** Lets the core run the schedule, and does the work that is due. */
+  async check(): Promise<void> {
+    this.#report();
+    if (this.#isWorking) return;
+    this.#isWorking = true;
+    const { recorded } = this.#parts.state().backups;
+    const isOutdated = recorded !== this.#listed.recorded || this.#problems.problem !== undefined;
+    try {
+      if (performance.now() - this.#listed.atMs >= (isOutdated ? minListIntervalMs : listIntervalMs)) await this.#list(recorded);
+      else if (this.#unchecked) await this.#applyRetention(this.#unchecked);
+    } catch (error) {
+      this.#opened = this.#unchecked = this.#waitingSinceMs = undefined;
+      this.#listed = { atMs: performance.now(), recorded };
+      this.#setProblem("problem", error);
+      this.#report();
+    }
+    this.#isWorking = false;
+  }
+
+  async #open(): Promise<BackupRepository> {
+    const [settings, state] = [this.#parts.options.repository, this.#parts.state()];
+    if (!settings) throw new Error(repositoryProblem(state));
+    this.#opened ??= openRepository(settings, {
+      ...this.#restic,
+      mayCreate: state.backups.openedRepository !== settings.location,
+    });
+    return this.#opened.catch((error: unknown) => {
+      this.#opened = undefined;
+      throw error;
+    });
+  }
+
+  async #list(recorded: number): Promise<void> {
+    const snapshots = await listSnapshots(await this.#open(), this.#restic);
+    const backups = await inSlices(volumeBackupsIn(snapshots));
+    this.#listed = { atMs: performance.now(), recorded };
+    this.#unchecked = snapshots;
+    this.#problems.problem = undefined;
+    this.#report({ backups, recorded });
+  }
+
+  async #applyRetention(snapshots: readonly ResticSnapshot[]): Promise<void> {
+    const [repository, state, nowMs] = [await this.#open(), this.#parts.state(), Date.now()];
+    const isLeftover = ({ hostname, tags, timeMs }: ResticSnapshot): boolean =>
+      hostname === "mesolite" && tags.join() === "unfinished" && nowMs - timeMs > unfinishedAgeMs;
+    const expired = [
+      ...(await inSlices(expiredVolumeBackups(state, nowMs))),
+      ...expiredClusterBackups(snapshots, state.frameworkId ?? "", nowMs),
+      ...snapshots.filter(isLeftover).map(({ id }) => id),
+    ];
+    const isBusy = [...state.volumeOperations.active.values()].some(
+      ({ kind, order }) => order && (kind === "backup" || kind === "restore"),
+    );
+    this.#waitingSinceMs = isBusy && expired.length > 0 ? (this.#waitingSinceMs ?? performance.now()) : undefined;
+    if (isBusy) return;
+    this.#unchecked = undefined;
+    this.#cleaning = this.#clean(repository, expired.slice(-maxForgotten)).catch((error: unknown) => {
+      // A cluster backup or another cluster is using the repository. The next listing leads to another attempt.
+      if (!(error instanceof ResticError && error.isRetryable)) this.#setProblem("retentionProblem", error);
+    });
+    await this.#cleaning;
+  }
+
+  async #clean(repository: BackupRepository, expired: readonly string[]): Promise<void> {
+    if (expired.length > 0 || performance.now() - this.#unlockedAtMs >= listIntervalMs) {
+      await runRestic(repository, ["unlock"], this.#restic); // This removes only the locks of processes that have died.
+      this.#unlockedAtMs = performance.now();
+    }
+    if (expired.length > 0) {
+      await runRestic(repository, ["forget", "--quiet", ...expired], this.#restic);
+      this.#parts.options.log.info(`Expired backups deleted from ${repository.location}: ${expired.length}`);
+      this.#needsPrune = true;
+      await this.#list(this.#parts.state().backups.recorded);
+      this.#unchecked = undefined;
+    }
+    if (this.#needsPrune && performance.now() - this.#prunedAtMs >= pruneIntervalMs) {
+      await runRestic(repository, ["prune", "--quiet", "--max-repack-size=5G"], { ...this.#restic, timeoutMs: pruneTimeoutMs });
+      this.#prunedAtMs = performance.now();
+      this.#needsPrune = false;
+    }
+    this.#problems.retentionProblem = undefined;
+  }
+
+  #setProblem(kind: "problem" | "retentionProblem", error: unknown): void {
+    const { message } = error as Error;
+    if (message !== this.#problems[kind] && !this.#stopped.signal.aborted) this.#parts.options.log.warn(message);
+    this.#problems[kind] = message;
+  }
+
+  #report(listing?: BackupsCheckedEvent["listing"]): void {
+    const waitedMs = performance.now() - (this.#waitingSinceMs ?? performance.now());
+    const holdsSchedule = waitedMs % 3_600_000 > 3_600_000 - holdMs;
+    if (!this.#stopped.signal.aborted) this.#parts.feed({ kind: "backupsChecked", listing, holdsSchedule, ...this.#problems });
+  }
+}
+
+function* volumeBackupsIn(snapshots: readonly ResticSnapshot[]): Sliced<readonly SavedBackup[]> {
+  const backups: SavedBackup[] = [];
+  for (let at = 0; at < snapshots.length; at += appsPerSlice) {
+    backups.push(...snapshots.slice(at, at + appsPerSlice).flatMap((one) => savedBackupOf(one) ?? []));
+    yield appsPerSlice;
+  }
+  return backups;
+}

@@ -1,0 +1,50 @@
+import { randomBytes } from "node:crypto";
+import { existsSync, renameSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { backupScheduleProblem } from "@mesolite/marathon/volume-backups";
+import { type Log, readTextFile } from "@mesolite/runtime";
+import {
+  parseRepositoryLocation,
+  type RepositorySettings,
+  repositorySettings,
+  repositorySyntax,
+  StartError,
+} from "@mesolite/service";
+import { exitStatus } from "../exit-status.ts";
+import type { MarathonServerFlags } from "../flags.ts";
+
+/**
+ * Does not contact the repository, because Marathon must also start while that is down.
+ * @param dataDir undefined if several Marathons share their state, and so cannot each generate a passphrase
+ */
+export function repositoryFromFlags(
+  flags: MarathonServerFlags,
+  dataDir: string | undefined,
+  log: Log,
+): RepositorySettings | undefined {
+  const invalid = (text: string): StartError => new StartError(`marathon: ${text}`, exitStatus.invalidFlag);
+  const problem = backupScheduleProblem(flags.backup_schedule, 0);
+  if (problem !== undefined) throw invalid(`--backup_schedule: ${problem}`);
+  const settings = repositorySettings((name) => flags[`backup_${name}`]);
+  if (!settings) return undefined;
+  const location = parseRepositoryLocation(settings.location);
+  if (!location) throw invalid(`--backup_repository: expected ${repositorySyntax}`);
+  if (location.kind === "s3" && !(flags.backup_s3_access_key && flags.backup_s3_secret_key))
+    throw invalid("--backup_repository: an S3 repository needs --backup_s3_access_key and --backup_s3_secret_key");
+  if (settings.passphrase !== "") return settings;
+  if (dataDir === undefined)
+    throw invalid("--backup_repository needs --backup_passphrase=file://PATH, with the same content for all Marathons");
+  const path = join(dataDir, "backup-passphrase");
+  try {
+    if (!existsSync(path)) {
+      writeFileSync(`${path}.draft`, `${randomBytes(20).toString("hex")}\n`, { mode: 0o600, flush: true });
+      renameSync(`${path}.draft`, path);
+      log.warn(
+        `Generated the passphrase of the backup repository in ${path}. Keep a copy elsewhere: the backups are useless without it`,
+      );
+    }
+    return { ...settings, passphrase: readTextFile(path).trim() };
+  } catch (error) {
+    throw invalid(`cannot keep the passphrase of the backup repository in ${path}: ${(error as Error).message}`);
+  }
+}

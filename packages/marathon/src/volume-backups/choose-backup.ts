@@ -1,0 +1,133 @@
+import { err, ok, oneLine, type Result } from "@mesolite/base";
+import type { BackupSubject } from "../model/volume-backup.ts";
+import type { CanView } from "../permissions/permissions.ts";
+import type { Refusal } from "../refusal.ts";
+import { absoluteId } from "../runspec/path-id.ts";
+import { timestampOf } from "../runspec/timestamp.ts";
+import type { CatalogEntry } from "../state/backup-state.ts";
+import type { MarathonState } from "../state/marathon-state.ts";
+import { currentVolumes, currentVolumesOf, targetsOf } from "./current-volumes.ts";
+import { repositoryProblem } from "./plan-backup.ts";
+
+interface BackupQuery {
+  readonly from?: string | undefined;
+  readonly atMs?: number | undefined;
+  readonly backup?: string | undefined;
+}
+
+interface ChosenBackup extends BackupSubject {
+  readonly snapshotId: string;
+  readonly name: string;
+  readonly timeMs: number;
+}
+
+/** A team of another cluster may have the same name, so only an administrator sees that cluster's backups. */
+export function isVisible({ frameworkId }: MarathonState, { backup, volume }: CatalogEntry, canView: CanView): boolean {
+  return canView(volume.target) && (backup.cluster === frameworkId || canView("/"));
+}
+
+/** Returns the backups of an app, pod, job, named volume or volume ID, newest first. */
+export function entriesOf(state: MarathonState, typed: string): readonly CatalogEntry[] {
+  const { byTarget } = state.backups;
+  const entries = targetsOf(state, absoluteId(typed)).flatMap((target) => byTarget.get(target) ?? []);
+  if (entries.length > 0 || !/^[\da-f-]{4,}$/.test(typed)) return entries.sort((a, b) => b.backup.timeMs - a.backup.timeMs);
+  const [found, another] = [...currentVolumes(state)].filter(({ id }) => id.startsWith(typed));
+  return !found || another ? [] : (byTarget.get(found.target) ?? []).filter(({ volume }) => volume.uuid === found.uuid);
+}
+
+/** Chooses the data for each volume of a restore. A backup of another cluster is used only if the request has its ID. */
+export function chooseBackups(
+  state: MarathonState,
+  subjects: readonly BackupSubject[],
+  query: BackupQuery,
+  canView: CanView,
+): Result<readonly ChosenBackup[], Refusal> {
+  const { all, problem, byTarget } = state.backups;
+  const { from, atMs = Infinity, backup: id } = query;
+  if (!all) {
+    const message = repositoryProblem(state) ?? problem ?? "Marathon is reading the backup repository. Retry in a few seconds";
+    return err({ kind: "conflict", message });
+  }
+  const withId = all.flatMap((backup) =>
+    id && backup.id.startsWith(id) ? backup.volumes.map((volume) => ({ backup, volume })) : [],
+  );
+  const given = from === undefined ? (id ? withId : undefined) : entriesOf(state, from);
+  const chosen: ChosenBackup[] = [];
+  for (const subject of subjects) {
+    const visible = (given ?? byTarget.get(subject.target) ?? []).filter((entry) => isVisible(state, entry, canView));
+    const eligible = visible.filter(
+      ({ backup }) => backup.timeMs <= atMs && (id ? backup.id.startsWith(id) : backup.cluster === state.frameworkId),
+    );
+    if (id && eligible.some(({ backup }) => backup !== eligible[0]?.backup))
+      return err({ kind: "unprocessable", message: `Several backups have an ID that starts with ${id}. Give more of the ID` });
+    const isOnly = subjects.length === 1 && given !== undefined;
+    const entry = entryFor(state, subject, counterparts(subject, eligible, isOnly), given !== undefined);
+    if (!entry) return err({ kind: "notFound", message: noBackupText(state, subject, query, visible, eligible) });
+    chosen.push({ ...entry.volume, snapshotId: entry.backup.id, timeMs: entry.backup.timeMs });
+  }
+  return ok(chosen);
+}
+
+function shortName({ target, containerPath }: BackupSubject): string {
+  return containerPath ?? target.slice(target.lastIndexOf("/") + 1);
+}
+
+/** Volumes correspond by name. The only volume of a source may also fill the only volume of the target. */
+function counterparts(subject: BackupSubject, entries: readonly CatalogEntry[], isOnly: boolean): readonly CatalogEntry[] {
+  const sameName = entries.filter(({ volume }) => shortName(volume) === shortName(subject));
+  const same = sameName.filter(
+    ({ volume }) => volume.target === subject.target && volume.containerPath === subject.containerPath,
+  );
+  if (sameName.length > 0) return same.length > 0 ? same : sameName;
+  return isOnly && new Set(entries.map(({ volume }) => shortName(volume))).size === 1 ? entries : [];
+}
+
+/**
+ * An instance gets its own data, or else that of the instance with its number. The remaining instances share out the remaining
+ * backups. @param isExplicit whether the request names the source, which may then fill several instances
+ */
+function entryFor(
+  state: MarathonState,
+  subject: BackupSubject,
+  entries: readonly CatalogEntry[],
+  isExplicit: boolean,
+): CatalogEntry | undefined {
+  const own = entries.find(({ volume }) => volume.uuid === subject.uuid);
+  if (own || subject.containerPath === undefined) return own ?? entries[0];
+  const numbered = subject.number === undefined ? undefined : entries.find(({ volume }) => volume.number === subject.number);
+  if (numbered) return numbered;
+  const latest = new Map<string, CatalogEntry>();
+  for (const entry of entries) if (!latest.has(entry.volume.uuid)) latest.set(entry.volume.uuid, entry);
+  const peers = state.instances
+    .ofApp(subject.target)
+    .toSorted((a, b) => (a.id < b.id ? -1 : 1))
+    .flatMap(currentVolumesOf)
+    .filter(({ containerPath }) => containerPath === subject.containerPath);
+  const taken = new Set(peers.flatMap(({ uuid, number }) => [uuid, number ?? uuid]));
+  const free = [...latest.values()].filter(({ volume }) => !taken.has(volume.uuid) && !taken.has(volume.number ?? ""));
+  const rank = peers.filter(({ uuid }) => !latest.has(uuid)).findIndex(({ uuid }) => uuid === subject.uuid);
+  return free[Math.max(0, rank)] ?? (isExplicit ? entries[0] : undefined);
+}
+
+function noBackupText(
+  state: MarathonState,
+  subject: BackupSubject,
+  { from, atMs, backup: id }: BackupQuery,
+  visible: readonly CatalogEntry[],
+  eligible: readonly CatalogEntry[],
+): string {
+  const source = oneLine(from ?? subject.target, 200);
+  if (eligible.length > 0) {
+    const names = [...new Set(eligible.map(({ volume }) => shortName(volume)))];
+    const detail = names.includes(shortName(subject))
+      ? "are of other instances"
+      : `contain only ${oneLine(names.join(", "), 200)}`;
+    return `There is no backup for the volume ${shortName(subject)} of ${subject.target}. The backups of ${source} ${detail}`;
+  }
+  if (id) return `There is no backup with the ID ${oneLine(id, 70)}`;
+  const oldest = visible.findLast(({ backup }) => backup.cluster === state.frameworkId)?.backup;
+  if (oldest && atMs !== undefined)
+    return `There is no backup of ${source} at or before ${timestampOf(atMs)}. The oldest is from ${timestampOf(oldest.timeMs)}`;
+  const foreign = visible[0]?.backup.id.slice(0, 8);
+  return `There is no backup of ${source}${foreign ? ` from this cluster. To use another cluster's latest, add --backup ${foreign}` : ""}`;
+}

@@ -1,0 +1,51 @@
+import type { VolumeBackupSettings } from "@mesolite/api";
+import type { AgentInfo, Instance } from "../model/instance.ts";
+import { confirmedVolumes } from "../model/reservation.ts";
+import type { BackupSubject } from "../model/volume-backup.ts";
+import { namedMountsOf, volumeNamesOf } from "../runspec/app/named-mounts.ts";
+import { localVolumesOf } from "../runspec/app/resident.ts";
+import { volumeNamesOfJob } from "../runspec/job/run-spec.ts";
+import type { MarathonState } from "../state/marathon-state.ts";
+import { usersOfVolume } from "../state/volume-users.ts";
+
+export interface CurrentVolume extends BackupSubject {
+  readonly id: string;
+  readonly agent: AgentInfo;
+}
+
+/** The volumes that belong to a definition. */
+export function* currentVolumes(state: MarathonState): Generator<CurrentVolume> {
+  for (const instance of state.instances.withReservation()) yield* currentVolumesOf(instance);
+  for (const { appId: target, agent, volumes } of state.volumes.named.values()) {
+    if (usersOfVolume(state, target).length === 0) continue;
+    for (const { uuid: id, originId = id } of confirmedVolumes(volumes)) yield { id, uuid: originId, target, agent };
+  }
+}
+
+export function currentVolumesOf({ appId: target, number, agent, reservation, goal }: Instance): readonly CurrentVolume[] {
+  if (!agent || !reservation?.isConfirmed || goal === "Decommissioned") return [];
+  return confirmedVolumes(reservation.volumes).map(({ uuid: id, originId = id, containerPath }) => {
+    return { id, uuid: originId, target, containerPath, number, agent };
+  });
+}
+
+/** Returns undefined if no definition has the volume. If several mount it, each field comes from the first by ID that sets it. */
+export function backupSettingsOf(
+  state: Pick<MarathonState, "root" | "jobs">,
+  { target, containerPath }: Pick<BackupSubject, "target" | "containerPath">,
+): VolumeBackupSettings | undefined {
+  if (containerPath !== undefined) {
+    const volume = localVolumesOf(state.root.apps.get(target) ?? {}).find((one) => one.containerPath === containerPath);
+    return volume && (volume.persistent.backup ?? {});
+  }
+  const users = usersOfVolume(state, target).toSorted((a, b) => (a.id < b.id ? 1 : -1));
+  const mounts = users.flatMap(({ spec }) => namedMountsOf(spec)).filter(({ name }) => name === target);
+  const fields = mounts.flatMap(({ backup = {} }) => Object.entries(backup)).filter(([, value]) => value !== undefined);
+  return users.length === 0 ? undefined : Object.fromEntries(fields);
+}
+
+/** Returns the targets under which the data of an app, pod, job or named volume is saved. */
+export function targetsOf({ root, jobs }: MarathonState, id: string): readonly string[] {
+  const [app, job] = [root.apps.get(id), jobs.jobs.get(id.slice(1).replaceAll("/", "."))];
+  return [...new Set([id, ...(app ? volumeNamesOf(app) : []), ...(job ? volumeNamesOfJob(job) : [])])];
+}

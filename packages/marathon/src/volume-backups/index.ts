@@ -1,0 +1,6 @@
+// The interface for the programs that read and maintain the backup repository.
+export { type BackupsCheckedEvent, type SavedBackup, savedBackupOf, tagValues } from "../model/volume-backup.ts";
+export type { VolumeRecovery } from "../state/backup-state.ts";
+export { repositoryProblem } from "./plan-backup.ts";
+export { clusterBackupTag, expiredClusterBackups, expiredVolumeBackups } from "./retention.ts";
+export { backupScheduleProblem } from "./run-schedule.ts";

@@ -1,0 +1,107 @@
+/**
+ * Creates a repository and its keys. In a cluster from `mesolite init`, the daemons use a passphrase that is derived from the recovery
+ * passphrase, so that agents do not learn that one. It and the operator's own passphrase are further keys of the repository.
+ */
+import { createHmac } from "node:crypto";
+import { chmod, readdir } from "node:fs/promises";
+import { join } from "node:path";
+import type { BackupRepository } from "@mesolite/base";
+import { ResticError } from "../restic.ts";
+import { type ResticOptions, runRestic } from "./run-restic.ts";
+
+const variables = {
+  s3_access_key: "AWS_ACCESS_KEY_ID",
+  s3_secret_key: "AWS_SECRET_ACCESS_KEY",
+  s3_region: "AWS_DEFAULT_REGION",
+  ca_certificate: "CA_CERTIFICATE",
+  ssh_key: "SSH_KEY",
+  ssh_host_key: "SSH_HOST_KEY",
+} as const;
+
+type SettingName = keyof typeof variables | "repository" | "passphrase" | "recovery_passphrase";
+
+export interface RepositorySettings extends BackupRepository {
+  readonly ownPassphrase: string | undefined;
+  readonly recoveryPassphrase: string | undefined;
+}
+
+interface OpenOptions extends ResticOptions {
+  readonly mayCreate: boolean;
+  /** What to do if the daemons' passphrase opens the repository, but the operator's does not. By default, that is not checked. */
+  readonly unknownPassphrase?: "add" | "reject" | undefined;
+}
+
+interface Key {
+  readonly id: string;
+  readonly current: boolean;
+  readonly userName: string;
+}
+
+/** Each of these commands reads a few small files, and runs scrypt for about a second per key. */
+const commandTimeoutMs = 45_000;
+
+/** @param setting returns the value of `backup.NAME`, which is Marathon's flag `--backup_NAME` */
+export function repositorySettings(setting: (name: SettingName) => string | undefined): RepositorySettings | undefined {
+  const location = setting("repository");
+  if (location === undefined) return undefined;
+  const [ownPassphrase, recoveryPassphrase] = [setting("passphrase") || undefined, setting("recovery_passphrase")];
+  const values = Object.entries(variables).map(([name, variable]) => [variable, setting(name as SettingName) ?? ""] as const);
+  const environment = Object.fromEntries(values.filter(([, value]) => value !== ""));
+  const passphrase = recoveryPassphrase === undefined ? (ownPassphrase ?? "") : derive(recoveryPassphrase, "daemons");
+  return { location, environment, passphrase, ownPassphrase, recoveryPassphrase };
+}
+
+function derive(passphrase: string, purpose: string): string {
+  return createHmac("sha256", passphrase).update(purpose).digest("hex");
+}
+
+/** Finishes an interrupted earlier call. The result contains only what agents may know. @throws ResticError */
+export async function openRepository(settings: RepositorySettings, options: OpenOptions): Promise<BackupRepository> {
+  const { location, environment, passphrase, ownPassphrase: own, recoveryPassphrase: recovery } = settings;
+  if (own !== undefined && /[\r\n]/.test(own)) throw new ResticError("invalid", "backup.passphrase must be one line of text");
+  if (environment["SSH_KEY"]?.includes("PRIVATE KEY-----") === false)
+    throw new ResticError("invalid", "backup.ssh_key must be the content of a private key file");
+  const run = (using: string, args: readonly string[], input?: string): Promise<Buffer> =>
+    runRestic({ location, environment, passphrase: using }, args, { timeoutMs: commandTimeoutMs, ...options, input });
+  const listKeys = async (using: string): Promise<readonly Key[]> =>
+    JSON.parse(String(await run(using, ["key", "list", "--json", "--no-lock"]))) as Key[];
+  const addKey = (using: string, added: string, name: string): Promise<Buffer> =>
+    run(using, ["key", "add", `--user=${name}`], `${added}\n`);
+
+  const keys = await listKeys(passphrase).catch(async (error: unknown) => {
+    const code = error instanceof ResticError && error.code;
+    const first = own ?? passphrase;
+    if (code === "missing" && options.mayCreate) {
+      await run(first, ["init"]);
+      if (location.startsWith("/") && process.getuid?.() !== 0) await shareWithRoot(location);
+      if (first !== passphrase) await addKey(first, passphrase, "mesolite-daemons");
+    } else if (code === "wrongPassphrase" && recovery !== undefined)
+      await addKey(own ?? recovery, passphrase, "mesolite-daemons");
+    else throw error;
+    return listKeys(passphrase);
+  });
+  const recoveryName = `mesolite-recovery-${derive(recovery ?? "", "name").slice(0, 8)}`;
+  if (recovery !== undefined && !keys.some(({ userName }) => userName === recoveryName))
+    await addKey(passphrase, recovery, recoveryName);
+  if (own !== undefined && options.unknownPassphrase)
+    await listKeys(own).catch(async (error: unknown) => {
+      if (!(error instanceof ResticError) || error.code !== "wrongPassphrase") throw error;
+      if (options.unknownPassphrase === "add") return addKey(passphrase, own, "mesolite-operator");
+      throw new ResticError(error.code, `${error.message}. To change the passphrase, first run \`restic key passwd\``);
+    });
+  return {
+    location,
+    passphrase,
+    environment: { ...environment, RESTIC_KEY_HINT: keys.find(({ current }) => current)?.id ?? "" },
+  };
+}
+
+/**
+ * Lets this user read the files that agents write as root. They inherit the group of a setgid directory, and restic makes them
+ * readable for the group if `config` is.
+ */
+async function shareWithRoot(directory: string): Promise<void> {
+  const data = (await readdir(join(directory, "data"))).map((name) => `data/${name}`);
+  for (const name of ["data", ...data, "index", "keys", "locks", "snapshots"]) await chmod(join(directory, name), 0o2700);
+  await chmod(join(directory, "config"), 0o440);
+}

@@ -1,0 +1,46 @@
+import { existsSync, readFileSync, statSync } from "node:fs";
+import { expect, it } from "vitest";
+import { resticCommand, resticError } from "./restic.ts";
+
+const at = (location: string, environment = {}) => ({ location, passphrase: "p", environment });
+
+it.each([
+  "",
+  "/",
+  "backups",
+  "rclone:x:y",
+  "s3:http://127.0.0.1",
+  "s3:http://u:p@127.0.0.1/b",
+  "s3:127.0.0.1:70000/b",
+  "sftp:-v:/x",
+])("rejects the location %j", (location) => expect(resticCommand(at(location))).rejects.toThrow("must be s3:"));
+
+it("requires both S3 credentials", async () => {
+  await expect(resticCommand(at("s3:http://127.0.0.1/b", { AWS_ACCESS_KEY_ID: "a" }))).rejects.toThrow("backup.s3_secret_key");
+});
+
+it("explains a directory that this machine does not have", async () => {
+  await expect(resticCommand(at(`${import.meta.dirname}/none`))).rejects.toThrow("must be shared by all machines");
+});
+
+it("passes SSH keys in private files, and only the known variables", async () => {
+  const environment = { SSH_KEY: "key", SSH_HOST_KEY: "nas ssh-ed25519 AAAAC3 root@nas", RESTIC_KEY_HINT: "1", OTHER: "x" };
+  const command = await resticCommand(at("sftp://me@[::1]:2222//srv", environment));
+  const option = (name: string): string => new RegExp(`'-o${name}=(.*?)'`).exec(command.args.join())?.[1] ?? "";
+  expect(["Port", "User", "StrictHostKeyChecking"].map(option)).toEqual(["2222", "me", "yes"]);
+  expect(readFileSync(option("UserKnownHostsFile"), "utf8")).toBe("* ssh-ed25519 AAAAC3\n");
+  expect(statSync(option("IdentityFile")).mode & 0o777).toBe(0o600);
+  expect(Object.keys(environment).filter((name) => name in command.env)).toEqual(["RESTIC_KEY_HINT"]);
+  await command.close();
+  expect(existsSync(option("IdentityFile"))).toBe(false);
+});
+
+it.each([
+  ["spawn restic ENOENT", "notInstalled"],
+  ["unable to create lock in backend: repository is already locked exclusively by PID 1", "locked"],
+  ["subprocess ssh: Host key verification failed.\nFatal: unable to open repository", "denied"],
+  ["Fatal: unable to open config file: Stat: Access Denied.\nIs there a repository at the following location?", "denied"],
+  ["Fatal: unable to open config file: Stat: The specified bucket does not exist", "missing"],
+])("classifies %j", (output, code) => {
+  expect(resticError(at("/backups"), output).code).toBe(code);
+});
