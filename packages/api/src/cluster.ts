@@ -141,6 +141,7 @@ export const machineReportSchema = object(
     zookeeperLostZxid: string(
       "While the ZooKeeper server has lost data: the ID of the last transaction that it had committed, in decimal.",
     ).optional(),
+    missingPrograms: array(string(), "The programs for backups and moves of volumes that the machine lacks.").optional(),
     zookeeperPlainPort: integer("The port on which ZooKeeper accepts clients without TLS, if there is one.").optional(),
     warnings: array(warningSchema, "Problems that the member daemon has found on this machine."),
   },

@@ -11,3 +11,4 @@ export { parseBackupFlags } from "./backup/backup-flags.ts";
 export { decodeArchive, maxArchiveBytes } from "./backup/archive.ts";
 export { decryptKeys } from "./backup/encrypted-keys.ts";
 export { seedFromBackup } from "./backup/seed.ts";
+export { seedFromRepository } from "./backup/seed-from-repository.ts";

@@ -8,7 +8,9 @@ import { AuditLog, Cleanup, type Daemon, type Failure, ThrottledLog } from "@mes
 import { type BackupSettings, parseBackupFlags } from "./backup/backup-flags.ts";
 import { backupRoutes } from "./backup/backup-routes.ts";
 import { LossRecovery } from "./backup/loss-recovery.ts";
+import { repositoryOf } from "./backup/repository-settings.ts";
 import { scheduleBackups } from "./backup/schedule-backups.ts";
+import { scheduleUploads } from "./backup/schedule-uploads.ts";
 import { ContainerNetwork } from "./components/container-network.ts";
 import { openRunner } from "./components/open-runner.ts";
 import { type Runner, serialQueue } from "./components/runner.ts";
@@ -32,7 +34,9 @@ import { releaseInfo } from "./machine/release-info.ts";
 import { repairedFileWarnings, repairFromSpareCopies } from "./machine/spare-copies.ts";
 import { Catalog, type SettingsSection } from "./settings/catalog.ts";
 import { LocalSettings } from "./settings/local-settings.ts";
+import { valuesOfFlags } from "./settings/machine-flags.ts";
 import { settingsRoutes } from "./settings/settings-routes.ts";
+import { missingVolumePrograms } from "./setup/volume-programs.ts";
 import { Replica } from "./store/replica.ts";
 import { Daemons } from "./sync/daemons.ts";
 import { checkMayStart, retireMachine } from "./sync/lifecycle.ts";
@@ -101,6 +105,12 @@ async function open({ dir, log, ...options }: MemberOptions, cleanup: Cleanup): 
   };
   const backups = master && scheduleBackups(master, currentBackupSettings, () => sync.isReady);
   cleanup.add(() => backups?.close());
+  const uploads =
+    master &&
+    scheduleUploads(master, currentBackupSettings, () =>
+      repositoryOf(catalog, master.keys, valuesOfFlags(catalog, settings.identity.config.flags)),
+    );
+  cleanup.add(() => uploads?.close());
 
   const containers = new ContainerNetwork(settings.identity.config);
   const release = releaseInfo();
@@ -116,6 +126,7 @@ async function open({ dir, log, ...options }: MemberOptions, cleanup: Cleanup): 
       zookeeper: zookeeper?.state,
       zookeeperLostZxid: lossRecovery?.lostZxid,
       zookeeperPlainPort: master?.ensemble && zookeeperFlags.ok ? zookeeperFlags.value.plainPort : undefined,
+      missingPrograms: missingVolumePrograms(),
       warnings: [
         ...warnings,
         ...(lossRecovery?.warnings() ?? []),
@@ -124,6 +135,7 @@ async function open({ dir, log, ...options }: MemberOptions, cleanup: Cleanup): 
         ...settings.warnings(),
         ...containers.warnings(),
         ...(backups?.warnings() ?? []),
+        ...(uploads?.warnings() ?? []),
       ],
       nowMs: Date.now(),
     };

@@ -29,6 +29,12 @@ export async function passphraseFor(archive: Uint8Array, options: PassphraseOpti
   return passphrase;
 }
 
+export async function repositoryPassphrase(options: PassphraseOptions): Promise<string> {
+  const [passphrase = ""] = await readPassphrase(options, ["The cluster's recovery passphrase, or backup.passphrase: "]);
+  if (passphrase.trim() === "") throw new CommandError("The passphrase is empty");
+  return passphrase.trim();
+}
+
 async function readPassphrase({ passphraseFile }: PassphraseOptions, prompts: readonly string[]): Promise<string[]> {
   if (passphraseFile !== undefined) {
     const text = await readFile(passphraseFile, "utf8").catch((error: Error) => {

@@ -14,6 +14,8 @@ const pollIntervalMs = 500;
 const pollTimeoutMs = 10_000;
 /** A client that reaches only Marathon has no connection while a single master tries a value and rolls it back. */
 const maxOutageMs = 420_000;
+/** The master first creates the backup repository and its keys. */
+const repositoryTimeoutMs = 240_000;
 const seeHistory = '"mesolite config history" shows the progress';
 
 export async function setSettings(command: Command): Promise<void> {
@@ -40,7 +42,7 @@ export function unsetSettings(command: Command): Promise<void> {
 
 async function change(command: Command, edits: SettingsRequest["edits"]): Promise<void> {
   const { machine, wait, json } = command.opts<{ machine?: string; wait: boolean; json?: true }>();
-  const client = clusterClientOf(command);
+  const client = clusterClientOf(command, edits.some(({ key }) => key.startsWith("backup.")) ? repositoryTimeoutMs : undefined);
   const body = { edits: edits.map((edit) => ({ ...edit, machine })) };
   const started = await clusterRequest(client.call("POST /settings/changes", { body }));
   const result = wait ? await clusterRequest(follow(clusterClientOf(command, pollTimeoutMs), started)) : started;
@@ -54,6 +56,9 @@ async function change(command: Command, edits: SettingsRequest["edits"]): Promis
       `${name} ${skipReasons[reason]}. It applies the change when it ${reason === "missing" ? "returns" : "is upgraded"}.\n`,
     );
   if (machine !== undefined) return;
+  const repository = edits.find(({ key }) => key === "backup.repository")?.value;
+  if (repository) writeErr('Store the output of "mesolite backup --show-passphrase" outside the cluster. A rebuild needs it.\n');
+  if (repository?.startsWith("/")) writeErr(`All machines must share ${repository}, for example over NFS.\n`);
   const list = await client.call("GET /settings").catch(() => undefined);
   for (const { key, overrides } of list?.settings.filter((one) => edits.some((edit) => edit.key === one.key)) ?? [])
     for (const { machine: name } of overrides)

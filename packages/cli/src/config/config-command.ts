@@ -9,8 +9,10 @@ const setHelp = `
 A key is a daemon (master, agent, marathon, dns, proxy or member) and one of its flags. That daemon restarts on one machine at a
 time, and tasks keep running. If it fails, the change is rolled back and the command exits with status 1. After Ctrl-C, the change
 continues. The value "-" is read from standard input, which keeps a secret out of the shell's history.
+The keys backup.* configure the backup repository, and restart Marathon.
 
 Examples
+  mesolite config set backup.repository=s3:https://HOST/BUCKET backup.s3_access_key=ID backup.s3_secret_key=-
   mesolite config set marathon.max_running_deployments 200
   mesolite config set marathon.acme_directory=letsencrypt marathon.acme_email=ops@example.com
   mesolite config set agent.attributes rack:b --machine d

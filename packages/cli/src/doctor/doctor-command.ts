@@ -24,7 +24,7 @@ export function addDoctorCommand(program: Command): void {
   addAddresses(command)
     .addHelpText(
       "after",
-      "\nThe exit status is 1 if something is open to unauthenticated clients, if containers cannot reach DNS or virtual IPs,\nor if the master's flags cannot be read. Warnings about ACLs and app policies do not change the exit status.",
+      "\nThe exit status is 1 if something is open to unauthenticated clients, if containers cannot reach DNS or virtual IPs,\nor if the master's flags cannot be read. Warnings about ACLs, app policies and missing programs do not change the exit status.",
     )
     .action((addresses: Addresses) =>
       report(async () => {
@@ -36,6 +36,7 @@ export function addDoctorCommand(program: Command): void {
         const unchecked = [...(reported?.unchecked ?? []), ...(others.unchecked ?? []), ...managed.unchecked];
         const { text, hasRisks } = diagnose([...daemons, ...others.daemons], unchecked, managed);
         await print(text + (await appPolicyWarning(marathon)) + (await missingAclsWarning(marathon, daemons)));
+        if (managed.programs) await print(managed.programs);
         if (managed.containers) await print(managed.containers.text);
         if (hasRisks || managed.containers?.hasFailures) process.exitCode = 1;
       }),

@@ -21,6 +21,8 @@ export interface ManagedFindings {
   readonly checked: readonly string[];
   /** Whether the findings cover the ZooKeeper nodes of the master and Marathon. */
   readonly coversZooKeeper: boolean;
+  /** Lines about the programs that machines lack. */
+  readonly programs?: string;
   readonly containers?: ContainerFindings;
 }
 
@@ -62,11 +64,22 @@ export async function checkManagedCluster(command: Command): Promise<ManagedFind
       ...(isEnsembleChecked ? [quorum.isManaged ? "ZooKeeper (over TLS)" : "ZooKeeper"] : []),
     ],
     coversZooKeeper: true,
+    programs: missingProgramsText(machines),
     containers: await checkContainerNetworks(
       client,
       machines.filter(({ report }) => report).map(({ name }) => name),
     ),
   };
+}
+
+function missingProgramsText(machines: readonly Member[]): string {
+  const lines = Object.entries({ restic: "backed up or restored", rsync: "moved" }).map(([program, action]) => {
+    const names = machines.filter(({ report }) => report?.missingPrograms?.includes(program)).map(({ name }) => name);
+    return names.length === 0
+      ? ""
+      : `Warning: volumes cannot be ${action} on ${headOf(names)}. Run there: sudo apt install ${program}\n`;
+  });
+  return lines.join("");
 }
 
 function urlOf({ ip, ports }: Member): string {

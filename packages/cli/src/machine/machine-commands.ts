@@ -23,8 +23,8 @@ export function addMachineCommands(program: Command): void {
     .option("--cluster-name <name>", "name of the cluster, which the web UI and contexts show")
     .option("--zk <url>", "use an existing ZooKeeper ensemble, such as zk://zk1:2181,zk2:2181/mesolite")
     .option(
-      "--restore <file>",
-      "rebuild a cluster whose masters are all lost, from a backup; a machine of that cluster keeps its volumes",
+      "--restore <source>",
+      "rebuild a cluster whose masters are all lost, from a backup file or repository; a machine of that cluster keeps its volumes",
     )
     .option("--passphrase-file <file>", "read the passphrase of the backup from this file")
     .addHelpText(
@@ -33,6 +33,7 @@ export function addMachineCommands(program: Command): void {
 Examples
   sudo mesolite init
   sudo mesolite init --ip 10.0.0.5 -- --attributes=rack:a --proxy.port=8000
+  sudo -E mesolite init --restore s3:https://s3.example.com/backups
   sudo mesolite init --foreground --dir /tmp/a --ip 127.0.0.71 --name a`,
     )
     .action((options: InitOptions) =>
@@ -108,7 +109,8 @@ function addSetupOptions(command: Command): Command {
     .addOption(dirOption())
     .option("--foreground", "run the daemons as child processes instead of installing systemd units")
     .option("-y, --yes", "do not ask before stored flags are dropped or a backup is restored")
-    .option("--install-zookeeper", "install Java and ZooKeeper without a prompt if a master lacks them");
+    .option("--install-packages", "install restic, rsync, and on a master Java and ZooKeeper, without a prompt")
+    .option("--install-zookeeper", "same as --install-packages");
 }
 
 /** Commander drops the `--`, so its position comes from the process's arguments. */

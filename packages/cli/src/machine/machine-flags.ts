@@ -62,7 +62,7 @@ export function machineFlags(command: string, words: readonly string[]): Machine
 /** Lists the flags so that they can be pasted into a shell. Passwords are hidden, because the output may go to a log. */
 export function droppedFlagsText(flags: readonly string[]): string {
   const words = flags
-    .map((word) => word.replace(/^([^=]*(?:password|secret)=).*/is, "$1HIDDEN"))
+    .map((word) => word.replace(/^([^=]*(?:password|passphrase|secret|(?:secret|access|ssh)_key)=).*/is, "$1HIDDEN"))
     .map((word) => (/^[\w.,:=/@%+-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`));
   const heading = 'Warning: the flags after "--" replace all stored flags, so these are dropped:';
   return `${heading}\n  ${words.join(" ")}\nTo keep them, add them to the command.`;

@@ -1,9 +1,17 @@
 /** Runs `init`, `join` and `member`. */
-import { existsSync } from "node:fs";
+import { existsSync, statSync } from "node:fs";
 import { resolve } from "node:path";
 import { createInterface } from "node:readline/promises";
 import { services } from "@mesolite/cluster/services";
-import { ClusterError, decodeArchive, type Layout, layoutOf, readMachineConfig, seedFromBackup } from "@mesolite/member-server";
+import {
+  ClusterError,
+  decodeArchive,
+  type Layout,
+  layoutOf,
+  readMachineConfig,
+  seedFromBackup,
+  seedFromRepository,
+} from "@mesolite/member-server";
 import {
   type BackupFile,
   repairFromSpareCopies,
@@ -13,7 +21,7 @@ import {
   Systemd,
   waitUntilServing,
 } from "@mesolite/member-server/setup";
-import { passphraseFor } from "../backup/passphrase.ts";
+import { passphraseFor, repositoryPassphrase } from "../backup/passphrase.ts";
 import { readArchive } from "../backup/read-archive.ts";
 import { machineDirOf } from "../contexts/machine-context.ts";
 import { CommandError } from "../report.ts";
@@ -29,6 +37,7 @@ export interface SetupOptions extends ConfirmOptions {
   readonly ip?: string;
   readonly name?: string;
   readonly installZookeeper?: true;
+  readonly installPackages?: true;
   /** The words after `--`. Undefined if the command line has no `--`. */
   readonly daemonFlags: readonly string[] | undefined;
 }
@@ -54,7 +63,8 @@ const report = (line: string): void => writeErr(`${line}\n`);
 
 export function init(options: InitOptions): Promise<void> {
   const { clusterName, zk, restore: file } = options;
-  return setUp({ command: "init", clusterName, zk, backup: file === undefined ? undefined : backupFile(file, options) }, options);
+  const backup = file === undefined ? undefined : (backupRepository(file, options) ?? backupFile(file, options));
+  return setUp({ command: "init", clusterName, zk, backup }, options);
 }
 
 export async function join(typed: string | undefined, options: JoinOptions): Promise<void> {
@@ -78,7 +88,8 @@ async function setUp(goal: SetupRequest["goal"], options: SetupOptions): Promise
   const systemd = new Systemd();
   const supervisor = options.foreground ? "foreground" : "systemd";
   const flags = daemonFlags && machineFlags(goal.command, daemonFlags);
-  const mayInstall = async (missing: string): Promise<boolean> => options.installZookeeper ?? confirmInstallation(missing);
+  const mayInstall = async (missing: string): Promise<boolean> =>
+    options.installPackages ?? options.installZookeeper ?? confirmInstallation(missing);
   const confirmDroppedFlags = (dropped: readonly string[]): Promise<void> => {
     report(droppedFlagsText(dropped));
     return confirm("Drop these flags?", unchanged, options);
@@ -119,6 +130,27 @@ function backupFile(file: string, options: InitOptions): BackupFile {
       const time = new Date(createdAtMs).toISOString();
       report(`This machine becomes the only master, and keeps its volumes. The cluster's changes since ${time} are lost.`);
       return confirm("Restore the backup?", unchanged, options);
+    },
+  };
+}
+
+/** Returns undefined if the source is a file. */
+function backupRepository(source: string, options: InitOptions): BackupFile | undefined {
+  const [isRemote, directory] = [/^(s3|sftp):/.test(source), source.replace(/#[\da-f]+$/, "")];
+  if (!isRemote && !(existsSync(directory) && statSync(directory).isDirectory())) return undefined;
+  const path = isRemote ? source : resolve(source);
+  return {
+    ...backupFile(path, options),
+    path,
+    isRepository: true,
+    summary: async () => undefined,
+    async open() {
+      const stored = layoutOf(machineDirOf(options.dir)).backupPassphrase;
+      const passphraseFile = options.passphraseFile ?? (existsSync(stored) ? stored : undefined);
+      const flags = machineFlags("init", options.daemonFlags ?? []);
+      const restored = await seedFromRepository(path, await repositoryPassphrase({ passphraseFile }), services, flags);
+      report(`Using the backup of the cluster ${restored.state.name} from ${new Date(restored.createdAtMs).toISOString()}`);
+      return restored;
     },
   };
 }

@@ -17,24 +17,34 @@ export function recoveryPassphrase(keys: ClusterKeys): string {
   return derivedPassword(keys, "backups").slice(0, 40);
 }
 
-export async function encryptKeys(keys: ClusterKeys, clusterId: string, passphrase: string): Promise<string> {
+export function encryptKeys(keys: ClusterKeys, clusterId: string, passphrase: string): Promise<string> {
+  return encryptText(JSON.stringify(keys), clusterId, passphrase);
+}
+
+export async function encryptText(text: string, associatedData: string, passphrase: string): Promise<string> {
   const salt = randomBytes(saltBytes);
   const box = await boxOf(passphrase, salt);
-  return Buffer.concat([salt, box.encrypt(Buffer.from(JSON.stringify(keys)), clusterId)]).toString("base64");
+  return Buffer.concat([salt, box.encrypt(Buffer.from(text), associatedData)]).toString("base64");
+}
+
+/** Returns undefined if the passphrase is wrong. */
+export async function decryptText(base64: string, associatedData: string, passphrase: string): Promise<string | undefined> {
+  const encrypted = Buffer.from(base64, "base64");
+  const box = await boxOf(passphrase, encrypted.subarray(0, saltBytes));
+  const bytes = box.decrypt(encrypted.subarray(saltBytes), associatedData);
+  return bytes && Buffer.from(bytes).toString();
 }
 
 /** @throws BackupError `wrongPassphrase` */
 export async function decryptKeys(backup: Backup, passphrase: string): Promise<ClusterKeys> {
-  const encrypted = Buffer.from(backup.encryptedKeys, "base64");
-  const box = await boxOf(passphrase, encrypted.subarray(0, saltBytes));
-  const text = box.decrypt(encrypted.subarray(saltBytes), backup.state.clusterId);
+  const text = await decryptText(backup.encryptedKeys, backup.state.clusterId, passphrase);
   if (!text) {
     const expected = backup.hasRecoveryPassphrase
       ? "the cluster's recovery passphrase: the output of `mesolite backup --show-passphrase`, or the file private/backup-passphrase in a master's directory"
       : "the passphrase that was given to `mesolite backup`";
     throw new BackupError("wrongPassphrase", `The passphrase is wrong. This backup needs ${expected}`);
   }
-  const keys = validate(clusterKeysSchema, JSON.parse(Buffer.from(text).toString()));
+  const keys = validate(clusterKeysSchema, JSON.parse(text));
   if (!keys.ok) throw new BackupError("invalidBackup", `The keys in the backup are invalid: ${keys.error}`);
   return keys.value as ClusterKeys;
 }

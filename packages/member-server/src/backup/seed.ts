@@ -3,6 +3,7 @@ import { readFile, rm } from "node:fs/promises";
 import type { Machine } from "@mesolite/api";
 import { openZkStore, type Put, ZkSessions } from "@mesolite/coordination";
 import { restoredStore, storeKeys } from "@mesolite/marathon";
+import type { VolumeRecovery } from "@mesolite/marathon/volume-backups";
 import { restoredEntry, restoredMark } from "@mesolite/master";
 import { type ClusterState, restoredState } from "@mesolite/membership";
 import type { Log } from "@mesolite/runtime";
@@ -65,7 +66,7 @@ export async function applySeed(parts: SeedParts): Promise<void> {
   const backup = await decodeArchive(archive);
   // The file may be left from an interrupted `init --restore` that was followed by a plain `init`.
   if (backup.state.clusterId !== parts.clusterId) return rm(parts.layout.seedStores);
-  await seedStore(parts, "marathon", await marathonPuts(backup), []);
+  await seedStore(parts, "marathon", await marathonPuts(backup), recoveryMarks(backup, parts.machines ?? []));
   await seedStore(parts, "master", await masterPuts(backup, parts.machines ?? []), [restoredMark]);
   await rm(parts.layout.seedStores);
   parts.log.info(`Restored the backup of ${new Date(backup.createdAtMs).toISOString()}`);
@@ -101,6 +102,17 @@ export async function seedStore(
   } finally {
     await sessions.close();
   }
+}
+
+/**
+ * Has Marathon restore the volumes of the machines that do not return. If this machine was part of the cluster, the other masters may
+ * only have lost ZooKeeper's data, and would return with volumes that are newer than any backup.
+ */
+function recoveryMarks({ state, marathon }: Backup, machines: readonly Machine[]): Put[] {
+  const isInPlace = machines.some(({ id, role }) => role === "master" && state.machines.some((one) => one.id === id));
+  if (isInPlace || !marathon.has(storeKeys.openedRepository)) return [];
+  const recovery: VolumeRecovery = { lostHosts: mastersOf(state).map(({ ip }) => ip) };
+  return [{ key: storeKeys.volumeRecovery, value: Buffer.from(JSON.stringify(recovery)) }];
 }
 
 async function marathonPuts({ marathon }: Backup): Promise<Put[]> {

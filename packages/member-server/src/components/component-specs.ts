@@ -164,6 +164,8 @@ function marathonSettings({ layout, config }: Machine): Settings {
     mesos_authentication_principal: marathonPrincipal,
     mesos_authentication_secret_file: layout.marathonSecret,
     secret_key_file: layout.secretKey,
+    backup_recovery_passphrase:
+      operatorFlag(config.flags, "marathon", "backup_repository") && `file://${layout.backupPassphrase}`,
     cluster_api: `https://${ip}:${ports.cluster}`,
     daemon_ports: `file://${layout.daemonPorts}`,
     artifact_store: `file://${join(layout.workDir("marathon"), "artifacts")}`,

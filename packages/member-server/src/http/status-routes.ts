@@ -17,6 +17,7 @@ import {
   validate,
 } from "@mesolite/membership";
 import { jsonResponse } from "@mesolite/net";
+import { resticWarnings, volumeBackupWarnings } from "../backup/schedule-uploads.ts";
 import { ClusterError } from "../cluster-error.ts";
 import { surveyAgents } from "../health/survey-agents.ts";
 import { surveyMachines } from "../health/survey-machines.ts";
@@ -71,10 +72,11 @@ async function clusterStatus(context: SettingsContext): Promise<ClusterStatus> {
   // If a daemon of this machine hangs, there is time left to ask another master.
   const signal = AbortSignal.timeout(1.5 * timeoutMs);
   const tryRead = (): Promise<boolean> => store.read(timeoutMs).then(Boolean, () => false);
-  const [canRead, flags, artifacts, observations, local, master, marathon, survey, volumes] = await Promise.all([
+  const [canRead, flags, artifacts, backups, observations, local, master, marathon, survey, volumes] = await Promise.all([
     tryRead(),
     surveySettings(context, store.current, context.replica.view.masters),
     artifactWarnings(context.marathon(timeoutMs), signal),
+    volumeBackupWarnings(context.marathon(timeoutMs), signal),
     surveyMachines(context.machines, records),
     ensemble?.status(),
     context
@@ -114,7 +116,8 @@ async function clusterStatus(context: SettingsContext): Promise<ClusterStatus> {
   const skewsMs = new Map([...observations].map(([id, { skewMs }]) => [id, skewMs]));
   const diagnosed = diagnoseCluster(status, skewsMs, survey?.agents, Date.now());
   const warnings = [...diagnosed.warnings, ...pauseWarnings(survey?.pause), ...droppedWarnings(droppedMachines, volumes)];
-  warnings.push(...settingsWarnings(context.catalog, store.current, flags), ...artifacts);
+  warnings.push(...settingsWarnings(context.catalog, store.current, flags), ...artifacts, ...backups);
+  if (store.current.settings?.values["backup.repository"]) warnings.push(...resticWarnings(machines));
   if (info && !survey)
     warnings.push({
       code: "agentsUnknown",

@@ -1,5 +1,6 @@
 import { err, nearestNames, ok, oneLine, parseJsonText, type Result } from "@mesolite/base";
 import { type FlagSpec, type FlagTable, parseFlagValue } from "@mesolite/base/flags";
+import { daemonOfKey } from "@mesolite/membership";
 import { backupFlags } from "../backup/backup-flags.ts";
 import { describesMachine, isSecret, refusalOf } from "./key-rules.ts";
 
@@ -26,14 +27,14 @@ export class Catalog {
   constructor(daemons: readonly SettingsSection[] = []) {
     const sections = [...daemons, ...ownSections];
     this.#sections = new Map(sections.map((section) => [section.name, section]));
-    this.specs = new Map(sections.flatMap(({ name, flags }) => flags.map((spec) => [`${name}.${spec.name}`, spec])));
+    this.specs = new Map(sections.flatMap(({ name, flags }) => flags.map((spec) => [keyOf(name, spec), spec])));
   }
 
   /** Returns the current name of a key. */
   resolve(typed: string): Result<string> {
     const [section = "", ...rest] = typed.split(".");
-    const spec = this.#specOf(section, rest.join("."));
-    if (spec) return ok(`${section}.${spec.name}`);
+    const spec = this.specs.get(typed) ?? this.#specOf(section, rest.join("."));
+    if (spec) return ok(keyOf(sectionOf(typed), spec));
     const settable = [...this.specs.keys()].filter((key) => this.refusalOf(key) === undefined);
     const sameName = settable.filter((key) => key.endsWith(`.${rest.at(-1) ?? section}`));
     const near = sameName.length > 0 ? sameName : nearestNames(typed.slice(0, 60), settable);
@@ -85,7 +86,7 @@ export class Catalog {
     const spec = direct ?? this.#specOf(section, name.replace(/^(no-|disable_)/i, ""));
     if (!spec) return undefined;
     const value = text?.trim() ?? String(direct !== undefined);
-    return { key: `${section}.${spec.name}`, value: spec.type === "bool" ? String(value === "true" || value === "1") : value };
+    return { key: keyOf(section, spec), value: spec.type === "bool" ? String(value === "true" || value === "1") : value };
   }
 
   /** Returns no word for the key of a newer release, which would stop the daemon. */
@@ -93,7 +94,7 @@ export class Catalog {
     const spec = this.specs.get(key);
     if (!spec) return [];
     const isSwitch = spec.type === "bool" || spec.type === "toggle";
-    if (!isSwitch || this.#sections.get(key.split(".")[0] ?? "")?.flagSyntax !== "marathon") return [`--${spec.name}=${value}`];
+    if (!isSwitch || this.#sections.get(sectionOf(key))?.flagSyntax !== "marathon") return [`--${spec.name}=${value}`];
     return value === "true" ? [`--${spec.name}`] : spec.type === "toggle" ? [`--disable_${spec.name}`] : [];
   }
 
@@ -101,6 +102,15 @@ export class Catalog {
     const name = typed.toLowerCase();
     return this.#sections.get(section)?.flags.find((spec) => spec.name.toLowerCase() === name || spec.alias?.includes(name));
   }
+}
+
+/** Marathon's flags for the backup repository concern the whole cluster, so their keys are `backup.*`. */
+function keyOf(section: string, { name }: FlagSpec): string {
+  return `${section}.${name}`.replace(/^marathon\.backup_(?!location$)/, "backup.");
+}
+
+export function sectionOf(key: string): string {
+  return daemonOfKey(key) ?? key.split(".")[0] ?? "";
 }
 
 export function namesFile({ type }: FlagSpec, value: string): boolean {

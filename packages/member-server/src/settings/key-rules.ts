@@ -22,6 +22,7 @@ const refusals: readonly (readonly [RegExp, string])[] = [
   [keys("*.help *.version agent.recover dns.prepare dns.cleanup"), "it makes the daemon exit"],
   [addresses, "other machines depend on this address. To move a machine, run `mesolite join --ip ADDRESS` on it"],
   [keys("agent.switch_user"), "the tasks of every team would run as root"],
+  [keys("backup.recovery_passphrase"), "it is derived from the cluster's keys. To add a passphrase, set backup.passphrase"],
   [locations, "Mesolite manages the files and the processes of each machine"],
   [permanentKeys, "running tasks or stored data depend on it. Choose it when you run `mesolite init`"],
   [
@@ -66,7 +67,7 @@ export function describesMachine(key: string): boolean {
 
 /** The URL of a webhook often is its only credential. */
 const secretKeys = keys(
-  "*.*password *.*passphrase *.*secret *.*token *.*api_key *.*access_key",
+  "*.*password *.*passphrase *.*secret *.*token *.*api_key *.*access_key backup.s3_secret_key backup.ssh_key",
   "agent.docker_config agent.executor_environment_variables marathon.http_endpoints marathon.sentry",
 );
 

@@ -13,7 +13,7 @@ import {
 import type { Layout } from "../machine/layout.ts";
 import type { ClusterKeys, MachineConfig } from "../machine/machine-config.ts";
 import { readJsonFile } from "../machine/machine-files.ts";
-import type { Catalog } from "./catalog.ts";
+import { type Catalog, sectionOf } from "./catalog.ts";
 import { decodeValue } from "./encrypted-values.ts";
 
 export type Flags = MachineConfig["flags"];
@@ -76,7 +76,7 @@ export function effectiveFlags(
   const values = { ...settings.values, ...ownValues(settings, { values: valuesOfFlags(catalog, flags), revision }) };
   const words: Record<string, readonly string[]> = { ...withoutFlags(catalog, flags, () => true) };
   for (const key of Object.keys(values).sort()) {
-    const [section = ""] = key.split(".");
+    const section = sectionOf(key);
     words[section] = [...(words[section] ?? []), ...catalog.wordsOf(key, protect(key, values[key] ?? ""))];
   }
   return words;

@@ -11,6 +11,7 @@ import {
 } from "@mesolite/membership";
 import { type HttpRequest, jsonResponse } from "@mesolite/net";
 import type { AuditLog } from "@mesolite/service";
+import { checkBackupEdits } from "../backup/repository-settings.ts";
 import { ClusterError } from "../cluster-error.ts";
 import { presetValues } from "../components/component-specs.ts";
 import { booleanParameter, readJsonBody, type Routes } from "../http/route.ts";
@@ -29,9 +30,11 @@ export const settingsRoutes = {
     const { store, audit, log } = context;
     const body = await readJsonBody(request, settingsRequestSchema);
     const before = await store.read();
-    const edits = body.edits.map((edit) => checkedEdit(context, before, edit));
-    if (new Set(edits.map(({ key, machineId }) => `${key} ${machineId}`)).size < edits.length)
+    const given = body.edits.map((edit) => checkedEdit(context, before, edit));
+    if (new Set(given.map(({ key, machineId }) => `${key} ${machineId}`)).size < given.length)
       throw new ClusterError("invalidField", "A setting is given twice. Remove one of the values");
+    const added = await checkBackupEdits(context, before, given);
+    const edits = [...given.filter(({ key }) => !added.some((edit) => edit.key === key)), ...added];
     const summary = edits.map((edit) => editText(before, edit)).join(", ");
     audit.recordAction(request.raw, `config ${summary}`);
     const leaders = await leadersOf(context, before);

@@ -175,6 +175,7 @@ async function planRestore(
   }
   if (wanted.name !== config.name) throw mismatch(identity, `so it cannot have --name ${wanted.name}`);
   const restored = await backup.open();
+  if (restored.state.clusterId !== config.clusterId) throw mismatch(identity, "and the backup is of another cluster");
   const isElsewhere = ({ ip }: { readonly ip: string }): boolean => ip !== config.ip;
   const masters = new Map([...restored.lostMasters, ...others].filter(isElsewhere).map((master) => [master.ip, master]));
   await checkMastersLost({ keys: restored.keys, lostMasters: [...masters.values()] });

@@ -31,6 +31,7 @@ import { preflight } from "./preflight.ts";
 import { planSetUpAgain } from "./rerun.ts";
 import { type InitGoal, type PlannedMachine, requestedFlags, type SetupPlan, type SetupRequest } from "./setup-request.ts";
 import { shareFlags } from "./share-flags.ts";
+import { installVolumePrograms } from "./volume-programs.ts";
 
 /** The content of `layout.welcome`. */
 export interface Welcome {
@@ -48,9 +49,12 @@ export async function setUpMachine(request: SetupRequest): Promise<MachineConfig
   const change = async (): Promise<MachineConfig> => {
     await repairFromSpareCopies(layout);
     const before = await readMachineConfig(layout);
+    const needsRestic = goal.command === "init" && goal.backup?.isRepository;
+    if (needsRestic) await installVolumePrograms(request);
     const plan = before ? await planSetUpAgain(request, before, token) : await planNewMachine(request, token);
     const { stored, effective } = await shareFlags(request, plan.machine, before);
     const hasDocker = await checkMachine(request, { ...plan, machine: { ...plan.machine, flags: effective } }, before);
+    if (!needsRestic) await installVolumePrograms(request);
     await plan.apply();
     const config = { ...required(layout.machine, await readMachineConfig(layout)), ...stored, hasDocker };
     await writeMachineConfig(layout, config);

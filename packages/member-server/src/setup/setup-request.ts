@@ -8,10 +8,11 @@ import type { SettingsSection } from "../settings/catalog.ts";
 import { parseZooKeeperFlags } from "../zookeeper/zookeeper-flags.ts";
 import { extractPorts } from "./ports.ts";
 
-/** The file of `init --restore`. */
+/** The file or the repository of `init --restore`. */
 export interface BackupFile {
   readonly path: string;
-  /** Needs no passphrase. @returns undefined if the file is unreadable */
+  readonly isRepository?: boolean;
+  /** Needs no passphrase. @returns undefined for a repository or an unreadable file */
   summary(): Promise<{ readonly clusterId: string; readonly createdAtMs: number } | undefined>;
   /** Verifies and decrypts the backup. */
   open(): Promise<RestoredCluster>;
@@ -49,7 +50,7 @@ export interface SetupRequest {
   readonly daemons?: readonly SettingsSection[];
   readonly systemd: Systemd;
   readonly report: (line: string) => void;
-  /** Decides whether ZooKeeper may be installed. @param missing a sentence that names the missing software */
+  /** Decides whether software may be installed. @param missing a sentence that names the missing software */
   readonly mayInstall: (missing: string) => Promise<boolean>;
   /** Receives the stored flags that `flags` lacks, before anything is changed. @throws to cancel */
   readonly confirmDroppedFlags: (flags: readonly string[]) => Promise<void>;

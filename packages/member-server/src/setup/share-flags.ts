@@ -39,7 +39,9 @@ export async function shareFlags(request: SetupRequest, machine: PlannedMachine,
   const common = Object.entries(valuesOfFlags(catalog, machine.flags)).filter(([key, value]) => catalog.isShared(key, value));
   const shared = mayShare ? Object.fromEntries(common) : initSettings;
   // The command that created a cluster also restarts its machine, and must not undo `mesolite config set`.
-  const isShared = (key: string, value: string): boolean => goal.command === "init" && shared?.[key] === value;
+  // The access to the repository of --restore is already among the restored settings.
+  const isShared = (key: string, value: string): boolean =>
+    goal.command === "init" && (shared?.[key] === value || (goal.backup?.isRepository === true && key.startsWith("backup.")));
   const flags = withoutFlags(catalog, machine.flags, isShared);
 
   const dropped = before ? droppedBy(catalog, machine.flags, before, known, (mayShare && initSettings) || {}) : [];

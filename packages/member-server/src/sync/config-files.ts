@@ -13,6 +13,7 @@ import {
   zookeeperUrl,
 } from "@mesolite/membership";
 import { publicKeyOf } from "@mesolite/net";
+import { recoveryPassphrase } from "../backup/encrypted-keys.ts";
 import { frameworkSecret } from "../frameworks/framework-secret.ts";
 import { sha256 } from "../machine/certificates.ts";
 import { derivedKey, derivedPassword } from "../machine/derived-secrets.ts";
@@ -48,6 +49,7 @@ export async function writeConfigFiles({ layout, config, ca, keys }: Identity, r
     await writeIfChanged(layout.zkOfMarathon, zookeeperUrl(view, "marathon", loginOf(keys)));
     await writeIfChanged(layout.marathonSecret, derivedPassword(keys, "marathon"));
     await writeIfChanged(layout.secretKey, derivedKey(keys, "secrets"));
+    await writeIfChanged(layout.backupPassphrase, `${recoveryPassphrase(keys)}\n`);
   }
   const ownKey = { [own.principal]: publicKeyOf(own.secret) };
   await writeIfChanged(layout.agentCredentials, renderAgentCredentials(view, ownKey, config));

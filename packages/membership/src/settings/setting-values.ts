@@ -8,6 +8,7 @@ export const configurableDaemons = ["master", "marathon", "dns", "proxy", "agent
 export type ConfigurableDaemon = (typeof configurableDaemons)[number];
 
 export function daemonOfKey(key: string): ConfigurableDaemon | undefined {
+  if (key.startsWith("backup.")) return "marathon";
   return configurableDaemons.find((daemon) => key.startsWith(`${daemon}.`));
 }
 

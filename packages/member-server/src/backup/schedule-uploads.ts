@@ -1,0 +1,107 @@
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import type { ClusterWarning, Infer, MachineReport, volumeBackupListSchema } from "@mesolite/api";
+import type { MarathonClient } from "@mesolite/client";
+import { hostAndPort } from "@mesolite/membership";
+import { openRepository, type RepositorySettings, ResticError } from "@mesolite/service";
+import type { MemberContext } from "../member-context.ts";
+import type { BackupSettings } from "./backup-flags.ts";
+import { uploadBackup } from "./repository-backups.ts";
+import type { BackupSchedule } from "./schedule-backups.ts";
+import { takeSnapshot } from "./stores.ts";
+
+const checkIntervalMs = 2_000;
+const retryDelayMs = 20_000;
+/** A round of scheduled volume backups leads to few backups of the cluster. */
+const minIntervalMs = 600_000;
+/** A prune locks the repository for a while, which is no failure. */
+const maxLockedMs = 3_600_000;
+
+function latestVolumeBackup({ connection }: MarathonClient, signal: AbortSignal): Promise<Infer<typeof volumeBackupListSchema>> {
+  return connection.get("/v2/volume-backups", { query: { limit: "1" }, signal });
+}
+
+/** Returns nothing if Marathon does not respond, because another warning reports that. */
+export async function volumeBackupWarnings(marathon: MarathonClient, signal: AbortSignal): Promise<ClusterWarning[]> {
+  const list = await latestVolumeBackup(marathon, signal).catch(() => undefined);
+  return (list?.warnings ?? []).map((text) => ({ code: "volumeBackups", text }));
+}
+
+export function resticWarnings(machines: readonly { name: string; report?: MachineReport | undefined }[]): ClusterWarning[] {
+  return machines
+    .filter(({ report }) => report?.missingPrograms?.includes("restic"))
+    .map(({ name }) => ({
+      code: "volumeBackups",
+      text: `${name} cannot back up or restore volumes. Run there: sudo apt install restic`,
+    }));
+}
+
+/**
+ * Saves the cluster in the backup repository, if this machine has the leading Marathon. That also happens after a backup of volumes,
+ * which a rebuilt cluster can use only if it knows their app.
+ */
+export function scheduleUploads(
+  context: MemberContext,
+  settings: () => BackupSettings,
+  repositoryOf: () => RepositorySettings | undefined,
+): BackupSchedule {
+  const { config, keys, layout, log } = context;
+  const stopped = new AbortController();
+  const { signal } = stopped;
+  const options = { signal, cacheDir: join(layout.workDir("marathon"), "restic-cache") };
+  let last:
+    | {
+        readonly access: string;
+        readonly opened: RepositorySettings;
+        readonly atMs: number;
+        readonly volumes: string | undefined;
+      }
+    | undefined;
+  let failure: { readonly text: string | undefined; readonly sinceMs: number } | undefined;
+
+  async function uploadIfDue(): Promise<void> {
+    const { intervalMs, ...retention } = settings();
+    const repository = intervalMs === 0 ? undefined : repositoryOf();
+    const leading =
+      repository &&
+      (await context
+        .marathon()
+        .leader({ signal })
+        .catch(() => undefined));
+    if (!repository || leading?.leader !== hostAndPort(config.ip, config.ports.marathon)) return;
+    const list = await latestVolumeBackup(context.marathon(), signal).catch(() => undefined);
+    if (!list?.readAt || list.problem !== undefined) return; // Marathon creates the repository, and reports its problems.
+    const [access, atMs, newest] = [JSON.stringify(repository), performance.now(), list.backups[0]];
+    if (last?.access !== access) last = undefined;
+    const volumes = newest?.id.slice(0, 8);
+    const afterVolumesMs = newest?.isScheduled ? Math.min(intervalMs, minIntervalMs) : 0;
+    if (last && atMs - last.atMs < (volumes === last.volumes ? intervalMs : afterVolumesMs)) return;
+    const opened = last?.opened ?? { ...repository, ...(await openRepository(repository, { ...options, mayCreate: false })) };
+    await uploadBackup(opened, keys, await takeSnapshot(context), { ...retention, ...options });
+    log.info(`Saved a backup of the cluster in ${repository.location}`);
+    last = { access, opened, atMs, volumes };
+  }
+
+  async function run(): Promise<void> {
+    while (await sleep(failure ? retryDelayMs : checkIntervalMs, true, { signal, ref: false }).catch(() => false)) {
+      try {
+        await uploadIfDue();
+        failure = undefined;
+      } catch (error) {
+        const sinceMs = failure?.sinceMs ?? performance.now();
+        const isBrief = error instanceof ResticError && error.isRetryable && performance.now() - sinceMs < maxLockedMs;
+        const text = isBrief
+          ? undefined
+          : `The backup of the cluster to the repository failed, and is being retried: ${(error as Error).message}`;
+        if (text !== undefined && text !== failure?.text && !signal.aborted) log.warn(text);
+        failure = { text, sinceMs };
+      }
+    }
+  }
+
+  void run();
+  return {
+    warnings: () => (failure?.text === undefined ? [] : [{ code: "backupFailed", text: failure.text }]),
+    close: () => stopped.abort(),
+  };
+}

@@ -1,0 +1,33 @@
+/** Installs packages of the distribution. */
+import { execFile } from "node:child_process";
+import { delimiter } from "node:path";
+import { promisify } from "node:util";
+import { findPrograms } from "../zookeeper/find-zookeeper.ts";
+
+const commandTimeoutMs = 15 * 60_000;
+
+export function hasProgram(name: string): boolean {
+  return findPrograms(name, (process.env["PATH"] ?? "").split(delimiter)).length > 0;
+}
+
+export async function updatePackageLists(report: (line: string) => void): Promise<void> {
+  report("Updating the package lists");
+  // One unreachable repository fails the update, although the other repositories may have the packages.
+  await run("apt-get", ["update"]).catch((error: unknown) => report((error as Error).message));
+}
+
+export async function aptInstall(packages: readonly string[], report: (line: string) => void): Promise<void> {
+  report(`Installing ${packages.join(", ")}`);
+  await run("apt-get", ["install", "--yes", "--no-install-recommends", "-o", "DPkg::Lock::Timeout=120", ...packages]);
+}
+
+export async function run(command: string, args: readonly string[]): Promise<string> {
+  const env = { ...process.env, DEBIAN_FRONTEND: "noninteractive", LC_ALL: "C" };
+  try {
+    return (await promisify(execFile)(command, args, { env, timeout: commandTimeoutMs, maxBuffer: 16 * 2 ** 20 })).stdout;
+  } catch (error) {
+    const { stderr, message } = error as Error & { stderr?: string };
+    const reason = (stderr?.trim() || message).split("\n").slice(-3).join(" ");
+    throw new Error(`\`${command} ${args.join(" ")}\` failed: ${reason}`, { cause: error });
+  }
+}

@@ -1,0 +1,18 @@
+import { flag } from "@mesolite/runtime";
+import { expect, it } from "vitest";
+import { Catalog } from "./catalog.ts";
+import { isSecret } from "./key-rules.ts";
+import { effectiveFlags, valuesOfFlags } from "./machine-flags.ts";
+
+it("has Marathon's flags for the backup repository as backup.*", () => {
+  const rows = ["backup_location", "backup_repository"].map((name) => flag(name, "string", undefined, "Help"));
+  const catalog = new Catalog([{ name: "marathon", flags: rows }]);
+  const flags = { marathon: ["--backup_repository=/a", "--backup_location=/b"] };
+  const values = { "backup.repository": "/a", "marathon.backup_location": "/b" };
+  expect(valuesOfFlags(catalog, flags)).toEqual(values);
+  expect(effectiveFlags(catalog, { flags: {} }, { values, overrides: {} })).toEqual(flags);
+  expect(catalog.resolve("marathon.backup_repository")).toEqual({ ok: true, value: "backup.repository" });
+  expect(["passphrase", "s3_access_key", "s3_secret_key", "ssh_key"].filter((name) => !isSecret(`backup.${name}`, "x"))).toEqual(
+    [],
+  );
+});

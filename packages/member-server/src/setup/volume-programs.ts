@@ -1,0 +1,29 @@
+/** The programs that move and back up volumes. A machine works without them, so their absence is only a warning. */
+import { aptInstall, hasProgram, run, updatePackageLists } from "../machine/system-packages.ts";
+import type { SetupRequest } from "./setup-request.ts";
+
+export function missingVolumePrograms(): string[] {
+  return ["restic", "rsync"].filter((name) => !hasProgram(name));
+}
+
+export async function installVolumePrograms({ mayInstall, report }: Pick<SetupRequest, "mayInstall" | "report">): Promise<void> {
+  const needs = (names: readonly string[]): string => `Backups and moves of volumes need ${names.join(" and ")}`;
+  const missing = missingVolumePrograms();
+  if (missing.length === 0) return;
+  if (process.getuid?.() === 0 && (await mayInstall(needs(missing))))
+    await install(missing, report).catch((error: Error) => report(error.message));
+  const left = missingVolumePrograms();
+  if (left.length > 0) report(`Warning: ${needs(left)}. Add --install-packages, or run: apt install ${left.join(" ")}`);
+}
+
+async function install(names: readonly string[], report: SetupRequest["report"]): Promise<void> {
+  if (hasProgram("apt-get")) {
+    await updatePackageLists(report);
+    // restic runs ssh for an SFTP repository.
+    await aptInstall([...names, ...(hasProgram("ssh") ? [] : ["openssh-client"])], report);
+  } else if (hasProgram("dnf")) {
+    report(`Installing ${names.join(", ")}`);
+    // On RHEL, restic is available only with EPEL.
+    await run("dnf", ["install", "--assumeyes", "--setopt=strict=0", ...names]);
+  }
+}
