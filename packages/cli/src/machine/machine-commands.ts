@@ -71,6 +71,8 @@ Examples
     .description("Move the tasks off this machine, remove it from its cluster, and stop its daemons")
     .addOption(dirOption())
     .option("-y, --yes", "do not ask for confirmation (required without a terminal, with --force or persistent volumes)")
+    .option("--move-volumes", "move persistent volumes and their apps to other machines first")
+    .option("--leave-data", "start apps with a writable host path on other machines, without that data")
     .option("--timeout <time>", "fail if Marathon's instances have not moved within this time; default: wait indefinitely")
     .option(
       "--force",
@@ -79,8 +81,9 @@ Examples
     .addHelpText(
       "after",
       `
-Persistent volumes and other data stay on this machine, and the command prints their directory. Apps with volumes on this machine
-start elsewhere with empty ones. To repair a machine and keep its volumes, use "mesolite join" instead.
+Persistent volumes and other data stay on this machine, and the command prints their directory. Without --move-volumes, apps with
+volumes on this machine stay down until "mesolite volumes restore". If a move fails, the machine stays in the cluster.
+To repair a machine and keep its volumes, use "mesolite join" instead.
 
 On a copy of a machine, such as a cloned VM, the command resets only the copy.
 
