@@ -5,8 +5,10 @@ import type { App } from "../runspec/app/app.ts";
 import { delayLeftMs } from "../scaling/launch-backoff.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import type { QueueEntry } from "../state/queue-entry.ts";
+import { operationBlockingAll } from "../state/volume-operation-state.ts";
 import type { ReadContext, Turn } from "../turn.ts";
 import { heldUpdateOf, launchedFrom } from "../versions/canaries.ts";
+import { startingUsers } from "../volumes/released-offer.ts";
 
 /**
  * Returns the apps and job runs that may launch now, in queue order: first apps and pods, then job runs. Apps with `onEveryAgent`
@@ -34,7 +36,7 @@ export function queuedApps(turn: Turn): string[] {
  */
 export function launchableApps(turn: Turn): string[] {
   const queued = queuedApps(turn);
-  const savedFor = new Set(turn.state.requests.savedFor);
+  const savedFor = new Set([...startingUsers(turn.state), ...turn.state.requests.savedFor]);
   if (savedFor.size === 0) return queued;
   const waiting = new Set(queued.filter((id) => savedFor.has(id)));
   return [...savedFor].filter((id) => waiting.has(id)).concat(queued.filter((id) => !waiting.has(id)));
@@ -48,7 +50,7 @@ export function mayLaunch(turn: ReadContext, entry: QueueEntry, app: App): boole
 /** Whether nothing but the lack of an offer prevents a launch from this definition. */
 export function isUnblocked({ state, nowMs }: ReadContext, spec: App): boolean {
   const run = state.jobs.runs.get(spec.id)?.run;
-  if (run?.ends) return false;
+  if (run?.ends || operationBlockingAll(state, spec)) return false;
   // Check the retry deadline of a job run here too, because the timer that fails the run may not have fired yet.
   if (run && nowMs >= retryDeadlineMs(run) && isFailing(run, state.instances.ofApp(spec.id).filter(hasLiveTask), nowMs))
     return false;

@@ -12,6 +12,7 @@ import { addKnownAgent } from "../state/known-agents.ts";
 import { recordUsed } from "../state/offer-stats.ts";
 import { specOf } from "../state/spec-of.ts";
 import { recordOffer } from "../state/spread-state.ts";
+import { operationBlocking } from "../state/volume-operation-state.ts";
 import { setTimer, type Turn } from "../turn.ts";
 import { launchedFrom } from "../versions/canaries.ts";
 import { reclaimVolumes } from "../volumes/reclaim-volumes.ts";
@@ -313,7 +314,8 @@ function* launchCandidates(
   const { offer, pool } = use;
   if (isResident(app)) {
     const isOwn = launchedFrom(turn.state, app);
-    yield* candidatesWithVolumes(turn.state, app, offer, pool).filter(({ instance }) => isOwn(instance));
+    const candidates = candidatesWithVolumes(turn.state, app, offer, pool);
+    yield* candidates.filter(({ instance }) => isOwn(instance) && !operationBlocking(turn.state, instance));
   }
   if (app.spread?.length || !canLaunchMore(turn, use)) return;
   const scheduled = scheduledOf(turn, round, app);

@@ -15,9 +15,11 @@ import { isResident } from "../runspec/app/resident.ts";
 import { segmentsOf } from "../runspec/path-id.ts";
 import { podOf } from "../runspec/pod/pod.ts";
 import { replacementIdOf } from "../state/move-state.ts";
+import { operationBlocking } from "../state/volume-operation-state.ts";
 import type { Turn } from "../turn.ts";
 import { launchedFrom } from "../versions/canaries.ts";
 import { withNamedVolumes } from "../volumes/named-launch.ts";
+import { releasedOffer } from "../volumes/released-offer.ts";
 import { releaseFrom } from "../volumes/unowned-reservations.ts";
 import { markGoneIfVolumesOffered, reservedLaunchOf, type LaunchCandidate } from "../volumes/reserved-launch.ts";
 import { launchableCount } from "./launch-limit.ts";
@@ -76,7 +78,8 @@ export function useOf(turn: Turn, round: MatchRound, offer: Offer): OfferUse {
   if (known) return known;
   markGoneIfVolumesOffered(turn, offer);
   const operations = [...releaseFrom(turn, offer)];
-  const use: OfferUse = { offer, pool: new OfferPool(offer), operations, tasks: [], groups: [], isWantedBack: false };
+  const pool = new OfferPool(releasedOffer(turn.state, offer, operations));
+  const use: OfferUse = { offer, pool, operations, tasks: [], groups: [], isWantedBack: false };
   round.uses.set(offer.id.value, use);
   return use;
 }
@@ -143,6 +146,7 @@ export function scheduledOf({ state }: Turn, round: MatchRound, app: App): Insta
   const known = round.scheduled.get(keyOf(app));
   if (known) return known;
   const scheduled = state.instances.unboundOf(app.id);
+  if (scheduled[0] && operationBlocking(state, scheduled[0])) return [];
   const limit = launchableCount(state, state.root.apps.get(app.id) ?? app, scheduled.length);
   const [isOwn, replacementId] = [launchedFrom(state, app), replacementIdOf(state.moves, app.id)];
   // Most apps have no replacement. Testing that first avoids reading the ID of each instance.

@@ -22,12 +22,12 @@ export interface HeldResources extends Holder {
   readonly resources: Resource[];
 }
 
-/** Groups reserved resources by instance. Reservations of another Marathon are left out. */
+/** Groups reserved resources by instance. Reservations of another Marathon or of a volume operation are left out. */
 export function ownReservations(state: MarathonState, resources: readonly Resource[] = []): readonly HeldResources[] {
   const found = new Map<string, HeldResources>();
   for (const resource of resources) {
     const holder = holderOf(resource);
-    if (!holder) continue;
+    if (!holder || state.volumeOperations.find("holder", holder.instanceId).length > 0) continue;
     const held = found.get(holder.instanceId);
     if (held) held.resources.push(resource);
     else found.set(holder.instanceId, { ...holder, role: reservedRole(resource), resources: [resource] });
