@@ -2,6 +2,7 @@ import { gangLabel, jobPriorityLabel, must } from "@mesolite/base";
 import type { Offer, Offer_Operation, TaskInfo } from "@mesolite/wire";
 import { numbered } from "../instances/instance-numbers.ts";
 import { provision } from "../instances/provision.ts";
+import { exchangeVolumes } from "../instances/volume-records.ts";
 import type { Match } from "../matching/match-offer.ts";
 import { OfferPool } from "../matching/offer-pool.ts";
 import { placedInstances } from "../matching/placed-instances.ts";
@@ -108,6 +109,7 @@ export function launch(
   const reserved = isResident(app) ? reservedLaunchOf(state, app, start, match) : undefined;
   const instance = provision(turn, start.instance, app, offer, match, reserved?.reservation);
   operations.push(...(reserved?.operations ?? []));
+  exchangeVolumes(turn, start.instance, instance);
   const enforceRole = enforceRoleOf(turn, app.id);
   const fitted = withNamedVolumes(turn, app, use, reserved?.match ?? match);
   const { config, random } = state;

@@ -10,6 +10,7 @@ import { isResident, reservedMiB } from "../runspec/app/resident.ts";
 import { constraintValue, constraintValueOfInstance, placeOfOffer, type Place } from "./constraint-value.ts";
 import { meetsConstraint } from "./constraints.ts";
 import { type DiskPlace, matchDisks } from "./disk-match.ts";
+import { growthShortfalls } from "./growth-shortfalls.ts";
 import { reservedRole, unreserved, type OfferPool } from "./offer-pool.ts";
 import { hostDataMismatches } from "./pinned-hosts.ts";
 import type { PlacedInstance } from "./placed-instances.ts";
@@ -79,6 +80,7 @@ export function matchOffer(
   const found: Mismatch[] = [...agentMismatches(app, offer, placed, context), ...shortfalls(regular, pool, roles, volumes)];
   const disks = matchDisks(volumes.filter(isOnOwnDisk), pool.disks());
   if (!disks.ok) found.push({ reason: "InsufficientDisk", wanted: disks.wanted, available: disks.available });
+  found.push(...growthShortfalls(app, pool));
   const ports = matchPorts(portsOf(app), pool.portRanges(roles), context.random);
   if (!ports.ok) found.push(portShortage(ports));
   if (pool.instanceId === undefined && isScarce(app, offer, context.config))

@@ -8,9 +8,10 @@ import { operationOfVolume } from "../state/volume-operation-state.ts";
 import { isVolumeLost } from "../state/volume-reports.ts";
 import { type InstanceVolumes, type RetainedVolumes, volumesOfInstance, type NamedVolumeRecord } from "../state/volume-state.ts";
 import { liveUsersOfVolume, specsOfVolume, usersOfVolume } from "../state/volume-users.ts";
+import { backupStatusOf } from "../volume-backups/backup-status.ts";
 import { usageOf } from "./volume-sizes.ts";
 
-type VolumeView = Pick<MarathonState, "root" | "instances" | "volumes" | "jobs" | "volumeOperations">;
+type VolumeView = Pick<MarathonState, "root" | "instances" | "volumes" | "jobs" | "volumeOperations" | "backups" | "config">;
 
 export function* allVolumes(state: VolumeView): Generator<Volume> {
   const { instances, volumes } = state;
@@ -18,7 +19,7 @@ export function* allVolumes(state: VolumeView): Generator<Volume> {
   for (const record of volumes.named.values()) yield namedVolume(state, record);
   for (const kept of volumes.retained.values()) yield* retainedVolumes(state, kept);
   for (const deletion of volumes.deletions.values()) {
-    if (deletion.isDone) continue;
+    if (deletion.isDone || volumes.reports.ofAgent(deletion.agent.agentId) === "gone") continue;
     const owned = instances.get(deletion.instanceId)?.reservation?.volumes;
     for (const volume of volumesExcept(deletion.volumes, owned)) yield infoOf(state, deletion, volume, "deleting");
   }
@@ -54,6 +55,7 @@ function infoOf(state: VolumeView, owner: InstanceVolumes, volume: ReservedVolum
   const { uuid, containerPath, name } = volume;
   const app = name === undefined ? root.apps.get(appId) : undefined;
   const defined = localVolumesOf(app ?? {}).find((one) => one.containerPath === containerPath);
+  const isCurrent = status === "in-use" || status === "suspended" || volumes.named.get(appId) === owner;
   const machine = agent.attributes.find((attribute) => attribute.name === "machine");
   return {
     id: uuid,
@@ -64,6 +66,7 @@ function infoOf(state: VolumeView, owner: InstanceVolumes, volume: ReservedVolum
     containerPath: name?.slice(name.lastIndexOf("/") + 1) ?? containerPath,
     sizeMiB: volume.sizeMiB ?? defined?.persistent.size,
     ...usageOf(volumes, volume, app),
+    ...(isCurrent && backupStatusOf(state, appId, volume)),
     operationId: operationOfVolume(state, uuid)?.id,
     role,
     agentId: agent.agentId,
