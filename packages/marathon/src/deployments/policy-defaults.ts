@@ -34,7 +34,7 @@ export function keepRoles(state: MarathonState, draft: RootDraft): Sliced<void> 
 export function applyPolicyDefaults(state: MarathonState, draft: RootDraft, isRequested: boolean): Sliced<void> {
   return rewrite(state, draft, (app, before) => {
     const role = teamRoleOf(state.config, app.id);
-    const isReserved = isResident(app) || (hasNamedVolumes(app) && hasNamedVolumes(before ?? {}));
+    const isReserved = (isResident(app) && isResident(before ?? {})) || (hasNamedVolumes(app) && hasNamedVolumes(before ?? {}));
     const moved = role !== undefined && app.role === before?.role && !isReserved ? inRole(app, role) : app;
     if (!isRequested) return moved;
     const defaultUser = defaultUserAfter(state.config, before, moved);

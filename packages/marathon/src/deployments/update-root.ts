@@ -26,6 +26,7 @@ import type { ReadContext, Turn } from "../turn.ts";
 import { inheritedRollouts } from "../versions/canaries.ts";
 import { mountViolations } from "../volumes/mount-conflicts.ts";
 import { releaseRemovedApps } from "../volumes/remove-volumes.ts";
+import { validateResizes } from "../volumes/validate-resizes.ts";
 import { encodeUpdate, type EncodedUpdate } from "./encode-update.ts";
 import { planDeployment } from "./plan.ts";
 import { applyPolicyDefaults, keepRoles } from "./policy-defaults.ts";
@@ -149,6 +150,9 @@ function* prepare(now: ReadContext, edit: Edit, options: UpdateOptions): Sliced<
   if (violations.length > 0) return err(invalid(violations));
   const conflicts = access ? mountViolations(state, after, diff) : [];
   if (conflicts.length > 0) return err(invalid(groupByPath(conflicts)));
+  // A rollback must not fail because of a size, so a volume keeps its size if necessary.
+  const unfit = options.returnsBecause === undefined ? yield* validateResizes(state, after, diff) : [];
+  if (unfit.length > 0) return err(invalid(groupByPath(unfit)));
   const taken = options.by === "marathon" ? undefined : yield* forbiddenNames(state, options.by, diff);
   if (taken) return err(taken);
   const restarting = unfinishedRestarts(conflicting, after);
