@@ -12,8 +12,8 @@ import type { MarathonState } from "../state/marathon-state.ts";
 import { specOf } from "../state/spec-of.ts";
 import type { ReadContext } from "../turn.ts";
 
-export type Method = EvacuatedApp["method"];
-export type Status = EvacuatedApp["status"];
+type Method = EvacuatedApp["method"];
+type Status = EvacuatedApp["status"];
 
 /** The instances of one phase stop only after all instances of the earlier phases have left the agent. */
 export const phases: Readonly<Record<Method, number>> = {

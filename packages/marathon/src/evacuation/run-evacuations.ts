@@ -4,15 +4,13 @@
  */
 import { pinHosts, pinsOn, releaseHost } from "../instances/pin-hosts.ts";
 import { decline } from "../launch-queue/process-offers.ts";
-import { relocate, withdrawReplacements } from "../relocation/relocate.ts";
-import type { App } from "../runspec/app/app.ts";
-import { scaleTo } from "../scaling/scale-app.ts";
+import { withdrawReplacements } from "../relocation/relocate.ts";
 import { forgetAgent } from "../state/coverage.ts";
 import { type ActiveEvacuation, recordOf } from "../state/evacuation-state.ts";
 import { wantRevive } from "../state/revive-state.ts";
 import { storeKeys } from "../store-keys.ts";
 import { log, type Turn } from "../turn.ts";
-import { drainMarks, isEvacuating } from "./drain-marks.ts";
+import { isEvacuating } from "./drain-marks.ts";
 import { occupantsOf } from "./evacuation-plan.ts";
 
 /** Starts an evacuation, or changes its options. */
@@ -44,9 +42,4 @@ export function endEvacuation(turn: Turn, evacuation: ActiveEvacuation): void {
   for (const appId of evacuation.instanceIds.keys()) turn.touchedApps.add(appId);
   // The agent's offers were declined with a long filter.
   for (const role of state.subscribedRoles) wantRevive(turn, role);
-}
-
-export { wakeEvacuatedApps as advanceEvacuations } from "./drain-marks.ts";
-export function scaleAndRelocate(turn: Turn, app: App): void {
-  if (!relocate(turn, app.id, drainMarks(turn, app.id))) scaleTo(turn, app, app.instances);
 }

@@ -1,1 +1,0 @@
-export { advanceMoves } from "./move-queue.ts";
