@@ -123,7 +123,9 @@ test("the app waits for its unreachable agent, and explain gives the reason", { 
     const { causes } = await json<Explanation>(url("/v2/apps/db/explain"));
     return causes.find(({ kind }) => kind === "waitsForData");
   });
-  expect(cause.text).toBe("the data of 1 instance is on agent 127.0.0.1, which is unreachable");
+  expect(cause.text).toMatch(
+    /^the data of 1 instance is on agent 127.0.0.1, which is unreachable.*volumes restore \/db.*kill --wipe/,
+  );
   await cluster.startAgent();
   await expectIncarnation(6);
 });

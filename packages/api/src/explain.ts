@@ -13,6 +13,7 @@ import { serviceAddressSchema, serviceProblemSchema } from "./service-status.ts"
 import { drainWaitFields } from "./services.ts";
 import { roleSharingSchema } from "./sharing.ts";
 import { taskFailureSchema } from "./tasks.ts";
+import { volumeOperationSchema } from "./volume-operations.ts";
 
 /** The code and parameters of a diagnosis, before it is rendered. */
 export type WithoutText<T> = T extends unknown ? Omit<T, "text"> : never;
@@ -497,6 +498,17 @@ export const causeSchema = union(
         text,
       },
       "Instances are waiting for the machine that has the data of their writable host paths.",
+    ),
+    object(
+      {
+        kind: literal("waitsForVolumeOperation"),
+        operationId: string("The ID of the operation."),
+        operation: volumeOperationSchema.fields.kind,
+        target: volumeOperationSchema.fields.target,
+        message: volumeOperationSchema.fields.message,
+        text,
+      },
+      "Instances start when a move, a restore or an import of their volumes has finished.",
     ),
     object({ kind: literal("quotaLimit"), ...quota }, "Launching another task would exceed the role's quota limit."),
     object({ kind: literal("headroom"), ...quota }, "The free resources are set aside for the quota guarantees of other roles."),

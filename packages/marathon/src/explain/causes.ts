@@ -20,7 +20,7 @@ import { holdersOf } from "../services/watchers.ts";
 import { instancesOf } from "../state/coverage.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { unconfirmedSinceMs } from "../state/missing-agents.ts";
-import { dataCauses } from "./data-causes.ts";
+import { dataCauses, operationCauses } from "./data-causes.ts";
 import { hostDataCauses } from "./host-data.ts";
 import { reportsBeforeKillFailure, reportsBeforeKillRunning } from "./uncoded-text.ts";
 import { sizeCauses } from "./volume-causes.ts";
@@ -54,14 +54,17 @@ export function causesOf(state: MarathonState, app: App, nowMs: number): CauseDa
   const waiting = state.deployments.ofApp(app.id).flatMap((deployment) => waitsFor(state, app, deployment));
   const queued = queueCauses(state, waitingSpec(state, app), nowMs);
   const waitsForOffers = queued.some(isWaitingForOffers);
+  const operations = operationCauses(state, app);
   const data = dataCauses(state, app, waitsForOffers, nowMs);
   const hostData = waitsForOffers ? hostDataCauses(state, waitingSpec(state, app)) : [];
   const isHostAway = hostData.some(({ why }) => why !== "doesNotFit");
   // If all waiting instances must run on the agents that hold their volumes, omit the causes about offers. Offers from other
   // agents would not help these instances.
-  const isPinned = (): boolean => data.some(({ volume }) => volume !== undefined) || !hasUnpinnedInstance(state, app);
+  const isPinned = (): boolean =>
+    operations.length > 0 || data.some(({ volume }) => volume !== undefined) || !hasUnpinnedInstance(state, app);
   const others = isHostAway || (waitsForOffers && isPinned()) ? queued.filter((cause) => !isWaitingForOffers(cause)) : queued;
   return [
+    ...operations,
     ...data.filter(({ why }) => why === "missing"),
     ...unconfirmed(state, app),
     ...waiting,

@@ -6,6 +6,7 @@ import { isForeignAgent } from "../model/mismatch.ts";
 import type { App } from "../runspec/app/app.ts";
 import { volumeNamesOf } from "../runspec/app/named-mounts.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
+import { operationBlocking, operationBlockingAll, operationOfVolume } from "../state/volume-operation-state.ts";
 import { isVolumeLost } from "../state/volume-reports.ts";
 import { volumesAtLaunch } from "../volumes/reuse-retained.ts";
 import { startsEmptyAtMs } from "../volumes/settle-volumes.ts";
@@ -34,10 +35,11 @@ export function dataCauses(state: MarathonState, app: App, waitsForOffers: boole
 }
 
 /** Reports the named volumes that are lost, or whose agent is absent while instances need it. */
-export function namedDataCauses({ volumes, instances, agents }: MarathonState, app: App): WaitsForData[] {
+export function namedDataCauses(state: MarathonState, app: App): WaitsForData[] {
+  const { volumes, instances, agents } = state;
   return volumeNamesOf(app).flatMap((name): WaitsForData[] => {
     const record = volumes.named.get(name);
-    if (!record) return [];
+    if (!record || refillOf(state, record.volumes)) return [];
     const [{ agentId, host }, { uuid }] = [record.agent, record.volumes[0]];
     const { counted, scheduled, unreachable } = instances.tallyOf(app.id);
     const cause = { kind: "waitsForData", instances: counted, agentId, host, taskId: "", volume: name, target: name } as const;
@@ -45,6 +47,36 @@ export function namedDataCauses({ volumes, instances, agents }: MarathonState, a
       return [{ ...cause, why: "missing", volumeId: uuid, isAgentGone: volumes.reports.ofAgent(agentId) === "gone" }];
     return scheduled + unreachable > 0 && !agents.byId.has(agentId) ? [{ ...cause, why: "unreachable" }] : [];
   });
+}
+
+type Operation = ReturnType<typeof operationOfVolume>;
+
+/** Reports the operation on an app's volumes that keeps one of its instances from running. */
+export function operationCauses(
+  state: MarathonState,
+  app: App,
+): WithoutText<Extract<Cause, { kind: "waitsForVolumeOperation" }>>[] {
+  for (const instance of state.volumeOperations.active.size === 0 ? [] : state.instances.ofApp(app.id)) {
+    const found = awaitedOperation(state, app, instance);
+    if (!found) continue;
+    const { id: operationId, kind: operation, target, message } = found;
+    return [{ kind: "waitsForVolumeOperation", operationId, operation, target, message }];
+  }
+  return [];
+}
+
+function awaitedOperation(state: MarathonState, app: App, instance: Instance): Operation {
+  if (instance.goal !== "Running" || !(isScheduled(instance) || isUnreachable(instance))) return undefined;
+  const named = volumeNamesOf(app).flatMap((name) => state.volumes.named.get(name)?.volumes ?? []);
+  const volumes = [...(instance.reservation?.volumes ?? []), ...named];
+  return operationBlocking(state, instance) ?? operationBlockingAll(state, app) ?? refillOf(state, volumes);
+}
+
+/** Returns the restore or import that replaces one of the volumes, and therefore makes their loss irrelevant. */
+function refillOf(state: MarathonState, volumes: readonly { readonly uuid: string }[]): Operation {
+  return volumes
+    .map(({ uuid }) => operationOfVolume(state, uuid))
+    .find((one) => one?.kind === "restore" || one?.kind === "import");
 }
 
 type WaitReason = Pick<WaitsForData, "why" | "leftMs" | "mismatches" | "volumeId" | "isAgentGone">;
@@ -71,7 +103,7 @@ function waitReasonOf(
   waitsForOffers: boolean,
   nowMs: number,
 ): WaitReason | undefined {
-  if (!instance.reservation || instance.goal !== "Running") return undefined;
+  if (!instance.reservation || instance.goal !== "Running" || awaitedOperation(state, app, instance)) return undefined;
   const loss = lossOf(state, app, instance, nowMs);
   if (loss) return loss;
   if (isUnreachable(instance)) {

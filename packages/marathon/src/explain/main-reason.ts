@@ -17,10 +17,11 @@ const preferredKinds: Readonly<Partial<Record<AppState, readonly Kind[]>>> = {
   crashing: ["tasksFail", "backingOff"],
   delayed: ["tasksFail", "backingOff"],
   unhealthy: ["unhealthy"],
-  unreachable: ["unreachable", "waitsForData"],
+  unreachable: ["waitsForVolumeOperation", "unreachable", "waitsForData"],
   waiting: [
     "notConnected",
     "waitsForSecrets",
+    "waitsForVolumeOperation",
     "waitsForData",
     "offersDoNotFit",
     "waitsForHostData",

@@ -87,6 +87,8 @@ function causeText(cause: WithoutText<Cause>, nowMs: number): string {
       return `${are(cause.instances)} on ${unreachableAgentText(cause)}${cause.leftMs === undefined ? "" : `: replacement starts in ${spanText(cause.leftMs)} unless the agent reconnects`}`;
     case "waitsForData":
       return dataText(cause);
+    case "waitsForVolumeOperation":
+      return `waiting for the ${cause.operation} of ${cause.target} to finish (operation ${cause.operationId})${detail(cause.message)}`;
     case "volumeNearlyFull":
       return nearlyFullText(cause);
     case "volumeKeepsSize":

@@ -35,7 +35,8 @@ export function agentsWithVolumes({ root, instances, volumes, agents }: Marathon
     ids.add(agent.agentId);
     if (!agents.byId.has(agent.agentId)) absentHosts.add(agent.host);
   };
-  for (const owners of [instances.withReservation(), volumes.retained.values(), volumes.named.values()])
+  const deleting = [...volumes.deletions.values()].filter(({ isDone }) => !isDone);
+  for (const owners of [deleting, instances.withReservation(), volumes.retained.values(), volumes.named.values()])
     for (const { appId, agent } of owners) if (isWithin(appId, scope)) add(agent);
   for (const name of volumeNamesOf(root.apps.get(scope) ?? { id: scope })) add(volumes.named.get(name)?.agent);
   if (absentHosts.size > 0) for (const [id, { agent }] of agents.byId) if (absentHosts.has(agent.host)) ids.add(id);

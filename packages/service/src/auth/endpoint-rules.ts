@@ -19,7 +19,8 @@ export function endpointRule(
   if (acls === undefined) return undefined;
   const named = new Map(aclPaths.map((path) => [routes.get(path), path]));
   named.set(routes.get("/metrics/prometheus"), "/metrics/snapshot");
-  for (const path of ["/monitor/usage", "/monitor/history"]) named.set(routes.get(path), "/monitor/statistics");
+  for (const path of ["/monitor/usage", "/monitor/history", "/monitor/volumes"])
+    named.set(routes.get(path), "/monitor/statistics");
   named.delete(undefined);
   return (path, principal) => {
     const object = named.get(nearestRoute(routes, path)?.route);

@@ -1,19 +1,12 @@
 import type { AgentState } from "@mesolite/agent";
 import type { ContainerSpec, ContainerVolume } from "@mesolite/base";
-import {
-  agentOfOffer,
-  type AgentReservations,
-  allVolumes,
-  holderOf,
-  type MarathonEvent,
-  type MarathonState,
-} from "@mesolite/marathon";
+import { agentOfOffer, type AgentReservations, allVolumes, holderOf, type MarathonEvent } from "@mesolite/marathon";
 import type { MasterState } from "@mesolite/master";
 import { scalarTotal } from "@mesolite/resources";
 import { Violation } from "../violation.ts";
 
 /** The part of Marathon's state that the checks read. */
-export type ResidentView = Pick<MarathonState, "root" | "instances" | "volumes" | "jobs" | "volumeOperations">;
+export type ResidentView = Parameters<typeof allVolumes>[0];
 
 interface KeptBy {
   readonly name: string;

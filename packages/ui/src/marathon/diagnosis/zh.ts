@@ -215,6 +215,8 @@ export const cause = renderer<Cause, "kind">("kind", {
   unreachable: ({ instances, host, leftMs }) =>
     `${instances} 个实例所在的节点${host === undefined ? "" : `（${host}${instances > 1 ? " 等" : ""}）`}已失联${leftMs === undefined ? "" : `。若节点未恢复，将在 ${span(leftMs)}后开始替换`}`,
   waitsForData,
+  waitsForVolumeOperation: ({ operation, target, message }) =>
+    `正在等待 ${target} 的卷${{ move: "迁移", backup: "备份", restore: "恢复", export: "导出", import: "导入" }[operation]}完成${quoted("详情", message)}`,
   volumeNearlyFull: ({ volume, host, usedMiB, sizeMiB = 0, suggestedMiB }) =>
     `节点 ${host} 上的卷“${volume}”已使用 ${mib(usedMiB)}，上限为 ${mib(sizeMiB)}。超出上限的任务可能被终止。${suggestedMiB === undefined ? "该节点没有剩余空间，请先迁移该卷再扩容" : "请扩大该卷"}`,
   volumeKeepsSize: ({ volume, host }) =>
