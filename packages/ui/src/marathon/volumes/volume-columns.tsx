@@ -99,7 +99,7 @@ export function volumeColumns(appIds: ReadonlySet<string>, select: (selection: S
       width: "110px",
       isOptional: true,
       value: ({ lastBackupAt = "" }) => lastBackupAt,
-      cell: ({ lastBackupAt }) => (lastBackupAt === undefined ? "–" : <Ago atMs={Date.parse(lastBackupAt)} />),
+      cell: ({ lastBackupAt }) => (lastBackupAt === undefined ? volumeMessages.noBackup : <Ago atMs={Date.parse(lastBackupAt)} />),
     },
     {
       key: "state",

@@ -1,0 +1,63 @@
+import { createInterface } from "node:readline";
+import type { BackupRepository } from "@mesolite/base";
+import { resticCommand, ResticError, resticError } from "@mesolite/service";
+import { type ConfinedCommand, runConfined } from "../run-confined.ts";
+import { type TransferContext, TransferError } from "../transfer-context.ts";
+
+interface ResticRun extends Pick<ConfinedCommand, "args" | "volumes"> {
+  readonly onLine?: (line: string) => void;
+  /** Whether it is acceptable that some files cannot be read. */
+  readonly maySkipFiles?: boolean;
+}
+
+export interface ResticProcess {
+  readonly pid: number | undefined;
+  /** Settles when restic has exited. */
+  readonly finished: Promise<void>;
+  readonly stop: () => void;
+}
+
+export type StartRestic = (run: ResticRun) => ResticProcess;
+
+/** The exit status of a backup in which some files could not be read. */
+const incomplete = 3;
+
+/** Prepares the repository's credentials for any number of runs. @throws TransferError */
+export async function withRestic<T>(
+  repository: BackupRepository,
+  context: TransferContext,
+  use: (start: StartRestic) => Promise<T>,
+): Promise<T> {
+  try {
+    const tempDir = await context.scratch();
+    const command = await resticCommand(repository, { cacheDir: `${context.workDir}/restic-cache`, tempDir });
+    const environment = { ...command.env, TMPDIR: tempDir, RESTIC_PROGRESS_FPS: "2" };
+    return await use(({ args, volumes, onLine = () => {}, maySkipFiles }) => {
+      const stopping = new AbortController();
+      const signal = AbortSignal.any([context.signal, stopping.signal]);
+      // restic removes its lock only after SIGINT.
+      const { child, exited } = runConfined({
+        program: "restic",
+        args: [...command.args, "--cleanup-cache", ...args],
+        volumes,
+        seesHost: true,
+        environment,
+        signal,
+        stopSignal: "SIGINT",
+      });
+      createInterface({ input: child.stdout }).on("line", onLine);
+      // Otherwise restic would save a snapshot without the file, which would look like a good backup.
+      createInterface({ input: child.stderr }).on("line", (line) => {
+        if (!maySkipFiles && line.includes('"message_type":"error"'))
+          stopping.abort(new TransferError(`restic cannot read a file: ${line.slice(0, 500)}`));
+      });
+      const finished = exited.then(({ code, stderr }) => {
+        if (code !== 0 && !(code === incomplete && maySkipFiles)) throw resticError(repository, stderr);
+      });
+      finished.catch(() => {}); // The caller may do other work first.
+      return { pid: child.pid, finished, stop: () => stopping.abort() };
+    }).finally(() => command.close());
+  } catch (error) {
+    throw error instanceof ResticError ? new TransferError(error.message, error.isRetryable) : error;
+  }
+}

@@ -1,0 +1,60 @@
+/** Runs `find` and other small programs on live volumes. */
+import { createInterface } from "node:readline";
+import { runConfined } from "../run-confined.ts";
+import { TransferError } from "../transfer-context.ts";
+
+/** File times come from a clock that lags by up to one timer tick, and some file systems store whole seconds. */
+const clockSlackMs = 1_100;
+
+/** Returns the disk space of all files, and of those that have changed since a time. Changes during the scan make it inexact. */
+export async function measureFiles(
+  paths: readonly string[],
+  sinceMs: number,
+  signal: AbortSignal,
+): Promise<{ readonly totalBytes: number; readonly changedBytes: number }> {
+  const volumes = paths.map((path, index) => ({ name: String(index), path }));
+  const { child, exited } = runConfined({
+    program: "find",
+    args: ["/volumes", "-type", "f", "-printf", "%C@ %b\\n"],
+    volumes,
+    signal,
+  });
+  let [totalBytes, changedBytes] = [0, 0];
+  createInterface({ input: child.stdout }).on("line", (line) => {
+    const [changedSeconds = 0, blocks = 0] = line.split(" ").map(Number);
+    totalBytes += blocks * 512;
+    if (changedSeconds * 1000 >= sinceMs) changedBytes += blocks * 512;
+  });
+  await exited;
+  return { totalBytes, changedBytes };
+}
+
+/**
+ * Makes restic's next run read the files that were written since a sync, by updating their ctime. Only the first write to a mapped
+ * page after a sync changes a file's times, so such a file can change again without a trace.
+ */
+export async function markWrittenFiles(paths: readonly string[], syncedAtMs: number, signal: AbortSignal): Promise<void> {
+  const volumes = paths.map((path, index) => ({ name: String(index), path, isWritable: true }));
+  const since = `@${(syncedAtMs - clockSlackMs) / 1000}`;
+  const args = ["/volumes", "-type", "f", "-newermt", since, "-exec", "touch", "-ach", "{}", "+"];
+  const { child, exited } = runConfined({ program: "find", args, volumes, signal });
+  child.stdout.resume();
+  await exited; // It reports an error for each file that was deleted meanwhile.
+}
+
+/** Copies a directory's contents by sharing their blocks. */
+export async function cloneFiles(from: string, to: string, signal: AbortSignal): Promise<void> {
+  const volumes = [
+    { name: "from", path: from },
+    { name: "to", path: to, isWritable: true },
+  ];
+  const { child, exited } = runConfined({
+    program: "cp",
+    args: ["-aT", "--reflink=always", "/volumes/from", "/volumes/to"],
+    volumes,
+    signal,
+  });
+  child.stdout.resume();
+  const { code, stderr } = await exited;
+  if (code !== 0) throw new TransferError(`Cannot clone the volume: ${stderr}`);
+}
