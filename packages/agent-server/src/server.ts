@@ -8,9 +8,10 @@ import {
   countTasks,
   expiredSandboxes,
   isAtMaster,
+  locateVolumes,
   measuredTasks,
 } from "@mesolite/agent";
-import { type Containerizer, NestedContainers } from "@mesolite/containers";
+import { type Containerizer, NestedContainers, withPauses } from "@mesolite/containers";
 import { AuthenticationClient, isAuthenticationClient } from "@mesolite/http-api";
 import { clusterUrl, type LibprocessNode } from "@mesolite/net";
 import { type CoreRunner, nodeEnv, runCore } from "@mesolite/runtime";
@@ -40,6 +41,8 @@ import { isIdentityRemoved, writeIdentityLink } from "./work-dir/identity-link.t
 import { UsageSampler } from "./usage/usage-sampler.ts";
 import { arrangeVolumes } from "./volumes/arrange-volumes.ts";
 import { restrictVolumes } from "./volumes/restrict-volumes.ts";
+import { Transfers } from "./volumes/transfers.ts";
+import { VolumeGuard } from "./volumes/volume-guard.ts";
 import { openContainerizer } from "./containers/open-containerizer.ts";
 import { removeSandbox } from "./work-dir/remove-sandbox.ts";
 import { withSpaceReclamation } from "./work-dir/reclaim-space.ts";
@@ -96,6 +99,7 @@ async function start(options: AgentOptions, server: ServerContext): Promise<Omit
     containerizer: backends,
     fetches,
     pruneImages,
+    inspectImage,
     isolation,
     limitsWarning,
     resolverNote,
@@ -105,7 +109,19 @@ async function start(options: AgentOptions, server: ServerContext): Promise<Omit
   const evictable = minFreeBytes > 0 ? evictableContainers(backends, warn) : undefined;
   const guard = evictable && new DiskGuard({ workDir, minFreeBytes, containers: evictable, warn });
   server.onStop(() => guard?.stop());
-  const containerizer = secrets.containers(evictable ?? backends);
+  const core = new Agent();
+  const volumeGuard = new VolumeGuard(workDir, () => locateVolumes(core.state));
+  const containerizer = volumeGuard.watch(
+    withPauses(secrets.containers(evictable ?? backends), `${options.runtimeDir}/paused`, warn),
+  );
+  const transfers = new Transfers({
+    guard: volumeGuard,
+    containerizer,
+    workDir,
+    minFreeBytes,
+    agentId: () => core.state.info.id?.value,
+    log,
+  });
   const nested = new NestedContainers(containerizer, { runtimeDir: options.runtimeDir, owner: config.workDir });
   const ownContainers: Containerizer = {
     ...containerizer,
@@ -119,7 +135,6 @@ async function start(options: AgentOptions, server: ServerContext): Promise<Omit
   const recovered = await checkpoint.load();
   const volumes = repairsCheckpoint ? await volumeDirectories(workDir) : undefined;
 
-  const core = new Agent();
   let runner: CoreRunner<AgentEvent> | undefined;
   const feed = (event: AgentEvent): void => runner?.dispatchFact(event);
   const disk = new DiskReporter(config.workDir, () => store.space.shortage() ?? guard?.shortage(), feed);
@@ -157,7 +172,9 @@ async function start(options: AgentOptions, server: ServerContext): Promise<Omit
     masterHostname: () => finder.hostname(),
     fetches,
     sampler,
+    transfers,
     pruneImages,
+    inspectImage,
     executors: { streams, dispatch: (event) => runner?.dispatch(event) ?? false, feed },
   });
   server.onStop(() => streams.closeAll());
@@ -246,6 +263,7 @@ async function start(options: AgentOptions, server: ServerContext): Promise<Omit
   });
   runner = running;
   server.onStop(() => running.stop());
+  server.onStop(() => transfers.stop());
   const bootId = readFileSync("/proc/sys/kernel/random/boot_id", "utf8").trim();
   const agentInfo = { ...options.info, port: options.advertisePort ?? node.port };
   running.dispatchFact({

@@ -56,7 +56,10 @@ import { agent as agentApi, encodeRecord, encodeUtf8, executor } from "@mesolite
 import type { AgentOptions } from "../agent-options.ts";
 import { receiveInput } from "./container-streams.ts";
 import { measure } from "../containers/container-usage.ts";
+import { imageRoute, type InspectImage } from "../containers/image-route.ts";
 import type { UsageSampler } from "../usage/usage-sampler.ts";
+import { addTransferRoutes } from "../volumes/transfer-routes.ts";
+import type { Transfers } from "../volumes/transfers.ts";
 import { performContainerCall } from "./perform-container-call.ts";
 
 export interface AgentHttpParts {
@@ -71,9 +74,11 @@ export interface AgentHttpParts {
   /** Returns the hostname of the leading master, if it is known. */
   readonly masterHostname: () => string | undefined;
   readonly fetches: () => FetchStatistics;
+  readonly inspectImage: InspectImage;
   readonly pruneImages: (excludedImages: readonly string[]) => Promise<void>;
   readonly executors: ExecutorGateway;
   readonly sampler: UsageSampler;
+  readonly transfers: Transfers;
 }
 
 /** Passes executor calls to the core and holds the event streams to executors. */
@@ -98,11 +103,19 @@ export function agentHttp(parts: AgentHttpParts): RequestListener {
   const viewers = derivedFrom(options.acls ?? { current: undefined }, viewersOf);
   const containers = { nested, isKnown: (id: string) => isRunning(core, id), heartbeatMs: options.streamHeartbeatMs };
   const guard = guards(guardOrigin && originGuard(guardOrigin), firewall(disabledEndpoints ?? [], routes));
+  app
+    .within("readwrite")
+    .route("POST", "/images/inspect", (request) => imageRoute(request, viewers.current(request.principal), parts.inspectImage));
   const onBug = (error: unknown, path: string): void => log.error(`The handler for ${path} failed`, { error });
   const errorPage = (error: HttpError): HttpResponse => textResponse(error.status, error.message);
   const app = guardedApp({ errorPage, guard, onBug }, parts.authenticator, endpointRule(options.acls, routes));
   const inState = (principal: string | undefined) => ({ state: core.state, called: nested, viewer: viewers.current(principal) });
   addFilesRoutes(app.within("readonly"), files, (path, principal) => filesRefusal(inState(principal), path));
+  addTransferRoutes(app, parts.transfers, {
+    requiresPrincipal: options.auth?.realms.has("readwrite") === true,
+    acls: () => options.acls?.current,
+    isRecovering: () => core.state.phase === "recovering",
+  });
   const notFound = (): never => {
     throw new HttpError(404, "404 Not Found.");
   };

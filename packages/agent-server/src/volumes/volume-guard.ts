@@ -233,5 +233,9 @@ function remove(path: string): Promise<void> {
 
 async function syncPath(path: string): Promise<void> {
   const handle = await open(path, "r");
-  await handle.sync().finally(() => handle.close());
+  try {
+    await handle.sync();
+  } finally {
+    await handle.close();
+  }
 }

@@ -1,0 +1,294 @@
+/** Two agents' transfer endpoints, with the real rsync and tar. */
+import { execFileSync, spawn } from "node:child_process";
+import { randomUUID } from "node:crypto";
+import { once } from "node:events";
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { type AddressInfo, connect, createServer } from "node:net";
+import { setTimeout as sleep } from "node:timers/promises";
+import { gzipSync } from "node:zlib";
+import type { ContainerSpec, CopyTransfer, TransferRequest, TransferStatus } from "@mesolite/base";
+import type { Containerizer } from "@mesolite/containers";
+import type { Acls } from "@mesolite/http-api";
+import { listenHttp, textResponse } from "@mesolite/net";
+import { createLogger } from "@mesolite/runtime";
+import { guardedApp } from "@mesolite/service";
+import { describe, expect, onTestFinished, test } from "vitest";
+import { HttpAuthenticator } from "../../../service/src/auth/http-authenticator.ts";
+import { addTransferRoutes } from "./transfer-routes.ts";
+import { Transfers } from "./transfers.ts";
+import { VolumeGuard } from "./volume-guard.ts";
+import { runScript } from "./volume-scripts.ts";
+
+const log = createLogger({ program: "test", quiet: true });
+const from = { role: "shop", persistenceId: "old" };
+const to = { role: "shop", persistenceId: "new" };
+const done = { state: "done" };
+const failed = (message: RegExp, isRetryable = false) => ({
+  state: "failed",
+  message: expect.stringMatching(message),
+  isRetryable,
+});
+
+function sh(cwd: string, script: string): string {
+  return execFileSync("sh", ["-ec", script], { cwd, encoding: "latin1", maxBuffer: 2 ** 27, stdio: "pipe" });
+}
+
+function makeDir(diskSize?: string): string {
+  const dir = mkdtempSync("/var/tmp/mesolite-transfer-");
+  if (diskSize) sh("/", `mount -t tmpfs -o size=${diskSize} small ${dir}`);
+  onTestFinished(() => {
+    if (diskSize) sh("/", `umount -l ${dir}`);
+    rmSync(dir, { recursive: true });
+  });
+  return dir;
+}
+
+async function startAgent(workDir = makeDir(), access: { requiresPrincipal?: boolean; acls?: Acls } = {}) {
+  const volumes = [from, to].map((volume) => ({ ...volume, path: `${workDir}/${volume.persistenceId}` }));
+  for (const { path } of volumes) mkdirSync(path, { recursive: true, mode: 0o700 });
+  const guard = new VolumeGuard(workDir, () => volumes);
+  const runtime = { onExit: () => {}, launch: async () => ({ kind: "started" }), kill: async () => {}, destroy: async () => {} };
+  const containerizer = guard.watch(runtime as unknown as Containerizer);
+  const transfers = new Transfers({ guard, containerizer, workDir, agentId: () => workDir, log });
+  const app = guardedApp(
+    { errorPage: ({ status, message }) => textResponse(status, message) },
+    new HttpAuthenticator(undefined, log),
+  );
+  addTransferRoutes(app, transfers, {
+    requiresPrincipal: access.requiresPrincipal ?? false,
+    acls: () => access.acls,
+    isRecovering: () => false,
+  });
+  const server = await listenHttp({ host: "127.0.0.1", port: 0, listener: app.listener });
+  onTestFinished(() => transfers.stop().then(() => server.close(0)));
+  const call = (method: string, path: string, body?: object): Promise<Response> =>
+    fetch(`http://127.0.0.1:${server.port}/volumes/${path}`, {
+      method,
+      ...(body && { body: Buffer.isBuffer(body) ? new Uint8Array(body) : JSON.stringify(body) }),
+    });
+  return {
+    workDir,
+    guard,
+    containerizer,
+    call,
+    port: server.port,
+    old: `${workDir}/old`,
+    new: `${workDir}/new`,
+    launch: (name: string) =>
+      containerizer.launch({ containerId: name, volumes: [{ hostPath: `${workDir}/${name}` }] } as unknown as ContainerSpec, 1),
+    async run(request: TransferRequest, meanwhile?: (path: string) => Promise<unknown>): Promise<TransferStatus> {
+      const path = `transfers/${randomUUID()}`;
+      expect((await call("PUT", path, request)).status).toBe(200);
+      await meanwhile?.(path);
+      return (await (await call("GET", `${path}?waitMs=30000`)).json()) as TransferStatus;
+    },
+  };
+}
+
+type Agent = Awaited<ReturnType<typeof startAgent>>;
+
+async function copy(source: Agent, target: Agent, isFinal: boolean, { port = source.port, suffix = "" } = {}) {
+  const transfer: CopyTransfer = { kind: "copy", sourceAgentId: source.workDir, volumes: [{ from, to }], isFinal };
+  const grant = await (await source.call("POST", "grants", transfer)).text();
+  return target.run({ transfer, source: { address: `127.0.0.1:${port}`, grant: grant + suffix } });
+}
+
+function importInto(agent: Agent, archive: Buffer, maxBytes?: number): Promise<TransferStatus> {
+  return agent.run({ transfer: { kind: "import", to, maxBytes } }, (path) => agent.call("PUT", `${path}/content`, archive));
+}
+
+function archiveOf(script: string): Buffer {
+  return Buffer.from(sh(makeDir(), script), "latin1");
+}
+
+const everyKindOfFile = `mkdir a b empty; echo one > a/f; echo two > b/f; touch -r a/f b/f; echo same > same; echo x > gone
+  echo linked > h1; ln h1 h2; ln h1 h3; ln -s /nowhere/at/all link; mkfifo fifo; echo odd > "$(printf '#odd\\n\\377*')"
+  truncate -s 20M sparse; echo end >> sparse; head -c 300000 /dev/urandom > random; chown 1234:5678 same .; chmod 3775 empty
+  setfattr -n user.note -v kept same .; setfacl -m u:4321:r same; setfacl -dm u:4321:rx a .`;
+
+function contents(dir: string): string {
+  return sh(
+    dir,
+    `find . -printf '%p %y %m %U:%G %n %T@ %l\\n' | sort; find . -type f -exec md5sum {} + | sort
+    find . -print0 | sort -z | xargs -0 getfattr -hdm-; find . -name sparse -printf %b | wc -c`,
+  );
+}
+
+// Only root can give files to other users, and mount a small disk.
+describe.skipIf(process.getuid?.() !== 0)("volume transfers", () => {
+  test.each(["another", "the same"])(
+    "copies everything to %s agent, including changes that keep size and time",
+    async (which) => {
+      const source = await startAgent();
+      const target = which === "another" ? await startAgent() : source;
+      sh(source.old, `${everyKindOfFile}; echo 0 > mapped; chmod 4755 random`);
+      const program = "import mmap,os\nm=mmap.mmap(os.open('mapped',2),0);m[0]=49;print(flush=True);os.read(0,1);m[0]=50";
+      const mapper = spawn("python3", ["-c", program], { cwd: source.old });
+      onTestFinished(() => void mapper.kill());
+      await once(mapper.stdout, "data");
+      await sleep(2100); // Newer files are always compared.
+      expect(await copy(source, target, false)).toEqual({
+        ...done,
+        doneBytes: expect.any(Number),
+        totalBytes: expect.any(Number),
+      });
+      expect(contents(target.new)).toBe(contents(source.old));
+
+      mapper.stdin.end();
+      await once(mapper, "exit");
+      sh(
+        source.old,
+        `for f in same ./#odd*; do cp -p "$f" t; tr a-z A-Z < t > "$f"; touch -r t "$f"; done; rm t gone
+      mv a c; mv b a; mv c b; cp -p h3 t; mv t h3; rm link; mkdir link; echo x > link/f; rmdir empty; ln -s a empty
+      dd if=/dev/zero of=random bs=4096 seek=1 count=20 conv=notrunc; chmod 750 .`,
+      );
+      expect(await copy(source, target, true)).toEqual({
+        ...done,
+        doneBytes: expect.any(Number),
+        totalBytes: expect.any(Number),
+      });
+      expect(contents(target.new)).toBe(contents(source.old));
+      expect(readFileSync(`${target.new}/mapped`, "utf8")).toBe("2\n");
+    },
+  );
+
+  test("encrypts a copy without TLS, requires the grant, and continues after a lost connection", async () => {
+    const [source, target] = [await startAgent(), await startAgent()];
+    sh(source.old, "yes confidential | head -c 4000000 > confidential");
+    let seen = "";
+    const proxy = createServer((client) => {
+      const server = connect(source.port, "127.0.0.1").on("error", () => {});
+      client
+        .on("error", () => {})
+        .on("close", () => server.destroy())
+        .pipe(server)
+        .pipe(client);
+      server.on("data", (chunk: Buffer) => (seen += chunk.toString("latin1")).length > 1e6 && client.destroy());
+    });
+    await once(proxy.listen(0, "127.0.0.1"), "listening");
+    onTestFinished(() => void proxy.close());
+    expect(await copy(source, target, false, { suffix: "0" })).toMatchObject(failed(/rejected the grant/, true));
+    expect(await copy(source, target, false, proxy.address() as AddressInfo)).toMatchObject(failed(/was lost/, true));
+    expect(seen.includes("confidential")).toBe(false);
+    expect(await copy(source, target, true)).toMatchObject(done);
+    expect(contents(target.new)).toBe(contents(source.old));
+  });
+
+  test("never starts a container on a partial copy, and never fills a used volume, also after restarts", async () => {
+    const [source, target] = [await startAgent(), await startAgent()];
+    sh(source.old, "echo old > f");
+    await source.launch("old");
+    expect(await copy(source, target, false)).toMatchObject(done);
+    for (const agent of [target, source]) expect(await copy(source, agent, true)).toMatchObject(failed(/still uses/, true));
+    const restarted = await startAgent(target.workDir);
+    expect(await restarted.launch("new")).toMatchObject({ kind: "failed", message: expect.stringContaining("incomplete") });
+    await source.containerizer.destroy("old");
+    for (const isFinal of [true, false]) expect(await copy(source, restarted, isFinal)).toMatchObject(done);
+    expect(await restarted.launch("new")).toEqual({ kind: "started" });
+    sh(target.new, "echo newer > f");
+    for (const agent of [restarted, await startAgent(target.workDir)]) {
+      expect(await copy(source, agent, true)).toMatchObject(failed(/already been used/));
+      expect(await importInto(agent, archiveOf("tar c ."))).toMatchObject(failed(/already been used/));
+    }
+    expect(sh(target.workDir, "cat new/f; ls volumes/transfers")).toBe("newer\n");
+  });
+
+  test("cancels a delayed launch that is killed", async () => {
+    const agent = await startAgent();
+    const end = agent.guard.delayLaunches([agent.guard.volume(from)]);
+    const launch = agent.launch("old");
+    await agent.containerizer.kill("old", "SIGTERM");
+    end();
+    expect(await launch).toMatchObject({ kind: "failed" });
+  });
+
+  test("explains a disk that is too small, or that becomes full", async () => {
+    const [source, target] = [await startAgent(), await startAgent(makeDir("2m"))];
+    const grow = "yes | head -c 5000000 > large";
+    sh(source.old, grow);
+    expect(await copy(source, target, false)).toMatchObject(failed(/needs 5 MiB, and 2 MiB are available/));
+    sh(source.old, "echo > large");
+    expect(await copy(source, target, false)).toMatchObject(done);
+    sh(source.old, grow);
+    expect(await copy(source, target, true)).toMatchObject(failed(/no space left/));
+    const other = await startAgent(makeDir("2m"));
+    expect(await importInto(other, archiveOf(`${grow}; tar cz .`))).toMatchObject(failed(/no space left/));
+  });
+
+  test("a program cannot follow a link that appears while it runs", async () => {
+    const run = runScript("read", "mkdir d; touch d/f; ln -s d link; cat link/f", makeDir(), new AbortController().signal);
+    await expect(run).rejects.toThrow("Too many levels of symbolic links");
+  });
+
+  test("imports what it exported, plain or compressed", async () => {
+    const source = await startAgent();
+    sh(source.old, everyKindOfFile);
+    let archive = Buffer.alloc(0);
+    const status = await source.run({ transfer: { kind: "export", from, hooks: [] } }, async (path) => {
+      archive = Buffer.from(await (await source.call("GET", `${path}/content`)).arrayBuffer());
+    });
+    expect(status).toMatchObject({ ...done, doneBytes: archive.length });
+    for (const file of [archive, gzipSync(archive)]) {
+      const target = await startAgent();
+      expect(await importInto(target, file)).toEqual({ ...done, doneBytes: file.length, totalBytes: file.length });
+      expect(contents(target.new)).toBe(contents(source.old));
+    }
+  });
+
+  test("breaks the download of an export that fails", async () => {
+    const agent = await startAgent();
+    sh(agent.old, "yes | head -c 40000000 > large");
+    const status = await agent.run({ transfer: { kind: "export", from, hooks: [] } }, async (path) => {
+      const response = await agent.call("GET", `${path}/content`);
+      await agent.call("DELETE", path);
+      await expect(response.arrayBuffer()).rejects.toThrow("terminated");
+    });
+    expect(status).toMatchObject(failed(/cancelled/));
+  });
+
+  test("rejects bad archives, and removes privileges from a good one", async () => {
+    const agent = await startAgent();
+    const outside = makeDir();
+    for (const [script, message] of [
+      [":", /is empty/],
+      ["yes | head -c 20000", /does not look like a tar/],
+      ["echo x > f; tar c f | head -c 1024", /incomplete/],
+      ["seq 9999 > f; tar c f | head -c 20000", /incomplete/],
+      ["seq 9999 > f; tar cz f | head -c -4", /incomplete or damaged/],
+      ["printf '\\050\\265\\057\\375 more'", /compressed with zstd/],
+      ["yes | head -c 2000000 > f; tar c f", /does not fit/],
+      ["truncate -s 70M f; tar c f | gzip -1", /does not fit/],
+      ["touch f; tar cP --transform 's,^,../../../,' f", /contains '\.\.'/],
+      [`ln -s ${outside} l; touch f; tar c --transform 's,^f,l/f,' l f`, /l\/f: Cannot open/],
+      ["mknod null c 1 3; tar c null", /device file .\/null/],
+    ] as const)
+      expect(await importInto(agent, archiveOf(script), 2 ** 20), script).toMatchObject(failed(message));
+    expect(readdirSync(outside)).toEqual([]);
+    const privileged = `touch f; chmod 6755 f; setfattr -n trusted.x -v 1 f; chgrp ${2 ** 30} .; chmod 777 .; tar c --xattrs .`;
+    expect(await importInto(agent, archiveOf(privileged))).toMatchObject(done);
+    expect(sh(agent.new, "find . -printf '%p %m %G,'; getfattr -dm- f")).toBe(". 700 0,./f 755 0,");
+  });
+
+  test("validates, authorizes and limits requests", async () => {
+    const request = { transfer: { kind: "export", from, hooks: [] } };
+    for (const access of [{ requiresPrincipal: true }, { acls: { permissive: true, rules: {} } }]) {
+      const { call } = await startAgent(makeDir(), access);
+      const responses = [
+        await call("PUT", "transfers/a", request),
+        await call("POST", "grants"),
+        await call("GET", "transfers/a/content"),
+      ];
+      expect(responses.map(({ status }) => status)).toEqual([403, 403, 403]);
+    }
+    const { call } = await startAgent();
+    expect(await (await call("PUT", "transfers/a", { transfer: { kind: "import", to: {} } })).text()).toContain(
+      "body.transfer.to.role",
+    );
+    expect((await call("GET", "transfers/a")).status).toBe(404);
+    for (let i = 0; i < 32; i++) expect((await call("PUT", `transfers/${i % 16}`, request)).status).toBe(200);
+    expect((await call("PUT", "transfers/16", request)).status).toBe(503);
+    await call("DELETE", "transfers/0");
+    expect(await (await call("PUT", "transfers/0", request)).json()).toMatchObject(failed(/cancelled/));
+    expect((await call("PUT", "transfers/16", request)).status).toBe(200);
+  });
+});
