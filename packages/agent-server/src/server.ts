@@ -11,7 +11,7 @@ import {
   locateVolumes,
   measuredTasks,
 } from "@mesolite/agent";
-import { type Containerizer, NestedContainers, withPauses } from "@mesolite/containers";
+import { type Containerizer, NestedContainers, withPauses, VolumeMeter } from "@mesolite/containers";
 import { AuthenticationClient, isAuthenticationClient } from "@mesolite/http-api";
 import { clusterUrl, type LibprocessNode } from "@mesolite/net";
 import { type CoreRunner, nodeEnv, runCore } from "@mesolite/runtime";
@@ -160,6 +160,8 @@ async function start(options: AgentOptions, server: ServerContext): Promise<Omit
     warn: (message) => log.warn(message),
   });
   server.onStop(() => sampler.stop());
+  const volumeMeter = new VolumeMeter();
+  server.onStop(() => volumeMeter.close());
   const listener = agentHttp({
     audit: server.audit,
     authenticator: server.authenticator(options.auth, { credentials: options.httpCredentials, acls: options.acls }),
@@ -172,6 +174,7 @@ async function start(options: AgentOptions, server: ServerContext): Promise<Omit
     masterHostname: () => finder.hostname(),
     fetches,
     sampler,
+    volumeMeter,
     transfers,
     pruneImages,
     inspectImage,

@@ -15,6 +15,7 @@ export { type FetchStatistics } from "./fetcher/fetcher.ts";
 export { type DockerConfig, parseDockerConfig } from "./docker/registry-auth.ts";
 export { within } from "./deadline.ts";
 export { DiskWatch, type DiskWatchOptions } from "./isolators/disk/disk-watch.ts";
+export { VolumeMeter } from "./isolators/disk/volume-meter.ts";
 export { type DnsOptions, type DockerDnsDefault } from "./isolators/dns/dns-isolator.ts";
 export { setRootCpuWeight } from "./isolators/cpu/root-cpu-weight.ts";
 export { ioLimit } from "./isolators/blkio/io-limit.ts";

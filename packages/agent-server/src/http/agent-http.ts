@@ -16,8 +16,9 @@ import {
   resolveFilesPath,
   routes,
   streamedMessages,
+  type VolumesResult,
 } from "@mesolite/agent";
-import type { Containerizer, FetchStatistics, NestedContainers } from "@mesolite/containers";
+import type { Containerizer, FetchStatistics, NestedContainers, VolumeMeter } from "@mesolite/containers";
 import {
   addFilesRoutes,
   type HttpResponse,
@@ -78,6 +79,7 @@ export interface AgentHttpParts {
   readonly pruneImages: (excludedImages: readonly string[]) => Promise<void>;
   readonly executors: ExecutorGateway;
   readonly sampler: UsageSampler;
+  readonly volumeMeter: VolumeMeter;
   readonly transfers: Transfers;
 }
 
@@ -103,9 +105,6 @@ export function agentHttp(parts: AgentHttpParts): RequestListener {
   const viewers = derivedFrom(options.acls ?? { current: undefined }, viewersOf);
   const containers = { nested, isKnown: (id: string) => isRunning(core, id), heartbeatMs: options.streamHeartbeatMs };
   const guard = guards(guardOrigin && originGuard(guardOrigin), firewall(disabledEndpoints ?? [], routes));
-  app
-    .within("readwrite")
-    .route("POST", "/images/inspect", (request) => imageRoute(request, viewers.current(request.principal), parts.inspectImage));
   const onBug = (error: unknown, path: string): void => log.error(`The handler for ${path} failed`, { error });
   const errorPage = (error: HttpError): HttpResponse => textResponse(error.status, error.message);
   const app = guardedApp({ errorPage, guard, onBug }, parts.authenticator, endpointRule(options.acls, routes));
@@ -116,6 +115,9 @@ export function agentHttp(parts: AgentHttpParts): RequestListener {
     acls: () => options.acls?.current,
     isRecovering: () => core.state.phase === "recovering",
   });
+  app
+    .within("readwrite")
+    .route("POST", "/images/inspect", (request) => imageRoute(request, viewers.current(request.principal), parts.inspectImage));
   const notFound = (): never => {
     throw new HttpError(404, "404 Not Found.");
   };
@@ -218,7 +220,7 @@ async function perform(
   request: HttpRequest,
   files: AttachedFiles,
   logging: LoggingToggle,
-  result: Exclude<ApiResult, ContainerCallResult>,
+  result: Exclude<ApiResult, ContainerCallResult> | VolumesResult,
 ): Promise<HttpResponse | typeof taken> {
   switch (result.kind) {
     case "reply":
@@ -234,6 +236,8 @@ async function perform(
       return toResponse(result.finish(await measure(parts.containerizer, result.containerIds)));
     case "sample":
       return toResponse(result.finish(await parts.sampler.current(), parts.sampler.store));
+    case "volumes":
+      return toResponse(result.finish(await parts.volumeMeter.measure(result.paths, result.isFresh)));
     case "pruneImages":
       return parts.pruneImages(result.excludedImages).then(
         () => ({ status: 200 }),
