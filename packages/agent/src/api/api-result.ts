@@ -60,6 +60,7 @@ export type ApiResult =
   | ContainerCallResult
   | UsageResult
   | SampleResult
+  | VolumesResult
   | FilesResult
   | SetLoggingLevelResult
   | ExecutorCallResult

@@ -18,6 +18,7 @@ import type { ApiContext } from "./context.ts";
 import { executorApi } from "./executor-api.ts";
 import { agentMetrics } from "./metrics.ts";
 import { currentUsageView, prometheusView, usageHistoryView } from "./monitoring/monitoring-views.ts";
+import { volumesView } from "./monitoring/volumes-view.ts";
 import { operatorApi } from "./operator/operator-api.ts";
 import { sandboxesParts } from "./views/sandboxes-view.ts";
 import { stateParts } from "./views/state-view.ts";
@@ -42,9 +43,10 @@ const agentRows: Rows = {
     recovered,
   ),
   "/monitor/statistics": route("The resource usage of each running executor.", statisticsView, recovered),
-  // These two endpoints are not in Mesos.
+  // These three endpoints are not in Mesos.
   "/monitor/usage": route("The used and allocated resources of each task and of the agent.", currentUsageView, recovered),
   "/monitor/history": route("The resource usage of the last 24 hours; ?app_id= selects an app.", usageHistoryView, recovered),
+  "/monitor/volumes": route("The used space of each persistent volume; ?fresh=true measures again.", volumesView, recovered),
   // Mesolite does not track the progress of launches and removals, so this list is always empty.
   "/containerizer/debug": read("Pending container launches and removals.", () => '{"pending":[]}'),
   "/api/v1": route('The operator API: POST a call such as {"type":"GET_CONTAINERS"}.', operatorApi, {

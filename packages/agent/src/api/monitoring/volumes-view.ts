@@ -1,0 +1,46 @@
+import { type ApiRequest, jsonReply, textReply } from "@mesolite/http-api";
+import { isPersistentVolume, isUnreserved, type Resource, scalarTotal } from "@mesolite/resources";
+import { volumePath } from "../../containers/task-volumes.ts";
+import { totalOf } from "../../resources/checkpoint.ts";
+import { agentIdOf } from "../../state/agent-state.ts";
+import type { ApiResult, VolumesResult } from "../api-result.ts";
+import type { ApiContext } from "../context.ts";
+import { allocated } from "../views/state-view.ts";
+
+/** Handles GET /monitor/volumes. A volume may have no container, so the caller must be allowed to view all of them. */
+export function volumesView({ query }: ApiRequest, { state, viewer }: ApiContext): ApiResult {
+  const refusal = viewer.refusalOfAll("view_containers");
+  if (refusal !== undefined) return textReply(403, refusal);
+  const { resources, steps } = state.kept;
+  const volumes = resources
+    .filter(isPersistentVolume)
+    .map((volume) => ({ volume, path: volumePath(state.config.workDir, volume) }))
+    .filter(({ path }) => !steps.some((step) => step.path === path)); // The directory has not been created yet.
+  const [total, used] = [unreservedDisks(totalOf(state)), unreservedDisks(allocated(state))];
+  const finish: VolumesResult["finish"] = (sizes) => {
+    const reports = volumes.map(({ volume, path }) => {
+      const [disk, size] = [rootOf(volume), sizes.get(path)];
+      return {
+        id: volume.disk?.persistence?.id,
+        sizeMiB: volume.scalar?.value,
+        freeMiB: Math.max(0, (total.get(disk) ?? 0) - (used.get(disk) ?? 0)),
+        disk,
+        usedMiB: typeof size === "number" ? Math.ceil((10 * size) / 2 ** 20) / 10 : undefined,
+        isMissing: size === "missing" || undefined,
+      };
+    });
+    return jsonReply(JSON.stringify({ agentId: agentIdOf(state), volumes: reports }));
+  };
+  return { kind: "volumes", paths: volumes.map(({ path }) => path), isFresh: query.get("fresh") === "true", finish };
+}
+
+function unreservedDisks(resources: readonly Resource[]): ReadonlyMap<string | undefined, number> {
+  const byRoot = new Map<string | undefined, number>();
+  for (const one of resources.filter(isUnreserved))
+    byRoot.set(rootOf(one), (byRoot.get(rootOf(one)) ?? 0) + (scalarTotal([one], "disk") ?? 0));
+  return byRoot;
+}
+
+function rootOf({ disk }: Resource): string | undefined {
+  return disk?.source?.path?.root ?? disk?.source?.mount?.root;
+}
