@@ -39,6 +39,7 @@ export const pathParameters: Readonly<Record<string, { readonly description: str
   instanceId: { description: "The instance ID." },
   deploymentId: { description: "The ID of the deployment." },
   volumeId: { description: "The ID or the persistence ID of the volume." },
+  operationId: { description: "The ID of the volume operation." },
   host: { description: "The host name." },
   watchId: { description: "The `watchId` in the first event of the stream." },
   jobId: { description: "The ID of the job." },

@@ -7,6 +7,7 @@ import { jobOperations } from "./routes/jobs.ts";
 import { podOperations } from "./routes/pods.ts";
 import { serverHandledOperations } from "./routes/server.ts";
 import { systemOperations } from "./routes/system.ts";
+import { volumeContentRoutes, volumeRoutes } from "./routes/volumes.ts";
 
 const core = {
   ...systemOperations,
@@ -14,16 +15,19 @@ const core = {
   ...podOperations,
   ...groupOperations,
   ...clusterOperations,
+  ...volumeRoutes,
   ...jobOperations,
 };
 
+const server = { ...serverHandledOperations, ...volumeContentRoutes };
+
 export type CoreOperationId = keyof typeof core;
-export type ServerOperationId = keyof typeof serverHandledOperations;
+export type ServerOperationId = keyof typeof server;
 
 /** The routes that Marathon's state machine serves. Order matters: the first route that matches a request serves it. */
 export const coreOperations: Readonly<Record<CoreOperationId, Operation>> = core;
 
 /** The routes that need IO, which the server handles itself. They are matched first. */
-export const serverOperations: Readonly<Record<ServerOperationId, Operation>> = serverHandledOperations;
+export const serverOperations: Readonly<Record<ServerOperationId, Operation>> = server;
 
 export const operations: Readonly<Record<CoreOperationId | ServerOperationId, Operation>> = { ...serverOperations, ...core };

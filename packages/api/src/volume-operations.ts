@@ -7,8 +7,8 @@ export const volumeOperationRequestSchema = object(
   {
     kind,
     target: string("The ID of an app, pod or job, the full name of a named volume, or the ID of a volume or its beginning."),
-    to: string("For a move or a restore: the host name or ID of the agent. By default, Marathon chooses one.").optional(),
-    from: string("For a restore: whose backup to use, in the form of `target`. The default is `target`.").optional(),
+    to: string("For a move, a restore or an import: the machine name, host name or ID of the agent. By default, Marathon chooses one.").optional(),
+    from: string("For a restore: whose backup to use, in the form of `target`. The default is `target`. An unused volume that is named by its ID is copied directly.").optional(),
     at: timestamp("For a restore: use the latest backup at or before this time.").optional(),
     backup: string("For a restore: the ID of the backup, or its beginning.").optional(),
   },
@@ -22,8 +22,8 @@ export const volumeOperationSchema = object(
     target: string("The app, pod, job or named volume."),
     volumeIds: array(string("An ID."), "The volumes that are read or replaced."),
     stops: array(string("An ID."), "The apps, pods and jobs that stop and start again."),
-    from: string("The host name of the agent that has the volumes at the start.").optional(),
-    to: string("The host name of the agent that gets the new volumes.").optional(),
+    from: string("The machine that has the volumes at the start.").optional(),
+    to: string("The machine that gets the new volumes.").optional(),
     step: enumOf(
       ["planned", "waiting", "reserving", "copying", "stopping", "finishing", "starting", "done", "failed", "cancelled"],
       "The progress. `planned` is the result of a dry run. An export or import accepts the request for its content from `copying` on.",

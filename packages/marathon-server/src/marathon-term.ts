@@ -54,6 +54,8 @@ import { MissingAgentsWatch } from "./mesos/missing-agents-watch.ts";
 import { NoticeReporter } from "./mesos/notice-reporter.ts";
 import { UsageCollector } from "./mesos/usage-collector.ts";
 import { ServiceFeed } from "./services/service-feed.ts";
+import { reserveOnMaster } from "./volumes/reserve-on-master.ts";
+import { TransferDriver } from "./volumes/transfer-driver.ts";
 
 /**
  * The interval at which Marathon checks whether the system clock has been changed. That is frequent enough, because job schedules
@@ -95,6 +97,7 @@ export class MarathonTerm implements Term {
   readonly #certificates: CertificateManager;
   readonly #missingAgents: MissingAgentsWatch;
   readonly #usageCollector: UsageCollector;
+  readonly #transfers: TransferDriver;
   readonly #notices: NoticeReporter;
   readonly #runner: CoreRunner<MarathonEvent>;
   readonly #parts: MarathonTermParts;
@@ -160,6 +163,13 @@ export class MarathonTerm implements Term {
       frameworkId: () => this.#core.state.frameworkId,
       feed: (event) => this.#feed(event),
     });
+    this.#transfers = new TransferDriver({
+      agentAddress,
+      authorization,
+      repository: () => this.#backups.repository(),
+      feed: (event) => this.#feed(event),
+      warn: (message) => log.warn(message),
+    });
     this.#notices = new NoticeReporter({
       masterUrl: () => this.#client.masterUrl,
       frameworkId: () => this.#core.state.frameworkId,
@@ -183,6 +193,7 @@ export class MarathonTerm implements Term {
       authorization,
       authenticator: parts.authenticator,
       certificates: this.#certificates,
+      transfers: this.#transfers,
       audit: parts.audit,
       artifacts,
     });
@@ -230,6 +241,7 @@ export class MarathonTerm implements Term {
     this.#artifacts?.stop();
     this.#missingAgents.stop();
     this.#usageCollector.stop();
+    this.#transfers.close();
     this.#notices.stop();
     this.#client.close();
     this.#outage.clear();
@@ -290,6 +302,14 @@ export class MarathonTerm implements Term {
         probe: (probe) => void this.#probe(probe),
         listReservations: () => void this.#listReservations(),
         measureUsage: ({ agentIds }) => this.#usageCollector.measure(agentIds),
+        startTransfer: ({ operationId, order }) => this.#transfers.start(operationId, order),
+        endTransfer: (transfer) => void this.#transfers.end(transfer),
+        reserveOnMaster: ({ calls }) => {
+          const authorization = options.masterCredential && basicAuthorization(options.masterCredential);
+          reserveOnMaster(client.masterUrl, authorization, calls).catch((error: unknown) =>
+            options.log.warn(`Cannot reserve the new volumes of a volume operation: ${(error as Error).message}`),
+          );
+        },
         abdicate: onAbdicated,
         exit: ({ message, code }) => onExit(message, code),
       },

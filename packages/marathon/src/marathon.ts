@@ -46,6 +46,8 @@ import type { MarathonState } from "./state/marathon-state.ts";
 import { storeKeys } from "./store-keys.ts";
 import { readStoredRecords, type StoredRecords } from "./stored-records.ts";
 import { log, setTimer, Turn } from "./turn.ts";
+import { confirmListed, reserveFromOffers } from "./volume-operations/reserve-volumes.ts";
+import { onTransferReported } from "./volume-operations/run-operations.ts";
 import { onReservationsListed, pollReservations } from "./volumes/poll-reservations.ts";
 
 /** Marathon as a state machine. It keeps applications running through the Mesos v1 scheduler API. */
@@ -98,7 +100,8 @@ type StartedEvent = Extract<MarathonEvent, { readonly kind: "started" }>;
 function handle(turn: Turn, event: Exclude<MarathonEvent, StartedEvent>, changes: ChangeState): void {
   switch (event.kind) {
     case "schedulerEvent":
-      return onSchedulerEvent(turn, event.event);
+      onSchedulerEvent(turn, event.event);
+      return event.event.offers && reserveFromOffers(turn, event.event.offers.offers ?? []);
     case "schedulerDisconnected":
       return onDisconnected(turn);
     case "schedulerCallFailed":
@@ -111,6 +114,7 @@ function handle(turn: Turn, event: Exclude<MarathonEvent, StartedEvent>, changes
       return onProbeFinished(turn, event.probeId, event.result);
     case "reservationsListed":
       onReservationsListed(turn, event.agents);
+      confirmListed(turn, event.agents);
       return resumeAfterAgentList(changes, turn);
     case "missingAgentsListed":
       turn.state.missing = {
@@ -119,6 +123,8 @@ function handle(turn: Turn, event: Exclude<MarathonEvent, StartedEvent>, changes
       };
       turn.state.instances.setMissingAgents(new Set(turn.state.missing.sinceMs.keys()));
       return turn.publish("missing_agents_changed", { missing: event.agents.length });
+    case "transferReported":
+      return onTransferReported(turn, event);
     case "usageMeasured":
       return recordUsage(turn, event);
     case "clockSet":
@@ -257,6 +263,9 @@ function onTimer(turn: Turn, timer: MarathonTimer, changes: ChangeState): void {
       return; // The offers are matched at the end of the step.
     case "moveCheck":
       return; // Moves are advanced after every event.
+    case "volumeOperationCheck":
+      turn.state.volumeOperations.isDue = true;
+      return;
     case "launchTokens":
       return refreshLaunchTokens(turn);
     case "autoscaleRound":

@@ -1,13 +1,14 @@
 import type { Amounts, Certificate, RemovalPause } from "@mesolite/api";
 import type { ServiceWatcher, ServiceWatchEvent, WatchReport } from "@mesolite/api";
-import type { CommonEffect } from "@mesolite/base";
+import type { CommonEffect, TransferStatus } from "@mesolite/base";
 import type { Acls } from "@mesolite/http-api";
-import type { FrameworkInfo, Resource, scheduler } from "@mesolite/wire";
+import type { FrameworkInfo, master, Resource, scheduler } from "@mesolite/wire";
 import type { MarathonConfig } from "./config.ts";
 import type { PublishedEvent } from "./events/event-types.ts";
 import type { AcmeChange } from "./model/acme-records.ts";
 import type { AgentCheckedEvent, CheckAgentEffect, DrainFacts } from "./model/agent-check.ts";
 import type { AgentInfo } from "./model/instance.ts";
+import type { TransferOrder } from "./model/volume-operation.ts";
 
 /** The input events of the Marathon core. */
 export type MarathonEvent =
@@ -33,6 +34,7 @@ export type MarathonEvent =
       readonly removalPause?: RemovalPause | undefined;
     }
   | UsageMeasuredEvent
+  | TransferReportedEvent
   | { readonly kind: "probeFinished"; readonly probeId: string; readonly result: ProbeResult }
   /**
    * The wall clock is `aheadMs` ahead of the core's monotonic clock, because the system time was changed or the machine was
@@ -52,6 +54,14 @@ export type MarathonEvent =
   | { readonly kind: "watchClosed"; readonly watcherId: string }
   | { readonly kind: "watchReported"; readonly watcherId: string; readonly report: WatchReport }
   | { readonly kind: "timer"; readonly timer: MarathonTimer };
+
+/** The progress or the result of `startTransfer`. */
+export interface TransferReportedEvent {
+  readonly kind: "transferReported";
+  readonly operationId: string;
+  readonly transferId: string;
+  readonly status: TransferStatus;
+}
 
 /** A watcher chooses its ID when it starts, and keeps it across reconnects and failovers. */
 export type IdentifiedWatcher = ServiceWatcher & { readonly id: string };
@@ -148,6 +158,8 @@ export type MarathonTimer =
   | { readonly kind: "steadyCheck"; readonly appId: string }
   /** A move may be able to continue, or has reached its timeout. */
   | { readonly kind: "moveCheck" }
+  /** A volume operation may retry, or has reached a timeout. */
+  | { readonly kind: "volumeOperationCheck" }
   /** A deployment has reached its deadline. */
   | { readonly kind: "deploymentOverdue"; readonly deploymentId: string }
   /** The canaries of an app have run for their `pauseSeconds`. */
@@ -191,6 +203,12 @@ export type MarathonEffect =
   | { readonly kind: "listReservations" }
   /** Requests the usage of Marathon's containers from agents. The driver responds with one `usageMeasured` for each agent. */
   | { readonly kind: "measureUsage"; readonly agentIds: readonly string[] }
+  /** Starts a transfer on an agent, or resumes watching it. The driver sends `transferReported` until it is done or has failed. */
+  | { readonly kind: "startTransfer"; readonly operationId: string; readonly order: TransferOrder }
+  /** Stops a transfer if it is still running. */
+  | { readonly kind: "endTransfer"; readonly id: string; readonly agentId: string }
+  /** Sends operator calls in order, until one fails. The result shows in offers and in the list of reservations. */
+  | { readonly kind: "reserveOnMaster"; readonly calls: readonly master.Call[] }
   /** Gives up leadership after DELETE /v2/leader. The driver stops this core once the replies are written. */
   | { readonly kind: "abdicate" }
   /** A fatal error. `code` is one of Apache Marathon's exit codes. */

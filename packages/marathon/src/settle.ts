@@ -18,6 +18,7 @@ import { markServiceChanged } from "./state/service-state.ts";
 import { specOf } from "./state/spec-of.ts";
 import { setTimer, type Turn } from "./turn.ts";
 import { recordIfSteady } from "./versions/version-health.ts";
+import { advanceVolumeOperations } from "./volume-operations/run-operations.ts";
 import { preferRetained } from "./volumes/reuse-retained.ts";
 
 /**
@@ -41,6 +42,7 @@ export function settle(turn: Turn): void {
 }
 
 function settleApps(turn: Turn): void {
+  advanceVolumeOperations(turn);
   for (let round = 0; turn.touchedApps.size > 0; round++) {
     assert(round < maxRounds, `app state did not converge: ${[...turn.touchedApps].join(", ")}`);
     settleRuns(turn);
@@ -63,6 +65,7 @@ function settleApps(turn: Turn): void {
       recordIfSteady(turn, appId);
       markServiceChanged(turn.state.services, appId);
     }
+    advanceVolumeOperations(turn);
   }
 }
 

@@ -24,6 +24,7 @@ import { decodePath, type HttpAuthenticator, type PendingReplies, type ReadNodes
 import { reportWatch, type WatchRouteParts, watchServices } from "../services/watch-routes.ts";
 import { listScrapeTargets } from "../usage/scrape-target-route.ts";
 import { UsageRoutes } from "../usage/usage-routes.ts";
+import { type ContentRouteParts, streamContent } from "../volumes/stream-content.ts";
 import { agentHandlers } from "./agent-routes.ts";
 import { artifactHandlers } from "../artifacts/artifact-routes.ts";
 import type { ArtifactStore } from "../artifacts/artifact-store.ts";
@@ -44,7 +45,7 @@ import type { MarathonOptions } from "../marathon-options.ts";
 import { isMetronomePath, withContentLength } from "./with-content-length.ts";
 import { errorResponse, errorPage } from "./error-response.ts";
 
-export interface MarathonHttpParts extends CertificateRouteParts, WatchRouteParts {
+export interface MarathonHttpParts extends CertificateRouteParts, ContentRouteParts, WatchRouteParts {
   readonly options: MarathonOptions;
   readonly state: () => MarathonState;
   readonly nowMs: () => number;
@@ -143,6 +144,8 @@ export function marathonHttp(parts: MarathonHttpParts): RequestListener {
     putArtifact: artifacts.upload,
     getArtifact: artifacts.show,
     deleteArtifact: artifacts.remove,
+    getVolumeContent: (request) => streamContent(parts, request, caller(request)),
+    putVolumeContent: (request) => streamContent(parts, request, caller(request)),
     getAgentFiles: files,
     getAgentStatistics: statistics,
     getUsage: (request) => usage.current(request),

@@ -47,6 +47,8 @@ import { deleteSecret, listSecrets, putSecret, sealBody } from "./secrets.ts";
 import { getService, listServices, listServiceWatchers } from "./services.ts";
 import { deleteAppTask, deleteAppTasks, deleteTasks, listTasks } from "./tasks.ts";
 import { rollBackOneApp, rollBackOnePod } from "./versions.ts";
+import { listVolumeBackups } from "./volume-backups.ts";
+import { deleteVolumeOperation, getVolumeOperation, listVolumeOperations, postVolumeOperations } from "./volume-operations.ts";
 import { deleteVolume, listVolumes } from "./volumes.ts";
 
 type Handler =
@@ -188,6 +190,11 @@ const handlers: Readonly<Record<CoreOperationId, Handler>> = {
   getHistory: { read: getHistory },
   listVolumes: { read: listVolumes },
   deleteVolume,
+  listVolumeOperations: { read: listVolumeOperations },
+  startVolumeOperations: postVolumeOperations,
+  getVolumeOperation: { read: getVolumeOperation },
+  cancelVolumeOperation: { write: deleteVolumeOperation },
+  listVolumeBackups: { read: listVolumeBackups },
   listEvacuations: { read: listEvacuations },
   getEvacuation: { read: getEvacuation },
   putEvacuation,

@@ -60,7 +60,7 @@ export interface VolumeOperationRecord extends Pick<
   readonly principal?: string | undefined;
   readonly sets: readonly VolumeSet[];
   /** The agent of the new volumes. Without it, Marathon chooses one. */
-  readonly to?: Pick<AgentInfo, "agentId" | "host"> | undefined;
+  readonly to?: AgentInfo | undefined;
   readonly waitsForCapacity?: boolean | undefined;
   /** The ID in the labels of the resources that are held for the users of named volumes. */
   readonly holdId?: string | undefined;
@@ -88,6 +88,13 @@ export function partialCopiesOf({ step, sets, finishedAtMs }: VolumeOperationRec
   return step === "starting" || finishedAtMs !== undefined ? [] : sets.flatMap(({ next }) => next ?? []);
 }
 
-export function destinationOf({ sets, to }: VolumeOperationRecord): VolumeOperationRecord["to"] {
-  return sets[0]?.next?.agent ?? to;
+/** Returns the name by which users know an agent. In a cluster from `mesolite init`, its host is only an IP address. */
+export function machineOf({ attributes, host }: AgentInfo): string {
+  const machine = attributes.find(({ name }) => name === "machine");
+  return machine?.text?.value ?? machine?.scalar?.value.toString() ?? host;
+}
+
+export function destinationOf({ sets, to }: VolumeOperationRecord): string | undefined {
+  const agent = sets[0]?.next?.agent ?? to;
+  return agent && machineOf(agent);
 }

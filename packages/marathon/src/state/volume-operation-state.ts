@@ -15,6 +15,8 @@ export class VolumeOperations {
   readonly mismatches = new Map<string, Map<string, readonly Mismatch[]>>();
   /** Whether all operations must be advanced in this step, and not only those whose users have changed. */
   isDue = true;
+  /** Whether this leader has taken over the stored transfers. It needs the master to find their agents. */
+  hasResumed = false;
   nextSequence = 1;
   /** The IDs of the active operations, by the keys of `keysOf`. */
   readonly #index = new Map<string, Set<string>>();

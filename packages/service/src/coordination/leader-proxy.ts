@@ -117,7 +117,8 @@ export class LeaderProxy {
     }
     const hasBody = incoming.method !== "GET" && incoming.method !== "HEAD";
     const isArtifact = hasBody && /^(\/classic)?\/v2\/artifacts\b/.test(url);
-    if (isArtifact) allowEndlessBody(incoming); // The leader aborts an upload that stalls.
+    const isVolume = /^(\/classic)?\/v2\/volume-operations\/[^/]+\/content\b/.test(url);
+    if (isArtifact || isVolume) allowEndlessBody(incoming); // The leader aborts an upload that stalls.
     const dispatcher = await this.#agentFor(isEncrypted);
     const upstream = await dispatcher.request({
       origin,
@@ -126,6 +127,8 @@ export class LeaderProxy {
       headers: this.#headersFor(incoming, leader, via),
       body: hasBody ? incoming : null,
       ...(isArtifact && { headersTimeout: artifactTimeoutMs, signal: this.#whileLeading(leader, response) }),
+      // The agent may be silent for minutes while it prepares a consistent copy. The leader has the timeouts.
+      ...(isVolume && { headersTimeout: 0, bodyTimeout: 0, signal: this.#whileLeading(leader, response) }),
       ...(isStream ? { bodyTimeout: 0 } : {}),
     });
     const headers = Object.entries(upstream.headers).filter(([name, value]) => value !== undefined && !hopByHop.has(name));

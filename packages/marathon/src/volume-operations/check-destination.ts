@@ -1,0 +1,60 @@
+/** The conditions for an agent to get the volumes, other than its free resources. */
+import { constraintMismatches } from "../matching/match-offer.ts";
+import { type PlacedInstance, placedInstances } from "../matching/placed-instances.ts";
+import type { AgentInfo } from "../model/instance.ts";
+import type { Mismatch } from "../model/mismatch.ts";
+import { machineOf, type VolumeOperationRecord } from "../model/volume-operation.ts";
+import { mobilityOf } from "../relocation/mobility.ts";
+import type { App } from "../runspec/app/app.ts";
+import { portablePathsLabel } from "../runspec/app/host-data.ts";
+import { hasNamedVolumes } from "../runspec/app/named-mounts.ts";
+import type { MarathonState } from "../state/marathon-state.ts";
+import { isAgentDown, keyOf, usersOf } from "./volume-sets.ts";
+
+export function homeOf({ sets }: VolumeOperationRecord): AgentInfo | undefined {
+  return sets.find(({ current }) => current)?.current?.agent;
+}
+
+/** Returns the instances that constraints are evaluated against: those that the operation leaves where they are. */
+export function remainingOf(state: MarathonState, { sets }: VolumeOperationRecord, spec: App): PlacedInstance[] {
+  if (hasNamedVolumes(spec) || spec.constraints.length === 0) return [];
+  return placedInstances(state, spec).filter(({ id }) => !sets.some((set) => keyOf(set) === id));
+}
+
+export function destinationProblem(state: MarathonState, record: VolumeOperationRecord, agent: AgentInfo): string | undefined {
+  if (state.evacuations.has(agent.agentId)) return `${machineOf(agent)} is being drained`;
+  if (isAgentDown(state, agent.agentId)) return `${machineOf(agent)} is not reachable`;
+  if (agent.agentId === homeOf(record)?.agentId) return undefined;
+  for (const { id, spec } of usersOf(state, record.sets)) {
+    const [mismatch] = constraintMismatches(spec, agent, remainingOf(state, record, spec), state.homeRegion);
+    if (mismatch) return `${id} cannot run on ${machineOf(agent)}: ${unfitText(mismatch)}`;
+  }
+  return undefined;
+}
+
+/** Host data stays behind only with the consent of a drain, or in a restore after its machine was lost. */
+export function hostDataProblem(state: MarathonState, record: VolumeOperationRecord): string | undefined {
+  const home = homeOf(record);
+  if (!home || home.agentId === record.to?.agentId || state.evacuations.get(home.agentId)?.leaveData) return undefined;
+  if (record.kind !== "move" && (isAgentDown(state, home.agentId) || !state.agents.byId.has(home.agentId))) return undefined;
+  for (const { id, spec } of record.stops.length > 0 ? usersOf(state, record.sets) : []) {
+    const paths = mobilityOf(spec).hostData.join(",");
+    if (paths === "") continue;
+    const remedy = `\`mesolite drain ${machineOf(home)} --move-volumes --leave-data\`, or give it the label ${portablePathsLabel}=${paths}`;
+    return `${id} also writes to ${paths} on ${machineOf(home)}, which cannot move. To leave that data behind, run ${remedy}`;
+  }
+  return undefined;
+}
+
+export function unfitText(mismatch: Mismatch): string {
+  if (mismatch.reason === "UnfulfilledConstraint")
+    return mismatch.needsDocker ? "it cannot run images" : `constraint ${mismatch.constraint.join(" ")} is not met`;
+  if (mismatch.reason === "InsufficientPorts" && mismatch.missing.length > 0) return `port ${mismatch.missing[0]} is not free`;
+  if ("available" in mismatch) {
+    const resource = mismatch.reason.replace("Insufficient", "").replace("Network", "").toLowerCase();
+    return `not enough ${resource} (needs ${mismatch.wanted}, offered ${mismatch.available})`;
+  }
+  if (mismatch.reason === "AgentMaintenance") return "isDiskFull" in mismatch ? "its disk is full" : "it is in maintenance";
+  if (mismatch.reason === "DeclinedScarceResources") return "it is set aside for apps that request GPUs";
+  return mismatch.reason === "UnfulfilledRole" ? "its free resources are reserved" : "its release does not support volumes";
+}

@@ -1,0 +1,206 @@
+import type { VolumeOperationRequest } from "@mesolite/api";
+import { err, ok, type Result } from "@mesolite/base";
+import { type AgentInfo, hasLiveTask } from "../model/instance.ts";
+import { machineOf, isReplacing, type VolumeOperationRecord } from "../model/volume-operation.ts";
+import { type Caller, forbidden, viewOf } from "../permissions/permissions.ts";
+import type { Refusal } from "../refusal.ts";
+import { absoluteId, checkAppId, segmentsOf } from "../runspec/path-id.ts";
+import { msOfTimestamp } from "../runspec/timestamp.ts";
+import type { MarathonState } from "../state/marathon-state.ts";
+import { connectedVolumes } from "../state/volume-users.ts";
+import type { ReadContext } from "../turn.ts";
+import { repositoryProblem } from "../volume-backups/plan-backup.ts";
+import { destinationProblem, hostDataProblem } from "./check-destination.ts";
+import { conflict, isUnsaved, membersOf, originalOf, planSources, type SourceContext, unreadableBecause, volumeText } from "./plan-sources.ts";
+import { type Selection, selectVolumes, type Target } from "./select-volumes.ts";
+import { companionsOf, connectedNames, isAgentDown, isBeingCreated, keyOf, plannedNamedSet, usersOf } from "./volume-sets.ts";
+
+export interface OperationOptions {
+  /** Without a caller, Marathon itself is the requester, and needs no permission. */
+  readonly caller?: Caller | undefined;
+  readonly isScheduled?: boolean | undefined;
+  /** Whether to wait indefinitely for an agent that fits. */
+  readonly waitsForCapacity?: boolean | undefined;
+}
+
+/** Every active operation is checked once a second. The lower limit leaves room for the other teams. */
+const maxActive = 1_000;
+const maxActivePerGroup = 250;
+
+type Plan = Pick<VolumeOperationRecord, "sets" | "backup" | "to">;
+
+/** Returns the operations that a request describes, without IDs and without starting them. */
+export function planVolumeOperations(
+  { state, nowMs, isDryRun }: ReadContext,
+  request: VolumeOperationRequest,
+  { caller, isScheduled, waitsForCapacity }: OperationOptions = {},
+): Result<readonly VolumeOperationRecord[], Refusal> {
+  const { kind } = request;
+  const problem = requestProblem(request);
+  if (problem !== undefined) return err({ kind: "unprocessable", message: problem });
+  // A caller who may change an app can read its data anyway. The permission to view it is not enough.
+  const denial = (id: string): Refusal | undefined => caller && forbidden(state, caller, "update_apps", id);
+  const canRead = (id: string): boolean => !denial(id);
+  const context: SourceContext = { state, request, canRead, original: originalOf(state, request, canRead) };
+  const target = targetOf(context, caller);
+  if (!target.ok) return target;
+  const groups = groupsOf(context, target.value, denial);
+  if (!groups.ok) return groups;
+  const agent = request.to === undefined ? undefined : findAgent(state, request.to);
+  // Only a real request waits for a fresh list of the agents.
+  if (request.to !== undefined && !agent && !isDryRun)
+    return err({ kind: "notFound", code: "agentNotFound", message: `No registered agent has the name or ID '${request.to}'` });
+  const to = agent ?? (request.to === undefined ? undefined : { agentId: "", host: request.to, attributes: [] });
+  const records: VolumeOperationRecord[] = [];
+  for (const group of groups.value) {
+    const others = companionsOf(state, group.map(({ set }) => set));
+    const all = [...group, ...others.map((set) => ({ set, parts: [] }))];
+    const home = all.find(({ set }) => set.current)?.set.current?.agent;
+    if (kind === "move" && to && to.agentId === home?.agentId) continue;
+    const plan = isReplacing(request) ? planReplacing(context, all, home, to) : planReading(context, all);
+    if (!plan.ok) return plan;
+    const { sets } = plan.value;
+    const users = isReplacing(request) ? usersOf(state, sets) : [];
+    const refusal = [...sets.map(({ owner }) => owner), ...users.map(({ spec }) => spec.id)].map(denial).find(Boolean);
+    if (refusal) return err(refusal);
+    const batch = state.volumeOperations.nextSequence;
+    const record: VolumeOperationRecord = {
+      ...plan.value,
+      id: "",
+      kind,
+      target: target.value.name,
+      volumeIds: sets.flatMap(({ parts }) => parts.flatMap(({ uuid }) => uuid ?? [])),
+      stops: users.map(({ id }) => id),
+      from: home && machineOf(home),
+      step: "planned",
+      isScheduled,
+      waitsForCapacity,
+      principal: caller?.principal,
+      sequence: batch + records.length,
+      batch,
+      passes: 0,
+      failures: 0,
+      startedAtMs: nowMs,
+      sinceMs: nowMs,
+    };
+    const obstacle = busyText(state, record) ?? hostDataProblem(state, record) ?? (agent && destinationProblem(state, record, agent));
+    if (obstacle !== undefined) return conflict(obstacle);
+    records.push(record);
+  }
+  return records.length > 0 ? ok(records) : conflict(`The volumes of ${target.value.name} are already on ${request.to}`);
+}
+
+function requestProblem(request: VolumeOperationRequest): string | undefined {
+  const { kind, to, at, backup } = request;
+  const tooLong = (["target", "to", "from", "at", "backup"] as const).find((name) => (request[name]?.length ?? 0) > 1_024);
+  if (tooLong) return `'${tooLong}' must not exceed 1024 characters`;
+  if (to !== undefined && !isReplacing(request)) return "'to' applies only to a move, a restore or an import";
+  const misplaced = (["from", "at", "backup"] as const).find((name) => request[name] !== undefined);
+  if (misplaced && kind !== "restore") return `'${misplaced}' applies only to a restore`;
+  if (at !== undefined && backup !== undefined) return "Set either 'at' or 'backup', but not both";
+  return at !== undefined && msOfTimestamp(at) === undefined ? `'${at}' is not a valid time, such as 2026-01-31T08:00:00Z` : undefined;
+}
+
+/** A copy can also create a named volume that no definition mounts yet, so that its first user already finds the data. */
+function targetOf({ state, request, original }: SourceContext, caller: Caller | undefined): Result<Target, Refusal> {
+  const found = selectVolumes(state, request.target, caller ? viewOf(state, caller) : () => true);
+  const name = absoluteId(request.target);
+  if (found.ok || !original || name !== request.target || !checkAppId(name).ok || name.length > maxNameLength) return found;
+  if (state.volumes.named.has(name) || topGroupOf(name) !== topGroupOf(original.set.owner)) return found;
+  const set = plannedNamedSet(name, original.set.role);
+  return ok({ name, isVolumeId: false, selections: [{ set, parts: set.parts }] });
+}
+
+/** The name of a volume's directory contains the volume's name twice, and a UUID. */
+const maxNameLength = 100;
+
+function topGroupOf(id: string): string {
+  return segmentsOf(id).slice(0, -1)[0] ?? "";
+}
+
+/** Splits the selected volumes into the groups that must stay together. */
+function groupsOf(
+  { state, request: { kind }, original }: SourceContext,
+  { name, selections }: Target,
+  denial: (id: string) => Refusal | undefined,
+): Result<readonly (readonly Selection[])[], Refusal> {
+  const refusal = selections.map(({ set }) => denial(set.owner)).find(Boolean);
+  if (refusal) return err(refusal);
+  const usable = selections.filter(({ set, parts }) => parts.length > 0 && (set.current || kind === "restore" || kind === "import"));
+  if (!usable[0]) return conflict(`The volumes of ${name} have not been created yet`);
+  const parts = usable.flatMap((selection) => selection.parts);
+  if ((kind === "export" || kind === "import") && parts.length > 1)
+    return conflict(`${name} has ${parts.length} volumes, and a tar file holds one. Name one by its ID, which \`mesolite volumes\` shows`);
+  const groups = new Map<string, Selection[]>();
+  for (const selection of usable) {
+    const key = connectedVolumes(state, connectedNames(state, selection.set)).names.toSorted()[0] ?? keyOf(selection.set);
+    if (!groups.get(key)?.push(selection)) groups.set(key, [selection]);
+  }
+  if (original && usable.filter(({ set }) => !set.isNamed).length > 1)
+    return conflict(`${name} has several instances. Name the volume to fill by its ID, which \`mesolite volumes\` shows`);
+  const { active } = state.volumeOperations;
+  const top = topGroupOf(usable[0].set.owner);
+  const own = [...active.values()].filter(({ sets }) => topGroupOf(sets[0]?.owner ?? "") === top).length;
+  if (active.size + groups.size > maxActive || own + groups.size > maxActivePerGroup) {
+    const limits = `At most ${maxActivePerGroup} volume operations per top-level group, and ${maxActive} in total, can be in progress`;
+    return conflict(`${limits}. Retry later, or name single volumes`);
+  }
+  return ok([...groups.values()]);
+}
+
+function findAgent({ agents, missing }: MarathonState, text: string): AgentInfo | undefined {
+  const named = [...agents.byId.values()].filter(({ agent }) => [agent.agentId, agent.host, machineOf(agent)].includes(text));
+  return (named.find(({ agent }) => !missing.sinceMs.has(agent.agentId)) ?? named[0])?.agent;
+}
+
+/** A restore or an import stays on the volumes' agent if it can, because the connected volumes then need not be copied. */
+function planReplacing(
+  context: SourceContext,
+  all: readonly Selection[],
+  home: AgentInfo | undefined,
+  requested: Plan["to"],
+): Result<Plan, Refusal> {
+  const { state, request, original } = context;
+  const isAbsent = home !== undefined && isAgentAbsent(state, home.agentId);
+  const canStay = request.kind !== "move" && !isAbsent && !state.evacuations.has(home?.agentId ?? "");
+  const isUnused = usersOf(state, all.map(({ set }) => set)).length === 0;
+  const to = requested ?? (canStay ? (home ?? (isUnused ? original?.set.current?.agent : undefined)) : undefined);
+  const replaced = to && to.agentId === home?.agentId ? all.filter(({ parts }) => parts.length > 0) : all;
+  const plan = planSources(context, replaced, isAbsent);
+  return plan.ok ? ok({ ...plan.value, to }) : plan;
+}
+
+function isAgentAbsent(state: MarathonState, agentId: string): boolean {
+  if (isAgentDown(state, agentId) || state.volumes.reports.ofAgent(agentId) === "gone") return true;
+  return !state.agents.byId.has(agentId) && !state.instances.onAgent(agentId).some(hasLiveTask);
+}
+
+/** A backup includes the connected volumes, so that they can be restored to the same moment. */
+function planReading({ state, request, canRead }: SourceContext, all: readonly Selection[]): Result<Plan, Refusal> {
+  const isBackup = request.kind === "backup";
+  const problem = isBackup ? repositoryProblem(state) : undefined;
+  if (problem !== undefined) return err({ kind: "conflict", code: "featureDisabled", message: problem });
+  const agentId = all[0]?.set.current?.agent.agentId;
+  const included = new Set<unknown>();
+  for (const member of membersOf(all)) {
+    const { set, part, isSelected } = member;
+    const reason = set.current?.agent.agentId === agentId ? unreadableBecause(state, member) : "it is not with the other volumes";
+    if (isSelected && reason !== undefined) return conflict(`Cannot read ${volumeText(member)}, because ${reason}`);
+    const isWanted = isBackup && canRead(set.owner) && !isUnsaved(state, member) && !isBeingCreated(state, set);
+    if (isSelected || (isWanted && reason === undefined)) included.add(part);
+  }
+  const sets = all.map(({ set }) => ({ ...set, parts: set.parts.filter((part) => included.has(part)) }));
+  return ok({ sets: sets.filter(({ parts }) => parts.length > 0) });
+}
+
+/** An operation can wait for one that only reads. After any other, its volumes would be old copies. */
+function busyText(state: MarathonState, { sets, volumeIds }: VolumeOperationRecord): string | undefined {
+  const { volumeOperations } = state;
+  const pending = sets.find((set) => isBeingCreated(state, set) && !isAgentAbsent(state, set.current?.agent.agentId ?? ""));
+  if (pending) return `The volumes of ${pending.owner} are being created. Retry when its task has started`;
+  const other = [
+    ...volumeIds.flatMap((id) => volumeOperations.find("volume", id)),
+    ...sets.flatMap(({ current, isNamed, owner }) => (current ? [] : volumeOperations.find(isNamed ? "name" : "unplaced", owner))),
+  ].find(isReplacing);
+  return other && `The ${other.kind} of ${other.target} is in progress (operation ${other.id}). Wait for it, or cancel it`;
+}

@@ -1,0 +1,206 @@
+/**
+ * Runs the volume operations. A move, a restore and an import have the same steps: reserve new volumes, fill them while the users
+ * run, stop the users, copy the last changes, switch, and start the users. Nothing writes to the old volumes but their users, and
+ * no user gets the new ones before the switch. A failure at any step therefore only has to discard the new volumes.
+ */
+import { unreachable } from "@mesolite/base";
+import { requestKill } from "../instances/kill-service.ts";
+import { scalarNames, wantedAmount } from "../matching/match-offer.ts";
+import type { TransferReportedEvent } from "../messages.ts";
+import { counts, type Instance, isHealthy, isUnreachable } from "../model/instance.ts";
+import { volumesExcept } from "../model/reservation.ts";
+import { machineOf, isReplacing, type VolumeOperationRecord } from "../model/volume-operation.ts";
+import { isRunSpecId } from "../runspec/job/run-spec.ts";
+import { timestampOf } from "../runspec/timestamp.ts";
+import { isKillRequested } from "../state/kill-state.ts";
+import type { MarathonState } from "../state/marathon-state.ts";
+import { setTimer, type Turn } from "../turn.ts";
+import { recordBackup } from "../volume-backups/plan-backup.ts";
+import { destinationProblem } from "./check-destination.ts";
+import { endOperation } from "./end-operation.ts";
+import { nextTransfer, workerOf } from "./next-transfer.ts";
+import { enterStep, putMessage, putOperation } from "./put-operation.ts";
+import { advanceReserving } from "./reserve-volumes.ts";
+import { switchVolumes } from "./switch-volumes.ts";
+import { companionsOf, instanceSet, keyOf, liveUsersOf, namedSet, usersOf } from "./volume-sets.ts";
+
+/** Only timeouts and retries wait for this timer. Everything else continues in the step of its event. */
+const checkIntervalMs = 1_000;
+/** The limit for each of backups and other transfers. More would only compete for the same disk. */
+const maxTransfersPerAgent = 2;
+/** While the users run, the retries outlast the restart of a machine. While they are stopped, every retry is downtime. */
+const retryDelaysMs = [500, 2_000, 5_000, 15_000, 30_000, 60_000, 60_000];
+const finalRetryDelaysMs = [200, 1_000, 3_000];
+/** The users may have to pull an image, and a database may have to replay its log. */
+const startTimeoutMs = 600_000;
+const slowStartMs = 15_000;
+
+/** A transfer continues on its agent during a failover, and the request for it is idempotent. */
+function resumeTransfers({ state: { volumeOperations }, effects }: Turn): void {
+  for (const { id, order } of volumeOperations.active.values())
+    if (order) effects.push({ kind: "startTransfer", operationId: id, order });
+  volumeOperations.hasResumed = true;
+}
+
+/** Called after every event. It does nothing unless an operation or one of its users has changed. */
+export function advanceVolumeOperations(turn: Turn): void {
+  const { volumeOperations: operations, hasRegistered } = turn.state;
+  if (operations.active.size === 0 || !hasRegistered) return;
+  if (!operations.hasResumed) resumeTransfers(turn);
+  for (const appId of [...turn.touchedApps])
+    for (const { id } of operations.find("user", appId)) advance(turn, operations.active.get(id));
+  while (operations.isDue) {
+    operations.isDue = false;
+    const earlier = new Map<string, VolumeOperationRecord>();
+    for (const record of operations.active.values()) {
+      // Replicas restart one after another, but an app that does not start must not keep a later request from repairing it.
+      const isAwaited = (other: VolumeOperationRecord | undefined): boolean =>
+        other !== undefined && (other.step !== "starting" || (record.kind === "move" && other.kind === "move"));
+      const awaited = record.sets.map(({ owner }) => earlier.get(owner)).find(isAwaited);
+      for (const { owner } of record.sets) earlier.set(owner, record);
+      if (awaited && record.step === "waiting") putMessage(turn, record, `Waiting for an earlier ${awaited.kind} of ${awaited.target}`);
+      else advance(turn, record);
+    }
+    setTimer(turn, "volume-operations", turn.nowMs + checkIntervalMs, { kind: "volumeOperationCheck" });
+  }
+}
+
+function advance(turn: Turn, record: VolumeOperationRecord | undefined): void {
+  if (!record) return;
+  const change = record.step === "starting" ? undefined : changeOf(turn.state, record);
+  if (change !== undefined) return endOperation(turn, record, "failed", change);
+  switch (record.step) {
+    case "waiting":
+      return void enterStep(turn, record, isReplacing(record) ? "reserving" : "copying");
+    case "reserving":
+      return advanceReserving(turn, record);
+    case "copying":
+      if (!runTransfers(turn, record)) return;
+      return isReplacing(record) ? prepareStop(turn, record) : endOperation(turn, record, "done");
+    case "stopping":
+      return stopUsers(turn, record);
+    case "finishing":
+      return runTransfers(turn, record) ? finish(turn, record) : undefined;
+    case "starting":
+      return awaitUsers(turn, record);
+    case "planned":
+    case "done":
+    case "failed":
+    case "cancelled":
+      return;
+    default:
+      return unreachable(record.step);
+  }
+}
+
+/** Returns an error message if the volumes are no longer those that the operation was planned for. */
+function changeOf(state: MarathonState, record: VolumeOperationRecord): string | undefined {
+  for (const set of record.sets) {
+    const now = (set.isNamed ? namedSet(state, set.owner) : instanceSet(state, keyOf(set)))?.current?.volumes ?? [];
+    const planned = set.current?.volumes ?? [];
+    if (volumesExcept(planned, now).length > 0) return `A volume of ${set.owner} was deleted meanwhile`;
+    if (isReplacing(record) && volumesExcept(now, planned).length > 0) return `${set.owner} got another volume meanwhile. Try again`;
+  }
+  return undefined;
+}
+
+/** @returns whether the step has completed all its transfers */
+function runTransfers(turn: Turn, record: VolumeOperationRecord): boolean {
+  const { state, nowMs } = turn;
+  const { kind, step, passes } = record;
+  if (record.order || nowMs < (record.retryAtMs ?? 0)) return false;
+  const agentId = workerOf(record);
+  const similar = state.volumeOperations.find("agent", agentId).filter((other) => other.kind === kind);
+  if (step === "copying" && passes === 0 && kind !== "export" && kind !== "import" && similar.length >= maxTransfersPerAgent) {
+    putMessage(turn, record, "Waiting for other transfers on the same agent");
+    return false;
+  }
+  const transfer = nextTransfer(state, record);
+  if (transfer) putOperation(turn, { ...record, message: undefined, order: { id: state.random.uuid(), agentId, transfer } });
+  return !transfer;
+}
+
+export function onTransferReported(turn: Turn, { operationId, transferId, status }: TransferReportedEvent): void {
+  const { state, nowMs } = turn;
+  const record = state.volumeOperations.active.get(operationId);
+  if (record?.order?.id !== transferId) return;
+  if (status.state === "running") return void state.volumeOperations.progress.set(operationId, status);
+  const { transfer } = record.order;
+  const idle = { ...record, order: undefined };
+  if (status.state === "failed") {
+    const message = status.message ?? "The transfer failed";
+    const delayMs = (record.step === "finishing" ? finalRetryDelaysMs : retryDelaysMs)[record.failures];
+    if (!status.isRetryable || delayMs === undefined) return endOperation(turn, record, "failed", message);
+    putOperation(turn, { ...idle, failures: record.failures + 1, retryAtMs: nowMs + delayMs, message: `Retrying after an error: ${message}` });
+    return setTimer(turn, `volume-operations/${operationId}`, nowMs + delayMs, { kind: "volumeOperationCheck" });
+  }
+  if (transfer.kind !== "backup") return void putOperation(turn, { ...idle, passes: record.passes + 1 });
+  const id = status.snapshotId;
+  if (id === undefined) return endOperation(turn, record, "failed", "The agent did not report the ID of the backup");
+  recordBackup(turn, { id, timeMs: nowMs, tags: transfer.tags });
+  endOperation(turn, { ...record, backup: { id, time: timestampOf(nowMs) } }, "done", status.message);
+}
+
+function isLost({ missing }: MarathonState, instance: Instance): boolean {
+  return isUnreachable(instance) || missing.sinceMs.has(instance.agent?.agentId ?? "");
+}
+
+/** Returns an error message if the users could not start with the new volumes, because something has changed during the copy. */
+function switchProblem(state: MarathonState, record: VolumeOperationRecord): string | undefined {
+  const agent = record.sets[0]!.next!.agent;
+  const problem = destinationProblem(state, record, agent);
+  if (problem !== undefined || record.kind !== "move") return problem;
+  const left = companionsOf(state, record.sets).find(({ current }) => current?.agent.agentId !== agent.agentId);
+  if (left) return `The volumes of ${left.owner} must now move too. Try again`;
+  const grown = usersOf(state, record.sets).find(({ id, spec, isJob }) => {
+    const checked = record.checkedAmounts?.[id];
+    return !isJob && spec.instances > 0 && scalarNames.some((name) => wantedAmount(spec, name) > (checked?.[name] ?? 0));
+  });
+  return grown && `${grown.id} now needs more resources than were reserved on ${machineOf(agent)}. Try again`;
+}
+
+/** Job runs are not interrupted, and the apps keep running until the last one has finished. */
+function prepareStop(turn: Turn, record: VolumeOperationRecord): void {
+  const { state } = turn;
+  const problem = switchProblem(state, record);
+  if (problem !== undefined) return endOperation(turn, record, "failed", problem);
+  const run = liveUsersOf(state, record.sets).find((one) => isRunSpecId(one.appId) && !isLost(state, one));
+  if (run) return putMessage(turn, record, `Waiting for the job run ${run.appId} to finish`);
+  enterStep(turn, { ...record, stops: usersOf(state, record.sets).map(({ id }) => id) }, "stopping");
+}
+
+/** The instances keep their goal, so they start again however the operation ends. */
+function stopUsers(turn: Turn, record: VolumeOperationRecord): void {
+  const { state } = turn;
+  const live = liveUsersOf(state, record.sets);
+  const reachable = live.filter((one) => !isLost(state, one));
+  if (reachable.length < live.length && nextTransfer(state, record))
+    return endOperation(turn, record, "failed", `${record.from} is not reachable, so the last changes cannot be copied`);
+  for (const { id } of reachable) if (!isKillRequested(state.kills, id)) requestKill(turn, id);
+  if (reachable.length === 0) enterStep(turn, record, "finishing");
+}
+
+function finish(turn: Turn, record: VolumeOperationRecord): void {
+  const problem = switchProblem(turn.state, record);
+  if (problem === undefined) switchVolumes(turn, record);
+  else endOperation(turn, record, "failed", problem);
+}
+
+/** The data is safe by now. The operation ends when each app serves from it, so that the next replica can follow. */
+function awaitUsers(turn: Turn, record: VolumeOperationRecord): void {
+  const { root, instances } = turn.state;
+  const awaited = record.stops.find((appId) => {
+    const app = root.apps.get(appId);
+    if (!app || app.instances === 0) return false;
+    const isUp = (one: Instance): boolean => isHealthy(one, app.healthChecks.length > 0);
+    const own = record.sets.filter(({ owner, isNamed, current }) => owner === appId && !isNamed && current);
+    if (own.length === 0) return !instances.ofApp(appId).some((one) => counts(one) && isUp(one));
+    return own.flatMap(({ next }) => instances.get(next?.instanceId ?? "") ?? []).some((one) => counts(one) && !isUp(one));
+  });
+  if (awaited === undefined) return endOperation(turn, record, "done");
+  const advice = `\`mesolite explain ${awaited}\` shows why`;
+  const waitedMs = turn.nowMs - Math.max(record.sinceMs, turn.state.startedAtMs);
+  if (waitedMs >= startTimeoutMs)
+    endOperation(turn, record, "failed", `${awaited} has the new volumes, but has not become healthy in 10 minutes. ${advice}`);
+  else if (waitedMs >= slowStartMs) putMessage(turn, record, `${awaited} has the new volumes, but is not healthy yet. ${advice}`);
+}

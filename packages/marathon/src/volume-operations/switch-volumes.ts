@@ -1,0 +1,73 @@
+import { must } from "@mesolite/base";
+import { recordHistory } from "../history/record-history.ts";
+import { putNamed } from "../instances/named-records.ts";
+import { releaseHost } from "../instances/pin-hosts.ts";
+import { decommission, putInstance } from "../instances/update-instance.ts";
+import { putRetained, requestCleanup, retain } from "../instances/volume-records.ts";
+import { hasLiveTask } from "../model/instance.ts";
+import { volumesExcept } from "../model/reservation.ts";
+import { machineOf, type VolumeOperationRecord, type VolumeSet } from "../model/volume-operation.ts";
+import type { RetainedVolumes } from "../state/volume-state.ts";
+import type { Turn } from "../turn.ts";
+import { instanceOfRetained } from "../volumes/reuse-retained.ts";
+import { homeOf } from "./check-destination.ts";
+import { resumeUsers } from "./end-operation.ts";
+import { enterStep } from "./put-operation.ts";
+import { instanceOf, isDropped, keyOf, liveUsersOf } from "./volume-sets.ts";
+
+/** Makes the new volumes the current ones, and retains the old ones. All of this is stored in one commit. */
+export function switchVolumes(turn: Turn, record: VolumeOperationRecord): void {
+  const { state, nowMs } = turn;
+  const { kind, sets, holdId, principal } = record;
+  const from = homeOf(record)?.host;
+  // These tasks are on a lost agent, and are killed if it returns.
+  for (const instance of liveUsersOf(state, sets)) if (!instance.reservation) decommission(turn, instance);
+  for (const set of sets) {
+    const { current } = set;
+    const next = { ...must(set.next, "new volumes"), sinceMs: nowMs };
+    if (set.isNamed) putNamed(turn, { ...next, volumes: [must(next.volumes[0], "named volume")] });
+    else replaceInstance(turn, set, { ...next, reason: "restored", incarnation: 0, stoppedAtMs: nowMs });
+    if (!current) continue;
+    retain(turn, { ...current, sinceMs: nowMs, reason: kind === "move" ? "moved" : "replaced", incarnation: 0, stoppedAtMs: nowMs });
+    requestCleanup(turn, current);
+  }
+  const first = must(sets[0]?.next, "new volumes");
+  if (holdId !== undefined) requestCleanup(turn, { ...first, instanceId: holdId });
+  for (const appId of record.stops) {
+    if (from !== undefined && from !== first.agent.host) releaseHost(turn, appId, from);
+    const facts = kind === "move" ? ({ code: "moved", host: from } as const) : ({ code: "restarted" } as const);
+    recordHistory(turn, appId, { ...facts, principal, detail: switchText(record, machineOf(first.agent)) });
+  }
+  resumeUsers(turn, enterStep(turn, record, "starting"));
+}
+
+function switchText({ kind, backup }: VolumeOperationRecord, host: string): string {
+  if (kind === "move") return `its volumes were moved to ${host}`;
+  if (kind === "import") return `a tar file was imported into a new volume on ${host}`;
+  return `its volumes were restored on ${host} from ${backup ? `the backup of ${backup.time}` : "another volume"}`;
+}
+
+/**
+ * The labels of a reservation name its instance, so the new volumes need a new instance. Volumes without an instance are retained,
+ * and the app's next instance takes them.
+ */
+function replaceInstance(turn: Turn, set: VolumeSet, next: RetainedVolumes): void {
+  const { state, nowMs } = turn;
+  const [old, app, kept] = [instanceOf(state, set), state.root.apps.get(set.owner), state.volumes.retained.get(keyOf(set))];
+  const isOwned = old && app && old.goal !== "Decommissioned";
+  const volumes = isOwned ? next.volumes.filter((_, i) => !isDropped(state, set, set.parts[i]!)) : [];
+  const unowned = volumesExcept(next.volumes, volumes);
+  if (unowned.length > 0) {
+    const { reason, stoppedAtMs, number = old?.number } = kept ?? next;
+    putRetained(turn, { ...next, reason, stoppedAtMs, number, volumes: unowned });
+    turn.touchedApps.add(set.owner);
+  }
+  if (!old) return;
+  const released = { ...old, reservation: undefined };
+  if (hasLiveTask(old)) putInstance(turn, released);
+  decommission(turn, released);
+  if (!isOwned) return;
+  const { goal, number, runSpecVersion, configVersion, createdAtMs, stoppedAtMs } = old;
+  const inherited = { goal, number, runSpecVersion, configVersion, createdAtMs, stoppedAtMs };
+  putInstance(turn, { ...instanceOfRetained(app, { ...next, volumes }, nowMs), ...inherited });
+}

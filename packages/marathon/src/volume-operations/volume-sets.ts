@@ -1,0 +1,142 @@
+/** One view of the volumes of instances, named volumes and retained volumes. */
+import type { VolumeLocation } from "@mesolite/base";
+import { hasLiveTask, type Instance, isUnreachable } from "../model/instance.ts";
+import { confirmedVolumes, persistenceIdOf, volumesExcept } from "../model/reservation.ts";
+import type { BackupSubject } from "../model/volume-backup.ts";
+import type { VolumeCopy, VolumePart, VolumeSet } from "../model/volume-operation.ts";
+import type { App, PersistentVolume } from "../runspec/app/app.ts";
+import { namedMountsOf, sandboxPathOf, volumeNamesOf } from "../runspec/app/named-mounts.ts";
+import { isResident, localVolumesOf } from "../runspec/app/resident.ts";
+import type { MarathonState } from "../state/marathon-state.ts";
+import { type RetainedVolumes, volumesOfInstance } from "../state/volume-state.ts";
+import { connectedVolumes, liveUsersOfVolume, usersOfVolume, type VolumeUser } from "../state/volume-users.ts";
+
+function setOf(state: MarathonState, copy: VolumeCopy, isNamed: boolean): VolumeSet | undefined {
+  const { instanceId, appId, frameworkId, role, sinceMs } = copy;
+  const volumes = volumesExcept(copy.volumes, state.volumes.deletions.get(instanceId)?.volumes);
+  if (!volumes[0]) return undefined;
+  // The machine may have returned under a new agent ID.
+  const agent = { ...copy.agent, agentId: state.volumes.reports.get(volumes[0].uuid)?.agentId ?? copy.agent.agentId };
+  const parts = volumes.map(({ containerPath, uuid, sizeMiB }) => ({ containerPath, uuid, sizeMiB }));
+  return { owner: appId, isNamed, role, current: { instanceId, appId, frameworkId, role, agent, volumes, sinceMs }, parts };
+}
+
+/** Returns the volumes under an instance's ID: those that it uses, and those that are retained. */
+export function instanceSet(state: MarathonState, instanceId: string): VolumeSet | undefined {
+  const [instance, kept] = [state.instances.get(instanceId), state.volumes.retained.get(instanceId)];
+  const owned = instance && volumesOfInstance(instance, 0);
+  const copy = owned ? { ...owned, volumes: [...owned.volumes, ...volumesExcept(kept?.volumes ?? [], owned.volumes)] } : kept;
+  return copy && setOf(state, copy, false);
+}
+
+/** Returns undefined if the volume neither exists nor is mounted by a definition. */
+export function namedSet(state: MarathonState, name: string): VolumeSet | undefined {
+  const record = state.volumes.named.get(name);
+  if (record) return setOf(state, record, true);
+  const user = usersOfVolume(state, name)[0];
+  return user && plannedNamedSet(name, user.spec.role);
+}
+
+export function plannedNamedSet(name: string, role: string): VolumeSet {
+  return { owner: name, isNamed: true, role, parts: [{ containerPath: sandboxPathOf(name) }] };
+}
+
+export function setsOfInstances(state: MarathonState, appId: string): readonly VolumeSet[] {
+  return state.instances.ofApp(appId).flatMap(({ id, reservation }) => (reservation && instanceSet(state, id)) ?? []);
+}
+
+export function keyOf({ isNamed, owner, current }: VolumeSet): string {
+  return isNamed ? owner : (current?.instanceId ?? `new ${owner}`);
+}
+
+/** Returns the other existing volumes that must be on the same agent, because they have common users. */
+export function companionsOf(state: MarathonState, sets: readonly VolumeSet[]): readonly VolumeSet[] {
+  const { names, users } = connectedVolumes(state, sets.flatMap((set) => connectedNames(state, set)));
+  const keys = new Set(sets.map(keyOf));
+  return [
+    ...names.flatMap((name) => namedSet(state, name) ?? []),
+    ...users.flatMap(({ spec }) => (isResident(spec) ? setsOfInstances(state, spec.id) : [])),
+  ].filter((set) => set.current && !keys.has(keyOf(set)));
+}
+
+/** Returns the named volumes that tie a set to other sets. */
+export function connectedNames(state: MarathonState, set: VolumeSet): readonly string[] {
+  return set.isNamed ? [set.owner] : usersOf(state, [set]).flatMap(({ spec }) => volumeNamesOf(spec));
+}
+
+export function instanceOf({ instances }: MarathonState, { isNamed, current }: VolumeSet): Instance | undefined {
+  const instance = isNamed ? undefined : instances.get(current?.instanceId ?? "");
+  return instance?.reservation && instance;
+}
+
+export function usersOf(state: MarathonState, sets: readonly VolumeSet[]): readonly VolumeUser[] {
+  const users = sets.flatMap((set) => {
+    if (set.isNamed) return usersOfVolume(state, set.owner);
+    const spec = !set.current || instanceOf(state, set) ? state.root.apps.get(set.owner) : undefined;
+    return spec ? [{ id: spec.id, isJob: false, spec }] : [];
+  });
+  return [...new Map(users.map((user) => [user.id, user])).values()];
+}
+
+/** Returns the instances whose tasks may have one of the current volumes mounted. */
+export function liveUsersOf(state: MarathonState, sets: readonly VolumeSet[]): readonly Instance[] {
+  const all = sets.flatMap((set) => (set.isNamed ? liveUsersOfVolume(state, set.owner) : (instanceOf(state, set) ?? [])));
+  return [...new Set(all)].filter(hasLiveTask);
+}
+
+/** What one definition says about a volume. In a pod, `containerPath` is the pod's name for the volume. */
+interface Declaration extends Partial<PersistentVolume> {
+  readonly spec: App;
+  readonly containerPath: string;
+}
+
+export function declarationsOf(state: MarathonState, set: VolumeSet, { containerPath }: VolumePart): readonly Declaration[] {
+  if (set.isNamed) {
+    return usersOfVolume(state, set.owner).flatMap(({ spec }) =>
+      namedMountsOf(spec).flatMap((mount) => (mount.name === set.owner ? { ...mount, spec } : [])),
+    );
+  }
+  const spec = state.root.apps.get(set.owner);
+  const volume = localVolumesOf(spec ?? {}).find((one) => one.containerPath === containerPath);
+  return spec && volume ? [{ ...volume.persistent, containerPath, spec }] : [];
+}
+
+/** Whether an instance has this volume only as a leftover of an earlier definition. */
+export function isDropped(state: MarathonState, set: VolumeSet, part: VolumePart): boolean {
+  return instanceOf(state, set)?.reservation?.volumes.every(({ uuid }) => uuid !== part.uuid) ?? false;
+}
+
+/** Whether no task has confirmed yet that the volumes exist. */
+export function isBeingCreated(state: MarathonState, set: VolumeSet): boolean {
+  const volumes = set.current?.volumes ?? [];
+  return instanceOf(state, set)?.reservation?.isConfirmed === false || confirmedVolumes(volumes).length < volumes.length;
+}
+
+export function isOldCopy({ reason }: RetainedVolumes): boolean {
+  return reason === "moved" || reason === "replaced";
+}
+
+export function locationOf({ owner, role }: VolumeSet, { containerPath, uuid = "" }: VolumePart): VolumeLocation {
+  return { role, persistenceId: persistenceIdOf(owner, { containerPath, uuid }) };
+}
+
+/** Returns the ID that a volume keeps across moves and restores. */
+export function originOf({ current }: VolumeSet, { uuid }: VolumePart): string | undefined {
+  return current?.volumes.find((volume) => volume.uuid === uuid)?.originId ?? uuid;
+}
+
+export function subjectOf(state: MarathonState, set: VolumeSet, part: VolumePart): BackupSubject {
+  return {
+    target: set.owner,
+    containerPath: set.isNamed || set.current?.volumes[0]?.name !== undefined ? undefined : part.containerPath,
+    number: (instanceOf(state, set) ?? state.volumes.retained.get(keyOf(set)))?.number,
+    uuid: originOf(set, part) ?? "",
+    sizeMiB: part.sizeMiB,
+    usedMiB: state.volumes.reports.get(part.uuid ?? "")?.usedMiB,
+  };
+}
+
+/** Whether the master is known to have lost contact with an agent. */
+export function isAgentDown({ missing, instances, agents }: MarathonState, agentId: string): boolean {
+  return missing.sinceMs.has(agentId) || (!agents.byId.has(agentId) && instances.onAgent(agentId).some(isUnreachable));
+}
