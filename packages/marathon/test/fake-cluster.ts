@@ -17,6 +17,7 @@ import type {
   ReplyEffect,
   SecretSeal,
   ServiceUpdate,
+  TransferOrder,
   UsageMeasuredEvent,
 } from "../src/index.ts";
 import { defaultConfig, eventJson, handleApi, Marathon, runToCompletion, withSecretValues } from "../src/index.ts";
@@ -78,6 +79,10 @@ export class FakeCluster {
   readonly agents: FakeAgent[];
   readonly tasks = new Map<string, FakeTask>();
   readonly reservations = new FakeReservations();
+  /** The transfers that agents are running, by ID. A test reports their results. */
+  readonly transfers = new Map<string, TransferOrder & { readonly operationId: string }>();
+  /** The roles that are at their quota limit, and are offered only their reservations and ports. */
+  readonly rolesAtQuota = new Set<string>();
   /** If false, SUBSCRIBE calls get no response. */
   hasMaster = true;
   /** The ids of unreachable agents. The master does not offer their resources. */
@@ -383,7 +388,7 @@ export class FakeCluster {
       ports,
     ];
     const reserved = held.filter((resource) => resource.reservations?.length);
-    return [...free, ...this.reservations.free(agent.id, role, reserved)];
+    return [...(this.rolesAtQuota.has(role) ? [ports] : free), ...this.reservations.free(agent.id, role, reserved)];
   }
 
   #perform(effects: readonly MarathonEffect[]): void {
@@ -435,6 +440,14 @@ export class FakeCluster {
           const result = this.measure(agentId);
           if (result) this.#inbox.push({ kind: "usageMeasured", agentId, ...result });
         }
+        return;
+      case "startTransfer":
+        return void this.transfers.set(effect.order.id, { ...effect.order, operationId: effect.operationId });
+      case "endTransfer":
+        return void this.transfers.delete(effect.id);
+      case "reserveOnMaster":
+        for (const { reserve_resources: reserve, create_volumes: create } of effect.calls)
+          this.reservations.apply((reserve ?? create)?.agent_id?.value ?? "", { reserve, create });
         return;
       case "updateServices":
         return this.onServices(effect.update);

@@ -11,11 +11,12 @@ import { withBug } from "./with-bug.mjs";
 
 const [index, maxSeeds] = process.argv.slice(2).map(Number);
 const bug = JSON.parse(readFileSync(new URL("planted-bugs.json", import.meta.url), "utf8"))[index];
-const { runBacklog, runSeeds } = await importSimulator();
+const { runBacklog, runSeeds, runTransfers } = await importSimulator();
 
 const seeds = Array.from({ length: maxSeeds }, (_, index) => index + 1);
 for (const seed of bug.seed === undefined ? seeds : [bug.seed, ...seeds.slice(0, -1)]) {
-  const failure = bug.backlog ? backlogFailure(seed) : runSeeds(seed, 1).failures[0];
+  const run = bug.backlog ? runBacklog : bug.transfers && runTransfers;
+  const failure = run ? failureOf(run, seed) : runSeeds(seed, 1).failures[0];
   if (failure === undefined) continue;
   console.log(failure.split("\n", 1)[0]);
   process.exit(0);
@@ -23,9 +24,9 @@ for (const seed of bug.seed === undefined ? seeds : [bug.seed, ...seeds.slice(0,
 console.log(`not found within ${maxSeeds} seeds: ${bug.name}`);
 process.exitCode = 1;
 
-function backlogFailure(seed) {
+function failureOf(run, seed) {
   try {
-    return void runBacklog(seed);
+    return void run(seed);
   } catch (error) {
     if (error.name !== "Violation") throw error;
     return `seed ${seed}: ${error.message}`;

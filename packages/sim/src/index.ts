@@ -1,6 +1,7 @@
 export { type Batch, mergeBatches, rareCells, runSeeds, summarise } from "./batch.ts";
 export { runBacklog } from "./run-backlog.ts";
 export { runSeed, SeedFailure, type SeedReport } from "./run-seed.ts";
+export { runTransfers } from "./run-transfers.ts";
 export { type Shape, World } from "./world.ts";
 // Building blocks for the SDK's test clusters.
 export { AgentNode } from "./nodes/agent-node.ts";

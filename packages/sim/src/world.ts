@@ -10,6 +10,7 @@ import type { SessionFaults } from "./coordinator/sim-session.ts";
 import { CoverageRecorder } from "./coverage/recorder.ts";
 import { InvariantWatch } from "./invariant-watch.ts";
 import { amounts } from "./invariants/amounts.ts";
+import { CompleteCopies } from "./invariants/complete-copies.ts";
 import { DrainedEndpoints } from "./invariants/drained-endpoints.ts";
 import { KeptVolumes } from "./invariants/kept-volumes.ts";
 import { PlacedImages } from "./invariants/placed-images.ts";
@@ -17,6 +18,7 @@ import { RecordedUsage } from "./invariants/recorded-usage.ts";
 import { reservationsAt, ResidentData } from "./invariants/resident-data.ts";
 import { Evictions } from "./invariants/revocable-resources.ts";
 import { type AgentNode, AgentNode as Machine } from "./nodes/agent-node.ts";
+import { AgentTransfers } from "./nodes/agent-transfers.ts";
 import { ElectedMasters } from "./nodes/elected-masters.ts";
 import { KnownLeaders } from "./nodes/known-leaders.ts";
 import { MarathonBackups } from "./nodes/marathon-backups.ts";
@@ -100,10 +102,12 @@ export class World {
   readonly watch = new InvariantWatch();
   /** Tracks the persistent volumes of Marathon's apps. */
   readonly data = new ResidentData();
+  readonly copies = new CompleteCopies();
   /** Undefined if the cluster has no service watchers. */
   readonly endpoints: DrainedEndpoints | undefined;
   readonly backups = new MarathonBackups(() => {
     this.watch.restored();
+    this.copies.restored();
     this.endpoints?.restored();
     this.clients.operators.marathon.restored();
   });
@@ -114,12 +118,14 @@ export class World {
   steps = 0;
   /** Undefined unless the agents oversubscribe their CPUs. */
   readonly #usageRandom: Random | undefined;
+  readonly #transfers: AgentTransfers;
   readonly #leaders: KnownLeaders;
   readonly #masterFlags: { -readonly [Flag in keyof MasterFlags]?: MasterFlags[Flag] };
   readonly #marathonConfig: Partial<MarathonConfig>;
 
   constructor(seed: number, shape: Shape) {
     this.random = new Random(seed);
+    this.#transfers = new AgentTransfers(this, new Random(seed ^ 0x0c091e5));
     this.#usageRandom = drawOversubscription(seed);
     this.slowness = new Slowness(this.random);
     const rulesRandom = new Random(seed ^ 0x0b1acc1e);
@@ -324,8 +330,8 @@ export class World {
       },
       exited: (node) => this.#supervise(node),
       volumes: new KeptVolumes(
-        (id, path) => (path.includes("#") ? this.data.isDeleted(path) : (this.keeper?.unwanted.has(id) ?? false)),
-        this.data,
+        (id, path) => (path.includes("#") ? this.data.isDeleted(path) || this.copies.isDisposable(path) : (this.keeper?.unwanted.has(id) ?? false)),
+        { launched: (spec) => [this.data, this.copies].forEach((check) => check.launched(spec)) },
       ),
       observe: (node) => {
         this.watch.agentStepped(node, total, this.agents);
@@ -400,6 +406,7 @@ export class World {
       listReservations: () => reservationsAt(this.leadingMaster?.master?.state),
       measureUsage: (state, agentId) => this.clients.autoscale?.measure(state, agentId),
       backups: this.backups,
+      transfers: this.#transfers,
       config: this.#marathonConfig,
       note: (text) => this.trace.note(text),
       clockRate: drawClockRate(this.random),
@@ -412,6 +419,7 @@ export class World {
           if (this.clients.autoscale) this.watch.autoscaling.stepped(node.marathon.state, event, this.queue.nowMs);
           this.endpoints?.stepped(node.marathon.state, event, this.queue.nowMs);
         }
+        this.copies.stepped(node.marathon.state);
         this.clients.jobs?.runs.checkStepped(node.marathon.state);
         this.clients.batch?.runs.checkStepped(node.marathon.state);
         if (event.kind === "started") this.clients.jobs?.runs.checkRecovered(node.marathon.state);

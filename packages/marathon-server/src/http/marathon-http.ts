@@ -37,6 +37,7 @@ import { dryRunWithCluster } from "../dry-run/dry-run-with-cluster.ts";
 import { rejectionOnFullDisk } from "../full-disk.ts";
 import { inspectImage } from "../images/image-route.ts";
 import { inSlices } from "../in-slices.ts";
+import { withDrainFacts } from "../mesos/drain-facts.ts";
 import { LoggingRoute } from "./logging-route.ts";
 import { acceptClassicBase, withClassicResponses } from "./classic-api.ts";
 import { ResponseCache } from "./response-cache.ts";
@@ -188,7 +189,7 @@ async function handleApiRequest(
   const requestId = parts.newId();
   const result = handleApi(
     parts.state(),
-    {
+    await withDrainFacts(parts.state(), parts.authorization, {
       requestId,
       method: request.method,
       path: decodePath(request.path),
@@ -199,7 +200,7 @@ async function handleApiRequest(
       principal,
       seal: parts.options.secrets && sealFor(parts, parts.options.secrets, { principal }),
       process: { upMs: process.uptime() * 1000, openRequests },
-    },
+    }),
     parts.nowMs(),
   );
   if (result.kind === "event") {

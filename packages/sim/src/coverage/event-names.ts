@@ -172,6 +172,8 @@ export const marathonEvents = all<MarathonKind | Exclude<scheduler.Event_Type, "
   matchOffers: true,
   missingAgentsListed: true,
   moveCheck: true,
+  transferReported: true,
+  volumeOperationCheck: true,
   overdueCheck: true,
   pollReservations: true,
   probeFinished: true,

@@ -22,6 +22,7 @@ import type { EventQueue } from "../platform/event-queue.ts";
 import type { SchedulerClient, SchedulerService } from "../platform/scheduler-streams.ts";
 import { SimulatedProcess, type Term } from "../platform/simulated-process.ts";
 import type { Slowness } from "../platform/slowness.ts";
+import type { AgentTransfers } from "./agent-transfers.ts";
 import { backupLocation, type MarathonBackups } from "./marathon-backups.ts";
 import { openSimSeal, simSeal } from "./secrets.ts";
 import { type ServiceStream, ServiceStreams, type StreamMessage } from "./service-streams.ts";
@@ -41,6 +42,8 @@ export interface MarathonNodeParts {
   ) => { readonly event: MarathonEvent; readonly delayMs: number } | undefined;
   /** Performs a `checkAgent` effect. Absent in a cluster without drains. */
   readonly checkAgent?: (check: Extract<MarathonEffect, { kind: "checkAgent" }>, respond: (event: MarathonEvent) => void) => void;
+  /** Absent in a cluster without volume operations. */
+  readonly transfers?: AgentTransfers;
   readonly backups: MarathonBackups;
   readonly note: (text: string) => void;
   /** Called after Marathon has handled an event. */
@@ -298,6 +301,12 @@ export class MarathonNode implements SchedulerClient {
       case "checkAgent": {
         const { incarnation } = this.process;
         return this.#parts.checkAgent?.(effect, (event) => this.incarnation() === incarnation && this.process.deliverAfter(1, event));
+      }
+      case "startTransfer":
+      case "endTransfer":
+      case "reserveOnMaster": {
+        const { incarnation } = this.process;
+        return this.#parts.transfers?.perform(effect, (event) => this.incarnation() === incarnation && this.process.deliverAfter(1, event));
       }
       case "probe":
         return this.#probe(effect);

@@ -1,0 +1,53 @@
+import { Random } from "@mesolite/base";
+import { allVolumes, holderOf } from "@mesolite/marathon";
+import { type Fault, faultKinds, runFaultPhase } from "./faults/fault-phase.ts";
+import { volumesOf } from "./invariants/complete-copies.ts";
+import { Violation } from "./violation.ts";
+import { actOnVolumes } from "./workloads/transfer-operator.ts";
+import { World } from "./world.ts";
+
+const faultPhaseMs = 10 * 60_000;
+/** Exceeds Marathon's reconciliation interval, and the time for which an operation waits for its users. */
+const settleMs = 15 * 60_000;
+
+/**
+ * Moves, restores, imports and exports volumes while daemons crash and the network fails.
+ * @returns the number of new volumes that were put to use
+ * @throws Violation
+ */
+export function runTransfers(seed: number): number {
+  const draw = new Random(seed ^ 0x7a45f);
+  const agents = Array.from({ length: 3 }, () => ({ cpus: 8, memMiB: 4096 }));
+  const world = new World(seed, { agents, frameworks: 1, masters: 1, marathons: draw.chance(0.5) ? 3 : 1 });
+  const { queue, clients } = world;
+  world.start();
+  for (const other of [clients.machines, clients.evacuations, clients.jobs, clients.batch, world.tenants]) other?.settle();
+  for (const other of [...world.frameworks, world.keeper, world.tenants, clients.canaries]) other?.stop();
+  for (let atMs = 5_000; atMs < faultPhaseMs; atMs += draw.int(8_000))
+    queue.after(atMs, () => actOnVolumes(draw, world.leadingMarathon, clients.operators.marathon));
+  world.run(30_000);
+  runFaultPhase(world, draw, faultPhaseMs, Object.fromEntries(faultKinds.map((kind) => [kind, 0])) as Record<Fault, number>);
+  world.heal();
+  world.run(settleMs);
+  checkSettled(world);
+  return world.copies.switches;
+}
+
+/** Every operation has ended, the volumes in use have their users, and nothing else is left but retained volumes. */
+function checkSettled({ leadingMarathon, agents, copies }: World): void {
+  const state = leadingMarathon?.marathon?.state;
+  if (!state) throw new Violation("copies", "no Marathon leads at quiescence");
+  const [active] = state.volumeOperations.active.values();
+  if (active) throw new Violation("copies", `the ${active.kind} of ${active.target} is still ${active.step}: ${active.message}`);
+  const held = agents.flatMap(({ agent }) => agent?.state.kept.resources ?? []).filter(holderOf);
+  const ids = held.flatMap(({ disk }) => disk?.persistence?.id ?? []);
+  copies.checkNoneIncomplete(ids);
+  const leaked = held.find((one) => !one.disk?.persistence && !state.instances.get(holderOf(one)?.instanceId ?? ""));
+  if (leaked) throw new Violation("copies", `${leaked.name} is still reserved for ${holderOf(leaked)?.instanceId}`);
+  const mounted = new Set(agents.flatMap(({ host }) => host.alive().flatMap(volumesOf)));
+  for (const { id, appId, state: status, persistenceId } of allVolumes(state)) {
+    if (status !== "deleting" && !ids.includes(persistenceId)) throw new Violation("copies", `volume ${id} of ${appId} is lost`);
+    if ((status === "in-use") !== mounted.has(id))
+      throw new Violation("copies", `volume ${id} of ${appId} is ${status}, and ${mounted.has(id) ? "a" : "no"} task uses it`);
+  }
+}
