@@ -43,6 +43,7 @@ import { exitStatus } from "./exit-status.ts";
 import { detectOldMarathon } from "./import/detect-old-marathon.ts";
 import { inSlices } from "./in-slices.ts";
 import { prepareStore } from "./backup/prepare-store.ts";
+import { RepositoryKeeper } from "./backup/repository-keeper.ts";
 import { marathonHttp } from "./http/marathon-http.ts";
 import type { MarathonOptions } from "./marathon-options.ts";
 import { masterListener } from "./mesos/master-listener.ts";
@@ -97,6 +98,7 @@ export class MarathonTerm implements Term {
   readonly #certificates: CertificateManager;
   readonly #missingAgents: MissingAgentsWatch;
   readonly #usageCollector: UsageCollector;
+  readonly #backups: RepositoryKeeper;
   readonly #transfers: TransferDriver;
   readonly #notices: NoticeReporter;
   readonly #runner: CoreRunner<MarathonEvent>;
@@ -163,6 +165,7 @@ export class MarathonTerm implements Term {
       frameworkId: () => this.#core.state.frameworkId,
       feed: (event) => this.#feed(event),
     });
+    this.#backups = new RepositoryKeeper({ options, state: () => this.#core.state, feed: (event) => this.#feed(event) });
     this.#transfers = new TransferDriver({
       agentAddress,
       authorization,
@@ -224,6 +227,7 @@ export class MarathonTerm implements Term {
     term.#certificates.start();
     term.#missingAgents.start();
     term.#notices.start();
+    term.#backups.start();
     artifacts?.start();
     return term;
   }
@@ -242,6 +246,7 @@ export class MarathonTerm implements Term {
     this.#missingAgents.stop();
     this.#usageCollector.stop();
     this.#transfers.close();
+    this.#backups.stop();
     this.#notices.stop();
     this.#client.close();
     this.#outage.clear();

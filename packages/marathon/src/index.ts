@@ -56,3 +56,5 @@ export { watcherName } from "./services/watchers.ts";
 export { forbiddenToWatch } from "./permissions/permissions.ts";
 export { endpointsOf } from "./services/endpoints-of.ts";
 export { type ArtifactAction, forbiddenArtifact, forbiddenArtifactFetch } from "./permissions/artifact-access.ts";
+export type { VolumesMeasuredEvent } from "./model/volume-report.ts";
+export { agentsWithVolumes } from "./scheduler/volumes-measured.ts";

@@ -28,6 +28,7 @@ import { watchHealth } from "./probes/watch-health.ts";
 import { recoverState } from "./recover.ts";
 import { isResident } from "./runspec/app/resident.ts";
 import { onCallFailed, onDisconnected, onSchedulerEvent, subscribe } from "./scheduler/scheduler-events.ts";
+import { onVolumesMeasured } from "./scheduler/volumes-measured.ts";
 import { onCertificatesChecked, storeAcmeChange } from "./secrets/record-certificates.ts";
 import { continueIndexingClaims, startIndexingClaims } from "./services/publish-services.ts";
 import { resumeEndpoints } from "./services/resume-endpoints.ts";
@@ -46,8 +47,10 @@ import type { MarathonState } from "./state/marathon-state.ts";
 import { storeKeys } from "./store-keys.ts";
 import { readStoredRecords, type StoredRecords } from "./stored-records.ts";
 import { log, setTimer, Turn } from "./turn.ts";
+import { onBackupsChecked } from "./volume-backups/run-schedule.ts";
 import { confirmListed, reserveFromOffers } from "./volume-operations/reserve-volumes.ts";
 import { onTransferReported } from "./volume-operations/run-operations.ts";
+import { startVolumeOperations } from "./volume-operations/start-operations.ts";
 import { onReservationsListed, pollReservations } from "./volumes/poll-reservations.ts";
 
 /** Marathon as a state machine. It keeps applications running through the Mesos v1 scheduler API. */
@@ -123,10 +126,14 @@ function handle(turn: Turn, event: Exclude<MarathonEvent, StartedEvent>, changes
       };
       turn.state.instances.setMissingAgents(new Set(turn.state.missing.sinceMs.keys()));
       return turn.publish("missing_agents_changed", { missing: event.agents.length });
+    case "backupsChecked":
+      return onBackupsChecked(turn, event, startVolumeOperations);
     case "transferReported":
       return onTransferReported(turn, event);
     case "usageMeasured":
       return recordUsage(turn, event);
+    case "volumesMeasured":
+      return onVolumesMeasured(turn, event);
     case "clockSet":
       return onClockSet(turn, event.aheadMs);
     case "aclsChanged":

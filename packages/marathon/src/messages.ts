@@ -8,7 +8,9 @@ import type { PublishedEvent } from "./events/event-types.ts";
 import type { AcmeChange } from "./model/acme-records.ts";
 import type { AgentCheckedEvent, CheckAgentEffect, DrainFacts } from "./model/agent-check.ts";
 import type { AgentInfo } from "./model/instance.ts";
+import type { BackupsCheckedEvent } from "./model/volume-backup.ts";
 import type { TransferOrder } from "./model/volume-operation.ts";
+import type { VolumesMeasuredEvent } from "./model/volume-report.ts";
 
 /** The input events of the Marathon core. */
 export type MarathonEvent =
@@ -34,7 +36,9 @@ export type MarathonEvent =
       readonly removalPause?: RemovalPause | undefined;
     }
   | UsageMeasuredEvent
+  | VolumesMeasuredEvent
   | TransferReportedEvent
+  | BackupsCheckedEvent
   | { readonly kind: "probeFinished"; readonly probeId: string; readonly result: ProbeResult }
   /**
    * The wall clock is `aheadMs` ahead of the core's monotonic clock, because the system time was changed or the machine was

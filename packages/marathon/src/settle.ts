@@ -19,7 +19,7 @@ import { specOf } from "./state/spec-of.ts";
 import { setTimer, type Turn } from "./turn.ts";
 import { recordIfSteady } from "./versions/version-health.ts";
 import { advanceVolumeOperations } from "./volume-operations/run-operations.ts";
-import { preferRetained } from "./volumes/reuse-retained.ts";
+import { settleVolumes } from "./volumes/settle-volumes.ts";
 
 /**
  * The maximum number of rounds. Processing an app may mark it for processing again, but this always converges within a few
@@ -53,7 +53,7 @@ function settleApps(turn: Turn): void {
       pinHosts(turn, appId);
       updateCoverage(turn, appId);
       updateAutoscaler(turn, appId);
-      preferRetained(turn, appId);
+      settleVolumes(turn, appId);
     }
     advanceDeployments(turn, touched);
     wakeEvacuatedApps(turn, touched);

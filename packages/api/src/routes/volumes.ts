@@ -1,13 +1,23 @@
 /** The routes that move, back up, restore, export and import persistent volumes. */
 import { dryRun, type Errors, type Operation, optionalText } from "../operation.ts";
-import { string } from "../schema.ts";
+import { integer, string } from "../schema.ts";
 import { volumeBackupListSchema } from "../volume-backups.ts";
 import { volumeOperationListSchema, volumeOperationRequestSchema, volumeOperationSchema } from "../volume-operations.ts";
-import { json, returns } from "./shared-parts.ts";
+import { volumeSizeSchema } from "../plan.ts";
+import { change, changeErrors, deployed, json, returns } from "./shared-parts.ts";
 
 const target = optionalText("Only those of this app, pod, job, group or volume.");
 
 export const volumeRoutes = {
+  resizeVolume: {
+    method: "PUT",
+    path: "/v2/volumes/{volumeId}/size",
+    summary: "Change the size of a volume in every definition that mounts it",
+    query: change,
+    body: json(volumeSizeSchema),
+    responses: deployed,
+    errors: changeErrors("volumeNotFound"),
+  },
   listVolumeOperations: {
     method: "GET",
     path: "/v2/volume-operations",
@@ -49,8 +59,9 @@ export const volumeRoutes = {
     method: "GET",
     path: "/v2/volume-backups",
     summary: "List the backups of volumes",
-    query: { target },
+    query: { target, limit: integer("The maximum number of backups to return.").min(0).max(5_000).optional() },
     responses: { 200: returns(volumeBackupListSchema) },
+    errors: { 422: ["invalidParameter"] },
   },
 } as const satisfies Readonly<Record<string, Operation>>;
 

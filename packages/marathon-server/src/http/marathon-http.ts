@@ -187,6 +187,7 @@ async function handleApiRequest(
   openRequests: number,
 ): Promise<HttpResponse> {
   const requestId = parts.newId();
+  const body = await request.readBody();
   const result = handleApi(
     parts.state(),
     await withDrainFacts(parts.state(), parts.authorization, {
@@ -194,7 +195,7 @@ async function handleApiRequest(
       method: request.method,
       path: decodePath(request.path),
       query: groupQuery(request.query),
-      body: await request.readBody(),
+      body,
       headers: plainHeaders(request),
       remoteAddress: request.remoteAddress,
       principal,

@@ -2,7 +2,9 @@ import type { IncomingMessage } from "node:http";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { BackupRepository, TransferRequest, TransferStatus } from "@mesolite/base";
 import type { MarathonEvent, TransferOrder } from "@mesolite/marathon";
-import { agentAuthorization, clusterUrl, openUrl, type OpenUrlOptions, readResponseText } from "@mesolite/net";
+import { agentAuthorization, clusterUrl, openUrl, readResponseText } from "@mesolite/net";
+
+type OpenUrlOptions = NonNullable<Parameters<typeof openUrl>[1]>;
 
 export interface TransferDriverParts {
   /** Resolves to the agent's `host:port`, or to undefined if it is not registered. */

@@ -50,6 +50,7 @@ import { rollBackOneApp, rollBackOnePod } from "./versions.ts";
 import { listVolumeBackups } from "./volume-backups.ts";
 import { deleteVolumeOperation, getVolumeOperation, listVolumeOperations, postVolumeOperations } from "./volume-operations.ts";
 import { deleteVolume, listVolumes } from "./volumes.ts";
+import { resizeVolume } from "./resize-volume.ts";
 
 type Handler =
   | { readonly read: Read | Explain | Simulate }
@@ -190,6 +191,7 @@ const handlers: Readonly<Record<CoreOperationId, Handler>> = {
   getHistory: { read: getHistory },
   listVolumes: { read: listVolumes },
   deleteVolume,
+  resizeVolume: { change: resizeVolume },
   listVolumeOperations: { read: listVolumeOperations },
   startVolumeOperations: postVolumeOperations,
   getVolumeOperation: { read: getVolumeOperation },

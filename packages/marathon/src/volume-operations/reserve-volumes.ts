@@ -180,8 +180,8 @@ function reserve(turn: Turn, record: VolumeOperationRecord, offer: Offer, fit: F
 
 function operatorCallOf({ agent_id }: Offer, { reserve: reserved, create }: Offer_Operation): master.Call {
   return create
-    ? { type: "CREATE_VOLUMES", create_volumes: { agent_id, volumes: unallocate(create.volumes) } }
-    : { type: "RESERVE_RESOURCES", reserve_resources: { agent_id, resources: unallocate(reserved?.resources) } };
+    ? { type: "CREATE_VOLUMES", create_volumes: { agent_id, volumes: unallocate(create.volumes ?? []) } }
+    : { type: "RESERVE_RESOURCES", reserve_resources: { agent_id, resources: unallocate(reserved?.resources ?? []) } };
 }
 
 /** The list is needed because the master makes no offer that has only disk. */

@@ -26,6 +26,7 @@ import type { AgentTransfers } from "./agent-transfers.ts";
 import { backupLocation, type MarathonBackups } from "./marathon-backups.ts";
 import { openSimSeal, simSeal } from "./secrets.ts";
 import { type ServiceStream, ServiceStreams, type StreamMessage } from "./service-streams.ts";
+import { volumeReportsOf } from "../invariants/resident-data.ts";
 
 export interface MarathonNodeParts {
   readonly queue: EventQueue;
@@ -353,8 +354,10 @@ export class MarathonNode implements SchedulerClient {
     const { incarnation } = this.process;
     queue.after(1 + random.int(50), () => {
       const agents = random.chance(0.05) ? undefined : listReservations();
-      if (this.incarnation() === incarnation)
-        this.process.deliverAfter(1 + random.int(200), { kind: "reservationsListed", agents });
+      if (this.incarnation() !== incarnation) return;
+      const delayMs = 1 + random.int(200);
+      this.process.deliverAfter(delayMs, { kind: "reservationsListed", agents });
+      for (const report of volumeReportsOf(agents)) this.process.deliverAfter(delayMs, report);
     });
   }
 
