@@ -1,0 +1,145 @@
+import type { VolumesMeasuredEvent } from "@mesolite/marathon";
+import { agentAuthorization, clusterUrl, fetchText } from "@mesolite/net";
+
+type Volumes = VolumesMeasuredEvent["volumes"];
+
+const pollIntervalMs = 10_000;
+const timeoutMs = 5_000;
+/** An agent responds within a second, even if it is still measuring. */
+const maxWaitMs = 1_500;
+/** Also the number of agents that one API request may refresh. A wider request gets the results of the last poll. */
+const maxConcurrentRequests = 32;
+/** Enough for 5,000 volumes. */
+const maxResponseBytes = 2 ** 20;
+
+export interface VolumeWatchParts {
+  /** Returns the agents that have volumes of an app or a group. */
+  readonly agentIds: (scope: string) => ReadonlySet<string>;
+  /** Returns the report that the core has. */
+  readonly known: (agentId: string) => Volumes;
+  readonly agentAddress: (agentId: string) => Promise<string | undefined>;
+  readonly masterUrl: () => string | undefined;
+  readonly authorization: string | undefined;
+  readonly feed: (event: VolumesMeasuredEvent) => void;
+  /** Resolves when the core has processed its events. */
+  readonly idle: () => Promise<void>;
+}
+
+/** Asks the agents how full their volumes are and whether they still exist, and reports the changes to the core. */
+export class VolumeWatch {
+  readonly #parts: VolumeWatchParts;
+  /** The address is undefined if the last request failed. */
+  readonly #addresses = new Map<string, string | undefined>();
+  readonly #inFlight = new Map<string, Promise<boolean>>();
+  #timer: NodeJS.Timeout | undefined;
+  #isStopped = false;
+
+  constructor(parts: VolumeWatchParts) {
+    this.#parts = parts;
+  }
+
+  start(delayMs = 1_000): void {
+    if (!this.#isStopped)
+      this.#timer = setTimeout(() => void this.#poll().then(() => this.start(pollIntervalMs)), delayMs).unref();
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    clearTimeout(this.#timer);
+  }
+
+  /** Measures again before an API request that shows the used space or may change a size. Never rejects. */
+  async refreshFor(method: string, path: string, query: URLSearchParams, body: Uint8Array): Promise<void> {
+    const scope = scopeOf(method, path, query, body);
+    const ids = scope === undefined ? [] : [...this.#parts.agentIds(`/${scope.split("/").filter(Boolean).join("/")}`)];
+    if (ids.length === 0 || ids.length > maxConcurrentRequests) return;
+    const updates = ids.flatMap((id) => {
+      const hasFailed = this.#addresses.has(id) && this.#addresses.get(id) === undefined;
+      const update = this.#update(id, true);
+      return hasFailed ? [] : update.then((hasChanged) => (hasChanged ? this.#parts.idle() : undefined));
+    });
+    let timer: NodeJS.Timeout | undefined;
+    await Promise.race([Promise.all(updates), new Promise((resolve) => (timer = setTimeout(resolve, maxWaitMs)))]);
+    clearTimeout(timer);
+  }
+
+  async #poll(): Promise<void> {
+    const ids = this.#parts.agentIds("/");
+    for (const id of this.#addresses.keys()) if (!ids.has(id) && this.#addresses.delete(id)) this.#report(id, []);
+    const remaining = ids.values();
+    const work = async (): Promise<void> => {
+      for (const id of remaining) if (!this.#isStopped) await this.#update(id, false);
+    };
+    await Promise.all(Array.from({ length: maxConcurrentRequests }, work));
+  }
+
+  /** @returns whether the report has changed. After a failure, the core keeps the previous report. */
+  #update(agentId: string, isFresh: boolean): Promise<boolean> {
+    const key = `${agentId} ${isFresh}`;
+    const update =
+      this.#inFlight.get(key) ??
+      this.#fetch(agentId, isFresh)
+        .catch(() => void this.#addresses.set(agentId, undefined))
+        .then((volumes) => volumes !== undefined && this.#report(agentId, volumes))
+        .finally(() => this.#inFlight.delete(key));
+    this.#inFlight.set(key, update);
+    return update;
+  }
+
+  #report(agentId: string, volumes: Volumes): boolean {
+    if (this.#isStopped || JSON.stringify(volumes) === JSON.stringify(this.#parts.known(agentId))) return false;
+    this.#parts.feed({ kind: "volumesMeasured", agentId, volumes });
+    return true;
+  }
+
+  async #fetch(agentId: string, isFresh: boolean): Promise<Volumes | undefined> {
+    const { agentAddress, authorization, known } = this.#parts;
+    const address = (known(agentId) === "gone" ? undefined : this.#addresses.get(agentId)) ?? (await agentAddress(agentId));
+    if (address === undefined) {
+      this.#addresses.set(agentId, undefined);
+      return (await this.#isGone(agentId)) ? "gone" : undefined;
+    }
+    // The master has the agent, even if Marathon cannot reach it.
+    if (known(agentId) === "gone") this.#report(agentId, []);
+    const url = `${clusterUrl(address)}/monitor/volumes?fresh=${isFresh}`;
+    const options = { deadlineMs: timeoutMs, maxBytes: maxResponseBytes, authorization: agentAuthorization(authorization, url) };
+    const { status, text } = await fetchText(url, options);
+    // An older agent has no such endpoint.
+    const body = (status === 404 ? { agentId, volumes: [] } : JSON.parse(text)) as { agentId?: unknown; volumes: Listed[] };
+    if (body.agentId !== agentId) throw new Error("another agent has this address now");
+    this.#addresses.set(agentId, address);
+    return body.volumes.flatMap(reportOf);
+  }
+
+  async #isGone(agentId: string): Promise<boolean> {
+    const { masterUrl, authorization } = this.#parts;
+    const master = masterUrl();
+    if (master === undefined) return false;
+    const url = `${master}/explain?${new URLSearchParams({ role: "*", agent_id: agentId })}`;
+    const code = (await fetchText(url, { deadlineMs: timeoutMs, authorization })).headers["mesolite-error-code"];
+    return code === "agentGone" || code === "agentNotFound";
+  }
+}
+
+type Listed = Readonly<Record<string, unknown>>;
+
+/** Skips the volumes of other frameworks. */
+function reportOf({ id, sizeMiB, freeMiB, disk, usedMiB, isMissing }: Listed): Exclude<Volumes, "gone"> {
+  if (typeof id !== "string" || !id.includes("#") || !isAmount(sizeMiB) || !isAmount(freeMiB)) return [];
+  const optional = { disk: typeof disk === "string" ? disk : undefined, usedMiB: isAmount(usedMiB) ? usedMiB : undefined };
+  return [{ uuid: id.slice(id.lastIndexOf("#") + 1), sizeMiB, freeMiB, ...optional, isMissing: isMissing === true || undefined }];
+}
+
+function isAmount(value: unknown): value is number {
+  return typeof value === "number" && value >= 0 && value <= Number.MAX_SAFE_INTEGER;
+}
+
+/** Returns the app or group whose volumes matter to a request, or undefined if none do. */
+function scopeOf(method: string, path: string, query: URLSearchParams, body: Uint8Array): string | undefined {
+  const [, id, action] = /^\/v2\/(?:apps|pods|groups)\/(.+?)(?:(?:\/|::)(explain|rollback))?$/.exec(path) ?? [];
+  if (action !== undefined) return id;
+  if (method === "GET") return path === "/v2/volumes" ? (query.get("app") ?? "/") : undefined;
+  if (path.startsWith("/v2/volume") || path.startsWith("/v2/deployments/")) return "/";
+  const text = Buffer.from(body.buffer, body.byteOffset, body.byteLength);
+  return text.includes('"persistent"') || text.includes('"named"') ? (id ?? "/") : undefined;
+}
