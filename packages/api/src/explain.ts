@@ -451,6 +451,20 @@ export const causeSchema = union(
     ),
     object(
       {
+        kind: literal("namedVolume"),
+        name: string("The full name of the volume."),
+        why: enumOf(
+          ["new", "pinned", "lost", "copies", "role", "split", "resizing", "previousWriter"],
+          "`new` and `pinned` restrict the choice of agents. The other values prevent the launch.",
+        ),
+        host: host.optional(),
+        other: string("For `role`, the role of the volume. For `split`, the volume that is on another agent.").optional(),
+        text,
+      },
+      "A named volume decides where or when the waiting instances can start.",
+    ),
+    object(
+      {
         kind: literal("waitsForData"),
         instances,
         agentId,

@@ -26,10 +26,11 @@ export function* obstaclesOf(cluster: SimulatedCluster, outcome: PlacementResult
   const data = atHome.map((home) => ({ kind: "waitsForData" as const, ...home }));
   if (lack) return { causes: [...data, lack], agents: [] };
   if (waiting === atHome.length && !matchesNoAgent) return { causes: data, agents: [] };
-  if (cluster.sites.length === 0) return { causes: [...data, { kind: "noOffers", role: app.role }], agents: [] };
+  const { sites, causes: ofVolumes } = cluster.sitesFor(app);
+  if (sites.length === 0) return { causes: [...data, { kind: "noOffers", role: app.role }, ...ofVolumes], agents: [] };
   const agents: AgentMismatch[] = [];
   const covered = new Set(app.onEveryAgent ? placed.map(({ agent }) => agent?.agentId) : []);
-  for (const site of nearest(cluster, app, covered)) {
+  for (const site of nearest(sites, app, covered)) {
     const offer = offerOf(site, app.role);
     const result = matchOffer(app, offer, new OfferPool(offer), placed, cluster.context);
     agents.push(agentMismatchOf(app, offer, result.ok ? [] : result.mismatches, placed, cluster.context));
@@ -40,7 +41,7 @@ export function* obstaclesOf(cluster: SimulatedCluster, outcome: PlacementResult
     : app.onEveryAgent
       ? withoutInstance(outcome, agents)
       : { kind: "offersDoNotFit" };
-  return { causes: [...data, why], agents: rankAgents(app, agents, placed) };
+  return { causes: [...data, why, ...ofVolumes], agents: rankAgents(app, agents, placed) };
 }
 
 function withoutInstance({ placed, waiting }: PlacementResult, agents: readonly AgentMismatch[]): CauseData {
@@ -49,7 +50,11 @@ function withoutInstance({ placed, waiting }: PlacementResult, agents: readonly 
 }
 
 /** Ranks agents by free resources only. Constraints and ports are checked later. */
-function nearest({ sites }: SimulatedCluster, app: App, covered: ReadonlySet<string | undefined>): readonly SimulatedAgent[] {
+function nearest(
+  sites: readonly SimulatedAgent[],
+  app: App,
+  covered: ReadonlySet<string | undefined>,
+): readonly SimulatedAgent[] {
   const wanted = scalarNames.map((name) => [name, wantedAmount(app, name)] as const).filter(([, amount]) => amount > 0);
   const lacking = ({ left }: SimulatedAgent): number =>
     wanted.reduce((part, [name, amount]) => {

@@ -1,6 +1,7 @@
 import type { PredictedLaunch } from "@mesolite/api";
 import type { QuotaLack } from "../explain/causes.ts";
 import type { WaitsForData } from "../explain/data-causes.ts";
+import type { NamedVolumeCause } from "../explain/named-causes.ts";
 import type { PlacedInstance } from "../matching/placed-instances.ts";
 import type { Instance } from "../model/instance.ts";
 import type { UnavailableSecrets } from "../model/stored-secret.ts";
@@ -24,8 +25,8 @@ export interface PlacementResult {
   readonly stopped: Instance[];
   /** The placed instances for which the master would make room. */
   readonly preempting: PredictedLaunch[];
-  /** Set if quota or a missing secret blocks the launch, regardless of the agents. */
-  lack?: QuotaLack | UnavailableSecrets | undefined;
+  /** Set if quota, a named volume or a missing secret blocks the launch, regardless of the agents. */
+  lack?: QuotaLack | NamedVolumeCause | UnavailableSecrets | undefined;
 }
 
 export function newPlacementResult(app: App, placed: readonly PlacedInstance[], lack?: UnavailableSecrets): PlacementResult {

@@ -10,7 +10,9 @@ import { counts, hasLiveTask, isNew, isScheduled, type Instance } from "../model
 import { replaceMoves, strategyOf } from "../model/replace.ts";
 import { type UnavailableSecrets, unavailableSecrets } from "../model/stored-secret.ts";
 import type { App } from "../runspec/app/app.ts";
+import { hasNamedVolumes } from "../runspec/app/named-mounts.ts";
 import { isResident } from "../runspec/app/resident.ts";
+import { draftOf, rootOf } from "../runspec/root.ts";
 import { inKillOrder, selectForKill } from "../scaling/kill-selection.ts";
 import { dormantOf } from "../scaling/scale-app.ts";
 import type { Sliced } from "../slices.ts";
@@ -51,7 +53,13 @@ export function* simulateDeployment(
 ): Sliced<Simulation> {
   const lackOf = (app: App): UnavailableSecrets | undefined => (assumesSecrets ? undefined : unavailableSecrets(now.state, app));
   const launches = new Map([...prediction].map(([id, list]) => [id, [...list]]));
-  const cluster = new SimulatedCluster(now, capacities);
+  // The placement of a new named volume depends on all its users after the change.
+  const draft = draftOf(now.state.root, plan.version, false);
+  for (const [id, { before, after }] of Object.entries(plan.change.apps)) {
+    if (after && hasNamedVolumes(after)) draft.apps.set(id, after);
+    else if (before && hasNamedVolumes(before)) draft.apps.delete(id);
+  }
+  const cluster = new SimulatedCluster(now, capacities, rootOf(draft));
   const outcomes = new Map<string, PlacementResult>();
   for (const { actions } of plan.steps) {
     const apps: SimulatedApp[] = [];

@@ -2,6 +2,7 @@ import type { Amounts, PredictedLaunch } from "@mesolite/api";
 import { Random } from "@mesolite/base";
 import { fromMillis, toMillis } from "@mesolite/resources";
 import type { Resource } from "@mesolite/wire";
+import { type NamedVolumeCause, volumePlacementCauses } from "../explain/named-causes.ts";
 import { instanceAmounts } from "../matching/agent-capacity.ts";
 import { placeOfOffer } from "../matching/constraint-value.ts";
 import { EvenChoice, freeShareOf, spreadsByDefault } from "../matching/even-choice.ts";
@@ -16,11 +17,15 @@ import {
 } from "../matching/match-offer.ts";
 import { OfferPool, unreserved } from "../matching/offer-pool.ts";
 import { matchPorts } from "../matching/port-match.ts";
+import { lastingObstacle } from "../matching/volume-obstacle.ts";
+import { VolumePlacement } from "../matching/volume-placement.ts";
 import type { Instance } from "../model/instance.ts";
 import { isForeignRoles, isShortage, isTransient, type Mismatch } from "../model/mismatch.ts";
 import { portsOf } from "../runspec/app/app-ports.ts";
 import type { App } from "../runspec/app/app.ts";
+import { hasNamedVolumes } from "../runspec/app/named-mounts.ts";
 import { localVolumesOf, reservedMiB } from "../runspec/app/resident.ts";
+import type { Root } from "../runspec/root.ts";
 import type { Sliced } from "../slices.ts";
 import type { ReadContext } from "../turn.ts";
 import { mountedVolumes } from "../volumes/mounted-volumes.ts";
@@ -43,6 +48,7 @@ export class SimulatedCluster {
   /** Incremented whenever resources are released. */
   freed = 0;
   readonly ledger = newLedger();
+  readonly #volumes: VolumePlacement;
   readonly #now: ReadContext;
   readonly #byAgent: ReadonlyMap<string, SimulatedAgent>;
   readonly #budgets: ReadonlyMap<string, Budget>;
@@ -50,10 +56,19 @@ export class SimulatedCluster {
   #next = 0;
   #attempts = 0;
 
-  constructor(now: ReadContext, capacities: readonly AvailableCapacity[]) {
+  /** @param root the definitions after the change */
+  constructor(now: ReadContext, capacities: readonly AvailableCapacity[], root: Root = now.state.root) {
     const { config, homeRegion } = now.state;
     this.#now = now;
-    this.context = { config, homeRegion, nowMs: now.nowMs, random: new Random(0) };
+    this.#volumes = new VolumePlacement({ ...now.state, root });
+    this.context = {
+      config,
+      homeRegion,
+      nowMs: now.nowMs,
+      random: new Random(0),
+      hostData: now.state,
+      namedVolumes: this.#volumes.onOffer,
+    };
     this.sites = simulatedAgentsOf(capacities).filter(({ offer }) => !now.state.evacuations.has(offer.agent_id.value));
     this.#byAgent = new Map(this.sites.map((site) => [site.offer.agent_id.value, site]));
     this.#budgets = new Map(capacities.map((of) => [of.role, budgetOf(of)]));
@@ -62,6 +77,15 @@ export class SimulatedCluster {
   /** Whether the attempt limit was reached, so that some apps were skipped. */
   get isExhausted(): boolean {
     return this.#attempts >= maxAttempts;
+  }
+
+  /** Returns the agents that an app's named volumes allow, and the reason. */
+  sitesFor(app: App): { readonly sites: readonly SimulatedAgent[]; readonly causes: readonly NamedVolumeCause[] } {
+    const causes = volumePlacementCauses(this.#now.state, app);
+    return {
+      sites: causes.length > 0 ? this.sites.filter(({ offer }) => this.#volumes.onOffer(app, offer)) : this.sites,
+      causes,
+    };
   }
 
   hostOf(agentId: string): string {
@@ -142,6 +166,7 @@ export class SimulatedCluster {
    */
   *launch(outcome: PlacementResult): Sliced<void> {
     if (outcome.lack?.kind === "waitsForSecrets") return; // Free resources do not help while a secret is missing.
+    if (hasNamedVolumes(outcome.app)) return yield* this.#launchWithVolumes(outcome);
     if (outcome.app.spread?.length) return yield* this.#launchEvenly(outcome, outcome.app.spread);
     if (outcome.app.instances > 1 && spreadsByDefault(outcome.app, this.context.config))
       return yield* this.#launchByLevel(outcome);
@@ -202,10 +227,26 @@ export class SimulatedCluster {
         take(site, pool.take(name, Math.min(wantedAmount(app, name), pool.available(name, free)), free));
       this.#spend(app, agentId, 1);
       outcome.placed.push({ agent: { ...placeOfOffer(site.offer), agentId } });
+      for (const { name } of this.#volumes.newVolumes(app)) this.#volumes.planned.set(name, agentId);
       outcome.preempting.push(launch);
       recordPlacement(outcome, agentId);
     }
     return outcome.waiting < waiting;
+  }
+
+  /** The first launch prefers an agent that has room for all users of the volumes. */
+  *#launchWithVolumes(outcome: PlacementResult): Sliced<void> {
+    const { app } = outcome;
+    const obstacle = lastingObstacle(this.#now.state, app);
+    outcome.lack = obstacle && { kind: "namedVolume", ...obstacle };
+    for (const isChoosing of [true, false]) {
+      for (const site of this.sitesFor(app).sites) {
+        if (outcome.lack || this.isExhausted || !hasUnplaced(outcome)) return;
+        yield 0.1;
+        if (isChoosing && this.#volumes.isTooSmall(app, new OfferPool(offerOf(site, app.role)))) continue;
+        if ((yield* this.#launchAt(outcome, site, Infinity)) > 0) return;
+      }
+    }
   }
 
   /** Default spreading: each pass fills the agents up to a level, which starts at the free share. */
@@ -253,15 +294,18 @@ export class SimulatedCluster {
     const budget = this.#budgets.get(app.role);
     let launched = 0;
     while (launched < maxLaunches && hasUnplaced(outcome)) {
-      outcome.lack = budget && quotaShortfall(budget, app);
+      const volumesMiB = this.#volumes.newVolumes(app).reduce((sum, volume) => sum + reservedMiB(volume), 0);
+      const charged = volumesMiB > 0 ? { ...app, disk: app.disk + volumesMiB } : app;
+      outcome.lack = budget && quotaShortfall(budget, charged);
       if (outcome.lack) break;
       this.#attempts++;
       const result = matchOffer(app, offer, pool, placed, this.context);
       yield 0.1;
       if (!result.ok) break;
-      const { resources, executorResources, disks } = result.match;
-      take(site, [...resources, ...executorResources, ...disks]);
-      this.#spend(app, agentId, 1);
+      const { resources, executorResources, disks, namedDisks } = result.match;
+      take(site, [...resources, ...executorResources, ...disks, ...(namedDisks?.values() ?? [])]);
+      for (const name of namedDisks?.keys() ?? []) this.#volumes.planned.set(name, agentId);
+      this.#spend(charged, agentId, 1);
       placed.push({ agent: { ...placeOfOffer(offer), agentId } });
       recordPlacement(outcome, agentId);
       launched++;

@@ -7,6 +7,7 @@ import { coverageCauses } from "../every-agent/coverage-causes.ts";
 import { failureCause } from "../health/check-result.ts";
 import { overdueAtMs } from "../instances/periodic-checks.ts";
 import { usesCapacity } from "../launch-queue/launch-limit.ts";
+import { volumeObstacle } from "../matching/volume-obstacle.ts";
 import { type Deployment, isBusyWith } from "../model/deployment.ts";
 import { counts, isHealthy, isStopping, isNew, isScheduled, isUnreachable, type Instance } from "../model/instance.ts";
 import type { MoveRecord } from "../model/move.ts";
@@ -22,6 +23,7 @@ import type { MarathonState } from "../state/marathon-state.ts";
 import { unconfirmedSinceMs } from "../state/missing-agents.ts";
 import { dataCauses, operationCauses } from "./data-causes.ts";
 import { hostDataCauses } from "./host-data.ts";
+import { volumePlacementCauses } from "./named-causes.ts";
 import { reportsBeforeKillFailure, reportsBeforeKillRunning } from "./uncoded-text.ts";
 import { sizeCauses } from "./volume-causes.ts";
 
@@ -72,6 +74,7 @@ export function causesOf(state: MarathonState, app: App, nowMs: number): CauseDa
     ...data.filter(({ why }) => why !== "missing"),
     ...hostData,
     ...others,
+    ...(others.some(isWaitingForOffers) ? volumePlacementCauses(state, waitingSpec(state, app)) : []),
     ...outdated(state, app),
     ...evacuationCauses(state, app, waitsForOffers, nowMs),
     ...moveCauses(state, app, nowMs),
@@ -341,6 +344,9 @@ function queueCauses(state: MarathonState, app: App, nowMs: number): CauseData[]
   if (backoff && leftMs > 0) causes.push({ kind: "backingOff", leftMs, delayMs: backoff.delayMs, failures: backoff.failures });
   const lacking = unavailableSecrets(state, app);
   if (lacking) causes.push(lacking);
+  const obstacle = volumeObstacle(state, app);
+  // `dataCauses` reports a lost volume.
+  if (obstacle && obstacle.why !== "lost") causes.push({ kind: "namedVolume", ...obstacle });
   if (state.launchTokens <= 0) causes.push({ kind: "noLaunchTokens" });
   if (causes.length > 0) return causes;
   if (places) return places;

@@ -6,6 +6,7 @@ import { fittingPatch } from "../matching/fitting-patch.ts";
 import type { MatchContext } from "../matching/match-offer.ts";
 import { type PlacedInstance, placedInstances } from "../matching/placed-instances.ts";
 import { type FitChange, smallestFit } from "../matching/smallest-fit.ts";
+import { VolumePlacement } from "../matching/volume-placement.ts";
 import { hasLiveTask } from "../model/instance.ts";
 import { isForeignRoles, isShortage, type Mismatch } from "../model/mismatch.ts";
 import type { App } from "../runspec/app/app.ts";
@@ -109,12 +110,13 @@ function hasFixedRole({ root, config }: MarathonState, { id }: App): boolean {
 function unmatched(state: MarathonState, app: App, nowMs: number): AgentMismatch[] {
   const { config, homeRegion } = state;
   const placed = placedInstances(state, app);
+  const namedVolumes = new VolumePlacement(state).onOffer;
   const isFixed = hasFixedRole(state, app);
   const offers = [...(state.queue.get(app.id)?.stats.lastOffers.values() ?? [])].filter(
     ({ offer }) => !isFixed || (offer.allocation_info?.role ?? app.role) === app.role,
   );
   const found = offers.map(({ offer, mismatches, atMs }) => ({
-    ...agentMismatchOf(app, offer, mismatches, placed, { config, homeRegion, nowMs }),
+    ...agentMismatchOf(app, offer, mismatches, placed, { config, homeRegion, nowMs, namedVolumes }),
     atMs,
   }));
   return rankAgents(app, found, state.instances.ofApp(app.id).filter(hasLiveTask));

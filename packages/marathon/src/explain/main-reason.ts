@@ -25,6 +25,7 @@ const preferredKinds: Readonly<Partial<Record<AppState, readonly Kind[]>>> = {
     "waitsForData",
     "offersDoNotFit",
     "waitsForHostData",
+    "namedVolume",
     "noOffers",
     "noAgentMatches",
     "agentsWithoutInstance",

@@ -20,6 +20,7 @@ import type {
 import { spanText, unreachable } from "@mesolite/base";
 import { moveText } from "../model/move.ts";
 import { watcherName } from "../services/watchers.ts";
+import { namedVolumeText } from "./named-causes.ts";
 import { fieldOf } from "./patch-for-all.ts";
 import { labelIssueText } from "./traffic-messages.ts";
 import { evacuationText } from "./evacuation-text.ts";
@@ -85,6 +86,8 @@ function causeText(cause: WithoutText<Cause>, nowMs: number): string {
       return unconfirmedText(cause, nowMs);
     case "unreachable":
       return `${are(cause.instances)} on ${unreachableAgentText(cause)}${cause.leftMs === undefined ? "" : `: replacement starts in ${spanText(cause.leftMs)} unless the agent reconnects`}`;
+    case "namedVolume":
+      return namedVolumeText(cause);
     case "waitsForData":
       return dataText(cause);
     case "waitsForVolumeOperation":

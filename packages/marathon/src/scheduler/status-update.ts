@@ -22,6 +22,7 @@ import { isKillRequested, isBeingKilled } from "../state/kill-state.ts";
 import { log, type Turn } from "../turn.ts";
 import { recordCrash } from "../versions/version-health.ts";
 import { hasLostReservation, isAgentGone, withReservation } from "../volumes/confirm.ts";
+import { trackMounts } from "../volumes/track-named.ts";
 
 /**
  * Handles a status update. The resulting changes are stored before the update is acknowledged, because the driver persists the
@@ -38,6 +39,7 @@ export function onStatusUpdate(turn: Turn, status: TaskStatus): void {
     if (instanceId !== undefined) skipIncarnation(turn, instanceId, incarnationOf(taskId));
     updateUnknown(turn, taskId, instanceId, conditionOf(status));
   }
+  trackMounts(turn, own && instance, status);
   acknowledge(turn, status);
 }
 

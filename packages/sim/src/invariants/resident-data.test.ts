@@ -7,7 +7,8 @@ import { defaultConfig, Marathon, type MarathonEvent } from "@mesolite/marathon"
 const path = "/sim/volumes/roles/app-1/app-1#data#u";
 
 function container(taskId: string, hostPath?: string, sizeMiB?: number): ContainerSpec {
-  const volumes = hostPath === undefined ? [] : [{ hostPath, containerPath: "data", readOnly: false, isPersistent: true, sizeMiB }];
+  const volumes =
+    hostPath === undefined ? [] : [{ hostPath, containerPath: "data", readOnly: false, isPersistent: true, sizeMiB }];
   return { taskId, volumes } as unknown as ContainerSpec;
 }
 
@@ -58,7 +59,10 @@ it("detects lost, duplicated and leftover reservations", () => {
   const instance = { id: "i", agent: { agentId: "a" }, reservation: { volumes: [{}] } };
   const retained = new Map();
   const view = (...all: unknown[]): ResidentView =>
-    ({ instances: { all: () => all.values(), get: () => all[0] }, volumes: { retained } }) as unknown as ResidentView;
+    ({
+      instances: { all: () => all.values(), get: () => all[0] },
+      volumes: { retained, named: new Map() },
+    }) as unknown as ResidentView;
   const machine = (agentId: string, ...resources: Resource[]) => ({ name: agentId, agentId, resources });
   const isGone = (): boolean => false;
   checkHomes(view(instance), [machine("a", volume), machine("b")], isGone);

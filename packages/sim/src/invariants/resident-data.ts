@@ -105,17 +105,20 @@ export function volumeReportsOf(agents: readonly AgentReservations[] = []) {
  * @param isGone whether an agent will never return under this ID, in which case its reservations are lost
  */
 export function checkHomes(
-  { instances, volumes: { retained } }: ResidentView,
+  { instances, volumes: { retained, named } }: ResidentView,
   machines: readonly KeptBy[],
   isGone: (agentId: string) => boolean,
 ): void {
   const homes = new Map<string, KeptBy>();
+  const current = new Map([...named.values()].map((record) => [record.instanceId, record]));
   for (const machine of machines) {
     for (const instanceId of new Set(machine.resources.flatMap((resource) => holderOf(resource)?.instanceId ?? []))) {
       const other = homes.get(instanceId);
       if (other) throw new Violation("data", `${other.name} and ${machine.name} both hold resources for ${instanceId}`);
       const isRetained = ({ disk }: KeptBy["resources"][number]): boolean =>
-        retained.get(instanceId)?.volumes.some(({ uuid }) => disk?.persistence?.id.endsWith(uuid)) === true;
+        (current.get(instanceId) ?? retained.get(instanceId))?.volumes.some(({ uuid }) =>
+          disk?.persistence?.id.endsWith(uuid),
+        ) === true;
       const held = machine.resources.filter((resource) => holderOf(resource)?.instanceId === instanceId);
       if (!instances.get(instanceId)?.reservation && !held.every(isRetained))
         throw new Violation("data", `${machine.name} holds resources for ${instanceId}, which no longer exists`);

@@ -217,6 +217,17 @@ export const cause = renderer<Cause, "kind">("kind", {
   waitsForData,
   waitsForVolumeOperation: ({ operation, target, message }) =>
     `正在等待 ${target} 的卷${{ move: "迁移", backup: "备份", restore: "恢复", export: "导出", import: "导入" }[operation]}完成${quoted("详情", message)}`,
+  namedVolume: ({ name, why, host, other }) =>
+    ({
+      new: `卷 ${name} 尚未创建。它将创建在满足所有使用者的约束、并存有其其他卷的节点上`,
+      pinned: `任务只能在存有卷 ${name} 的节点 ${host} 上运行。如需使用其他机器，请迁移该卷`,
+      lost: `节点 ${host} 上的卷 ${name} 已丢失。请从备份恢复，或删除该卷后用空卷启动`,
+      copies: `发现了卷 ${name} 的多个副本，无法确定哪个是最新的。请删除多余的副本，只保留一个`,
+      role: `卷 ${name} 已为角色 ${other} 预留，只有该角色的任务可以挂载`,
+      split: `卷 ${name} 位于 ${host}，而卷 ${other} 位于另一台机器。请将它们迁移到同一台机器`,
+      resizing: `正在调整卷 ${name} 的大小，需等待所有使用者停止`,
+      previousWriter: `已删除或已替换的定义的任务可能仍在写入 ${host} 上的卷 ${name}。该任务结束后，新的写入者才会启动`,
+    })[why],
   volumeNearlyFull: ({ volume, host, usedMiB, sizeMiB = 0, suggestedMiB }) =>
     `节点 ${host} 上的卷“${volume}”已使用 ${mib(usedMiB)}，上限为 ${mib(sizeMiB)}。超出上限的任务可能被终止。${suggestedMiB === undefined ? "该节点没有剩余空间，请先迁移该卷再扩容" : "请扩大该卷"}`,
   volumeKeepsSize: ({ volume, host }) =>
