@@ -4,6 +4,7 @@ import { ok } from "@mesolite/base";
 import { type Acls, basicAuthorization } from "@mesolite/http-api";
 import {
   type AcmeChange,
+  agentsWithVolumes,
   listNotices,
   Marathon,
   type MarathonConfig,
@@ -54,6 +55,7 @@ import { listReservations } from "./mesos/list-reservations.ts";
 import { MissingAgentsWatch } from "./mesos/missing-agents-watch.ts";
 import { NoticeReporter } from "./mesos/notice-reporter.ts";
 import { UsageCollector } from "./mesos/usage-collector.ts";
+import { VolumeWatch } from "./mesos/volume-watch.ts";
 import { ServiceFeed } from "./services/service-feed.ts";
 import { reserveOnMaster } from "./volumes/reserve-on-master.ts";
 import { TransferDriver } from "./volumes/transfer-driver.ts";
@@ -100,6 +102,7 @@ export class MarathonTerm implements Term {
   readonly #usageCollector: UsageCollector;
   readonly #backups: RepositoryKeeper;
   readonly #transfers: TransferDriver;
+  readonly #volumeWatch: VolumeWatch;
   readonly #notices: NoticeReporter;
   readonly #runner: CoreRunner<MarathonEvent>;
   readonly #parts: MarathonTermParts;
@@ -173,6 +176,15 @@ export class MarathonTerm implements Term {
       feed: (event) => this.#feed(event),
       warn: (message) => log.warn(message),
     });
+    this.#volumeWatch = new VolumeWatch({
+      agentIds: (scope) => agentsWithVolumes(this.#core.state, scope),
+      known: (agentId) => this.#core.state.volumes.reports.ofAgent(agentId),
+      agentAddress,
+      masterUrl: () => this.#client.masterUrl,
+      authorization,
+      feed: (event) => this.#feed(event),
+      idle: () => this.#runner.idle(),
+    });
     this.#notices = new NoticeReporter({
       masterUrl: () => this.#client.masterUrl,
       frameworkId: () => this.#core.state.frameworkId,
@@ -190,6 +202,7 @@ export class MarathonTerm implements Term {
       readNodes: parts.readNodes,
       marathons: parts.marathons,
       events: this.#events,
+      volumeWatch: this.#volumeWatch,
       services: this.#services,
       page: staticFiles({ root: options.pagesDir, index: "marathon.html", headers: pageHeaders }),
       agentAddress,
@@ -228,6 +241,7 @@ export class MarathonTerm implements Term {
     term.#missingAgents.start();
     term.#notices.start();
     term.#backups.start();
+    term.#volumeWatch.start();
     artifacts?.start();
     return term;
   }
@@ -248,6 +262,7 @@ export class MarathonTerm implements Term {
     this.#transfers.close();
     this.#backups.stop();
     this.#notices.stop();
+    this.#volumeWatch.stop();
     this.#client.close();
     this.#outage.clear();
     this.#events.closeAll();

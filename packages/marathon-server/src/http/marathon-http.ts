@@ -45,6 +45,7 @@ import { wholeApi } from "../auth/marathon-auth.ts";
 import type { MarathonOptions } from "../marathon-options.ts";
 import { isMetronomePath, withContentLength } from "./with-content-length.ts";
 import { errorResponse, errorPage } from "./error-response.ts";
+import type { VolumeWatch } from "../mesos/volume-watch.ts";
 
 export interface MarathonHttpParts extends CertificateRouteParts, ContentRouteParts, WatchRouteParts {
   readonly options: MarathonOptions;
@@ -58,6 +59,7 @@ export interface MarathonHttpParts extends CertificateRouteParts, ContentRoutePa
   /** Undefined without ZooKeeper. */
   readonly readNodes?: ReadNodes | undefined;
   readonly events: EventBus;
+  readonly volumeWatch?: VolumeWatch | undefined;
   /** Undefined if the artifact store is disabled. */
   readonly artifacts?: ArtifactStore | undefined;
   readonly page: Handler;
@@ -188,6 +190,7 @@ async function handleApiRequest(
 ): Promise<HttpResponse> {
   const requestId = parts.newId();
   const body = await request.readBody();
+  await parts.volumeWatch?.refreshFor(request.method, decodePath(request.path), request.query, body);
   const result = handleApi(
     parts.state(),
     await withDrainFacts(parts.state(), parts.authorization, {
