@@ -177,6 +177,23 @@ describe("operations of a framework", () => {
     expect(lastCheckpointed(agent)?.map(({ disk }) => disk)).toEqual([undefined]);
   });
 
+  test("a shared volume is resized only while no task uses it", () => {
+    const { world, agent, framework } = start({ capabilities: ["MULTI_ROLE", "RESERVATION_REFINEMENT", "SHARED_RESOURCES"] });
+    const shared = volume("data", 100, { shared: {} });
+    const offer = framework.lastOffer;
+    const task = taskOn(offer, "one", "", { resources: [...resources("cpus:1"), shared] });
+    framework.accept(
+      [offer],
+      [reserve(...reserved("disk:150")), create(shared), { type: "LAUNCH", launch: { task_infos: [task] } }],
+    );
+    framework.accept([nextOffer(world, framework)], [grow(shared, 50), shrink(shared, 50)]);
+    expect(rejections(world)).toEqual(Array(2).fill(expect.stringContaining("while a task uses it")));
+    agent.update("one", "TASK_FINISHED");
+    framework.accept([nextOffer(world, framework)], [grow(shared, 50)]);
+    expect(rejections(world)).toEqual([]);
+    expect(nextOffer(world, framework).resources?.filter((one) => one.shared)).toMatchObject([{ scalar: { value: 150 } }]);
+  });
+
   test("tasks of one ACCEPT share a volume, even across several steps", () => {
     const { world, agent, framework } = start({
       capabilities: ["MULTI_ROLE", "RESERVATION_REFINEMENT", "SHARED_RESOURCES"],
