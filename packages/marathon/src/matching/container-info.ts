@@ -105,11 +105,13 @@ function networkInfos(app: App, ports: PortsOn, bridgeName: string): readonly Ne
     }));
 }
 
-function wireVolume(volume: Volume, { id, secrets }: App): WireVolume {
+function wireVolume(volume: Volume, { id, secrets, container }: App): WireVolume {
   if (volume.secret !== undefined) return secretVolume(volume.containerPath, secretOf(secrets, volume.secret));
   if (volume.external) return wireExternal(volume);
   const mount = { mode: volume.mode ?? "RW", container_path: volume.containerPath };
-  return volume.named ? namedMount(id, volume.named, mount, false) : { ...mount, host_path: volume.hostPath };
+  if (!volume.named) return { ...mount, host_path: volume.hostPath };
+  // Without an image, a mount is a link, which has no mode. The mode of the volume among the task's resources applies.
+  return namedMount(id, volume.named, container?.docker ? mount : { ...mount, mode: "RW" }, false);
 }
 
 /** A volume that mounts the value of a secret as a file. */

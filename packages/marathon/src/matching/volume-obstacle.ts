@@ -11,7 +11,7 @@ export interface VolumeObstacle {
   readonly name: string;
   readonly why: "lost" | "copies" | "role" | "split" | "resizing" | "previousWriter";
   readonly host?: string;
-  /** The volume's role, the volume on another agent, or the task that still writes. */
+  /** The volume's role, or the volume that is on another agent. */
   readonly other?: string;
 }
 
@@ -41,8 +41,8 @@ function passingObstacle(state: MarathonState, spec: App, { name, isWritable }: 
   if (!record) return undefined;
   const { host } = record.agent;
   if (state.volumes.resizes.get(name)?.isHolding) return { name, host, why: "resizing" };
-  const other = isWritable ? (record.strayTaskIds?.[0] ?? predecessorOf(state, spec, record)?.task?.id) : undefined;
-  return other === undefined ? undefined : { name, host, why: "previousWriter", other };
+  const mustWait = isWritable && (record.strayTaskIds?.length || predecessorOf(state, spec, record));
+  return mustWait ? { name, host, why: "previousWriter" } : undefined;
 }
 
 /**

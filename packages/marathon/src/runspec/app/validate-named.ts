@@ -25,6 +25,9 @@ export function validateNamedUser(app: App): readonly Violation[] {
     found.push(violation("/container/volumes", "a named volume is on one agent, and cannot be combined with onEveryAgent"));
   if (mounts.length > maxMounts)
     found.push(violation("/container/volumes", `must not have more than ${maxMounts} named volumes`));
+  const written = new Set(mounts.flatMap(({ name, isWritable }) => (isWritable ? name : [])));
+  if (!app.pod && !app.container?.docker && mounts.some(({ name, isWritable }) => !isWritable && written.has(name)))
+    found.push(violation("/container/volumes", "without an image, all mounts of one named volume must have the same mode"));
   const paths = new Map<string, Volume>();
   for (const volume of app.container?.volumes ?? []) {
     const path = volume.containerPath.replace(/\/$/, "");
