@@ -245,7 +245,11 @@ export const clusterApiOperations = {
     access: "principal",
     summary: "Move Marathon's instances off a machine; only for administrators and that machine",
     params: machine,
-    query: { dryRun },
+    query: {
+      dryRun,
+      moveVolumes: boolean("Also moves the persistent volumes.").default(false),
+      leaveData: boolean("Lets instances with a writable host path start elsewhere, without their data.").default(false),
+    },
     response: cluster.machineEvacuationSchema,
     errors: ["machineNotFound", "conflict"],
   },

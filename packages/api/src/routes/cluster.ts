@@ -5,7 +5,7 @@ import { defaultHistoryLimit, historyKinds, historySchema, maxHistoryLimit } fro
 import { dryRun, embed, force, type Operation, optionalText } from "../operation.ts";
 import { queueSchema } from "../queue.ts";
 import { moveListSchema, rebalancePlanSchema, rebalanceRequestSchema } from "../rebalance.ts";
-import { array, enumOf, integer, string } from "../schema.ts";
+import { array, boolean, enumOf, integer, string } from "../schema.ts";
 import { secretListSchema, secretSchema, secretValueSchema } from "../secrets.ts";
 import { serviceListSchema, serviceResponseSchema } from "../service-status.ts";
 import { serviceWatcherListSchema } from "../services.ts";
@@ -122,20 +122,24 @@ export const clusterOperations = {
   putEvacuation: {
     method: "PUT",
     path: "/v2/evacuations/{agentId}",
-    summary: "Move all instances off an agent, starting their replacements first",
+    summary: "Move all instances off an agent, starting their replacements first; with `lastStep`, drain the agent",
     query: { dryRun: dryRun.describe("Only reports what would happen to each app.") },
     body: json(evacuationRequestSchema),
     responses: {
       200: returns(evacuationSchema, "The options of the evacuation were replaced, or the request was a dry run."),
       201: returns(evacuationSchema, "The evacuation has started."),
     },
-    errors: { 409: ["conflict"], 422: ["invalidField", "validationFailed"] },
+    errors: { 400: ["badRequest"], 409: ["conflict"], 422: ["invalidField", "validationFailed"] },
   },
   deleteEvacuation: {
     method: "DELETE",
     path: "/v2/evacuations/{agentId}",
     summary: "End or cancel an evacuation, so that Marathon uses the agent again",
-    responses: { 204: { description: "The evacuation was deleted." } },
+    query: { reactivate: boolean("Also reactivates the agent, if Marathon has deactivated it.").default(false) },
+    responses: {
+      202: { description: "Marathon reactivates the agent, and then deletes the evacuation." },
+      204: { description: "The evacuation was deleted." },
+    },
     errors: { 404: ["notFound"] },
   },
 

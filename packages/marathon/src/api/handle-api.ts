@@ -72,6 +72,7 @@ function serve(state: MarathonState, route: Route, params: Params, request: ApiR
     body: sealed ? sealed.value : body.value,
     remoteAddress,
     principal,
+    ...(request.drainFacts && { drainFacts: request.drainFacts }),
   };
   const unknownFields = findUnknownFields(method, path, body.value);
   const headers = warningHeader(unknownFields);

@@ -15,5 +15,6 @@ const texts: Readonly<Record<EvacuatedApp["status"], string>> = {
 /** Describes what the evacuation of an app's instances is waiting for. */
 export function evacuationText({ method, status }: Pick<EvacuatedApp, "method" | "status">): string {
   if (method === "persistentVolume" && status === "moving") return "waiting for its volumes to move";
+  if (method === "noOtherAgent" && status === "kept") return "is stopped, and waits for this machine, which has its data";
   return texts[status];
 }

@@ -38,7 +38,11 @@ export interface AgentWatch {
   pending?: { readonly id: number; isStale: boolean } | undefined;
   agentState?: AgentState | undefined;
   missingSinceMs?: number | undefined;
-  problem?: string | undefined;
+  isDrainSent?: boolean | undefined;
+  /** The last call, if the master has rejected it. */
+  rejection?: { readonly text: string; readonly atMs: number } | undefined;
+  /** Why the last check failed. The same failure is not logged again. */
+  error?: string | undefined;
 }
 
 export interface ActiveEvacuation extends EvacuationRecord {

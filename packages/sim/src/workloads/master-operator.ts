@@ -19,6 +19,7 @@ export class MasterOperator {
     tearDown: 0,
     drain: 0,
     markGone: 0,
+    storedDrain: 0,
     schedule: 0,
     takeDown: 0,
     bringUp: 0,
@@ -153,6 +154,17 @@ export class MasterOperator {
     this.#request("markGone", `${markPrefix}${id}`, { type: "MARK_AGENT_GONE", mark_agent_gone: { agent_id: { value: id } } });
   }
 
+  /** The state of the master that receives the calls, or undefined if it does not lead. */
+  get state(): MasterState | undefined {
+    return this.#leader().master?.state;
+  }
+
+  /** Sends a call on behalf of Marathon. It changes the same records as the operator's own calls, so it is tracked with them. */
+  relay(id: string, call: master.Call, onResponse: (status: number | undefined) => void): void {
+    const kind = call.deactivate_agent ? "deactivate" : call.reactivate_agent ? "reactivate" : "storedDrain";
+    this.#request(kind, `${markPrefix}${id}`, call, onResponse);
+  }
+
   /** Replaces the maintenance schedule. */
   schedule(schedule: maintenance.Schedule): void {
     this.#request("schedule", scheduleKey, { type: "UPDATE_MAINTENANCE_SCHEDULE", update_maintenance_schedule: { schedule } });
@@ -166,11 +178,17 @@ export class MasterOperator {
     this.#request("bringUp", scheduleKey, { type: "STOP_MAINTENANCE", stop_maintenance: { machines: [machine] } });
   }
 
-  #request(kind: keyof MasterOperator["counts"], key: string, call: master.Call): void {
+  #request(
+    kind: keyof MasterOperator["counts"],
+    key: string,
+    call: master.Call,
+    onResponse?: (status: number | undefined) => void,
+  ): void {
     const node = this.#leader();
     if (node.master) this.writes.asked(key);
     node.request(call, (status) => {
       const { master } = node;
+      onResponse?.(status);
       if (status === 503) return this.writes.rejected(key);
       if (status === undefined || !master) return;
       if (status === 200) this.counts[kind]++;
