@@ -78,6 +78,12 @@ describe("mesolite drain", () => {
     const undrained = await runProgram("mesolite", ["undrain", drained ?? "", "--master", master, "--marathon", `${marathon}/x`]);
     expect(undrained.output).toContain("is active again");
     await expect.poll(() => json(`${marathon}/v2/evacuations`), { timeout: 30_000 }).toEqual({ evacuations: [] });
+    // Marathon enforces the deadline and drains the agent without any client.
+    const body = { lastStep: "drain", timeoutSeconds: 1, forceAfterTimeout: true };
+    await json(`${marathon}/v2/evacuations/${drained}`, { method: "PUT", body });
+    await expect
+      .poll(() => json(`${master}/slaves?slave_id=${drained}`), { timeout: 30_000 })
+      .toMatchObject({ slaves: [{ drain_info: { state: "DRAINED" } }] });
     expect((await ask("drain", drained ?? "", "--force", "--gone")).output).toContain("is drained and marked as gone");
     const last = await ask("drain", others[0] ?? "");
     expect([last.status, last.output]).toEqual([0, expect.stringContaining("no other agent could run it")]);

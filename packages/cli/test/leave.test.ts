@@ -54,6 +54,29 @@ test("a machine without volumes leaves without --yes, after its instances have m
   expect([(await a.client().status()).machines.length, existsSync(b.layout.machine)]).toEqual([1, false]);
 });
 
+test("a machine stays in the cluster until its volumes have moved", { timeout: 90_000 }, async () => {
+  const { cluster, a } = await withFakeZooKeeper();
+  const b = await cluster.add("b", "agent", a);
+  const changes = withAgent(cluster, b);
+  const volume = { id: "v1", owner: "/db", containerPath: "data", status: "waiting" };
+  let left = [{ ...volume, status: "failed", message: "the disk is full" }];
+  const others = cluster.override;
+  cluster.override = (request, body) => {
+    if (!request.url?.includes("/evacuations/")) return others?.(request, body);
+    const volumes = request.method === "PUT" ? [volume] : left;
+    return { step: "evacuating", options: { moveVolumes: true }, remaining: volumes.length, apps: [], volumes };
+  };
+  await stopWithoutTasks(b);
+  expect(await leave(b, "--move-volumes", "--force", "--yes")).toMatchObject({ status: 1 });
+  expect(await leave(b, "--move-volumes", "--yes")).toMatchObject({
+    status: 1,
+    output: expect.stringContaining("the disk is full"),
+  });
+  expect([changes, existsSync(b.layout.machine)]).toEqual([[], true]);
+  left = [];
+  expect([(await leave(b, "--move-volumes")).status, ...new Set(changes)]).toEqual([0, "MARK_AGENT_GONE"]);
+});
+
 test("volumes that no running app uses need --yes too, and survive where the command says", { timeout: 90_000 }, async () => {
   const { cluster, a } = await withFakeZooKeeper();
   const b = await cluster.add("b", "agent", a);

@@ -1,11 +1,15 @@
 import type { EvacuationRequest } from "@mesolite/api";
 import type { AgentSummary } from "./mesos-client.ts";
 
-/** Converts the master's agents to the `otherAgents` of an evacuation. @param evacuatedId the agent to leave out */
-export function otherAgentsOf(
-  agents: readonly AgentSummary[],
-  evacuatedId: string,
-): NonNullable<EvacuationRequest["otherAgents"]> {
+/** The limit of `otherAgents` in Marathon's API. In a larger cluster, every instance is assumed to be able to move. */
+const maxOtherAgents = 1_000;
+
+/**
+ * Converts the master's agents to the `otherAgents` of an evacuation, for a Marathon that does not ask the master itself.
+ * @param evacuatedId the agent to leave out
+ */
+export function otherAgentsOf(agents: readonly AgentSummary[], evacuatedId: string): EvacuationRequest["otherAgents"] {
+  if (agents.length > maxOtherAgents) return undefined;
   return agents
     .filter(({ id }) => id !== evacuatedId)
     .map(({ hostname, domain, attributes = {}, resources }) => ({

@@ -20,7 +20,7 @@ const maxNamed = 10;
  * full ID matches.
  * @throws CommandError unless exactly one agent matches
  */
-export async function findAgent(url: string, name: string): Promise<Agent> {
+export async function findAgent(url: string, name: string): Promise<ListedAgent> {
   const agents = await agentsOf(url);
   const found = agents.filter((agent) => matchesName(agent, name));
   const [first] = found;
@@ -39,6 +39,12 @@ export async function findAgent(url: string, name: string): Promise<Agent> {
 /** Returns the current state of an agent, or undefined if it is unreachable or gone. */
 export async function getAgent(url: string, id: string): Promise<ListedAgent | undefined> {
   return (await agentsOf(url, id)).find((agent) => agent.id === id);
+}
+
+/** Returns undefined if the master does not list unreachable agents. */
+export async function isUnreachable(url: string, id: string): Promise<boolean | undefined> {
+  const list = await optional(unlessUnavailable(masterAt(url).unreachableAgents()));
+  return list?.unreachable_agents?.some((agent) => agent.id === id);
 }
 
 export async function agentsOf(url: string, id?: string): Promise<readonly ListedAgent[]> {

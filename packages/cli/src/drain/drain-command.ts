@@ -13,7 +13,14 @@ export function addDrainCommands(program: Command): void {
     .argument("<agent>", agent)
     .description("Move all tasks off an agent, prevent new ones, and wait until the agent is empty")
     .option("--grace <time>", "maximum time for a task to stop, such as 5mins; default: each task's own grace period")
-    .option("--gone", "mark the agent as permanently gone once it is empty or does not respond; its persistent volumes are lost")
+    .option(
+      "--gone",
+      "mark the agent as permanently gone once it is empty or does not respond; the cluster loses the volumes that have not moved",
+    )
+    .option("--move-volumes", "move persistent volumes and their apps to other machines")
+    .option("--no-move-volumes", "leave the volumes, even if the drain was started with --move-volumes")
+    .option("--leave-data", "start apps with a writable host path on other machines, without that data")
+    .option("-y, --yes", "do not ask any questions (the command asks only on a terminal)")
     .option("--dry-run", "only show what would happen to each app")
     .option("--force", "stop instances without waiting for their replacements; with --timeout, only after the timeout")
     .option("--timeout <time>", "fail if Marathon's instances have not moved within this time; default: wait indefinitely")
@@ -25,13 +32,14 @@ export function addDrainCommands(program: Command): void {
 Marathon starts replacements on other agents first, and respects minimumHealthCapacity. Instances with persistent volumes and
 one-per-agent apps stop last. The master then kills the tasks of other frameworks.
 
-After Ctrl-C or a timeout, the agent stays deactivated and Marathon keeps moving its instances. Run the command again to finish
-the drain, or "mesolite undrain" to cancel it.
+Marathon finishes the drain by itself, also after Ctrl-C or a timeout. Run the command again to watch it or to replace its
+options, or "mesolite undrain" to cancel it.
 
 Examples
   mesolite drain node-a --dry-run                 which instances cannot move
   mesolite drain node-a --grace 5mins             before a reboot
   mesolite drain node-a --timeout 10mins --force  finish even if replacements do not fit
+  mesolite drain node-a --move-volumes --gone     retire the machine, and keep its data
   mesolite undrain node-a                         after the reboot`,
     )
     .action((name: string, options: DrainOptions) => {

@@ -56,7 +56,7 @@ const draining = { deactivated: true, drain_info: { state: "DRAINING" } };
 const drained = { deactivated: true, drain_info: { state: "DRAINED" } };
 
 test("drain prints what it is waiting for, and exits when the agent is empty", async () => {
-  const { calls, addresses } = await masterWith([{}, {}, draining, drained]);
+  const { calls, addresses } = await masterWith([{}, draining, drained]);
   await drain("node-a", { ...addresses, grace: "1.5mins" });
   expect(calls).toEqual([
     {
@@ -73,7 +73,7 @@ test("drain prints what it is waiting for, and exits when the agent is empty", a
 });
 
 test("with --gone, drain exits when the master no longer knows the agent", async () => {
-  const { addresses } = await masterWith([{}, {}, undefined], (nth) => (nth > 2 ? "Unknown agent" : undefined));
+  const { addresses } = await masterWith([{}, undefined], (nth) => (nth > 2 ? "Unknown agent" : undefined));
   await drain("S0", { ...addresses, gone: true });
   expect(lines.slice(2)).toEqual([
     "  the agent is missing; it will be marked as gone unless it responds within 15 s\n",
@@ -119,7 +119,7 @@ test("--gone marks an agent that has not reregistered as gone in a cluster witho
 
 test("--gone drains an agent that reregisters soon after a failover", async () => {
   const { types, master } = await masterWithLost((polls) =>
-    polls < 3 ? recovered : { slaves: [{ id, hostname: "node-a", ...drained }] },
+    polls < 2 ? recovered : { slaves: [{ id, hostname: "node-a", ...drained }] },
   );
   await drain("node-a", { master, marathon: "http://127.0.0.1:1", gone: true });
   expect(types).toEqual(["DRAIN_AGENT"]);
@@ -176,6 +176,7 @@ async function marathonWith(respond: (request: string, body: { force?: boolean }
 
 const db = { appId: "/db", instances: 1, method: "persistentVolume", status: "waitsForOthers", text: "later" };
 const web = { appId: "/web", instances: 2, method: "replace", status: "waitsForHealth", text: "unhealthy" };
+// These responses have no `step`, like those of a Marathon that only evacuates.
 const blocked = { agentId: id, remaining: 3, apps: [web, db] };
 const empty = { agentId: id, remaining: 0, apps: [] };
 
@@ -183,7 +184,7 @@ test("--dry-run lists the instances that cannot move first, and changes nothing"
   const { calls, addresses } = await masterWith([{}]);
   const { requests, marathon } = await marathonWith(() => [200, blocked]);
   await drain("node-a", { ...addresses, marathon, dryRun: true });
-  expect([calls, requests]).toEqual([[], ["PUT?dryRun=true"]]);
+  expect([calls, requests]).toEqual([[], ["PUT?dryRun=true", "PUT?dryRun=true"]]);
   expect(lines.slice(1, 3)).toEqual([
     "  /db (1 instance): cannot move because of persistent volumes; stays down until the agent is reactivated\n",
     "  /web (2 instances): moves; the replacement starts first\n",
@@ -196,14 +197,14 @@ test("after --timeout, the evacuation stays in place and no task is killed", asy
   await expect(drain("node-a", { ...addresses, marathon, timeout: "0secs" })).rejects.toThrow("3 instances left on node-a");
   expect([calls.map(({ type }) => type), requests.includes("DELETE")]).toEqual([["DEACTIVATE_AGENT"], false]);
   await undrain("node-a", { ...addresses, marathon });
-  expect([calls.at(-1)?.type, requests.at(-1)]).toEqual(["REACTIVATE_AGENT", "DELETE"]);
+  expect([calls.at(-1)?.type, requests.at(-1)]).toEqual(["REACTIVATE_AGENT", "DELETE?reactivate=true"]);
 });
 
 test("--force applies after --timeout, also if Marathon has no leader in between", async () => {
   const { calls, addresses } = await masterWith([{}, {}, drained]);
   const forces: unknown[] = [];
   const { requests, marathon } = await marathonWith((request, { force }) => {
-    if (requests.length === 3) return [503, { message: "no leader" }];
+    if (requests.length === 4) return [503, { message: "no leader" }];
     if (request === "PUT") forces.push(force);
     return [200, forces.includes(true) ? empty : blocked];
   });
@@ -216,7 +217,7 @@ test.each([
   [404, "does not support evacuations"],
   [403, "needs update_marathon"],
 ])("if Marathon responds with %i, drain says so and lets the master kill the tasks", async (status, reason) => {
-  const { calls, addresses } = await masterWith([{}, {}, drained]);
+  const { calls, addresses } = await masterWith([{}, drained]);
   const { marathon } = await marathonWith(() => [status, { message: "no" }]);
   await drain("node-a", { ...addresses, marathon });
   expect(lines[0]).toContain(reason);
@@ -231,4 +232,43 @@ test("says how to use the agent again if the master rejects the drain after the 
   await expect(drain("node-a", { ...addresses, marathon })).rejects.toThrow(
     `Cannot drain node-a: Not authorized\nMarathon's instances have left the agent, and it stays deactivated. To use it again, run "mesolite undrain node-a"`,
   );
+});
+
+const stored = { ...blocked, step: "evacuating", options: {} };
+const volume = { id: "v1", owner: "/db", containerPath: "data", status: "stays" };
+
+test("a drain that Marathon finishes is only started and watched, and the options for data are suggested", async () => {
+  const { calls, addresses } = await masterWith([{}, drained]);
+  const ledger = { ...db, appId: "/ledger", method: "noOtherAgent", hostPaths: ["/srv/ledger"] };
+  const bodies: unknown[] = [];
+  const { marathon } = await marathonWith((request, body) => {
+    if (request === "PUT") bodies.push(body);
+    return request === "GET" ? [404, {}] : [200, { ...stored, apps: [ledger], volumes: [volume] }];
+  });
+  await drain("node-a", { ...addresses, marathon, timeout: "1mins", force: true, yes: true });
+  expect([calls, bodies]).toEqual([[], [{ lastStep: "drain", timeoutSeconds: 60, force: false, forceAfterTimeout: true }]]);
+  expect(lines.join("")).toMatch(/its data in \/srv\/ledger.*add --move-volumes.*add --leave-data.*node-a is drained/s);
+});
+
+test("undrain lets Marathon reactivate the agent of its drain", async () => {
+  const { calls, addresses } = await masterWith([{ deactivated: true }, { deactivated: false }]);
+  const { requests, marathon } = await marathonWith(() => [[200, 202][requests.length - 1] ?? 404, stored]);
+  await undrain("node-a", { ...addresses, marathon });
+  expect([calls, lines.at(-1)]).toEqual([[], "node-a is active again\n"]);
+});
+
+const moving = { ...stored, options: { moveVolumes: true }, volumes: [{ ...volume, status: "waiting" }] };
+const failed = { ...moving, volumes: [{ ...volume, status: "failed", message: "the disk is full" }] };
+
+test.each<[string, string, (request: string) => readonly [number, unknown]]>([
+  ["a move fails", "the disk is full", (request) => [200, request === "GET" ? failed : moving]],
+  ["a move is impossible", "Nothing was changed", () => [200, failed]],
+  ["Marathon is an older release", "needs a newer release", () => [200, blocked]],
+  ["Marathon denies the request", "nothing was changed", () => [403, {}]],
+  ["the master rejects a call", "not capable", () => [200, { ...moving, problem: "not capable" }]],
+])("--gone --move-volumes fails and sends no call if %s", async (_, message, respond) => {
+  const { calls, addresses } = await masterWith([{}]);
+  const { marathon } = await marathonWith(respond);
+  await expect(drain("node-a", { ...addresses, marathon, gone: true, moveVolumes: true })).rejects.toThrow(message);
+  expect(calls).toEqual([]);
 });

@@ -1,21 +1,25 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import type { EvacuationRequest } from "@mesolite/api";
 import type { AgentSummary as Agent, Json } from "@mesolite/client";
 import { displayUrl } from "@mesolite/net";
 import type { master } from "@mesolite/wire";
 import type { Addresses } from "../cluster/addresses.ts";
 import { clusterTasks } from "../cluster/cluster-tasks.ts";
 import type { Task } from "../cluster/task.ts";
-import { print } from "../terminal/print.ts";
+import { confirm, type ConfirmOptions } from "../terminal/confirm.ts";
+import { cleanText, print } from "../terminal/print.ts";
 import { withProgress } from "../terminal/progress.ts";
 import { typedDurationMs } from "../terminal/parse-duration.ts";
 import { CommandError } from "../report.ts";
-import { findAgent, getAgent, operate } from "./agents.ts";
-import { endEvacuation, evacuate, hasEvacuation } from "./evacuate.ts";
+import { findAgent, getAgent, isUnreachable, operate } from "./agents.ts";
+import { type DataOptions, offerDataOptions, requireMovable } from "./data-options.ts";
+import { endEvacuation, evacuate, hasEvacuation, type Plan, planDrain, readEvacuation } from "./evacuate.ts";
+import { abandonsData, planLines } from "./evacuation-text.ts";
 import { acrossFailover } from "./failover.ts";
-import { LostAgent } from "./lost-agent.ts";
+import { isMissing, LostAgent, missingNotice } from "./lost-agent.ts";
 import { waitingText } from "./waiting-text.ts";
 
-export interface DrainOptions extends Addresses {
+export interface DrainOptions extends Addresses, DataOptions, ConfirmOptions {
   readonly grace?: string;
   readonly gone?: true;
   readonly dryRun?: true;
@@ -33,25 +37,125 @@ const pollIntervalMs = 1_000;
  */
 const minTaskPollIntervalMs = 2_000;
 
-/**
- * Drains an agent and waits until it is empty. Marathon moves its instances first, and the master then kills the remaining tasks.
- * Interrupting the wait cancels neither step.
- */
+/** Starts a drain, and waits until the agent is empty. Interrupting the wait does not cancel the drain. */
 export async function drain(name: string, options: DrainOptions): Promise<void> {
-  const { grace, gone, dryRun, force, timeout, jobTimeout, ...addresses } = options;
-  const { master: url } = addresses;
-  const graceMs = durationMs("--grace", grace);
-  const [timeoutMs, jobTimeoutMs] = [durationMs("--timeout", timeout), durationMs("--job-timeout", jobTimeout)];
-  const agent = await findAgent(url, name);
-  const how = { graceMs, timeoutMs, jobTimeoutMs, gone: gone === true, force: force === true, dryRun: dryRun === true };
-  const lost = gone ? new LostAgent(agent, url) : undefined;
-  const lostText = `${agent.hostname} did not respond and is marked as gone\n`;
-  const isEvacuated = await evacuate(agent, name, addresses, { ...how, lost });
-  if (dryRun) return;
-  if (lost?.isGone) {
-    await endEvacuation(agent, addresses);
-    return print(lostText);
+  const request = requestOf(options);
+  const agent = await findAgent(options.master, name);
+  const plan = await showPlan(agent, request, options);
+  if (options.dryRun) {
+    if (plan) await print("The master would then kill the tasks of other frameworks. Nothing was changed (--dry-run)\n");
+    return;
   }
+  const { hostname } = agent;
+  if (options.gone && plan && abandonsData(plan.evacuation))
+    await confirm(`Remove ${hostname} permanently, with this data?`, "Nothing was changed.", options);
+  if (plan && plan.evacuation.remaining > 0)
+    await print(`Evacuating ${hostname}. Ctrl-C stops waiting, and "mesolite undrain ${name}" cancels\n`);
+  const wasLost = plan?.evacuation.step
+    ? await followDrain(agent, plan, options)
+    : await drainOnMaster(agent, name, plan, options);
+  if (!options.gone) return print(`${hostname} is drained. Run "mesolite undrain ${name}" to reactivate it\n`);
+  await print(`${hostname} ${wasLost ? "did not respond and is" : "is drained and"} marked as gone\n`);
+}
+
+function requestOf({ grace, gone, force, timeout, jobTimeout, moveVolumes, leaveData }: DrainOptions): EvacuationRequest {
+  const seconds = (flag: string, text: string | undefined): number | undefined => {
+    const ms = durationMs(flag, text);
+    return ms === undefined ? undefined : ms / 1000;
+  };
+  return {
+    lastStep: gone ? "markGone" : "drain",
+    maxGracePeriodSeconds: seconds("--grace", grace),
+    timeoutSeconds: seconds("--timeout", timeout),
+    jobTimeoutSeconds: seconds("--job-timeout", jobTimeout),
+    force: force === true && timeout === undefined,
+    forceAfterTimeout: force === true && timeout !== undefined,
+    moveVolumes,
+    leaveData,
+  };
+}
+
+/** @returns undefined if Marathon does not evacuate the agent, so that the master must kill the instances */
+async function showPlan(
+  agent: Agent,
+  request: EvacuationRequest,
+  options: DrainOptions,
+  offers = true,
+): Promise<Plan | undefined> {
+  const { hostname, drain_info } = agent;
+  const plan = await planDrain(agent, options, request);
+  if (drain_info && options.dryRun) await print(`${hostname} is already ${drain_info.state.toLowerCase()}\n`);
+  if (typeof plan === "string") return withoutEvacuation(agent, plan, { ...options, moveVolumes: request.moveVolumes });
+  const { evacuation } = plan;
+  for (const line of planLines(hostname, evacuation, { gone: options.gone === true, force: request.force === true }))
+    await print(`${line}\n`);
+  const chosen = offers && (await offerDataOptions(evacuation, options, !options.yes && !options.dryRun));
+  if (chosen) return showPlan(agent, { ...request, ...chosen }, options, false);
+  requireMovable(evacuation, request);
+  if (evacuation.step) return plan;
+  const why = cleanText(evacuation.problem ?? "Marathon is an older release");
+  await print(`${why}. The drain finishes only while this command runs\n`);
+  return plan;
+}
+
+async function withoutEvacuation(
+  { hostname }: Agent,
+  why: string,
+  { moveVolumes, dryRun, gone }: DrainOptions,
+): Promise<undefined> {
+  if (moveVolumes) throw new CommandError(`${why}. Volumes cannot move without an evacuation, so nothing was changed`);
+  const data = gone ? ", and the cluster loses any persistent volumes there" : "";
+  await print(`${why}. Tasks on ${hostname} ${dryRun ? "would be" : "are"} stopped before their replacements start${data}\n`);
+  return undefined;
+}
+
+/** Lets Marathon run the drain. @returns whether the agent is gone without having responded */
+async function followDrain(agent: Agent, plan: Plan, options: DrainOptions): Promise<boolean> {
+  const { master: url, gone } = options;
+  const listed = (): ReturnType<typeof getAgent> => acrossFailover("the master", () => getAgent(url, agent.id));
+  const wasMissing = gone === true && isMissing(await listed());
+  if (wasMissing && !plan.evacuation.options?.moveVolumes) await print(missingNotice);
+  await evacuate(agent, options, plan);
+  const isStillKnown = async (): Promise<boolean> =>
+    (await readEvacuation(agent, options)) !== undefined ||
+    ((await acrossFailover("the master", () => isUnreachable(url, agent.id))) ?? !gone);
+  if (wasMissing && !(await listed()) && !(await isStillKnown())) return true;
+  await watchMaster(agent, options, isStillKnown);
+  if (gone && (await listed()))
+    throw new CommandError(`${agent.hostname} is not marked as gone: another client changed the drain`);
+  return false;
+}
+
+async function watchMaster(
+  agent: Agent,
+  options: DrainOptions,
+  isStillKnown: () => Promise<boolean>,
+  lost?: LostAgent,
+): Promise<void> {
+  const within = options.grace === undefined ? "" : ` within ${options.grace}`;
+  await print(`Draining ${agent.hostname}: stopping its tasks${within}; no new tasks will start there\n`);
+  await withProgress(`Draining ${agent.hostname}`, () => untilDrained(agent, options, isStillKnown, lost));
+}
+
+/**
+ * Sends DRAIN_AGENT, because no Marathon does. A Marathon that can only evacuate, as during an upgrade, does that first.
+ * @returns whether the agent is gone without having responded
+ */
+async function drainOnMaster(agent: Agent, name: string, plan: Plan | undefined, options: DrainOptions): Promise<boolean> {
+  const { master: url, gone } = options;
+  const lost = gone ? new LostAgent(agent, url) : undefined;
+  const deactivate = { type: "DEACTIVATE_AGENT", deactivate_agent: { agent_id: { value: agent.id } } } as const;
+  const refusal = plan && (await acrossFailover("the master", () => operate(url, deactivate)));
+  const moveVolumes = plan?.evacuation.options?.moveVolumes;
+  if (refusal !== undefined)
+    await withoutEvacuation(agent, `Cannot deactivate ${agent.hostname}: ${refusal}`, { ...options, moveVolumes });
+  const isEvacuated = plan !== undefined && refusal === undefined;
+  if (isEvacuated) await evacuate(agent, options, plan, lost);
+  if (lost?.isGone) {
+    await endEvacuation(agent, options);
+    return true;
+  }
+  const graceMs = durationMs("--grace", options.grace);
   const max_grace_period = graceMs === undefined ? undefined : graceOf(graceMs);
   const call: Json<master.Call> = {
     type: "DRAIN_AGENT",
@@ -63,17 +167,10 @@ export async function drain(name: string, options: DrainOptions): Promise<void> 
     throw new CommandError(`Cannot drain ${agent.hostname}: ${problem}${isEvacuated ? `\n${remedy}` : ""}`);
   }
   // The master keeps tasks off the agent from here on, so REACTIVATE_AGENT alone must be enough to use the agent again.
-  if (isEvacuated || (await hasEvacuation(agent, addresses))) await endEvacuation(agent, addresses);
-  const within = grace === undefined ? "" : ` within ${grace}`;
-  await print(`Draining ${agent.hostname}: stopping its tasks${within}; no new tasks will start there\n`);
+  if (isEvacuated) await endEvacuation(agent, options);
   const isStillKnown = async (): Promise<boolean> => (await acrossFailover("the master", () => operate(url, call))) === undefined;
-  await withProgress(`Draining ${agent.hostname}`, () => untilDrained(agent, addresses, isStillKnown, lost));
-  if (lost?.isGone) return print(lostText);
-  await print(
-    gone
-      ? `${agent.hostname} is drained and marked as gone\n`
-      : `${agent.hostname} is drained. Run "mesolite undrain ${name}" to reactivate it\n`,
-  );
+  await watchMaster(agent, options, isStillKnown, lost);
+  return lost?.isGone ?? false;
 }
 
 /** Cancels an evacuation and reactivates the agent. The master cannot cancel its part of a drain, so this waits for that part. */
@@ -82,8 +179,9 @@ export async function undrain(name: string, addresses: Addresses): Promise<void>
   const agent = await findAgent(url, name);
   const isEvacuating = await hasEvacuation(agent, addresses);
   if (isEvacuating) {
-    await endEvacuation(agent, addresses);
+    const reactivates = await endEvacuation(agent, addresses, true);
     await print(`Marathon stops moving instances off ${agent.hostname}; those that have moved stay where they are\n`);
+    if (reactivates) return untilReactivated(agent, addresses);
   } else if (isEvacuating === undefined && !agent.drain_info) {
     await print(
       `Cannot read the evacuations of Marathon at ${displayUrl(addresses.marathon)} (--marathon). If a drain of ${agent.hostname} was interrupted, Marathon cancels it when it sees that the agent is active\n`,
@@ -94,12 +192,29 @@ export async function undrain(name: string, addresses: Addresses): Promise<void>
     return print(`${agent.hostname} is ${isAway ? "disconnected; it will accept tasks when it reconnects" : "already active"}\n`);
   }
   if (agent.drain_info?.state === "DRAINING") {
-    await print(`${agent.hostname} is still draining, and a drain cannot be cancelled. Waiting for it to finish\n`);
+    await print(stillDraining(agent));
     await withProgress(`Draining ${agent.hostname}`, () => untilDrained(agent, addresses, () => Promise.resolve(true)));
   }
   const problem = await operate(url, { type: "REACTIVATE_AGENT", reactivate_agent: { agent_id: { value: agent.id } } });
   if (problem !== undefined) throw new CommandError(`Cannot reactivate ${agent.hostname}: ${problem}`);
   await print(`${agent.hostname} is active again\n`);
+}
+
+async function untilReactivated(agent: Agent, addresses: Addresses): Promise<void> {
+  const { id, hostname } = agent;
+  if (agent.drain_info?.state === "DRAINING") await print(stillDraining(agent));
+  await withProgress(`Reactivating ${hostname}`, async () => {
+    while ((await readEvacuation(agent, addresses))?.step === "cancelling") await sleep(pollIntervalMs / 4);
+  });
+  const now = await acrossFailover("the master", () => getAgent(addresses.master, id));
+  if (now?.deactivated) throw new CommandError(`${hostname} is still deactivated. Run the command again`);
+  if (!now && (await isUnreachable(addresses.master, id)) === false)
+    throw new CommandError(`Cannot reactivate ${hostname}: it is gone`);
+  await print(`${hostname} is ${isMissing(now) ? "not responding, but Marathon no longer drains it" : "active again"}\n`);
+}
+
+function stillDraining({ hostname }: Agent): string {
+  return `${hostname} is still draining, and a drain cannot be cancelled. Waiting for it to finish\n`;
 }
 
 /** @throws CommandError */

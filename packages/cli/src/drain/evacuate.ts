@@ -1,150 +1,107 @@
-/** The first part of a drain: Marathon moves its instances off the agent while they keep serving. */
-import { setTimeout as sleep } from "node:timers/promises";
+/** Marathon's part of `mesolite drain`. */
 import type { Evacuation, EvacuationRequest } from "@mesolite/api";
-import { type AgentSummary as Agent, ClientError, type MarathonClient, otherAgentsOf } from "@mesolite/client";
+import { type AgentSummary as Agent, ClientError, otherAgentsOf } from "@mesolite/client";
 import { displayUrl } from "@mesolite/net";
 import type { Addresses } from "../cluster/addresses.ts";
 import { attempt, bestEffort, marathonAt, optional, required } from "../cluster/request.ts";
 import { CommandError } from "../report.ts";
 import { print } from "../terminal/print.ts";
-import { withProgress } from "../terminal/progress.ts";
-import { agentsOf, getAgent, operate } from "./agents.ts";
-import { planLines, progressLines, reportedApps } from "./evacuation-text.ts";
+import { agentsOf, getAgent, isUnreachable } from "./agents.ts";
+import { remainingText } from "./evacuation-text.ts";
 import { acrossFailover } from "./failover.ts";
 import type { LostAgent } from "./lost-agent.ts";
+import { watchEvacuation } from "./watch-evacuation.ts";
 
-export interface EvacuateOptions {
-  readonly graceMs: number | undefined;
-  readonly timeoutMs: number | undefined;
-  readonly jobTimeoutMs: number | undefined;
-  readonly gone: boolean;
-  readonly force: boolean;
-  readonly dryRun: boolean;
-  /** Set with --gone. The wait ends when it has marked the agent as gone. */
-  readonly lost: LostAgent | undefined;
+export interface Plan {
+  readonly request: EvacuationRequest;
+  /** The result of a dry run. It has no `step` if Marathon is an older release or may not call the master. */
+  readonly evacuation: Evacuation;
 }
 
-const pollIntervalMs = 500;
-/** The limit of `otherAgents` in Marathon's API. In a larger cluster, every instance is assumed to be able to move. */
-const maxOtherAgents = 1_000;
-
-/**
- * Prints the plan, and waits until Marathon has no instance left on the agent.
- * @param name the agent as the user typed it
- * @returns false if Marathon does not evacuate the agent, so that the master must kill the instances
- */
-export async function evacuate(agent: Agent, name: string, addresses: Addresses, options: EvacuateOptions): Promise<boolean> {
-  const { hostname } = agent;
-  if (agent.drain_info) {
-    if (options.dryRun) await print(`${hostname} is already ${agent.drain_info.state.toLowerCase()}\n`);
-    return false;
-  }
-  const marathon = marathonAt(addresses.marathon);
-  const request = await requestOf(agent, addresses, options);
-  const withoutReplacements = async (why: string): Promise<false> => {
-    await print(`${why}. Tasks on ${hostname} ${options.dryRun ? "would be" : "are"} stopped before their replacements start\n`);
-    return false;
-  };
-  const plan = await planOf(marathon, displayUrl(addresses.marathon), agent, request);
-  if (typeof plan === "string") return withoutReplacements(plan);
-  const lines = planLines(plan, { gone: options.gone, force: request.force === true });
-  await print(lines.length === 0 ? `Marathon has no instances on ${hostname}\n` : `Marathon's instances on ${hostname}:\n`);
-  for (const line of lines) await print(`  ${line}\n`);
-  if (options.dryRun) {
-    await print("The master would then kill the tasks of other frameworks. Nothing was changed (--dry-run)\n");
-    return false;
-  }
-  const deactivate = { type: "DEACTIVATE_AGENT", deactivate_agent: { agent_id: { value: agent.id } } } as const;
-  const problem = await acrossFailover("the master", () => operate(addresses.master, deactivate));
-  if (problem !== undefined) return withoutReplacements(`Cannot deactivate ${hostname}: ${problem}`);
-  if (lines.length > 0) await print(`Evacuating ${hostname}. Ctrl-C stops waiting, and "mesolite undrain ${name}" cancels\n`);
-  await withProgress(`Evacuating ${hostname}`, (show) => untilEvacuated(marathon, agent, addresses, request, options, show));
-  return true;
-}
-
-async function requestOf(agent: Agent, { master }: Addresses, options: EvacuateOptions): Promise<EvacuationRequest> {
-  const { graceMs, timeoutMs, jobTimeoutMs, gone, force } = options;
-  const otherAgents = otherAgentsOf(await agentsOf(master), agent.id);
-  return {
-    force: force && timeoutMs === undefined,
-    jobTimeoutSeconds: jobTimeoutMs === undefined ? undefined : jobTimeoutMs / 1000,
-    maxGracePeriodSeconds: graceMs === undefined ? undefined : graceMs / 1000,
-    keepResident: gone,
-    whileDeactivated: true,
-    otherAgents: otherAgents.length <= maxOtherAgents ? otherAgents : undefined,
-  };
-}
-
-/** @returns the result of a dry run, or why this Marathon cannot evacuate the agent */
-async function planOf(
-  marathon: MarathonClient,
-  url: string,
-  agent: Agent,
-  request: EvacuationRequest,
-): Promise<Evacuation | string> {
-  const dryRun = async (): Promise<Evacuation | string> => {
+/** @returns the plan, or why this Marathon cannot evacuate the agent */
+export async function planDrain(agent: Agent, addresses: Addresses, request: EvacuationRequest): Promise<Plan | string> {
+  const url = displayUrl(addresses.marathon);
+  const dryRun = async (body: EvacuationRequest): Promise<Plan> => ({
+    request: body,
+    evacuation: (await marathonAt(addresses.marathon).evacuations.put(agent.id, body, { dryRun: true })).body,
+  });
+  const plan = async (): Promise<Plan | string> => {
     try {
-      return (await marathon.evacuations.put(agent.id, request, { dryRun: true })).body;
+      const first = await dryRun(request);
+      const { step, agentState } = first.evacuation;
+      if (agentState === "absent" && (await isUnreachable(addresses.master, agent.id)) === false)
+        return `The master of Marathon at ${url} does not know ${agent.hostname}`;
+      if (step) return first;
+      const otherAgents = otherAgentsOf(await agentsOf(addresses.master), agent.id);
+      return await dryRun({ ...request, whileDeactivated: true, keepResident: request.lastStep === "markGone", otherAgents });
     } catch (error) {
       if (!(error instanceof ClientError)) throw error;
-      const { code, status } = error;
+      const { code, status, message } = error;
       if (code === "unreachable" || code === "invalidResponse") return `No Marathon responds at ${url} (--marathon)`;
       if (status === 404 || status === 405) return `Marathon at ${url} does not support evacuations`;
       if (status === 401 || status === 403)
-        return `Marathon at ${url} denied the evacuation: it needs update_marathon for evacuations`;
+        return `Marathon at ${url} denied the evacuation, which needs update_marathon for evacuations and the master's permission for each step: ${message}`;
       throw error;
     }
   };
   // A Marathon that responds but has no leader is in a failover. Falling back then would drop requests.
-  return required(acrossFailover("Marathon", dryRun), ({ message }) => `Cannot evacuate ${agent.hostname}: ${message}`);
+  return required(acrossFailover("Marathon", plan), ({ message }) => `Cannot evacuate ${agent.hostname}: ${message}`);
 }
 
-async function untilEvacuated(
-  marathon: MarathonClient,
+/**
+ * Starts the drain, and waits until only the master's part is left.
+ * @param lost set with --gone if Marathon does not call the master. The wait ends when it has marked the agent as gone
+ */
+export async function evacuate(
   agent: Agent,
   addresses: Addresses,
-  request: EvacuationRequest,
-  { timeoutMs = Infinity, force, lost }: EvacuateOptions,
-  showProgress: (text: string) => void,
+  { request, evacuation: plan }: Plan,
+  lost?: LostAgent,
 ): Promise<void> {
-  const { id, hostname } = agent;
+  const { id, hostname: host } = agent;
+  const marathon = marathonAt(addresses.marathon);
   const put = (body: EvacuationRequest): Promise<unknown> =>
     required(
       acrossFailover("Marathon", () => marathon.evacuations.put(id, body)),
-      ({ message }) => `Cannot evacuate ${hostname}: ${message}`,
+      ({ message }) => `Cannot evacuate ${host}: ${message}`,
     );
-  await put(request);
-  let deadlineMs = Date.now() + timeoutMs;
-  const printed = new Map<string, string>();
-  for (;;) {
-    const evacuation = await optional(acrossFailover("Marathon", () => marathon.evacuations.get(id)));
-    if (evacuation?.remaining === 0) return;
-    if (await lost?.markGoneIfLost(await acrossFailover("the master", () => getAgent(addresses.master, id)))) return;
+  const listed = (): ReturnType<typeof getAgent> => acrossFailover("the master", () => getAgent(addresses.master, id));
+  let movesVolumes = plan.options?.moveVolumes === true;
+  const read = async (): Promise<Evacuation | undefined> => {
+    const evacuation = await readEvacuation(agent, addresses);
     if (!evacuation) {
-      // The evacuation also ends when another client has the master drain the agent.
-      if ((await acrossFailover("the master", () => getAgent(addresses.master, id)))?.drain_info) return;
-      throw new CommandError(`${hostname} is no longer draining: another client reactivated it or cancelled the evacuation`);
+      const now = await listed();
+      // If this command is to send the last call, a cancelled evacuation must not be taken for one that has moved the volumes.
+      if (plan.step ? !now || now.isRecovered || now.drain_info : now?.drain_info && !(lost && movesVolumes)) return undefined;
+      throw new CommandError(`${host} is no longer draining: another client reactivated it or cancelled the evacuation`);
     }
-    showProgress(`Evacuating ${hostname}: ${evacuation.remaining} left`);
-    for (const app of reportedApps(evacuation)) {
-      const state = `${app.status} ${app.instances}`;
-      if (printed.get(app.appId) === state) continue;
-      printed.set(app.appId, state);
-      const explanation = app.status === "waitsForCapacity" ? await bestEffort(marathon.apps.explain(app.appId)) : undefined;
-      for (const line of progressLines(app, explanation)) await print(`  ${line}\n`);
-    }
-    if (Date.now() >= deadlineMs) {
-      if (!force) throw new CommandError(timeoutText(hostname, evacuation));
+    const { step, agentState, problem, remaining, volumes = [] } = evacuation;
+    if (step) return step === "draining" && agentState === "draining" && problem === undefined ? undefined : evacuation;
+    if (plan.step) throw new CommandError(`Marathon no longer finishes the drain of ${host} by itself. Run the command again`);
+    movesVolumes = evacuation.options?.moveVolumes === true || volumes.some(({ operation }) => operation);
+    return remaining === 0 || (!movesVolumes && (await lost?.markGoneIfLost(await listed()))) ? undefined : evacuation;
+  };
+  await put(request);
+  await watchEvacuation({
+    host,
+    read,
+    explain: (appId) => bestEffort(marathon.apps.explain(appId)),
+    timeoutMs: request.timeoutSeconds === undefined ? undefined : request.timeoutSeconds * 1000,
+    onTimeout: async (evacuation) => {
+      if (!request.forceAfterTimeout) throw new CommandError(timeoutText(host, evacuation));
       await print("  the timeout has passed; stopping the remaining instances because of --force\n");
-      await put({ ...request, force: true });
-      deadlineMs = Infinity;
-    }
-    await sleep(pollIntervalMs);
-  }
+      if (evacuation.deadline === undefined) await put({ ...request, force: true }); // An older Marathon has no deadlines.
+    },
+  });
 }
 
-function timeoutText(hostname: string, { remaining }: Evacuation): string {
-  return `Timed out with ${remaining} ${remaining === 1 ? "instance" : "instances"} left on ${hostname}. The agent stays deactivated, and Marathon keeps trying. Run the command again to wait, add --force to stop the instances, or cancel with "mesolite undrain"`;
+function timeoutText(host: string, evacuation: Evacuation): string {
+  const next = evacuation.step ? "finishes the drain when it can" : "keeps trying";
+  return `Timed out with ${remainingText(evacuation)} left on ${host}. The agent stays deactivated, and Marathon ${next}. Run the command again to wait, add --force to stop the instances, or cancel with "mesolite undrain"`;
+}
+
+export function readEvacuation({ id }: Agent, addresses: Addresses): Promise<Evacuation | undefined> {
+  return optional(acrossFailover("Marathon", () => marathonAt(addresses.marathon).evacuations.get(id)));
 }
 
 /** Returns whether Marathon has an evacuation of the agent, or undefined if that cannot be read. The cluster may have no Marathon. */
@@ -153,12 +110,18 @@ export async function hasEvacuation({ id }: Agent, addresses: Addresses): Promis
   return outcome.kind === "failed" ? undefined : outcome.kind === "found" && outcome.value.agentId === id;
 }
 
-/** Deletes the agent's evacuation, so that Marathon accepts the agent's offers again. */
-export async function endEvacuation({ id, hostname }: Agent, addresses: Addresses): Promise<void> {
-  const { evacuations } = marathonAt(addresses.marathon);
-  const remove = (): Promise<unknown> =>
-    evacuations.remove(id).catch((error: unknown) => {
-      if (!(error instanceof ClientError && error.status === 404)) throw error;
-    });
-  await required(acrossFailover("Marathon", remove), ({ message }) => `Cannot end the evacuation of ${hostname}: ${message}`);
+/**
+ * Deletes the agent's evacuation, so that Marathon accepts the agent's offers again.
+ * @returns whether Marathon reactivates the agent first
+ */
+export async function endEvacuation({ id, hostname }: Agent, addresses: Addresses, reactivate?: true): Promise<boolean> {
+  const remove = async (): Promise<boolean> => {
+    try {
+      return (await marathonAt(addresses.marathon).evacuations.remove(id, reactivate && { reactivate })).status === 202;
+    } catch (error) {
+      if (error instanceof ClientError && error.status === 404) return false;
+      throw error;
+    }
+  };
+  return required(acrossFailover("Marathon", remove), ({ message }) => `Cannot end the evacuation of ${hostname}: ${message}`);
 }

@@ -7,7 +7,14 @@ import { acrossFailover } from "./failover.ts";
 /** Long enough for a healthy agent to reregister after a master failover, so that it is drained gracefully. */
 const responseTimeoutMs = 15_000;
 
-/** Finishes `drain --gone` for an agent that cannot confirm that its tasks have stopped, by marking the agent as gone. */
+export const missingNotice: string = `  the agent is missing; it will be marked as gone unless it responds within ${responseTimeoutMs / 1_000} s\n`;
+
+/** @param listed the agent as the master lists it, or undefined if it is unreachable */
+export function isMissing(listed: ListedAgent | undefined): boolean {
+  return !listed || listed.isRecovered === true || listed.missing_since !== undefined;
+}
+
+/** Marks an agent that cannot confirm that its tasks have stopped as gone, in a drain that Marathon does not finish. */
 export class LostAgent {
   readonly #agent: Agent;
   readonly #master: string;
@@ -31,12 +38,11 @@ export class LostAgent {
    */
   async markGoneIfLost(listed: ListedAgent | undefined): Promise<boolean> {
     const { id, hostname } = this.#agent;
-    if (listed && !listed.isRecovered && listed.missing_since === undefined) {
+    if (!isMissing(listed)) {
       this.#missingSinceMs = undefined;
       return false;
     }
-    if (this.#missingSinceMs === undefined)
-      await print(`  the agent is missing; it will be marked as gone unless it responds within ${responseTimeoutMs / 1_000} s\n`);
+    if (this.#missingSinceMs === undefined) await print(missingNotice);
     this.#missingSinceMs ??= Date.now();
     if (Date.now() - this.#missingSinceMs < responseTimeoutMs) return false;
     const call = { type: "MARK_AGENT_GONE", mark_agent_gone: { agent_id: { value: id } } } as const;

@@ -20,8 +20,9 @@ function pathList(heading: string, paths: readonly string[]): readonly string[] 
   return paths.length === 0 ? [] : [heading, ...limited(paths).map((path) => `  ${path}`)];
 }
 
-export function volumeLines(volumes: readonly string[]): readonly string[] {
-  return pathList("The cluster loses these persistent volumes. Their files stay on this machine:", volumes);
+export function volumeLines(volumes: readonly string[], othersMove = false): readonly string[] {
+  const which = othersMove ? "the persistent volumes that do not move" : "these persistent volumes";
+  return pathList(`The cluster loses ${which}. Their files stay on this machine:`, volumes);
 }
 
 /** Explains why `leave` does not change the cluster, before the confirmation. */

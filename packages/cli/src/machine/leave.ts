@@ -1,5 +1,4 @@
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import type { MachineEvacuation } from "@mesolite/api";
 import { ClientError, type ClusterClient } from "@mesolite/client";
 import { type Layout, layoutOf, type MachineConfig, readMachineConfig } from "@mesolite/member-server";
@@ -14,8 +13,10 @@ import {
 } from "@mesolite/member-server/setup";
 import { localLeaveReason } from "@mesolite/membership";
 import { machineDirOf, unregisterMachineContext } from "../contexts/machine-context.ts";
-import { planLines, progressLines, reportedApps } from "../drain/evacuation-text.ts";
+import { type DataOptions, offerDataOptions, requireMovable } from "../drain/data-options.ts";
+import { abandonsData, lostDataAdvice, planLines, remainingText } from "../drain/evacuation-text.ts";
 import { acrossFailover } from "../drain/failover.ts";
+import { watchEvacuation } from "../drain/watch-evacuation.ts";
 import { CommandError } from "../report.ts";
 import { type ConfirmOptions, requireConfirmation } from "../terminal/confirm.ts";
 import { typedDurationMs } from "../terminal/parse-duration.ts";
@@ -24,7 +25,7 @@ import { withProgress } from "../terminal/progress.ts";
 import { forceLines, type Outcome, resetLines, summaryLines, volumeLines } from "./leave-text.ts";
 import { asCommandError } from "./set-up.ts";
 
-export interface LeaveOptions extends ConfirmOptions {
+export interface LeaveOptions extends ConfirmOptions, DataOptions {
   readonly dir?: string;
   readonly force?: true;
   readonly timeout?: string;
@@ -41,13 +42,14 @@ interface Departure {
   readonly volumeDisks?: readonly string[] | undefined;
 }
 
-const pollIntervalMs = 500;
 const removed: Outcome = { kind: "removed" };
 
 export async function leave(options: LeaveOptions): Promise<void> {
   const { dir, timeout } = options;
   const timeoutMs = timeout === undefined ? undefined : typedDurationMs(timeout);
   if (timeoutMs && !timeoutMs.ok) throw new CommandError(`--timeout: ${timeoutMs.error}`);
+  if (options.force && (options.moveVolumes || options.leaveData))
+    throw new CommandError("--force moves nothing, so it cannot be combined with --move-volumes or --leave-data");
   const layout = layoutOf(machineDirOf(dir));
   const isSetUp = (await readMachineConfig(layout)) !== undefined;
   const run = async (): Promise<void> => {
@@ -79,36 +81,46 @@ async function depart(machine: Machine, options: LeaveOptions, timeoutMs: number
   if (reason === undefined) return options.force ? leaveByForce(machine, options) : leaveGracefully(machine, options, timeoutMs);
   const volumes = volumeDirs(layout.workDir("agent"));
   await printLines(resetLines(config, reason, volumes));
+  if (options.moveVolumes) throw new CommandError("Volumes cannot move off this machine. Nothing was changed");
   if (reason === "otherAddress" || volumes.length > 0)
     await requireConfirmation("Reset this machine?", "Nothing was changed.", options);
   return { outcome: { kind: "reset", reason } };
 }
 
-async function leaveGracefully(machine: Machine, options: ConfirmOptions, timeoutMs = Infinity): Promise<Departure> {
+async function leaveGracefully(machine: Machine, options: LeaveOptions, timeoutMs: number | undefined): Promise<Departure> {
   const { layout, config } = machine;
   const { name } = config;
   const refuse = (advice: string) => (error: unknown) => {
-    const lines = [`${name} cannot leave the cluster. ${reasonOf(error)}`, `To stop it anyway and kill its tasks, add --force`];
+    const lines = [
+      `${name} cannot leave the cluster. ${reasonOf(error)}`,
+      `To stop it anyway, kill its tasks and lose its volumes, use --force`,
+    ];
     throw new CommandError(lines.join("\n") + advice);
   };
   const cluster = await checkRemoval(machine).catch(refuse(""));
   if (!cluster) return { outcome: removed };
-  const send: Send = (method, dryRun) => acrossFailover("the cluster", () => evacuationRequest(cluster, name, method, dryRun));
-  const { evacuation: plan, volumeDisks = [] } = await send("POST", true).catch(refuse(""));
-  const apps = plan ? planLines(plan, { gone: true, force: false }).map((line) => `  ${line}`) : [];
-  const volumes = [...volumeDirs(layout.workDir("agent")), ...volumeDisks];
-  await printLines([
-    ...(apps.length > 0 ? [`Marathon's instances on ${name}:`, ...apps] : []),
-    ...volumeLines(volumes),
-    ...(plan
-      ? []
-      : [`The agent of ${name} is not registered, so its tasks cannot be moved, and it may have volumes on other disks.`]),
-  ]);
-  if (volumes.length > 0 || !plan || plan.apps.some(({ method }) => method === "persistentVolume")) await confirmLeave(options);
-  if (apps.length > 0) await print(`Evacuating ${name}. Ctrl-C stops waiting, and "mesolite undrain ${name}" cancels\n`);
-  await withProgress(`Evacuating ${name}`, (show) =>
-    evacuate(send, timeoutMs, (remaining) => show(`Evacuating ${name}: ${remaining} left`)),
-  )
+  const showPlan = async (chosen: DataOptions): Promise<MachineEvacuation> => {
+    const dryRun = await acrossFailover("the cluster", () => startEvacuation(cluster, name, chosen, true)).catch(refuse(""));
+    const unregistered = `The agent of ${name} is not registered, so its tasks cannot be moved, and it may have volumes on other disks.`;
+    await printLines(dryRun.evacuation ? planLines(name, dryRun.evacuation, { gone: true, force: false }) : [unregistered]);
+    return dryRun;
+  };
+  const first = await showPlan(options);
+  const chosen = first.evacuation && (await offerDataOptions(first.evacuation, options, !options.yes));
+  const { evacuation: plan, volumeDisks = [] } = chosen ? await showPlan(chosen) : first;
+  const { leaveData, moveVolumes = plan?.options?.moveVolumes || undefined } = chosen ?? options;
+  if (plan) requireMovable(plan, { moveVolumes });
+  else if (moveVolumes) throw new CommandError("Volumes can move only while the agent runs. Nothing was changed");
+  const moving = plan?.volumes?.filter(({ status }) => status === "waiting" || status === "moving") ?? [];
+  const volumes = [
+    ...volumeDirs(layout.workDir("agent")).filter((dir) => !moving.some(({ id }) => dir.includes(id))),
+    ...volumeDisks,
+  ];
+  await printLines(volumeLines(volumes, moveVolumes));
+  if (volumes.length > 0 || !plan || abandonsData(plan)) await confirmLeave(options);
+  if (plan && plan.remaining > 0)
+    await print(`Evacuating ${name}. Ctrl-C stops waiting, and "mesolite undrain ${name}" cancels\n`);
+  await evacuate(cluster, name, { moveVolumes, leaveData }, timeoutMs)
     .then(() => remove(cluster, config))
     .catch(refuse(`. To let it run tasks again, run "mesolite undrain ${name}"`));
   return { outcome: removed, volumeDisks };
@@ -124,9 +136,10 @@ async function leaveByForce(machine: Machine, options: ConfirmOptions): Promise<
   } catch (error) {
     expected = await outcomeWithoutRemoval(machine, reasonOf(error));
   }
-  const plan = cluster && (await evacuationRequest(cluster, config.name, "POST", true).catch((error) => void reasonOf(error)));
+  const plan = cluster && (await startEvacuation(cluster, config.name, {}, true).catch((error) => void reasonOf(error)));
   const { volumeDisks = [] } = plan ?? {};
   await printLines([...forceLines(config, expected), ...volumeLines([...volumeDirs(layout.workDir("agent")), ...volumeDisks])]);
+  if (plan?.evacuation?.volumes?.some(({ status }) => status !== "retained")) await printLines([lostDataAdvice]);
   await confirmLeave(options);
   if (!cluster) return { outcome: expected };
   try {
@@ -195,33 +208,34 @@ async function wasRemoved(cluster: ClusterClient, { id, ip, zookeeperId }: Machi
   }
 }
 
-type Send = (method: "GET" | "POST", dryRun?: true) => Promise<MachineEvacuation>;
-
-function evacuationRequest(
+function startEvacuation(
   cluster: ClusterClient,
   name: string,
-  method: "GET" | "POST",
+  { moveVolumes, leaveData }: DataOptions,
   dryRun?: true,
 ): Promise<MachineEvacuation> {
-  return method === "GET"
-    ? cluster.call("GET /machines/{name}/evacuation", { params: { name } })
-    : cluster.call("POST /machines/{name}/evacuation", { params: { name }, query: { dryRun } });
+  return cluster.call("POST /machines/{name}/evacuation", { params: { name }, query: { dryRun, moveVolumes, leaveData } });
 }
 
-/** Waits until Marathon has moved its instances. The removal then kills the tasks of other frameworks. */
-async function evacuate(send: Send, timeoutMs: number, showRemaining: (instances: number) => void): Promise<void> {
-  const deadlineMs = performance.now() + timeoutMs;
-  const printed = new Map<string, string>();
-  for (let { evacuation } = await send("POST"); evacuation && evacuation.remaining > 0; { evacuation } = await send("GET")) {
-    showRemaining(evacuation.remaining);
-    for (const app of reportedApps(evacuation)) {
-      const state = `${app.status} ${app.instances}`;
-      if (printed.get(app.appId) !== state) await printLines(progressLines(app, undefined).map((line) => `  ${line}`));
-      printed.set(app.appId, state);
-    }
-    if (performance.now() >= deadlineMs) throw new CommandError("It still has instances after --timeout. Run the command again");
-    await sleep(pollIntervalMs);
-  }
+/** Waits until Marathon has moved its instances and volumes. The removal then kills the tasks of other frameworks. */
+async function evacuate(cluster: ClusterClient, name: string, data: DataOptions, timeoutMs: number | undefined): Promise<void> {
+  await acrossFailover("the cluster", () => startEvacuation(cluster, name, data));
+  await watchEvacuation({
+    host: name,
+    timeoutMs,
+    read: async () => {
+      const { evacuation } = await acrossFailover("the cluster", () =>
+        cluster.call("GET /machines/{name}/evacuation", { params: { name } }),
+      );
+      if (data.moveVolumes && !evacuation?.options?.moveVolumes) {
+        const why = evacuation ? "Marathon has stopped moving its volumes" : "Its agent was lost before all volumes had moved";
+        throw new CommandError(`${why}. Run the command again`);
+      }
+      return evacuation?.remaining === 0 && evacuation.step !== "cancelling" ? undefined : evacuation;
+    },
+    onTimeout: (evacuation) =>
+      Promise.reject(new CommandError(`It still has ${remainingText(evacuation)} after --timeout. Run the command again`)),
+  });
 }
 
 function printLines(lines: readonly string[]): Promise<void> {

@@ -1,5 +1,5 @@
 /** `cluster remove` and `cluster recover`. Each first sends a dry run, so that it asks only about a change that is allowed. */
-import type { Machine, Removal } from "@mesolite/api";
+import type { Machine, Removal, Volume } from "@mesolite/api";
 import { ClusterClient } from "@mesolite/client";
 import { nodeTransport } from "@mesolite/client/node";
 import { layoutOf } from "@mesolite/member-server/layout";
@@ -8,6 +8,7 @@ import type { Addresses } from "../cluster/addresses.ts";
 import { bestEffort, marathonAt } from "../cluster/request.ts";
 import { trustOnly } from "../contexts/apply-context.ts";
 import { machineDirOf, readMachineContext } from "../contexts/machine-context.ts";
+import { lostDataAdvice } from "../drain/evacuation-text.ts";
 import { CommandError } from "../report.ts";
 import { type ConfirmOptions, requireConfirmation } from "../terminal/confirm.ts";
 import { cleanText, print } from "../terminal/print.ts";
@@ -42,8 +43,19 @@ async function consequencesText({ name, role, ip, agentId }: Machine, marathon: 
   const lines = [`This removes the ${role} machine ${name} (${ip}). Its agent is marked as gone, so its tasks cannot return.`];
   if (!all) lines.push("Marathon does not respond, so the persistent volumes on this machine cannot be listed.");
   if (volumes.length > 0) lines.push("The cluster loses these persistent volumes. Their files stay on the machine's disk:");
-  const volumeLines = volumes.map((volume) => `  ${cleanText(volume.appId)}: ${volumeText(volume)}`);
-  return `${[...lines.map(cleanText), ...volumeLines].join("\n")}\n`;
+  const volumeLines = volumes.map(
+    (volume) => `  ${cleanText(volume.name ?? volume.appId)}: ${volumeText(volume)}; ${cleanText(otherCopyText(volume))}`,
+  );
+  const isUsed = volumes.some(({ state }) => state !== "retained" && state !== "deleting");
+  const advice = isUsed ? [lostDataAdvice, `If the machine still runs, first run "mesolite drain ${name} --move-volumes".`] : [];
+  const hostData =
+    'Apps with data in a host path there do not start elsewhere by themselves; "mesolite explain APP" says what to do.';
+  return `${[...lines.map(cleanText), ...volumeLines, ...advice.map(cleanText), hostData].join("\n")}\n`;
+}
+
+function otherCopyText({ retainedBecause, lastBackupAt }: Volume): string {
+  if (retainedBecause === "moved" || retainedBecause === "replaced") return "an old copy";
+  return lastBackupAt === undefined ? "no known backup" : `last backup at ${lastBackupAt}`;
 }
 
 export async function recoverCluster(options: RecoverOptions): Promise<void> {
@@ -79,7 +91,7 @@ export async function recoverCluster(options: RecoverOptions): Promise<void> {
   );
   if (names === "") return;
   await print('A removed master returns with its persistent volumes when you run "mesolite join" on it.\n');
-  await print('If it is lost for good, "mesolite cluster remove NAME" starts their apps elsewhere, with empty volumes.\n');
+  await print('If it is lost for good, run "mesolite cluster remove NAME", and "mesolite volumes restore APP" for their apps.\n');
 }
 
 async function printWarnings({ warnings }: Removal): Promise<void> {

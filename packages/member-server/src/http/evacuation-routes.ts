@@ -16,20 +16,28 @@ type AgentWithReservations = AgentSummary & {
   readonly reserved_resources_full?: Readonly<Record<string, readonly { readonly disk?: ReservedDisk }[]>>;
 };
 
-/** The limit of `otherAgents` in Marathon's API. */
-const maxOtherAgents = 1_000;
-/** The default of `mesolite drain --job-timeout`. */
-const jobTimeoutSeconds = 60;
+type Step = (
+  agent: AgentSummary,
+  all: readonly AgentSummary[],
+  context: MemberContext,
+  request: HttpRequest,
+) => Promise<Evacuation>;
 
-type Step = (agent: AgentSummary, all: readonly AgentSummary[], context: MemberContext, dryRun: boolean) => Promise<Evacuation>;
-
-const start: Step = async ({ id }, all, context, dryRun) => {
+const start: Step = async ({ id }, all, context, request) => {
+  const dryRun = booleanParameter(request, "dryRun");
+  const { evacuations } = context.marathon();
+  // The removal of the machine marks its agent as gone. Until then, the instances whose volumes do not move keep running.
+  const drain = {
+    lastStep: "evacuate",
+    keepResident: true,
+    moveVolumes: booleanParameter(request, "moveVolumes") || undefined,
+    leaveData: booleanParameter(request, "leaveData"),
+  } as const;
+  const plan = (await evacuations.put(id, drain, { dryRun: true })).body;
+  if (plan.step) return dryRun ? plan : (await evacuations.put(id, drain)).body;
+  // During an upgrade, the leading Marathon may be unable to call the master.
   if (!dryRun) await context.master().call({ type: "DEACTIVATE_AGENT", deactivate_agent: { agent_id: { value: id } } });
-  const others = otherAgentsOf(all, id);
-  const otherAgents = others.length <= maxOtherAgents ? others : undefined;
-  // Instances with persistent volumes keep running until the removal marks the agent as gone, which starts them elsewhere.
-  const request = { jobTimeoutSeconds, keepResident: true, whileDeactivated: true, otherAgents };
-  return (await context.marathon().evacuations.put(id, request, { dryRun })).body;
+  return (await evacuations.put(id, { ...drain, whileDeactivated: true, otherAgents: otherAgentsOf(all, id) }, { dryRun })).body;
 };
 
 const read: Step = ({ id }, _, context) => context.marathon().evacuations.get(id);
@@ -52,7 +60,7 @@ async function perform(step: Step, request: HttpRequest, caller: Caller, context
     const agents = slaves.filter(({ pid }) => pid?.endsWith(`@${machine.ip}:${machine.ports.agent}`));
     const agent = agents.find(({ active }) => active) ?? agents.at(-1);
     const response: MachineEvacuation = {
-      evacuation: agent && (await step(agent, slaves, context, booleanParameter(request, "dryRun"))),
+      evacuation: agent && (await step(agent, slaves, context, request)),
       volumeDisks: agent && volumeDisksOf(agent),
     };
     return jsonResponse(response);

@@ -18,7 +18,7 @@ export function AgentActions({ agent, running }: { agent: Agent; running: readon
   const { confirm, graceSeconds } = useSearch({ strict: false }) as Partial<Record<keyof AgentSearch, unknown>>;
   const navigate = useNavigate();
   const [clicked, setAct] = useState<AgentAction>();
-  // Marathon's UI links to these dialogs when an evacuation has finished or was cancelled.
+  // Marathon's UI links to these dialogs for the calls that Marathon may not send.
   const linked = confirm === "drain" || confirm === "reactivate" ? confirm : undefined;
   const linkedGraceSeconds = typeof graceSeconds === "number" ? graceSeconds : undefined;
   const act = clicked ?? linked;
@@ -43,7 +43,7 @@ export function AgentActions({ agent, running }: { agent: Agent; running: readon
         </>
       ) : (
         <>
-          {agent.state === "deactivated" && drain}
+          {(agent.state === "deactivated" || agent.state === "drained") && drain}
           {agent.state !== "draining" && (
             <PermissionButton needs={["reactivate_agents"]} look="main" onClick={() => setAct("reactivate")}>
               {messages.reactivate}
@@ -52,7 +52,13 @@ export function AgentActions({ agent, running }: { agent: Agent; running: readon
         </>
       )}
       {act === "drain" ? (
-        <DrainDialog agent={agent} running={running} initialGraceSeconds={linkedGraceSeconds} close={close} />
+        <DrainDialog
+          agent={agent}
+          running={running}
+          initialGraceSeconds={linkedGraceSeconds}
+          isEvacuated={linked === "drain"}
+          close={close}
+        />
       ) : (
         act && <ConfirmAction key={act} act={act} agent={agent} tasks={running.length} close={close} />
       )}

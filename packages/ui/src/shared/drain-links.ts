@@ -1,9 +1,7 @@
 /**
- * A drain involves two daemons, and a page can send requests only to its own daemon. The master's UI therefore deactivates the
- * agent and opens Marathon's UI, which evacuates the agent and then returns to the master's UI. Each daemon checks the user's own
- * permissions. A link only opens a confirmation, and never changes anything.
+ * Marathon runs a drain, and a page can send requests only to its own daemon. The master's UI therefore links to the plan in
+ * Marathon's UI. A link only opens a confirmation, and never changes anything.
  */
-import type { EvacuationRequest } from "@mesolite/api";
 import { defaultStringifySearch } from "@tanstack/react-router";
 import { pageAt } from "./rail.ts";
 
@@ -11,7 +9,6 @@ import { pageAt } from "./rail.ts";
 export interface EvacuationSearch {
   readonly host?: string | undefined;
   readonly graceSeconds?: number | undefined;
-  readonly otherAgents?: EvacuationRequest["otherAgents"];
 }
 
 /** The parameters of the master's page for an agent. `confirm` names the dialog to open. */

@@ -15,8 +15,8 @@ export const agentMessages = catalogue({
         ? "No tasks are running on this agent. It accepts no new tasks until you reactivate it."
         : `${tasks === 1 ? "Its task is" : `All ${tasks} tasks are`} stopped before any replacement starts, so requests can fail. The agent accepts no new tasks until you reactivate it. A drain in progress cannot be cancelled.`,
     evacuateWhat: (tasks: number) =>
-      `Marathon has ${plural(tasks, "task")} on this agent, and starts replacements first. The next step deactivates the agent and shows which instances cannot move. Nothing is stopped until you confirm that plan. Afterwards you return here to finish the drain.`,
-    continueInMarathon: "Deactivate and show the plan",
+      `Marathon has ${plural(tasks, "task")} on this agent, and starts replacements first. Its plan shows what happens to each app and volume. Nothing changes until you confirm that plan.`,
+    continueInMarathon: "Show the plan",
     skipEvacuation: "Stop all tasks now, without waiting for replacements",
     grace: "Maximum grace period in seconds",
     graceDefault: "each task's own setting",
@@ -55,8 +55,8 @@ export const agentMessages = catalogue({
         ? "该节点上没有运行中的任务。重新启用之前，该节点不接受新任务。"
         : `该节点上的 ${tasks} 个任务将在替代实例启动之前被停止，请求可能因此失败。重新启用之前，该节点不接受新任务。排空开始后无法取消。`,
     evacuateWhat: (tasks: number) =>
-      `Marathon 在该节点上有 ${tasks} 个任务，会先启动替代实例。下一步将停用该节点，并列出无法迁移的实例。确认该计划之前不会停止任何任务。迁移完成后将返回此处完成排空。`,
-    continueInMarathon: "停用并查看计划",
+      `Marathon 在该节点上有 ${tasks} 个任务，会先启动替代实例。计划会列出每个应用和卷的处理方式。确认该计划之前不会有任何改动。`,
+    continueInMarathon: "查看计划",
     skipEvacuation: "立即停止所有任务，不等待替代实例",
     grace: "最长宽限期（秒）",
     graceDefault: "按各任务的设置",
