@@ -9,6 +9,7 @@ import {
   type SavedBackup,
   savedBackupOf,
 } from "@mesolite/marathon/volume-backups";
+import type { Log } from "@mesolite/runtime";
 import { listSnapshots, openRepository, ResticError, type ResticSnapshot, runRestic } from "@mesolite/service";
 import { inSlices } from "../in-slices.ts";
 import type { MarathonOptions } from "../marathon-options.ts";
@@ -28,7 +29,7 @@ const unfinishedAgeMs = 86_400_000;
 const maxForgotten = 1_000;
 
 interface Parts {
-  readonly options: Pick<MarathonOptions, "repository" | "dataDir" | "log">;
+  readonly options: Pick<MarathonOptions, "repository" | "dataDir"> & { readonly log: Log };
   readonly state: () => MarathonState;
   readonly feed: (event: BackupsCheckedEvent) => void;
 }

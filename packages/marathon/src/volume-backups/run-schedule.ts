@@ -54,7 +54,7 @@ function updateTimings(state: MarathonState, volumes: readonly CurrentVolume[]):
   let budget = maxTimingsPerCheck;
   for (const volume of volumes) {
     const settings = backupSettingsOf(state, volume);
-    const cron = settings?.schedule ?? state.config.backupSchedule;
+    const cron = settings?.schedule || state.config.backupSchedule;
     if (!settings || settings.enabled === false || cron === "off") continue;
     const [known, lastMs] = [before.get(volume.uuid), latest.get(volume.uuid)?.timeMs];
     if (known?.cron === cron && known.lastMs === lastMs) timings.set(volume.uuid, known);
