@@ -28,7 +28,7 @@ import { log, type Turn } from "../turn.ts";
 const maxRemovedPins = 500;
 
 /** Brings the app's pin up to date with its definition and its instances. */
-export function pinHosts(turn: Turn, appId: string): void {
+export function pinHosts(turn: Turn, appId: string, isLaunch = false): void {
   const { state } = turn;
   const [app, stored] = [state.root.apps.get(appId), state.hostPins.get(appId)];
   if (!app) return stored && keepRemoved(turn, stored);
@@ -44,10 +44,14 @@ export function pinHosts(turn: Turn, appId: string): void {
   const all = state.instances.ofApp(appId).filter(({ agent }) => agent && !state.evacuations.get(agent.agentId)?.leaveData);
   const live = all.filter((one) => occupiesHost(one) && !isUnreachable(one) && !isBeingKilled(state.kills, one));
   const [liveOn, holdingOn] = [countByMachine(live), countByMachine(holding)];
+  const ranOn = countByMachine(all.filter(({ task }) => task?.startedAtMs !== undefined));
+  const failedOn = countByMachine(all.filter(({ condition }) => ["Failed", "Error", "Dropped"].includes(condition)));
   const isComplete = app.instances > 0 && live.length === app.instances;
   const isSettled = isComplete && !isDeploying;
   // Without a record, as after an upgrade, the last tasks show where the data is.
   const hosts = withMachinesOf(pin?.hosts ?? [], pin ? live : all)
+    .map((host) => (ranOn(host) > 0 || (!pin && !isLaunch) ? { ...host, isUntried: undefined } : host))
+    .filter((host) => !host.isUntried || liveOn(host) > 0 || failedOn(host) === 0)
     .filter((host) => !isSettled || liveOn(host) > 0 || allowsHost(app, host))
     .map((host): PinnedHost => {
       const isHeld = holdingOn(host) > 0 || (host.isHeld && !isComplete && liveOn(host) < host.instances);
@@ -61,7 +65,7 @@ export function pinHosts(turn: Turn, appId: string): void {
 export function pinLaunch(turn: Turn, app: App): void {
   const { hostPins, instances } = turn.state;
   if (!hostPins.has(app.id) && !staysWithHostData(app)) return;
-  pinHosts(turn, app.id);
+  pinHosts(turn, app.id, true);
   // The next instance may be allowed on a machine whose offer has been declined.
   if (instances.tallyOf(app.id).scheduled > 0) wantRevive(turn, app.role);
 }
@@ -116,7 +120,7 @@ function withMachinesOf(known: readonly PinnedHost[], instances: readonly Instan
     const size = (sizes.get(`${i} ${configVersion}`) ?? 0) + 1;
     sizes.set(`${i} ${configVersion}`, size);
     byHost.set(host, i);
-    hosts[i] = { ...hosts[i], host, agentId, instances: Math.max(hosts[i]?.instances ?? 0, size) };
+    hosts[i] = { ...(hosts[i] ?? { isUntried: true }), host, agentId, instances: Math.max(hosts[i]?.instances ?? 0, size) };
   }
   return hosts;
 }

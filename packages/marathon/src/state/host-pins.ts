@@ -16,6 +16,8 @@ export interface PinnedHost {
   readonly agentId: string;
   /** The number of instances that belong on the machine. */
   readonly instances: number;
+  /** Set until a task has run there. A machine that cannot even start the first task has no data to return to. */
+  readonly isUntried?: true | undefined;
   /** Set for an app that is pinned only until its instances have returned to this machine. */
   readonly isHeld?: true | undefined;
 }
