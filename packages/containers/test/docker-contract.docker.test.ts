@@ -4,6 +4,7 @@ import { type PrivateDockerd, startPrivateDockerd } from "../../../tests/docker/
 import { need } from "../../../tests/support/needs.ts";
 import { containerizerContract } from "../src/contract/cases.ts";
 import { testUsers, type UserTestFixture } from "./docker-users.ts";
+import { testVolumes } from "./docker-volumes.ts";
 import { dockerWorld, type DockerWorld } from "./docker-world.ts";
 
 let netns: ReturnType<typeof addNetns> | undefined;
@@ -23,11 +24,12 @@ afterAll(async () => {
 
 test.each(containerizerContract.map((one) => [one.name, one] as const))("%s", async (_case, one) => one.run(world!));
 
-describe("users", () => {
+describe("users and volumes", () => {
   let fixture: UserTestFixture | undefined;
   beforeEach(async () => {
     fixture = { socket: engine!.socket, world: world!, containerizer: await world!.make({ switchUser: true }) };
   });
   afterEach(() => fixture?.containerizer.close());
   testUsers(() => fixture!);
+  testVolumes(() => fixture!);
 });

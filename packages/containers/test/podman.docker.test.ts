@@ -8,6 +8,7 @@ import { type PrivatePodman, startPrivatePodman } from "../../../tests/docker/pr
 import { onMachineWith } from "../../../tests/support/needs.ts";
 import type { DockerContainerizer } from "../src/docker/docker-containerizer.ts";
 import { testUsers } from "./docker-users.ts";
+import { testVolumes } from "./docker-volumes.ts";
 import { dockerWorld, type DockerWorld } from "./docker-world.ts";
 import { killLogWriter } from "./task-output.ts";
 import { launched, nestedIn, runToExit } from "./run-to-exit.ts";
@@ -81,3 +82,4 @@ test("a container that exits while the agent and the log writer are down keeps i
 });
 
 describe("users", () => testUsers(() => ({ socket: podman.socket, world, containerizer })));
+describe("volumes", () => testVolumes(() => ({ socket: podman.socket, world, containerizer })));

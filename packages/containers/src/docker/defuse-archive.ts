@@ -11,12 +11,15 @@ export async function* defuseArchive(archive: AsyncIterable<Buffer>): AsyncGener
   let pending: Buffer = Buffer.alloc(0);
   let contentBytes = 0;
   let paxSize: number | undefined;
+  let isComplete = false;
   for await (const chunk of archive) {
+    if (isComplete) continue; // The source may still report an error.
     pending = pending.length === 0 ? chunk : Buffer.concat([pending, chunk]);
     let at = contentBytes;
     while (at + blockBytes <= pending.length) {
       const header = pending.subarray(at, at + blockBytes);
-      if (header.every((byte) => byte === 0)) return yield Buffer.concat([pending.subarray(0, at), Buffer.alloc(2 * blockBytes)]);
+      isComplete = header.every((byte) => byte === 0);
+      if (isComplete) break;
       const type = header.toString("latin1", 156, 157);
       const size = "123456".includes(type) ? 0 : (paxSize ?? sizeOf(header));
       const start = at + blockBytes;
@@ -30,7 +33,8 @@ export async function* defuseArchive(archive: AsyncIterable<Buffer>): AsyncGener
     if (at > 0) yield pending.subarray(0, at);
     pending = pending.subarray(at);
   }
-  throw new Error("the archive is incomplete");
+  if (!isComplete) throw new Error("the archive is incomplete");
+  yield Buffer.alloc(2 * blockBytes);
 }
 
 function sizeOf(header: Buffer): number {

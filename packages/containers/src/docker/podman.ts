@@ -11,7 +11,7 @@ export async function adaptToPodman(body: ContainerBody, engine: Engine): Promis
   if (bridge && (await isPodman(engine))) body.NetworkingConfig = { EndpointsConfig: { ...others, default: bridge } };
 }
 
-async function isPodman(engine: Engine): Promise<boolean> {
+export async function isPodman(engine: Engine): Promise<boolean> {
   const version = await engine.call<{ Components?: readonly { Name?: string }[] }>({ method: "GET", path: "/version" });
   return version.Components?.some(({ Name }) => Name === "Podman Engine") ?? false;
 }

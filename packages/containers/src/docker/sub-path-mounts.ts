@@ -46,7 +46,11 @@ export async function ownSubPaths(mounts: readonly SubPathMount[], uid: number):
   for (const { Source, ReadOnly } of mounts) {
     if (ReadOnly || (await stat(Source)).uid !== 0) continue;
     const entries = await opendir(Source);
-    if ((await entries.read().finally(() => entries.close())) === null) await chown(Source, uid, -1);
+    try {
+      if ((await entries.read()) === null) await chown(Source, uid, -1);
+    } finally {
+      await entries.close();
+    }
   }
 }
 

@@ -18,7 +18,9 @@ import { persistentDirectory } from "../sandbox/persistent-volumes.ts";
 import { addVolumeNote, volumeWithNote } from "../sandbox/volume-notes.ts";
 import { type DockerSettings, ownerLabel, sourceOf } from "./create-body.ts";
 import { defuseArchive } from "./defuse-archive.ts";
-import { type Engine, EngineError } from "./engine.ts";
+import { dockerArchive, missingProgram, podmanArchive } from "./directory-archive.ts";
+import type { Engine } from "./engine.ts";
+import { isPodman } from "./podman.ts";
 import { previousContainers } from "./previous-container.ts";
 import type { RemoveLater } from "./remove-later.ts";
 
@@ -95,24 +97,35 @@ export class VolumeSeeder {
     if (!existsSync(marker) && !(await isEmpty(directory))) return;
     const helpers: string[] = [];
     const done = new AbortController();
-    const createHelper = async (Mounts: readonly object[]): Promise<string> => {
+    signal.throwIfAborted();
+    signal.addEventListener("abort", () => done.abort(), { signal: done.signal });
+    const createHelper = async (Mounts: readonly object[], Volumes = {}): Promise<string> => {
       // With such a name and label, a restarted agent removes the container as an orphan.
       const name = dockerContainerName(randomUUID());
       const Labels = { [ownerLabel]: this.#settings.ownerTag };
-      const body = { Image: image, Entrypoint: ["/none"], User: "0", Labels, HostConfig: { NetworkMode: "none", Mounts } };
+      const body = {
+        Image: image,
+        Entrypoint: [missingProgram],
+        Volumes,
+        User: "0",
+        Labels,
+        HostConfig: { NetworkMode: "none", Mounts },
+      };
       helpers.push(name);
       await this.#engine.call({ method: "POST", path: "/containers/create", query: { name }, body });
       return name;
     };
     try {
       const previous = await this.#claimPrevious(seeding);
-      const archive = await this.#read(previous ?? (await createHelper([])), target, AbortSignal.any([signal, done.signal]));
+      const isOnPodman = await isPodman(this.#engine);
+      const source = previous ?? (await createHelper([], isOnPodman ? { [target]: {} } : {}));
+      const read = isOnPodman ? podmanArchive : dockerArchive;
+      const archive = await read(this.#engine, source, target, done.signal);
       if (!archive && previous !== undefined) throw new Error("the previous container of the app has disappeared");
       if (!archive) return;
       // The archive starts with the directory itself, whose owner and mode the volume gets.
-      const writer = await createHelper([
-        { Type: "bind", Source: directory, Target: `${helperDirectory}/${posix.basename(target)}` },
-      ]);
+      const Target = isOnPodman ? helperDirectory : `${helperDirectory}/${posix.basename(target)}`;
+      const writer = await createHelper([{ Type: "bind", Source: directory, Target }]);
       if (!existsSync(marker)) await writeFile(marker, "", { flag: "wx" });
       await syncDirectory(posix.dirname(marker));
       const query = { path: helperDirectory, copyUIDGID: "false" };
@@ -132,22 +145,6 @@ export class VolumeSeeder {
     } finally {
       done.abort();
       await Promise.all(helpers.map((name) => this.#removeLater.addNow(name)));
-    }
-  }
-
-  /** Returns undefined if the container has no such directory. */
-  async #read(container: string, directory: string, signal: AbortSignal): Promise<AsyncIterable<Buffer> | undefined> {
-    try {
-      // The slash makes the engine follow a link.
-      return await this.#engine.stream({
-        method: "GET",
-        path: `/containers/${container}/archive`,
-        query: { path: `${directory}/` },
-        signal,
-      });
-    } catch (error) {
-      if (error instanceof EngineError && error.status === 404) return undefined;
-      throw error;
     }
   }
 
@@ -187,5 +184,9 @@ async function isEmpty(directory: string, except?: string): Promise<boolean> {
 
 async function syncDirectory(path: string): Promise<void> {
   const directory = await open(path);
-  await directory.sync().finally(() => directory.close());
+  try {
+    await directory.sync();
+  } finally {
+    await directory.close();
+  }
 }
