@@ -1,5 +1,6 @@
 import { ok } from "@mesolite/base";
 import { convertCompose, type ConvertedProject } from "../src/compose/convert-compose.ts";
+import type { ComposeInput } from "../src/compose/load-project.ts";
 import { problemLine } from "../src/compose/problems.ts";
 
 export interface Surroundings {
@@ -7,17 +8,19 @@ export interface Surroundings {
   readonly files?: Readonly<Record<string, string>>;
   readonly environment?: Readonly<Record<string, string>>;
   readonly override?: string;
+  readonly cluster?: ComposeInput["cluster"];
 }
 
 /** Converts the file /home/shop/compose.yaml. */
 export function converted(
   text: string,
-  { files = {}, environment = {}, override }: Surroundings = {},
+  { files = {}, environment = {}, override, cluster }: Surroundings = {},
 ): { project: ConvertedProject | undefined; problems: string[] } {
   const { project, problems } = convertCompose({
     files: [{ file: "compose.yaml", text }, ...(override === undefined ? [] : [{ file: "prod.yaml", text: override }])],
     workingDirectory: "/home/shop",
     environment,
+    cluster,
     readFile: (path) => (files[path] === undefined ? undefined : ok(Buffer.from(files[path]))),
   });
   return { project, problems: problems.map(problemLine) };

@@ -3,6 +3,7 @@ import { spanText } from "@mesolite/base/span-text";
 import type { Addresses } from "../cluster/addresses.ts";
 import { lockedText } from "../cluster/request.ts";
 import { storeSecrets } from "../compose/deploy-project.ts";
+import { handOverVolumes } from "../compose/hand-over-volumes.ts";
 import { print } from "../terminal/print.ts";
 import { supportsDryRuns, dryRunOf } from "../plan/dry-run.ts";
 import { outageErrors } from "../plan/outage-errors.ts";
@@ -10,7 +11,7 @@ import { planReport } from "../plan/plan-report.ts";
 import { CommandError } from "../report.ts";
 import { printAppliedServices } from "../services/services.ts";
 import { jobsInOrder } from "./jobs-in-order.ts";
-import { type Definition, readDefinitions } from "./read-definitions.ts";
+import { type Definition, forCluster, readDefinitions } from "./read-definitions.ts";
 import { send } from "./send.ts";
 import { waitForApps } from "./wait-for-apps.ts";
 import type { WaitOptions } from "./wait-options.ts";
@@ -34,15 +35,17 @@ type Accepted = DeploymentResult | ApplyResult | Job;
  */
 export async function apply(files: readonly string[], options: WaitOptions & Addresses): Promise<void> {
   const { wait, force, marathon } = options;
-  const definitions = jobsInOrder(await readDefinitions(files));
+  const read = jobsInOrder(await readDefinitions(files));
   const isPlanned = await supportsDryRuns(marathon);
-  const compose = definitions.find(({ project }) => project);
+  const compose = read.find(({ project }) => project);
   if (compose && !isPlanned)
     throw new CommandError(`${compose.file}: Apache Marathon cannot run a Compose project. Use Mesolite's Marathon`);
+  const definitions = await forCluster(read, marathon, options.timeout);
   const requests: readonly Omit<PlannedRequest, "forecast">[] = isPlanned
     ? await printPlans(definitions, marathon, force === true)
     : definitions.map((definition) => ({ definition }));
   for (const { file, project } of definitions) if (project) await storeSecrets(file, project, marathon);
+  for (const { project } of definitions) if (project) await handOverVolumes(project, marathon, options);
   const started = new Map<Definition, readonly Started[]>();
   for (const { definition, parts = [definition] } of requests) {
     const response = (await send(definition, marathon, { force, isPlanned })) as Accepted;

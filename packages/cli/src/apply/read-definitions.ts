@@ -49,6 +49,22 @@ export async function readDefinitions(names: readonly string[]): Promise<readonl
   return definitions;
 }
 
+/** Completes the Compose projects with the state of the cluster. Agents may pull images for that. @throws CommandError */
+export async function forCluster(
+  definitions: readonly Definition[],
+  marathon: string,
+  timeoutMs?: number,
+): Promise<readonly Definition[]> {
+  const completed = [...definitions];
+  for (const [i, { file, project: read }] of definitions.entries()) {
+    if (!read) continue;
+    const { fitToCluster } = await import("../compose/fit-to-cluster.ts");
+    const project = await fitToCluster(file, read, marathon, timeoutMs);
+    completed[i] = { ...definitionOf(file, project.group), project };
+  }
+  return completed;
+}
+
 const extensions = /\.(json|ya?ml)$/i;
 
 /** Expands a directory to the definition files in it, recursively and sorted by name. Hidden entries are skipped. */

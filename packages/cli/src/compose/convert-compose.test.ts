@@ -30,7 +30,13 @@ test("a minimal file becomes a group that is named after the directory", () => {
     labels: { MESOLITE_COMPOSE_SERVICE: "My_Web" },
   };
   expect(converted('version: "3"\nservices: { My_Web: { image: app } }')).toEqual({
-    project: { group: { id: "/shop", apps: [app] }, secrets: [], sources: expect.any(Map) },
+    project: {
+      group: { id: "/shop", apps: [app] },
+      secrets: [],
+      sources: expect.any(Map),
+      handovers: [],
+      input: expect.any(Object),
+    },
     problems: [],
   });
 });
@@ -47,12 +53,12 @@ test.each<[string, Surroundings, string]>([
 
 test.each([
   ["", 1024, undefined],
-  ["{ x-mesolite: { size: 1g } }", 1024, "d"],
-  ["{ x-mesolite: { size: 2g } }", 2048, undefined],
+  ["size: 1g", 1024, "d"],
+  ["size: 2g", 2048, undefined],
 ])(
-  "the volume declaration '%s' reserves %d MiB, and is labelled only if it looks like the default",
+  "a volume per replica with '%s' reserves %d MiB, and is labelled only if it looks like the default",
   (declaration, size, label) => {
-    const text = web("volumes: [d:/d]", `volumes:\n  d: ${declaration}`);
+    const text = web("volumes: [d:/d]", `volumes:\n  d: { x-mesolite: { perReplica: true, ${declaration} } }`);
     expect(converted(text).problems).toEqual([]);
     expect(appOf(text)).toMatchObject(volumes({ persistent: { size } }, { hostPath: "d" }));
     expect(appOf(text)["labels"]).toEqual({ MESOLITE_COMPOSE_SERVICE: "web", MESOLITE_COMPOSE_LIMITED_VOLUMES: label });
@@ -111,7 +117,7 @@ describe("the keys of a service", () => {
     ],
     ["volumes: [/srv:/data:ro]", volumes({ hostPath: "/srv", containerPath: "/data", mode: "RO" })],
     [
-      "volumes: [/cache, { type: tmpfs, target: /t, tmpfs: { size: 1g } }]",
+      "volumes: [/cache, { type: tmpfs, target: /t, tmpfs: { size: 1g } }]\nx-mesolite: { keepAnonymousVolumes: false }",
       parameters(["volume", "/cache"], ["tmpfs", "/t:size=1024m"]),
     ],
     [
@@ -159,9 +165,9 @@ describe("the ports of a service that declares none", () => {
 });
 
 describe("volumes, secrets and configs", () => {
-  test("a named volume is one persistent volume, however often it is mounted", () => {
+  test("a volume per replica is one persistent volume, however often it is mounted", () => {
     const keys = "volumes: [data:/a, { type: volume, source: data, target: /b, read_only: true, volume: { subpath: x } }]";
-    expect(appOf(web(keys, "volumes: { data: { x-mesolite: { size: 2g } } }"))).toMatchObject(
+    expect(appOf(web(keys, "volumes: { data: { x-mesolite: { size: 2g, perReplica: true } } }"))).toMatchObject(
       volumes(
         { containerPath: "data", persistent: { size: 2048 } },
         { containerPath: "/a", hostPath: "data", mode: "RW" },
@@ -275,8 +281,8 @@ describe("problems", () => {
     [web("volumes: ['C:\\data:/d']"), "the agents cannot mount the local path C:\\data"],
     [web("volumes: [d:/d]"), 'line 4: error: services.web.volumes: "d" is not declared'],
     [
-      web("volumes: [d:/d]", "  b: { image: b, volumes: [d:/d] }\nvolumes: { d: { x-mesolite: { size: 1 } } }"),
-      'line 5: error: services.b.volumes: "web" also mounts d',
+      web("volumes: [d:/d]", "  b: { image: b, volumes: [d:/d] }\nvolumes: { d: { x-mesolite: { perReplica: true } } }"),
+      "line 6: error: volumes.d: /shop/web and /shop/b both mount it",
     ],
     [web("env_file: none.env"), "line 4: error: services.web.env_file: none.env does not exist"],
     [

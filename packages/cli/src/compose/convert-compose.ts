@@ -1,11 +1,13 @@
 /** Converts a Compose project to the definition of a group. The result depends only on the input, which includes the file reader. */
 import { composeServiceLabel } from "@mesolite/api";
 import { composeLimitedVolumesLabel } from "@mesolite/base";
+import { keepKey } from "./anonymous-volumes.ts";
 import type { ServiceSource } from "./field-positions.ts";
 import { type ComposeInput, idSegmentOf, loadProject, type Project } from "./load-project.ts";
 import { booleanOf, entriesOf, field, ignoredText, jsonOf, optionalField, secondsOf, textOf } from "./node-values.ts";
 import type { Node } from "./parse-tree.ts";
 import { type Problem, Problems } from "./problems.ts";
+import type { Handover, ProjectVolume } from "./project-volumes.ts";
 import { mentionedHosts, type References } from "./references.ts";
 import {
   checkRestart,
@@ -20,7 +22,7 @@ import {
   scaleOf,
 } from "./service-fields.ts";
 import { parametersOfKeys } from "./service-keys.ts";
-import { type ProjectSecret, type ServiceMounts, serviceMountsOf } from "./service-mounts.ts";
+import { localVolumesOf, type ProjectSecret, type ServiceMounts, serviceMountsOf } from "./service-mounts.ts";
 import { type ServicePorts, servicePortsOf } from "./service-ports.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -30,6 +32,8 @@ export interface ConvertedProject {
   readonly secrets: readonly ProjectSecret[];
   /** By app ID. */
   readonly sources: ReadonlyMap<string, ServiceSource>;
+  readonly handovers: readonly Handover[];
+  readonly input: ComposeInput;
 }
 
 export interface Conversion {
@@ -54,22 +58,28 @@ interface Draft {
 /** Changes with the content of an app's configs, so that `apply` restarts the app when one of them has changed. */
 const configsLabel = "MESOLITE_COMPOSE_CONFIGS";
 
+/** Marks the constraint that keeps an app on the agents that have its image. The value is the pattern of their host names. */
+export const imageHostsLabel = "MESOLITE_COMPOSE_IMAGE_HOSTS";
+
 export function convertCompose(input: ComposeInput): Conversion {
   const problems = new Problems();
   const project = problems.attempt(() => {
     const loaded = loadProject(input, problems);
-    return loaded && convertProject(loaded);
+    return loaded && { ...convertProject({ ...loaded, cluster: input.cluster }), input };
   });
   return { project: problems.hasErrors ? undefined : project, problems: problems.sorted() };
 }
 
-function convertProject(project: Project): ConvertedProject {
+function convertProject(project: Project): Omit<ConvertedProject, "input"> {
   const { id, root, services, problems } = project;
   checkTopLevel(project);
-  const drafts = [...services].flatMap(([name, node]) => problems.attempt(() => draftOf(name, node, project)) ?? []);
+  const volumes = localVolumesOf(project);
+  const handovers = [...volumes.values()].flatMap(({ handover }) => handover ?? []);
+  const drafts = [...services].flatMap(([name, node]) => problems.attempt(() => draftOf(name, node, project, volumes)) ?? []);
   checkNames(drafts, problems);
-  checkSharedVolumes(drafts, problems);
-  const apps = drafts.map((draft) => problems.attempt(() => appOf(draft, drafts, problems)) ?? {});
+  const apps = drafts.map(
+    (draft) => problems.attempt(() => withImageHosts(appOf(draft, drafts, problems), draft, project)) ?? {},
+  );
   const secrets = new Map<string, ProjectSecret>();
   for (const { node, mounts } of drafts) {
     for (const secret of mounts?.stored ?? []) {
@@ -81,7 +91,7 @@ function convertProject(project: Project): ConvertedProject {
   const group = { ...extensionOf(root, ["apps", "pods", "groups"], problems), id, apps };
   const sources = new Map(drafts.map(({ app, source }) => [String(app["id"]), source]));
   // The round trip removes the fields that are undefined.
-  return { group: JSON.parse(JSON.stringify(group)) as typeof group, secrets: [...secrets.values()], sources };
+  return { group: JSON.parse(JSON.stringify(group)) as typeof group, secrets: [...secrets.values()], sources, handovers };
 }
 
 function checkTopLevel({ root, services, problems }: Project): void {
@@ -101,8 +111,9 @@ function checkTopLevel({ root, services, problems }: Project): void {
     );
 }
 
-function draftOf(name: string, node: Node, project: Project): Draft {
+function draftOf(name: string, node: Node, project: Project, volumes: ReadonlyMap<string, ProjectVolume>): Draft {
   const { problems } = project;
+  const id = `${project.id}/${idSegmentOf(name)}`;
   const ofKeys = parametersOfKeys(node, problems);
   const read = <T>(convert: (service: Node, problems: Problems) => T): T | undefined =>
     problems.attempt(() => convert(node, problems));
@@ -111,7 +122,7 @@ function draftOf(name: string, node: Node, project: Project): Draft {
   const image = read(imageOf) ?? "";
   const { entrypoint, args = [] } = read(commandOf) ?? {};
   const env = read(() => environmentOf(node, project)) ?? new Map<string, string>();
-  const mounts = read(() => serviceMountsOf(node, project));
+  const mounts = read(() => serviceMountsOf(node, id, project, volumes));
   const dependencies = read(() => dependenciesOf(node, project)) ?? [];
   const check = read(healthCheckOf);
   const isOnHost = read(isOnHostNetwork) ?? false;
@@ -127,7 +138,7 @@ function draftOf(name: string, node: Node, project: Project): Draft {
     parameters: unlessEmpty(parameters.map(([key, value]) => ({ key, value }))),
   };
   const app = {
-    id: `${project.id}/${idSegmentOf(name)}`,
+    id,
     ...read(scaleOf),
     args: unlessEmpty(args),
     env: unlessEmpty(Object.fromEntries(env)),
@@ -158,7 +169,25 @@ function appOf(draft: Draft, drafts: readonly Draft[], problems: Problems): Fiel
   const ports = isOnHost ? undefined : problems.attempt(() => servicePortsOf(node, image, referencesTo(draft, drafts), problems));
   const published = field(node, "ports");
   if (isOnHost && published) problems.warn(published, "ignored, because the service uses the network of its agent");
-  return merged(merged(app, isOnHost ? hostNetworkFields : bridgeFields(ports)), extensionOf(node, ["id"], problems));
+  const extension = { ...extensionOf(node, ["id"], problems), [keepKey]: undefined };
+  return merged(merged(app, isOnHost ? hostNetworkFields : bridgeFields(ports)), extension);
+}
+
+/** The first launch creates the volumes, and would tie the service to its agent even if that agent cannot get the image. */
+function withImageHosts(app: Fields, { node, mounts }: Draft, { cluster, problems }: Project): Fields {
+  const id = String(app["id"]);
+  const { image, onlyOn } = cluster?.images.get(id) ?? {};
+  const pattern = image
+    ? onlyOn?.map((host) => host.replace(/[^\w-]/g, "\\$&")).join("|")
+    : cluster?.apps.get(id)?.labels[imageHostsLabel];
+  const constraints = app["constraints"] ?? [];
+  if (pattern === undefined || !mounts?.hasLocalVolumes || !Array.isArray(constraints)) return app;
+  if (onlyOn)
+    problems.warn(
+      field(node, "image") ?? node,
+      `the service can run only on ${onlyOn.join(", ")}, because another agent cannot pull the image; to lift this, push the image and apply the file again`,
+    );
+  return merged(app, { constraints: [...constraints, ["hostname", "LIKE", pattern]], labels: { [imageHostsLabel]: pattern } });
 }
 
 /** The ports of such a service are fixed, so an agent can run only one instance, also during an update. */
@@ -210,22 +239,6 @@ function aliasesOf(service: Node): Node[] {
   return [field(service, "container_name"), field(service, "hostname"), ...aliases].filter(
     (node): node is Node => node?.kind === "scalar",
   );
-}
-
-function checkSharedVolumes(drafts: readonly Draft[], problems: Problems): void {
-  const owners = new Map<string, string>();
-  for (const { name, app, mounts } of drafts) {
-    for (const [volume, mount] of mounts?.persistent ?? []) {
-      const owner = owners.get(volume);
-      if (owner === undefined) owners.set(volume, name);
-      else
-        problems.error(
-          mount,
-          `"${owner}" also mounts ${volume}, but services cannot share a local volume; use a volume driver or a pod`,
-        );
-      if (Number(app["instances"]) > 1) problems.warn(mount, `each replica gets its own volume ${volume}`);
-    }
-  }
 }
 
 /** Returns the fields in the `x-mesolite` key of a node. Marathon validates them. */

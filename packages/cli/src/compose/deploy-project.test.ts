@@ -70,6 +70,7 @@ describe("apply", () => {
       void text(request).then((body) => {
         const { method, url = "" } = request;
         const reply = (status: number, json: object): void => void response.writeHead(status).end(JSON.stringify(json));
+        if (url.startsWith("/v2/images")) return reply(200, { state: "found", image: { volumes: [] } });
         if (method === "GET") return reply(200, group);
         if (url === "/v2/groups/shop?dryRun=true" && rejection) return reply(422, rejection);
         if (url.includes("dryRun")) return reply(200, { steps: [], apps: [], deployments: [] });
@@ -91,6 +92,45 @@ describe("apply", () => {
     expect(await applied({ apps: [{ id: "/shop/old", labels: { MESOLITE_COMPOSE_SERVICE: "old" } }] })).toEqual({
       writes: ['/v2/secrets/shop/key {"base64":"YWJj"}', "/v2/groups/shop"],
     });
+  });
+
+  test.each([
+    ["done", "/v2/groups/shop", undefined],
+    ["failed", '/v2/apps/shop/db {"instances":1}', expect.stringMatching(/failed: the disk is full.*db starts again/s)],
+  ])("stops a renamed service, and after a copy that is %s sends %s", async (step, last, error) => {
+    const container = { volumes: [{ containerPath: "data", persistent: {} }] };
+    const responses: Record<string, unknown> = {
+      "/v2/groups/shop": {
+        apps: [{ id: "/shop/db", instances: 1, labels: { MESOLITE_COMPOSE_SERVICE: "db" }, container }],
+        deploymentId: "d",
+      },
+      "/v2/images::inspect": { state: "found", image: { volumes: [] } },
+      "/v2/volumes": { volumes: [{ id: "v", appId: "/shop/db", containerPath: "data", state: "in-use" }] },
+      "/v2/volume-operations": { operations: [{ id: "o" }] },
+      "/v2/volume-operations/o": { step, message: "the disk is full" },
+      "/v2/apps": { apps: [] },
+    };
+    const writes: string[] = [];
+    const marathon = await serve((request, response) => {
+      void text(request).then((body) => {
+        const [path = "", query = ""] = request.url?.split("?") ?? [];
+        if (query.includes("dryRun")) return response.end('{"steps":[],"apps":[],"deployments":[]}');
+        if (request.method !== "GET") writes.push(/groups|images/.test(path) ? path : `${path} ${body}`);
+        return response.end(JSON.stringify(responses[path] ?? []));
+      });
+    });
+    for (const stream of [process.stdout, process.stderr]) vi.spyOn(stream, "write").mockReturnValue(true);
+    onTestFinished(() => void vi.restoreAllMocks());
+    const path = directoryWith({
+      "compose.yaml": "name: shop\nservices: { pg: { image: db, volumes: [data:/d] } }\nvolumes: { data: }",
+    });
+    expect(await apply([path], { wait: false, master: "", marathon }).catch(({ message }: Error) => message)).toEqual(error);
+    expect(writes).toEqual([
+      "/v2/images::inspect",
+      '/v2/apps/shop/db {"instances":0}',
+      '/v2/volume-operations {"kind":"restore","target":"/shop/data","from":"v"}',
+      last,
+    ]);
   });
 
   test("tells a deployer how to move the project into its group", async () => {

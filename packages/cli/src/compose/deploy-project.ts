@@ -10,11 +10,12 @@ import { problemLine } from "./problems.ts";
 /**
  * Rejects a project that would replace other apps, pods or subgroups. The name of a project often comes from its directory,
  * so it can match an unrelated group by accident.
+ * @returns the deployed group, if any
  * @throws CommandError
  */
-export async function requireOwnGroup(file: string, { group }: ConvertedProject, marathon: string): Promise<void> {
+export async function requireOwnGroup(file: string, { group }: ConvertedProject, marathon: string): Promise<Group | undefined> {
   const outcome = await attempt(marathonAt(marathon).groups.get(group.id));
-  if (outcome.kind === "notFound") return;
+  if (outcome.kind === "notFound") return undefined;
   if (outcome.kind === "failed") {
     const id = `/TEAM/${group.id.split("/").at(-1)}`;
     const advice = `. To deploy the project in your team's group, add this line to ${file}: x-mesolite: { id: ${id} }`;
@@ -23,7 +24,7 @@ export async function requireOwnGroup(file: string, { group }: ConvertedProject,
   const existing = outcome.value;
   const services = new Set(existing.apps?.flatMap(({ id, labels }) => (labels[composeServiceLabel] === undefined ? [] : id)));
   const [first, ...more] = memberIds(existing).filter((id) => !services.has(id));
-  if (first === undefined) return;
+  if (first === undefined) return existing;
   const others = more.length === 0 ? `${first}, which is` : `${first} and ${more.length} more, which are`;
   throw new CommandError(
     `${file}: the project would replace or remove ${others} not from this Compose project. Set another "name" in the file, or move the apps out of the group ${group.id}`,

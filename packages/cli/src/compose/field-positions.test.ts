@@ -22,7 +22,7 @@ test.each([
   ["/container/docker/parameters(2)", 6, "pid"],
   ["/container/docker/privileged", 7, "privileged"],
   ["/networks(0)", 8, "network_mode"],
-  ["/container/volumes(2)/hostPath", 11, "volumes"],
+  ["/container/volumes(1)/hostPath", 11, "volumes"],
   ["/expose/host", 13, "x-mesolite.expose"],
 ])("a policy error about %s names line %i", (field, line, key) => {
   expect(inProjectTerms(`compose.yaml: '/shop/web' is not allowed: ${field} is "x", but no`, project!)).toBe(

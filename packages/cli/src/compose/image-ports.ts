@@ -1,7 +1,4 @@
-/**
- * The TCP ports of well-known images, by the last segment of the image name. The ports of an app with a persistent volume cannot
- * change, so a change to this table can make Marathon reject a Compose file that it has accepted before.
- */
+/** The TCP ports of well-known images, by the last segment of the image name. A change restarts the affected services. */
 const table: readonly (readonly [ports: readonly number[], names: string])[] = [
   [[5432], "postgres postgresql postgis pgvector pgvecto-rs pgautoupgrade timescaledb timescaledb-ha"],
   [[3306], "mysql mysql-server mariadb percona percona-server"],

@@ -1,5 +1,6 @@
 /** Turns Compose files into one project: interpolation, `extends`, override files, profiles and the project name. */
 import { basename, dirname, isAbsolute, join, resolve } from "node:path";
+import type { App, ImageInspection, Volume } from "@mesolite/api";
 import { decodeText, type Result } from "@mesolite/base";
 import { parseEnvFile } from "./env-file.ts";
 import { interpolate, interpolateTree, type Variables } from "./interpolate.ts";
@@ -14,6 +15,16 @@ export interface ComposeFile {
   readonly text: string;
 }
 
+interface ClusterState {
+  /** The deployed apps of the project, by ID. */
+  readonly apps: ReadonlyMap<string, Pick<App, "id" | "instances" | "labels" | "container">>;
+  readonly volumes: readonly Volume[];
+  /** By app ID. */
+  readonly images: ReadonlyMap<string, ImageInspection>;
+  /** Whether Marathon predates named volumes. */
+  readonly isOlderRelease: boolean;
+}
+
 /** Everything that a conversion depends on. */
 export interface ComposeInput {
   /** Each file overrides the previous ones. */
@@ -23,6 +34,8 @@ export interface ComposeInput {
   readonly environment: Readonly<Record<string, string | undefined>>;
   /** Returns undefined if the file does not exist. */
   readonly readFile: (path: string) => Result<Uint8Array> | undefined;
+  /** Without it, the result is that for a new project whose images have no volumes. */
+  readonly cluster?: ClusterState | undefined;
 }
 
 export interface Project {
@@ -33,6 +46,7 @@ export interface Project {
   readonly services: ReadonlyMap<string, Node>;
   readonly variables: Variables;
   readonly readFile: ComposeInput["readFile"];
+  readonly cluster?: ComposeInput["cluster"];
   readonly problems: Problems;
 }
 

@@ -58,8 +58,15 @@ function byDirectory(files: readonly ComposeFile[], names: readonly string[]): I
 }
 
 function convert(files: ComposeInput["files"]): ConvertedProject {
-  const { project, problems } = convertCompose({ files, workingDirectory: process.cwd(), environment: process.env, readFile });
-  for (const problem of problems) if (problem.severity === "warning") writeErr(`${problemLine(problem)}\n`);
+  return convertReporting({ files, workingDirectory: process.cwd(), environment: process.env, readFile });
+}
+
+/** Prints the warnings, except those of the `earlier` input. @throws CommandError */
+export function convertReporting(input: ComposeInput, earlier?: ComposeInput): ConvertedProject {
+  const { project, problems } = convertCompose(input);
+  const printed = new Set(earlier && convertCompose(earlier).problems.map(problemLine));
+  for (const line of problems.filter(({ severity }) => severity === "warning").map(problemLine))
+    if (!printed.has(line)) writeErr(`${line}\n`);
   if (project) return project;
   throw new CommandError(problems.flatMap((problem) => (problem.severity === "error" ? problemLine(problem) : [])).join("\n"));
 }

@@ -91,7 +91,7 @@ const rejected: ReadonlyMap<string, string> = new Map(
     pre_start: "run these steps in the entrypoint, or as a job",
     provider: "use an image",
     use_api_socket: "mount /var/run/docker.sock",
-    volumes_from: "define containers that share a volume as a pod",
+    volumes_from: "mount a named volume in both services",
   }),
 );
 

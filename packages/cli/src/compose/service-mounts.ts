@@ -1,8 +1,9 @@
 /** Converts the `volumes`, `secrets` and `configs` of a service to the volumes of its container. */
 import { createHash } from "node:crypto";
-import { basename, dirname, join, normalize } from "node:path";
+import { basename, dirname, join, normalize, posix } from "node:path";
 import { composeDefaultVolumeMiB } from "@mesolite/base";
-import { pathOf, type Project, readBytes } from "./load-project.ts";
+import { anonymousName, keptPathsOf } from "./anonymous-volumes.ts";
+import { idSegmentOf, pathOf, type Project, readBytes } from "./load-project.ts";
 import {
   booleanOf,
   entriesOf,
@@ -16,6 +17,7 @@ import {
 } from "./node-values.ts";
 import type { Node } from "./parse-tree.ts";
 import { InvalidValue } from "./problems.ts";
+import { type ProjectVolume, projectVolumeOf } from "./project-volumes.ts";
 import type { Parameter } from "./service-keys.ts";
 
 /** A value that `apply` stores as a secret before it deploys the project. */
@@ -33,8 +35,8 @@ export interface ServiceMounts {
   /** The `secrets` field of the app. */
   readonly secrets: Readonly<Record<string, { readonly source: string }>>;
   readonly stored: readonly ProjectSecret[];
-  /** The mounts of named volumes that become persistent volumes, by volume name. */
-  readonly persistent: ReadonlyMap<string, Node>;
+  /** Whether the service has a persistent or named volume, which ties it to an agent. */
+  readonly hasLocalVolumes: boolean;
   /** The value of `composeLimitedVolumesLabel`. */
   readonly limitedVolumes: string | undefined;
   readonly configTexts: readonly string[];
@@ -48,6 +50,7 @@ interface Mount {
   readonly source: string;
   readonly target: string;
   readonly isReadOnly: boolean;
+  readonly isNoCopy?: boolean | undefined;
   readonly subpath?: string | undefined;
   readonly tmpfsMiB?: number | undefined;
 }
@@ -61,22 +64,64 @@ interface StoredFile {
 /** Marathon's limit for the value of a secret. */
 const maxSecretBytes = 64 * 1024;
 
-/** @throws InvalidValue */
-export function serviceMountsOf(service: Node, project: Project): ServiceMounts {
-  const { problems } = project;
+/** Returns the local volumes that the services mount, by their key. */
+export function localVolumesOf(project: Project): ReadonlyMap<string, ProjectVolume> {
+  const { id, root, services, problems } = project;
+  const mounts = [...services].map(([name, service]) => ({
+    appId: `${id}/${idSegmentOf(name)}`,
+    keys: new Set(
+      problems.attempt(() => mountsOf(service, project))?.flatMap(({ type, source }) => (type === "volume" ? source : [])),
+    ),
+  }));
+  const volumes = new Map<string, ProjectVolume>();
+  const filled = new Set<string>();
+  for (const [key, declaration] of mounts.some(({ keys }) => keys.size > 0) ? entriesOf(field(root, "volumes")) : []) {
+    const users = mounts.flatMap(({ appId, keys }) => (keys.has(key) ? appId : []));
+    problems.attempt(() => {
+      if (users.length === 0 || externalVolume(declaration, key, project)) return;
+      const volume = projectVolumeOf(key, declaration, users, project);
+      volumes.set(key, volume);
+      if (!volume.handover) return;
+      if (filled.has(volume.handover.to)) throw new InvalidValue(declaration, 'another volume with data has the same "name"');
+      filled.add(volume.handover.to);
+    });
+  }
+  return volumes;
+}
+
+function mountsOf(service: Node, project: Project): readonly Mount[] {
   const read = (key: string, parse: (node: Node) => Mount): Mount[] =>
-    itemsOf(field(service, key)).flatMap((item) => problems.attempt(() => parse(item)) ?? []);
+    itemsOf(field(service, key)).flatMap((item) => project.problems.attempt(() => parse(item)) ?? []);
   const mounts = [
     ...read("volumes", (node) => (node.kind === "map" ? longSyntax(node, project) : shortSyntax(node, project))),
     ...read("secrets", (node) => fileMount(node, "secrets", project)),
     ...read("configs", (node) => fileMount(node, "configs", project)),
   ];
+  // The mount of an override file replaces an earlier one with the same target.
+  return [...new Map(mounts.map((one) => [one.target, one])).values()];
+}
+
+/** @throws InvalidValue */
+export function serviceMountsOf(
+  service: Node,
+  appId: string,
+  project: Project,
+  localVolumes: ReadonlyMap<string, ProjectVolume>,
+): ServiceMounts {
+  const { problems } = project;
+  const mounts = mountsOf(service, project);
+  const pathOfMount = ({ target }: Mount): string => posix.resolve("/", target);
+  const anonymous = new Map(
+    mounts.filter(({ type, source }) => type === "volume" && source === "").map((one) => [pathOfMount(one), one]),
+  );
+  const mounted = mounts.map(pathOfMount).filter((path) => !anonymous.has(path));
+  const keptPaths = keptPathsOf(service, appId, { listed: [...anonymous.keys()], mounted }, project);
   const volumes: object[] = [];
   const volumeNodes: Node[] = [];
   const parameters: Parameter[] = [];
   const secrets = new Map<string, { source: string }>();
   const stored: ProjectSecret[] = [];
-  const persistent = new Map<string, Node>();
+  const persistent = new Set<string>();
   const limited: string[] = [];
   const configs: Uint8Array[] = [];
 
@@ -87,7 +132,7 @@ export function serviceMountsOf(service: Node, project: Project): ServiceMounts 
     if (value && isConfig) configs.push(value);
   }
 
-  function add({ node, type, source, target: containerPath, isReadOnly, subpath, tmpfsMiB }: Mount): void {
+  function add({ node, type, source, target: containerPath, isReadOnly, isNoCopy, subpath, tmpfsMiB }: Mount): void {
     const mode = isReadOnly ? "RO" : "RW";
     if (!containerPath.startsWith("/"))
       throw new InvalidValue(node, `the path in the container must be absolute, got "${containerPath}"`);
@@ -99,30 +144,47 @@ export function serviceMountsOf(service: Node, project: Project): ServiceMounts 
       if (source.startsWith("/")) volumes.push({ containerPath, hostPath: source, mode });
       else addFile(containerPath, localFile(node, source, isReadOnly, project), true);
     } else if (type !== "volume") throw new InvalidValue(node, `the type "${type}" is not supported; use volume, bind or tmpfs`);
-    else if (source === "") parameters.push(["volume", containerPath, node]);
-    else {
+    else if (source === "") {
+      if (!keptPaths.includes(posix.resolve(containerPath))) parameters.push(["volume", containerPath, node]);
+    } else {
       const declaration = declarationOf("volumes", source, node, project);
       const external = externalVolume(declaration, source, project);
       if (external && subpath !== undefined) throw new InvalidValue(node, "subpath is not supported for the volume of a driver");
       if (external) return void volumes.push({ containerPath, external, mode });
-      if (!persistent.has(source)) {
-        const declared = persistentVolume(declaration, project);
-        volumes.push({
-          containerPath: source,
-          persistent: { ...declared, size: declared.size ?? composeDefaultVolumeMiB },
-          mode: "RW",
+      const local = localVolumes.get(source);
+      if (!local) return; // Its declaration has an error.
+      const copyImage = local.omitsCopyImage ? undefined : !isNoCopy;
+      if (local.name !== undefined)
+        return void volumes.push({
+          containerPath,
+          named: { name: local.name, ...local.settings, subPath: subpath, copyImage },
+          mode,
         });
-        if (declared.size === composeDefaultVolumeMiB) limited.push(source);
-      }
-      persistent.set(source, node);
+      addPersistent(source, local.settings, copyImage);
       volumes.push({ containerPath, hostPath: subpath === undefined ? source : `${source}/${subpath}`, mode });
     }
   }
 
-  // The mount of an override file replaces an earlier one with the same target.
-  for (const mount of new Map(mounts.map((one) => [one.target, one])).values()) {
+  function addPersistent(name: string, settings: ProjectVolume["settings"], copyImage: boolean | undefined): void {
+    if (persistent.has(name)) return;
+    persistent.add(name);
+    volumes.push({
+      containerPath: name,
+      persistent: { ...settings, size: settings.size ?? composeDefaultVolumeMiB, copyImage },
+      mode: "RW",
+    });
+    if (settings.size === composeDefaultVolumeMiB) limited.push(name);
+  }
+
+  for (const mount of mounts) {
     problems.attempt(() => add(mount));
     while (volumeNodes.length < volumes.length) volumeNodes.push(mount.node);
+  }
+  for (const path of keptPaths) {
+    const { node = service, isNoCopy, isReadOnly } = anonymous.get(path) ?? {};
+    addPersistent(anonymousName(path), {}, !isNoCopy);
+    volumes.push({ containerPath: path, hostPath: anonymousName(path), mode: isReadOnly ? "RO" : "RW" });
+    volumeNodes.push(node, node);
   }
   const digest = configs.reduce((hash, value) => hash.update(`${value.length}:`).update(value), createHash("sha256"));
   return {
@@ -131,7 +193,7 @@ export function serviceMountsOf(service: Node, project: Project): ServiceMounts 
     parameters,
     secrets: Object.fromEntries(secrets),
     stored,
-    persistent,
+    hasLocalVolumes: volumes.some((volume) => "persistent" in volume || "named" in volume),
     limitedVolumes: limited.join("/") || undefined,
     configTexts: configs.map((value) => new TextDecoder().decode(value)),
     configDigest: configs.length === 0 ? undefined : digest.digest("hex").slice(0, 16),
@@ -161,7 +223,14 @@ function shortSyntax(node: Node, { problems }: Project): Mount {
   const options = optionText?.split(",") ?? [];
   for (const option of options)
     if (!["ro", "rw", "nocopy"].includes(option)) problems.warn(node, `the option "${option}" is not supported, and ignored`);
-  return { node, type: /^[.~]|[/\\]/.test(source) ? "bind" : "volume", source, target, isReadOnly: options.includes("ro") };
+  return {
+    node,
+    type: /^[.~]|[/\\]/.test(source) ? "bind" : "volume",
+    source,
+    target,
+    isReadOnly: options.includes("ro"),
+    isNoCopy: options.includes("nocopy"),
+  };
 }
 
 function longSyntax(node: Node, { problems }: Project): Mount {
@@ -176,6 +245,7 @@ function longSyntax(node: Node, { problems }: Project): Mount {
     source: optionalField(node, "source", textOf) ?? "",
     target: textOf(requiredField(node, "target")),
     isReadOnly: optionalField(node, "read_only", booleanOf) ?? false,
+    isNoCopy: optionalField(field(node, "volume"), "nocopy", booleanOf),
     subpath,
     tmpfsMiB: optionalField(field(node, "tmpfs"), "size", mibOf),
   };
@@ -228,22 +298,9 @@ function externalVolume(declaration: Node, key: string, { id, problems }: Projec
   if (options) throw new InvalidValue(options, 'not supported; create the volume on the agents, and set "external: true"');
   const driver = optionalField(declaration, "driver", textOf) ?? "local";
   const existing = externalName(declaration, key);
-  if (existing === undefined && driver === "local") return undefined;
+  // The name of a Docker volume cannot start with a slash, so such a name refers to a named volume.
+  if ((existing === undefined || existing.startsWith("/")) && driver === "local") return undefined;
   warnOfOtherKeys(declaration, ["driver", "external", "name"], problems);
-  if (driver === "local")
-    problems.warn(
-      declaration,
-      "each agent has its own Docker volume of this name; keep its services on one agent with x-mesolite.constraints",
-    );
   const name = existing ?? optionalField(declaration, "name", textOf) ?? `${id.slice(1).replaceAll("/", "_")}_${key}`;
   return { provider: "dvdi", name, options: { "dvdi/driver": driver }, shared: true };
-}
-
-function persistentVolume(declaration: Node, { problems }: Project): { readonly size?: number; readonly type?: string } {
-  warnOfOtherKeys(declaration, ["driver", "external", "x-mesolite"], problems);
-  const extension = field(declaration, "x-mesolite");
-  warnOfOtherKeys(extension, ["size", "type"], problems);
-  // A number without a unit means MiB, as in an app definition.
-  const size = optionalField(extension, "size", (node) => (/^\d+$/.test(textOf(node)) ? Number(textOf(node)) : mibOf(node)));
-  return { size, type: optionalField(extension, "type", textOf) };
 }

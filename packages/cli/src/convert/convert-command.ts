@@ -14,7 +14,8 @@ export function addConvertCommand(program: Command): void {
     .addHelpText(
       "after",
       `
-This command does not contact a cluster. Each unsupported key is reported with its line on standard error.
+This command does not contact a cluster, so the output lacks the volumes that the images declare.
+Each unsupported key is reported with its line on standard error.
 
 Examples
   mesolite convert compose.yaml

@@ -1,4 +1,4 @@
-import { readDefinitions } from "../apply/read-definitions.ts";
+import { forCluster, readDefinitions } from "../apply/read-definitions.ts";
 import type { Addresses } from "../cluster/addresses.ts";
 import { print } from "../terminal/print.ts";
 import { dryRunAll } from "../plan/dry-run-all.ts";
@@ -18,7 +18,7 @@ export async function diff(files: readonly string[], { marathon }: Addresses): P
   try {
     const definitions = await readDefinitions(files);
     await requireDryRuns(marathon);
-    const { requests, refusals } = await dryRunAll(definitions, marathon);
+    const { requests, refusals } = await dryRunAll(await forCluster(definitions, marathon), marathon);
     if (refusals.length > 0) throw new CommandError(refusals.join("\n"));
     const reports = requests.map(({ forecast }) => diffReport(forecast));
     await print(reports.join(""));

@@ -1,0 +1,166 @@
+import { readFileSync } from "node:fs";
+import { describe, expect, test } from "vitest";
+import type { App, ImageInspection, Volume } from "@mesolite/api";
+import { converted } from "../../test/compose.ts";
+
+const fixture = (name: string): string => readFileSync(new URL(`../../test/compose-4ebc1bbc/${name}`, import.meta.url), "utf8");
+
+interface Cluster {
+  readonly apps?: readonly App[];
+  readonly volumes?: readonly Partial<Volume>[];
+  readonly images?: Readonly<Record<string, ImageInspection>>;
+  readonly isOlderRelease?: boolean;
+}
+
+function on(text: string, { apps = [], volumes = [], images = {}, isOlderRelease = false }: Cluster = {}) {
+  const cluster = {
+    apps: new Map(apps.map((app) => [app.id, app])),
+    volumes: volumes as Volume[],
+    images: new Map(Object.entries(images)),
+    isOlderRelease,
+  };
+  const { project, problems } = converted(text, { cluster });
+  const result = (project?.group.apps ?? []) as readonly App[];
+  const handovers = project?.handovers.map(({ from, to }) => `${from.id} ${to}`);
+  return { apps: result, volumes: result.map((app) => app.container?.volumes), handovers, problems: problems.join("\n") };
+}
+
+const found = (...volumes: string[]): ImageInspection => ({ state: "found", image: { id: "i", volumes, ports: [] } });
+const failed: ImageInspection = { state: "failed", message: "no route to the registry" };
+
+describe("a top-level volume", () => {
+  const two = (declaration: string): string =>
+    `services: { a: { image: a, scale: 2, volumes: [d:/a] }, b: { image: b, volumes: ["d:/b:ro,nocopy"] } }\nvolumes: { d: ${declaration} }`;
+
+  test("is shared by services and replicas, with its name and settings", () => {
+    const named = { name: "media", size: 2048, backup: { keepLast: 3 } };
+    expect(on(two("{ name: media, x-mesolite: { size: 2g, backup: { keepLast: 3 } } }"))).toMatchObject({
+      volumes: [
+        [{ containerPath: "/a", mode: "RW", named: { ...named, copyImage: true } }],
+        [{ containerPath: "/b", mode: "RO", named: { ...named, copyImage: false } }],
+      ],
+      handovers: [],
+      problems: "",
+    });
+  });
+
+  test("must exist if it is external", () => {
+    const text = two("{ external: true, name: /shop/media }");
+    expect(on(text).problems).toContain("error: volumes.d: the volume /shop/media does not exist");
+    expect(on(text, { volumes: [{ name: "/shop/media" }] }).volumes[0]).toMatchObject([{ named: { name: "/shop/media" } }]);
+  });
+
+  test("cannot be shared with perReplica, or on an older cluster", () => {
+    expect(on(two("{ x-mesolite: { perReplica: true } }")).problems).toContain('remove "perReplica" to share it');
+    expect(on(two("{}"), { isOlderRelease: true }).problems).toContain("upgrade the cluster to share it");
+  });
+});
+
+describe("a project that 4ebc1bbc deployed", () => {
+  const text = fixture("compose.yaml");
+  const { apps } = JSON.parse(fixture("group.json")) as { apps: readonly App[] };
+  const data = { id: "v1", appId: "/shop/db", containerPath: "data", state: "in-use" } as const;
+  const spool = { id: "v2", appId: "/shop/queue", containerPath: "spool", state: "in-use" } as const;
+  const volumes = [data, spool, { ...spool, id: "v3" }];
+  const renamed = text.replace("  db:", "  pg:");
+
+  test.each<[string, Cluster]>([
+    ["the volumes cover those of the images", { apps, volumes, images: { "/shop/db": found("/data"), "/shop/cache": failed } }],
+    ["the cluster still runs that release", { isOlderRelease: true }],
+  ])("does not change if %s", (_, cluster) => {
+    expect(on(text, cluster).apps).toEqual(apps);
+    expect(on(text, cluster).handovers).toEqual([]);
+  });
+
+  test("gets a persistent volume for its anonymous one, once the agent can copy it", () => {
+    expect(on(text, { apps, volumes, images: { "/shop/cache": found() } }).apps[2]?.container).toMatchObject({
+      docker: { parameters: [{ key: "tmpfs" }] },
+      volumes: [{ persistent: { copyImage: true } }, { containerPath: "/cache" }],
+    });
+  });
+
+  test.each([
+    ["the service is renamed", renamed, "pgdata"],
+    ["another service mounts the volume", text.replace("[/cache,", "[data:/in,"), "pgdata"],
+    ["the file asks for it", text.replace("name: pgdata", "x-mesolite: { perReplica: false }"), "data"],
+    ["the key becomes the name", text.replace(/(?<=[" ])data\b/g, "rows").replace("pgdata", "data"), "data"],
+  ])("hands its data to a named volume if %s", (_, changed, name) => {
+    const outdated = { ...data, id: "v0", state: "retained", retainedBecause: "moved" } as const;
+    const result = on(changed, { apps, volumes: [outdated, ...volumes] });
+    expect(result.handovers).toEqual([`v1 /shop/${name}`]);
+    expect(result.volumes[0]).toMatchObject([{ named: { name } }, { named: { name, subPath: "logs" } }]);
+  });
+
+  test("repeats an interrupted handover, but not a finished one, and never replaces a volume in use", () => {
+    const named = { name: "/shop/pgdata" };
+    expect(on(renamed, { apps, volumes: [named, { ...data, state: "suspended" }] }).handovers).toEqual(["v1 /shop/pgdata"]);
+    for (const file of [renamed, text]) {
+      const result = on(file, { apps: on(renamed).apps, volumes: [named, { ...data, state: "retained" }] });
+      expect(result.handovers).toEqual([]);
+      expect(result.volumes[0]?.[0]).toHaveProperty("named");
+    }
+    expect(on(renamed, { apps, volumes: [{ ...named, usedBy: ["shop.dump"] }, data] }).problems).toContain(
+      "which shop.dump uses",
+    );
+  });
+
+  test("finds the data of a service that was removed from the file", () => {
+    const cluster: Cluster = { volumes: [{ ...data, state: "retained" }] };
+    expect(on(text, cluster).apps[0]).toEqual(apps[0]);
+    expect(on(renamed, cluster).handovers).toEqual(["v1 /shop/pgdata"]);
+  });
+
+  test("does not choose among the volumes of replicas", () => {
+    const changed = text.replace("  queue:", "  mq:");
+    expect(on(changed, { apps, volumes }).problems).toMatch(/error: volumes.spool: .*\(v2, v3\).*Scale \/shop\/queue to 1/);
+    expect(on(changed, { apps, volumes: [{ ...spool, id: "v3", state: "suspended" }, spool] }).handovers).toEqual([
+      "v2 /shop/spool",
+    ]);
+  });
+});
+
+describe("the volumes of an image", () => {
+  const db = (keys: string, image: ImageInspection, apps: readonly App[] = []) =>
+    on(`services: { db: { image: db, ${keys} } }`, { apps, images: { "/shop/db": image } });
+  const { apps } = db("", found("/data"));
+
+  test("become persistent volumes with stable names", () => {
+    expect(apps[0]?.container?.volumes).toEqual([
+      { containerPath: "data-bd4741", mode: "RW", persistent: { size: 1024, copyImage: true } },
+      { containerPath: "/data", mode: "RW", hostPath: "data-bd4741" },
+    ]);
+    expect(db("volumes: [/data/]", found("/data")).apps).toEqual(apps);
+  });
+
+  test.each([
+    ["", "/tmp", /^$/],
+    ["tmpfs: ['/data:size=1m']", "/data", /^$/],
+    ["volumes: [/srv:/data/]", "/data", /^$/],
+    ["x-mesolite: { keepAnonymousVolumes: false }", "/data", /^$/],
+    ["deploy: { mode: global }", "/data", /warning: .*does not survive/],
+    ["x-mesolite: { autoscale: { maxInstances: 2 } }", "/data", /warning: .*does not survive/],
+  ])("do not tie a service with '%s' and %s to a machine", (keys, path, problems) => {
+    expect(db(keys, found(path)).problems).toMatch(problems);
+    expect(JSON.stringify(db(keys, found(path)).apps)).not.toMatch(/persistent|keepAnonymous/);
+  });
+
+  test("stay if the inspection fails", () => {
+    expect(db("", failed, apps).apps).toEqual(apps);
+    expect(db("", failed).problems).toContain("no route to the registry. If the image has a VOLUME");
+  });
+
+  test("follow a new version of the image, with a warning about the data that stays behind", () => {
+    const { volumes, problems } = db("", found("/rows"), apps);
+    expect(volumes[0]).toMatchObject([{}, { containerPath: "/rows" }]);
+    expect(problems).toContain("no longer uses its anonymous volume at /data, which is retained");
+  });
+
+  test("are created where the image is, until other agents can pull it", () => {
+    const onlyOn = ["m1.lan", "m2"];
+    const pinned = db("", { ...found("/data"), onlyOn }).apps;
+    expect(pinned[0]?.constraints).toEqual([["hostname", "LIKE", "m1\\.lan|m2"]]);
+    expect(db("", failed, pinned).apps).toEqual(pinned);
+    expect(db("", found("/data"), pinned).apps).toEqual(apps);
+    expect(db("", { ...found(), onlyOn }).apps[0]).not.toHaveProperty("constraints");
+  });
+});

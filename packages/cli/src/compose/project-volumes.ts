@@ -1,0 +1,120 @@
+/** Decides what each local volume of the top-level key `volumes` becomes, given the data that the cluster already has. */
+import { posix } from "node:path";
+import type { Volume } from "@mesolite/api";
+import type { Project } from "./load-project.ts";
+import { booleanOf, field, jsonOf, mibOf, optionalField, textOf, warnOfOtherKeys } from "./node-values.ts";
+import type { Node } from "./parse-tree.ts";
+import { InvalidValue } from "./problems.ts";
+
+/** A per-instance volume whose data `apply` copies into a new named volume. */
+export interface Handover {
+  readonly from: Volume;
+  /** The full name of the named volume. */
+  readonly to: string;
+}
+
+export interface ProjectVolume {
+  /** Undefined if each instance has its own volume. */
+  readonly name: string | undefined;
+  readonly settings: { readonly size?: number; readonly type?: string; readonly backup?: unknown };
+  /** Set for a volume that an earlier release deployed. Adding `copyImage` to it would restart the service. */
+  readonly omitsCopyImage?: boolean;
+  readonly handover?: Handover | undefined;
+}
+
+/** @param users the IDs of the apps that mount the volume @throws InvalidValue */
+export function projectVolumeOf(key: string, declaration: Node, users: readonly string[], project: Project): ProjectVolume {
+  const { id, cluster, problems } = project;
+  const settings = settingsOf(declaration, project);
+  const perReplica = optionalField(field(declaration, "x-mesolite"), "perReplica", booleanOf);
+  const name = optionalField(declaration, "name", textOf) ?? key;
+  const fullName = posix.resolve(id, name);
+  const current = (cluster?.volumes ?? []).filter(isCurrent);
+  const named = current.find((volume) => volume.name === fullName);
+  if (optionalField(declaration, "external", booleanOf)) {
+    if (cluster && !named) throw new InvalidValue(declaration, `the volume ${fullName} does not exist; see "mesolite volumes"`);
+    return { name, settings };
+  }
+
+  // `name` can keep the data of a volume whose key has changed.
+  const holder = holderOf(key, project) ?? (isDeclared(name, project) ? undefined : holderOf(name, project));
+  const earlier = current.filter(
+    ({ name: own, appId, containerPath }) =>
+      own === undefined &&
+      (holder
+        ? appId === holder.id && containerPath === holder.path
+        : !named && posix.dirname(appId) === id && containerPath === key),
+  );
+  const [user, second] = users;
+  const isOwn = holder ? holder.id === user && holder.path === key : earlier.some(({ appId }) => appId === user);
+  const sources = [["in-use", "missing"], ["suspended"], ["retained"]]
+    .map((states) => earlier.filter(({ state }) => states.includes(state)))
+    .find((volumes) => volumes.length > 0);
+  const [from] = sources ?? [];
+
+  if (cluster?.isOlderRelease || (perReplica ?? (isOwn && second === undefined))) {
+    const remedy = perReplica ? 'remove "perReplica"' : "upgrade the cluster";
+    if (second !== undefined) throw new InvalidValue(declaration, `${user} and ${second} both mount it; ${remedy} to share it`);
+    const unused = isOwn ? undefined : (from ?? named);
+    if (unused)
+      problems.warn(
+        declaration,
+        `${user} gets new volumes, and the data of ${unused.name ?? unused.appId} is retained; copy it with "mesolite volumes restore NEW_ID --from ${unused.id}"`,
+      );
+    else if (perReplica === undefined && Number(holder?.instances) > 1)
+      problems.warn(
+        declaration,
+        'each replica keeps its own volume; set "x-mesolite: { perReplica: true }" to get the same in a new project',
+      );
+    return { name: undefined, settings, omitsCopyImage: holder && isOwn ? holder.copyImage === undefined : !perReplica };
+  }
+  if (sources && sources.length > 1) {
+    const remedy =
+      from?.state === "in-use" ? `Scale ${from.appId} to 1 first` : 'Remove the others with "mesolite volumes delete"';
+    throw new InvalidValue(
+      declaration,
+      `the data is in ${sources.length} separate volumes (${sources.map((one) => one.id.slice(0, 8)).join(", ")}), and only one can become the shared volume. ${remedy}, or set "x-mesolite: { perReplica: true }"`,
+    );
+  }
+  if (from && named?.usedBy?.length)
+    throw new InvalidValue(
+      declaration,
+      `the data of ${from.appId} would replace ${fullName}, which ${named.usedBy[0]} uses; set another "name"`,
+    );
+  return { name, settings, handover: from && { from, to: fullName } };
+}
+
+/** Returns false for the old copies that a move or a restore leaves. */
+function isCurrent({ state, retainedBecause }: Volume): boolean {
+  return state !== "deleting" && retainedBecause !== "moved" && retainedBecause !== "replaced";
+}
+
+function isDeclared(key: string, { root }: Project): boolean {
+  const volumes = field(root, "volumes");
+  return volumes?.kind === "map" && volumes.entries.has(key);
+}
+
+interface Holder {
+  readonly id: string;
+  readonly path: string;
+  readonly instances: number;
+  readonly copyImage: boolean | undefined;
+}
+
+/** Returns the deployed app that has a per-instance volume of this name. */
+function holderOf(path: string, { cluster }: Project): Holder | undefined {
+  for (const { id, instances, container } of cluster?.apps.values() ?? []) {
+    const persistent = container?.volumes?.find(({ containerPath }) => containerPath === path)?.persistent;
+    if (persistent) return { id, path, instances, copyImage: persistent.copyImage };
+  }
+  return undefined;
+}
+
+function settingsOf(declaration: Node, { problems }: Project): ProjectVolume["settings"] {
+  warnOfOtherKeys(declaration, ["driver", "external", "name", "x-mesolite"], problems);
+  const extension = field(declaration, "x-mesolite");
+  warnOfOtherKeys(extension, ["size", "type", "backup", "perReplica"], problems);
+  // A number without a unit means MiB, as in an app definition.
+  const size = optionalField(extension, "size", (node) => (/^\d+$/.test(textOf(node)) ? Number(textOf(node)) : mibOf(node)));
+  return { size, type: optionalField(extension, "type", textOf), backup: optionalField(extension, "backup", jsonOf) };
+}
