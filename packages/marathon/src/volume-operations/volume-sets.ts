@@ -1,7 +1,7 @@
 /** One view of the volumes of instances, named volumes and retained volumes. */
 import type { VolumeLocation } from "@mesolite/base";
 import { hasLiveTask, type Instance, isUnreachable } from "../model/instance.ts";
-import { confirmedVolumes, persistenceIdOf, volumesExcept } from "../model/reservation.ts";
+import { persistenceIdOf, volumesExcept } from "../model/reservation.ts";
 import type { BackupSubject } from "../model/volume-backup.ts";
 import type { VolumeCopy, VolumePart, VolumeSet } from "../model/volume-operation.ts";
 import type { App, PersistentVolume } from "../runspec/app/app.ts";
@@ -106,10 +106,10 @@ export function isDropped(state: MarathonState, set: VolumeSet, part: VolumePart
   return instanceOf(state, set)?.reservation?.volumes.every(({ uuid }) => uuid !== part.uuid) ?? false;
 }
 
-/** Whether no task has confirmed yet that the volumes exist. */
+/** Whether neither a task nor the agent has confirmed yet that the volumes exist. */
 export function isBeingCreated(state: MarathonState, set: VolumeSet): boolean {
-  const volumes = set.current?.volumes ?? [];
-  return instanceOf(state, set)?.reservation?.isConfirmed === false || confirmedVolumes(volumes).length < volumes.length;
+  const isPending = set.current?.volumes.some((one) => one.isPending && !state.volumes.reports.get(one.uuid)) ?? false;
+  return instanceOf(state, set)?.reservation?.isConfirmed === false || isPending;
 }
 
 export function isOldCopy({ reason }: RetainedVolumes): boolean {

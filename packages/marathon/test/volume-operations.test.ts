@@ -1,0 +1,362 @@
+import type { Volume, VolumeOperation } from "@mesolite/api";
+import type { TransferStatus } from "@mesolite/base";
+import { describe, expect, it } from "vitest";
+import { restoredStore } from "../src/index.ts";
+import { cluster } from "./cluster.ts";
+import { type FakeCluster, sleepApp } from "./fake-cluster.ts";
+import { places, resident } from "./resident-app.ts";
+import { teams } from "./teams.ts";
+
+const route = "/v2/volume-operations";
+const own = (containerPath: string, more = {}): object => ({ containerPath, persistent: { size: 100, ...more } });
+const named = (name: string): object => ({ containerPath: name, mode: "RW", named: { name, size: 50 } });
+const mounting = (id: string, ...volumes: object[]) => sleepApp(id, 1, { container: { type: "MESOS", volumes } });
+const move = { kind: "move", target: "/shop/db", to: "host-1" };
+
+/** Starts the apps on host-0. */
+function running(...apps: object[]): FakeCluster {
+  const c = cluster(3, { backupRepository: "/backups" });
+  c.dispatch({ kind: "backupsChecked", listing: { backups: [], recorded: 0 } });
+  c.away.add("agent-1").add("agent-2");
+  for (const app of apps.length > 0 ? apps : [resident("/shop/db")]) expect(c.http("POST", "/v2/apps", app).status).toBe(201);
+  c.advance(7_000);
+  c.away.clear();
+  return c;
+}
+
+function start(c: FakeCluster, request: object): string {
+  const response = c.http("POST", route, request);
+  expect(response.status, response.text).toBe(201);
+  c.advance(3_000);
+  return response.json.operations[0].id;
+}
+
+const show = (c: FakeCluster, id: string): VolumeOperation => c.http("GET", `${route}/${id}`).json;
+const volumes = (c: FakeCluster): Volume[] => c.http("GET", "/v2/volumes").json.volumes;
+const summary = (c: FakeCluster): string[] => volumes(c).map((one) => `${one.host} ${one.retainedBecause ?? one.state}`).sort();
+const hosts = (c: FakeCluster, id = "/shop/db"): string[] => c.running(id).map(({ agent }) => agent.hostname);
+const transfer = (c: FakeCluster) => [...c.transfers.values()][0]?.transfer;
+const reserved = (c: FakeCluster, agentId: string): string[] => [...new Set(c.reservations.of(agentId).map(({ name }) => name))].sort();
+
+/** Ends the oldest transfer. */
+function report(c: FakeCluster, status: Partial<TransferStatus> = {}): void {
+  const [order] = c.transfers.values();
+  if (!order) throw new Error("no transfer is running");
+  const { id: transferId, operationId } = order;
+  c.dispatch({ kind: "transferReported", operationId, transferId, status: { state: "done", doneBytes: 1, snapshotId: transferId, ...status } });
+}
+
+function finishAll(c: FakeCluster): void {
+  for (let i = 0; i < 30 && c.marathon.state.volumeOperations.active.size > 0; i++) {
+    if (c.transfers.size > 0) report(c);
+    c.advance(1_000);
+  }
+}
+
+function run(c: FakeCluster, request: object): VolumeOperation {
+  const id = start(c, request);
+  finishAll(c);
+  const operation = show(c, id);
+  expect(operation.step, operation.message).toBe("done");
+  return operation;
+}
+
+/** Starts a move, and takes it to a step. */
+function moveUntil(c: FakeCluster, step: string): string {
+  const { id } = c.http("POST", route, move).json.operations[0];
+  if (step !== "reserving") c.advance(3_000);
+  c.obeysKills = step !== "stopping";
+  if (step !== "reserving" && step !== "copying") report(c);
+  if (step === "starting") report(c);
+  c.obeysKills = true;
+  expect(show(c, id).step).toBe(step);
+  return id;
+}
+
+function loseFirstAgent(c: FakeCluster, state: "TASK_UNREACHABLE" | "TASK_GONE_BY_OPERATOR"): string[] {
+  c.away.add("agent-0");
+  const ids = c.running().map(({ info }) => info.task_id.value);
+  for (const id of ids) c.update(id, state);
+  return ids;
+}
+
+describe("a move", () => {
+  it("holds the target and copies while the app runs, and then switches without any timer", () => {
+    const c = running();
+    expect(c.http("POST", `${route}?dryRun=true`, move).json.operations).toMatchObject([{ step: "planned", stops: ["/shop/db"] }]);
+    const id = start(c, move);
+    expect([hosts(c), reserved(c, "agent-1")]).toEqual([["host-0"], ["cpus", "disk", "mem", "ports"]]);
+    expect(transfer(c)).toMatchObject({ kind: "copy", sourceAgentId: "agent-0", isFinal: false });
+    report(c, { state: "running", doneBytes: 5, totalBytes: 9 });
+    expect(show(c, id)).toMatchObject({ step: "copying", doneBytes: 5, totalBytes: 9, from: "host-0", to: "host-1" });
+    report(c);
+    c.offerFree();
+    expect([hosts(c), transfer(c)]).toMatchObject([[], { isFinal: true }]);
+    report(c);
+    c.offerFree();
+    expect([hosts(c), show(c, id).step]).toEqual([["host-1"], "done"]);
+    expect([summary(c), reserved(c, "agent-0")]).toEqual([["host-0 moved", "host-1 in-use"], ["disk"]]);
+    expect(c.http("GET", "/v2/history?app=/shop/db").text).toContain("its volumes were moved to host-1");
+    c.http("PUT", "/v2/apps/shop/db", { instances: 2 });
+    c.advance(7_000);
+    expect([hosts(c).length, summary(c)]).toEqual([2, expect.arrayContaining(["host-0 moved"])]);
+  });
+
+  it.each([false, true])("takes all connected volumes and their users along (at quota: %s)", (isAtQuota) => {
+    const c = running(mounting("/shop/db", own("data"), named("a")), mounting("/shop/web", named("a"), named("b")));
+    if (isAtQuota) c.rolesAtQuota.add("shop");
+    if (isAtQuota) c.http("POST", "/v2/apps", sleepApp("/shop/waiting", 1, { role: "shop" }));
+    expect(run(c, { ...move, target: "/shop/b" }).stops.toSorted()).toEqual(["/shop/db", "/shop/web"]);
+    expect([hosts(c), hosts(c, "/shop/web")]).toEqual([["host-1"], ["host-1"]]);
+    expect(summary(c)).toEqual([...Array(3).fill("host-0 moved"), ...Array(3).fill("host-1 in-use")]);
+  });
+
+  it("moves replicas one after another, keeps their numbers, and stops after a failure", () => {
+    const c = running(resident("/shop/db", 3, { instanceNumbers: true }));
+    start(c, move);
+    report(c);
+    report(c);
+    c.advance(7_000);
+    expect(c.transfers.size).toBe(1);
+    report(c, { state: "failed" });
+    expect(c.http("GET", route).json.operations).toMatchObject([{ step: "cancelled" }, { step: "failed" }, { step: "done" }]);
+    expect(hosts(c).sort()).toEqual(["host-0", "host-0", "host-1"]);
+    expect(new Set(c.marathon.state.instances.ofApp("/shop/db").map(({ number }) => number))).toEqual(new Set([0, 1, 2]));
+  });
+
+  it.each([
+    ["not enough cpus", { cpus: 3 }],
+    ["port 31005 is not free", { requirePorts: true, portDefinitions: [{ port: 31_005 }] }],
+  ])("stops nothing if the target does not fit: %s", (text, needs) => {
+    const c = running(resident("/shop/db", 1, needs));
+    c.http("POST", "/v2/apps", sleepApp("/other", 1, { ...needs, constraints: [["hostname", "IS", "host-1"]] }));
+    c.advance(7_000);
+    const id = start(c, move);
+    c.advance(60_000);
+    expect(show(c, id)).toMatchObject({ step: "failed", message: expect.stringContaining(text) });
+    expect(c.calls.filter(({ type }) => type === "KILL")).toEqual([]);
+    expect(run(c, { ...move, to: undefined }).to).toBe("host-2");
+  });
+
+  it.each(["reserving", "copying", "stopping", "finishing", "starting"])("continues after a failover while %s", (step) => {
+    const c = running();
+    const id = moveUntil(c, step);
+    c.transfers.clear();
+    c.restart();
+    finishAll(c);
+    expect([show(c, id).step, hosts(c), summary(c)]).toEqual(["done", ["host-1"], ["host-0 moved", "host-1 in-use"]]);
+  });
+
+  it.each(["reserving", "copying", "stopping", "finishing"])("leaves only the old copy if it is cancelled while %s", (step) => {
+    const c = running();
+    const before = places(c, "/shop/db");
+    expect(c.http("DELETE", `${route}/${moveUntil(c, step)}`).json.step).toBe("cancelled");
+    c.advance(20_000);
+    expect([places(c, "/shop/db"), reserved(c, "agent-1"), c.transfers.size]).toEqual([before, [], 0]);
+  });
+
+  it("cannot be cancelled after the switch", () => {
+    const c = running();
+    expect(c.http("DELETE", `${route}/${moveUntil(c, "starting")}`).status).toBe(409);
+  });
+
+  it("retries the final pass, ignores the result of an earlier attempt, and then returns to the old copy", () => {
+    const c = running();
+    const before = places(c, "/shop/db");
+    const id = moveUntil(c, "finishing");
+    const [transferId = ""] = c.transfers.keys();
+    for (let i = 0; i < 4; i++) {
+      expect(hosts(c)).toEqual([]);
+      report(c, { state: "failed", isRetryable: true, message: "connection lost" });
+      c.advance(3_000);
+      c.dispatch({ kind: "transferReported", operationId: id, transferId, status: { state: "done", doneBytes: 0 } });
+    }
+    expect(show(c, id)).toMatchObject({ step: "failed", message: "connection lost" });
+    expect([places(c, "/shop/db"), reserved(c, "agent-1")]).toEqual([before, []]);
+  });
+
+  it("reserves again if the master has dropped the reservation", () => {
+    const c = running();
+    const id = moveUntil(c, "reserving");
+    c.offerFree();
+    expect(reserved(c, "agent-1")).toContain("disk");
+    c.reservations.missed("agent-1", []);
+    finishAll(c);
+    expect([show(c, id).step, hosts(c)]).toEqual(["done", ["host-1"]]);
+  });
+
+  it.each([
+    ["PUT", { cmd: "new" }, "done", ["host-0 moved", "host-1 in-use"]],
+    ["PUT", { instances: 0 }, "done", ["host-0 moved", "host-1 suspended"]],
+    ["PUT", { mem: 1024 }, "failed", ["host-0 in-use"]],
+    ["PUT", { constraints: [["hostname", "IS", "host-0"]] }, "failed", ["host-0 in-use"]],
+    ["DELETE", undefined, "failed", []],
+  ])("copes with %s %j", (method, body, step, expected) => {
+    for (const during of ["copying", "finishing"]) {
+      const c = running();
+      const id = moveUntil(c, during);
+      expect(c.http(method, "/v2/apps/shop/db", body).status).toBe(200);
+      finishAll(c);
+      c.advance(12_000);
+      expect([show(c, id).step, summary(c), c.http("GET", "/v2/deployments").json]).toEqual([step, expected, []]);
+    }
+  });
+
+  it("waits for a job run, and holds back the next one", () => {
+    const c = running(mounting("/shop/db", named("a")));
+    c.http("POST", "/v1/jobs", { id: "shop.report", run: { cmd: "x", cpus: 0.1, mem: 32, disk: 0, volumes: [named("a")] } });
+    c.http("POST", "/v1/jobs/shop.report/runs");
+    c.advance(7_000);
+    const id = start(c, move);
+    report(c);
+    expect([show(c, id).message, c.running().length]).toEqual([expect.stringContaining("Waiting for the job run"), 2]);
+    c.update(c.running()[1]!.info.task_id.value, "TASK_FINISHED");
+    c.advance(1_000);
+    c.http("POST", "/v1/jobs/shop.report/runs");
+    c.advance(7_000);
+    expect(c.running()).toEqual([]);
+    finishAll(c);
+    expect(c.running().map(({ agent }) => agent.hostname)).toEqual(["host-1", "host-1"]);
+  });
+
+  it.each([own("data"), named("a")])("is not undone by an older backup of Marathon's store: %j", (volume) => {
+    const c = running(mounting("/shop/db", volume));
+    const backup = new Map(c.store);
+    run(c, move);
+    const moved = places(c, "/shop/db");
+    start(c, { ...move, to: "host-2" });
+    const restored = restoredStore(c.store, backup, c.nowMs);
+    c.store.clear();
+    for (const [key, value] of restored) c.store.set(key, value);
+    c.restart();
+    c.advance(40_000);
+    expect([places(c, "/shop/db"), reserved(c, "agent-2")]).toEqual([moved, []]);
+  });
+});
+
+describe("a restore", () => {
+  const backUp = (c: FakeCluster): VolumeOperation => run(c, { kind: "backup", target: "/shop/db" });
+  const restore = { kind: "restore", target: "/shop/db" };
+
+  it.each([own("data"), named("a")])("needs only disk on a full agent, and keeps the old copy: %j", (volume) => {
+    const c = running({ ...mounting("/shop/db", volume), cpus: 4 });
+    const { backup } = backUp(c);
+    expect(run(c, restore).backup).toEqual(backup);
+    expect([hosts(c), summary(c)]).toEqual([["host-0"], ["host-0 in-use", "host-0 replaced"]]);
+  });
+
+  it.each(["TASK_UNREACHABLE", "TASK_GONE_BY_OPERATOR"] as const)("brings all connected volumes to another agent after %s", (state) => {
+    const c = running(mounting("/shop/db", own("data"), named("a")), mounting("/shop/web", named("a"), named("b")));
+    backUp(c);
+    const lost = loseFirstAgent(c, state);
+    expect(c.http("POST", route, move).json.message).toContain("mesolite volumes restore");
+    run(c, restore);
+    c.away.clear();
+    for (const id of lost) c.update(id, "TASK_RUNNING");
+    c.advance(20_000);
+    expect([hosts(c), hosts(c, "/shop/web")]).toEqual([["host-1"], ["host-1"]]);
+    expect(summary(c)).toEqual([...Array(3).fill("host-0 replaced"), ...Array(3).fill("host-1 in-use")]);
+  });
+
+  it.each([own("data"), named("a")])("does not wait until a missing agent is marked unreachable: %j", (volume) => {
+    const c = running(mounting("/shop/db", volume));
+    backUp(c);
+    c.away.add("agent-0");
+    c.obeysKills = false;
+    c.dispatch({ kind: "missingAgentsListed", agents: [{ id: "agent-0", sinceMs: c.nowMs }] });
+    run(c, restore);
+    c.obeysKills = true;
+    c.advance(20_000);
+    expect(hosts(c)).toEqual(["host-1"]);
+  });
+
+  it.each([own("data"), named("a")])("fills another app's volume before its first start: %j", (volume) => {
+    const c = running();
+    backUp(c);
+    c.http("POST", "/v2/apps", mounting("/staging/db", volume));
+    start(c, { kind: "restore", target: "/staging/db", from: "/shop/db" });
+    const filled = JSON.stringify(transfer(c));
+    expect(hosts(c, "/staging/db")).toEqual([]);
+    finishAll(c);
+    expect(filled).toContain(places(c, "/staging/db")[0]!.split(" ")[1]);
+  });
+
+  it("copies an old copy back, or into a named volume that no definition has yet", () => {
+    const c = running();
+    const [from = ""] = run(c, move).volumeIds;
+    start(c, { ...restore, from: from.slice(0, 8) });
+    expect(transfer(c)).toMatchObject({ kind: "copy", sourceAgentId: "agent-0", isFinal: true });
+    finishAll(c);
+    expect(summary(c)).toEqual(["host-0 moved", "host-1 in-use", "host-1 replaced"]);
+    run(c, { kind: "restore", target: "/shop/data", from });
+    const copy = volumes(c).find(({ name }) => name === "/shop/data");
+    c.http("POST", "/v2/apps", mounting("/shop/web", named("data")));
+    c.advance(12_000);
+    expect(places(c, "/shop/web")).toEqual([`agent-0 ${copy?.persistenceId}`]);
+  });
+});
+
+it("keeps an instance's other volume when one is imported", () => {
+  const c = running(mounting("/shop/db", own("data"), own("log")));
+  expect(c.http("POST", route, { kind: "import", target: "/shop/db" }).json.message).toContain("has 2 volumes");
+  const [data, log] = volumes(c);
+  start(c, { kind: "import", target: data?.id });
+  expect(transfer(c)).toMatchObject({ kind: "import", maxBytes: 100 * 2 ** 20 });
+  report(c);
+  report(c);
+  expect(transfer(c)).toMatchObject({ isFinal: true, volumes: [{ from: { persistenceId: log?.persistenceId } }] });
+});
+
+it("sends a backup's commands, excuses health checks during it, and lets a move wait for it", () => {
+  const healthChecks = [{ protocol: "HTTP", intervalSeconds: 2, timeoutSeconds: 1, maxConsecutiveFailures: 1 }];
+  const c = running({ ...mounting("/shop/db", own("data", { backup: { before: "dump", maxPauseSeconds: 5 } })), healthChecks });
+  start(c, { kind: "backup", target: "/shop/db" });
+  const taskId = c.running()[0]?.info.task_id.value;
+  expect(transfer(c)).toMatchObject({ hooks: [{ before: "dump", taskId }], maxPauseMs: 5_000 });
+  c.probe = () => ({ kind: "failed", message: "timeout" });
+  expect(show(c, start(c, move))).toMatchObject({ step: "waiting", message: "Waiting for an earlier backup of /shop/db" });
+  expect(c.running()[0]?.info.task_id.value).toBe(taskId);
+  expect(c.http("POST", route, move).json.message).toContain("is in progress");
+});
+
+it.each([
+  [{ target: "/nothing" }, 404, "is neither a volume"],
+  [{ to: "nowhere" }, 404, "No registered agent"],
+  [{ to: "host-0" }, 409, "already on host-0"],
+  [{ to: "host-2" }, 409, "constraint hostname UNLIKE host-2 is not met"],
+  [{ target: "/shop/files" }, 409, "also writes to /srv/files"],
+  [{ from: "/x" }, 422, "only to a restore"],
+  [{ kind: "copy" }, 422, "/kind"],
+  [{ kind: "restore", at: "yesterday" }, 422, "not a valid time"],
+  [{ kind: "restore" }, 404, "There is no backup"],
+])("rejects %j", (change, status, text) => {
+  const files = mounting("/shop/files", own("data"), { containerPath: "files", hostPath: "/srv/files", mode: "RW" });
+  const c = running(resident("/shop/db", 1, { constraints: [["hostname", "UNLIKE", "host-2"]] }), files);
+  expect(c.http("POST", route, { ...move, ...change })).toMatchObject({ status, text: expect.stringContaining(text) });
+});
+
+it("lets only a team itself read or change its data", () => {
+  const { c, ann, otto, setAcls } = teams();
+  otto("POST", "/v2/apps", resident("/ops/db"));
+  ann("POST", "/v2/apps", resident("/eng/db"));
+  c.advance(12_000);
+  const { id, volumeIds } = run(c, { kind: "move", target: "/eng/db" });
+  const statuses = (): number[] => [
+    otto("GET", `${route}/${id}`).status,
+    otto("DELETE", `${route}/${id}`).status,
+    otto("POST", route, { kind: "export", target: volumeIds[0] }).status,
+    otto("POST", route, { kind: "restore", target: "/ops/db", from: volumeIds[0] }).status,
+  ];
+  expect([otto("GET", route).json.operations, statuses()]).toEqual([[], [404, 404, 404, 409]]);
+  setAcls({ view_apps: [{ principals: { type: "ANY" }, apps: { type: "ANY" } }] });
+  expect(statuses()).toEqual([200, 403, 403, 409]);
+});
+
+it("keeps a limited number of finished operations", () => {
+  const c = running();
+  for (let i = 0; i < 255; i++) {
+    c.http("POST", route, { kind: "export", target: "/shop/db" });
+    report(c);
+  }
+  expect([...c.store.keys()].filter((key) => key.startsWith("volume-operations/"))).toHaveLength(250);
+});
