@@ -404,6 +404,7 @@ export class World {
       group,
       isListening: (host, port) => this.#isListening(host, port),
       listReservations: () => reservationsAt(this.leadingMaster?.master?.state),
+      checkAgent: (check, respond) => this.clients.evacuations?.checkAgent(check, respond),
       measureUsage: (state, agentId) => this.clients.autoscale?.measure(state, agentId),
       backups: this.backups,
       transfers: this.#transfers,

@@ -119,7 +119,7 @@ export function drawClients(
     serviceWatchers: drawServiceWatchers(seed, cluster),
     machines: drawMachineOperator(seed, cluster, operators.master),
     evacuations: evacuationsRandom.chance(0.4)
-      ? new EvacuationOperator(queue, evacuationsRandom, () => cluster.leadingMarathon)
+      ? new EvacuationOperator(queue, evacuationsRandom, () => cluster.leadingMarathon, operators.master)
       : undefined,
     hostData: keepsHostData
       ? new HostDataOperator(queue, new Random(seed ^ 0x0da7a), () => cluster.leadingMarathon, operators.marathon)
