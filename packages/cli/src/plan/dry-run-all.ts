@@ -2,7 +2,7 @@ import type { Plan } from "@mesolite/api";
 import { jobProblems } from "../apply/jobs-in-order.ts";
 import type { Definition } from "../apply/read-definitions.ts";
 import { MissingRouteError } from "../cluster/request.ts";
-import { inProjectTerms, requireOwnGroup } from "../compose/deploy-project.ts";
+import { inProjectTerms } from "../compose/deploy-project.ts";
 import { CommandError } from "../report.ts";
 import { dryRunOf } from "./dry-run.ts";
 
@@ -25,7 +25,6 @@ export interface PlannedRequests {
  * are valid individually may conflict with or depend on each other. Each job is a separate request.
  */
 export async function dryRunAll(definitions: readonly Definition[], marathon: string): Promise<PlannedRequests> {
-  for (const { file, project } of definitions) if (project) await requireOwnGroup(file, project, marathon);
   const results = new Map<Definition, Plan | CommandError>();
   // Send a separate dry run for each definition, so that errors and warnings can be reported with its file name.
   for (const definition of definitions) results.set(definition, await attempt(dryRunOf(definition, marathon)));

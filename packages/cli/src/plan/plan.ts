@@ -1,4 +1,4 @@
-import { type Definition, readDefinitions } from "../apply/read-definitions.ts";
+import { type Definition, forCluster, readDefinitions } from "../apply/read-definitions.ts";
 import type { Addresses } from "../cluster/addresses.ts";
 import { print } from "../terminal/print.ts";
 import { CommandError } from "../report.ts";
@@ -18,8 +18,9 @@ export interface PlanOptions {
  * @throws CommandError if a definition is rejected, or if the free capacity is unknown
  */
 export async function plan(files: readonly string[], { json, marathon }: PlanOptions & Addresses): Promise<number> {
-  const definitions = await readDefinitions(files);
+  const read = await readDefinitions(files);
   await requireDryRuns(marathon);
+  const definitions = await forCluster(read, marathon);
   const { requests, refusals } = await dryRunAll(definitions, marathon);
   if (json) for (const definition of definitions) await print(jsonLine(definition, requests));
   else for (const { forecast } of requests) await print(planReport(forecast));
