@@ -66,7 +66,7 @@ export async function followOperations(
   const deadlineMs = performance.now() + timeout;
   const results: VolumeOperation[] = [];
   await withProgress("", async (show) => {
-    for (let current of operations.toReversed()) {
+    for (let current of operations) {
       let [reported, answeredAtMs] = ["", performance.now()];
       while (!isFinished(current) && !until(current)) {
         const line = cleanText(`${current.target}: ${stepText(current)}`);
