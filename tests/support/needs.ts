@@ -33,8 +33,8 @@ const missing = {
       : "needs ZooKeeper and a Java runtime (package zookeeper)",
   jdk: () => (spawnSync("javac", ["-version"]).status === 0 ? undefined : "needs a JDK (package default-jdk-headless)"),
   pip: () => (spawnSync("python3", ["-m", "pip", "--version"]).status === 0 ? undefined : "needs pip (package python3-pip)"),
-  micromamba: () =>
   restic: () => (spawnSync("restic", ["version"]).status === 0 ? undefined : "needs restic"),
+  micromamba: () =>
     spawnSync("micromamba", ["--version"]).status === 0 ? undefined : "needs micromamba, to install programs from conda-forge",
   maven: () => (spawnSync("mvn", ["-version"]).status === 0 ? undefined : "needs Maven and a Java runtime (package maven)"),
   mpi: () =>
