@@ -98,3 +98,8 @@ test("a volume is protected like an app of the same name", () => {
   expect(otto("GET", "/v2/volumes").json.volumes).toEqual([]);
   expect(otto("DELETE", `/v2/volumes/${ann("GET", "/v2/volumes").json.volumes[0].id}`).status).toBe(404);
 });
+
+test("the number of apps that mount one volume is limited", () => {
+  const apps = Array.from({ length: 257 }, (_, i) => user(`/shop/a${i}`));
+  expect(cluster(0).http("PUT", "/v2/apps", apps).text).toContain("at most 256 apps and pods");
+});

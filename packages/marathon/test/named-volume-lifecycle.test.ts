@@ -125,6 +125,14 @@ test("the users follow an agent that returns under a new ID", () => {
   expect([listed(c), hostsOf(c)]).toMatchObject([[{ id, agentId: "agent-new" }], ["host-0"]]);
 });
 
+test("a machine that is listed under two IDs does not get a second writer", () => {
+  const c = shop();
+  c.reservations.missed("agent-1", c.reservations.of("agent-0"));
+  c.restart();
+  c.advance(30_000);
+  expect([c.tasks.size, hostsOf(c)]).toEqual([1, ["host-0"]]);
+});
+
 function loseRecord(c: FakeCluster): void {
   c.http("DELETE", "/v2/groups/shop");
   c.store.delete("named-volumes/shop/My_data");
