@@ -1,20 +1,36 @@
 /** Rejects definitions that could never be launched with the named volumes that exist, or with their other users. */
 import type { App } from "../runspec/app/app.ts";
-import { namedMountsOf, volumeNamesOf } from "../runspec/app/named-mounts.ts";
+import { namedMountsOf, volumeNamesOf, hasNamedVolumes } from "../runspec/app/named-mounts.ts";
 import { isResident } from "../runspec/app/resident.ts";
 import { violation, type Violation } from "../runspec/failure.ts";
 import type { Root, RootChange } from "../runspec/root.ts";
+import { runToCompletion, type Sliced } from "../slices.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { usersOfVolume } from "../state/volume-users.ts";
 
 type View = Pick<MarathonState, "root" | "jobs" | "volumes" | "instances">;
 
-export function mountViolations(state: View, root: Root, { apps }: RootChange): readonly Violation[] {
+/** A change to one user is compared with all others, so a request that changes them all takes quadratic time. */
+const maxUsers = 256;
+
+export function* validateMounts(state: View, root: Root, { apps }: RootChange): Sliced<readonly Violation[]> {
   const view = { ...state, root };
-  return Object.values(apps).flatMap(({ before, after }) => {
-    const conflict = after && mountConflict(view, before, after);
-    return conflict ? violation(after.pod ? "/volumes" : "/container/volumes", conflict) : [];
-  });
+  const found: Violation[] = [];
+  for (const { before, after } of Object.values(apps)) {
+    if (!after || !hasNamedVolumes(after)) continue;
+    const crowded = volumeNamesOf(after).find((name) => (root.tally.volumeUsers.get(name)?.length ?? 0) > maxUsers);
+    const conflict = crowded
+      ? `at most ${maxUsers} apps and pods can mount the volume ${crowded}`
+      : mountConflict(view, before, after);
+    if (conflict) found.push(violation(after.pod ? "/volumes" : "/container/volumes", conflict));
+    if (crowded) break;
+    yield 1;
+  }
+  return found;
+}
+
+export function mountViolations(state: View, root: Root, change: RootChange): readonly Violation[] {
+  return runToCompletion(validateMounts(state, root, change));
 }
 
 /** A conflict that the previous version had too is tolerated, so that the definition can still be changed. */

@@ -79,11 +79,15 @@ export function onNamedSeen(turn: Turn, record: NamedVolumeRecord, { sizeMiB }: 
     volumes: [volume],
   } = record;
   const isNewAgent = agent.agentId !== record.agent.agentId;
+  // For a while, the master may list a machine under both IDs, and a poll that was sent before the change shows only the old one.
+  if (isNewAgent && (turn.state.agents.byId.has(record.agent.agentId) || turn.state.volumes.polledAtMs <= record.sinceMs))
+    return pollWithin(turn, minPollIntervalMs);
+  const sinceMs = isNewAgent ? turn.nowMs : record.sinceMs;
   // No status updates are sent for the tasks that an agent had under its previous ID.
   const ended = isNewAgent ? liveUsersOfVolume(turn.state, name) : [];
   const strayTaskIds = isNewAgent ? undefined : record.strayTaskIds;
   if (isNewAgent || agent.host !== record.agent.host || sizeMiB !== volume.sizeMiB)
-    putNamed(turn, { ...record, agent, strayTaskIds, volumes: [{ ...volume, sizeMiB }] });
+    putNamed(turn, { ...record, agent, sinceMs, strayTaskIds, volumes: [{ ...volume, sizeMiB }] });
   for (const instance of ended) {
     const gone: Instance = { ...instance, condition: "Gone", sinceMs: turn.nowMs };
     putInstance(turn, gone);

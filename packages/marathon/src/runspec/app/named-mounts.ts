@@ -26,10 +26,18 @@ export function fullVolumeName(name: string, definitionId: string): string {
   return absoluteId(name, parentId(definitionId));
 }
 
-export function namedMountsOf({ id, container }: Pick<App, "id" | "container">): readonly NamedMount[] {
-  return (container?.volumes ?? []).flatMap(({ named, containerPath, mode }) =>
-    named ? { ...named, name: fullVolumeName(named.name, id), containerPath, isWritable: mode !== "RO" } : [],
-  );
+/** Cached because the size of a volume is derived from all its users for every offer of its agent. */
+const knownMounts = new WeakMap<object, readonly NamedMount[]>();
+
+export function namedMountsOf(app: Pick<App, "id" | "container">): readonly NamedMount[] {
+  if (!hasNamedVolumes(app)) return [];
+  const mounts =
+    knownMounts.get(app) ??
+    (app.container?.volumes ?? []).flatMap(({ named, containerPath, mode }) =>
+      named ? { ...named, name: fullVolumeName(named.name, app.id), containerPath, isWritable: mode !== "RO" } : [],
+    );
+  knownMounts.set(app, mounts);
+  return mounts;
 }
 
 /** Returns each full name once. */
