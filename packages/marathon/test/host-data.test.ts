@@ -13,7 +13,9 @@ const unique = { constraints: [["hostname", "UNIQUE"]] };
 
 function docker(volumes: object[], ...parameters: [string, string][]): Record<string, unknown> {
   const image = { image: "db", parameters: parameters.map(([key, value]) => ({ key, value })) };
-  return { container: { type: "DOCKER", docker: image, volumes: volumes.map((one) => ({ containerPath: "/d", mode: "RW", ...one })) } };
+  return {
+    container: { type: "DOCKER", docker: image, volumes: volumes.map((one) => ({ containerPath: "/d", mode: "RW", ...one })) },
+  };
 }
 
 const plain = docker([{ hostPath: "/srv/a" }]);
@@ -34,7 +36,10 @@ function send(c: FakeCluster, method: string, path: string, body?: object): void
 
 function hosts(c: FakeCluster, of = id): string {
   const running = c.marathon.state.instances.ofApp(of).filter(({ condition }) => condition === "Running");
-  return running.map(({ agent }) => agent?.host.slice(-1)).sort().join("");
+  return running
+    .map(({ agent }) => agent?.host.slice(-1))
+    .sort()
+    .join("");
 }
 
 function end(c: FakeCluster, state: "TASK_FAILED" | "TASK_UNREACHABLE" = "TASK_FAILED", host = "host-0"): string {
@@ -245,10 +250,25 @@ describe("a store of release 4ebc1bbc", () => {
     const c = clusterWith({});
     const old = c.marathon.state.instances.ofApp(id)[0]!;
     const replacementId = `${old.id.slice(0, -12)}${"0".repeat(12)}`;
-    put(c, `instances/${replacementId}`, { ...old, id: replacementId, condition: "Scheduled", agent: undefined, task: undefined });
+    put(c, `instances/${replacementId}`, {
+      ...old,
+      id: replacementId,
+      condition: "Scheduled",
+      agent: undefined,
+      task: undefined,
+    });
     const [from, to] = [0, 1].map((i) => ({ agentId: `agent-${i}`, host: `host-${i}` }));
     const times = { requestedAtMs: c.nowMs, sinceMs: c.nowMs, timeoutMs: 300_000 };
-    put(c, `moves/${old.id}`, { appId: id, instanceId: old.id, from, to, status: "starting", sequence: 1, replacementId, ...times });
+    put(c, `moves/${old.id}`, {
+      appId: id,
+      instanceId: old.id,
+      from,
+      to,
+      status: "starting",
+      sequence: 1,
+      replacementId,
+      ...times,
+    });
     c.restart();
     c.advance(30_000);
     expect([hosts(c), c.storedJson(`moves/${old.id}`).status]).toEqual(["1", "moved"]);

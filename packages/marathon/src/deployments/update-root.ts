@@ -24,7 +24,7 @@ import type { Sliced } from "../slices.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import type { ReadContext, Turn } from "../turn.ts";
 import { inheritedRollouts } from "../versions/canaries.ts";
-import { mountViolations } from "../volumes/mount-conflicts.ts";
+import { validateMounts } from "../volumes/mount-conflicts.ts";
 import { releaseRemovedApps } from "../volumes/remove-volumes.ts";
 import { validateResizes } from "../volumes/validate-resizes.ts";
 import { encodeUpdate, type EncodedUpdate } from "./encode-update.ts";
@@ -148,7 +148,7 @@ function* prepare(now: ReadContext, edit: Edit, options: UpdateOptions): Sliced<
     ...(yield* validateRoot(before, after, diff, newApps(draft), state.config, reserved, access)),
   ]);
   if (violations.length > 0) return err(invalid(violations));
-  const conflicts = access ? mountViolations(state, after, diff) : [];
+  const conflicts = access ? yield* validateMounts(state, after, diff) : [];
   if (conflicts.length > 0) return err(invalid(groupByPath(conflicts)));
   // A rollback must not fail because of a size, so a volume keeps its size if necessary.
   const unfit = options.returnsBecause === undefined ? yield* validateResizes(state, after, diff) : [];
