@@ -327,7 +327,7 @@ export class MarathonTerm implements Term {
         reserveOnMaster: ({ calls }) => {
           const authorization = options.masterCredential && basicAuthorization(options.masterCredential);
           reserveOnMaster(client.masterUrl, authorization, calls).catch((error: unknown) =>
-            options.log.warn(`Cannot reserve the new volumes of a volume operation: ${(error as Error).message}`),
+            options.log.warn(`Cannot change the reservations of a volume operation: ${(error as Error).message}`),
           );
         },
         abdicate: onAbdicated,

@@ -51,6 +51,7 @@ import { onBackupsChecked } from "./volume-backups/run-schedule.ts";
 import { confirmListed, reserveFromOffers } from "./volume-operations/reserve-volumes.ts";
 import { onTransferReported } from "./volume-operations/run-operations.ts";
 import { startVolumeOperations } from "./volume-operations/start-operations.ts";
+import { unreserveOnDrained } from "./volume-operations/switch-volumes.ts";
 import { onReservationsListed, pollReservations } from "./volumes/poll-reservations.ts";
 
 /** Marathon as a state machine. It keeps applications running through the Mesos v1 scheduler API. */
@@ -118,6 +119,7 @@ function handle(turn: Turn, event: Exclude<MarathonEvent, StartedEvent>, changes
     case "reservationsListed":
       onReservationsListed(turn, event.agents);
       confirmListed(turn, event.agents);
+      unreserveOnDrained(turn, event.agents);
       return resumeAfterAgentList(changes, turn);
     case "missingAgentsListed":
       turn.state.missing = {

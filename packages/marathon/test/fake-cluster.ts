@@ -446,8 +446,8 @@ export class FakeCluster {
       case "endTransfer":
         return void this.transfers.delete(effect.id);
       case "reserveOnMaster":
-        for (const { reserve_resources: reserve, create_volumes: create } of effect.calls)
-          this.reservations.apply((reserve ?? create)?.agent_id?.value ?? "", { reserve, create });
+        for (const { reserve_resources: reserve, unreserve_resources: unreserve, create_volumes: create } of effect.calls)
+          this.reservations.apply((reserve ?? unreserve ?? create)?.agent_id?.value ?? "", { reserve, unreserve, create });
         return;
       case "updateServices":
         return this.onServices(effect.update);

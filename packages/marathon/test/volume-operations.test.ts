@@ -155,6 +155,23 @@ describe("a move", () => {
     expect([places(c, "/shop/db"), reserved(c, "agent-1"), c.transfers.size]).toEqual([before, [], 0]);
   });
 
+  it.each([
+    ["agent-0", "done", ["disk"]],
+    ["agent-1", "failed", ["cpus", "disk", "mem", "ports"]],
+  ])("copes with a drain of %s", (agentId, step, left) => {
+    const c = running();
+    const id = moveUntil(c, "copying");
+    expect(c.http("PUT", `/v2/evacuations/${agentId}`, {}).status).toBeLessThan(300);
+    finishAll(c);
+    expect([show(c, id).step, reserved(c, "agent-0"), hosts(c).length]).toEqual([step, left, 1]);
+  });
+
+  it("is the explanation while the app is stopped", () => {
+    const c = running();
+    const id = moveUntil(c, "finishing");
+    expect(c.http("GET", "/v2/apps/shop/db/explain").text).toContain(id.slice(0, 8));
+  });
+
   it("cannot be cancelled after the switch", () => {
     const c = running();
     expect(c.http("DELETE", `${route}/${moveUntil(c, "starting")}`).status).toBe(409);
@@ -248,8 +265,10 @@ describe("a restore", () => {
   it.each(["TASK_UNREACHABLE", "TASK_GONE_BY_OPERATOR"] as const)("brings all connected volumes to another agent after %s", (state) => {
     const c = running(mounting("/shop/db", own("data"), named("a")), mounting("/shop/web", named("a"), named("b")));
     backUp(c);
+    if (state === "TASK_UNREACHABLE") start(c, { kind: "export", target: "/shop/a" }); // It must not hold up the restore.
     const lost = loseFirstAgent(c, state);
     expect(c.http("POST", route, move).json.message).toContain("mesolite volumes restore");
+    expect(c.transfers.size).toBe(0);
     run(c, restore);
     c.away.clear();
     for (const id of lost) c.update(id, "TASK_RUNNING");

@@ -1,10 +1,11 @@
 import { recordHistory } from "../history/record-history.ts";
-import { recordDeletion, requestCleanup } from "../instances/volume-records.ts";
+import { minPollIntervalMs, recordDeletion, requestCleanup } from "../instances/volume-records.ts";
 import { resetDelay } from "../launch-queue/delay-launches.ts";
 import { isReplacing, partialCopiesOf, type VolumeOperationRecord } from "../model/volume-operation.ts";
 import { wantRevive } from "../state/revive-state.ts";
 import { storeKeys } from "../store-keys.ts";
 import { log, type Turn } from "../turn.ts";
+import { pollWithin } from "../volumes/track-named.ts";
 import { enterStep } from "./put-operation.ts";
 
 /** The number of finished operations that are kept, for scheduled backups and for the others. It covers the largest request. */
@@ -47,7 +48,7 @@ export function endOperation(
   // The same fault would stop the other replicas too.
   if (step !== "failed" || kind !== "move") return;
   for (const later of [...active.values()].filter((one) => one.batch === record.batch && one.step === "waiting"))
-    endOperation(turn, later, "cancelled", `The move of an earlier instance failed`);
+    endOperation(turn, later, "cancelled", "The move of an earlier instance failed");
 }
 
 /** Destroys the new volumes, which no task has used. Their other reservations have no owner then, and are released too. */
@@ -55,6 +56,7 @@ export function discardCopies(turn: Turn, record: VolumeOperationRecord): void {
   for (const copy of partialCopiesOf(record)) {
     recordDeletion(turn, copy);
     requestCleanup(turn, copy);
+    pollWithin(turn, minPollIntervalMs);
   }
 }
 

@@ -8,7 +8,7 @@ import { must } from "@mesolite/base";
 import { sumResources, unallocate } from "@mesolite/resources";
 import type { master, Offer, Offer_Operation, Resource } from "@mesolite/wire";
 import { agentOfOffer } from "../instances/provision.ts";
-import { requestCleanup, schedulePoll } from "../instances/volume-records.ts";
+import { requestCleanup } from "../instances/volume-records.ts";
 import { type Match, scalarNames, wantedAmount } from "../matching/match-offer.ts";
 import type { AgentReservations } from "../messages.ts";
 import type { Mismatch } from "../model/mismatch.ts";
@@ -18,6 +18,7 @@ import { machineOf, partialCopiesOf, type VolumeOperationRecord, type VolumeSet 
 import type { MarathonState } from "../state/marathon-state.ts";
 import type { Turn } from "../turn.ts";
 import { reserveFor } from "../volumes/reserve-operations.ts";
+import { pollWithin } from "../volumes/track-named.ts";
 import { homeOf, unfitText } from "./check-destination.ts";
 import { discardCopies, endOperation, offerRequestId, stopRequestingOffers } from "./end-operation.ts";
 import { type Fit, fitOffer } from "./fit-offer.ts";
@@ -48,7 +49,7 @@ export function advanceReserving(turn: Turn, record: VolumeOperationRecord): voi
     if (isOverdue) endOperation(turn, record, "failed", message);
     else if (nowMs > record.sinceMs + 2 * ownRoleMs) putMessage(turn, record, message);
   } else if (nowMs < Math.max(record.retryAtMs ?? 0, state.startedAtMs + confirmTimeoutMs)) {
-    if (state.volumes.nextPollAtMs > nowMs + confirmPollMs) schedulePoll(turn, nowMs + confirmPollMs);
+    pollWithin(turn, confirmPollMs);
   } else if (record.failures + 1 >= maxReservations) {
     endOperation(turn, record, "failed", `The master did not reserve the new volumes on ${machineOf(copy.agent)}. Its log has the reason`);
   } else {

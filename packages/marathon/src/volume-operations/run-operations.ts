@@ -22,7 +22,7 @@ import { nextTransfer, workerOf } from "./next-transfer.ts";
 import { enterStep, putMessage, putOperation } from "./put-operation.ts";
 import { advanceReserving } from "./reserve-volumes.ts";
 import { switchVolumes } from "./switch-volumes.ts";
-import { companionsOf, instanceSet, keyOf, liveUsersOf, namedSet, usersOf } from "./volume-sets.ts";
+import { companionsOf, instanceSet, isAgentDown, keyOf, liveUsersOf, namedSet, usersOf } from "./volume-sets.ts";
 
 /** Only timeouts and retries wait for this timer. Everything else continues in the step of its event. */
 const checkIntervalMs = 1_000;
@@ -93,8 +93,10 @@ function advance(turn: Turn, record: VolumeOperationRecord | undefined): void {
   }
 }
 
-/** Returns an error message if the volumes are no longer those that the operation was planned for. */
+/** Returns an error message if the volumes are no longer as the operation found them. */
 function changeOf(state: MarathonState, record: VolumeOperationRecord): string | undefined {
+  // Retries would delay the restore that is likely to follow.
+  if (!isReplacing(record) && isAgentDown(state, workerOf(record))) return `${record.from} is not reachable`;
   for (const set of record.sets) {
     const now = (set.isNamed ? namedSet(state, set.owner) : instanceSet(state, keyOf(set)))?.current?.volumes ?? [];
     const planned = set.current?.volumes ?? [];

@@ -1,19 +1,23 @@
 import { must } from "@mesolite/base";
+import { isPersistentVolume } from "@mesolite/resources";
 import { recordHistory } from "../history/record-history.ts";
 import { putNamed } from "../instances/named-records.ts";
 import { releaseHost } from "../instances/pin-hosts.ts";
 import { decommission, putInstance } from "../instances/update-instance.ts";
 import { putRetained, requestCleanup, retain } from "../instances/volume-records.ts";
+import type { AgentReservations } from "../messages.ts";
 import { hasLiveTask } from "../model/instance.ts";
 import { volumesExcept } from "../model/reservation.ts";
 import { machineOf, type VolumeOperationRecord, type VolumeSet } from "../model/volume-operation.ts";
 import type { RetainedVolumes } from "../state/volume-state.ts";
 import type { Turn } from "../turn.ts";
 import { instanceOfRetained } from "../volumes/reuse-retained.ts";
+import { pollWithin } from "../volumes/track-named.ts";
+import { ownReservations } from "../volumes/unowned-reservations.ts";
 import { homeOf } from "./check-destination.ts";
 import { resumeUsers } from "./end-operation.ts";
 import { enterStep } from "./put-operation.ts";
-import { instanceOf, isDropped, keyOf, liveUsersOf } from "./volume-sets.ts";
+import { instanceOf, isDropped, isOldCopy, keyOf, liveUsersOf } from "./volume-sets.ts";
 
 /** Makes the new volumes the current ones, and retains the old ones. All of this is stored in one commit. */
 export function switchVolumes(turn: Turn, record: VolumeOperationRecord): void {
@@ -39,6 +43,21 @@ export function switchVolumes(turn: Turn, record: VolumeOperationRecord): void {
     recordHistory(turn, appId, { ...facts, principal, detail: switchText(record, machineOf(first.agent)) });
   }
   resumeUsers(turn, enterStep(turn, record, "starting"));
+  pollWithin(turn, 0);
+}
+
+/** A drained agent makes no offers, so the resources of the instances that have left it would count towards their quota twice. */
+export function unreserveOnDrained({ state, effects }: Turn, agents: readonly AgentReservations[] = []): void {
+  for (const { agent, isActive, resources: all } of agents) {
+    if ((isActive && !state.evacuations.has(agent.agentId)) || state.missing.sinceMs.has(agent.agentId)) continue;
+    const resources = ownReservations(state, all).flatMap((held) => {
+      const kept = state.volumes.retained.get(held.instanceId);
+      return kept && isOldCopy(kept) ? held.resources.filter((resource) => !isPersistentVolume(resource)) : [];
+    });
+    if (resources.length === 0) continue;
+    const unreserve_resources = { agent_id: { value: agent.agentId }, resources };
+    effects.push({ kind: "reserveOnMaster", calls: [{ type: "UNRESERVE_RESOURCES", unreserve_resources }] });
+  }
 }
 
 function switchText({ kind, backup }: VolumeOperationRecord, host: string): string {
