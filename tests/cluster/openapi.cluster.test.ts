@@ -161,6 +161,20 @@ test("every route of the server returns documented responses", async () => {
   await send(200, "GET", "/v2/usage/history?appId=/a");
   await send(200, "GET", "/metrics/targets");
 
+  await send(200, "POST", "/v2/images::inspect", '{ "id": "/b", "container": { "docker": { "image": "none" } } }');
+
+  const container = { type: "MESOS", volumes: [{ containerPath: "data", mode: "RW", persistent: { size: 10 } }] };
+  await send(201, "PUT", "/v2/apps/db", JSON.stringify({ cmd: "sleep 60", cpus: 0.1, mem: 32, instances: 0, container }));
+  async function transfer(kind: string, status: number, method: string, body?: string): Promise<void> {
+    const { operations } = JSON.parse(await send(201, "POST", "/v2/volume-operations", JSON.stringify({ kind, target: "/db" })));
+    const path = `/v2/volume-operations/${operations[0].id}`;
+    await send(status, method, `${path}/content`, body);
+    await expect.poll(() => send(200, "GET", path)).toContain('"step":"done"');
+    await send(409, method, `${path}/content`, body);
+  }
+  await transfer("import", 204, "PUT", "\0".repeat(10_240)); // An empty tar file.
+  await transfer("export", 200, "GET");
+
   for (const target of ["/", "/ui", "/help"]) await send(302, "GET", target);
   await send(200, "GET", "/ui/marathon.html");
   await send(404, "GET", "/v2/none");

@@ -96,6 +96,11 @@ it("every route of the core returns a success that matches the document", () => 
   get("/v2/apps::summary");
   get("/v2/services", "/v2/services/db", "/v2/services::watchers");
   send("PUT", "/v2/apps/db", { instances: 0 });
+  const [move] = send("POST", "/v2/volume-operations", { kind: "move", target: "/db" }).operations;
+  get("/v2/volume-operations?target=/db", `/v2/volume-operations/${move.id}`, "/v2/volume-backups?target=/db");
+  send("DELETE", `/v2/volume-operations/${move.id}`);
+  c.advance(10_000);
+  change("PUT", `/v2/volumes/${move.volumeIds[0]}/size`, { sizeMiB: 200 });
   change("DELETE", `/v2/volumes/${send("GET", "/v2/volumes").volumes[0].id}`);
   change("DELETE", "/v2/apps/db");
   change("POST", "/v2/rebalance", send("GET", "/v2/rebalance/plan"));

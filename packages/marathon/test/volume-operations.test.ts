@@ -289,6 +289,18 @@ describe("a restore", () => {
     expect(hosts(c)).toEqual(["host-1"]);
   });
 
+  it.each([true, false])("chooses another agent if its own turns out to be dead (before the reservation: %s)", (isEarly) => {
+    const c = running(resident("/shop/db", 2));
+    backUp(c);
+    c.obeysKills = false;
+    const { operations } = c.http("POST", route, restore).json;
+    if (!isEarly) c.advance(3_000);
+    c.away.add("agent-0");
+    c.dispatch({ kind: "missingAgentsListed", agents: [{ id: "agent-0", sinceMs: c.nowMs }] });
+    finishAll(c);
+    for (const { id } of operations) expect(show(c, id)).toMatchObject({ step: "done", to: expect.stringMatching(/host-[12]/) });
+  });
+
   it.each([own("data"), named("a")])("fills another app's volume before its first start: %j", (volume) => {
     const c = running();
     backUp(c);

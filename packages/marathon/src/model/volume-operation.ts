@@ -1,4 +1,4 @@
-import type { Amounts, VolumeOperation } from "@mesolite/api";
+import type { Amounts, VolumeOperation, VolumeOperationRequest } from "@mesolite/api";
 import type { Transfer, VolumeLocation } from "@mesolite/base";
 import type { AgentInfo } from "./instance.ts";
 import type { ReservedVolume } from "./reservation.ts";
@@ -57,6 +57,7 @@ export interface VolumeOperationRecord extends Pick<
   readonly sequence: number;
   /** The `sequence` of the first operation of the same request. */
   readonly batch: number;
+  readonly request: VolumeOperationRequest;
   readonly principal?: string | undefined;
   readonly sets: readonly VolumeSet[];
   /** The agent of the new volumes. Without it, Marathon chooses one. */

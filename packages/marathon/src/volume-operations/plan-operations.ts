@@ -21,6 +21,8 @@ export interface OperationOptions {
   readonly isScheduled?: boolean | undefined;
   /** Whether to wait indefinitely for an agent that fits. */
   readonly waitsForCapacity?: boolean | undefined;
+  /** An active operation of the same request. Only its volumes are planned, and the result takes its place. */
+  readonly replaces?: VolumeOperationRecord | undefined;
 }
 
 /** Every active operation is checked once a second. The lower limit leaves room for the other teams. */
@@ -33,7 +35,7 @@ type Plan = Pick<VolumeOperationRecord, "sets" | "backup" | "to">;
 export function planVolumeOperations(
   { state, nowMs, isDryRun }: ReadContext,
   request: VolumeOperationRequest,
-  { caller, isScheduled, waitsForCapacity }: OperationOptions = {},
+  { caller, isScheduled, waitsForCapacity, replaces }: OperationOptions = {},
 ): Result<readonly VolumeOperationRecord[], Refusal> {
   const { kind } = request;
   const problem = requestProblem(request);
@@ -53,6 +55,7 @@ export function planVolumeOperations(
   const to = agent ?? (request.to === undefined ? undefined : { agentId: "", host: request.to, attributes: [] });
   const records: VolumeOperationRecord[] = [];
   for (const group of groups.value) {
+    if (replaces && !group.some(({ set }) => replaces.sets.map(keyOf).includes(keyOf(set)))) continue;
     const others = companionsOf(state, group.map(({ set }) => set));
     const all = [...group, ...others.map((set) => ({ set, parts: [] }))];
     const home = all.find(({ set }) => set.current)?.set.current?.agent;
@@ -66,7 +69,8 @@ export function planVolumeOperations(
     const batch = state.volumeOperations.nextSequence;
     const record: VolumeOperationRecord = {
       ...plan.value,
-      id: "",
+      id: replaces?.id ?? "",
+      request,
       kind,
       target: target.value.name,
       volumeIds: sets.flatMap(({ parts }) => parts.flatMap(({ uuid }) => uuid ?? [])),
@@ -171,7 +175,7 @@ function planReplacing(
 }
 
 function isAgentAbsent(state: MarathonState, agentId: string): boolean {
-  if (isAgentDown(state, agentId) || state.volumes.reports.ofAgent(agentId) === "gone") return true;
+  if (isAgentDown(state, agentId)) return true;
   return !state.agents.byId.has(agentId) && !state.instances.onAgent(agentId).some(hasLiveTask);
 }
 
@@ -194,13 +198,13 @@ function planReading({ state, request, canRead }: SourceContext, all: readonly S
 }
 
 /** An operation can wait for one that only reads. After any other, its volumes would be old copies. */
-function busyText(state: MarathonState, { sets, volumeIds }: VolumeOperationRecord): string | undefined {
+function busyText(state: MarathonState, { id: ownId, sets, volumeIds }: VolumeOperationRecord): string | undefined {
   const { volumeOperations } = state;
   const pending = sets.find((set) => isBeingCreated(state, set) && !isAgentAbsent(state, set.current?.agent.agentId ?? ""));
   if (pending) return `The volumes of ${pending.owner} are being created. Retry when its task has started`;
   const other = [
     ...volumeIds.flatMap((id) => volumeOperations.find("volume", id)),
     ...sets.flatMap(({ current, isNamed, owner }) => (current ? [] : volumeOperations.find(isNamed ? "name" : "unplaced", owner))),
-  ].find(isReplacing);
+  ].find((one) => isReplacing(one) && one.id !== ownId);
   return other && `The ${other.kind} of ${other.target} is in progress (operation ${other.id}). Wait for it, or cancel it`;
 }

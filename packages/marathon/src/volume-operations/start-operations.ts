@@ -1,10 +1,13 @@
 import type { VolumeOperationRequest } from "@mesolite/api";
 import { ok, type Result } from "@mesolite/base";
 import type { VolumeOperationRecord } from "../model/volume-operation.ts";
-import type { Refusal } from "../refusal.ts";
+import { errorResponseOf, type Refusal } from "../refusal.ts";
 import { log, type Turn } from "../turn.ts";
+import { homeOf } from "./check-destination.ts";
+import { discardCopies, endOperation, resumeUsers, stopRequestingOffers } from "./end-operation.ts";
 import { type OperationOptions, planVolumeOperations } from "./plan-operations.ts";
 import { enterStep } from "./put-operation.ts";
+import { isAgentDown } from "./volume-sets.ts";
 
 /** Stores the operations of a request. Those of one app run one after another. */
 export function startVolumeOperations(
@@ -17,4 +20,23 @@ export function startVolumeOperations(
   const started = planned.value.map((record) => enterStep(turn, { ...record, id: turn.state.random.uuid() }, "waiting"));
   for (const { id, kind, target } of started) log(turn, "info", `Starting the ${kind} of ${target} as volume operation ${id}`);
   return ok(started);
+}
+
+/**
+ * A restore is often requested before the master has noticed that the volumes' agent is dead, and is then planned for that agent.
+ * Unless the client has chosen the agent, the restore starts again for another one.
+ * @returns whether the operation has changed
+ */
+export function restartIfHomeLost(turn: Turn, record: VolumeOperationRecord): boolean {
+  const { kind, step, request, to, principal, waitsForCapacity, sequence, batch, startedAtMs } = record;
+  if (kind !== "restore" || step === "starting" || request.to !== undefined) return false;
+  if (!to || to.agentId !== homeOf(record)?.agentId || !isAgentDown(turn.state, to.agentId)) return false;
+  const caller = principal === undefined ? undefined : { principal };
+  const planned = planVolumeOperations(turn, request, { caller, waitsForCapacity, replaces: record });
+  if (planned.ok) {
+    discardCopies(turn, record);
+    stopRequestingOffers(turn, record);
+    resumeUsers(turn, enterStep(turn, { ...planned.value[0]!, sequence, batch, startedAtMs }, "waiting"));
+  } else endOperation(turn, record, "failed", `${record.from} is not reachable. ${errorResponseOf(planned.error).message}`);
+  return true;
 }

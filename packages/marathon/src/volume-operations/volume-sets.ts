@@ -137,6 +137,7 @@ export function subjectOf(state: MarathonState, set: VolumeSet, part: VolumePart
 }
 
 /** Whether the master is known to have lost contact with an agent. */
-export function isAgentDown({ missing, instances, agents }: MarathonState, agentId: string): boolean {
-  return missing.sinceMs.has(agentId) || (!agents.byId.has(agentId) && instances.onAgent(agentId).some(isUnreachable));
+export function isAgentDown({ missing, instances, agents, volumes }: MarathonState, agentId: string): boolean {
+  if (missing.sinceMs.has(agentId)) return true;
+  return !agents.byId.has(agentId) && (volumes.reports.ofAgent(agentId) === "gone" || instances.onAgent(agentId).some(isUnreachable));
 }
