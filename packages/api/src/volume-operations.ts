@@ -7,8 +7,12 @@ export const volumeOperationRequestSchema = object(
   {
     kind,
     target: string("The ID of an app, pod or job, the full name of a named volume, or the ID of a volume or its beginning."),
-    to: string("For a move, a restore or an import: the machine name, host name or ID of the agent. By default, Marathon chooses one.").optional(),
-    from: string("For a restore: whose backup to use, in the form of `target`. The default is `target`. An unused volume that is named by its ID is copied directly.").optional(),
+    to: string(
+      "For a move, a restore or an import: the machine name, host name or ID of the agent. By default, Marathon chooses one.",
+    ).optional(),
+    from: string(
+      "For a restore: whose backup to use, in the form of `target`. The default is `target`. An unused volume that is named by its ID is copied directly.",
+    ).optional(),
     at: timestamp("For a restore: use the latest backup at or before this time.").optional(),
     backup: string("For a restore: the ID of the backup, or its beginning.").optional(),
   },

@@ -76,9 +76,16 @@ export function recoverState(
       [...versions, ...rootVersions].map((one) => one.version),
     ),
     instances,
-    volumes: newVolumeState(all(storeKeys.retainedVolumes("")), all(storeKeys.volumeDeletion("")), all(storeKeys.namedVolume("/"))),
+    volumes: newVolumeState(
+      all(storeKeys.retainedVolumes("")),
+      all(storeKeys.volumeDeletion("")),
+      all(storeKeys.namedVolume("/")),
+    ),
     volumeOperations: new VolumeOperations(all(storeKeys.volumeOperation(""))),
-    backups: newBackupState(read(storeKeys.openedRepository) as string | undefined, read(storeKeys.volumeRecovery) as VolumeRecovery | undefined),
+    backups: newBackupState(
+      read(storeKeys.openedRepository) as string | undefined,
+      read(storeKeys.volumeRecovery) as VolumeRecovery | undefined,
+    ),
     jobs: recoverJobs(all, config),
     secrets: new Map(all<StoredSecret>("secrets/").map((secret) => [secret.name, secret])),
     certificates: newCertificateState(read(storeKeys.acmeAccount) as AcmeAccount | undefined, all(storeKeys.acmeHost(""))),

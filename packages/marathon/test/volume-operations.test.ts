@@ -33,17 +33,26 @@ function start(c: FakeCluster, request: object): string {
 
 const show = (c: FakeCluster, id: string): VolumeOperation => c.http("GET", `${route}/${id}`).json;
 const volumes = (c: FakeCluster): Volume[] => c.http("GET", "/v2/volumes").json.volumes;
-const summary = (c: FakeCluster): string[] => volumes(c).map((one) => `${one.host} ${one.retainedBecause ?? one.state}`).sort();
+const summary = (c: FakeCluster): string[] =>
+  volumes(c)
+    .map((one) => `${one.host} ${one.retainedBecause ?? one.state}`)
+    .sort();
 const hosts = (c: FakeCluster, id = "/shop/db"): string[] => c.running(id).map(({ agent }) => agent.hostname);
 const transfer = (c: FakeCluster) => [...c.transfers.values()][0]?.transfer;
-const reserved = (c: FakeCluster, agentId: string): string[] => [...new Set(c.reservations.of(agentId).map(({ name }) => name))].sort();
+const reserved = (c: FakeCluster, agentId: string): string[] =>
+  [...new Set(c.reservations.of(agentId).map(({ name }) => name))].sort();
 
 /** Ends the oldest transfer. */
 function report(c: FakeCluster, status: Partial<TransferStatus> = {}): void {
   const [order] = c.transfers.values();
   if (!order) throw new Error("no transfer is running");
   const { id: transferId, operationId } = order;
-  c.dispatch({ kind: "transferReported", operationId, transferId, status: { state: "done", doneBytes: 1, snapshotId: transferId, ...status } });
+  c.dispatch({
+    kind: "transferReported",
+    operationId,
+    transferId,
+    status: { state: "done", doneBytes: 1, snapshotId: transferId, ...status },
+  });
 }
 
 function finishAll(c: FakeCluster): void {
@@ -83,7 +92,9 @@ function loseFirstAgent(c: FakeCluster, state: "TASK_UNREACHABLE" | "TASK_GONE_B
 describe("a move", () => {
   it("holds the target and copies while the app runs, and then switches without any timer", () => {
     const c = running();
-    expect(c.http("POST", `${route}?dryRun=true`, move).json.operations).toMatchObject([{ step: "planned", stops: ["/shop/db"] }]);
+    expect(c.http("POST", `${route}?dryRun=true`, move).json.operations).toMatchObject([
+      { step: "planned", stops: ["/shop/db"] },
+    ]);
     const id = start(c, move);
     expect([hosts(c), reserved(c, "agent-1")]).toEqual([["host-0"], ["cpus", "disk", "mem", "ports"]]);
     expect(transfer(c)).toMatchObject({ kind: "copy", sourceAgentId: "agent-0", isFinal: false });
@@ -262,20 +273,23 @@ describe("a restore", () => {
     expect([hosts(c), summary(c)]).toEqual([["host-0"], ["host-0 in-use", "host-0 replaced"]]);
   });
 
-  it.each(["TASK_UNREACHABLE", "TASK_GONE_BY_OPERATOR"] as const)("brings all connected volumes to another agent after %s", (state) => {
-    const c = running(mounting("/shop/db", own("data"), named("a")), mounting("/shop/web", named("a"), named("b")));
-    backUp(c);
-    if (state === "TASK_UNREACHABLE") start(c, { kind: "export", target: "/shop/a" }); // It must not hold up the restore.
-    const lost = loseFirstAgent(c, state);
-    expect(c.http("POST", route, move).json.message).toContain("mesolite volumes restore");
-    expect(c.transfers.size).toBe(0);
-    run(c, restore);
-    c.away.clear();
-    for (const id of lost) c.update(id, "TASK_RUNNING");
-    c.advance(20_000);
-    expect([hosts(c), hosts(c, "/shop/web")]).toEqual([["host-1"], ["host-1"]]);
-    expect(summary(c)).toEqual([...Array(3).fill("host-0 replaced"), ...Array(3).fill("host-1 in-use")]);
-  });
+  it.each(["TASK_UNREACHABLE", "TASK_GONE_BY_OPERATOR"] as const)(
+    "brings all connected volumes to another agent after %s",
+    (state) => {
+      const c = running(mounting("/shop/db", own("data"), named("a")), mounting("/shop/web", named("a"), named("b")));
+      backUp(c);
+      if (state === "TASK_UNREACHABLE") start(c, { kind: "export", target: "/shop/a" }); // It must not hold up the restore.
+      const lost = loseFirstAgent(c, state);
+      expect(c.http("POST", route, move).json.message).toContain("mesolite volumes restore");
+      expect(c.transfers.size).toBe(0);
+      run(c, restore);
+      c.away.clear();
+      for (const id of lost) c.update(id, "TASK_RUNNING");
+      c.advance(20_000);
+      expect([hosts(c), hosts(c, "/shop/web")]).toEqual([["host-1"], ["host-1"]]);
+      expect(summary(c)).toEqual([...Array(3).fill("host-0 replaced"), ...Array(3).fill("host-1 in-use")]);
+    },
+  );
 
   it.each([own("data"), named("a")])("does not wait until a missing agent is marked unreachable: %j", (volume) => {
     const c = running(mounting("/shop/db", volume));

@@ -33,7 +33,10 @@ export interface SeedReport {
   readonly traceHash: number;
 }
 
-type Variant = Pick<Shape, "onDrivers" | "requiresAuthentication" | "autoscales" | "keepsHostData" | "movesInstances" | "runsImages">;
+type Variant = Pick<
+  Shape,
+  "onDrivers" | "requiresAuthentication" | "autoscales" | "keepsHostData" | "movesInstances" | "runsImages"
+>;
 
 const faultPhaseMs = 15 * 60_000;
 /**

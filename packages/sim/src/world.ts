@@ -330,7 +330,10 @@ export class World {
       },
       exited: (node) => this.#supervise(node),
       volumes: new KeptVolumes(
-        (id, path) => (path.includes("#") ? this.data.isDeleted(path) || this.copies.isDisposable(path) : (this.keeper?.unwanted.has(id) ?? false)),
+        (id, path) =>
+          path.includes("#")
+            ? this.data.isDeleted(path) || this.copies.isDisposable(path)
+            : (this.keeper?.unwanted.has(id) ?? false),
         { launched: (spec) => [this.data, this.copies].forEach((check) => check.launched(spec)) },
       ),
       observe: (node) => {

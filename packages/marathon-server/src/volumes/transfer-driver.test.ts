@@ -51,7 +51,13 @@ async function contentUrl(transfer: Transfer, content: Agent): Promise<string> {
   );
   const leader = await listen(app.listener);
   const timeouts = { connectTimeoutMs: 5_000, readTimeoutMs: 5_000 };
-  const proxy = new LeaderProxy({ self: "standby", leader: () => leader, urlOf: (at) => `http://${at}`, own: () => undefined, ...timeouts });
+  const proxy = new LeaderProxy({
+    self: "standby",
+    leader: () => leader,
+    urlOf: (at) => `http://${at}`,
+    own: () => undefined,
+    ...timeouts,
+  });
   onTestFinished(() => proxy.close());
   return `http://${await listen(proxy.listener)}/v2/volume-operations/o1/content`;
 }
@@ -79,7 +85,9 @@ it.each([
   ["PUT", 503, "responded with 503", true],
   ["GET", 404, "restarted during the transfer", true],
 ])("reports a %s that returns %i", async (method, status, message, isRetryable) => {
-  const { result } = await drive(copy, (request, response) => response.writeHead(request.method === method ? status : 200).end(running));
+  const { result } = await drive(copy, (request, response) =>
+    response.writeHead(request.method === method ? status : 200).end(running),
+  );
   expect(await result()).toMatchObject({ state: "failed", message: expect.stringContaining(message), isRetryable });
 });
 

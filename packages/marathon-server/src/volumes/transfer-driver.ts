@@ -182,7 +182,9 @@ function bodyOf(url: string, { status, text }: AgentResponse): string {
 
 /** The core stores parts of the status, so it gets only the known fields. */
 function statusOf(body: string): TransferStatus {
-  const { state, doneBytes, totalBytes, message, isRetryable, snapshotId } = (JSON.parse(body) ?? {}) as Readonly<Record<string, unknown>>;
+  const { state, doneBytes, totalBytes, message, isRetryable, snapshotId } = (JSON.parse(body) ?? {}) as Readonly<
+    Record<string, unknown>
+  >;
   if (state !== "running" && state !== "done" && state !== "failed") throw new Error("The agent sent an invalid transfer status");
   return {
     state,

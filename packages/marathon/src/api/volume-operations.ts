@@ -44,7 +44,12 @@ export function operationJson(state: MarathonState, record: VolumeOperationRecor
   };
 }
 
-function listResponse(state: MarathonState, caller: Caller, records: readonly VolumeOperationRecord[], status = 200): ApiResponse {
+function listResponse(
+  state: MarathonState,
+  caller: Caller,
+  records: readonly VolumeOperationRecord[],
+  status = 200,
+): ApiResponse {
   const canView = viewOf(state, caller);
   const visible = records.filter(({ target }) => canView(pathOf(target)));
   return json({ operations: visible.map((record) => operationJson(state, record, canView)) }, status);
@@ -61,7 +66,11 @@ export const listVolumeOperations: Read = (state, _params, request) => {
   const { active, finished } = state.volumeOperations;
   const target = request.query["target"]?.[0] ?? "/";
   const records = [...active.values(), ...finished.values()].filter((record) => concerns(record, target));
-  return listResponse(state, request, records.sort((a, b) => b.sequence - a.sequence));
+  return listResponse(
+    state,
+    request,
+    records.sort((a, b) => b.sequence - a.sequence),
+  );
 };
 
 function visibleOperation(state: MarathonState, caller: Caller, id: string): Result<VolumeOperationRecord, Refusal> {
@@ -81,20 +90,21 @@ export const getVolumeOperation: Read = (state, [id = ""], request) => {
   return record.ok ? json(operationJson(state, record.value, viewOf(state, request))) : refusalResponse(record.error);
 };
 
-export const postVolumeOperations: { readonly write: Write; readonly preview: Preview; readonly needsAgentList: () => boolean } = {
-  // An agent may have joined or left since Marathon last listed them.
-  needsAgentList: () => true,
-  write: (turn, _params, request) => {
-    const body = readJson(volumeOperationRequestSchema, request.body ?? {});
-    const records = body.ok ? startVolumeOperations(turn, body.value, { caller: request }) : body;
-    return records.ok ? listResponse(turn.state, request, records.value, 201) : refusalResponse(records.error);
-  },
-  preview: (state, _params, request, nowMs) => {
-    const body = readJson(volumeOperationRequestSchema, request.body ?? {});
-    const records = body.ok ? planVolumeOperations({ state, nowMs, isDryRun: true }, body.value, { caller: request }) : body;
-    return records.ok ? listResponse(state, request, records.value) : refusalResponse(records.error);
-  },
-};
+export const postVolumeOperations: { readonly write: Write; readonly preview: Preview; readonly needsAgentList: () => boolean } =
+  {
+    // An agent may have joined or left since Marathon last listed them.
+    needsAgentList: () => true,
+    write: (turn, _params, request) => {
+      const body = readJson(volumeOperationRequestSchema, request.body ?? {});
+      const records = body.ok ? startVolumeOperations(turn, body.value, { caller: request }) : body;
+      return records.ok ? listResponse(turn.state, request, records.value, 201) : refusalResponse(records.error);
+    },
+    preview: (state, _params, request, nowMs) => {
+      const body = readJson(volumeOperationRequestSchema, request.body ?? {});
+      const records = body.ok ? planVolumeOperations({ state, nowMs, isDryRun: true }, body.value, { caller: request }) : body;
+      return records.ok ? listResponse(state, request, records.value) : refusalResponse(records.error);
+    },
+  };
 
 export const deleteVolumeOperation: Write = (turn, [id = ""], request) => {
   const { state } = turn;

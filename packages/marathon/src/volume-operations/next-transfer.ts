@@ -66,7 +66,10 @@ function readOf(state: MarathonState, { kind, sets, isScheduled = false }: Volum
       hooks.set(JSON.stringify([taskId, before, after]), hook);
     }
   }
-  const common = { hooks: [...hooks.values()], maxPauseMs: (pauses.length > 0 ? Math.min(...pauses) : defaultMaxPauseSeconds) * 1000 };
+  const common = {
+    hooks: [...hooks.values()],
+    maxPauseMs: (pauses.length > 0 ? Math.min(...pauses) : defaultMaxPauseSeconds) * 1000,
+  };
   if (kind === "export") return { kind, from: must(members[0], "exported volume").from, ...common };
   const subjects = members.map(({ set, part }) => subjectOf(state, set, part));
   const { names, tags, parentSnapshotId } = planBackup(state, subjects, isScheduled);

@@ -11,7 +11,16 @@ import { connectedVolumes } from "../state/volume-users.ts";
 import type { ReadContext } from "../turn.ts";
 import { repositoryProblem } from "../volume-backups/plan-backup.ts";
 import { destinationProblem, hostDataProblem } from "./check-destination.ts";
-import { conflict, isUnsaved, membersOf, originalOf, planSources, type SourceContext, unreadableBecause, volumeText } from "./plan-sources.ts";
+import {
+  conflict,
+  isUnsaved,
+  membersOf,
+  originalOf,
+  planSources,
+  type SourceContext,
+  unreadableBecause,
+  volumeText,
+} from "./plan-sources.ts";
 import { type Selection, selectVolumes, type Target } from "./select-volumes.ts";
 import { companionsOf, connectedNames, isAgentDown, isBeingCreated, keyOf, plannedNamedSet, usersOf } from "./volume-sets.ts";
 
@@ -56,7 +65,10 @@ export function planVolumeOperations(
   const records: VolumeOperationRecord[] = [];
   for (const group of groups.value) {
     if (replaces && !group.some(({ set }) => replaces.sets.map(keyOf).includes(keyOf(set)))) continue;
-    const others = companionsOf(state, group.map(({ set }) => set));
+    const others = companionsOf(
+      state,
+      group.map(({ set }) => set),
+    );
     const all = [...group, ...others.map((set) => ({ set, parts: [] }))];
     const home = all.find(({ set }) => set.current)?.set.current?.agent;
     if (kind === "move" && to && to.agentId === home?.agentId) continue;
@@ -87,7 +99,8 @@ export function planVolumeOperations(
       startedAtMs: nowMs,
       sinceMs: nowMs,
     };
-    const obstacle = busyText(state, record) ?? hostDataProblem(state, record) ?? (agent && destinationProblem(state, record, agent));
+    const obstacle =
+      busyText(state, record) ?? hostDataProblem(state, record) ?? (agent && destinationProblem(state, record, agent));
     if (obstacle !== undefined) return conflict(obstacle);
     records.push(record);
   }
@@ -102,7 +115,9 @@ function requestProblem(request: VolumeOperationRequest): string | undefined {
   const misplaced = (["from", "at", "backup"] as const).find((name) => request[name] !== undefined);
   if (misplaced && kind !== "restore") return `'${misplaced}' applies only to a restore`;
   if (at !== undefined && backup !== undefined) return "Set either 'at' or 'backup', but not both";
-  return at !== undefined && msOfTimestamp(at) === undefined ? `'${at}' is not a valid time, such as 2026-01-31T08:00:00Z` : undefined;
+  return at !== undefined && msOfTimestamp(at) === undefined
+    ? `'${at}' is not a valid time, such as 2026-01-31T08:00:00Z`
+    : undefined;
 }
 
 /** A copy can also create a named volume that no definition mounts yet, so that its first user already finds the data. */
@@ -130,11 +145,15 @@ function groupsOf(
 ): Result<readonly (readonly Selection[])[], Refusal> {
   const refusal = selections.map(({ set }) => denial(set.owner)).find(Boolean);
   if (refusal) return err(refusal);
-  const usable = selections.filter(({ set, parts }) => parts.length > 0 && (set.current || kind === "restore" || kind === "import"));
+  const usable = selections.filter(
+    ({ set, parts }) => parts.length > 0 && (set.current || kind === "restore" || kind === "import"),
+  );
   if (!usable[0]) return conflict(`The volumes of ${name} have not been created yet`);
   const parts = usable.flatMap((selection) => selection.parts);
   if ((kind === "export" || kind === "import") && parts.length > 1)
-    return conflict(`${name} has ${parts.length} volumes, and a tar file holds one. Name one by its ID, which \`mesolite volumes\` shows`);
+    return conflict(
+      `${name} has ${parts.length} volumes, and a tar file holds one. Name one by its ID, which \`mesolite volumes\` shows`,
+    );
   const groups = new Map<string, Selection[]>();
   for (const selection of usable) {
     const key = connectedVolumes(state, connectedNames(state, selection.set)).names.toSorted()[0] ?? keyOf(selection.set);
@@ -167,7 +186,11 @@ function planReplacing(
   const { state, request, original } = context;
   const isAbsent = home !== undefined && isAgentAbsent(state, home.agentId);
   const canStay = request.kind !== "move" && !isAbsent && !state.evacuations.has(home?.agentId ?? "");
-  const isUnused = usersOf(state, all.map(({ set }) => set)).length === 0;
+  const isUnused =
+    usersOf(
+      state,
+      all.map(({ set }) => set),
+    ).length === 0;
   const to = requested ?? (canStay ? (home ?? (isUnused ? original?.set.current?.agent : undefined)) : undefined);
   const replaced = to && to.agentId === home?.agentId ? all.filter(({ parts }) => parts.length > 0) : all;
   const plan = planSources(context, replaced, isAbsent);
@@ -204,7 +227,9 @@ function busyText(state: MarathonState, { id: ownId, sets, volumeIds }: VolumeOp
   if (pending) return `The volumes of ${pending.owner} are being created. Retry when its task has started`;
   const other = [
     ...volumeIds.flatMap((id) => volumeOperations.find("volume", id)),
-    ...sets.flatMap(({ current, isNamed, owner }) => (current ? [] : volumeOperations.find(isNamed ? "name" : "unplaced", owner))),
+    ...sets.flatMap(({ current, isNamed, owner }) =>
+      current ? [] : volumeOperations.find(isNamed ? "name" : "unplaced", owner),
+    ),
   ].find((one) => isReplacing(one) && one.id !== ownId);
   return other && `The ${other.kind} of ${other.target} is in progress (operation ${other.id}). Wait for it, or cancel it`;
 }

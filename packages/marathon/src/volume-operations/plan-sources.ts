@@ -1,7 +1,13 @@
 /** Decides which volumes a move, a restore or an import replaces, and where the data of each comes from. */
 import type { VolumeOperationRequest } from "@mesolite/api";
 import { err, ok, type Result } from "@mesolite/base";
-import { machineOf, type DataSource, type VolumeOperationRecord, type VolumePart, type VolumeSet } from "../model/volume-operation.ts";
+import {
+  machineOf,
+  type DataSource,
+  type VolumeOperationRecord,
+  type VolumePart,
+  type VolumeSet,
+} from "../model/volume-operation.ts";
 import type { CanView } from "../permissions/permissions.ts";
 import type { Refusal } from "../refusal.ts";
 import { reservedMiB } from "../runspec/app/resident.ts";
@@ -98,13 +104,20 @@ export function planSources(
   if (request.kind === "restore") {
     const atMs = request.at === undefined ? undefined : msOfTimestamp(request.at);
     const named = original ? [] : selected;
-    const lost = members.filter((member) => !named.includes(member) && !data.has(member.part) && member.set.current && isLost(member));
+    const lost = members.filter(
+      (member) => !named.includes(member) && !data.has(member.part) && member.set.current && isLost(member),
+    );
     for (const [group, choice] of [
       [named, { from: request.from, atMs, backup: request.backup }],
       [lost, { atMs }],
     ] as const) {
       const choose = (some: readonly Member[]): ReturnType<typeof chooseBackups> =>
-        chooseBackups(state, some.map(({ set, part }) => subjectOf(state, set, part)), choice, context.canRead);
+        chooseBackups(
+          state,
+          some.map(({ set, part }) => subjectOf(state, set, part)),
+          choice,
+          context.canRead,
+        );
       const saved = group.filter((member) => !isUnsaved(state, member) || choose([member]).ok);
       const wanted = saved.length === 0 && group === named ? named : saved;
       if (wanted.length === 0) continue;

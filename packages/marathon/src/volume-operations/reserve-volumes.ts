@@ -51,7 +51,12 @@ export function advanceReserving(turn: Turn, record: VolumeOperationRecord): voi
   } else if (nowMs < Math.max(record.retryAtMs ?? 0, state.startedAtMs + confirmTimeoutMs)) {
     pollWithin(turn, confirmPollMs);
   } else if (record.failures + 1 >= maxReservations) {
-    endOperation(turn, record, "failed", `The master did not reserve the new volumes on ${machineOf(copy.agent)}. Its log has the reason`);
+    endOperation(
+      turn,
+      record,
+      "failed",
+      `The master did not reserve the new volumes on ${machineOf(copy.agent)}. Its log has the reason`,
+    );
   } else {
     discardCopies(turn, record);
     stopRequestingOffers(turn, record);
@@ -78,13 +83,18 @@ function rolesOf({ state, nowMs }: Turn, record: VolumeOperationRecord): readonl
 
 function keepsSizes({ sets }: VolumeOperationRecord): boolean {
   return sets.every(({ parts, current }) =>
-    parts.every((part) => current?.volumes.some(({ uuid, sizeMiB = Infinity }) => uuid === part.uuid && sizeMiB >= (part.sizeMiB ?? 0))),
+    parts.every((part) =>
+      current?.volumes.some(({ uuid, sizeMiB = Infinity }) => uuid === part.uuid && sizeMiB >= (part.sizeMiB ?? 0)),
+    ),
   );
 }
 
 function hasManyOldCopies({ volumes, instances }: MarathonState, { sets }: VolumeOperationRecord): boolean {
   return sets.some(({ owner }) => {
-    const owners = Math.max(1, instances.countWhere(owner, ({ reservation }) => reservation !== undefined));
+    const owners = Math.max(
+      1,
+      instances.countWhere(owner, ({ reservation }) => reservation !== undefined),
+    );
     return volumes.retained.ofApp(owner).filter(isOldCopy).length >= maxOldCopiesPerInstance * owners;
   });
 }
@@ -169,7 +179,10 @@ function reserve(turn: Turn, record: VolumeOperationRecord, offer: Offer, fit: F
     return { ...set, next: { instanceId, appId, frameworkId, role, agent: agentOfOffer(offer), volumes, sinceMs: nowMs } };
   });
   const checkedAmounts = Object.fromEntries(
-    usersOf(state, record.sets).map(({ id, spec }) => [id, Object.fromEntries(scalarNames.map((name) => [name, wantedAmount(spec, name)]))]),
+    usersOf(state, record.sets).map(({ id, spec }) => [
+      id,
+      Object.fromEntries(scalarNames.map((name) => [name, wantedAmount(spec, name)])),
+    ]),
   );
   putOperation(turn, { ...record, sets, holdId, checkedAmounts, message: undefined, retryAtMs: nowMs + confirmTimeoutMs });
   state.offers.delete(offer.id.value);

@@ -59,7 +59,8 @@ export function advanceVolumeOperations(turn: Turn): void {
         other !== undefined && (other.step !== "starting" || (record.kind === "move" && other.kind === "move"));
       const awaited = record.sets.map(({ owner }) => earlier.get(owner)).find(isAwaited);
       for (const { owner } of record.sets) earlier.set(owner, record);
-      if (awaited && record.step === "waiting") putMessage(turn, record, `Waiting for an earlier ${awaited.kind} of ${awaited.target}`);
+      if (awaited && record.step === "waiting")
+        putMessage(turn, record, `Waiting for an earlier ${awaited.kind} of ${awaited.target}`);
       else advance(turn, record);
     }
     setTimer(turn, "volume-operations", turn.nowMs + checkIntervalMs, { kind: "volumeOperationCheck" });
@@ -103,7 +104,8 @@ function changeOf(state: MarathonState, record: VolumeOperationRecord): string |
     const now = (set.isNamed ? namedSet(state, set.owner) : instanceSet(state, keyOf(set)))?.current?.volumes ?? [];
     const planned = set.current?.volumes ?? [];
     if (volumesExcept(planned, now).length > 0) return `A volume of ${set.owner} was deleted meanwhile`;
-    if (isReplacing(record) && volumesExcept(now, planned).length > 0) return `${set.owner} got another volume meanwhile. Try again`;
+    if (isReplacing(record) && volumesExcept(now, planned).length > 0)
+      return `${set.owner} got another volume meanwhile. Try again`;
   }
   return undefined;
 }
@@ -135,7 +137,12 @@ export function onTransferReported(turn: Turn, { operationId, transferId, status
     const message = status.message ?? "The transfer failed";
     const delayMs = (record.step === "finishing" ? finalRetryDelaysMs : retryDelaysMs)[record.failures];
     if (!status.isRetryable || delayMs === undefined) return endOperation(turn, record, "failed", message);
-    putOperation(turn, { ...idle, failures: record.failures + 1, retryAtMs: nowMs + delayMs, message: `Retrying after an error: ${message}` });
+    putOperation(turn, {
+      ...idle,
+      failures: record.failures + 1,
+      retryAtMs: nowMs + delayMs,
+      message: `Retrying after an error: ${message}`,
+    });
     return setTimer(turn, `volume-operations/${operationId}`, nowMs + delayMs, { kind: "volumeOperationCheck" });
   }
   if (transfer.kind !== "backup") return void putOperation(turn, { ...idle, passes: record.passes + 1 });

@@ -56,7 +56,9 @@ function namedSets(state: MarathonState, names: readonly string[]): readonly Vol
 }
 
 function retainedSets(state: MarathonState, appId: string): readonly VolumeSet[] {
-  return state.volumes.retained.ofApp(appId).flatMap((kept) => (isOldCopy(kept) ? [] : (instanceSet(state, kept.instanceId) ?? [])));
+  return state.volumes.retained
+    .ofApp(appId)
+    .flatMap((kept) => (isOldCopy(kept) ? [] : (instanceSet(state, kept.instanceId) ?? [])));
 }
 
 function setsOfApp(state: MarathonState, id: string): readonly VolumeSet[] {

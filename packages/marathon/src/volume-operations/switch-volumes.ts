@@ -32,7 +32,13 @@ export function switchVolumes(turn: Turn, record: VolumeOperationRecord): void {
     if (set.isNamed) putNamed(turn, { ...next, volumes: [must(next.volumes[0], "named volume")] });
     else replaceInstance(turn, set, { ...next, reason: "restored", incarnation: 0, stoppedAtMs: nowMs });
     if (!current) continue;
-    retain(turn, { ...current, sinceMs: nowMs, reason: kind === "move" ? "moved" : "replaced", incarnation: 0, stoppedAtMs: nowMs });
+    retain(turn, {
+      ...current,
+      sinceMs: nowMs,
+      reason: kind === "move" ? "moved" : "replaced",
+      incarnation: 0,
+      stoppedAtMs: nowMs,
+    });
     requestCleanup(turn, current);
   }
   const first = must(sets[0]?.next, "new volumes");

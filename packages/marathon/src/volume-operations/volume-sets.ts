@@ -51,7 +51,10 @@ export function keyOf({ isNamed, owner, current }: VolumeSet): string {
 
 /** Returns the other existing volumes that must be on the same agent, because they have common users. */
 export function companionsOf(state: MarathonState, sets: readonly VolumeSet[]): readonly VolumeSet[] {
-  const { names, users } = connectedVolumes(state, sets.flatMap((set) => connectedNames(state, set)));
+  const { names, users } = connectedVolumes(
+    state,
+    sets.flatMap((set) => connectedNames(state, set)),
+  );
   const keys = new Set(sets.map(keyOf));
   return [
     ...names.flatMap((name) => namedSet(state, name) ?? []),
@@ -139,5 +142,7 @@ export function subjectOf(state: MarathonState, set: VolumeSet, part: VolumePart
 /** Whether the master is known to have lost contact with an agent. */
 export function isAgentDown({ missing, instances, agents, volumes }: MarathonState, agentId: string): boolean {
   if (missing.sinceMs.has(agentId)) return true;
-  return !agents.byId.has(agentId) && (volumes.reports.ofAgent(agentId) === "gone" || instances.onAgent(agentId).some(isUnreachable));
+  return (
+    !agents.byId.has(agentId) && (volumes.reports.ofAgent(agentId) === "gone" || instances.onAgent(agentId).some(isUnreachable))
+  );
 }

@@ -202,7 +202,11 @@ export const machines: Readonly<Record<string, Machine>> = {
       ),
       rule("ScaleApplication|RestartApplication|StopApplication", "moveCheck", "only the seeds of moves.test.ts move instances"),
       rule("ScaleApplication|RestartApplication|StopApplication", "backupsChecked", "the simulator has no backup repository"),
-      rule("ScaleApplication|RestartApplication|StopApplication", "transferReported volumeOperationCheck", "see transfers.test.ts"),
+      rule(
+        "ScaleApplication|RestartApplication|StopApplication",
+        "transferReported volumeOperationCheck",
+        "see transfers.test.ts",
+      ),
       rule(
         "ScaleApplication|RestartApplication|StopApplication",
         "unsettledApps publishServices",

@@ -16,7 +16,11 @@ export function uuidOf(path: string): string {
 }
 
 export function volumesOf({ volumes }: ContainerSpec): readonly string[] {
-  return [...new Set(volumes.flatMap(({ isPersistent, hostPath }) => (isPersistent && hostPath?.includes("#") ? uuidOf(hostPath) : [])))];
+  return [
+    ...new Set(
+      volumes.flatMap(({ isPersistent, hostPath }) => (isPersistent && hostPath?.includes("#") ? uuidOf(hostPath) : [])),
+    ),
+  ];
 }
 
 /**
@@ -55,7 +59,8 @@ export class CompleteCopies {
   /** @param filledAt undefined while the transfer is running, and after a pass during which the source may have changed */
   written(uuid: string, filledAt: number | undefined): void {
     const volume = this.#created.get(uuid);
-    if (!volume || this.launchesOn(uuid) > 0) throw new Violation("copies", `a transfer overwrites volume ${uuid}, which has data`);
+    if (!volume || this.launchesOn(uuid) > 0)
+      throw new Violation("copies", `a transfer overwrites volume ${uuid}, which has data`);
     volume.filledAt = filledAt;
   }
 
@@ -83,7 +88,9 @@ export class CompleteCopies {
 
   /** Checks at quiescence that no partial copy is left on an agent. */
   checkNoneIncomplete(persistenceIds: readonly string[]): void {
-    const left = persistenceIds.map(uuidOf).find((uuid) => this.#created.has(uuid) && this.#created.get(uuid)?.filledAt === undefined);
+    const left = persistenceIds
+      .map(uuidOf)
+      .find((uuid) => this.#created.has(uuid) && this.#created.get(uuid)?.filledAt === undefined);
     if (left !== undefined) throw new Violation("copies", `the incomplete volume ${left} still exists at quiescence`);
   }
 }

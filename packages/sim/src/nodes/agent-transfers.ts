@@ -39,7 +39,8 @@ export class AgentTransfers {
     if (effect.kind === "reserveOnMaster") return this.#reserve(effect.calls);
     if (effect.kind === "endTransfer") return void this.#running.delete(effect.id);
     const { operationId, order } = effect;
-    const report = (status: TransferStatus): void => respond({ kind: "transferReported", operationId, transferId: order.id, status });
+    const report = (status: TransferStatus): void =>
+      respond({ kind: "transferReported", operationId, transferId: order.id, status });
     const known = this.#running.get(order.id);
     if (!known) this.#start(order, report);
     else if (known.result) report(known.result);
@@ -64,7 +65,8 @@ export class AgentTransfers {
     const isUsed = source.host.busy().some((spec) => volumesOf(spec).some((uuid) => sources.includes(uuid)));
     // A real agent checks this again at the end. Leaving that out shows whether Marathon keeps the users stopped.
     if (transfer.kind === "copy" && isFinal && isUsed) return report(failure("the source is in use"));
-    for (const [other, running] of this.#running) if (running.targets.some((uuid) => targets.includes(uuid))) this.#running.delete(other);
+    for (const [other, running] of this.#running)
+      if (running.targets.some((uuid) => targets.includes(uuid))) this.#running.delete(other);
     const running: Running = { targets, report };
     this.#running.set(id, running);
     const incarnations = (): string => [target, source].map(({ process }) => process.up && process.incarnation).join();

@@ -301,13 +301,19 @@ export class MarathonNode implements SchedulerClient {
         return streams.call(this, this.marathon ? withSecretValues(this.marathon.state, effect.call, openSimSeal) : effect.call);
       case "checkAgent": {
         const { incarnation } = this.process;
-        return this.#parts.checkAgent?.(effect, (event) => this.incarnation() === incarnation && this.process.deliverAfter(1, event));
+        return this.#parts.checkAgent?.(
+          effect,
+          (event) => this.incarnation() === incarnation && this.process.deliverAfter(1, event),
+        );
       }
       case "startTransfer":
       case "endTransfer":
       case "reserveOnMaster": {
         const { incarnation } = this.process;
-        return this.#parts.transfers?.perform(effect, (event) => this.incarnation() === incarnation && this.process.deliverAfter(1, event));
+        return this.#parts.transfers?.perform(
+          effect,
+          (event) => this.incarnation() === incarnation && this.process.deliverAfter(1, event),
+        );
       }
       case "probe":
         return this.#probe(effect);

@@ -24,6 +24,7 @@ export function actOnVolumes(random: Random, leader: MarathonNode | undefined, o
   } else if (active.length > 0 && random.chance(0.08))
     leader.request({ method: "DELETE", path: `/v2/volume-operations/${random.pick(active)}` });
   else if (used.length === 0 || random.chance(0.7)) start({ kind: "move", target: id });
-  else if (old.length > 0 && random.chance(0.4)) start({ kind: "restore", target: random.pick(used).id, from: random.pick(old).id });
+  else if (old.length > 0 && random.chance(0.4))
+    start({ kind: "restore", target: random.pick(used).id, from: random.pick(old).id });
   else start({ kind: random.pick(["import", "export"]), target: random.pick(used).id });
 }
