@@ -5,11 +5,16 @@ type Scalar = (typeof scalars)[number];
 /** Scalar amounts in thousandths. */
 export type Amounts = Readonly<Record<Scalar, number>>;
 
-/** Revocable resources are not counted; see `checkRevocableOffers`. */
+/** Revocable resources are not counted; see `checkRevocableOffers`. All copies of a shared volume count as one. */
 export function amounts(resources: Resources): Amounts {
   const sums = { cpus: 0, mem: 0, disk: 0, gpus: 0 };
-  for (const { name, scalar, revocable } of resources) {
+  let sharedIds: Set<string | undefined> | undefined;
+  for (const { name, scalar, revocable, shared, disk } of resources) {
     if (!scalar || revocable) continue;
+    if (shared) {
+      if (sharedIds?.has(disk?.persistence?.id)) continue;
+      (sharedIds ??= new Set()).add(disk?.persistence?.id);
+    }
     // This runs after almost every event, and `sums[name]` is much slower than these comparisons.
     if (name === "cpus") sums.cpus += thousandths(scalar.value);
     else if (name === "mem") sums.mem += thousandths(scalar.value);
