@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import { type Transfer, type TransferRequest, unreachable, type VolumeLocation } from "@mesolite/base";
 import type { HttpRequest } from "@mesolite/net";
 import { exportArchive } from "./archive/export-archive.ts";
@@ -7,7 +8,7 @@ import { restoreVolumes } from "./backup/restore-volumes.ts";
 import { withStableView } from "./backup/stable-view.ts";
 import { copyVolumes } from "./copy/copy-volumes.ts";
 import { requireSpace } from "./free-space.ts";
-import { type TransferContext, TransferError } from "./transfer-context.ts";
+import { type LocalVolume, type TransferContext, TransferError } from "./transfer-context.ts";
 import type { VolumeGuard } from "./volume-guard.ts";
 import { emptyVolume, syncVolume } from "./volume-scripts.ts";
 
@@ -20,6 +21,8 @@ interface TransferParts {
 }
 
 const spacePollIntervalMs = 100;
+const creationPollIntervalMs = 20;
+const creationTimeoutMs = 10_000;
 
 /** Returns the volumes that a transfer writes to. */
 export function targetsOf(transfer: Transfer): readonly VolumeLocation[] {
@@ -69,7 +72,7 @@ async function fillTargets(
   { guard, abort }: TransferParts,
   write: () => Promise<void>,
 ): Promise<undefined> {
-  const volumes = targetsOf(transfer).map((location) => context.volume(location));
+  const volumes = await waitForVolumes(targetsOf(transfer), context);
   if (new Set(volumes.map(({ path }) => path)).size < volumes.length) throw new TransferError("The request fills a volume twice");
   const isCopy = transfer.kind === "copy";
   const checkSpace = (): Promise<unknown> => Promise.all(volumes.map(({ path }) => requireSpace(path, 0, context)));
@@ -82,6 +85,18 @@ async function fillTargets(
     return !isCopy || transfer.isFinal;
   });
   return undefined;
+}
+
+/** The request may overtake the operation that creates a volume, or the commit after which its directory is made. */
+async function waitForVolumes(locations: readonly VolumeLocation[], context: TransferContext): Promise<readonly LocalVolume[]> {
+  for (let waitedMs = 0; ; waitedMs += creationPollIntervalMs) {
+    try {
+      return locations.map((location) => context.volume(location));
+    } catch (error) {
+      if (waitedMs >= creationTimeoutMs) throw new TransferError((error as Error).message, true);
+    }
+    await sleep(creationPollIntervalMs, undefined, { signal: context.signal });
+  }
 }
 
 function contentOf(transfer: Transfer): string {
