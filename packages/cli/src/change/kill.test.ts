@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { Task } from "../cluster/task.ts";
-import { taskToKill } from "./kill.ts";
+import { stoppedOwner, taskToKill } from "./kill.ts";
 
 const idOf = (app: string, digit: number, attempt = 1) =>
   `${app}.instance-${String(digit).repeat(8)}-0000-4000-8000-000000000000._app.${attempt}`;
@@ -29,4 +29,15 @@ test.each([
   ["", "not found"],
 ])("%j is refused", (name, message) => {
   expect(() => taskToKill(tasks, name)).toThrow(message);
+});
+
+test("a stopped instance is found by its volumes, even if the master does not know its task", () => {
+  const volumes = [1, 2, 5, 6].map((digit) => ({
+    instanceId: idOf("db", digit).replace("._app.1", ""),
+    state: "missing" as const,
+    retainedAt: digit === 6 ? "2026-01-31T08:00:00.000Z" : undefined,
+  }));
+  expect(stoppedOwner(volumes, tasks, "22222222.1")).toBe(volumes[1]);
+  expect(stoppedOwner(volumes, tasks, idOf("db", 5, 7))).toBe(volumes[2]);
+  for (const name of ["11111111.1", "66666666", "5", "", "/db"]) expect(stoppedOwner(volumes, tasks, name)).toBeUndefined();
 });
