@@ -1,6 +1,7 @@
+import type { Volume } from "@mesolite/api";
 import type { Addresses } from "../cluster/addresses.ts";
 import { clusterTasks } from "../cluster/cluster-tasks.ts";
-import { change, marathonAt } from "../cluster/request.ts";
+import { bestEffort, change, marathonAt } from "../cluster/request.ts";
 import { marathonId, shortId, type Task } from "../cluster/task.ts";
 import { targetOf } from "../logs/find-tasks.ts";
 import { CommandError } from "../report.ts";
@@ -14,13 +15,32 @@ export interface KillOptions extends Addresses, ConfirmOptions {
 /** Kills one instance of an app or pod, which Marathon then replaces. */
 export async function kill(name: string, options: KillOptions): Promise<void> {
   const { tasks, problem } = await clusterTasks(options);
-  if (problem !== undefined && targetOf(tasks, name) === undefined) throw new CommandError(problem);
-  const task = taskToKill(tasks, name);
-  const what = `${shortId(task)} of ${task.app} on ${task.host}`;
   const { wipe } = options;
+  const volumes = wipe ? await bestEffort(marathonAt(options.marathon).volumes.list()) : undefined;
+  const stopped = stoppedOwner(volumes ?? [], tasks, name);
+  if (!stopped && problem !== undefined && targetOf(tasks, name) === undefined) throw new CommandError(problem);
+  const task = stopped ? { id: stopped.instanceId, app: stopped.appId, host: stopped.host } : taskToKill(tasks, name);
+  const what = `${stopped ? name : shortId(task)} of ${task.app} on ${task.host}`;
   if (wipe) await requireConfirmation(`Delete the volumes of ${what} permanently?`, "Nothing was deleted.", options);
   await change(task.app, marathonAt(options.marathon).tasks.kill([task.id], { wipe }));
   await print(wipe ? `Killing ${what}, and deleting its volumes\n` : `Killing ${what}\n`);
+}
+
+/**
+ * Returns a volume of the instance that a full or short task ID names, if that instance is not running. Only Marathon knows that
+ * such an instance still exists.
+ */
+export function stoppedOwner<One extends Pick<Volume, "instanceId" | "state" | "name" | "retainedAt">>(
+  volumes: readonly One[],
+  tasks: readonly Task[],
+  name: string,
+): One | undefined {
+  const short = /^([0-9a-f]{8})(?:\.|$)/.exec(name)?.[1];
+  const isNamed = (id: string): boolean => `${name}.`.startsWith(`${id}.`) || id.slice(-36, -28) === short;
+  const isRunning = (id: string): boolean =>
+    tasks.some((task) => task.id.startsWith(id) && !task.hasEnded && task.state !== "unreachable");
+  const owned = volumes.filter((one) => one.name === undefined && one.retainedAt === undefined && one.state !== "deleting");
+  return owned.find(({ instanceId }) => isNamed(instanceId) && !isRunning(instanceId));
 }
 
 /** @throws CommandError unless the name identifies one existing instance */
