@@ -54,6 +54,7 @@ test("keeps the tallies and indexes equal to a full count after any sequence of 
           shownHealthy: index.countWhere(appId, (instance) => isRunning(instance) && instance.healthy === true),
           shownUnhealthy: index.countWhere(appId, (instance) => isRunning(instance) && instance.healthy === false),
           unreachable: index.countWhere(appId, isUnreachable),
+          reserved: index.countWhere(appId, ({ reservation }) => reservation !== undefined),
         };
         expect(index.tallyOf(appId)).toEqual(expected);
         const sinceMs = new Map(missing.map((id) => [id, 0]));

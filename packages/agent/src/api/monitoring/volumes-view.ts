@@ -25,13 +25,19 @@ export function volumesView({ query }: ApiRequest, { state, viewer }: ApiContext
         sizeMiB: volume.scalar?.value,
         freeMiB: Math.max(0, (total.get(disk) ?? 0) - (used.get(disk) ?? 0)),
         disk,
-        usedMiB: typeof size === "number" ? Math.ceil((10 * size) / 2 ** 20) / 10 : undefined,
+        usedMiB: typeof size === "number" ? roundedMiB(size) : undefined,
         isMissing: size === "missing" || undefined,
       };
     });
     return jsonReply(JSON.stringify({ agentId: agentIdOf(state), volumes: reports }));
   };
   return { kind: "volumes", paths: volumes.map(({ path }) => path), isFresh: query.get("fresh") === "true", finish };
+}
+
+/** Rounds up, so that data that exceeds a size never appears to fit. */
+function roundedMiB(bytes: number): number {
+  const steps = bytes < 2 ** 20 ? 1000 : 10;
+  return Math.ceil((steps * bytes) / 2 ** 20) / steps;
 }
 
 function unreservedDisks(resources: readonly Resource[]): ReadonlyMap<string | undefined, number> {
