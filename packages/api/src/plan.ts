@@ -113,7 +113,7 @@ const appPlanSchema = object(
       "The canary phase. Present if the update pauses after it has replaced the canary instances.",
     ).optional(),
     volumes: array(volumeChangeSchema, "The affected persistent volumes.").optional(),
-    addedVolumes: array(string(), "The volumes that existing instances get, and that start empty.").optional(),
+    addedVolumes: array(string(), "The new volumes that existing instances get.").optional(),
     warnings: array(string(), "The warnings in English.").optional(),
     warningDetails: array(planWarningSchema, "The same warnings as in `warnings`, with codes and parameters.").optional(),
     stopsFirst: boolean("True if the update stops old instances before their replacements are ready.").optional(),

@@ -33,7 +33,7 @@ function appLines(app: AppPlan): string[] {
     ...differenceLines(differences),
     ...canaryLines(app),
     ...volumeLines(app.volumes ?? []),
-    ...(app.addedVolumes ?? []).map((path) => `  creates the empty volume ${JSON.stringify(path)}`),
+    ...(app.addedVolumes ?? []).map((path) => `  creates the volume ${JSON.stringify(path)}`),
     ...(app.warnings ?? []).map((warning) => `  warning: ${warning}`),
     ...(places.length > 0 ? [`  fits, for example on ${shortened(places).join(", ")}`] : []),
     ...(app.preempts ?? []).map(({ text }) => `  ${text}`),

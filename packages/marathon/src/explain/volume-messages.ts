@@ -38,7 +38,7 @@ export function nearlyFullText(cause: CauseOf<"volumeNearlyFull">): string {
 
 export function keptSizeText({ volume, host, sizeMiB, requestedMiB }: CauseOf<"volumeKeepsSize">): string {
   const [has, wanted] = [sizeMiB, requestedMiB].map((size) => (size === undefined ? "no limit" : `${size} MiB`));
-  const condition = (requestedMiB ?? Infinity) > (sizeMiB ?? Infinity) ? "its agent has room" : "its data fits";
+  const condition = (requestedMiB ?? Infinity) > (sizeMiB ?? Infinity) ? "its agent and its quota have room" : "its data fits";
   const when = volume.startsWith("/") ? "no job or operation uses it" : "its tasks restart";
   return `the volume "${volume}" on ${host} has ${has}, but the definition requests ${wanted}. It is resized when ${when}, if ${condition} then`;
 }

@@ -129,7 +129,8 @@ function settle(turn: Turn, before: Instance, next: Instance, status: TaskStatus
   }
   // The replacement of a pinned instance waits for the same machine, with which the task may return.
   const isPinned = turn.state.hostPins.has(next.appId) && next.goal === "Running";
-  if (next.condition === "Unreachable" && !isPinned && shouldExpunge(turn, next)) return expungeInstance(turn, publishing(turn, next));
+  if (next.condition === "Unreachable" && !isPinned && shouldExpunge(turn, next))
+    return expungeInstance(turn, publishing(turn, next));
   // Mark an unreachable `onEveryAgent` instance as inactive immediately, unless the app sets a delay. Other apps wait, so that they
   // do not start a replacement too early. That is unnecessary here, because this instance is never replaced on another agent.
   const isMissed = next.condition === "Unreachable" && (isPinned || turn.state.coverage.has(next.appId)) && !isAwaited(next);

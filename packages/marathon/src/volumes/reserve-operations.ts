@@ -132,6 +132,7 @@ function asVolume(reserved: Resource, appId: string, volume: ReservedVolume, pri
   return { ...reserved, disk, ...(volume.name !== undefined && { shared: {} }) };
 }
 
-function withoutVolume({ disk, shared: _, ...rest }: Resource): Resource {
+function withoutVolume(volume: Resource): Resource {
+  const { disk, shared: _, ...rest } = volume;
   return disk?.source === undefined ? rest : { ...rest, disk: { source: disk.source } };
 }

@@ -42,7 +42,13 @@ export function usageOf(
  * An app that runs with the old size is better than one that does not run.
  * @param spareMiB disk that is already reserved for the growth
  */
-export function sizeAtLaunch({ reports }: VolumeFacts, volume: ReservedVolume, wantedMiB: number, app?: Owner, spareMiB = 0): number {
+export function sizeAtLaunch(
+  { reports }: VolumeFacts,
+  volume: ReservedVolume,
+  wantedMiB: number,
+  app?: Owner,
+  spareMiB = 0,
+): number {
   const report = reports.get(volume.uuid);
   const { usedMiB = Infinity, freeMiB = Infinity } = report ?? {};
   const { containerPath, sizeMiB = report?.sizeMiB ?? wantedMiB } = volume;
