@@ -76,6 +76,18 @@ test("a resize continues after a failover while the users stop", () => {
   expect([sizes(c), c.running().length]).toEqual([[500], 2]);
 });
 
+test("a resize survives an offer without the free disk", () => {
+  const c = shop();
+  c.obeysKills = false;
+  deploy(c, user("/shop/web", [mount("media", { size: 500 })]));
+  c.update(taskOf(c, "/shop/db"), "TASK_KILLED");
+  const { offer } = c.availableCapacity("shop").agents[0]!;
+  const resources = offer.resources?.filter(({ name, shared }) => name !== "disk" || shared);
+  c.dispatch({ kind: "schedulerEvent", event: { type: "OFFERS", offers: { offers: [{ ...offer, resources }] } } });
+  c.advance(10_000);
+  expect([sizes(c), c.running().length, c.tasks.size]).toEqual([[500], 2, 3]);
+});
+
 test("the users run with the old size if the master rejects the resize", () => {
   const c = shop();
   const apply = c.reservations.apply.bind(c.reservations);
