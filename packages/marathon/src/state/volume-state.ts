@@ -95,8 +95,8 @@ export interface NamedResize {
   readonly isHolding: boolean;
   /** How often the users have been stopped for this size. */
   readonly stops: number;
-  /** When the operation was first sent during this stop. */
-  readonly sentAtMs?: number | undefined;
+  /** When all users had stopped. */
+  readonly stoppedAtMs?: number | undefined;
 }
 
 /** Retained volumes by instance id and by app. */

@@ -4,7 +4,7 @@ import { namedMountsOf, volumeNamesOf, hasNamedVolumes } from "../runspec/app/na
 import { isResident } from "../runspec/app/resident.ts";
 import { violation, type Violation } from "../runspec/failure.ts";
 import type { Root, RootChange } from "../runspec/root.ts";
-import { runToCompletion, type Sliced } from "../slices.ts";
+import type { Sliced } from "../slices.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { usersOfVolume } from "../state/volume-users.ts";
 
@@ -27,10 +27,6 @@ export function* validateMounts(state: View, root: Root, { apps }: RootChange): 
     yield 1;
   }
   return found;
-}
-
-export function mountViolations(state: View, root: Root, change: RootChange): readonly Violation[] {
-  return runToCompletion(validateMounts(state, root, change));
 }
 
 /** A conflict that the previous version had too is tolerated, so that the definition can still be changed. */

@@ -10,11 +10,10 @@ import { requestCleanup } from "../instances/volume-records.ts";
 import { holderOf, volumeOf } from "../model/reservation.ts";
 import { reservedMiB } from "../runspec/app/resident.ts";
 import { isRunSpecId } from "../runspec/job/run-spec.ts";
-import type { MarathonState } from "../state/marathon-state.ts";
 import { operationOfVolume } from "../state/volume-operation-state.ts";
 import type { NamedResize, NamedVolumeRecord } from "../state/volume-state.ts";
 import { declaredDisk, liveUsersOfVolume, usersOfVolume } from "../state/volume-users.ts";
-import { log, type Turn } from "../turn.ts";
+import { log, type Turn, type ReadContext } from "../turn.ts";
 import { resizeOperations } from "./reserve-operations.ts";
 import { sizeAtLaunch } from "./volume-sizes.ts";
 
@@ -22,64 +21,80 @@ import { sizeAtLaunch } from "./volume-sizes.ts";
 const retryWindowMs = 15_000;
 /** Limits the restarts for a change that keeps failing. */
 const maxStops = 2;
+/** After that, the change is tried again only when the volume is unused, and at most this often. */
+const retryIntervalMs = 300_000;
 
 /** Returns the size that a volume should get now, if it has another. */
-function dueSize(state: MarathonState, { appId: name, volumes: [volume] }: NamedVolumeRecord): number | undefined {
+function dueSize({ state, nowMs }: ReadContext, { appId: name, volumes: [volume] }: NamedVolumeRecord): number | undefined {
   const disk = declaredDisk(state, name);
   if (volume.isPending || disk.type === "mount" || usersOfVolume(state, name).length === 0) return undefined;
   const sizeMiB = sizeAtLaunch(state.volumes, volume, reservedMiB(disk));
   if (sizeMiB === volume.sizeMiB || operationOfVolume(state, volume.uuid)) return undefined;
   const last = state.volumes.resizes.get(name);
-  if (last?.uuid === volume.uuid && last.sizeMiB === sizeMiB && !last.isHolding && last.stops >= maxStops) return undefined;
-  return liveUsersOfVolume(state, name).some(({ appId }) => isRunSpecId(appId)) ? undefined : sizeMiB;
+  const users = liveUsersOfVolume(state, name);
+  const hasFailed = last?.uuid === volume.uuid && last.sizeMiB === sizeMiB && !last.isHolding && last.stops >= maxStops;
+  if (hasFailed && (users.length > 0 || nowMs < (last.stoppedAtMs ?? 0) + retryIntervalMs)) return undefined;
+  return users.some(({ appId }) => isRunSpecId(appId)) ? undefined : sizeMiB;
 }
 
 /** Requests an offer of the volume's agent if the volume should change its size. */
 export function requestResize(turn: Turn, name: string): void {
   const { named, cleanups } = turn.state.volumes;
   const record = named.get(name);
-  if (record && !cleanups.has(record.instanceId) && dueSize(turn.state, record) !== undefined) requestCleanup(turn, record);
+  if (record && !cleanups.has(record.instanceId) && dueSize(turn, record) !== undefined) requestCleanup(turn, record);
 }
 
-/** @returns whether the offer was used */
+/** @returns whether the offer was accepted or declined */
 export function resizeNamedVolumes(turn: Turn, offer: Offer): boolean {
   for (const resource of offer.resources ?? []) {
     const record = resource.shared && turn.state.volumes.named.get(volumeOf(resource)?.name ?? "");
     if (!record || record.instanceId !== holderOf(resource)?.instanceId) continue;
     const operations = advance(turn, record, resource, offer);
-    if (operations.length === 0) continue;
-    turn.call({ type: "ACCEPT", accept: { offer_ids: [offer.id], operations, filters: { refuse_seconds: 0.5 } } });
+    if (!operations) continue;
+    const response = { offer_ids: [offer.id], filters: { refuse_seconds: 0.5 } };
+    turn.call(
+      operations.length > 0 ? { type: "ACCEPT", accept: { ...response, operations } } : { type: "DECLINE", decline: response },
+    );
     return true;
   }
   return false;
 }
 
-function advance(turn: Turn, record: NamedVolumeRecord, resource: Resource, offer: Offer): readonly Offer_Operation[] {
+/** @returns undefined to leave the offer to others, or an empty list to get another offer soon */
+function advance(
+  turn: Turn,
+  record: NamedVolumeRecord,
+  resource: Resource,
+  offer: Offer,
+): readonly Offer_Operation[] | undefined {
   const { state, nowMs } = turn;
   const { resizes } = state.volumes;
   const {
     appId: name,
     volumes: [{ uuid }],
   } = record;
-  const sizeMiB = dueSize(state, record);
+  const sizeMiB = dueSize(turn, record);
   const last = resizes.get(name);
   const same = last?.uuid === uuid && last.sizeMiB === sizeMiB ? last : undefined;
-  const hasTimedOut = same?.isHolding && nowMs > (same.sentAtMs ?? nowMs) + retryWindowMs;
-  if (sizeMiB === undefined || hasTimedOut || !hasRoom(offer, resource, sizeMiB)) {
-    if (!last?.isHolding) return [];
-    if (hasTimedOut) log(turn, "warn", `Volume ${name} keeps its size, because the master or the agent did not apply the change`);
+  const hasTimedOut = same?.isHolding && nowMs > (same.stoppedAtMs ?? nowMs) + retryWindowMs;
+  if (sizeMiB === undefined || hasTimedOut || !(same?.isHolding || hasRoom(offer, resource, sizeMiB))) {
+    if (!last?.isHolding) return undefined;
+    if (hasTimedOut)
+      log(turn, "warn", `Volume ${name} keeps its size, because its agent has no room or did not apply the change`);
     resizes.set(name, { ...last, isHolding: false, stops: hasTimedOut ? maxStops : last.stops });
     wakeUsers(turn, name);
-    return [];
+    return undefined;
   }
   if (!same?.isHolding) log(turn, "info", `Resizing volume ${name}, which restarts its users`);
   const resize: NamedResize = same?.isHolding ? same : { uuid, sizeMiB, isHolding: true, stops: (same?.stops ?? 0) + 1 };
   const users = liveUsersOfVolume(state, name);
   for (const { id } of users) requestKill(turn, id);
   const isUnused = users.length === 0 && !record.strayTaskIds?.length;
-  resizes.set(name, isUnused ? { ...resize, sentAtMs: resize.sentAtMs ?? nowMs } : resize);
-  if (!isUnused) return [];
+  resizes.set(name, isUnused ? { ...resize, stoppedAtMs: resize.stoppedAtMs ?? nowMs } : resize);
+  if (!isUnused) return undefined;
   requestCleanup(turn, record); // The next offer shows the result.
+  // The free disk may be in another offer, while this one has only what the stopped tasks have freed.
+  if (!hasRoom(offer, resource, sizeMiB)) return [];
   const { operations } = resizeOperations(resource, sizeMiB);
   // Disk that a rejected attempt has reserved is used again.
   return spareMiB(offer, resource) >= sizeMiB - (resource.scalar?.value ?? 0)
