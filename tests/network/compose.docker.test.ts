@@ -116,8 +116,10 @@ test(
     await run(`mesolite convert compose.yaml > ${scratch.path}/shop/group.yaml`);
     expect(await run("mesolite apply group.yaml")).toContain("nothing to change");
 
+    const firstTask = await databaseTask();
     await run("RELEASE=two mesolite apply compose.yaml");
-    await poll(databaseTask).toMatch(/^shop_shop-db\..*_app\.2$/);
+    await poll(databaseTask).toMatch(/^shop_shop-db\./);
+    expect(await databaseTask()).not.toBe(firstTask);
     const printStarts = `sh -c 'while read -r line; do echo "$line"; done < /var/lib/db/starts'`;
     expect(await run(`mesolite exec /shop/shop-db -- ${printStarts}`)).toContain("one hunter2 fast\ntwo hunter2 fast\n");
   },

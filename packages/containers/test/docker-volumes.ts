@@ -29,7 +29,7 @@ export function testVolumes(fixture: () => UserTestFixture): void {
       `${image}-base`,
       "dash",
       "-c",
-      "chown 33:34 /site; chown 35 /site/index; chmod 775 /site",
+      "chown 33:34 /site; chown 35 /site/index; chmod 775 /site; chown 35 /var",
     ];
     docker(socket, "run", "-d", ...spec);
     docker(socket, "wait", "site");
@@ -85,9 +85,10 @@ export function testVolumes(fixture: () => UserTestFixture): void {
   test.each([
     ["a link", "/www", true, "index large new"],
     ["a path that the image lacks", "/other", true, "new"],
+    ["an empty directory of another user", "/var", true, "new"],
     ["nocopy", "/site", false, "new"],
   ])("a user can write to a new volume with %s", async (_, path, copyImage, names) => {
-    const data = volume({ copyImage });
+    const data = volume({ copyImage, otherUsers: "write" });
     expect(await run(`echo > ${path}/new`, data, { user: "33", image: path === "/www" ? `${image}-plain` : image }, path)).toBe(
       "",
     );

@@ -17,7 +17,7 @@ export interface ContainerAccess {
   readonly user: string;
   /** The current owner of the sandbox. Undefined means the agent's user. */
   readonly sandboxOwner: Owner | undefined;
-  /** The directories of the volumes with `copyImage` that have no files. */
+  /** The result of `VolumeSeeder.seed`. */
   readonly emptyVolumes: ReadonlySet<string>;
   readonly signal: AbortSignal;
 }

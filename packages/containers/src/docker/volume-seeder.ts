@@ -6,7 +6,7 @@
 import { execFile } from "node:child_process";
 import { createHash, randomUUID } from "node:crypto";
 import { existsSync } from "node:fs";
-import { open, opendir, rm, writeFile } from "node:fs/promises";
+import { open, opendir, rm, stat, writeFile } from "node:fs/promises";
 import { posix } from "node:path";
 import { Readable } from "node:stream";
 import { promisify } from "node:util";
@@ -51,7 +51,7 @@ export class VolumeSeeder {
 
   /**
    * Also waits for a copy that another launch makes into one of the volumes.
-   * @returns the directories of the volumes with `copyImage` that are still empty
+   * @returns the directories of the volumes with `copyImage` that are still empty, and that no other container's user owns
    * @throws an error with a user-facing message
    */
   async seed(spec: ContainerSpec, image: string, signal: AbortSignal): Promise<ReadonlySet<string>> {
@@ -68,15 +68,17 @@ export class VolumeSeeder {
         if (volume.copyImage === undefined) return;
         // The agent creates a volume with the mode 700, and Docker with 755.
         if (addVolumeNote(directory, "keeps-mode") && (await isEmpty(directory))) changeMode(directory, (mode) => mode | 0o055);
+        const isShared = volume.otherUsers !== undefined;
+        let isCopied = false;
         for (const { containerPath } of volume.copyImage ? mounts : []) {
           const target = posix.resolve(containerPath);
-          await this.#fill({ spec, image, directory, target, isShared: volume.otherUsers !== undefined, signal }).catch(
-            (cause: Error) => {
-              throw new Error(`cannot fill the new volume at ${target}: ${cause.message}`, { cause });
-            },
-          );
+          const hasCopied = await this.#fill({ spec, image, directory, target, isShared, signal }).catch((cause: Error) => {
+            throw new Error(`cannot fill the new volume at ${target}: ${cause.message}`, { cause });
+          });
+          isCopied ||= hasCopied;
         }
-        if (await isEmpty(directory)) empty.add(directory);
+        const isFree = !isShared || isCopied || (await stat(directory)).uid === 0;
+        if (isFree && (await isEmpty(directory))) empty.add(directory);
       });
     }
     return empty;
@@ -91,10 +93,11 @@ export class VolumeSeeder {
     await own;
   }
 
-  async #fill(seeding: Seeding): Promise<void> {
+  /** Returns whether it has copied the directory. */
+  async #fill(seeding: Seeding): Promise<boolean> {
     const { directory, target, image, signal } = seeding;
     const marker = unfinishedMarker(directory, target);
-    if (!existsSync(marker) && !(await isEmpty(directory))) return;
+    if (!existsSync(marker) && !(await isEmpty(directory))) return false;
     const helpers: string[] = [];
     const done = new AbortController();
     signal.throwIfAborted();
@@ -122,7 +125,7 @@ export class VolumeSeeder {
       const read = isOnPodman ? podmanArchive : dockerArchive;
       const archive = await read(this.#engine, source, target, done.signal);
       if (!archive && previous !== undefined) throw new Error("the previous container of the app has disappeared");
-      if (!archive) return;
+      if (!archive) return false;
       // The archive starts with the directory itself, whose owner and mode the volume gets.
       const Target = isOnPodman ? helperDirectory : `${helperDirectory}/${posix.basename(target)}`;
       const writer = await createHelper([{ Type: "bind", Source: directory, Target }]);
@@ -142,6 +145,7 @@ export class VolumeSeeder {
       await rm(marker, { force: true });
       // A marker that came back after a power cut would let the next launch overwrite the container's changes.
       await syncDirectory(posix.dirname(marker));
+      return true;
     } finally {
       done.abort();
       await Promise.all(helpers.map((name) => this.#removeLater.addNow(name)));

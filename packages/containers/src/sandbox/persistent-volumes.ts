@@ -71,7 +71,7 @@ function needsGroup(directory: string, { readOnly, otherUsers, copyImage }: Cont
 /**
  * Makes the container's user the owner of its writable volumes, including the files in them. The files keep their current owner
  * in two cases: if containers of other users also write to the volume, or if the container's user is root, which has access
- * anyway. A volume with `copyImage` changes its owner only if it is among `emptyVolumes`, and no other container may own it.
+ * anyway. A volume with `copyImage` changes its owner only if it is among `emptyVolumes`.
  */
 export function ownVolumes(
   volumes: readonly ContainerVolume[],
@@ -84,8 +84,7 @@ export function ownVolumes(
     if (readOnly) return;
     if (copyImage !== undefined) {
       // Docker would leave such a volume read-only for the container.
-      const isClaimable = statSync(directory).uid === 0 || otherUsers === undefined;
-      if (isClaimable && emptyVolumes?.has(persistentDirectory(volume) ?? "")) chownSync(directory, owner.uid, -1);
+      if (emptyVolumes?.has(persistentDirectory(volume) ?? "")) chownSync(directory, owner.uid, -1);
       return;
     }
     if (owner.uid !== 0 && otherUsers !== "write") await transferOwnership(directory, owner, signal, otherUsers !== undefined);
