@@ -16,7 +16,6 @@ import {
   resolveFilesPath,
   routes,
   streamedMessages,
-  type VolumesResult,
 } from "@mesolite/agent";
 import type { Containerizer, FetchStatistics, NestedContainers, VolumeMeter } from "@mesolite/containers";
 import {
@@ -220,7 +219,7 @@ async function perform(
   request: HttpRequest,
   files: AttachedFiles,
   logging: LoggingToggle,
-  result: Exclude<ApiResult, ContainerCallResult> | VolumesResult,
+  result: Exclude<ApiResult, ContainerCallResult>,
 ): Promise<HttpResponse | typeof taken> {
   switch (result.kind) {
     case "reply":

@@ -47,6 +47,7 @@ export const volumeMount: string = `/volumes/${volumeName}`;
 const root = "/sys";
 const systemDirectory = /^(s?bin|lib.*|usr|dev|proc)$/;
 const confinedMark = "confined\n";
+const mountSystemCalls: Partial<Record<NodeJS.Architecture, number>> = { x64: 165, arm64: 40 };
 const stopTimeoutMs = 5000;
 const maxStderrLength = 8192;
 
@@ -80,7 +81,7 @@ export function runConfined(command: ConfinedCommand): ConfinedProcess {
     if (start >= 0) return { code, stderr: stderr.slice(start + confinedMark.length).trim() };
     throw new TransferError(
       `Cannot confine ${command.program} to the volume on ${hostname()}: ${stderr.trim()}. ` +
-        "The agent needs Linux 5.10, util-linux 2.38, and either root or user namespaces",
+        "The agent needs Linux 5.10, one of util-linux 2.38, Perl and Python 3, and either root or user namespaces",
     );
   });
   exited.catch(() => {}); // The caller may read the output first.
@@ -145,11 +146,24 @@ function setupScript({ program, volumes, seesHost }: ConfinedCommand, isRoot: bo
         `mount -n -o bind,nosymfollow,nodev,nosuid,noexec,${isWritable ? "rw" : "ro"} ${quote(path)} ${mountPoint(name)}`,
     ),
     // Older versions of Linux and of mount silently ignore the option.
-    `[ "$(grep -c ' ${root}/volumes/[^ ]* [^ ]*nosymfollow' /proc/self/mountinfo)" = ${volumes.length} ] ||`,
-    "  { echo the mount option nosymfollow is not supported >&2; exit 1; }",
+    `protected() { [ "$(grep -c ' ${root}/volumes/[^ ]* [^ ]*nosymfollow' /proc/self/mountinfo)" = ${volumes.length} ]; }`,
+    "if ! protected; then :",
+    ...volumes.map(({ name, isWritable }) => remountCommand(mountPoint(name), isWritable)),
+    "fi",
+    "protected || { echo the mount option nosymfollow is not supported >&2; exit 1; }",
     `printf ${quote(confinedMark)} >&2`,
     `exec unshare ${identity} --root=${root} --wd=/ ${quote(file)} "$@"`,
   ].join("\n");
+}
+
+/** Makes the system call that `mount` cannot make before util-linux 2.38. Debian and Ubuntu always have Perl, and RHEL has Python. */
+function remountCommand(quotedPath: string, isWritable = false): string {
+  // MS_BIND, MS_NOSYMFOLLOW, MS_REMOUNT, MS_NOEXEC, MS_NODEV, MS_NOSUID and MS_RDONLY.
+  const flags = 4096 | 256 | 32 | 8 | 4 | 2 | (isWritable ? 0 : 1);
+  const call = mountSystemCalls[process.arch];
+  const perl = call === undefined ? "false" : `perl -e 'exit !!syscall(${call}, 0, $ARGV[0], 0, ${flags}, 0)' ${quotedPath}`;
+  const python = `import ctypes as c, os, sys; c.CDLL(None).mount(None, os.fsencode(sys.argv[1]), None, c.c_ulong(${flags}), None)`;
+  return `${perl} || python3 -ISc '${python}' ${quotedPath} || :`;
 }
 
 function quote(word: string): string {

@@ -2,18 +2,22 @@
 import { execFileSync, spawn } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { once } from "node:events";
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { type AddressInfo, connect, createServer } from "node:net";
+import { pipeline } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
+import * as tls from "node:tls";
 import { gzipSync } from "node:zlib";
 import type { ContainerSpec, CopyTransfer, TransferRequest, TransferStatus } from "@mesolite/base";
 import type { Containerizer } from "@mesolite/containers";
 import type { Acls } from "@mesolite/http-api";
-import { listenHttp, textResponse } from "@mesolite/net";
+import { clusterTls, listenHttp, textResponse, tlsFrom, useClusterTls } from "@mesolite/net";
 import { createLogger } from "@mesolite/runtime";
 import { guardedApp } from "@mesolite/service";
-import { describe, expect, onTestFinished, test } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { makeCa, makeCertificate } from "../../../net/src/tls/make-certificates.ts";
 import { HttpAuthenticator } from "../../../service/src/auth/http-authenticator.ts";
+import { requireProgram } from "./run-confined.ts";
 import { addTransferRoutes } from "./transfer-routes.ts";
 import { Transfers } from "./transfers.ts";
 import { VolumeGuard } from "./volume-guard.ts";
@@ -22,6 +26,7 @@ import { runScript } from "./volume-scripts.ts";
 const log = createLogger({ program: "test", quiet: true });
 const from = { role: "shop", persistenceId: "old" };
 const to = { role: "shop", persistenceId: "new" };
+const importRunScript = `import { runScript } from "${new URL("../../dist/volumes/volume-scripts.js", import.meta.url).href}";`;
 const done = { state: "done" };
 const failed = (message: RegExp, isRetryable = false) => ({
   state: "failed",
@@ -59,7 +64,7 @@ async function startAgent(workDir = makeDir(), access: { requiresPrincipal?: boo
     acls: () => access.acls,
     isRecovering: () => false,
   });
-  const server = await listenHttp({ host: "127.0.0.1", port: 0, listener: app.listener });
+  const server = await listenHttp({ host: "127.0.0.1", port: 0, listener: app.listener, tls: clusterTls() });
   onTestFinished(() => transfers.stop().then(() => server.close(0)));
   const call = (method: string, path: string, body?: object): Promise<Response> =>
     fetch(`http://127.0.0.1:${server.port}/volumes/${path}`, {
@@ -172,6 +177,65 @@ describe.skipIf(process.getuid?.() !== 0)("volume transfers", () => {
     expect(seen.includes("confidential")).toBe(false);
     expect(await copy(source, target, true)).toMatchObject(done);
     expect(contents(target.new)).toBe(contents(source.old));
+  });
+
+  test("copies over the cluster's TLS, but not through a relay that has a valid certificate", async () => {
+    const dir = makeDir();
+    const validity = { from: new Date(0), until: new Date(Date.now() + 3_600_000), keyType: "ec" } as const;
+    const ca = makeCa({ name: "ca", ...validity });
+    const { certificate: cert, key } = makeCertificate(ca, { name: "agent", hosts: ["127.0.0.1"], ...validity });
+    // The downgrade is for the test's own requests.
+    const env: Record<string, string> = { LIBPROCESS_SSL_ENABLED: "1", LIBPROCESS_SSL_SUPPORT_DOWNGRADE: "1" };
+    for (const [name, text] of Object.entries({ CA: ca.certificate, CERT: cert, KEY: key }))
+      writeFileSync((env[`LIBPROCESS_SSL_${name}_FILE`] = `${dir}/${name}`), text);
+    useClusterTls(tlsFrom(env));
+    onTestFinished(() => useClusterTls(undefined));
+    const [source, target] = [await startAgent(), await startAgent()];
+    sh(source.old, everyKindOfFile);
+    const relay = tls.createServer({ cert, key }, (client) =>
+      pipeline(client, tls.connect({ host: "127.0.0.1", port: source.port, ca: ca.certificate }), client, () => {}),
+    );
+    await once(relay.listen(0, "127.0.0.1"), "listening");
+    onTestFinished(() => void relay.close());
+    expect(await copy(source, target, true, relay.address() as AddressInfo)).toMatchObject(failed(/rejected the grant/, true));
+    expect(await copy(source, target, true)).toMatchObject(done);
+    expect(contents(target.new)).toBe(contents(source.old));
+  });
+
+  test("a program and its children die with the agent", async () => {
+    const dir = makeDir();
+    const program = `${importRunScript}
+      await runScript("wait", "flock . sh -c 'touch started; sleep 120' & wait", "${dir}", new AbortController().signal);`;
+    const agent = spawn(process.execPath, ["--input-type=module", "--eval", program]);
+    onTestFinished(() => void agent.kill());
+    await vi.waitFor(() => expect(readdirSync(dir)).toEqual(["started"]), 30_000);
+    agent.kill("SIGKILL");
+    expect(sh(dir, "flock -w 20 . echo released")).toBe("released\n");
+  });
+
+  test("confines a program with Perl or Python if mount lacks nosymfollow, and otherwise does not run it", () => {
+    const dir = makeDir();
+    const oldMount = `#!/bin/sh\nexec /bin/mount $(echo " $*" | sed s/nosymfollow,//)`;
+    writeFileSync(`${dir}/mount`, oldMount, { mode: 0o755 });
+    const program = `${importRunScript} import { symlinkSync } from "node:fs";
+      for (const broken of ["nothing", "perl", "python3"]) {
+        symlinkSync("/bin/false", broken);
+        await runScript("read", "cat link", "${dir}", new AbortController().signal).catch((error) => console.log(error.message));
+      }`;
+    writeFileSync(`${dir}/run.mjs`, program);
+    const output = sh(dir, `ln -s mount link; unshare -m sh -ec 'mount --bind . /usr/local/sbin; ${process.execPath} run.mjs'`);
+    expect(output).toMatch(/^(.*Too many levels.*\n){2}Cannot confine.*nosymfollow is not supported/);
+  });
+
+  test("waits for the directory of a new volume", async () => {
+    const agent = await startAgent();
+    rmSync(agent.new, { recursive: true });
+    const transfer: CopyTransfer = { kind: "copy", sourceAgentId: agent.workDir, volumes: [{ from, to }], isFinal: true };
+    expect(await agent.run({ transfer }, async () => mkdirSync(agent.new))).toMatchObject(done);
+  });
+
+  test("explains how to install a missing program", () => {
+    expect(() => requireProgram("no-rsync")).toThrow(/no-rsync is not installed on .*apt-get install no-rsync/);
   });
 
   test("never starts a container on a partial copy, and never fills a used volume, also after restarts", async () => {

@@ -12,7 +12,11 @@ export function isDiskFull({ stderr }: ConfinedExit): boolean {
 /** @param action completes the sentence "Cannot ..." */
 export function exitError(action: string, exit: ConfinedExit, isRetryable = false): TransferError {
   if (isDiskFull(exit)) return diskFullError();
-  const lines = exit.stderr.replaceAll(`${volumeMount}/`, "").split("\n").slice(0, 3).join("; ");
+  const lines = exit.stderr
+    .replaceAll(`${volumeMount}/`, "")
+    .split("\n")
+    .slice(0, isRetryable ? 1 : 3)
+    .join("; ");
   const cause = lines || (exit.code === undefined ? "the program was killed" : `exit code ${exit.code}`);
   return new TransferError(`Cannot ${action}: ${oneLine(cause, 500)}`, isRetryable);
 }

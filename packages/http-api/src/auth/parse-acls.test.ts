@@ -36,7 +36,7 @@ test("reads rules in file order", () => {
 test("every action has the same name and field as in Mesos's schema", () => {
   for (const action of aclActionNames) {
     const file = { [action]: [{ principals: any, [aclActions[action].member]: any }] };
-    if (/_(apps|marathon|services|certificate_keys)$/.test(action)) continue; // The Marathon actions are Mesolite extensions.
+    if (/_(apps|marathon|services|certificate_keys)$|^transfer_volumes$/.test(action)) continue; // The Marathon actions are Mesolite extensions.
     expect(flags.ACLs.toJsonText(flags.ACLs.fromJson(file)), action).toBe(JSON.stringify({ permissive: true, ...file }));
     expect(parseAcls(JSON.stringify(file))).toMatchObject({ ok: true });
   }

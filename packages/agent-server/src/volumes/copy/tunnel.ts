@@ -18,7 +18,8 @@ export type SourceAgent = NonNullable<TransferRequest["source"]>;
 const proofHeader = "mesolite-grant-proof";
 const handshakeTimeoutMs = 30_000;
 const maxResponseLength = 8192;
-const maxBufferedBytes = 512 * 1024;
+const maxBufferedBytes = 128 * 1024;
+const tlsRecordBytes = 16 * 1024;
 /** TLS 1.3 would also accept a certificate instead of the key. */
 const pskOptions = { ciphers: "ECDHE-PSK-CHACHA20-POLY1305", minVersion: "TLSv1.2", maxVersion: "TLSv1.2" } as const;
 
@@ -131,7 +132,7 @@ export async function acceptTunnel(
 export function forward(from: Readable, to: Writable): void {
   from.on("data", (chunk: Buffer) => {
     if (!to.writable) return;
-    if (!to.writableCorked) {
+    if (!to.writableCorked && chunk.length <= tlsRecordBytes) {
       to.cork();
       setImmediate(() => to.uncork());
     }
