@@ -19,6 +19,7 @@ export const names = [
   "dns",
   "proxy",
   "rollout",
+  "volumes",
   "million",
   "ui",
   "peers",

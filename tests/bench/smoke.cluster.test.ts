@@ -11,6 +11,7 @@ const needs: Record<string, Parameters<typeof need>[1][]> = {
   registry: ["zookeeper"],
   rollout: ["zookeeper"],
   ui: ["chromium"],
+  volumes: ["zookeeper", "cgroupV1", "netns", "restic"],
   zookeeper: ["zookeeper"],
 };
 

@@ -1,0 +1,66 @@
+// A cluster of two machines in the benchmark's sandbox. The second machine is a network namespace with an SSH server.
+import { execFile } from "node:child_process";
+import { readFileSync } from "node:fs";
+import { request } from "node:https";
+import { join } from "node:path";
+import { text } from "node:stream/consumers";
+import { promisify } from "node:util";
+import { root } from "../../scripts/prepare.mjs";
+import { startDaemon, until } from "../peers/daemon.mjs";
+
+export const ips = ["10.77.0.1", "10.77.0.2"];
+const mesolite = join(root, "bin/mesolite");
+const onSecond = ["--net=/run/netns/second", "--"];
+
+export async function sh(script) {
+  return (await promisify(execFile)("sh", ["-ec", script])).stdout;
+}
+
+/** Starts the first machine in the current directory. */
+export async function startCluster(flags) {
+  await sh(`ip netns add second; ip link add eth0 type veth peer name eth0 netns second
+    ip addr add ${ips[0]}/24 dev eth0; ip link set eth0 up
+    ip -n second addr add ${ips[1]}/24 dev eth0; ip -n second link set eth0 up; ip -n second link set lo up`);
+  const output = await startMachine(0, ["init"], flags);
+  const auth = `admin:${/^Password: (\S+)/m.exec(output)[1]}`;
+  const { ca, marathon } = JSON.parse(await sh("cat $(find m0 -name context.json)"));
+  return {
+    addSecondMachine: () => startMachine(1, ["join", [...output.matchAll(/sudo mesolite join (\S+)/g)][1][1]], []),
+    agentPids: () => ips.map((_, index) => Number.parseInt(readFileSync(`m${index}/run/agent.pid`, "utf8"))),
+    async api(path, body) {
+      const options = { method: body ? "POST" : "GET", auth, ca, headers: { "Content-Type": "application/json" } };
+      const response = await new Promise((resolve, reject) => {
+        request(marathon[0] + path, options, resolve)
+          .on("error", reject)
+          .end(JSON.stringify(body));
+      });
+      if (response.statusCode >= 300) throw new Error(`${path}: ${await text(response)}`);
+      return JSON.parse(await text(response));
+    },
+  };
+}
+
+async function startMachine(index, words, flags) {
+  const name = `m${index}`;
+  const options = ["--foreground", "--ip", ips[index], "--name", name, "--dir", join(process.cwd(), name)];
+  const command = [process.execPath, mesolite, ...words, ...options, "--", ...flags];
+  startDaemon(`${name}.log`, ...(index === 0 ? ["env", command] : ["nsenter", [...onSecond, ...command]]));
+  await until(async () => readFileSync(`${name}.log`, "utf8").includes("is ready in the cluster"));
+  return readFileSync(`${name}.log`, "utf8");
+}
+
+/** Returns the `ssh` command for the second machine. It uses the same cipher as the agents, which is faster than its default. */
+export async function startSsh() {
+  const sshd = (await sh("which sshd || :")).trim();
+  if (sshd === "") return console.error("volumes: the move has no baseline, because sshd is not on the PATH");
+  // The sandbox gets its own accounts, so that the login depends on nothing of this machine's root user.
+  await sh(`mkdir -p /run/sshd; ssh-keygen -q -t ed25519 -N '' -f key; echo "* $(cat key.pub)" > known_hosts
+    { echo "root:*:0:0::$PWD:/bin/sh"; echo 'sshd:*:65533:65534::/:/bin/false'; grep -Ev '^(root|sshd):' /etc/passwd; } > passwd
+    echo 'root:*:::::::' > shadow; mount --bind passwd /etc/passwd; mount --bind shadow /etc/shadow`);
+  const key = join(process.cwd(), "key");
+  const options = [`-oListenAddress=${ips[1]}`, `-oAuthorizedKeysFile=${key}.pub`, "-oStrictModes=no"];
+  startDaemon("sshd.log", "nsenter", [...onSecond, sshd, "-De", "-f/dev/null", `-h${key}`, ...options]);
+  const ssh = "ssh -F /dev/null -i key -c aes256-gcm@openssh.com -oBatchMode=yes -oUserKnownHostsFile=known_hosts";
+  await until(() => sh(`${ssh} ${ips[1]} echo ready`));
+  return ssh;
+}
