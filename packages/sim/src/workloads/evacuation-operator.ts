@@ -17,12 +17,12 @@ export class EvacuationOperator {
   readonly #queue: EventQueue;
   readonly #random: Random;
   readonly #leader: () => MarathonNode | undefined;
-  readonly #master: MasterOperator | undefined;
+  readonly #master: MasterOperator;
   /** The agents for which Marathon has called the master. */
   readonly #drained = new Set<string>();
   #isSettling = false;
 
-  constructor(queue: EventQueue, random: Random, leader: () => MarathonNode | undefined, master?: MasterOperator) {
+  constructor(queue: EventQueue, random: Random, leader: () => MarathonNode | undefined, master: MasterOperator) {
     this.#master = master;
     this.#queue = queue;
     this.#random = random;
@@ -51,20 +51,20 @@ export class EvacuationOperator {
     };
     const later = (action: () => void): void => void (random.chance(0.02) || queue.after(1 + random.int(100), action));
     const lookUp = (response?: AgentChecked["response"]): void => {
-      const master = this.#master?.state;
+      const master = this.#master.state;
       const agent = master && conditionOf(master, agentId);
       if (agent) later(() => finish({ response, agent }));
     };
     queue.after(checkTimeoutMs, () => finish({ error: "no response" }));
     later(() => {
       if (!call) return lookUp();
-      this.#master?.relay(agentId, call, (status) => status && later(() => lookUp({ type: call.type, status, text: "" })));
+      this.#master.relay(agentId, call, (status) => status && later(() => lookUp({ type: call.type, status, text: "" })));
     });
   }
 
   #drainOptions(): object {
     const random = this.#random;
-    const active = [...(this.#master?.state?.agents.values() ?? [])].filter(({ deactivated }) => !deactivated);
+    const active = [...(this.#master.state?.agents.values() ?? [])].filter(({ deactivated }) => !deactivated);
     if (active.length < 3 || random.chance(0.3)) return {}; // Keep enough agents to run the workload.
     return {
       lastStep: random.pick(["evacuate", "drain", "drain", "drain", "markGone"]),
@@ -76,8 +76,8 @@ export class EvacuationOperator {
   /** Returns the agents of finished drains to service. */
   #reactivate(isEvacuated: (agentId: string) => boolean): void {
     for (const id of this.#drained) {
-      const agent = this.#master?.state?.agents.get(id);
-      if (agent?.deactivated && agent.drain?.state !== "DRAINING" && !isEvacuated(id)) this.#master?.reactivate(id);
+      const agent = this.#master.state?.agents.get(id);
+      if (agent?.deactivated && agent.drain?.state !== "DRAINING" && !isEvacuated(id)) this.#master.reactivate(id);
     }
   }
 
