@@ -48,6 +48,15 @@ class DrainCluster extends FakeCluster {
     }
   }
 
+  /** Like `run`, with agents that complete every transfer. */
+  copy(seconds: number): void {
+    for (let i = 0; i < seconds; i++) {
+      for (const { id: transferId, operationId } of [...this.transfers.values()])
+        this.dispatch({ kind: "transferReported", operationId, transferId, status: { state: "done", doneBytes: 1 } });
+      this.run(1);
+    }
+  }
+
   get progress() {
     return this.http("GET", "/v2/evacuations").json.evacuations[0];
   }
@@ -175,6 +184,36 @@ describe("a stored drain", () => {
     Object.assign(c, { agentState: "absent", status: 400 });
     c.run(2);
     expect(c.progress).toBeUndefined();
+  });
+
+  it("moves a volume while the app's other instances are healthy, and then waits for the moved instance", () => {
+    const healthChecks = [{ protocol: "HTTP", intervalSeconds: 2, timeoutSeconds: 1, maxConsecutiveFailures: 0 }];
+    const c = clusterWith(2, resident("/db", 2, { healthChecks }));
+    const passOn = (...hosts: string[]): void => {
+      c.probe = ({ host }) => ({ kind: "http", status: hosts.includes(host) ? 200 : 503 });
+      c.run(8);
+    };
+    passOn("host-0");
+    c.http("PUT", path, { lastStep: "markGone", moveVolumes: true });
+    c.copy(10);
+    expect(c.progress.volumes).toMatchObject([{ status: "waiting", message: expect.stringContaining("healthy") }]);
+    passOn("host-0", "host-1");
+    c.restart();
+    passOn();
+    c.copy(20);
+    expect([c.progress.volumes[0].operation.step, c.sent]).toEqual(["starting", ["DEACTIVATE_AGENT"]]);
+    passOn("host-1");
+    expect([c.running("/db").map(({ agent }) => agent.id), c.sent.at(-1)]).toEqual([["agent-1", "agent-1"], "DRAIN_AGENT gone"]);
+  });
+
+  it("cancels its move when it is cancelled", () => {
+    const c = clusterWith(2, resident("/db", 2));
+    c.http("PUT", path, { lastStep: "drain", moveVolumes: true });
+    c.run(8);
+    expect(c.transfers.size).toBe(1);
+    c.http("DELETE", `${path}?reactivate=true`);
+    c.run(2);
+    expect([c.transfers.size, c.agentState, c.running("/db").length]).toEqual([0, "active", 2]);
   });
 
   it("never abandons a volume that has failed to move, until the operator says so", () => {

@@ -16,6 +16,7 @@ const methodTexts: Readonly<Record<EvacuatedApp["method"], string>> = {
 const stepTexts: Partial<Record<VolumeOperation["step"], string>> = {
   reserving: "reserving space",
   stopping: "stopping its apps",
+  starting: "starting its apps",
   finishing: "copying the last changes",
 };
 

@@ -55,6 +55,6 @@ function requireProgress(host: string, { step, problem, volumes = [] }: Evacuati
     throw new CommandError(`Cannot drain ${host}. ${cleanText(problem)}\nMarathon keeps trying. Fix the cause, or ${cancel}`);
   const failed = volumes.filter(({ status }) => status === "failed");
   if (failed.length === 0 || volumes.some(({ status }) => status === "waiting" || status === "moving")) return;
-  const list = [`These volumes did not move, and their data is still on ${host}:`, ...failed.map(volumeLine)].join("\n  ");
+  const list = [`These moves have failed, and nothing was deleted on ${host}:`, ...failed.map(volumeLine)].join("\n  ");
   throw new CommandError(`${list}\nNo task can start on ${host} meanwhile. Run the command again to retry, or ${cancel}`);
 }

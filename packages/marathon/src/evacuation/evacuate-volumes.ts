@@ -29,7 +29,7 @@ export function volumesByAgent(state: MarathonState): VolumesByAgent {
 
 export function evacuatedVolumes(
   state: MarathonState,
-  { agentId, force, moveVolumes, failedMoves = {} }: ActiveEvacuation,
+  { agentId, force, moveVolumes, volumeMove, failedMoves = {} }: ActiveEvacuation,
   byAgent: VolumesByAgent = volumesByAgent(state),
 ): VolumeProgress[] {
   return (byAgent.get(agentId) ?? []).flatMap((volume): VolumeProgress | [] => {
@@ -37,6 +37,12 @@ export function evacuatedVolumes(
     const operation = operationOfVolume(state, id);
     // The drain also waits for a move that a user has started.
     if (operation?.kind === "move") return { volume, status: "moving", operation };
+    // The old copy stays in the cluster until the apps run on the new one, or the operator has seen that they do not.
+    if (retainedBecause === "moved" && moveVolumes && !force) {
+      const move = volumeMove?.volumeIds.includes(id) && volumeOperationOf(state, volumeMove.operationId);
+      if (move) return { volume, status: "moving", operation: move };
+      if (failedMoves[id] !== undefined) return { volume, status: "failed", message: failedMoves[id] };
+    }
     if (volume.state === "deleting" || retainedBecause === "moved") return [];
     if (retainedBecause !== undefined && (name === undefined || retainedBecause === "replaced"))
       return { volume, status: "retained" };
