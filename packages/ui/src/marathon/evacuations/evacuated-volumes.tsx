@@ -20,7 +20,7 @@ export function EvacuatedVolumes({
 }): ReactNode {
   if (volumes.length === 0) return null;
   return (
-    <div className="card">
+    <div className="card" style={{ marginTop: 16 }}>
       <table className="table" aria-label={messages.volumes}>
         <thead>
           <tr>

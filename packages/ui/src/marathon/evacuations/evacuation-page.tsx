@@ -186,7 +186,7 @@ function DataChoices({ evacuation: { apps, volumes = [] }, choices, change }: Ch
           type="checkbox"
           checked={choices[name]}
           onChange={(event) => change({ ...choices, [name]: event.currentTarget.checked })}
-        />
+        />{" "}
         {messages[name]}
       </label>
     </p>
