@@ -16,7 +16,7 @@ export type StartOperation = (
 
 /** An agent machine that is running returns within seconds, and has newer data than any backup. */
 const returnTimeoutMs = 120_000;
-const retryDelayMs = 120_000;
+const retryDelayMs = 30_000;
 /** Keeps a step short. */
 const maxStartsPerCheck = 10;
 

@@ -54,10 +54,9 @@ export async function checkBackupEdits(
   if (!repository) return [];
   const unknownPassphrase = before["backup.passphrase"] === undefined ? "add" : "reject";
   await openRepository(repository, { mayCreate: "backup.repository" in edited, unknownPassphrase }).catch((error: Error) => {
-    throw new ClusterError(
-      "invalidSetting",
-      `${error.message}. No setting was changed. One command can set several: KEY=VALUE KEY=VALUE`,
-    );
+    const lacksAccess = edits.length === 1 && "backup.repository" in edited && !repository.location.startsWith("/");
+    const hint = lacksAccess ? ". Give the repository and its credentials in one command, as KEY=VALUE KEY=VALUE" : "";
+    throw new ClusterError("invalidSetting", `${error.message}. No setting was changed${hint}`);
   });
   return hostKey ? [{ key: "backup.ssh_host_key", value: hostKey }] : [];
 }

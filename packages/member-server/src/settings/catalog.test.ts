@@ -11,6 +11,7 @@ it("has Marathon's flags for the backup repository as backup.*", () => {
   const values = { "backup.repository": "/a", "marathon.backup_location": "/b" };
   expect(valuesOfFlags(catalog, flags)).toEqual(values);
   expect(effectiveFlags(catalog, { flags: {} }, { values, overrides: {} })).toEqual(flags);
+  expect(isSecret("backup.repository", "sftp://me@nas:2222//srv")).toBe(false);
   expect(catalog.resolve("marathon.backup_repository")).toEqual({ ok: true, value: "backup.repository" });
   expect(["passphrase", "s3_access_key", "s3_secret_key", "ssh_key"].filter((name) => !isSecret(`backup.${name}`, "x"))).toEqual(
     [],

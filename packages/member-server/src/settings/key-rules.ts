@@ -72,5 +72,6 @@ const secretKeys = keys(
 );
 
 export function isSecret(key: string, value: string): boolean {
+  if (key === "backup.repository" && /^sftp:\/\/[^:@]*@/.test(value)) return false; // A user name without a password.
   return secretKeys.test(key) || /:\/\/[^/@\s]*@|[?&]\w*(key|secret|token|password)=/i.test(value);
 }

@@ -1,0 +1,106 @@
+// The backup repository with real restic and a real S3 server. The acceptance suite covers the agents' part.
+import { expect, onTestFinished, test } from "vitest";
+import { must } from "../../packages/base/src/index.ts";
+import { RepositoryKeeper } from "../../packages/marathon-server/src/backup/repository-keeper.ts";
+import { currentVolumes } from "../../packages/marathon/src/volume-backups/current-volumes.ts";
+import { planBackup } from "../../packages/marathon/src/volume-backups/plan-backup.ts";
+import { cluster } from "../../packages/marathon/test/cluster.ts";
+import { resident } from "../../packages/marathon/test/resident-app.ts";
+import { recoveryPassphrase } from "../../packages/member-server/src/backup/encrypted-keys.ts";
+import { uploadBackup } from "../../packages/member-server/src/backup/repository-backups.ts";
+import { checkBackupEdits, repositoryOf } from "../../packages/member-server/src/backup/repository-settings.ts";
+import { seedFromRepository } from "../../packages/member-server/src/backup/seed-from-repository.ts";
+import { takeSnapshot } from "../../packages/member-server/src/backup/stores.ts";
+import { Catalog } from "../../packages/member-server/src/settings/catalog.ts";
+import { backupCluster, keys } from "../../packages/member-server/test/backup-cluster.ts";
+import { marathonService } from "../../packages/marathon-server/src/service.ts";
+import { silentLog } from "../../packages/runtime/src/index.ts";
+import { listSnapshots, repositorySettings, runRestic } from "../../packages/service/src/index.ts";
+import { need } from "../support/needs.ts";
+import { startS3Server } from "../support/s3-server.ts";
+import { scratchDir } from "../support/scratch.ts";
+import { testCa } from "../support/test-certificates.ts";
+
+const long = { timeout: 300_000 };
+
+test("the settings create a repository on S3, from which either passphrase rebuilds the cluster", long, async (context) => {
+  need(context, "micromamba", "restic");
+  const scratch = scratchDir("repository");
+  onTestFinished(scratch.remove);
+  const s3 = await startS3Server(scratch.path, { hasTls: true });
+  onTestFinished(s3.stop);
+  const running = await backupCluster();
+  await running.start(1);
+  const snapshot = await takeSnapshot(running.context);
+  const catalog = new Catalog([marathonService]);
+  const access = Object.fromEntries(s3.settings.map((word) => word.split("=") as [string, string]));
+  const values = { ...access, "backup.ca_certificate": testCa.certificate, "backup.passphrase": "my own" };
+  const set = (edits: Record<string, string>, before = {}) =>
+    checkBackupEdits(
+      { catalog, keys },
+      { ...snapshot.state, settings: { values: before, overrides: {}, history: [] } },
+      Object.entries(edits).map(([key, value]) => ({ key, value })),
+    );
+  await expect(set({ "backup.schedule": "nightly" })).rejects.toThrow("expected five fields");
+  await expect(set(access)).rejects.toThrow("set backup.ca_certificate");
+  await expect(set({ ...values, "backup.s3_secret_key": "wrong" })).rejects.toThrow("denied access");
+  await set(values);
+  await expect(set({ "backup.passphrase": "wrong" }, values)).rejects.toThrow(/passphrase .* is wrong/);
+
+  const repository = must(repositoryOf(catalog, keys, values), "the repository");
+  await uploadBackup(repository, keys, snapshot, { recent: 1, days: 0 });
+  const marathon = Object.entries(values).flatMap(([key, value]) => catalog.wordsOf(key, value));
+  const seed = (passphrase: string) => seedFromRepository(s3.repository, passphrase, [marathonService], { marathon });
+  for (const passphrase of [recoveryPassphrase(keys), "my own"])
+    expect(await seed(passphrase)).toMatchObject({
+      keys,
+      state: { settings: { values: { "backup.repository": s3.repository } } },
+    });
+  await expect(seed(repository.passphrase), "with the agents' passphrase").rejects.toThrow("none of its cluster backups");
+  await s3.stop();
+  await expect(set(values)).rejects.toThrow("Cannot reach the backup repository");
+});
+
+test(
+  "Marathon deletes expired backups only while none is running, and reports a repository that has vanished",
+  long,
+  async (context) => {
+    need(context, "restic");
+    const scratch = scratchDir("repository");
+    onTestFinished(scratch.remove);
+    const values: Record<string, string> = { repository: `${scratch.path}/repository`, passphrase: "p" };
+    const c = cluster(1, {
+      backupRepository: values["repository"],
+      backupKeepLast: 1,
+      backupKeepDaily: 0,
+      backupKeepWeekly: 0,
+      backupKeepMonthly: 0,
+    });
+    c.http("POST", "/v2/apps", resident("/db"));
+    c.advance(30_000);
+    const options = { repository: repositorySettings((name) => values[name]), dataDir: scratch.path, log: silentLog };
+    const lead = () => new RepositoryKeeper({ options, state: () => c.marathon.state, feed: (event) => c.dispatch(event) });
+    const keeper = lead();
+    const repository = await keeper.repository();
+    const { tags } = planBackup(c.marathon.state, [...currentVolumes(c.marathon.state)], true);
+    for (const given of [tags.with(0, "cluster=other"), tags, tags])
+      await runRestic(repository, ["backup", "--stdin", `--tag=${given.join()}`], { input: "data" });
+    const ids = async () => (await listSnapshots(repository)).map(({ id }) => id);
+    const before = await ids();
+    await keeper.check();
+    const [operation] = c.http("POST", "/v2/volume-operations", { kind: "backup", target: "/db" }).json.operations;
+    await keeper.check();
+    expect(await ids()).toEqual(before);
+    c.http("DELETE", `/v2/volume-operations/${operation.id}`);
+    await keeper.check();
+    expect(c.http("GET", "/v2/volume-backups").json).toMatchObject({
+      backups: [{ id: before[0] }, { id: before[2] }],
+      warnings: [],
+    });
+
+    scratch.remove();
+    c.restart();
+    await lead().check();
+    expect(c.http("GET", "/v2/volume-backups").json.problem).toContain("must be shared by all machines");
+  },
+);
