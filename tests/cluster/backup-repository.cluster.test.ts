@@ -10,7 +10,6 @@ import { recoveryPassphrase } from "../../packages/member-server/src/backup/encr
 import { uploadBackup } from "../../packages/member-server/src/backup/repository-backups.ts";
 import { checkBackupEdits, repositoryOf } from "../../packages/member-server/src/backup/repository-settings.ts";
 import { seedFromRepository } from "../../packages/member-server/src/backup/seed-from-repository.ts";
-import { takeSnapshot } from "../../packages/member-server/src/backup/stores.ts";
 import { Catalog } from "../../packages/member-server/src/settings/catalog.ts";
 import { backupCluster, keys } from "../../packages/member-server/test/backup-cluster.ts";
 import { marathonService } from "../../packages/marathon-server/src/service.ts";
@@ -29,9 +28,8 @@ test("the settings create a repository on S3, from which either passphrase rebui
   onTestFinished(scratch.remove);
   const s3 = await startS3Server(scratch.path, { hasTls: true });
   onTestFinished(s3.stop);
-  const running = await backupCluster();
-  await running.start(1);
-  const snapshot = await takeSnapshot(running.context);
+  const { store } = await backupCluster();
+  const snapshot = { createdAtMs: Date.now(), state: store.current, marathon: cluster(1).store, master: new Map() };
   const catalog = new Catalog([marathonService]);
   const access = Object.fromEntries(s3.settings.map((word) => word.split("=") as [string, string]));
   const values = { ...access, "backup.ca_certificate": testCa.certificate, "backup.passphrase": "my own" };

@@ -28,7 +28,10 @@ interface Options {
 }
 
 /** Needs micromamba. restic creates the bucket. */
-export async function startS3Server(dir: string, { host: { ip, prefix } = { ip: "127.0.0.1", prefix: [] }, hasTls }: Options = {}) {
+export async function startS3Server(
+  dir: string,
+  { host: { ip, prefix } = { ip: "127.0.0.1", prefix: [] }, hasTls }: Options = {},
+) {
   mkdirSync(dir, { recursive: true });
   const identities = [{ name: "test", credentials: [{ accessKey, secretKey }], actions: ["Admin", "Read", "Write", "List"] }];
   writeFileSync(join(dir, "s3.json"), JSON.stringify({ identities }));

@@ -67,9 +67,19 @@ export function savedBackupOf({ id, timeMs, tags }: TaggedSnapshot): SavedBackup
   const volumes = tagValues(tags, "volume").flatMap((text) => {
     const [name = "", target = "", path, number, uuid, size, used] = text.split(":").map(unescaped);
     if (!/^\w[\w.-]*$/.test(name) || !target.startsWith("/") || !uuid) return [];
-    return { name, target, containerPath: path || undefined, number: amount(number), uuid, sizeMiB: amount(size), usedMiB: amount(used) };
+    return {
+      name,
+      target,
+      containerPath: path || undefined,
+      number: amount(number),
+      uuid,
+      sizeMiB: amount(size),
+      usedMiB: amount(used),
+    };
   });
-  return cluster === undefined || volumes.length === 0 ? undefined : { id, timeMs, cluster, isScheduled: tags.includes("scheduled"), volumes };
+  return cluster === undefined || volumes.length === 0
+    ? undefined
+    : { id, timeMs, cluster, isScheduled: tags.includes("scheduled"), volumes };
 }
 
 function amount(text = ""): number | undefined {
