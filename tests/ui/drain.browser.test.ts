@@ -68,6 +68,7 @@ test(
     await poll(evacuations).toEqual([]);
 
     // The drain finishes after the user has left the page.
+    await page.getByText("Active", { exact: true }).waitFor();
     await click("Drain");
     await dialog.getByLabel("Maximum grace period in seconds").fill("7");
     await confirm("Show the plan");
