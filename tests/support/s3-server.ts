@@ -38,7 +38,7 @@ export async function startS3Server(
   writeFileSync(join(dir, "s3.pem"), testPem([ip]));
   const listeners = ["s3", "master", "volume", "filer"].flatMap((part) => [`${part}.port`, `${part}.port.grpc`]);
   const ports = await freePorts(listeners.length);
-  const [program = "", ...args] = [
+  const args = [
     ...prefix,
     installSeaweed(),
     ...["-logtostderr", "server", "-dir=.", "-ip=127.0.0.1", "-master.telemetry=false", "-master.peers=none"],
@@ -47,7 +47,7 @@ export async function startS3Server(
     ...(hasTls ? ["-s3.cert.file=s3.pem", "-s3.key.file=s3.pem"] : []),
     ...listeners.map((name, index) => `-${name}=${ports[index]}`),
   ];
-  const server = start(program, args, { cwd: dir });
+  const server = start("/usr/bin/env", args, { cwd: dir });
   const stop = async (): Promise<void> => void (await server.stop("SIGKILL"));
   await server.waitForOutput("Start Seaweed S3 API Server", 120_000).catch(async (error: unknown) => {
     await stop();

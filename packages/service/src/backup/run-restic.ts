@@ -30,7 +30,7 @@ export async function runRestic(
 ): Promise<Buffer> {
   const { cacheDir, signal, input, timeoutMs = 600_000 } = options;
   const command = await resticCommand(repository, { cacheDir, isNew: args[0] === "init" });
-  return new Promise<Buffer>((resolve, reject) => {
+  const output = new Promise<Buffer>((resolve, reject) => {
     signal?.throwIfAborted();
     const settings = { env: command.env, encoding: "buffer", maxBuffer: maxOutputBytes } as const;
     const child = execFile("restic", [...command.args, ...args], settings, (error, stdout, stderr) => {
@@ -54,7 +54,12 @@ export async function runRestic(
     let timer = setTimeout(interrupt, timeoutMs);
     signal?.addEventListener("abort", interrupt);
     child.stdin?.on("error", () => {}).end(input);
-  }).finally(() => command.close());
+  });
+  try {
+    return await output;
+  } finally {
+    await command.close();
+  }
 }
 
 /** Returns the snapshots, newest first. It takes no lock, so it also works during a prune. */
