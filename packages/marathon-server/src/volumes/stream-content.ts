@@ -26,6 +26,7 @@ export async function streamContent(
   const kind = request.method === "PUT" ? "import" : "export";
   const closed = responseSignal(request.response);
   for (; ; await sleep(pollIntervalMs, undefined, { signal: closed })) {
+    closed.throwIfAborted();
     const order = contentOrderOf(state(), caller, id, kind);
     if (!order.ok) {
       const { status, code, message } = errorResponseOf(order.error);
@@ -45,9 +46,12 @@ export async function streamContent(
       const step = state().volumeOperations.finished.get(id)?.step;
       if (step === "failed" || step === "cancelled") ended.abort();
     }, watchIntervalMs).unref();
-    closed.addEventListener("abort", () => clearInterval(watch));
+    closed.addEventListener("abort", () => {
+      clearInterval(watch);
+      ended.abort();
+    });
     try {
-      return await forward(transfers, transferId, request, AbortSignal.any([closed, ended.signal]));
+      return await forward(transfers, transferId, request, ended.signal);
     } catch (error) {
       const cause = state().volumeOperations.finished.get(id)?.message ?? (error as Error).message;
       return errorResponse(502, "badGateway", `The ${kind} failed: ${cause}`);

@@ -28,7 +28,7 @@ export interface SourceContext {
   readonly original: Selection | undefined;
 }
 
-export interface Member {
+interface Member {
   readonly set: VolumeSet;
   readonly part: VolumePart;
   /** Whether the request names the volume. The others only have to stay with it. */
