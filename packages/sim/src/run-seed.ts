@@ -27,6 +27,8 @@ export interface SeedReport {
   readonly moved: number;
   /** The hosts that have received a task with an image. */
   readonly imageHosts: readonly string[];
+  /** The number of different sizes with which named volumes were mounted. */
+  readonly namedVolumeSizes: number;
   /** The state and event pairs that were reached, as `machine: state x event`. */
   readonly cells: readonly string[];
   /** A hash of all messages and faults with their times. Identical runs have the same hash. */
@@ -35,7 +37,7 @@ export interface SeedReport {
 
 type Variant = Pick<
   Shape,
-  "onDrivers" | "requiresAuthentication" | "autoscales" | "keepsHostData" | "movesInstances" | "runsImages"
+  "onDrivers" | "requiresAuthentication" | "autoscales" | "keepsHostData" | "movesInstances" | "runsImages" | "sharesVolumes"
 >;
 
 const faultPhaseMs = 15 * 60_000;
@@ -70,6 +72,7 @@ export function runSeed(seed: number, variant: Variant = {}): SeedReport {
     world.heal();
     world.run(60_000);
     world.clients.canaries?.stop();
+    world.clients.stopNamedVolumes?.();
     world.clients.stopImages?.();
     world.clients.autoscale?.settle();
     const upToDate = world.clients.operators.marathon.settle();
@@ -106,6 +109,7 @@ export function runSeed(seed: number, variant: Variant = {}): SeedReport {
     operations: { ...world.clients.operators.marathon.counts, ...world.clients.operators.master.counts },
     running: world.marathonTasks().length,
     autoscalings: world.watch.autoscaling.scalings,
+    namedVolumeSizes: world.namedData.sizes.size,
     imageHosts: [...world.images.hosts],
     moved: world.clients.moves?.moved.size ?? 0,
     cells: [...world.coverage.cells],

@@ -13,6 +13,7 @@ import { amounts } from "./invariants/amounts.ts";
 import { CompleteCopies } from "./invariants/complete-copies.ts";
 import { DrainedEndpoints } from "./invariants/drained-endpoints.ts";
 import { KeptVolumes } from "./invariants/kept-volumes.ts";
+import { NamedData } from "./invariants/named-data.ts";
 import { PlacedImages } from "./invariants/placed-images.ts";
 import { RecordedUsage } from "./invariants/recorded-usage.ts";
 import { reservationsAt, ResidentData } from "./invariants/resident-data.ts";
@@ -63,6 +64,8 @@ export interface Shape {
   readonly movesInstances?: boolean;
   /** Adds an app with an image, and Docker on some machines. */
   readonly runsImages?: boolean;
+  /** Adds apps that share named volumes. */
+  readonly sharesVolumes?: boolean;
   /** Agents must authenticate. */
   readonly requiresAuthentication?: boolean;
   /** A single master runs standalone with a local disk. Several masters elect a leader and keep their state in the ensemble. */
@@ -113,6 +116,7 @@ export class World {
   });
   readonly usage = new RecordedUsage(this.queue.nowMs);
   readonly images = new PlacedImages();
+  readonly namedData = new NamedData((path) => this.data.isDeleted(path));
   readonly coverage = new CoverageRecorder();
   readonly trace: Trace;
   steps = 0;
@@ -190,6 +194,7 @@ export class World {
       hasRules,
       podsRandom: hasPods ? podsRandom : undefined,
       autoscales: shape.autoscales ?? false,
+      sharesVolumes: shape.sharesVolumes,
       runsImages: shape.runsImages,
       keepsHostData: shape.keepsHostData,
       movesInstances: shape.movesInstances,
@@ -340,6 +345,7 @@ export class World {
         this.watch.agentStepped(node, total, this.agents);
         if (node.agent) evictions.stepped(node.hostname, node.agent.state);
         if (node.agent) this.usage.agentStepped(node.process.name, node.agent.state, this.queue.nowMs);
+        if (shape.sharesVolumes) this.namedData.check(node.host.alive());
         this.clients.secrets?.check(node.host.tasks());
       },
       acknowledged: (frameworkId, status) =>

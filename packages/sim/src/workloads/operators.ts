@@ -17,6 +17,7 @@ import { MarathonOperator } from "./marathon-operator.ts";
 import { MasterOperator } from "./master-operator.ts";
 import { HostDataOperator } from "./host-data-operator.ts";
 import { MoveOperator } from "./move-operator.ts";
+import { startNamedVolumeOperator } from "./named-volume-operator.ts";
 import { OperatorSubscriber } from "./operator-subscriber.ts";
 import type { ScriptedFramework } from "./scripted-framework.ts";
 import { SecretOperator } from "./secret-operator.ts";
@@ -37,6 +38,7 @@ export interface Clients {
   readonly hostData: HostDataOperator | undefined;
   readonly moves: MoveOperator | undefined;
   readonly canaries: CanaryOperator | undefined;
+  readonly stopNamedVolumes: (() => void) | undefined;
   readonly stopImages: (() => void) | undefined;
   readonly autoscale: AutoscaleOperator | undefined;
   readonly jobs: JobOperator | undefined;
@@ -69,6 +71,7 @@ interface Chances {
   /** Undefined if the cluster has no pods. */
   readonly podsRandom: Random | undefined;
   readonly autoscales: boolean;
+  readonly sharesVolumes?: boolean | undefined;
   readonly runsImages?: boolean | undefined;
   readonly keepsHostData?: boolean | undefined;
   readonly movesInstances?: boolean | undefined;
@@ -78,7 +81,7 @@ interface Chances {
 export function drawClients(
   seed: number,
   cluster: Cluster,
-  { rulesRandom, hasRules, podsRandom, autoscales, keepsHostData, movesInstances, runsImages }: Chances,
+  { rulesRandom, hasRules, podsRandom, autoscales, keepsHostData, movesInstances, runsImages, sharesVolumes }: Chances,
 ): Clients {
   const { queue, random, masters, agents, frameworks, marathons, backups } = cluster;
   const leader = (): MarathonNode => cluster.leadingMarathon ?? random.pick(marathons);
@@ -129,6 +132,9 @@ export function drawClients(
       : undefined,
     canaries: canariesRandom.chance(0.1)
       ? new CanaryOperator(queue, canariesRandom, () => cluster.leadingMarathon, operators.marathon)
+      : undefined,
+    stopNamedVolumes: sharesVolumes
+      ? startNamedVolumeOperator(queue, new Random(seed ^ 0x04a3ed), operators.marathon)
       : undefined,
     stopImages: runsImages
       ? startImageOperator(queue, new Random(seed ^ 0x01a6e5), () => cluster.leadingMarathon, operators.marathon)
