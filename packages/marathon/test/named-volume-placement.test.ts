@@ -34,7 +34,7 @@ test("connected volumes meet the constraints of a user that starts later, as the
   const later = { ...on("host-2"), dependencies: ["/shop/a", "/shop/b"] };
   const apps = [user("/shop/a", [mount("a")]), user("/shop/b", [mount("b")]), user("/shop/c", [mount("a"), mount("b")], later)];
   const plan = c.http("PUT", "/v2/apps?dryRun=true", apps);
-  expect(plan.json.apps).toMatchObject(Array(3).fill({ placement: [{ host: "host-2" }] }));
+  expect(plan.json.apps).toMatchObject(apps.map(() => ({ placement: [{ host: "host-2" }] })));
   deploy(c, ...apps);
   c.advance(12_000);
   expect(hostsOf(c)).toEqual(["host-2", "host-2", "host-2"]);
