@@ -29,9 +29,9 @@ async function moveTo(machine: Name): Promise<void> {
 /** Adds and destroys the machine `vault`. Leaves a backup repository, and the bank's database on machine b. */
 export function volumes(): void {
   step("PostgreSQL's volume is reported as nearly full, and is enlarged under pgbench", async () => {
-    on.laptop.write("bank.yaml", bankFile("80m"));
+    on.laptop.write("bank.yaml", bankFile("147m"));
     await Promise.all([asDeployer("apply bank.yaml --timeout 150secs"), provision(on.vault)]);
-    await inBank("pgbench --initialize --scale=2 --quiet");
+    await inBank("pgbench --initialize --scale=6 --quiet postgres");
     await bankSql("create table receipts (id uuid primary key)");
     await on.vault.setUp(`join ${await joinToken("agent")}`);
     await poll(() => asDeployer(`explain ${db} || true`)).toContain("mesolite volumes resize");
