@@ -65,5 +65,7 @@ export async function expectEveryTransaction(): Promise<void> {
 }
 
 export async function expectNoCorruption(): Promise<void> {
-  expect(await inBank("pg_amcheck --install-missing --heapallindexed --parent-check --progress postgres")).toMatch(/relations \(100%\)/);
+  expect(await inBank("pg_amcheck --install-missing --heapallindexed --parent-check --progress postgres")).toMatch(
+    /relations \(100%\)/,
+  );
 }

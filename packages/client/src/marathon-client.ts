@@ -286,7 +286,8 @@ export class MarathonClient {
     remove: (
       agentId: string,
       { reactivate, signal }: CallOptions & { readonly reactivate?: boolean } = {},
-    ): Promise<WriteResult> => this.write("DELETE", `/v2/evacuations/${encodeSegment(agentId)}`, { signal, query: { reactivate } }),
+    ): Promise<WriteResult> =>
+      this.write("DELETE", `/v2/evacuations/${encodeSegment(agentId)}`, { signal, query: { reactivate } }),
   };
 
   /** A rebalance moves stateless instances to new or emptier agents. `ids` selects apps, pods or groups. */

@@ -84,6 +84,11 @@ export async function resizeVolume(target: string, size: string, options: Option
   const result = await change(target, marathonAt(options.marathon).volumes.resize(volume.id, sizeMiB, { force: options.force }));
   const id = (volume.usedBy ?? [volume.appId]).find((user) => user.startsWith("/"));
   if (result.deploymentId !== undefined && id !== undefined) await follow(result.deploymentId, { id }, options);
+  const after = (await requireVolumes(options.marathon)).find((one) => one.id === volume.id);
+  if (options.wait && after?.state === "in-use" && (after.isUnlimited ? undefined : after.sizeMiB) !== sizeMiB)
+    throw new CommandError(
+      `The definition has the new size, but the volume still has ${sizeText(after)}. Run "mesolite explain ${id ?? target}" to see why`,
+    );
   const limit = sizeMiB === undefined ? "no limit" : `${sizeMiB} MiB`;
   await print(`Set the size to ${limit}. Change it in your file too, because "mesolite apply" uses the file's size\n`);
 }

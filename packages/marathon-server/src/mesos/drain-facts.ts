@@ -85,7 +85,12 @@ async function agentFacts(access: MasterAccess, agentId: string): Promise<DrainF
   return { agentState: state, otherAgents: others.length <= maxOtherAgents ? others.map(otherAgentOf) : undefined };
 }
 
-function otherAgentOf({ hostname, domain, attributes = {}, resources }: ListedAgent): NonNullable<DrainFacts["otherAgents"]>[number] {
+function otherAgentOf({
+  hostname,
+  domain,
+  attributes = {},
+  resources,
+}: ListedAgent): NonNullable<DrainFacts["otherAgents"]>[number] {
   const scalars = Object.entries(resources ?? {}).filter((entry): entry is [string, number] => typeof entry[1] === "number");
   return {
     host: hostname,

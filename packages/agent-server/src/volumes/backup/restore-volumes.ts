@@ -16,7 +16,8 @@ export function restoreVolumes(transfer: RestoreTransfer, repository: BackupRepo
       const { path } = context.volume(to);
       await utimes(path, untouched, untouched);
       const options = [
-        "--no-lock", "--target=/",
+        "--no-lock",
+        "--target=/",
         `--include=/volumes/${name.replace(/[\\*?[]/g, "\\$&")}`,
         ...(help.includes("--sparse") ? ["--sparse"] : []),
       ];

@@ -1,3 +1,4 @@
+import { addAbortListener } from "node:events";
 import { createInterface } from "node:readline";
 import type { BackupRepository } from "@mesolite/base";
 import { resticCommand, ResticError, resticError } from "@mesolite/service";
@@ -29,12 +30,15 @@ export async function withRestic<T>(
   use: (start: StartRestic) => Promise<T>,
 ): Promise<T> {
   try {
+    // The files with the credentials are removed with this directory.
     const tempDir = await context.scratch();
     const command = await resticCommand(repository, { cacheDir: `${context.workDir}/restic-cache`, tempDir });
     const environment = { ...command.env, TMPDIR: tempDir, RESTIC_PROGRESS_FPS: "2" };
     return await use(({ args, volumes, onLine = () => {}, maySkipFiles }) => {
       const stopping = new AbortController();
-      const signal = AbortSignal.any([context.signal, stopping.signal]);
+      const { signal } = stopping;
+      context.signal.throwIfAborted();
+      const cancellation = addAbortListener(context.signal, () => stopping.abort(context.signal.reason));
       // restic removes its lock only after SIGINT.
       const { child, exited } = runConfined({
         program: "restic",
@@ -51,12 +55,14 @@ export async function withRestic<T>(
         if (!maySkipFiles && line.includes('"message_type":"error"'))
           stopping.abort(new TransferError(`restic cannot read a file: ${line.slice(0, 500)}`));
       });
-      const finished = exited.then(({ code, stderr }) => {
-        if (code !== 0 && !(code === incomplete && maySkipFiles)) throw resticError(repository, stderr);
-      });
+      const finished = exited
+        .finally(() => cancellation[Symbol.dispose]())
+        .then(({ code, stderr }) => {
+          if (code !== 0 && !(code === incomplete && maySkipFiles)) throw resticError(repository, stderr);
+        });
       finished.catch(() => {}); // The caller may do other work first.
       return { pid: child.pid, finished, stop: () => stopping.abort() };
-    }).finally(() => command.close());
+    });
   } catch (error) {
     throw error instanceof ResticError ? new TransferError(error.message, error.isRetryable) : error;
   }

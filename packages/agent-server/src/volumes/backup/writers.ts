@@ -1,4 +1,5 @@
 /** What happens in the containers of a volume while it is read: their commands before and after, and the pause. */
+import { addAbortListener } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type BackupHook, isGoodResult } from "@mesolite/base";
 import { type LocalVolume, type TransferContext, TransferError } from "../transfer-context.ts";
@@ -82,6 +83,7 @@ export async function whilePaused<T>(
     `The last changes could not be saved within a pause of ${maxPauseMs / 1000} s. Try again when the app writes less, or raise backup.maxPauseSeconds in the volume's definition`,
   );
   const timer = writers.length > 0 ? setTimeout(() => limit.abort(tooLong), maxPauseMs) : undefined;
+  const cancellation = addAbortListener(context.signal, () => limit.abort(context.signal.reason));
   const paused: string[] = [];
   try {
     for (const id of writers) {
@@ -90,11 +92,12 @@ export async function whilePaused<T>(
         throw new TransferError(`Cannot pause container ${id}: ${message}`, true);
       });
     }
-    return await work(AbortSignal.any([context.signal, limit.signal]));
+    return await work(limit.signal);
   } catch (error) {
-    throw limit.signal.aborted ? tooLong : error;
+    throw limit.signal.reason === tooLong ? tooLong : error;
   } finally {
     clearTimeout(timer);
+    cancellation[Symbol.dispose]();
     await Promise.all(paused.map((id) => resume(context, id))).finally(allowLaunches);
   }
 }

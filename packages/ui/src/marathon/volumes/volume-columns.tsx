@@ -34,7 +34,7 @@ export function volumeColumns(appIds: ReadonlySet<string>, select: (selection: S
       key: "owner",
       title: volumeMessages.owner,
       width: "14%",
-      value: (volume) => ownersOf(volume).join(" "),
+      value: (volume) => `${ownersOf(volume).join(" ")} ${volume.state}`,
       cell: (volume) =>
         ownersOf(volume).map((appId) => (
           <div key={appId}>
@@ -78,7 +78,7 @@ export function volumeColumns(appIds: ReadonlySet<string>, select: (selection: S
     {
       key: "size",
       title: volumeMessages.size,
-      width: "100px",
+      width: "84px",
       isOptional: true,
       numeric: true,
       value: ({ sizeMiB = 0 }) => sizeMiB,
@@ -87,7 +87,7 @@ export function volumeColumns(appIds: ReadonlySet<string>, select: (selection: S
     {
       key: "used",
       title: volumeMessages.used,
-      width: "100px",
+      width: "84px",
       isOptional: true,
       numeric: true,
       value: ({ usedMiB = 0 }) => usedMiB,
@@ -99,7 +99,8 @@ export function volumeColumns(appIds: ReadonlySet<string>, select: (selection: S
       width: "110px",
       isOptional: true,
       value: ({ lastBackupAt = "" }) => lastBackupAt,
-      cell: ({ lastBackupAt }) => (lastBackupAt === undefined ? volumeMessages.noBackup : <Ago atMs={Date.parse(lastBackupAt)} />),
+      cell: ({ lastBackupAt }) =>
+        lastBackupAt === undefined ? volumeMessages.noBackup : <Ago atMs={Date.parse(lastBackupAt)} />,
     },
     {
       key: "state",
@@ -110,7 +111,7 @@ export function volumeColumns(appIds: ReadonlySet<string>, select: (selection: S
     {
       key: "actions",
       title: messages.actions,
-      width: "120px",
+      width: "132px",
       actions: true,
       value: () => "",
       cell: (volume) => (
