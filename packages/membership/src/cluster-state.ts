@@ -28,7 +28,7 @@ export interface ClusterState {
   readonly goneAgentIds?: readonly string[];
   /**
    * The agents of masters that a recovery has dropped, and that the master has not drained yet. They are not marked as gone, because
-   * their instances with persistent volumes would then start elsewhere with empty volumes.
+   * their persistent volumes would then count as lost.
    */
   readonly lostAgentIds?: readonly string[];
   /** The masters that a recovery or a restore has dropped, and that may return. `removedIds` has them too, for older releases. */

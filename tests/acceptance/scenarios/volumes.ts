@@ -19,7 +19,7 @@ import {
 
 const db = "/shop/bank/db";
 const listed = async (): Promise<Volume[]> => JSON.parse(await asDeployer("volumes /shop/bank --json"));
-const current = async (): Promise<Volume | undefined> => (await listed()).find(({ state }) => state !== "retained");
+const current = async (): Promise<Volume | undefined> => (await listed()).find(({ state }) => state === "in-use");
 
 async function moveTo(machine: Name): Promise<void> {
   if ((await current())?.machine !== machine) await asDeployer(`volumes move ${db} --to ${machine} --yes --timeout 150secs`);
@@ -62,14 +62,15 @@ export function volumes(): void {
     expect(await asDeployer(`volumes ${db}`)).toMatch(/vault +400 MiB +in-use +[\d.]+ MiB +.* ago/);
   });
 
-  step("its machine is destroyed, no empty database starts, and one command restores it", async () => {
+  step("its machine is destroyed, and one command restores it before the cluster has noticed", async () => {
     await on.vault.powerOff();
-    await poll(() => asDeployer(`explain ${db} || true`)).toContain("mesolite volumes restore");
-    await asAdmin("cluster remove vault --yes");
-    await poll(current).toMatchObject({ state: "missing" });
-    expect(await runningIds(db)).toEqual([]);
-    await asDeployer(`volumes restore ${db} --to b --yes --timeout 150secs`);
+    const startedMs = Date.now();
+    await asDeployer(`volumes restore ${db} --yes --timeout 150secs`);
+    printTime("From the failure until PostgreSQL is restored", startedMs);
     await expectEveryTransaction();
     await expectNoCorruption();
+    expect(await asDeployer(`volumes ${db}`)).toContain("old copy, moved at");
+    await asAdmin("cluster remove vault --yes");
+    await moveTo("b");
   });
 }

@@ -47,6 +47,7 @@ test.each<[string, readonly FlagSpec[], readonly string[]]>([
     text.includes(`"${name}"`) ||
     new RegExp(`[fF]lags\\??\\.${name}\\b`).test(text) ||
     text.includes(`\`${name.replace(/egress|ingress/, "${direction}")}\``) || // One template reads both directions.
+    (name.startsWith("backup_") && new RegExp(`setting\\("${name.slice(7)}"|\\b${name.slice(7)}: "`).test(text)) || // `repositorySettings` omits the prefix.
     coreRows.some(([field, row]) => row.name === name && table.includes(row) && coreSources.includes(`.${field}`)) ||
     coreSources.includes(`flags.get("${name}")`);
   const names = (wrong: readonly FlagSpec[]): readonly string[] => wrong.map(({ name }) => name);

@@ -15,7 +15,7 @@ async function setUp(secrets?: string[], deployments: object[] = []) {
   const writes: string[] = [];
   const marathon = await serve((request, response) => {
     const { method, url = "" } = request;
-    if (method !== "GET" && !url.includes("dryRun")) writes.push(url);
+    if (method !== "GET" && !/dryRun|::inspect/.test(url)) writes.push(url);
     const body = url.includes("dryRun") ? plan : url.startsWith("/v2/deployments") ? [] : { app, deploymentId: "d" };
     request.resume().on("end", () => response.end(JSON.stringify(body)));
   });

@@ -1,5 +1,5 @@
 import { randomUUID } from "node:crypto";
-import { createWriteStream, statSync } from "node:fs";
+import { createWriteStream, rmSync, statSync } from "node:fs";
 import { lstat, rename, rm } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { pipeline } from "node:stream/promises";
@@ -16,10 +16,17 @@ export async function saveDownload(
   // A rename would replace a device, a pipe or a link.
   if ((await lstat(target).catch(() => undefined))?.isFile() === false) return pipeline(body, createWriteStream(target));
   const draft = join(dirname(target), `.download-${randomUUID()}`);
+  const signals = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
+  const onSignal = (signal: NodeJS.Signals): void => {
+    rmSync(draft, { force: true });
+    if (process.listenerCount(signal) === 0) process.kill(process.pid, signal);
+  };
+  for (const signal of signals) process.prependOnceListener(signal, onSignal);
   try {
     await pipeline(body, createWriteStream(draft));
     await rename(draft, target);
   } finally {
+    for (const signal of signals) process.off(signal, onSignal);
     await rm(draft, { force: true });
   }
   await print(`Downloaded ${target}\n`);

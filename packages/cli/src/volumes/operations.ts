@@ -132,6 +132,7 @@ function planText({ kind, target, from, to, stops, backup, message }: VolumeOper
       : `${kind === "restore" ? "Restore" : "Import into"} ${target}${source}${place}`;
   const notes = [
     stops.length > 0 && `Restarts when the new copy is ready: ${stops.join(", ")}`,
+    backup && "The restored data lacks all changes since that backup",
     from !== undefined && `Any current data on ${from} is retained`,
     message,
   ];

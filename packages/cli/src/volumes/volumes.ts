@@ -48,10 +48,10 @@ export function listVolumes(scope: string | undefined, options: Addresses & List
   });
 }
 
-function noteOf({ state, retainedBecause, operationId, isNearlyFull, lacksBackup }: Volume): string {
+function noteOf({ state, retainedBecause, retainedAt = "", operationId, isNearlyFull, lacksBackup }: Volume): string {
   const notes = [
-    state === "retained" && retainedBecause === "moved" && "old copy, from before a move",
-    state === "retained" && retainedBecause === "replaced" && "old copy, from before a restore or import",
+    state === "retained" && retainedBecause === "moved" && `old copy, moved at ${retainedAt.slice(0, 19)}Z`,
+    state === "retained" && retainedBecause === "replaced" && `old copy, replaced at ${retainedAt.slice(0, 19)}Z`,
     operationId !== undefined && `operation ${operationId.slice(0, 8)} in progress`,
     isNearlyFull && "nearly full",
     lacksBackup && "no recent backup",

@@ -18,10 +18,12 @@ import type { Preview, Read, Write } from "./request.ts";
 export const listVolumes: Read = (state, _params, request) => {
   const canView = viewOf(state, request);
   const scope = absoluteId(request.query["app"]?.[0] ?? "/");
-  const volumes = [...allVolumes(state)]
-    .filter(({ appId }) => canView(appId))
-    .map((volume) => withVisibleUsers(volume, canView))
-    .filter(({ appId, usedBy = [] }) => [appId, ...usedBy].some((id) => isWithin(pathOf(id), scope)));
+  const visible = [...allVolumes(state)].filter(({ appId }) => canView(appId)).map((volume) => withVisibleUsers(volume, canView));
+  // The old copies of a named volume have its `appId`, but no users.
+  const mounted = new Set(
+    visible.flatMap(({ appId, usedBy }) => (usedBy?.some((id) => isWithin(pathOf(id), scope)) ? appId : [])),
+  );
+  const volumes = visible.filter(({ appId, name }) => isWithin(appId, scope) || (name !== undefined && mounted.has(appId)));
   volumes.sort((a, b) => (a.persistenceId < b.persistenceId ? -1 : 1));
   const pieces = arrayPieces(volumes, (volume) => JSON.stringify(volume));
   return { status: 200, body: objectPieces<VolumeList>("volumes", pieces) };
