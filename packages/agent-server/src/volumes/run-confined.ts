@@ -88,7 +88,17 @@ export function runConfined(command: ConfinedCommand): ConfinedProcess {
   return { child, exited };
 }
 
-function waitForExit(child: ChildProcessWithoutNullStreams, { signal, stopSignal }: ConfinedCommand): Promise<ConfinedExit> {
+/** Skips the cost of the confinement, for `find` and `sync`, which follow no link below their arguments. */
+export function runUnconfined(program: "find" | "sync", args: readonly string[], signal: AbortSignal): ConfinedProcess {
+  signal.throwIfAborted();
+  const child = spawn(requireProgram(program), args, { cwd: "/", env: { LC_ALL: "C", PATH: defaultPath }, detached: true });
+  return { child, exited: waitForExit(child, { signal }).finally(() => signal.throwIfAborted()) };
+}
+
+function waitForExit(
+  child: ChildProcessWithoutNullStreams,
+  { signal, stopSignal }: Pick<ConfinedCommand, "signal" | "stopSignal">,
+): Promise<ConfinedExit> {
   let stderr = "";
   let timer: NodeJS.Timeout | undefined;
   const kill = (name: NodeJS.Signals): void => {
@@ -134,13 +144,19 @@ function setupScript({ program, volumes, seesHost }: ConfinedCommand, isRoot: bo
   );
   const links = shown.filter((entry) => entry.isSymbolicLink()).map(({ name }) => quote(`/${name}`));
   const directories = shown.filter((entry) => entry.isDirectory()).map(({ name }) => quote(`/${name}`));
+  const fstab = shown
+    .filter((entry) => entry.isDirectory())
+    .map(({ name }) => name.replace(/[ \t\n\\]/g, (char) => `\\${char.charCodeAt(0).toString(8).padStart(3, "0")}`))
+    .map((name) => `/${name} ${root}/${name} none rbind\n`)
+    .join("");
   const mountPoint = (name: string): string => quote(`${root}/volumes/${name}`);
   const identity = isRoot ? "" : `--map-user=${process.getuid?.()} --map-group=${process.getgid?.()}`;
   return [
     `mount -n -t tmpfs -o mode=755,size=1m confined ${root}`,
     `mkdir -p ${[...directories.map((path) => root + path), ...volumes.map(({ name }) => mountPoint(name))].join(" ")}`,
     ...(links.length === 0 ? [] : [`cp -P ${links.join(" ")} ${root}`]),
-    ...directories.map((path) => `mount -n --rbind ${path} ${root}${path}`),
+    `printf %s ${quote(fstab)} > ${root}/.fstab`,
+    `mount -n --all --fstab ${root}/.fstab`,
     ...volumes.map(
       ({ name, path, isWritable }) =>
         `mount -n -o bind,nosymfollow,nodev,nosuid,noexec,${isWritable ? "rw" : "ro"} ${quote(path)} ${mountPoint(name)}`,

@@ -2,7 +2,7 @@
 import { opendir } from "node:fs/promises";
 import { oneLine } from "@mesolite/base";
 import { diskFullError } from "./free-space.ts";
-import { type ConfinedCommand, type ConfinedExit, runConfined, volumeMount, volumeName } from "./run-confined.ts";
+import { type ConfinedCommand, type ConfinedExit, runConfined, runUnconfined, volumeMount, volumeName } from "./run-confined.ts";
 import { TransferError } from "./transfer-context.ts";
 
 export function isDiskFull({ stderr }: ConfinedExit): boolean {
@@ -40,7 +40,8 @@ export async function runScript(
 
 /** Makes the volume's contents durable. */
 export async function syncVolume(path: string, signal: AbortSignal): Promise<void> {
-  await runScript("write the volume to its disk", "exec sync -f .", path, signal);
+  const exit = await runUnconfined("sync", ["-f", path], signal).exited;
+  if (exit.code !== 0) throw exitError("write the volume to its disk", exit);
 }
 
 export async function emptyVolume(path: string, signal: AbortSignal): Promise<void> {

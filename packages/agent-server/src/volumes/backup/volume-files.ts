@@ -1,6 +1,6 @@
 /** Runs `find` and other small programs on live volumes. */
 import { createInterface } from "node:readline";
-import { runConfined } from "../run-confined.ts";
+import { runConfined, runUnconfined } from "../run-confined.ts";
 import { TransferError } from "../transfer-context.ts";
 
 /** File times come from a clock that lags by up to one timer tick, and some file systems store whole seconds. */
@@ -12,13 +12,7 @@ export async function measureFiles(
   sinceMs: number,
   signal: AbortSignal,
 ): Promise<{ readonly totalBytes: number; readonly changedBytes: number }> {
-  const volumes = paths.map((path, index) => ({ name: String(index), path }));
-  const { child, exited } = runConfined({
-    program: "find",
-    args: ["/volumes", "-type", "f", "-printf", "%C@ %b\\n"],
-    volumes,
-    signal,
-  });
+  const { child, exited } = runUnconfined("find", ["-H", ...paths, "-type", "f", "-printf", "%C@ %b\\n"], signal);
   let [totalBytes, changedBytes] = [0, 0];
   createInterface({ input: child.stdout }).on("line", (line) => {
     const [changedSeconds = 0, blocks = 0] = line.split(" ").map(Number);
@@ -34,10 +28,9 @@ export async function measureFiles(
  * page after a sync changes a file's times, so such a file can change again without a trace.
  */
 export async function markWrittenFiles(paths: readonly string[], syncedAtMs: number, signal: AbortSignal): Promise<void> {
-  const volumes = paths.map((path, index) => ({ name: String(index), path, isWritable: true }));
   const since = `@${(syncedAtMs - clockSlackMs) / 1000}`;
-  const args = ["/volumes", "-type", "f", "-newermt", since, "-exec", "touch", "-ach", "{}", "+"];
-  const { child, exited } = runConfined({ program: "find", args, volumes, signal });
+  const args = ["-H", ...paths, "-type", "f", "-newermt", since, "-execdir", "touch", "-ach", "{}", "+"];
+  const { child, exited } = runUnconfined("find", args, signal);
   child.stdout.resume();
   await exited; // It reports an error for each file that was deleted meanwhile.
 }
