@@ -347,3 +347,16 @@ describe("the protocol of an endpoint", () => {
     expect(json.details).toEqual([{ path: "/containers", errors: ["two endpoints have the same hostPort"] }]);
   });
 });
+
+it.each([
+  ["", 4],
+  ["?scale=true", 2],
+])("POST /v2/tasks/delete%s kills the instance of a pod's containers once", (query, remaining) => {
+  const c = withPod(scaled(2));
+  const taskIds = () => c.running().map(({ info }) => info.task_id.value);
+  const ids = taskIds().slice(0, 2);
+  c.http("POST", `/v2/tasks/delete${query}`, { ids });
+  c.advance(20_000);
+  expect([taskIds().length, taskIds().filter((id) => ids.includes(id))]).toEqual([remaining, []]);
+  expect(status(c).spec.scaling.instances).toBe(remaining / 2);
+});

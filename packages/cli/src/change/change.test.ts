@@ -16,7 +16,7 @@ async function marathon(there: Record<string, unknown>) {
       if (request.method !== "GET") requests.push(`${request.method} ${request.url} ${body}`.trim());
       if (request.method === "DELETE") delete there[path];
       const lists: Record<string, unknown> = { "/v2/deployments": [], "/v2/apps": { apps: [] }, "/v2/pods/::status": [] };
-      const found = request.method === "GET" ? (there[path] ?? lists[path]) : { deploymentId: "d" };
+      const found = request.method === "GET" ? (there[path] ?? lists[path]) : { deploymentId: "d", apps: [] };
       response
         .writeHead(found === 403 ? 403 : found ? 200 : 404)
         .end(JSON.stringify(found ?? { message: `'${path}' does not exist` }));
@@ -95,4 +95,26 @@ test("names the jobs that stay when their group is removed", async () => {
   onTestFinished(() => write.mockRestore());
   await remove("/shop", { ...options, recursive: true });
   expect(write.mock.calls.join()).toContain('runs: shop.nightly. Remove each with "mesolite remove JOB"');
+});
+
+test.each([
+  ["/shop", "/shop/data /shop/media"],
+  ["/web", "/files"],
+])("says how to delete the named volumes that the removal of %s keeps", async (id, names) => {
+  const volumes =
+    id === "/web"
+      ? [
+          { name: "/files", usedBy: ["/web"] },
+          { name: "/shared", usedBy: ["/web", "/web2"] },
+        ]
+      : [
+          { name: "/shop/data", usedBy: ["/shop/db"] },
+          { name: "/shop/data", retainedBecause: "moved" },
+          { name: "/shop/media", usedBy: [] },
+        ];
+  const { options } = await marathon({ ...there(), "/v2/volumes": { volumes } });
+  const write = vi.spyOn(process.stderr, "write").mockReturnValue(true);
+  onTestFinished(() => write.mockRestore());
+  await remove(id, { ...options, recursive: true });
+  expect(write.mock.calls.join()).toContain(`are kept, with their data. To delete them, run "mesolite volumes delete ${names}"`);
 });

@@ -41,3 +41,8 @@ test("a stopped instance is found by its volumes, even if the master does not kn
   expect(stoppedOwner(volumes, tasks, idOf("db", 5, 7))).toBe(volumes[2]);
   for (const name of ["11111111.1", "66666666", "5", "", "/db"]) expect(stoppedOwner(volumes, tasks, name)).toBeUndefined();
 });
+
+test("the containers of a pod's instance are one target", () => {
+  const containers = ["web", "log"].map((name) => ({ id: idOf("pod", 7).replace("_app", name), app: "/pod" })) as Task[];
+  expect(taskToKill(containers, "/pod")).toBe(containers[0]);
+});
