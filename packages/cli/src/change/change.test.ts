@@ -16,7 +16,10 @@ async function marathon(there: Record<string, unknown>) {
       if (request.method !== "GET") requests.push(`${request.method} ${request.url} ${body}`.trim());
       if (request.method === "DELETE") delete there[path];
       const lists: Record<string, unknown> = { "/v2/deployments": [], "/v2/apps": { apps: [] }, "/v2/pods/::status": [] };
-      const found = request.method === "GET" ? (there[path] ?? lists[path]) : { deploymentId: "d", apps: [] };
+      const found =
+        request.method === "GET"
+          ? (there[path] ?? lists[path])
+          : { deploymentId: "d", ...(request.method === "DELETE" && { apps: [] }) };
       response
         .writeHead(found === 403 ? 403 : found ? 200 : 404)
         .end(JSON.stringify(found ?? { message: `'${path}' does not exist` }));

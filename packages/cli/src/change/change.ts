@@ -1,5 +1,5 @@
 /** Changes the number of instances of an app or pod without a definition file. */
-import type { Group, Plan } from "@mesolite/api";
+import type { Group, Plan, Volume } from "@mesolite/api";
 import { attempt, bestEffort, change, marathonAt, optional } from "../cluster/request.ts";
 import { print } from "../terminal/print.ts";
 import { jobRequest } from "../job/jobs-api.ts";
@@ -57,9 +57,12 @@ export async function remove(name: string, options: Options & ConfirmOptions & {
     throw new CommandError(
       `${id} is a group that contains ${count} ${count === 1 ? "app" : "apps"}. Use --recursive to remove the group and its apps`,
     );
-  await confirmDataLoss(found, options);
+  const volumes = (await findVolumes(options.marathon, id)) ?? [];
+  // Apache Marathon lists no volumes. It must never receive the dry run, because it would ignore `dryRun` and delete the app.
+  if (volumes.length > 0) await confirmDataLoss(found, options);
   await deployChange({ id, isGroup: kind === "groups" }, client[kind].remove(id, { force: options.force }), options);
   if (kind === "groups") await noteRemainingJobs(id, options);
+  await noteKeptVolumes(id, volumes);
   if (!options.wait) return;
   if (await optional<object>(client[kind].get(id)))
     throw new CommandError(`${id} still exists: another client rolled back its removal`);
@@ -77,11 +80,19 @@ async function noteRemainingJobs(group: string, { marathon }: Options): Promise<
   );
 }
 
+/** Names the named volumes that no app or pod mounts any longer. */
+async function noteKeptVolumes(id: string, volumes: readonly Volume[]): Promise<void> {
+  const isOtherApp = (user: string): boolean => user.startsWith("/") && !`${user}/`.startsWith(`${id}/`);
+  const names = volumes.flatMap(({ name, usedBy }) => (name !== undefined && usedBy && !usedBy.some(isOtherApp) ? name : []));
+  if (names.length === 0) return;
+  await print(
+    `The named volumes of ${id} are kept, with their data. To delete them, run "mesolite volumes delete ${names.join(" ")}"\n`,
+    process.stderr,
+  );
+}
+
 /** Names the persistent volumes that a delete destroys, and asks for confirmation if there are any. */
 async function confirmDataLoss({ kind, id }: Found, options: Options & ConfirmOptions): Promise<void> {
-  // Skip the dry run unless Marathon lists volumes for this ID. Apache Marathon must never receive the dry run, because it would
-  // ignore `dryRun` and delete the app.
-  if (!(await findVolumes(options.marathon, id))?.length) return;
   const dryRun = marathonAt(options.marathon).write<Plan>("DELETE", `/v2/${kind}${id}`, { query: { dryRun: true } });
   const volumes = (await change(id, dryRun)).body.apps.flatMap((app) => app.volumes ?? []);
   for (const volume of volumes) await print(`${volume.appId}: deleting ${volumeText(volume)}\n`, process.stderr);

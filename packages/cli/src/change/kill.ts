@@ -53,7 +53,7 @@ export function taskToKill(tasks: readonly Task[], name: string): Task {
   if (!task) throw new CommandError(`${target.name} has already terminated`);
   if (!marathonId(task.id)) throw new CommandError(`${name} belongs to the framework ${task.framework}, which must kill it`);
   if (!task.app.startsWith("/")) throw new CommandError(`${name} belongs to a job. Run "mesolite job stop ${task.app}"`);
-  if (others.length > 0)
+  if (others.some(({ id }) => marathonId(id)?.instance !== marathonId(task.id)?.instance))
     throw new CommandError(`${name} has ${others.length + 1} tasks. Specify one from "mesolite ps ${task.app}"`);
   return task;
 }

@@ -18,10 +18,12 @@ import { forbiddenIfHidden } from "../permissions/conceal.ts";
 import { forbiddenDependency } from "../permissions/forbidden-dependency.ts";
 import { forbiddenSecret } from "../permissions/forbidden-secrets.ts";
 import { forbidden, type Caller } from "../permissions/permissions.ts";
+import { forbiddenGrowth } from "../permissions/within-quota.ts";
 import type { App } from "../runspec/app/app.ts";
 import { violation } from "../runspec/failure.ts";
 import { pathInJob, readJob, readRunPriority, readSchedule } from "../runspec/job/read-job.ts";
 import { jobPath, runSpecOf, shownJob, enforcedJobRole } from "../runspec/job/run-spec.ts";
+import { teamRoleOf } from "../runspec/team-role.ts";
 import { marksOf } from "../state/job-state.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import type { Turn } from "../turn.ts";
@@ -112,7 +114,7 @@ function definitionRoute(wanted: Resolve, perform: Perform = putJob): { readonly
         pathInJob(field, after.run.ucr !== undefined),
       ) ??
       forbiddenDependency(state, request, before && parentPaths(before), parentPaths(after)) ??
-      conflictingMount(state, change.value, appOf);
+      conflictingMount(state, request, change.value, appOf);
     return refusal ? err(refusal) : change;
   };
   return {
@@ -131,11 +133,20 @@ function definitionRoute(wanted: Resolve, perform: Perform = putJob): { readonly
   };
 }
 
-function conflictingMount(state: MarathonState, { before, after }: JobChange, appOf: (job: Job) => App): Refusal | undefined {
+function conflictingMount(
+  state: MarathonState,
+  caller: Caller,
+  { before, after }: JobChange,
+  appOf: (job: Job) => App,
+): Refusal | undefined {
   const withRole = (job: Job): App => {
     const spec = appOf(job);
-    return { ...spec, role: enforcedJobRole(job.id, state.root.groups, state.config) ?? volumeRoleOf(state, job) ?? spec.role };
+    const [ofVolumes, enforced] = [volumeRoleOf(state, job), enforcedJobRole(job.id, state.root.groups, state.config)];
+    const hasTeam = teamRoleOf(state.config, spec.id) !== undefined;
+    return { ...spec, role: (hasTeam ? (ofVolumes ?? enforced) : (enforced ?? ofVolumes)) ?? spec.role };
   };
+  const refusal = forbiddenGrowth(state, caller, before && withRole(before), withRole(after));
+  if (refusal) return refusal;
   const conflict = mountConflict(state, before && withRole(before), withRole(after));
   return conflict === undefined ? undefined : invalid([violation("/run/volumes", conflict)]);
 }

@@ -56,14 +56,15 @@ export const deleteTasks: Change = function* (now, _params, request) {
     const message = `Invalid task id '${bad}'. [a task id looks like app.instance-<uuid>._app.1]`;
     return refused({ kind: "badRequest", message });
   }
-  const instances = body.value.ids.flatMap((id) => findInstance(now.state, id) ?? []);
+  const instances = [...new Set(body.value.ids.flatMap((id) => findInstance(now.state, id) ?? []))];
   return yield* killTasks(now, instances, request);
 };
 
-/** Finds an instance by its own ID or by the ID of its current task. */
+/** Finds an instance by its own ID or by the ID of a current task, which may be that of a pod's container. */
 function findInstance(state: MarathonState, id: string): Instance | undefined {
   const instance = state.instances.get(instanceIdOfTask(id) ?? id);
-  return instance && (instance.id === id || instance.task?.id === id) ? instance : undefined;
+  const isContainer = instance?.task?.containers?.some(({ task }) => task.id === id);
+  return instance && (instance.id === id || instance.task?.id === id || isContainer) ? instance : undefined;
 }
 
 export const deleteAppTasks: Change = function* (now, [path = ""], request) {

@@ -14,12 +14,14 @@ import {
 import { maxConcurrentInstances, provenAtMs, replaceMoves, strategyOf } from "../model/replace.ts";
 import { isAwaited, isReady } from "../probes/readiness-checks.ts";
 import type { App } from "../runspec/app/app.ts";
+import { namedMountsOf } from "../runspec/app/named-mounts.ts";
 import { isResident } from "../runspec/app/resident.ts";
 import { inKillOrder } from "../scaling/kill-selection.ts";
 import { awaitLostData, retireInstances, decommissionAll, scaleTo, scheduleInstances } from "../scaling/scale-app.ts";
 import { yieldToDeployment } from "../scaling/update-move.ts";
 import { isDiscoveringAgents, sized } from "../state/coverage.ts";
 import { isBeingKilled } from "../state/kill-state.ts";
+import { replacedWriters } from "../state/volume-hand-over.ts";
 import { setTimer, type Turn } from "../turn.ts";
 import { canariesOf, heldUpdateOf } from "../versions/canaries.ts";
 import { recordDeployed, steadyMs } from "../versions/version-health.ts";
@@ -38,12 +40,33 @@ export function advanceAction(turn: Turn, plan: DeploymentPlan, action: Deployme
   if (found && isPlaced && isDiscoveringAgents(turn.state, found, turn.nowMs)) return "inProgress";
   if (found?.onEveryAgent && isPlaced) keepOnePerAgent(turn, found);
   const app = found && sized(turn.state, found);
+  if (app && isPlaced) stopBlockingWriters(turn, plan, app);
   const canaries = app && action.action === "RestartApplication" ? canariesOf(plan, app) : undefined;
   if (app && canaries !== undefined)
     return replace(turn, app, canaries, heldUpdateOf(turn.state, app.id)?.stable) ? "paused" : "inProgress";
   if (!isFinished(turn, plan, action, app)) return "inProgress";
   if (found && app && isPlaced) recordDeployed(turn, found, app.instances);
   return "done";
+}
+
+/**
+ * Stops the previous writers of an app's named volumes if their own update cannot, because it is in a later step or also waits for
+ * a volume.
+ */
+function stopBlockingWriters(turn: Turn, plan: DeploymentPlan, app: App): void {
+  const { state } = turn;
+  const awaitedBy = (spec: App): readonly Instance[] =>
+    namedMountsOf(spec).flatMap(({ name, isWritable }) => {
+      const record = state.volumes.named.get(name);
+      return record && isWritable && spec.instances > 0 ? replacedWriters(state, spec, record) : [];
+    });
+  const blocking = awaitedBy(app).filter(({ appId, goal }) => {
+    const next = state.root.apps.get(appId);
+    if (!next || goal !== "Running") return false;
+    const isLater = plan.change.apps[appId] && !state.deployments.get(plan.id)?.open.has(appId);
+    return isLater || awaitedBy(next).length > 0;
+  });
+  retireInstances(turn, app.id, [...new Set(blocking)]);
 }
 
 /**

@@ -4,17 +4,18 @@
  */
 import { defaultUserAfter, defaultUserOf } from "../permissions/app-policies.ts";
 import type { App } from "../runspec/app/app.ts";
-import { hasNamedVolumes } from "../runspec/app/named-mounts.ts";
+import { hasNamedVolumes, volumeNamesOf } from "../runspec/app/named-mounts.ts";
 import { isResident, residentRole } from "../runspec/app/resident.ts";
 import type { RootDraft } from "../runspec/root.ts";
 import { inRole, teamRoleOf } from "../runspec/team-role.ts";
 import type { Sliced } from "../slices.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
+import { roleOfVolume } from "../state/volume-users.ts";
 import { usableBy } from "../volumes/reuse-retained.ts";
 
 /**
  * Before the comparison, replaces Marathon's default role, or the role of a restored version, with the role that the app has, or
- * will have if it is new.
+ * will have if it is new. An app that mounts an existing named volume gets the role of that volume.
  */
 export function keepRoles(state: MarathonState, draft: RootDraft): Sliced<void> {
   return rewrite(state, draft, (app, before) => {
@@ -22,6 +23,8 @@ export function keepRoles(state: MarathonState, draft: RootDraft): Sliced<void> 
     if (role === undefined) return app;
     const isRestored = app.versionInfo.lastConfigChangeAt !== draft.version;
     const isDefault = app.role !== role && (isRestored || [state.config.mesosRole, residentRole(app.id)].includes(app.role));
+    const volumeRole = roleOfNamedVolumes(state, app);
+    if (volumeRole !== undefined && (isDefault || app.role === role)) return inRole(app, volumeRole);
     return isDefault ? inRole(app, before?.role ?? roleOfRetainedVolumes(state, app) ?? role) : app;
   });
 }
@@ -34,13 +37,20 @@ export function keepRoles(state: MarathonState, draft: RootDraft): Sliced<void> 
 export function applyPolicyDefaults(state: MarathonState, draft: RootDraft, isRequested: boolean): Sliced<void> {
   return rewrite(state, draft, (app, before) => {
     const role = teamRoleOf(state.config, app.id);
-    const isReserved = (isResident(app) && isResident(before ?? {})) || (hasNamedVolumes(app) && hasNamedVolumes(before ?? {}));
+    const isReserved =
+      (isResident(app) && isResident(before ?? {})) ||
+      (hasNamedVolumes(app) && hasNamedVolumes(before ?? {})) ||
+      roleOfNamedVolumes(state, app) === app.role;
     const moved = role !== undefined && app.role === before?.role && !isReserved ? inRole(app, role) : app;
     if (!isRequested) return moved;
     const defaultUser = defaultUserAfter(state.config, before, moved);
     if (defaultUser === defaultUserOf(moved)) return moved;
     return moved.pod ? { ...moved, pod: { ...moved.pod, defaultUser } } : { ...moved, defaultUser };
   });
+}
+
+function roleOfNamedVolumes(state: MarathonState, app: App): string | undefined {
+  return volumeNamesOf(app).flatMap((name) => roleOfVolume(state, name) ?? [])[0];
 }
 
 function roleOfRetainedVolumes({ volumes }: MarathonState, app: App): string | undefined {

@@ -1,11 +1,12 @@
-import { hasLiveTask, type Instance } from "../model/instance.ts";
+import { hasLiveTask } from "../model/instance.ts";
 import type { App } from "../runspec/app/app.ts";
 import { type NamedMount, namedMountsOf } from "../runspec/app/named-mounts.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { specOf } from "../state/spec-of.ts";
+import { hasSuccessor, liveWriters, replacedWriters } from "../state/volume-hand-over.ts";
 import { isVolumeLost } from "../state/volume-reports.ts";
 import type { NamedVolumeRecord } from "../state/volume-state.ts";
-import { discoveredCopies, liveInstancesOf } from "../state/volume-users.ts";
+import { discoveredCopies } from "../state/volume-users.ts";
 
 export interface VolumeObstacle {
   readonly name: string;
@@ -41,25 +42,18 @@ function passingObstacle(state: MarathonState, spec: App, { name, isWritable }: 
   if (!record) return undefined;
   const { host } = record.agent;
   if (state.volumes.resizes.get(name)?.isHolding) return { name, host, why: "resizing" };
-  const mustWait = isWritable && (record.strayTaskIds?.length || predecessorOf(state, spec, record));
+  const mustWait = isWritable && (record.strayTaskIds?.length || hasRival(state, spec, record));
   return mustWait ? { name, host, why: "previousWriter" } : undefined;
 }
 
-/**
- * Returns a running writer that the next task of `spec` may be meant to replace: one whose app was removed, suspended or has dropped
- * the volume, as in a rename, or one of its own if it allows no over-capacity.
- */
-function predecessorOf(state: MarathonState, spec: App, record: NamedVolumeRecord): Instance | undefined {
-  for (const mounter of record.mountedBy ?? []) {
-    const current = specOf(state, mounter.appId);
-    const isReplaced =
-      mounter.appId === spec.id
-        ? isAtCapacity(state, current ?? spec)
-        : !current?.instances || !namedMountsOf(current).some(({ name, isWritable }) => name === record.appId && isWritable);
-    const [found] = mounter.isWritable && isReplaced ? liveInstancesOf(state, mounter, record.agent.agentId) : [];
-    if (found) return found;
-  }
-  return undefined;
+/** A task waits for the writers of other apps that it replaces, and for those of its own app if that allows no over-capacity. */
+function hasRival(state: MarathonState, spec: App, record: NamedVolumeRecord): boolean {
+  const isOwnSurplus = (id: string): boolean => id === spec.id && isAtCapacity(state, specOf(state, id) ?? spec);
+  return (
+    liveWriters(state, record, isOwnSurplus).length > 0 ||
+    replacedWriters(state, spec, record).length > 0 ||
+    hasSuccessor(state, spec, record)
+  );
 }
 
 function isAtCapacity({ instances }: MarathonState, app: App): boolean {

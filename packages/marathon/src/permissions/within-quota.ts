@@ -41,7 +41,7 @@ export function forbiddenGrowth(
   if (!after || !(isResident(after) || hasNamedVolumes(after))) return undefined;
   const role = teamRoleOf(state.config, after.id) ?? after.role;
   if (role === after.role || !forbidden(state, caller, "update_apps", "/")) return undefined;
-  if (before) {
+  if (before?.role === after.role) {
     // A stopped instance keeps its reservation, so starting it again takes nothing more.
     const reserved = state.instances.ofApp(after.id).filter(({ reservation }) => reservation).length;
     const sizes = sizesOf(before);

@@ -4,6 +4,7 @@ import { nested, violation, type Violation } from "./failure.ts";
 import { checkId } from "./path-id.ts";
 import { heldByOthers, type Holders, holdersOf, exclusiveVolumeNames } from "./app/external-volumes.ts";
 import { enforcedRole } from "./app/read-app.ts";
+import { hasNamedVolumes } from "./app/named-mounts.ts";
 import { isResident } from "./app/resident.ts";
 import { teamRoleOf } from "./team-role.ts";
 import type { Sliced } from "../slices.ts";
@@ -35,12 +36,13 @@ export function* validateRoot(
   for (const [i, app] of changed.entries()) {
     const previous = before.apps.get(app.id);
     const teamRole = teamRoleOf(config, app.id);
+    const mayFollowVolumes =
+      teamRole !== undefined && app.role !== "*" && (hasNamedVolumes(app) || (!previous && isResident(app)));
     const rules = {
       enableFeatures: config.enableFeatures,
       defaultRole: config.mesosRole,
       // `forbiddenGrowth` decides who may create an app with volumes outside its team's role.
-      existingRole:
-        previous?.role ?? (teamRole !== undefined && isResident(app) && config.mesosRole !== "*" ? config.mesosRole : undefined),
+      existingRole: mayFollowVolumes && app.role === config.mesosRole ? app.role : previous?.role,
       enforcedRole: teamRole ?? enforcedRole(app.id, after.groups, config),
     };
     const all = validate(app, rules);
