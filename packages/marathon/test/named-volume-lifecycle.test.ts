@@ -175,3 +175,15 @@ test("the user chooses between several unknown copies", () => {
   c.advance(15_000);
   expect(hostsOf(c)).toEqual(["host-1"]);
 });
+
+test("a resize that its agent has missed is repeated when the agent returns", () => {
+  const c = shop();
+  const apply = c.reservations.apply.bind(c.reservations);
+  c.reservations.apply = (agentId) => void c.away.add(agentId);
+  deploy(c, user("/shop/db", [mount("media", { size: 500 })]));
+  c.advance(60_000);
+  c.reservations.apply = apply;
+  c.away.clear();
+  c.advance(130_000);
+  expect([sizes(c), c.running().length, c.tasks.size]).toEqual([[500], 1, 2]);
+});
