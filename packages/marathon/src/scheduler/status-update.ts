@@ -21,7 +21,7 @@ import { forgetAgent } from "../state/coverage.ts";
 import { isKillRequested, isBeingKilled } from "../state/kill-state.ts";
 import { log, type Turn } from "../turn.ts";
 import { recordCrash } from "../versions/version-health.ts";
-import { hasLostReservation, isAgentGone, withReservation } from "../volumes/confirm.ts";
+import { hasLostReservation, isAgentGone, isRejectedByAgent, withReservation } from "../volumes/confirm.ts";
 import { trackMounts } from "../volumes/track-named.ts";
 
 /**
@@ -118,6 +118,7 @@ function settle(turn: Turn, before: Instance, next: Instance, status: TaskStatus
   if (isTerminal(next.condition)) {
     if (next.condition === "Failed" || next.condition === "Finished") recordCrash(turn, next);
     if (next.reservation && next.agent && isAgentGone(status)) turn.state.volumes.reports.set(next.agent.agentId, "gone");
+    if (hasLostReservation(next) && isRejectedByAgent(status)) turn.state.volumes.reports.setRejected(next.id, turn.nowMs);
     if (next.goal === "Decommissioned") return expungeInstance(turn, publishing(turn, next));
     // Draining an agent is not a failure of the app, so its tasks are relaunched immediately, regardless of earlier failures.
     if (isDrained(status)) resetDelay(turn, next.appId);

@@ -1,9 +1,27 @@
 import type { VolumeReport, VolumesMeasuredEvent } from "../model/volume-report.ts";
 
+/** By then, an agent that has ignored an operation has corrected the master, or has been marked unreachable. */
+const rejectionTtlMs = 120_000;
+
 /** The latest report of each agent that has volumes. Reports are not stored, because a new leader requests them again. */
 export class VolumeReports {
   readonly #byAgent = new Map<string, VolumesMeasuredEvent["volumes"]>();
   readonly #byUuid = new Map<string, VolumeReport & { readonly agentId: string }>();
+  /** By instance ID, oldest first. */
+  readonly #rejectedAtMs = new Map<string, number>();
+
+  /** Records that an agent has rejected the launch that creates a reservation. The master may still list that reservation. */
+  setRejected(instanceId: string, nowMs: number): void {
+    for (const id of this.#rejectedAtMs.keys()) {
+      if (this.isRejected(id, nowMs)) break;
+      this.#rejectedAtMs.delete(id);
+    }
+    this.#rejectedAtMs.set(instanceId, nowMs);
+  }
+
+  isRejected(instanceId: string, nowMs: number): boolean {
+    return nowMs < (this.#rejectedAtMs.get(instanceId) ?? -Infinity) + rejectionTtlMs;
+  }
 
   get(uuid: string): (VolumeReport & { readonly agentId: string }) | undefined {
     return this.#byUuid.get(uuid);

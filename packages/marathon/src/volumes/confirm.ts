@@ -25,6 +25,11 @@ export function hasLostReservation({ reservation }: Instance): boolean {
   return reservation?.isConfirmed === false;
 }
 
+/** Whether an agent has dropped a task because the master's view of its resources is wrong. */
+export function isRejectedByAgent({ source, reason }: TaskStatus): boolean {
+  return source === "SOURCE_AGENT" && (reason === "REASON_INVALID_OFFERS" || reason === "REASON_RESOURCES_UNKNOWN");
+}
+
 export function isAgentGone({ state, reason }: TaskStatus): boolean {
   return state === "TASK_GONE_BY_OPERATOR" || reason === "REASON_AGENT_REMOVED_BY_OPERATOR";
 }

@@ -19,6 +19,10 @@ import { sizeAtLaunch } from "./volume-sizes.ts";
 
 /** The master rejects the operation until the executors of the stopped tasks have exited. An older master always rejects it. */
 const retryWindowMs = 15_000;
+/** Retries get an offer every few seconds. If the first one after the window is later than this, the agent or the master was away. */
+const absenceMs = retryWindowMs + 6_000;
+/** An absence starts the window again, and counts as a stop up to this limit, in case offers are always that rare. */
+const maxStopsWithAbsences = 5;
 /** Limits the restarts for a change that keeps failing. */
 const maxStops = 2;
 /** After that, the change is tried again only when the volume is unused, and at most this often. */
@@ -74,7 +78,7 @@ function advance(
     volumes: [{ uuid }],
   } = record;
   const sizeMiB = dueSize(turn, record);
-  const last = resizes.get(name);
+  const last = afterAbsence(resizes.get(name), nowMs);
   const same = last?.uuid === uuid && last.sizeMiB === sizeMiB ? last : undefined;
   const hasTimedOut = same?.isHolding && nowMs > (same.stoppedAtMs ?? nowMs) + retryWindowMs;
   if (sizeMiB === undefined || hasTimedOut || !(same?.isHolding || hasRoom(offer, resource, sizeMiB))) {
@@ -100,6 +104,11 @@ function advance(
   return spareMiB(offer, resource) >= sizeMiB - (resource.scalar?.value ?? 0)
     ? operations.filter(({ reserve }) => !reserve)
     : operations;
+}
+
+function afterAbsence(resize: NamedResize | undefined, nowMs: number): NamedResize | undefined {
+  const wasAbsent = resize?.isHolding && nowMs > (resize.stoppedAtMs ?? nowMs) + absenceMs;
+  return wasAbsent && resize.stops < maxStopsWithAbsences ? { ...resize, stops: resize.stops + 1, stoppedAtMs: nowMs } : resize;
 }
 
 function hasRoom(offer: Offer, volume: Resource, sizeMiB: number): boolean {
