@@ -216,6 +216,29 @@ describe("a stored drain", () => {
     expect([c.transfers.size, c.agentState, c.running("/db").length]).toEqual([0, "active", 2]);
   });
 
+  it.each([{ persistent: { size: 100 } }, { mode: "RW", named: { name: "data" } }])(
+    "restarts only the app that a failed move has stopped: %j",
+    (volume) => {
+      const c = clusterWith(1, sleepApp("/db", 1, { container: { type: "MESOS", volumes: [{ containerPath: "data", ...volume }] } }));
+      c.agents.push(agents(2)[1]!);
+      c.afterEach = () => (c.agentState === "active" ? c.away.delete("agent-0") : c.away.add("agent-0"));
+      c.http("PUT", path, { lastStep: "markGone", moveVolumes: true });
+      c.http("POST", "/v2/apps", sleepApp("/other", 1, { constraints: [["hostname", "IS", "host-0"]] }));
+      c.run(8);
+      c.copy(1);
+      expect(c.running()).toEqual([]);
+      c.http("DELETE", `/v2/volume-operations/${c.progress.volumes[0].operation.id}`);
+      c.restart();
+      c.run(20);
+      expect(c.running().map(({ info, agent }) => `${info.name} ${agent.id}`)).toEqual(["db agent-0"]);
+      expect(c.sent).toEqual(["DEACTIVATE_AGENT", "REACTIVATE_AGENT", "DEACTIVATE_AGENT"]);
+      expect(c.progress).toMatchObject({ step: "evacuating", apps: [{ appId: "/db" }], volumes: [{ status: "failed" }] });
+      c.http("PUT", path, { lastStep: "markGone" });
+      c.copy(20);
+      expect([c.running("/db")[0]?.agent.id, c.sent.at(-1)]).toEqual(["agent-1", "DRAIN_AGENT gone"]);
+    },
+  );
+
   it("never abandons a volume that has failed to move, until the operator says so", () => {
     const c = clusterWith(1, resident("/db"));
     c.http("PUT", path, { lastStep: "markGone", moveVolumes: true });

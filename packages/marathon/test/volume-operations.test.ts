@@ -4,6 +4,7 @@ import { describe, expect, it } from "vitest";
 import { restoredStore } from "../src/index.ts";
 import { cluster } from "./cluster.ts";
 import { type FakeCluster, sleepApp } from "./fake-cluster.ts";
+import { measure } from "./measured-volumes.ts";
 import { places, resident } from "./resident-app.ts";
 import { teams } from "./teams.ts";
 
@@ -339,6 +340,153 @@ describe("a restore", () => {
     c.advance(12_000);
     expect(places(c, "/shop/web")).toEqual([`agent-0 ${copy?.persistenceId}`]);
   });
+});
+
+describe.each([own("data"), named("a")])("a lost store that is restored from before an operation: %j", (volume) => {
+  const explanation = (c: FakeCluster): string => c.http("GET", "/v2/apps/shop/db/explain").text;
+  const crash = (c: FakeCluster): void => c.update(c.running()[0]!.info.task_id.value, "TASK_KILLED");
+  const found = (c: FakeCluster): string | undefined => volumes(c).find((one) => one.retainedBecause === "discovered")?.id;
+
+  function rebuild(c: FakeCluster, backup: Map<string, Uint8Array>, content?: "partial" | "unused" | "mounted"): void {
+    c.store.clear();
+    c.transfers.clear();
+    for (const [key, value] of restoredStore(new Map(), backup, c.nowMs)) c.store.set(key, value);
+    c.restart(3);
+    c.advance(25_000);
+    measure(c, () => ({ content }));
+    c.advance(12_000);
+  }
+
+  it.each(["nothing", "the volume", "the old copies"])("continues with the latest copy (also unknown: %s)", (unknown) => {
+    const c = running(mounting("/shop/db", volume));
+    const backup = new Map([...c.store].filter(([key]) => unknown !== "the volume" || !/^(instances|named-vol)/.test(key)));
+    const old = [run(c, move), run(c, { kind: "import", target: "/shop/db" })].flatMap(({ volumeIds }) => volumeIds);
+    if (unknown === "the old copies") for (const id of old) c.http("DELETE", `/v2/volumes/${id}`);
+    c.advance(7_000);
+    const [latest, launches] = [places(c, "/shop/db"), c.tasks.size];
+    rebuild(c, backup, "mounted");
+    expect(c.tasks.size).toBe(launches);
+    measure(c);
+    c.advance(12_000);
+    expect([places(c, "/shop/db"), c.tasks.size, found(c)]).toEqual([latest, launches + 1, undefined]);
+  });
+
+  it("never uses a partial copy", () => {
+    const c = running(mounting("/shop/db", volume));
+    const [backup, before] = [new Map(c.store), places(c, "/shop/db")];
+    moveUntil(c, "finishing");
+    rebuild(c, backup, "partial");
+    expect(places(c, "/shop/db")).toEqual(before);
+    c.http("PUT", "/v2/apps/shop/db", { instances: 2 });
+    c.advance(12_000);
+    expect(summary(c)).toContain("host-1 unfinished");
+  });
+
+  it.each(["restore", "delete"])("lets the user decide about a copy that no task has used: %s", (choice) => {
+    const c = running(mounting("/shop/db", volume));
+    const backup = new Map(c.store);
+    moveUntil(c, "finishing");
+    rebuild(c, backup, "unused");
+    expect([hosts(c), explanation(c)]).toEqual([[], expect.stringContaining(`--from ${found(c)?.slice(0, 8)}`)]);
+    expect(c.http("POST", route, move).json.message).toContain("newer copy");
+    if (choice === "delete") c.http("DELETE", `/v2/volumes/${found(c)}`);
+    else run(c, { kind: "restore", target: "/shop/db", from: found(c) });
+    c.advance(12_000);
+    expect([hosts(c), found(c)]).toEqual([["host-0"], undefined]);
+  });
+
+  it("lets the user decide if both copies have been used", () => {
+    const c = running(mounting("/shop/db", volume));
+    const backup = new Map(c.store);
+    run(c, move);
+    c.away.add("agent-1");
+    crash(c);
+    rebuild(c, backup);
+    c.away.clear();
+    c.restart(4);
+    measure(c);
+    c.advance(7_000);
+    expect([hosts(c), explanation(c)]).toEqual([["host-0"], expect.stringContaining("newerVolumeCopy")]);
+  });
+
+  it("does not reuse an old copy that returns later", () => {
+    const c = running(mounting("/shop/db", volume));
+    run(c, move);
+    rebuild(c, new Map([...c.store].filter(([key]) => !key.startsWith("retained"))));
+    expect(summary(c)).toEqual(["host-0 replaced", "host-1 in-use"]);
+  });
+});
+
+it.each(["unreachable", "missing"])("suspends RELAUNCH_AFTER_TIMEOUT during the restore of %s data", (loss) => {
+  for (const succeeds of [true, false]) {
+    const residency = { taskLostBehavior: "RELAUNCH_AFTER_TIMEOUT", relaunchEscalationTimeoutSeconds: 30 };
+    const c = running(resident("/shop/db", 1, { residency }));
+    run(c, { kind: "backup", target: "/shop/db" });
+    if (loss === "unreachable") loseFirstAgent(c, "TASK_UNREACHABLE");
+    else {
+      measure(c, () => ({ isMissing: true }));
+      c.update(c.running()[0]!.info.task_id.value, "TASK_FAILED");
+    }
+    start(c, { kind: "restore", target: "/shop/db" });
+    const filled = JSON.stringify(transfer(c));
+    c.advance(340_000);
+    expect(hosts(c)).toEqual([]);
+    report(c, { state: succeeds ? "done" : "failed" });
+    c.advance(40_000);
+    expect(filled.includes(places(c, "/shop/db")[0]!.split(" ")[1]!)).toBe(succeeds);
+  }
+});
+
+it.each(["host-1", "host-0"])("starts no further job runs while a move waits for one, and then runs them on %s", (host) => {
+  const c = running(mounting("/shop/db", named("a")));
+  c.http("POST", "/v1/jobs", { id: "shop.report", run: { cmd: "x", cpus: 0.1, mem: 32, disk: 0, volumes: [named("a")] } });
+  c.http("POST", "/v1/jobs/shop.report/runs");
+  c.advance(7_000);
+  const id = start(c, move);
+  report(c);
+  c.http("POST", "/v1/jobs/shop.report/runs");
+  c.advance(7_000);
+  expect(c.running()).toHaveLength(2);
+  if (host === "host-0") c.http("DELETE", `${route}/${id}`);
+  c.update(c.running()[1]!.info.task_id.value, "TASK_FINISHED");
+  finishAll(c);
+  c.advance(7_000);
+  expect(c.running().map(({ agent }) => agent.hostname)).toEqual([host, host]);
+});
+
+it("checks the agent of a dry run against the master's current list", () => {
+  const c = running();
+  const statuses = ["nowhere", "host-1"].map((to) => c.http("POST", `${route}?dryRun=true`, { ...move, to }).status);
+  expect([statuses, c.http("GET", route).json.operations]).toEqual([[404, 200], []]);
+});
+
+it("explains the retries of an operation until it makes progress", () => {
+  const c = running();
+  start(c, move);
+  report(c, { state: "failed", isRetryable: true, message: "connection lost" });
+  c.advance(1_000);
+  report(c, { state: "running", doneBytes: 0 });
+  expect(c.http("GET", "/v2/apps/shop/db/explain").text).toContain("connection lost");
+  report(c, { state: "running" });
+  expect(c.http("GET", "/v2/apps/shop/db/explain").text).not.toContain("connection lost");
+});
+
+it.each(["before", "during", "after"])("reuses a volume that was dropped %s a move", (when) => {
+  const both = mounting("/shop/db", own("data"), own("log"));
+  const c = running(both);
+  const define = (app: object): void => {
+    expect(c.http("PUT", "/v2/apps/shop/db", app).status).toBe(200);
+    c.advance(20_000);
+  };
+  if (when === "before") define(mounting("/shop/db", own("data")));
+  start(c, move);
+  const copied = JSON.stringify(transfer(c));
+  if (when === "during") define(mounting("/shop/db", own("data")));
+  finishAll(c);
+  if (when === "after") define(mounting("/shop/db", own("data")));
+  define(both);
+  expect(summary(c)).toEqual(["host-0 moved", "host-0 moved", "host-1 in-use", "host-1 in-use"]);
+  for (const { id } of volumes(c)) expect(copied).toContain(id);
 });
 
 it("keeps an instance's other volume when one is imported", () => {
