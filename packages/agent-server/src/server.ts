@@ -42,6 +42,7 @@ import { UsageSampler } from "./usage/usage-sampler.ts";
 import { arrangeVolumes } from "./volumes/arrange-volumes.ts";
 import { restrictVolumes } from "./volumes/restrict-volumes.ts";
 import { Transfers } from "./volumes/transfers.ts";
+import { volumeContents } from "./volumes/volume-contents.ts";
 import { VolumeGuard } from "./volumes/volume-guard.ts";
 import { openContainerizer } from "./containers/open-containerizer.ts";
 import { removeSandbox } from "./work-dir/remove-sandbox.ts";
@@ -175,6 +176,7 @@ async function start(options: AgentOptions, server: ServerContext): Promise<Omit
     fetches,
     sampler,
     volumeMeter,
+    volumeContents: () => volumeContents(volumeGuard, locateVolumes(core.state)),
     transfers,
     pruneImages,
     inspectImage,

@@ -524,6 +524,32 @@ export const causeSchema = union(
       },
       "Instances start when a move, a restore or an import of their volumes has finished.",
     ),
+    object(
+      {
+        kind: literal("volumeOperationDelayed"),
+        operationId: string("The ID of the operation."),
+        operation: volumeOperationSchema.fields.kind,
+        target: volumeOperationSchema.fields.target,
+        message: string("What the operation waits for, or why it is retried."),
+        text,
+      },
+      "An operation on the volumes is waiting or being retried. It does not keep instances from running.",
+    ),
+    object(
+      {
+        kind: literal("newerVolumeCopy"),
+        host,
+        volumeId: string("The ID of the newer copy."),
+        target: string("The app or volume to restore from the newer copy."),
+        needsChoice: boolean("Whether a user must choose the copy. Otherwise Marathon is still checking it."),
+        text,
+      },
+      "Marathon's state was restored from before a move, a restore or an import. No task starts on the older copy.",
+    ),
+    object(
+      { kind: literal("oldVolumeCopy"), host, volumeId: string("The ID of the old copy."), text },
+      "Marathon's restored state has an old copy of a volume, and the agent with the newer copy is absent.",
+    ),
     object({ kind: literal("quotaLimit"), ...quota }, "Launching another task would exceed the role's quota limit."),
     object({ kind: literal("headroom"), ...quota }, "The free resources are set aside for the quota guarantees of other roles."),
     object(

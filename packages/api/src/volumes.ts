@@ -33,7 +33,7 @@ export const volumeSchema = object(
     ),
     retainedAt: timestamp("The time at which the volume lost its owner.").optional(),
     retainedBecause: enumOf(
-      ["appRemoved", "restored", "imported", "discovered", "dropped", "moved", "replaced"],
+      ["appRemoved", "restored", "imported", "discovered", "dropped", "moved", "replaced", "unfinished"],
       "Why the volume has no owner.",
     ).optional(),
   },

@@ -2,6 +2,8 @@
  * The protocol with which Marathon has an agent read or fill persistent volumes. `PUT /volumes/transfers/ID` starts a transfer and is
  * idempotent, `GET` returns its status, and `DELETE` stops it. An agent forgets its transfers when it restarts.
  * With `?waitMs=N`, the `GET` responds when the transfer ends, or after that time. A `PUT` repeats a transfer whose failure is retryable.
+ *
+ * `PUT /volumes/outdated?id=PERSISTENCE_ID` marks an old copy. Transfers can still read it, but no container starts on it.
  */
 
 /** A persistent volume of one agent. */

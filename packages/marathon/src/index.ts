@@ -57,4 +57,4 @@ export { forbiddenToWatch } from "./permissions/permissions.ts";
 export { endpointsOf } from "./services/endpoints-of.ts";
 export { type ArtifactAction, forbiddenArtifact, forbiddenArtifactFetch } from "./permissions/artifact-access.ts";
 export type { VolumesMeasuredEvent } from "./model/volume-report.ts";
-export { agentsWithVolumes } from "./scheduler/volumes-measured.ts";
+export { agentsWithVolumes, unmarkedOldCopies } from "./scheduler/volumes-measured.ts";

@@ -219,7 +219,10 @@ describe("a stored drain", () => {
   it.each([{ persistent: { size: 100 } }, { mode: "RW", named: { name: "data" } }])(
     "restarts only the app that a failed move has stopped: %j",
     (volume) => {
-      const c = clusterWith(1, sleepApp("/db", 1, { container: { type: "MESOS", volumes: [{ containerPath: "data", ...volume }] } }));
+      const c = clusterWith(
+        1,
+        sleepApp("/db", 1, { container: { type: "MESOS", volumes: [{ containerPath: "data", ...volume }] } }),
+      );
       c.agents.push(agents(2)[1]!);
       c.afterEach = () => (c.agentState === "active" ? c.away.delete("agent-0") : c.away.add("agent-0"));
       c.http("PUT", path, { lastStep: "markGone", moveVolumes: true });

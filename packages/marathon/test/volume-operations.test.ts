@@ -1,7 +1,7 @@
 import type { Volume, VolumeOperation } from "@mesolite/api";
 import type { TransferStatus } from "@mesolite/base";
 import { describe, expect, it } from "vitest";
-import { restoredStore } from "../src/index.ts";
+import { restoredStore, unmarkedOldCopies } from "../src/index.ts";
 import { cluster } from "./cluster.ts";
 import { type FakeCluster, sleepApp } from "./fake-cluster.ts";
 import { measure } from "./measured-volumes.ts";
@@ -347,7 +347,11 @@ describe.each([own("data"), named("a")])("a lost store that is restored from bef
   const crash = (c: FakeCluster): void => c.update(c.running()[0]!.info.task_id.value, "TASK_KILLED");
   const found = (c: FakeCluster): string | undefined => volumes(c).find((one) => one.retainedBecause === "discovered")?.id;
 
-  function rebuild(c: FakeCluster, backup: Map<string, Uint8Array>, content?: "partial" | "unused" | "mounted"): void {
+  function rebuild(
+    c: FakeCluster,
+    backup: Map<string, Uint8Array>,
+    content?: "partial" | "unused" | "mounted" | "outdated",
+  ): void {
     c.store.clear();
     c.transfers.clear();
     for (const [key, value] of restoredStore(new Map(), backup, c.nowMs)) c.store.set(key, value);
@@ -407,6 +411,29 @@ describe.each([own("data"), named("a")])("a lost store that is restored from bef
     measure(c);
     c.advance(7_000);
     expect([hosts(c), explanation(c)]).toEqual([["host-0"], expect.stringContaining("newerVolumeCopy")]);
+  });
+
+  it.each(["host-1", "host-0"])("waits on a marked old copy for the new one's agent or for consent, and runs on %s", (host) => {
+    const c = running(mounting("/shop/db", volume));
+    const [backup, { id, persistenceId }] = [new Map(c.store), volumes(c)[0]!];
+    run(c, move);
+    measure(c);
+    expect(["agent-0", "agent-1"].map((agentId) => unmarkedOldCopies(c.marathon.state, agentId))).toEqual([[persistenceId], []]);
+    c.away.add("agent-1");
+    crash(c);
+    c.outcome = () => ["TASK_FAILED"]; // The agent refuses the launch.
+    rebuild(c, backup, "outdated");
+    c.outcome = () => ["TASK_RUNNING"];
+    c.advance(20_000);
+    expect([hosts(c), explanation(c)]).toEqual([[], expect.stringContaining("is an old copy")]);
+    if (host === "host-0") run(c, { kind: "restore", target: id, from: id });
+    else {
+      c.away.clear();
+      c.advance(2_000);
+      measure(c);
+      c.advance(12_000);
+    }
+    expect(hosts(c)).toEqual([host]);
   });
 
   it("does not reuse an old copy that returns later", () => {

@@ -78,6 +78,7 @@ export interface AgentHttpParts {
   readonly pruneImages: (excludedImages: readonly string[]) => Promise<void>;
   readonly executors: ExecutorGateway;
   readonly sampler: UsageSampler;
+  readonly volumeContents: () => Promise<ReadonlyMap<string, string>>;
   readonly volumeMeter: VolumeMeter;
   readonly transfers: Transfers;
 }
@@ -236,7 +237,9 @@ async function perform(
     case "sample":
       return toResponse(result.finish(await parts.sampler.current(), parts.sampler.store));
     case "volumes":
-      return toResponse(result.finish(await parts.volumeMeter.measure(result.paths, result.isFresh)));
+      return toResponse(
+        result.finish(await parts.volumeMeter.measure(result.paths, result.isFresh), await parts.volumeContents()),
+      );
     case "pruneImages":
       return parts.pruneImages(result.excludedImages).then(
         () => ({ status: 200 }),

@@ -46,6 +46,10 @@ export function addTransferRoutes(app: ReturnType<typeof guardedApp>, transfers:
     if (state !== "done") throw new HttpError(422, message);
     return { status: 200 };
   });
+  route("PUT", "outdated", async ({ query }) => {
+    await transfers.markOutdated(query.get("id") ?? "");
+    return { status: 204 };
+  });
   route("POST", "grants", async (request) => ({
     status: 200,
     body: transfers.grants.add(parseCopyTransfer(await request.readBody(maxBodyBytes))),

@@ -55,6 +55,10 @@ export class Transfers {
     this.grants = new Grants(options.guard, (message) => options.log.warn(message));
   }
 
+  markOutdated(persistenceId: string): Promise<void> {
+    return this.#options.guard.markOutdated(persistenceId);
+  }
+
   /** @throws HttpError */
   start(id: string, request: TransferRequest): TransferStatus {
     const known = this.#entries.get(id);

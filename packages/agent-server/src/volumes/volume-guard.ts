@@ -123,6 +123,15 @@ export class VolumeGuard {
     }
   }
 
+  /** Records that another copy has replaced the volume, so that a Marathon with a restored state cannot start a task on it. */
+  async markOutdated(persistenceId: string): Promise<void> {
+    for (const volume of this.#volumes().filter((one) => one.persistenceId === persistenceId)) {
+      if (await mkdir(this.#dir, { recursive: true })) await syncPath(dirname(this.#dir));
+      await writeFile(`${this.stateDir(volume)}.outdated`, "");
+      await syncPath(this.#dir);
+    }
+  }
+
   /** Returns a containerizer through which the guard sees every container. */
   watch(inner: Containerizer): Containerizer {
     inner.onExit(({ containerId }) => {
@@ -172,6 +181,8 @@ export class VolumeGuard {
         return failedLaunch(
           "A persistent volume is incomplete, because the move, restore or import that fills it has not finished",
         );
+      if (markers.some((path) => existsSync(`${path}.outdated`)))
+        return failedLaunch("A persistent volume is an old copy, which a move, restore or import has replaced");
       this.#add(container, volumes);
       const filled = markers.filter((path) => existsSync(`${path}.filled`));
       for (const path of filled) unlinkSync(`${path}.filled`);

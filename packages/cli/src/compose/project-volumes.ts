@@ -86,7 +86,9 @@ export function projectVolumeOf(key: string, declaration: Node, users: readonly 
 
 /** Returns false for the old copies that a move or a restore leaves. */
 function isCurrent({ state, retainedBecause }: Volume): boolean {
-  return state !== "deleting" && retainedBecause !== "moved" && retainedBecause !== "replaced";
+  return (
+    state !== "deleting" && retainedBecause !== "moved" && retainedBecause !== "replaced" && retainedBecause !== "unfinished"
+  );
 }
 
 function isDeclared(key: string, { root }: Project): boolean {

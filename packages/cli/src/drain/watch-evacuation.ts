@@ -56,5 +56,7 @@ function requireProgress(host: string, { step, problem, volumes = [] }: Evacuati
   const failed = volumes.filter(({ status }) => status === "failed");
   if (failed.length === 0 || volumes.some(({ status }) => status === "waiting" || status === "moving")) return;
   const list = [`These moves have failed, and nothing was deleted on ${host}:`, ...failed.map(volumeLine)].join("\n  ");
-  throw new CommandError(`${list}\nNo task can start on ${host} meanwhile. Run the command again to retry, or ${cancel}`);
+  throw new CommandError(
+    `${list}\nOnly the apps of these volumes can start on ${host} meanwhile. Run the command again to retry, or ${cancel}`,
+  );
 }

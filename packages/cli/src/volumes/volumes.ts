@@ -50,6 +50,7 @@ export function listVolumes(scope: string | undefined, options: Addresses & List
 
 function noteOf({ state, retainedBecause, retainedAt = "", operationId, isNearlyFull, lacksBackup }: Volume): string {
   const notes = [
+    retainedBecause === "unfinished" && "incomplete copy",
     state === "retained" && retainedBecause === "moved" && `old copy, moved at ${retainedAt.slice(0, 19)}Z`,
     state === "retained" && retainedBecause === "replaced" && `old copy, replaced at ${retainedAt.slice(0, 19)}Z`,
     operationId !== undefined && `operation ${operationId.slice(0, 8)} in progress`,
@@ -135,7 +136,8 @@ export async function deleteVolumes(
 }
 
 function volumeNamed(name: string, volumes: readonly Volume[]): Volume {
-  const isOldCopy = ({ retainedBecause }: Volume): boolean => retainedBecause === "moved" || retainedBecause === "replaced";
+  const isOldCopy = ({ retainedBecause }: Volume): boolean =>
+    retainedBecause === "moved" || retainedBecause === "replaced" || retainedBecause === "unfinished";
   const named = volumes.find((one) => one.name === name && one.state !== "deleting" && !isOldCopy(one));
   if (named) return named;
   const isPrefix = (id: string): boolean => name.length >= minPrefixLength && id.startsWith(name);

@@ -17,6 +17,8 @@ export interface VolumeWatchParts {
   readonly agentIds: (scope: string) => ReadonlySet<string>;
   /** Returns the report that the core has. */
   readonly known: (agentId: string) => Volumes;
+  /** Returns the persistence IDs of the old copies that the agent has not marked yet. */
+  readonly unmarked?: (agentId: string) => readonly string[];
   readonly agentAddress: (agentId: string) => Promise<string | undefined>;
   readonly masterUrl: () => string | undefined;
   readonly authorization: string | undefined;
@@ -108,7 +110,21 @@ export class VolumeWatch {
     const body = (status === 404 ? { agentId, volumes: [] } : JSON.parse(text)) as { agentId?: unknown; volumes: Listed[] };
     if (body.agentId !== agentId) throw new Error("another agent has this address now");
     this.#addresses.set(agentId, address);
+    void this.#markOutdated(agentId, address).catch(() => {}); // The next poll tries again.
     return body.volumes.flatMap(reportOf);
+  }
+
+  async #markOutdated(agentId: string, address: string): Promise<void> {
+    const ids = this.#parts.unmarked?.(agentId) ?? [];
+    if (ids.length > 0) await this.#parts.idle(); // The switch must be stored first.
+    for (const id of this.#isStopped ? [] : ids) {
+      const url = `${clusterUrl(address)}/volumes/outdated?${new URLSearchParams({ id })}`;
+      await fetchText(url, {
+        method: "PUT",
+        deadlineMs: timeoutMs,
+        authorization: agentAuthorization(this.#parts.authorization, url),
+      });
+    }
   }
 
   async #isGone(agentId: string): Promise<boolean> {
@@ -124,9 +140,13 @@ export class VolumeWatch {
 type Listed = Readonly<Record<string, unknown>>;
 
 /** Skips the volumes of other frameworks. */
-function reportOf({ id, sizeMiB, freeMiB, disk, usedMiB, isMissing }: Listed): Exclude<Volumes, "gone"> {
+function reportOf({ id, sizeMiB, freeMiB, disk, usedMiB, isMissing, content }: Listed): Exclude<Volumes, "gone"> {
   if (typeof id !== "string" || !id.includes("#") || !isAmount(sizeMiB) || !isAmount(freeMiB)) return [];
-  const optional = { disk: typeof disk === "string" ? disk : undefined, usedMiB: isAmount(usedMiB) ? usedMiB : undefined };
+  const optional = {
+    disk: typeof disk === "string" ? disk : undefined,
+    usedMiB: isAmount(usedMiB) ? usedMiB : undefined,
+    content: (["partial", "unused", "mounted", "outdated"] as const).find((known) => known === content),
+  };
   return [{ uuid: id.slice(id.lastIndexOf("#") + 1), sizeMiB, freeMiB, ...optional, isMissing: isMissing === true || undefined }];
 }
 

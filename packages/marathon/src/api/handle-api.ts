@@ -80,7 +80,9 @@ function serve(state: MarathonState, route: Route, params: Params, request: ApiR
     return { kind: "dryRun", work: dryRun(state, headers, dryRunChange(state, route.change, params, event, nowMs)) };
   if ("write" in route && route.preview && flag(query, "dryRun")) {
     const shown = route.preview(state, params, event, nowMs);
-    return immediate(state, { ...shown, headers: { ...headers, ...shown.headers } });
+    // The dry run may name an agent that has just joined, so the core repeats it with the master's current list.
+    if (shown.status !== 404 || !route.needsAgentList?.(state, params, event))
+      return immediate(state, { ...shown, headers: { ...headers, ...shown.headers } });
   }
   return headers ? { kind: "event", event: { ...event, unknownFields }, headers } : { kind: "event", event };
 }

@@ -9,7 +9,7 @@ import { viewOf } from "../permissions/permissions.ts";
 import { runSlice, type Sliced } from "../slices.ts";
 import { clearTimer, type ReadContext, setTimer, type Turn } from "../turn.ts";
 import { pollReservations } from "../volumes/poll-reservations.ts";
-import { errorResponse } from "./responses.ts";
+import { errorResponse, flag } from "./responses.ts";
 import type { ChangeState, PreparedChange, OverdueDeployment } from "./change-state.ts";
 import { findRoute, normalizePath, withCommonHeaders } from "./find-route.ts";
 import { labelWarnings, warningHeader } from "./warning-header.ts";
@@ -60,6 +60,8 @@ function begin(changes: ChangeState, turn: Turn, event: ApiRequestEvent | Overdu
   if ("write" in route) {
     if (mayAwaitAgents(changes, turn, event) && route.needsAgentList?.(turn.state, found.params, event))
       awaitAgents(changes, turn, event);
+    else if (route.preview && flag(event.query, "dryRun"))
+      reply(turn, event.requestId, route.preview(turn.state, found.params, event, turn.nowMs));
     else
       reply(
         turn,

@@ -5,6 +5,7 @@ import type { App } from "../runspec/app/app.ts";
 import { isResident, localVolumesOf } from "../runspec/app/resident.ts";
 import type { Root } from "../runspec/root.ts";
 import { dormantOf } from "../scaling/scale-app.ts";
+import { isOldCopy } from "../state/volume-state.ts";
 import type { ReadContext } from "../turn.ts";
 import { allVolumes, ownedVolumes, retainedVolumes } from "../volumes/list-volumes.ts";
 import { reusableVolumes, usableBy, volumesAtLaunch } from "../volumes/reuse-retained.ts";
@@ -38,8 +39,7 @@ export function volumeChanges(
     ),
     ...state.volumes.retained.ofApp(after.id).flatMap((kept) => {
       const reused = kept.volumes.filter((volume) => hasVolume(used, volume));
-      const isOutdated = kept.reason === "moved" || kept.reason === "replaced";
-      const skipped = before || isOutdated ? [] : volumesExcept(kept.volumes, usableBy(after, kept));
+      const skipped = before || isOldCopy(kept) ? [] : volumesExcept(kept.volumes, usableBy(after, kept));
       return [
         ...as("reuse", retainedVolumes(state, { ...kept, volumes: reused })),
         ...as("skip", retainedVolumes(state, { ...kept, volumes: skipped })),

@@ -5,6 +5,7 @@ import { errorResponseOf } from "../refusal.ts";
 import { servesFromMs } from "../relocation/plan-relocation.ts";
 import type { ActiveEvacuation } from "../state/evacuation-state.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
+import { wantRevive } from "../state/revive-state.ts";
 import { operationOfVolume, volumeOperationOf } from "../state/volume-operation-state.ts";
 import { log, type ReadContext, type Turn } from "../turn.ts";
 import { cancelVolumeOperation } from "../volume-operations/end-operation.ts";
@@ -43,7 +44,7 @@ export function evacuatedVolumes(
       if (move) return { volume, status: "moving", operation: move };
       if (failedMoves[id] !== undefined) return { volume, status: "failed", message: failedMoves[id] };
     }
-    if (volume.state === "deleting" || retainedBecause === "moved") return [];
+    if (volume.state === "deleting" || retainedBecause === "moved" || retainedBecause === "unfinished") return [];
     if (retainedBecause !== undefined && (name === undefined || retainedBecause === "replaced"))
       return { volume, status: "retained" };
     if (!moveVolumes) return { volume, status: "stays" };
@@ -103,6 +104,7 @@ export function advanceVolumeMoves(turn: Turn, evacuation: ActiveEvacuation): Ac
 
 function withFailure(turn: Turn, evacuation: ActiveEvacuation, volumeIds: readonly string[], message: string): ActiveEvacuation {
   log(turn, "warn", `The evacuation of agent ${evacuation.agentId} cannot move volume ${volumeIds.join(", ")}: ${message}`);
+  for (const role of turn.state.subscribedRoles) wantRevive(turn, role); // The stopped apps may use the agent again.
   const failedMoves = { ...evacuation.failedMoves, ...Object.fromEntries(volumeIds.map((id) => [id, message.slice(0, 500)])) };
   return { ...evacuation, volumeMove: undefined, failedMoves };
 }

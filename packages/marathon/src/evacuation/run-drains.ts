@@ -8,6 +8,7 @@ import type { master } from "@mesolite/wire";
 import type { AgentCheckedEvent } from "../model/agent-check.ts";
 import type { ActiveEvacuation, AgentWatch, Drain } from "../state/evacuation-state.ts";
 import { clearTimer, log, setTimer, type Turn } from "../turn.ts";
+import { strandedApps } from "../volumes/stranded-apps.ts";
 import { type AppProgress, describeEvacuation } from "./describe-evacuation.ts";
 import { advanceVolumeMoves, cancelVolumeMove, hasPendingVolumes } from "./evacuate-volumes.ts";
 import { endEvacuation, startEvacuation } from "./run-evacuations.ts";
@@ -106,7 +107,7 @@ export function onAgentChecked(turn: Turn, { agentId, checkId, response, agent, 
   if (isManual) return followOperator(turn, evacuation, watch);
   if (response && isOver(drain, response, watch)) return endDrain(turn, evacuation);
   if (response) recordResponse(turn, agentId, watch, response);
-  const next = nextAction(turn, evacuation, drain, watch, response?.status === 200);
+  const next = nextAction(turn, evacuation, drain, watch, response?.status === 200 && response.type === "DEACTIVATE_AGENT");
   if (next === "end") return endDrain(turn, evacuation);
   // The same call is repeated only after the next check.
   const isDue = next && next.type !== response?.type && turn.nowMs >= (watch.rejection?.atMs ?? -Infinity) + rejectionBackoffMs;
@@ -120,9 +121,10 @@ function isRejection({ status }: Response): boolean {
 }
 
 /** Whether the response leaves nothing for Marathon to do. */
-function isOver({ lastStep }: Drain, response: Response, { agentState }: AgentWatch): boolean {
+function isOver({ lastStep, step }: Drain, response: Response, { agentState }: AgentWatch): boolean {
   const { type, status } = response;
-  if (type === "REACTIVATE_AGENT") return status === 200 || (isRejection(response) && agentState !== "draining");
+  if (type === "REACTIVATE_AGENT")
+    return step === "cancelling" && (status === 200 || (isRejection(response) && agentState !== "draining"));
   if (status === 200) return type === "MARK_AGENT_GONE" || (type === "DRAIN_AGENT" && lastStep === "drain");
   // The master accepts these calls for an unreachable agent, so this one is gone.
   return agentState === "absent" && (status === 400 || status === 404);
@@ -149,7 +151,7 @@ function followOperator(turn: Turn, evacuation: ActiveEvacuation, { agentState }
 
 /**
  * Stores the steps that the drain has reached, and returns the call that is due.
- * @param isAccepted whether the master has just accepted the call of the current step
+ * @param isAccepted whether the master has just accepted the deactivation
  */
 function nextAction(
   turn: Turn,
@@ -170,11 +172,21 @@ function nextAction(
     return nextAction(turn, next, next.drain, watch);
   };
   if (agentState === "active" && drain.step !== "deactivating") return "end";
+  // The master offers only active agents, so the drain goes back one step until the apps of a failed move have been launched.
+  const needsOffers = (current: ActiveEvacuation): boolean =>
+    (agentState === "active" || agentState === "deactivated") &&
+    missingSinceMs === Infinity &&
+    strandedApps(turn.state, current).length > 0;
   switch (drain.step) {
     case "deactivating":
+      if (needsOffers(evacuation)) {
+        applyOptions(turn, evacuation);
+        return agentState === "active" ? undefined : { type: "REACTIVATE_AGENT", reactivate_agent: { agent_id } };
+      }
       return isAccepted ? enter(evacuation, "evacuating") : { type: "DEACTIVATE_AGENT", deactivate_agent: { agent_id } };
     case "evacuating": {
       const current = applyOptions(turn, evacuation);
+      if (needsOffers(current)) return enter(current, "deactivating");
       return drain.lastStep !== "evacuate" && isEmpty(current) ? enter(current, "draining") : undefined;
     }
     case "draining":

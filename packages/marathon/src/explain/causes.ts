@@ -21,7 +21,7 @@ import { holdersOf } from "../services/watchers.ts";
 import { instancesOf } from "../state/coverage.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { unconfirmedSinceMs } from "../state/missing-agents.ts";
-import { dataCauses, operationCauses } from "./data-causes.ts";
+import { dataCauses, operationCauses, delayCauses, newerCopyCauses, oldCopyCauses } from "./data-causes.ts";
 import { hostDataCauses } from "./host-data.ts";
 import { volumePlacementCauses } from "./named-causes.ts";
 import { reportsBeforeKillFailure, reportsBeforeKillRunning } from "./uncoded-text.ts";
@@ -56,7 +56,7 @@ export function causesOf(state: MarathonState, app: App, nowMs: number): CauseDa
   const waiting = state.deployments.ofApp(app.id).flatMap((deployment) => waitsFor(state, app, deployment));
   const queued = queueCauses(state, waitingSpec(state, app), nowMs);
   const waitsForOffers = queued.some(isWaitingForOffers);
-  const operations = operationCauses(state, app);
+  const operations = [...operationCauses(state, app), ...newerCopyCauses(state, app), ...oldCopyCauses(state, app)];
   const data = dataCauses(state, app, waitsForOffers, nowMs);
   const hostData = waitsForOffers ? hostDataCauses(state, waitingSpec(state, app)) : [];
   const isHostAway = hostData.some(({ why }) => why !== "doesNotFit");
@@ -78,6 +78,7 @@ export function causesOf(state: MarathonState, app: App, nowMs: number): CauseDa
     ...outdated(state, app),
     ...evacuationCauses(state, app, waitsForOffers, nowMs),
     ...moveCauses(state, app, nowMs),
+    ...(operations.length > 0 ? [] : delayCauses(state, app)),
     ...sizeCauses(state, app),
   ];
 }

@@ -3,11 +3,14 @@ import { escalatesAtMs } from "../instances/periodic-checks.ts";
 import { volumeSupportMismatches } from "../matching/match-offer.ts";
 import { type Instance, isScheduled, isUnreachable } from "../model/instance.ts";
 import { isForeignAgent } from "../model/mismatch.ts";
+import { machineOf } from "../model/volume-operation.ts";
 import type { App } from "../runspec/app/app.ts";
 import { volumeNamesOf } from "../runspec/app/named-mounts.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
+import { newerCopyOf, supersedes, isMarkedOutdated } from "../state/newer-copies.ts";
 import { operationBlocking, operationBlockingAll, operationOfVolume } from "../state/volume-operation-state.ts";
 import { isVolumeLost } from "../state/volume-reports.ts";
+import { mountedVolumes } from "../volumes/mounted-volumes.ts";
 import { volumesAtLaunch } from "../volumes/reuse-retained.ts";
 import { startsEmptyAtMs } from "../volumes/settle-volumes.ts";
 
@@ -39,7 +42,7 @@ export function namedDataCauses(state: MarathonState, app: App): WaitsForData[] 
   const { volumes, instances, agents } = state;
   return volumeNamesOf(app).flatMap((name): WaitsForData[] => {
     const record = volumes.named.get(name);
-    if (!record || refillOf(state, record.volumes)) return [];
+    if (!record || refillOf(state, record.volumes) || newerCopyOf(state, name, record.volumes)) return [];
     const [{ agentId, host }, { uuid }] = [record.agent, record.volumes[0]];
     const { counted, scheduled, unreachable } = instances.tallyOf(app.id);
     const cause = { kind: "waitsForData", instances: counted, agentId, host, taskId: "", volume: name, target: name } as const;
@@ -63,6 +66,44 @@ export function operationCauses(
     return [{ kind: "waitsForVolumeOperation", operationId, operation, target, message }];
   }
   return [];
+}
+
+export function delayCauses(state: MarathonState, app: App): WithoutText<Extract<Cause, { kind: "volumeOperationDelayed" }>>[] {
+  if (state.volumeOperations.active.size === 0) return [];
+  const found = mountedVolumes(state, app)
+    .flatMap(({ volume }) => state.volumeOperations.find("volume", volume.uuid))
+    .find(({ step, message }) => step !== "waiting" && message !== undefined);
+  if (!found) return [];
+  const { id: operationId, kind: operation, target, message = "" } = found;
+  return [{ kind: "volumeOperationDelayed", operationId, operation, target, message }];
+}
+
+export function newerCopyCauses(state: MarathonState, app: App): WithoutText<Extract<Cause, { kind: "newerVolumeCopy" }>>[] {
+  const copies = [app.id, ...volumeNamesOf(app)]
+    .flatMap((owner) => state.volumes.retained.ofApp(owner))
+    .filter(({ doubt }) => doubt);
+  return copies.slice(0, maxAgents).map(({ agent, doubt, volumes }) => {
+    const older = mountedVolumes(state, app).find(({ volume }) => supersedes(volumes, [volume]));
+    const newer = volumes.find((one) => !older || supersedes([one], [older.volume]));
+    // A restore of the app copies all volumes of its only instance together.
+    const isWhole = volumes.length > 1 && state.instances.countOf(app.id) === 1;
+    const target = isWhole || !older ? app.id : older.volume.uuid.slice(0, 8);
+    return {
+      kind: "newerVolumeCopy",
+      host: machineOf(agent),
+      volumeId: newer?.uuid ?? "",
+      target,
+      needsChoice: doubt === "conflicting",
+    };
+  });
+}
+
+export function oldCopyCauses(state: MarathonState, app: App): WithoutText<Extract<Cause, { kind: "oldVolumeCopy" }>>[] {
+  const found = mountedVolumes(state, app).find(
+    ({ owner, volume }) =>
+      isMarkedOutdated(state, [volume]) && !newerCopyOf(state, owner.appId, [volume]) && !refillOf(state, [volume]),
+  );
+  return found ? [{ kind: "oldVolumeCopy", host: machineOf(found.owner.agent), volumeId: found.volume.uuid }] : [];
 }
 
 function awaitedOperation(state: MarathonState, app: App, instance: Instance): Operation {
@@ -104,6 +145,8 @@ function waitReasonOf(
   nowMs: number,
 ): WaitReason | undefined {
   if (!instance.reservation || instance.goal !== "Running" || awaitedOperation(state, app, instance)) return undefined;
+  if (newerCopyOf(state, app.id, instance.reservation.volumes)) return undefined;
+  if (isMarkedOutdated(state, instance.reservation.volumes)) return undefined;
   const loss = lossOf(state, app, instance, nowMs);
   if (loss) return loss;
   if (isUnreachable(instance)) {

@@ -22,6 +22,8 @@ const preferredKinds: Readonly<Partial<Record<AppState, readonly Kind[]>>> = {
     "notConnected",
     "waitsForSecrets",
     "waitsForVolumeOperation",
+    "newerVolumeCopy",
+    "oldVolumeCopy",
     "waitsForData",
     "offersDoNotFit",
     "waitsForHostData",

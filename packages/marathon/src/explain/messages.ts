@@ -25,7 +25,15 @@ import { fieldOf } from "./patch-for-all.ts";
 import { labelIssueText } from "./traffic-messages.ts";
 import { evacuationText } from "./evacuation-text.ts";
 import { hostDataWaitText } from "./host-data.ts";
-import { dataName, keptSizeText, lostDataRemedy, nearlyFullText, volumeProblemText } from "./volume-messages.ts";
+import {
+  dataName,
+  keptSizeText,
+  lostDataRemedy,
+  nearlyFullText,
+  volumeProblemText,
+  newerCopyText,
+  oldCopyText,
+} from "./volume-messages.ts";
 
 type CauseOf<K extends Cause["kind"]> = WithoutText<Extract<Cause, { kind: K }>>;
 type ChangeOf<K extends FitChange["kind"]> = WithoutText<Extract<FitChange, { kind: K }>>;
@@ -92,6 +100,12 @@ function causeText(cause: WithoutText<Cause>, nowMs: number): string {
       return dataText(cause);
     case "waitsForVolumeOperation":
       return `waiting for the ${cause.operation} of ${cause.target} to finish (operation ${cause.operationId})${detail(cause.message)}`;
+    case "volumeOperationDelayed":
+      return `the ${cause.operation} of ${cause.target} is delayed (operation ${cause.operationId})${detail(cause.message)}`;
+    case "oldVolumeCopy":
+      return oldCopyText(cause);
+    case "newerVolumeCopy":
+      return newerCopyText(cause);
     case "volumeNearlyFull":
       return nearlyFullText(cause);
     case "volumeKeepsSize":

@@ -42,3 +42,16 @@ export function keptSizeText({ volume, host, sizeMiB, requestedMiB }: CauseOf<"v
   const when = volume.startsWith("/") ? "no job or operation uses it" : "its tasks restart";
   return `the volume "${volume}" on ${host} has ${has}, but the definition requests ${wanted}. It is resized when ${when}, if ${condition} then`;
 }
+
+export function newerCopyText({ host, volumeId, target, needsChoice }: CauseOf<"newerVolumeCopy">): string {
+  const id = volumeId.slice(0, 8);
+  const found = `${host} has the volume ${id}, from a move, restore or import that Marathon's restored state does not know`;
+  return needsChoice
+    ? `${found}. No task starts until you choose the data: use that copy with "mesolite volumes restore ${target} --from ${id}", or discard it with "mesolite volumes delete ${id}"`
+    : `${found}. Tasks start when that machine has reported whether the copy is complete, and no earlier task uses it`;
+}
+
+export function oldCopyText({ host, volumeId }: CauseOf<"oldVolumeCopy">): string {
+  const id = volumeId.slice(0, 8);
+  return `the volume ${id} on ${host} is an old copy, and tasks start when the machine with the newer one returns. If that machine is lost, run "mesolite volumes restore ${id}" for the latest backup, or add "--from ${id}" to continue with the old data`;
+}

@@ -2,6 +2,7 @@ import type { MarathonConfig } from "../config.ts";
 import { hasLiveTask, type Instance } from "../model/instance.ts";
 import { isBeingKilled } from "../state/kill-state.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
+import { isBeingRefilled } from "../state/volume-operation-state.ts";
 import { log, setTimer, type Turn } from "../turn.ts";
 import { requestKill } from "./kill-service.ts";
 import { expungeInstance, putInstance, retire } from "./update-instance.ts";
@@ -76,9 +77,10 @@ export function checkUnreachable(turn: Turn): void {
  * without the data. The old volumes are kept for a later instance. Returns Infinity if the app waits indefinitely, as most
  * resident apps do.
  */
-export function escalatesAtMs({ root }: Pick<MarathonState, "root">, { appId, goal, reservation, task }: Instance): number {
-  const residency = root.apps.get(appId)?.residency;
-  const isAwaited = residency?.taskLostBehavior !== "RELAUNCH_AFTER_TIMEOUT";
+export function escalatesAtMs(state: Pick<MarathonState, "root" | "volumeOperations">, instance: Instance): number {
+  const { appId, goal, reservation, task } = instance;
+  const residency = state.root.apps.get(appId)?.residency;
+  const isAwaited = residency?.taskLostBehavior !== "RELAUNCH_AFTER_TIMEOUT" || isBeingRefilled(state, instance);
   if (isAwaited || !reservation || goal !== "Running" || task?.unreachableSinceMs === undefined) return Number.POSITIVE_INFINITY;
   return task.unreachableSinceMs + residency.relaunchEscalationTimeoutSeconds * 1000;
 }

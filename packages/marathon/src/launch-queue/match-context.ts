@@ -5,6 +5,7 @@ import { volumeObstacle } from "../matching/volume-obstacle.ts";
 import { isForeignAgent, type Mismatch } from "../model/mismatch.ts";
 import type { App } from "../runspec/app/app.ts";
 import { hasNamedVolumes, volumeNamesOf } from "../runspec/app/named-mounts.ts";
+import { mayBeOutdated } from "../state/newer-copies.ts";
 import { type OfferStats, recordUnused } from "../state/offer-stats.ts";
 import type { Turn } from "../turn.ts";
 import { offeredVolume } from "../volumes/named-launch.ts";
@@ -29,6 +30,10 @@ function volumesToCreate(turn: Turn, round: MatchRound, spec: App, use: OfferUse
   const records = volumeNamesOf(spec).flatMap((name) => state.volumes.named.get(name) ?? []);
   if (!records.every((record) => offeredVolume(use, record))) {
     pollWithin(turn, minPollIntervalMs); // The poll shows whether the agent still has the volume.
+    return undefined;
+  }
+  if (records.some(({ appId, volumes }) => mayBeOutdated(state, appId, volumes))) {
+    if (!state.volumes.hasPolled) state.revive.due.add(spec.role);
     return undefined;
   }
   if (created.length === 0) return created;

@@ -8,7 +8,9 @@ import type { Mismatch } from "../model/mismatch.ts";
 import type { App } from "../runspec/app/app.ts";
 import { isResident } from "../runspec/app/resident.ts";
 import { queueEntry } from "../scaling/launch-backoff.ts";
+import { activeEvacuations } from "../state/evacuation-state.ts";
 import { addKnownAgent } from "../state/known-agents.ts";
+import { mayBeOutdated } from "../state/newer-copies.ts";
 import { recordUsed } from "../state/offer-stats.ts";
 import { specOf } from "../state/spec-of.ts";
 import { recordOffer } from "../state/spread-state.ts";
@@ -17,6 +19,7 @@ import { setTimer, type Turn } from "../turn.ts";
 import { launchedFrom } from "../versions/canaries.ts";
 import { reclaimVolumes } from "../volumes/reclaim-volumes.ts";
 import { resizeNamedVolumes } from "../volumes/resize-named.ts";
+import { strandedApps } from "../volumes/stranded-apps.ts";
 import { discoverInOffer } from "../volumes/unowned-reservations.ts";
 import { type LaunchCandidate, candidatesWithVolumes } from "../volumes/reserved-launch.ts";
 import { coverAgent } from "./cover-agent.ts";
@@ -24,7 +27,7 @@ import { endExpiredHolds, shareOf } from "./default-spread.ts";
 import { launchGangs } from "./launch-gangs.ts";
 import { launchReplacements } from "./launch-replacements.ts";
 import { launchSpread } from "./launch-spread.ts";
-import { launchableApps, launchSpecs } from "./launchable-apps.ts";
+import { launchableApps, launchSpecs, isUnblocked } from "./launchable-apps.ts";
 import { matchContextOf, recordMismatch } from "./match-context.ts";
 import { isForOtherRole, skipIfTooSmall } from "./skip-small-offers.ts";
 import {
@@ -68,7 +71,7 @@ export function addOffers(turn: Turn, offers: readonly Offer[]): void {
     discoverInOffer(turn, offer);
     if (!state.agents.byId.has(offer.agent_id.value)) addKnownAgent(state.agents, agentOfOffer(offer));
     recordOffer(state.spread, offer, offer.allocation_info?.role ?? state.config.mesosRole);
-    if (reclaimVolumes(turn, offer) || resizeNamedVolumes(turn, offer)) continue;
+    if (reclaimVolumes(turn, offer) || resizeNamedVolumes(turn, offer) || restartStranded(turn, offer)) continue;
     if (state.evacuations.has(offer.agent_id.value)) evacuated.push(offer);
     else if (state.offers.size < maxQueuedOffers) {
       state.offers.set(offer.id.value, offer);
@@ -92,18 +95,7 @@ export function processOffers(turn: Turn): void {
   // Offers that were kept must also be matched against the apps that have started to wait since then.
   if (spread.reviveRequests !== revive.requests) spread.skipped.clear();
   spread.reviveRequests = revive.requests;
-  const round: MatchRound = {
-    candidates: launchableApps(turn),
-    scheduled: new Map(),
-    placed: new Map(),
-    covered: new Map(),
-    agents: new Map(),
-    uses: new Map(),
-    volumes: new VolumePlacement(turn.state),
-    declined: [],
-    resent: [],
-    attempts: 0,
-  };
+  const round = newRound(turn, launchableApps(turn));
   if (coverage.size > 0) {
     for (const offer of offers.values()) {
       if (round.attempts > maxAttemptsPerStep) break;
@@ -139,6 +131,51 @@ export function processOffers(turn: Turn): void {
   );
   decline(turn, round.resent, undefined);
   if (round.resent.length > 0) turn.state.revive.ranOutOfTokens = true;
+}
+
+function newRound(turn: Turn, candidates: string[]): MatchRound {
+  return {
+    candidates,
+    scheduled: new Map(),
+    placed: new Map(),
+    covered: new Map(),
+    agents: new Map(),
+    uses: new Map(),
+    volumes: new VolumePlacement(turn.state),
+    declined: [],
+    resent: [],
+    attempts: 0,
+  };
+}
+
+/**
+ * Makes the only launches that an evacuated agent gets.
+ * @returns whether the offer was answered
+ */
+function restartStranded(turn: Turn, offer: Offer): boolean {
+  const { state } = turn;
+  const evacuation = state.evacuations.get(offer.agent_id.value);
+  const apps = evacuation ? strandedApps(state, evacuation).flatMap((id) => state.root.apps.get(id) ?? []) : [];
+  if (!evacuation || apps.length === 0) return false;
+  const round = newRound(turn, []);
+  const use = useOf(turn, round, offer);
+  for (const spec of apps.flatMap((app) => launchSpecs(turn, app)).filter((one) => isUnblocked(turn, one))) {
+    const starts = isResident(spec)
+      ? residentsOf(turn, spec, use)
+      : scheduledOf(turn, round, spec).map((instance) => ({ instance, pool: use.pool }));
+    for (const start of starts) {
+      if (!canLaunchMore(turn, use)) break;
+      const others = placedOf(turn, round, spec).filter(({ id }) => id !== start.instance.id);
+      const result = matchOffer(spec, offer, start.pool, others, matchContextOf(turn, round));
+      if (!result.ok) break;
+      launch(turn, round, spec, use, start, result.match);
+    }
+  }
+  if (isUsed(use)) {
+    respond(turn, round, use);
+    for (const [agentId, updated] of activeEvacuations([evacuation], state.instances)) state.evacuations.set(agentId, updated);
+  } else decline(turn, [offer], undefined);
+  return true;
 }
 
 function finishMatching(turn: Turn): void {
@@ -312,11 +349,7 @@ function* launchCandidates(
   skippedBy: Set<string>,
 ): Generator<LaunchCandidate> {
   const { offer, pool } = use;
-  if (isResident(app)) {
-    const isOwn = launchedFrom(turn.state, app);
-    const candidates = candidatesWithVolumes(turn.state, app, offer, pool);
-    yield* candidates.filter(({ instance }) => isOwn(instance) && !operationBlocking(turn.state, instance));
-  }
+  if (isResident(app)) yield* residentsOf(turn, app, use);
   if (app.spread?.length || !canLaunchMore(turn, use)) return;
   const scheduled = scheduledOf(turn, round, app);
   // A large app stays a candidate for a while after its last launch. `countsByAgent` would then recount it in every batch.
@@ -332,4 +365,14 @@ function* launchCandidates(
     yield { instance, pool };
     scheduled.shift(); // The caller resumes the generator only after launching this instance.
   }
+}
+
+/** Returns the instances that may be launched on their volumes in the offer. */
+function residentsOf({ state }: Turn, app: App, { offer, pool }: OfferUse): readonly LaunchCandidate[] {
+  const isOwn = launchedFrom(state, app);
+  if (!state.volumes.hasPolled) state.revive.due.add(app.role);
+  return candidatesWithVolumes(state, app, offer, pool).filter(
+    ({ instance }) =>
+      isOwn(instance) && !operationBlocking(state, instance) && !mayBeOutdated(state, app.id, instance.reservation?.volumes),
+  );
 }

@@ -16,6 +16,7 @@ import { isResident } from "../runspec/app/resident.ts";
 import { segmentsOf } from "../runspec/path-id.ts";
 import { podOf } from "../runspec/pod/pod.ts";
 import { replacementIdOf } from "../state/move-state.ts";
+import { newerCopyOf } from "../state/newer-copies.ts";
 import { operationBlocking } from "../state/volume-operation-state.ts";
 import type { Turn } from "../turn.ts";
 import { launchedFrom } from "../versions/canaries.ts";
@@ -149,6 +150,7 @@ export function scheduledOf({ state }: Turn, round: MatchRound, app: App): Insta
   if (known) return known;
   const scheduled = state.instances.unboundOf(app.id);
   if (scheduled[0] && operationBlocking(state, scheduled[0])) return [];
+  if (isResident(app) && newerCopyOf(state, app.id, undefined)) return [];
   const limit = launchableCount(state, state.root.apps.get(app.id) ?? app, scheduled.length);
   const [isOwn, replacementId] = [launchedFrom(state, app), replacementIdOf(state.moves, app.id)];
   // Most apps have no replacement. Testing that first avoids reading the ID of each instance.

@@ -18,6 +18,8 @@ export interface ReservedVolume {
   readonly name?: string | undefined;
   /** The UUID of the first volume, if this one has replaced it in a move or a restore. */
   readonly originId?: string | undefined;
+  /** When an operation created the volume. It is always later than that of the volume that it replaces. */
+  readonly copiedAtMs?: number | undefined;
   /** Absent in records of older releases and of Apache Marathon. */
   readonly sizeMiB?: number | undefined;
   /**
@@ -29,6 +31,11 @@ export interface ReservedVolume {
 
 export function confirmedVolumes(volumes: readonly ReservedVolume[]): readonly ReservedVolume[] {
   return volumes.filter(({ isPending }) => !isPending);
+}
+
+/** Returns 0 if no operation has created any of the volumes. */
+export function copyTimeOf(volumes: readonly ReservedVolume[] = []): number {
+  return Math.max(0, ...volumes.map(({ copiedAtMs = 0 }) => copiedAtMs));
 }
 
 export function hasVolume(volumes: readonly ReservedVolume[], volume: ReservedVolume | undefined): boolean {
@@ -43,10 +50,16 @@ export function volumesExcept(
 }
 
 /** The inverse of {@link persistenceIdOf}. Returns undefined for a resource that is not a volume of Marathon. */
-export function volumeOf({ disk, scalar, shared }: Resource): ReservedVolume | undefined {
+export function volumeOf({ disk, scalar, shared, reservations }: Resource): ReservedVolume | undefined {
   const [, containerPath, uuid] = /^[^#]+#(.+)#([^#]+)$/s.exec(disk?.persistence?.id ?? "") ?? [];
   if (containerPath === undefined || uuid === undefined) return undefined;
-  return { containerPath, uuid, sizeMiB: scalar?.value, ...(shared && { name: containerPath.replaceAll("@", "/") }) };
+  const [originId, time] =
+    reservations
+      ?.at(-1)
+      ?.labels?.labels?.find(({ key }) => key === copyLabel)
+      ?.value?.split("@") ?? [];
+  const lineage = Number(time) > 0 ? { originId, copiedAtMs: Number(time) } : undefined;
+  return { containerPath, uuid, sizeMiB: scalar?.value, ...lineage, ...(shared && { name: containerPath.replaceAll("@", "/") }) };
 }
 
 /** Returns the name of the volume's directory on the agent: "/db/pg", "data" -> "db_pg#data#<uuid>". */
@@ -66,12 +79,16 @@ const instanceLabel = "marathon_task_id";
  */
 const numberLabel = "mesolite_instance_number";
 
-export function reservationLabels({ frameworkId, instanceId, number }: Holder): Labels {
+/** `ORIGIN@TIME` on the disk of a volume that an operation has created. It orders the copies of a volume if the store is lost. */
+const copyLabel = "mesolite_copy_of";
+
+export function reservationLabels({ frameworkId, instanceId, number }: Holder, volume?: ReservedVolume): Labels {
   return {
     labels: [
       { key: frameworkLabel, value: frameworkId },
       { key: instanceLabel, value: instanceId },
       ...(number === undefined ? [] : [{ key: numberLabel, value: String(number) }]),
+      ...(volume?.copiedAtMs ? [{ key: copyLabel, value: `${volume.originId ?? volume.uuid}@${volume.copiedAtMs}` }] : []),
     ],
   };
 }

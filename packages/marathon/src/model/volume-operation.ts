@@ -63,6 +63,8 @@ export interface VolumeOperationRecord extends Pick<
   /** The agent of the new volumes. Without it, Marathon chooses one. */
   readonly to?: AgentInfo | undefined;
   readonly waitsForCapacity?: boolean | undefined;
+  /** Set when the operation waits for job runs. Further runs then wait for the operation. */
+  readonly holdsRuns?: true | undefined;
   /** The ID in the labels of the resources that are held for the users of named volumes. */
   readonly holdId?: string | undefined;
   /** What one instance of each user needed when the new agent was chosen. */

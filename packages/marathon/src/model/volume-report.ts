@@ -9,6 +9,11 @@ export interface VolumeReport {
   readonly disk?: string | undefined;
   /** Absent until the first measurement has finished. */
   readonly usedMiB?: number | undefined;
+  /**
+   * `partial`: a transfer has not finished filling it. `unused`: no task has left data in it. `mounted`: a container has it.
+   * `outdated`: Marathon has marked it as an old copy.
+   */
+  readonly content?: "partial" | "unused" | "mounted" | "outdated" | undefined;
   /** The volume's directory does not exist. */
   readonly isMissing?: boolean | undefined;
 }

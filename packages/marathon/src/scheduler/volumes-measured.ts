@@ -1,5 +1,6 @@
 import { resetDelay } from "../launch-queue/delay-launches.ts";
 import type { AgentInfo } from "../model/instance.ts";
+import { persistenceIdOf } from "../model/reservation.ts";
 import type { VolumesMeasuredEvent } from "../model/volume-report.ts";
 import { volumeNamesOf } from "../runspec/app/named-mounts.ts";
 import { isWithin } from "../runspec/path-id.ts";
@@ -14,6 +15,7 @@ export function onVolumesMeasured(turn: Turn, { agentId, volumes }: VolumesMeasu
   const found = volumes === "gone" ? [] : volumes.filter(({ uuid, isMissing }) => !isMissing && reports.get(uuid)?.isMissing);
   const isFound = ({ uuid }: { readonly uuid: string }): boolean => found.some((one) => one.uuid === uuid);
   reports.set(agentId, volumes);
+  for (const { appId, doubt } of state.volumes.retained.values()) if (doubt) turn.touchedApps.add(appId);
   if (found.length === 0 && volumes !== "gone" && !volumes.some(({ isMissing }) => isMissing)) return;
   for (const { appId, reservation } of state.instances.onAgent(agentId)) {
     if (reservation) turn.touchedApps.add(appId);
@@ -41,4 +43,15 @@ export function agentsWithVolumes({ root, instances, volumes, agents }: Marathon
   for (const name of volumeNamesOf(root.apps.get(scope) ?? { id: scope })) add(volumes.named.get(name)?.agent);
   if (absentHosts.size > 0) for (const [id, { agent }] of agents.byId) if (absentHosts.has(agent.host)) ids.add(id);
   return ids;
+}
+
+/** Returns the persistence IDs of the old copies on an agent that it does not know to be outdated. */
+export function unmarkedOldCopies({ volumes: { retained, reports } }: MarathonState, agentId: string): readonly string[] {
+  return [...retained.values()].flatMap(({ appId, reason, volumes }) =>
+    (reason === "moved" || reason === "replaced" ? volumes : []).flatMap((volume) => {
+      const report = reports.get(volume.uuid);
+      const isUnmarked = report?.agentId === agentId && report.content !== "outdated" && report.content !== "partial";
+      return isUnmarked ? persistenceIdOf(appId, volume) : [];
+    }),
+  );
 }

@@ -46,7 +46,7 @@ export interface AgentWatch {
 }
 
 export interface ActiveEvacuation extends EvacuationRecord {
-  /** The instances that were on the agent at the start, by app ID. No instance is launched there afterwards. */
+  /** The instances that were on the agent at the start, by app ID. Only `strandedApps` are launched there afterwards. */
   readonly instanceIds: ReadonlyMap<string, readonly string[]>;
   readonly watch?: AgentWatch | undefined;
 }

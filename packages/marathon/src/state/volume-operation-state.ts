@@ -1,9 +1,11 @@
 import type { TransferStatus } from "@mesolite/base";
-import type { Instance } from "../model/instance.ts";
+import { type Instance, hasLiveTask } from "../model/instance.ts";
 import type { Mismatch } from "../model/mismatch.ts";
 import { isReplacing, partialCopiesOf, type VolumeOperationRecord } from "../model/volume-operation.ts";
 import type { App } from "../runspec/app/app.ts";
 import { volumeNamesOf } from "../runspec/app/named-mounts.ts";
+import { isRunSpecId } from "../runspec/job/run-spec.ts";
+import type { InstanceIndex } from "./instance-index.ts";
 
 export class VolumeOperations {
   /** By ID, oldest first. */
@@ -53,9 +55,9 @@ export class VolumeOperations {
  * `volume`: reads or replaces the volume. `user`: has begun, and will restart the app. `agent`: runs a transfer there. `holder`: owns
  * the reservation with this label. `instance`, `name`, `unplaced`: prevents launches of the instance, of the users of the named
  * volume, or of the app's instances without volumes. `paused`: may pause the users of the instance's or the named volume's data.
- * `starting`: is starting its users on the agent.
+ * `starting`: is starting its users on the agent. `runs`: prevents new job runs on the named volume.
  */
-type Relation = "volume" | "user" | "agent" | "holder" | "instance" | "name" | "unplaced" | "paused" | "starting";
+type Relation = "volume" | "user" | "agent" | "holder" | "instance" | "name" | "unplaced" | "paused" | "starting" | "runs";
 
 function* keysOf(record: VolumeOperationRecord): Generator<`${Relation} ${string}`> {
   const { step, sets, order, holdId } = record;
@@ -71,6 +73,7 @@ function* keysOf(record: VolumeOperationRecord): Generator<`${Relation} ${string
   for (const { owner, isNamed, current } of sets) {
     if (!current) yield isNamed ? `name ${owner}` : `unplaced ${owner}`;
     else if (step === "stopping" || step === "finishing") yield isNamed ? `name ${owner}` : `instance ${current.instanceId}`;
+    else if (record.holdsRuns && isNamed) yield `runs ${owner}`;
     else if (order && !isReplacing(record)) yield `paused ${isNamed ? owner : current.instanceId}`;
   }
 }
@@ -90,9 +93,16 @@ export function operationOfVolume({ volumeOperations }: OperationView, uuid: str
 }
 
 /** Returns the operation that must switch a named volume before any task of the definition may be launched. */
-export function operationBlockingAll({ volumeOperations }: OperationView, spec: App): VolumeOperationRecord | undefined {
+export function operationBlockingAll(
+  { volumeOperations, instances }: OperationView & { readonly instances: InstanceIndex },
+  spec: App,
+): VolumeOperationRecord | undefined {
   if (volumeOperations.active.size === 0) return undefined;
-  return [...volumeNamesOf(spec)].flatMap((name) => volumeOperations.find("name", name))[0];
+  const first = (relation: Relation): VolumeOperationRecord | undefined =>
+    volumeNamesOf(spec).flatMap((name) => volumeOperations.find(relation, name))[0];
+  const holding = isRunSpecId(spec.id) ? first("runs") : undefined;
+  // The running tasks of a run may be unable to finish without its other tasks.
+  return holding && !instances.ofApp(spec.id).some(hasLiveTask) ? holding : first("name");
 }
 
 /** Whether a backup or an export may have paused the instance, so that it cannot respond to health checks. */
@@ -104,4 +114,10 @@ export function mayBePaused({ volumeOperations }: OperationView, spec: App, inst
 export function operationBlocking({ volumeOperations }: OperationView, instance: Instance): VolumeOperationRecord | undefined {
   const { id, appId, reservation } = instance;
   return (reservation ? volumeOperations.find("instance", id) : volumeOperations.find("unplaced", appId))[0];
+}
+
+/** Whether a restore or an import is about to give the instance other data, so that it must not be replaced with an empty one. */
+export function isBeingRefilled({ volumeOperations }: OperationView, { reservation }: Instance): boolean {
+  const operations = reservation?.volumes.flatMap(({ uuid }) => volumeOperations.find("volume", uuid)) ?? [];
+  return operations.some(({ kind }) => kind === "restore" || kind === "import");
 }

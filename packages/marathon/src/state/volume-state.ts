@@ -18,8 +18,17 @@ export interface InstanceVolumes {
  * Why volumes have no owner. `appRemoved`: a group update or a rollback removed their app. `restored`: the restored backup does not
  * contain their instance. `imported`: the import could not take over their instance. `discovered`: an agent has them, and the store has
  * no record of them. `dropped`: the definition no longer has them. `moved`, `replaced`: an operation has switched to new volumes.
+ * `unfinished`: they are the incomplete copy of an operation that was lost with the store.
  */
-export type RetentionReason = "appRemoved" | "restored" | "imported" | "discovered" | "dropped" | "moved" | "replaced";
+export type RetentionReason =
+  | "appRemoved"
+  | "restored"
+  | "imported"
+  | "discovered"
+  | "dropped"
+  | "moved"
+  | "replaced"
+  | "unfinished";
 
 /** Volumes without an owner. They stay until a client deletes them, or until their app needs another instance. */
 export interface RetainedVolumes extends InstanceVolumes {
@@ -35,6 +44,16 @@ export interface RetainedVolumes extends InstanceVolumes {
   readonly stoppedAtMs: number;
   /** The CPU, memory and ports of the instance have been unreserved. */
   readonly isTrimmed?: boolean;
+  /**
+   * Set for the copy of an operation that the store does not know, until it is clear whether the copy is the current one.
+   * `unchecked`: it waits for its agent's report. `conflicting`: a user must choose between it and an older copy.
+   */
+  readonly doubt?: "unchecked" | "conflicting" | undefined;
+}
+
+/** Whether an operation has left the volumes behind. They are never reused. */
+export function isOldCopy({ reason }: RetainedVolumes): boolean {
+  return reason === "moved" || reason === "replaced" || reason === "unfinished";
 }
 
 /** A client's request to destroy volumes. Marathon destroys no volume without this record. */

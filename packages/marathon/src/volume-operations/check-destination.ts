@@ -9,7 +9,8 @@ import type { App } from "../runspec/app/app.ts";
 import { portablePathsLabel } from "../runspec/app/host-data.ts";
 import { hasNamedVolumes } from "../runspec/app/named-mounts.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
-import { isAgentDown, keyOf, usersOf } from "./volume-sets.ts";
+import { newerCopyOf, isMarkedOutdated } from "../state/newer-copies.ts";
+import { isAgentDown, keyOf, usersOf, liveUsersOf } from "./volume-sets.ts";
 
 export function homeOf({ sets }: VolumeOperationRecord): AgentInfo | undefined {
   return sets.find(({ current }) => current)?.current?.agent;
@@ -42,6 +43,25 @@ export function hostDataProblem(state: MarathonState, record: VolumeOperationRec
     if (paths === "") continue;
     const remedy = `\`mesolite drain ${machineOf(home)} --move-volumes --leave-data\`, or give it the label ${portablePathsLabel}=${paths}`;
     return `${id} also writes to ${paths} on ${machineOf(home)}, which cannot move. To leave that data behind, run ${remedy}`;
+  }
+  return undefined;
+}
+
+/** An operation would make outdated data the latest copy or backup. A restore from a source that the user has named settles the doubt. */
+export function newerCopyProblem(state: MarathonState, { kind, request, sets }: VolumeOperationRecord): string | undefined {
+  for (const set of kind === "export" || request.from !== undefined ? [] : sets) {
+    const newer = newerCopyOf(state, set.owner, set.current?.volumes);
+    if (
+      !newer &&
+      (kind === "move" || kind === "backup") &&
+      isMarkedOutdated(state, set.current?.volumes) &&
+      usersOf(state, [set]).length > 0
+    )
+      return `${set.owner} has only an old copy of its data. The machine with the newer copy has not returned`;
+    if (!newer || (kind === "backup" && newer.doubt === "conflicting" && liveUsersOf(state, [set]).length > 0)) continue;
+    const user = usersOf(state, [set])[0]?.id;
+    const advice = user === undefined ? "`mesolite volumes` lists it" : `\`mesolite explain ${user}\` shows how to choose one`;
+    return `A newer copy of the data of ${set.owner} was found on ${machineOf(newer.agent)}. ${advice}`;
   }
   return undefined;
 }

@@ -33,7 +33,9 @@ export function endOperation(
   const outcome = `${step === "done" ? "is done" : step === "failed" ? "failed" : "was cancelled"}${message ? `: ${message}` : ""}`;
   log(turn, step === "failed" ? "warn" : "info", `The ${kind} of ${target} (volume operation ${id}) ${outcome}`);
   const wasStopped = record.step === "stopping" || record.step === "finishing";
-  if (wasStopped || sets.some(({ current }) => !current)) resumeUsers(turn, record);
+  if (wasStopped || record.holdsRuns || sets.some(({ current }) => !current)) resumeUsers(turn, record);
+  for (const { owner } of sets)
+    if (turn.state.volumes.retained.ofApp(owner).some(({ doubt }) => doubt)) turn.touchedApps.add(owner);
   for (const appId of record.stops.filter((one) => turn.state.root.apps.has(one))) {
     turn.touchedApps.add(appId);
     const detail = `it keeps its old volumes, because their ${kind} ${outcome}`;

@@ -10,7 +10,7 @@ import type { MarathonState } from "../state/marathon-state.ts";
 import { connectedVolumes } from "../state/volume-users.ts";
 import type { ReadContext } from "../turn.ts";
 import { repositoryProblem } from "../volume-backups/plan-backup.ts";
-import { destinationProblem, hostDataProblem } from "./check-destination.ts";
+import { destinationProblem, hostDataProblem, newerCopyProblem } from "./check-destination.ts";
 import {
   conflict,
   isUnsaved,
@@ -42,7 +42,7 @@ type Plan = Pick<VolumeOperationRecord, "sets" | "backup" | "to">;
 
 /** Returns the operations that a request describes, without IDs and without starting them. */
 export function planVolumeOperations(
-  { state, nowMs, isDryRun }: ReadContext,
+  { state, nowMs }: ReadContext,
   request: VolumeOperationRequest,
   { caller, isScheduled, waitsForCapacity, replaces }: OperationOptions = {},
 ): Result<readonly VolumeOperationRecord[], Refusal> {
@@ -57,11 +57,9 @@ export function planVolumeOperations(
   if (!target.ok) return target;
   const groups = groupsOf(context, target.value, denial);
   if (!groups.ok) return groups;
-  const agent = request.to === undefined ? undefined : findAgent(state, request.to);
-  // Only a real request waits for a fresh list of the agents.
-  if (request.to !== undefined && !agent && !isDryRun)
+  const to = request.to === undefined ? undefined : findAgent(state, request.to);
+  if (request.to !== undefined && !to)
     return err({ kind: "notFound", code: "agentNotFound", message: `No registered agent has the name or ID '${request.to}'` });
-  const to = agent ?? (request.to === undefined ? undefined : { agentId: "", host: request.to, attributes: [] });
   const records: VolumeOperationRecord[] = [];
   for (const group of groups.value) {
     if (replaces && !group.some(({ set }) => replaces.sets.map(keyOf).includes(keyOf(set)))) continue;
@@ -100,7 +98,10 @@ export function planVolumeOperations(
       sinceMs: nowMs,
     };
     const obstacle =
-      busyText(state, record) ?? hostDataProblem(state, record) ?? (agent && destinationProblem(state, record, agent));
+      busyText(state, record) ??
+      newerCopyProblem(state, record) ??
+      hostDataProblem(state, record) ??
+      (to && destinationProblem(state, record, to));
     if (obstacle !== undefined) return conflict(obstacle);
     records.push(record);
   }

@@ -13,6 +13,7 @@ import type { Refusal } from "../refusal.ts";
 import { reservedMiB } from "../runspec/app/resident.ts";
 import { msOfTimestamp, timestampOf } from "../runspec/timestamp.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
+import { isMarkedOutdated } from "../state/newer-copies.ts";
 import { isVolumeLost } from "../state/volume-reports.ts";
 import { chooseBackups } from "../volume-backups/choose-backup.ts";
 import { limitMiB } from "../volumes/volume-sizes.ts";
@@ -72,6 +73,7 @@ export function originalOf(state: MarathonState, request: VolumeOperationRequest
   const selection = found.ok && found.value.isVolumeId ? found.value.selections[0] : undefined;
   if (!selection?.parts[0]) return undefined;
   const { set } = selection;
+  if (isMarkedOutdated(state, set.current?.volumes)) return selection;
   const isUsed = set.isNamed ? liveUsersOf(state, [set]).length > 0 : instanceOf(state, set)?.goal === "Running";
   return isUsed && !isDropped(state, set, selection.parts[0]) ? undefined : selection;
 }
@@ -95,7 +97,8 @@ export function planSources(
       const from = selected.length === 1 ? original.parts[0] : original.set.parts.find(isSame);
       const copy = from && copyOf(state, { set: original.set, part: from });
       if (copy?.ok === false) return copy;
-      if (from?.uuid !== undefined && from.uuid === part.uuid) return conflict("A volume cannot be restored from itself");
+      if (from?.uuid !== undefined && from.uuid === part.uuid && !isMarkedOutdated(state, original.set.current?.volumes))
+        return conflict("A volume cannot be restored from itself");
       if (copy) data.set(part, copy.value);
     }
     if (data.size === 0) return conflict(`${request.target} has several volumes. Name the one to fill by its ID`);
@@ -172,6 +175,8 @@ function copyOf(state: MarathonState, member: Pick<Member, "set" | "part">): Res
     return conflict(`Cannot copy ${volumeText(member)}, because ${reason}. ${remedy}`);
   }
   const { uuid = "", sizeMiB } = part;
+  if (state.volumes.retained.get(set.current?.instanceId ?? "")?.reason === "unfinished")
+    return conflict(`Volume ${uuid} is an incomplete copy`);
   const source: DataSource = { kind: "copy", uuid, agentId: set.current?.agent.agentId ?? "", from: locationOf(set, part) };
   const isLimited = limitOf(state, set, part) < Infinity;
   return ok({ source, sizeMiB: isLimited ? sizeMiB : undefined, usedMiB: state.volumes.reports.get(uuid)?.usedMiB });

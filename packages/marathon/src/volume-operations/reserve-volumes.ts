@@ -12,10 +12,11 @@ import { requestCleanup } from "../instances/volume-records.ts";
 import { type Match, scalarNames, wantedAmount } from "../matching/match-offer.ts";
 import type { AgentReservations } from "../messages.ts";
 import type { Mismatch } from "../model/mismatch.ts";
-import { holderOf, type ReservedVolume, volumeOf, volumesExcept } from "../model/reservation.ts";
+import { holderOf, type ReservedVolume, volumeOf, volumesExcept, copyTimeOf } from "../model/reservation.ts";
 import { instanceIdOf } from "../model/task-id.ts";
 import { machineOf, partialCopiesOf, type VolumeOperationRecord, type VolumeSet } from "../model/volume-operation.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
+import { isOldCopy } from "../state/volume-state.ts";
 import type { Turn } from "../turn.ts";
 import { reserveFor } from "../volumes/reserve-operations.ts";
 import { pollWithin } from "../volumes/track-named.ts";
@@ -23,7 +24,7 @@ import { homeOf, unfitText } from "./check-destination.ts";
 import { discardCopies, endOperation, offerRequestId, stopRequestingOffers } from "./end-operation.ts";
 import { type Fit, fitOffer } from "./fit-offer.ts";
 import { enterStep, putMessage, putOperation } from "./put-operation.ts";
-import { isOldCopy, originOf, subjectOf, usersOf } from "./volume-sets.ts";
+import { originOf, subjectOf, usersOf } from "./volume-sets.ts";
 
 /** Long enough for several rounds of offers. */
 const searchTimeoutMs = 60_000;
@@ -168,11 +169,14 @@ function reserve(turn: Turn, record: VolumeOperationRecord, offer: Offer, fit: F
   const sets = record.sets.map((set): VolumeSet => {
     const { owner: appId, role } = set;
     const instanceId = instanceIdOf(appId, state.random.uuid());
+    const earlier = [set.current, ...state.volumes.retained.ofApp(appId)];
+    const copiedAtMs = earlier.reduce((atMs, copy) => Math.max(atMs, copyTimeOf(copy?.volumes) + 1), Math.ceil(nowMs));
     const volumes = set.parts.map((part, i) => ({
       containerPath: part.containerPath,
       uuid: state.random.uuid(),
       name: set.isNamed ? appId : set.current?.volumes[0]?.name,
       originId: originOf(set, part),
+      copiedAtMs,
       sizeMiB: fit.disks.get(set)?.[i]?.scalar?.value,
     }));
     hold(set, instanceId, volumes);

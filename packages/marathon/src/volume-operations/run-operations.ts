@@ -16,7 +16,7 @@ import { isKillRequested } from "../state/kill-state.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { setTimer, type Turn } from "../turn.ts";
 import { recordBackup } from "../volume-backups/plan-backup.ts";
-import { destinationProblem } from "./check-destination.ts";
+import { destinationProblem, newerCopyProblem } from "./check-destination.ts";
 import { endOperation } from "./end-operation.ts";
 import { nextTransfer, workerOf } from "./next-transfer.ts";
 import { enterStep, putMessage, putOperation } from "./put-operation.ts";
@@ -107,7 +107,7 @@ function changeOf(state: MarathonState, record: VolumeOperationRecord): string |
     if (isReplacing(record) && volumesExcept(now, planned).length > 0)
       return `${set.owner} got another volume meanwhile. Try again`;
   }
-  return undefined;
+  return newerCopyProblem(state, record);
 }
 
 /** @returns whether the step has completed all its transfers */
@@ -122,7 +122,8 @@ function runTransfers(turn: Turn, record: VolumeOperationRecord): boolean {
     return false;
   }
   const transfer = nextTransfer(state, record);
-  if (transfer) putOperation(turn, { ...record, message: undefined, order: { id: state.random.uuid(), agentId, transfer } });
+  const message = record.retryAtMs === undefined ? undefined : record.message;
+  if (transfer) putOperation(turn, { ...record, message, order: { id: state.random.uuid(), agentId, transfer } });
   return !transfer;
 }
 
@@ -130,9 +131,12 @@ export function onTransferReported(turn: Turn, { operationId, transferId, status
   const { state, nowMs } = turn;
   const record = state.volumeOperations.active.get(operationId);
   if (record?.order?.id !== transferId) return;
-  if (status.state === "running") return void state.volumeOperations.progress.set(operationId, status);
+  if (status.state === "running") {
+    if (status.doneBytes > 0) putMessage(turn, record, undefined);
+    return void state.volumeOperations.progress.set(operationId, status);
+  }
   const { transfer } = record.order;
-  const idle = { ...record, order: undefined };
+  const idle = { ...record, order: undefined, message: undefined };
   if (status.state === "failed") {
     const message = status.message ?? "The transfer failed";
     const delayMs = (record.step === "finishing" ? finalRetryDelaysMs : retryDelaysMs)[record.failures];
@@ -176,6 +180,7 @@ function prepareStop(turn: Turn, record: VolumeOperationRecord): void {
   const problem = switchProblem(state, record);
   if (problem !== undefined) return endOperation(turn, record, "failed", problem);
   const run = liveUsersOf(state, record.sets).find((one) => isRunSpecId(one.appId) && !isLost(state, one));
+  if (run && !record.holdsRuns) return void putOperation(turn, { ...record, holdsRuns: true });
   if (run) return putMessage(turn, record, `Waiting for the job run ${run.appId} to finish`);
   enterStep(turn, { ...record, stops: usersOf(state, record.sets).map(({ id }) => id) }, "stopping");
 }

@@ -7,7 +7,8 @@ import { isResident, localVolumesOf } from "../runspec/app/resident.ts";
 import { jobPath, volumeNamesOfJob } from "../runspec/job/run-spec.ts";
 import { absoluteId, segmentsOf } from "../runspec/path-id.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
-import { instanceSet, isDropped, isOldCopy, namedSet, setsOfInstances } from "./volume-sets.ts";
+import { isOldCopy } from "../state/volume-state.ts";
+import { instanceSet, isDropped, namedSet, setsOfInstances } from "./volume-sets.ts";
 
 /** Some volumes of a set. */
 export interface Selection {

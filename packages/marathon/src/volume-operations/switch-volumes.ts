@@ -9,7 +9,7 @@ import type { AgentReservations } from "../messages.ts";
 import { hasLiveTask } from "../model/instance.ts";
 import { volumesExcept } from "../model/reservation.ts";
 import { machineOf, type VolumeOperationRecord, type VolumeSet } from "../model/volume-operation.ts";
-import type { RetainedVolumes } from "../state/volume-state.ts";
+import { type RetainedVolumes, isOldCopy } from "../state/volume-state.ts";
 import type { Turn } from "../turn.ts";
 import { instanceOfRetained } from "../volumes/reuse-retained.ts";
 import { pollWithin } from "../volumes/track-named.ts";
@@ -17,7 +17,7 @@ import { ownReservations } from "../volumes/unowned-reservations.ts";
 import { homeOf } from "./check-destination.ts";
 import { resumeUsers } from "./end-operation.ts";
 import { enterStep } from "./put-operation.ts";
-import { instanceOf, isDropped, isOldCopy, keyOf, liveUsersOf } from "./volume-sets.ts";
+import { instanceOf, isDropped, keyOf, liveUsersOf } from "./volume-sets.ts";
 
 /** Makes the new volumes the current ones, and retains the old ones. All of this is stored in one commit. */
 export function switchVolumes(turn: Turn, record: VolumeOperationRecord): void {
@@ -83,8 +83,8 @@ function replaceInstance(turn: Turn, set: VolumeSet, next: RetainedVolumes): voi
   const volumes = isOwned ? next.volumes.filter((_, i) => !isDropped(state, set, set.parts[i]!)) : [];
   const unowned = volumesExcept(next.volumes, volumes);
   if (unowned.length > 0) {
-    const { reason, stoppedAtMs, number = old?.number } = kept ?? next;
-    putRetained(turn, { ...next, reason, stoppedAtMs, number, volumes: unowned });
+    const { reason, stoppedAtMs, doubt, number = old?.number } = kept ?? next;
+    putRetained(turn, { ...next, reason, stoppedAtMs, doubt, number, volumes: unowned });
     turn.touchedApps.add(set.owner);
   }
   if (!old) return;

@@ -8,7 +8,7 @@ import type { App, PersistentVolume } from "../runspec/app/app.ts";
 import { namedMountsOf, sandboxPathOf, volumeNamesOf } from "../runspec/app/named-mounts.ts";
 import { isResident, localVolumesOf } from "../runspec/app/resident.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
-import { type RetainedVolumes, volumesOfInstance } from "../state/volume-state.ts";
+import { volumesOfInstance } from "../state/volume-state.ts";
 import { connectedVolumes, liveUsersOfVolume, usersOfVolume, type VolumeUser } from "../state/volume-users.ts";
 
 function setOf(state: MarathonState, copy: VolumeCopy, isNamed: boolean): VolumeSet | undefined {
@@ -113,10 +113,6 @@ export function isDropped(state: MarathonState, set: VolumeSet, part: VolumePart
 export function isBeingCreated(state: MarathonState, set: VolumeSet): boolean {
   const isPending = set.current?.volumes.some((one) => one.isPending && !state.volumes.reports.get(one.uuid)) ?? false;
   return instanceOf(state, set)?.reservation?.isConfirmed === false || isPending;
-}
-
-export function isOldCopy({ reason }: RetainedVolumes): boolean {
-  return reason === "moved" || reason === "replaced";
 }
 
 export function locationOf({ owner, role }: VolumeSet, { containerPath, uuid = "" }: VolumePart): VolumeLocation {

@@ -22,9 +22,8 @@ export function reserveFor(
   claim: Claim,
 ): { readonly operations: readonly Offer_Operation[]; readonly match: Match } {
   const reserved = (resource: Resource): Resource => reservedFor(resource, app.role, claim);
-  const [resources, executorResources, disks] = [match.resources, match.executorResources, match.disks].map((all) =>
-    all.map(reserved),
-  ) as [Resource[], Resource[], Resource[]];
+  const [resources, executorResources] = [match.resources.map(reserved), match.executorResources.map(reserved)];
+  const disks = match.disks.map((disk, i) => reservedFor(disk, app.role, claim, volumes[i]));
   const created = disks.flatMap((disk, i) => {
     const volume = volumes[i];
     return volume ? [asVolume(disk, app.id, volume, claim.principal)] : [];
@@ -120,9 +119,9 @@ export function newVolumes(
   return wanted.map(({ containerPath }, i) => ({ containerPath, uuid: uuid(), sizeMiB: disks[i]?.scalar?.value }));
 }
 
-function reservedFor(resource: Resource, role: string, claim: Claim): Resource {
+function reservedFor(resource: Resource, role: string, claim: Claim, volume?: ReservedVolume): Resource {
   const { principal } = claim;
-  const labels = reservationLabels(claim);
+  const labels = reservationLabels(claim, volume);
   return { ...resource, reservations: [...(resource.reservations ?? []), { type: "DYNAMIC", role, principal, labels }] };
 }
 

@@ -5,7 +5,7 @@ import type { ReservedVolume } from "../model/reservation.ts";
 import type { App } from "../runspec/app/app.ts";
 import { isResident, localVolumesOf } from "../runspec/app/resident.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
-import type { RetainedVolumes } from "../state/volume-state.ts";
+import { type RetainedVolumes, isOldCopy } from "../state/volume-state.ts";
 import type { Turn } from "../turn.ts";
 import { isVolumeLost } from "../state/volume-reports.ts";
 
@@ -15,8 +15,9 @@ type Owners = Pick<MarathonState, "volumes" | "instances">;
  * Returns the retained volumes that `app` can reuse. A volume is reusable if the app declares a volume with the same container
  * path. Size and type are ignored. The copy that a move or a restore has left behind is outdated, and is never reused.
  */
-export function usableBy(app: App, { role, reason, volumes }: RetainedVolumes): readonly ReservedVolume[] {
-  if (role !== app.role || reason === "moved" || reason === "replaced") return [];
+export function usableBy(app: App, kept: RetainedVolumes): readonly ReservedVolume[] {
+  const { role, doubt, volumes } = kept;
+  if (role !== app.role || doubt || isOldCopy(kept)) return [];
   const paths = localVolumesOf(app).map(({ containerPath }) => containerPath);
   // If two volumes have the same path, choose the later one in the list, because it was used more recently.
   return paths.flatMap((path) => volumes.findLast(({ containerPath, name }) => containerPath === path && !name) ?? []);

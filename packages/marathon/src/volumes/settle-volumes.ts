@@ -2,13 +2,16 @@ import { expungeInstance } from "../instances/update-instance.ts";
 import { hasLiveTask, type Instance, isScheduled, isSuspended } from "../model/instance.ts";
 import type { App } from "../runspec/app/app.ts";
 import { isResident } from "../runspec/app/resident.ts";
+import { isBeingRefilled } from "../state/volume-operation-state.ts";
 import { isVolumeLost } from "../state/volume-reports.ts";
 import { log, setTimer, type Turn } from "../turn.ts";
+import { resolveCopies } from "./resolve-copies.ts";
 import { preferRetained, volumesAtLaunch } from "./reuse-retained.ts";
 
 /** Removes the instances of an app that must not be launched as they are. Their volumes are retained. */
 export function settleVolumes(turn: Turn, appId: string): void {
   const app = turn.state.root.apps.get(appId);
+  resolveCopies(turn, appId);
   if (app && !isResident(app)) releaseLastVolumes(turn, app);
   if (app?.residency?.taskLostBehavior === "RELAUNCH_AFTER_TIMEOUT") replaceLost(turn, app);
   preferRetained(turn, appId);
@@ -42,6 +45,7 @@ export function startsEmptyAtMs(state: Turn["state"], app: App, instance: Instan
   const { residency } = app;
   if (residency?.taskLostBehavior !== "RELAUNCH_AFTER_TIMEOUT" || instance.goal !== "Running" || hasLiveTask(instance))
     return Infinity;
+  if (isBeingRefilled(state, instance)) return Infinity;
   const agentId = instance.agent?.agentId ?? "";
   if (!volumesAtLaunch(state, app, instance).some(({ uuid }) => isVolumeLost(state.volumes, agentId, uuid))) return Infinity;
   const isMarkedGone = instance.condition === "Gone" && state.volumes.reports.ofAgent(agentId) === "gone";

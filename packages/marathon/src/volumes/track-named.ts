@@ -135,7 +135,7 @@ export function adoptDiscovered(turn: Turn): void {
       volumes: [volume],
     } = kept;
     if (volume?.name === undefined || kept.reason !== "discovered" || state.volumes.named.has(name)) continue;
-    if (discoveredCopies(state, name).length > 1) continue;
+    if (kept.doubt || discoveredCopies(state, name).length > 1) continue;
     putRetained(turn, { ...kept, volumes: [] });
     putNamed(turn, {
       instanceId,

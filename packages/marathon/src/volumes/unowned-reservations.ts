@@ -8,7 +8,7 @@ import { agentOfOffer } from "../instances/provision.ts";
 import { putDeletion, putRetained, retain } from "../instances/volume-records.ts";
 import { reservedRole } from "../matching/offer-pool.ts";
 import type { AgentInfo } from "../model/instance.ts";
-import { hasVolume, type Holder, holderOf, volumeOf, volumesExcept } from "../model/reservation.ts";
+import { hasVolume, type Holder, holderOf, volumeOf, volumesExcept, copyTimeOf } from "../model/reservation.ts";
 import { appIdOfTask } from "../model/task-id.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import type { NamedVolumeRecord } from "../state/volume-state.ts";
@@ -88,7 +88,8 @@ export function discoverVolumes(turn: Turn, held: HeldResources, agent: AgentInf
   // The number of the last incarnation is unknown. Use the current time in seconds, so that the next task does not reuse an earlier
   // task ID. A coarser unit would not do, because a crashing app counts on from the number of an earlier discovery.
   const incarnation = Math.floor(turn.nowMs / 1_000);
-  retain(turn, { ...record, reason: "discovered", number, incarnation, stoppedAtMs: 0 });
+  const doubt = !owned && copyTimeOf(unowned) > 0 ? "unchecked" : undefined;
+  retain(turn, { ...record, reason: "discovered", doubt, number, incarnation, stoppedAtMs: 0 });
 }
 
 /** Returns the part of a reservation that Marathon must release. */

@@ -9,7 +9,7 @@ const activeConditions: ReadonlySet<string> = new Set(["Staging", "Starting", "R
  * after Marathon's own instances have left, and only after all volumes have moved, if that was requested.
  */
 export function checkDrainCall(state: MarathonState, agentId: string, checkId: number, { type, drain_agent }: master.Call): void {
-  const { drain, moveVolumes, watch, instanceIds } = state.evacuations.get(agentId) ?? {};
+  const { drain, moveVolumes, failedMoves, watch, instanceIds } = state.evacuations.get(agentId) ?? {};
   // Effects follow their batch of events, and a later event of the batch may have changed the request.
   if (watch?.pending?.id !== checkId || watch.pending.isStale) return;
   const fail = (problem: string): never => {
@@ -17,6 +17,7 @@ export function checkDrainCall(state: MarathonState, agentId: string, checkId: n
   };
   const marksGone = type === "MARK_AGENT_GONE" || drain_agent?.mark_gone === true;
   if (!drain) return fail("which has no drain");
+  if (type === "REACTIVATE_AGENT" && drain.step === "deactivating" && failedMoves) return; // It restarts the apps of those moves.
   if ((type === "REACTIVATE_AGENT") !== (drain.step === "cancelling")) fail(`while ${drain.step}`);
   if (!marksGone && type !== "DRAIN_AGENT") return;
   if (drain.lastStep !== (marksGone ? "markGone" : "drain")) fail(`whose last step is ${drain.lastStep}`);

@@ -29,9 +29,11 @@ export class SafeEvacuations {
       const { id, appId, agent, task, condition, reservation } = instance;
       const evacuation = evacuations.get(agent?.agentId ?? "");
       if (!evacuation) continue;
-      if (task && condition === "Provisioned" && !known.has(task.id))
-        throw new Violation("evacuation", `task ${task.id} was launched on the evacuated agent ${evacuation.agentId}`);
       const app = root.apps.get(appId);
+      const mayRestart =
+        evacuation.failedMoves && (reservation?.isConfirmed || app?.container?.volumes.some(({ named }) => named));
+      if (task && condition === "Provisioned" && !known.has(task.id) && !mayRestart)
+        throw new Violation("evacuation", `task ${task.id} was launched on the evacuated agent ${evacuation.agentId}`);
       if (!app || !isOwn || evacuation.force || reservation || app.onEveryAgent || deployments.hasApp(appId)) continue;
       // An instance cannot be replaced first if its data keeps it on the agent, or must have only one writer.
       const hasHostData = app.container?.volumes.some(({ hostPath }) => hostPath?.startsWith(hostDataRoot));

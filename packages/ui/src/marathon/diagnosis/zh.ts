@@ -217,6 +217,18 @@ export const cause = renderer<Cause, "kind">("kind", {
   waitsForData,
   waitsForVolumeOperation: ({ operation, target, message }) =>
     `正在等待 ${target} 的卷${{ move: "迁移", backup: "备份", restore: "恢复", export: "导出", import: "导入" }[operation]}完成${quoted("详情", message)}`,
+  volumeOperationDelayed: ({ target, message }) => `${target} 的卷操作正在等待或重试${quoted("详情", message)}`,
+  newerVolumeCopy: ({ host, volumeId, target, needsChoice }) => {
+    const id = volumeId.slice(0, 8);
+    const found = `节点 ${host} 上的卷 ${id} 来自一次迁移、恢复或导入，而 Marathon 恢复后的状态中没有该操作的记录`;
+    return needsChoice
+      ? `${found}。选定数据前不会启动任务：运行“mesolite volumes restore ${target} --from ${id}”使用该副本，或运行“mesolite volumes delete ${id}”将其丢弃`
+      : `${found}。该节点报告副本是否完整、且旧任务不再使用它之后，任务才会启动`;
+  },
+  oldVolumeCopy: ({ host, volumeId }) => {
+    const id = volumeId.slice(0, 8);
+    return `节点 ${host} 上的卷 ${id} 是旧副本，存有新副本的机器恢复后任务才会启动。如果该机器已损坏，请运行“mesolite volumes restore ${id}”恢复最新备份，或加上“--from ${id}”继续使用旧数据`;
+  },
   namedVolume: ({ name, why, host, other }) =>
     ({
       new: `卷 ${name} 尚未创建。它将创建在满足所有使用者的约束、并存有其其他卷的节点上`,

@@ -46,6 +46,7 @@ export const volumeMessages = catalogue({
       dropped: "An update removed this volume from the definition.",
       moved: "This is the old copy of a volume that was moved.",
       replaced: "This is the data from before a restore or an import.",
+      unfinished: "This is the incomplete copy of an interrupted operation.",
     } satisfies Record<RetentionReason, string>,
     // Deleting a volume
     delete: "Delete",
@@ -114,6 +115,7 @@ export const volumeMessages = catalogue({
       dropped: "一次更新从定义中移除了此卷。",
       moved: "这是已迁移的卷的旧副本。",
       replaced: "这是恢复或导入之前的数据。",
+      unfinished: "这是被中断的操作留下的不完整副本。",
     },
     delete: "删除",
     deleteVolume: "删除卷",
