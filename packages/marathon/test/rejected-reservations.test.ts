@@ -1,0 +1,21 @@
+import { expect, test } from "vitest";
+import { cluster } from "./cluster.ts";
+import { deploy, listed, mount, user } from "./named-app.ts";
+
+test.each([mount("media"), { containerPath: "data", persistent: { size: 10 } }])(
+  "an app does not wait for %j if only the master has created it",
+  (volume) => {
+    const c = cluster(1);
+    const reject = (): void =>
+      c.update([...c.tasks.keys()].at(-1)!, "TASK_DROPPED", { source: "SOURCE_AGENT", reason: "REASON_INVALID_OFFERS" });
+    c.outcome = () => [];
+    deploy(c, user("/shop/db", [volume]));
+    reject();
+    c.advance(12_000);
+    reject();
+    c.reservations.missed("agent-0", []);
+    c.outcome = () => ["TASK_RUNNING"];
+    c.advance(30_000);
+    expect([listed(c), c.running().length]).toMatchObject([[{ state: "in-use" }], 1]);
+  },
+);
