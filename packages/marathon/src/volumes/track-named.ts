@@ -12,7 +12,7 @@ import { definitionOf } from "../state/spec-of.ts";
 import type { NamedVolumeRecord, VolumeMounter } from "../state/volume-state.ts";
 import { discoveredCopies, liveUsersOfVolume, mountsOfInstance } from "../state/volume-users.ts";
 import { log, type Turn } from "../turn.ts";
-import { isAgentGone } from "./confirm.ts";
+import { isAgentGone, isRejectedByAgent } from "./confirm.ts";
 import { requestResize } from "./resize-named.ts";
 
 /** How often Marathon looks for the agent of a volume that has unreachable users. It may return under a new ID. */
@@ -39,6 +39,7 @@ export function trackMounts(turn: Turn, before: Instance | undefined, status: Ta
       // The offer was no longer valid, so nothing was created. After any other failure, the next poll shows what exists.
       if (
         status.reason === "REASON_INVALID_OFFERS" &&
+        !isRejectedByAgent(status) &&
         before?.task?.stagedAtMs === record.sinceMs &&
         liveUsersOfVolume(state, name).length === 0
       )

@@ -64,6 +64,8 @@ export function discoverInOffer(turn: Turn, offer: Offer): void {
 export function discoverVolumes(turn: Turn, held: HeldResources, agent: AgentInfo): void {
   const { instances, volumes } = turn.state;
   const { instanceId, frameworkId, role, number } = held;
+  // An instance that adopted a volume that was never created would wait for its data forever.
+  if (volumes.reports.isRejected(instanceId, turn.nowMs)) return;
   const seen = held.resources.flatMap((resource) => volumeOf(resource) ?? []);
   for (const { uuid } of seen) volumes.missing.delete(uuid);
   const named = namedRecordOf(turn.state, held);
