@@ -1,5 +1,7 @@
 // The backup repository with real restic and a real S3 server. The acceptance suite covers the agents' part.
-import { expect, onTestFinished, test } from "vitest";
+import { readdirSync } from "node:fs";
+import { hostname } from "node:os";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { must } from "../../packages/base/src/index.ts";
 import { RepositoryKeeper } from "../../packages/marathon-server/src/backup/repository-keeper.ts";
 import { currentVolumes } from "../../packages/marathon/src/volume-backups/current-volumes.ts";
@@ -16,6 +18,7 @@ import { marathonService } from "../../packages/marathon-server/src/service.ts";
 import { silentLog } from "../../packages/runtime/src/index.ts";
 import { listSnapshots, repositorySettings, runRestic } from "../../packages/service/src/index.ts";
 import { need } from "../support/needs.ts";
+import { start } from "../support/program.ts";
 import { startS3Server } from "../support/s3-server.ts";
 import { scratchDir } from "../support/scratch.ts";
 import { testCa } from "../support/test-certificates.ts";
@@ -91,6 +94,7 @@ test(
     expect(await ids()).toEqual(before);
     c.http("DELETE", `/v2/volume-operations/${operation.id}`);
     await keeper.check();
+    expect(c.marathon.state.backups.cleaner).toBe(hostname());
     expect(c.http("GET", "/v2/volume-backups").json).toMatchObject({
       backups: [{ id: before[0] }, { id: before[2] }],
       warnings: [],
@@ -102,3 +106,38 @@ test(
     expect(c.http("GET", "/v2/volume-backups").json.problem).toContain("must be shared by all machines");
   },
 );
+
+test("a new leader removes the lock of one that died during a prune, and no other", { ...long, tags: ["slow"] }, async (context) => {
+  need(context, "root", "restic");
+  const scratch = scratchDir("repository");
+  onTestFinished(scratch.remove);
+  const values: Record<string, string> = { repository: `${scratch.path}/repository`, passphrase: "p" };
+  const c = cluster(1, { backupRepository: values["repository"] });
+  const options = { repository: repositorySettings((name) => values[name]), dataDir: scratch.path, log: silentLog };
+  const succeed = (cleaner?: string): RepositoryKeeper => {
+    c.dispatch({ kind: "backupsChecked", cleaner });
+    c.restart();
+    return new RepositoryKeeper({ options, state: () => c.marathon.state, feed: (event) => c.dispatch(event) });
+  };
+  const { location } = await succeed().repository();
+  const locks = (): string[] => readdirSync(`${location}/locks`).filter((name) => name.length === 64);
+  // This command holds the exclusive lock while it waits for the FIFO.
+  const script = `hostname m1; mkfifo new; RESTIC_PASSWORD=p exec restic --no-cache -r ${location} key passwd --new-password-file new`;
+  const holder = start("/usr/bin/unshare", ["--uts", "sh", "-ec", script], { cwd: scratch.path });
+  onTestFinished(async () => void (await holder.stop("SIGKILL")));
+  await expect.poll(locks).toHaveLength(1);
+  await holder.stop("SIGKILL");
+
+  vi.useFakeTimers({ toFake: ["performance"] });
+  onTestFinished(() => void vi.useRealTimers());
+  const locksAfter = async (keeper: RepositoryKeeper, minutes: number): Promise<number> => {
+    vi.advanceTimersByTime(minutes * 60_000);
+    await keeper.check();
+    await keeper.check();
+    return locks().length;
+  };
+  const unrelated = succeed("m2");
+  expect([await locksAfter(unrelated, 0), await locksAfter(unrelated, 7)]).toEqual([1, 1]);
+  const keeper = succeed("m1");
+  expect([await locksAfter(keeper, 0), await locksAfter(keeper, 5), await locksAfter(keeper, 2)]).toEqual([1, 1, 0]);
+});
