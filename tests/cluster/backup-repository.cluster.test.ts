@@ -107,37 +107,41 @@ test(
   },
 );
 
-test("a new leader removes the lock of one that died during a prune, and no other", { ...long, tags: ["slow"] }, async (context) => {
-  need(context, "root", "restic");
-  const scratch = scratchDir("repository");
-  onTestFinished(scratch.remove);
-  const values: Record<string, string> = { repository: `${scratch.path}/repository`, passphrase: "p" };
-  const c = cluster(1, { backupRepository: values["repository"] });
-  const options = { repository: repositorySettings((name) => values[name]), dataDir: scratch.path, log: silentLog };
-  const succeed = (cleaner?: string): RepositoryKeeper => {
-    c.dispatch({ kind: "backupsChecked", cleaner });
-    c.restart();
-    return new RepositoryKeeper({ options, state: () => c.marathon.state, feed: (event) => c.dispatch(event) });
-  };
-  const { location } = await succeed().repository();
-  const locks = (): string[] => readdirSync(`${location}/locks`).filter((name) => name.length === 64);
-  // This command holds the exclusive lock while it waits for the FIFO.
-  const script = `hostname m1; mkfifo new; RESTIC_PASSWORD=p exec restic --no-cache -r ${location} key passwd --new-password-file new`;
-  const holder = start("/usr/bin/unshare", ["--uts", "sh", "-ec", script], { cwd: scratch.path });
-  onTestFinished(async () => void (await holder.stop("SIGKILL")));
-  await expect.poll(locks).toHaveLength(1);
-  await holder.stop("SIGKILL");
+test(
+  "a new leader removes the lock of one that died during a prune, and no other",
+  { ...long, tags: ["slow"] },
+  async (context) => {
+    need(context, "root", "restic");
+    const scratch = scratchDir("repository");
+    onTestFinished(scratch.remove);
+    const values: Record<string, string> = { repository: `${scratch.path}/repository`, passphrase: "p" };
+    const c = cluster(1, { backupRepository: values["repository"] });
+    const options = { repository: repositorySettings((name) => values[name]), dataDir: scratch.path, log: silentLog };
+    const succeed = (cleaner?: string): RepositoryKeeper => {
+      c.dispatch({ kind: "backupsChecked", cleaner });
+      c.restart();
+      return new RepositoryKeeper({ options, state: () => c.marathon.state, feed: (event) => c.dispatch(event) });
+    };
+    const { location } = await succeed().repository();
+    const locks = (): string[] => readdirSync(`${location}/locks`).filter((name) => name.length === 64);
+    // This command holds the exclusive lock while it waits for the FIFO.
+    const script = `hostname m1; mkfifo new; RESTIC_PASSWORD=p exec restic --no-cache -r ${location} key passwd --new-password-file new`;
+    const holder = start("/usr/bin/unshare", ["--uts", "sh", "-ec", script], { cwd: scratch.path });
+    onTestFinished(async () => void (await holder.stop("SIGKILL")));
+    await expect.poll(locks).toHaveLength(1);
+    await holder.stop("SIGKILL");
 
-  vi.useFakeTimers({ toFake: ["performance"] });
-  onTestFinished(() => void vi.useRealTimers());
-  const locksAfter = async (keeper: RepositoryKeeper, minutes: number): Promise<number> => {
-    vi.advanceTimersByTime(minutes * 60_000);
-    await keeper.check();
-    await keeper.check();
-    return locks().length;
-  };
-  const unrelated = succeed("m2");
-  expect([await locksAfter(unrelated, 0), await locksAfter(unrelated, 7)]).toEqual([1, 1]);
-  const keeper = succeed("m1");
-  expect([await locksAfter(keeper, 0), await locksAfter(keeper, 5), await locksAfter(keeper, 2)]).toEqual([1, 1, 0]);
-});
+    vi.useFakeTimers({ toFake: ["performance"] });
+    onTestFinished(() => void vi.useRealTimers());
+    const locksAfter = async (keeper: RepositoryKeeper, minutes: number): Promise<number> => {
+      vi.advanceTimersByTime(minutes * 60_000);
+      await keeper.check();
+      await keeper.check();
+      return locks().length;
+    };
+    const unrelated = succeed("m2");
+    expect([await locksAfter(unrelated, 0), await locksAfter(unrelated, 7)]).toEqual([1, 1]);
+    const keeper = succeed("m1");
+    expect([await locksAfter(keeper, 0), await locksAfter(keeper, 5), await locksAfter(keeper, 2)]).toEqual([1, 1, 0]);
+  },
+);

@@ -23,7 +23,7 @@ const passwords: Record<string, string> = {};
 const as = (user: string) => (words: string) => on.laptop.run(`MESOLITE_CONTEXT=${user} mesolite ${words}`);
 const [admin, ann, bob] = [as("admin"), as("ann"), as("bob")];
 const json = <T>(words: string): Promise<T> => on.laptop.json(`MESOLITE_CONTEXT=ann mesolite ${words} --json`);
-const poll = <T>(read: () => Promise<T>) => expect.poll(read, { interval: 500, timeout: 100_000 });
+const poll = <T>(read: () => Promise<T>) => expect.poll(read, { interval: 500, timeout: 60_000 });
 const inApp = (script: string, app = "/shop/db"): Promise<string> => ann(`exec ${app} -- sh -ec 'cd data; ${script}'`);
 const logIn = (user: string): Promise<string> =>
   eventually(`${user} logs in`, () =>
@@ -32,7 +32,8 @@ const logIn = (user: string): Promise<string> =>
 
 /** The app appends consecutive numbers to a file. */
 function deploy(id: string, volume: object, user = ann): Promise<string> {
-  const cmd = "touch data/log; n=$(wc -l < data/log | tee start); while :; do n=$((n + 1)); echo $n >> data/log; sleep 0.2; done";
+  const cmd =
+    "touch data/log; n=$(wc -l < data/log | tee data/start); while :; do n=$((n + 1)); echo $n >> data/log; sleep 0.2; done";
   const container = { type: "MESOS", volumes: [{ containerPath: "data", mode: "RW", ...volume }] };
   return user(`apply - <<'JSON'\n${JSON.stringify({ id, cmd, cpus: 0.5, mem: 256, container })}\nJSON`);
 }
@@ -54,7 +55,7 @@ const writeData = (mib: number, file = "big"): Promise<string> =>
   inApp(`head -c ${mib}M /dev/urandom > ${file}; md5sum big* > sums`);
 
 async function expectOneWriter(): Promise<void> {
-  const grows = "n=$(wc -l < log); sleep 1; cp log ../log; m=$(wc -l < ../log); test $m -gt $n; seq $m | cmp - ../log";
+  const grows = "n=$(wc -l < log); sleep 1; cp log copy; m=$(wc -l < copy); test $m -gt $n; seq $m | cmp - copy";
   await poll(() => inApp(`${grows}; md5sum -c sums`)).toContain("big: OK");
   expect(await json("ps /shop/db")).toMatchObject([{ state: "running" }]);
 }
@@ -124,7 +125,7 @@ for (const victim of ["the source agent", "the target agent", "Marathon"])
     await expectOneWriter();
     expect(await machine.run(`cat '${path}/log'`)).toBe(oldLog);
     // The first line that the new task wrote follows the last one of the old task.
-    expect(Number(await inApp("cat ../start"))).toBe(oldLog.split("\n").length - 1);
+    expect(Number(await inApp("cat start"))).toBe(oldLog.split("\n").length - 1);
   });
 
 step("a move fails if the target's disk fills up, and works when there is space again", async () => {

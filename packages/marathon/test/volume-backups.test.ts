@@ -116,6 +116,7 @@ describe("the choice of a backup", () => {
     ]);
     expect([{}, { atMs: 19 }, { backup: "for" }].flatMap((query) => choose(c, query))).toEqual(["new", "wiped", "foreign"]);
     expect(choose(c, { atMs: 9 })).toEqual([expect.stringContaining("The oldest is from")]);
+    expect(choose(c, { atMs: 0 }), "a whole second includes its milliseconds").toEqual(["new"]);
     expect(choose(c, { from: "/db" }, "/staging")).toEqual(["new"]);
   });
 

@@ -8,7 +8,7 @@ import { LeaderProxy } from "@mesolite/service";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { errorPage } from "../http/error-response.ts";
 import { streamContent } from "./stream-content.ts";
-import { TransferDriver } from "./transfer-driver.ts";
+import { TransferDriver, type TransferDriverParts } from "./transfer-driver.ts";
 
 const volume = { role: "shop", persistenceId: "db#data#1" };
 const copy: Transfer = { kind: "copy", sourceAgentId: "source", volumes: [{ from: volume, to: volume }], isFinal: false };
@@ -21,7 +21,7 @@ async function listen(listener: RequestListener): Promise<string> {
   return `127.0.0.1:${server.port}`;
 }
 
-async function drive(transfer: Transfer, agent: Agent) {
+async function drive(transfer: Transfer, agent: Agent, parts: Partial<TransferDriverParts> = {}) {
   const address = await listen((request, response) => void agent(request, response));
   const statuses: TransferStatus[] = [];
   const transfers = new TransferDriver({
@@ -30,6 +30,7 @@ async function drive(transfer: Transfer, agent: Agent) {
     repository: () => Promise.reject(new Error("The passphrase is wrong")),
     feed: (event) => void (event.kind === "transferReported" && statuses.push(event.status)),
     warn: () => {},
+    ...parts,
   });
   onTestFinished(() => transfers.close());
   const order = { id: "t1", agentId: "target", transfer };
@@ -120,4 +121,13 @@ it("never ends a truncated export as if it were complete", async () => {
   expect((await fetchText(await contentUrl(transfer, (_, response) => response.end("whole")))).text).toBe("whole");
   const url = await contentUrl(transfer, (_, response) => response.write("part", () => response.destroy()));
   await expect(fetchText(url)).rejects.toThrow();
+});
+
+it("reports a backup as done only with the result of saving the cluster", async () => {
+  const backup: Transfer = { kind: "backup", volumes: [], tags: [], hooks: [] };
+  const { result } = await drive(backup, (_request, response) => response.end('{"state":"done"}'), {
+    repository: () => Promise.resolve({ location: "/backups", passphrase: "p", environment: {} }),
+    saveCluster: () => Promise.resolve("The cluster was not saved"),
+  });
+  expect(await result()).toMatchObject({ state: "done", message: "The cluster was not saved" });
 });
