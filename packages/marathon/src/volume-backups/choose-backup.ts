@@ -52,11 +52,13 @@ export function chooseBackups(
     id && backup.id.startsWith(id) ? backup.volumes.map((volume) => ({ backup, volume })) : [],
   );
   const given = from === undefined ? (id ? withId : undefined) : entriesOf(state, from);
+  // Lists show whole seconds, and the time that they show for a backup must select it.
+  const isInTime = (timeMs: number): boolean => (atMs % 1_000 === 0 ? timeMs < atMs + 1_000 : timeMs <= atMs);
   const chosen: ChosenBackup[] = [];
   for (const subject of subjects) {
     const visible = (given ?? byTarget.get(subject.target) ?? []).filter((entry) => isVisible(state, entry, canView));
     const eligible = visible.filter(
-      ({ backup }) => backup.timeMs <= atMs && (id ? backup.id.startsWith(id) : backup.cluster === state.frameworkId),
+      ({ backup }) => isInTime(backup.timeMs) && (id ? backup.id.startsWith(id) : backup.cluster === state.frameworkId),
     );
     if (id && eligible.some(({ backup }) => backup !== eligible[0]?.backup))
       return err({ kind: "unprocessable", message: `Several backups have an ID that starts with ${id}. Give more of the ID` });
