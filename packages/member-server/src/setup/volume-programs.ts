@@ -10,10 +10,17 @@ export async function installVolumePrograms({ mayInstall, report }: Pick<SetupRe
   const needs = (names: readonly string[]): string => `Backups and moves of volumes need ${names.join(" and ")}`;
   const missing = missingVolumePrograms();
   if (missing.length === 0) return;
-  if (process.getuid?.() === 0 && (await mayInstall(needs(missing))))
-    await install(missing, report).catch((error: Error) => report(error.message));
+  const canInstall = process.getuid?.() === 0 && ["apt-get", "dnf"].some(hasProgram);
+  const isDeclined = canInstall && !(await mayInstall(needs(missing)));
+  if (canInstall && !isDeclined) await install(missing, report).catch((error: Error) => report(error.message));
   const left = missingVolumePrograms();
-  if (left.length > 0) report(`Warning: ${needs(left)}. Add --install-packages, or run: apt install ${left.join(" ")}`);
+  if (left.length > 0)
+    report(`Warning: ${needs(left)}. ${advice(left.join(" "))}${isDeclined ? ", or add --install-packages" : ""}`);
+}
+
+function advice(names: string): string {
+  if (hasProgram("apt-get")) return `Run sudo apt install ${names}`;
+  return hasProgram("dnf") ? `Run sudo dnf install ${names} (on RHEL, restic needs EPEL)` : "Use this system's package manager";
 }
 
 async function install(names: readonly string[], report: SetupRequest["report"]): Promise<void> {
