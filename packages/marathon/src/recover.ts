@@ -85,6 +85,7 @@ export function recoverState(
     backups: newBackupState(
       read(storeKeys.openedRepository) as string | undefined,
       read(storeKeys.volumeRecovery) as VolumeRecovery | undefined,
+      read(storeKeys.repositoryCleaner) as string | undefined,
     ),
     jobs: recoverJobs(all, config),
     secrets: new Map(all<StoredSecret>("secrets/").map((secret) => [secret.name, secret])),

@@ -28,6 +28,7 @@ export const storeKeys = {
   namedVolume: (name: string): string => `named-volumes${name}`,
   volumeOperation: (id: string): string => `volume-operations/${id}`,
   openedRepository: "opened-repository",
+  repositoryCleaner: "repository-cleaner",
   volumeRecovery: "volume-recovery",
   volumeDeletion: (instanceId: string): string => `volume-deletions/${instanceId}`,
   /**

@@ -1,3 +1,4 @@
+import { hostname as localHostname } from "node:os";
 import { join } from "node:path";
 import type { BackupRepository } from "@mesolite/base";
 import { appsPerSlice, type MarathonState, type Sliced } from "@mesolite/marathon";
@@ -13,6 +14,7 @@ import type { Log } from "@mesolite/runtime";
 import { listSnapshots, openRepository, ResticError, type ResticSnapshot, runRestic } from "@mesolite/service";
 import { inSlices } from "../in-slices.ts";
 import type { MarathonOptions } from "../marathon-options.ts";
+import { AbandonedLock } from "./abandoned-lock.ts";
 
 const checkIntervalMs = 3_000;
 /** The repository is also read after backups, but at most every `minListIntervalMs`, which is also the delay after a failure. */
@@ -43,6 +45,8 @@ export class RepositoryKeeper {
   #opened: Promise<BackupRepository> | undefined;
   /** Never rejects. While it is pending, restic may hold the repository's exclusive lock. */
   #cleaning: Promise<void> | undefined;
+  #isDeleting = false;
+  #abandoned: AbandonedLock | undefined;
   #isWorking = false;
   #listed = { atMs: -Infinity, recorded: 0 };
   /** The last listing, until the retention has been applied to it. */
@@ -77,11 +81,14 @@ export class RepositoryKeeper {
 
   /** Lets the core run the schedule, and does the work that is due. */
   async check(): Promise<void> {
+    const { cleaner, checkedAtMs } = this.#parts.state().backups;
+    if (checkedAtMs === 0 && cleaner !== undefined) this.#abandoned ??= new AbandonedLock(cleaner);
     this.#report();
     if (this.#isWorking) return;
     this.#isWorking = true;
     const { recorded } = this.#parts.state().backups;
-    const isOutdated = recorded !== this.#listed.recorded || this.#problems.problem !== undefined;
+    const isOutdated =
+      recorded !== this.#listed.recorded || this.#problems.problem !== undefined || this.#abandoned !== undefined;
     try {
       if (performance.now() - this.#listed.atMs >= (isOutdated ? minListIntervalMs : listIntervalMs)) await this.#list(recorded);
       else if (this.#unchecked) await this.#applyRetention(this.#unchecked);
@@ -118,6 +125,11 @@ export class RepositoryKeeper {
 
   async #applyRetention(snapshots: readonly ResticSnapshot[]): Promise<void> {
     const [repository, state, nowMs] = [await this.#open(), this.#parts.state(), Date.now()];
+    if (this.#abandoned) {
+      this.#unchecked = undefined;
+      if (await this.#abandoned.tryRemove(repository, this.#restic).catch(() => false)) this.#abandoned = undefined;
+      return;
+    }
     const isLeftover = ({ hostname, tags, timeMs }: ResticSnapshot): boolean =>
       hostname === "mesolite" && tags.join() === "unfinished" && nowMs - timeMs > unfinishedAgeMs;
     const expired = [
@@ -144,18 +156,24 @@ export class RepositoryKeeper {
       this.#unlockedAtMs = performance.now();
     }
     if (expired.length > 0) {
-      await runRestic(repository, ["forget", "--quiet", ...expired], this.#restic);
+      await this.#runExclusive(repository, ["forget", "--quiet", ...expired]);
       this.#parts.options.log.info(`Expired backups deleted from ${repository.location}: ${expired.length}`);
       this.#needsPrune = true;
       await this.#list(this.#parts.state().backups.recorded);
       this.#unchecked = undefined;
     }
     if (this.#needsPrune && performance.now() - this.#prunedAtMs >= pruneIntervalMs) {
-      await runRestic(repository, ["prune", "--quiet", "--max-repack-size=5G"], { ...this.#restic, timeoutMs: pruneTimeoutMs });
+      await this.#runExclusive(repository, ["prune", "--quiet", "--max-repack-size=5G"], pruneTimeoutMs);
       this.#prunedAtMs = performance.now();
       this.#needsPrune = false;
     }
     this.#problems.retentionProblem = undefined;
+  }
+
+  async #runExclusive(repository: BackupRepository, args: readonly string[], timeoutMs?: number): Promise<void> {
+    this.#isDeleting = true;
+    this.#report();
+    await runRestic(repository, args, { ...this.#restic, timeoutMs }).finally(() => (this.#isDeleting = false));
   }
 
   #setProblem(kind: "problem" | "retentionProblem", error: unknown): void {
@@ -167,7 +185,9 @@ export class RepositoryKeeper {
   #report(listing?: BackupsCheckedEvent["listing"]): void {
     const waitedMs = performance.now() - (this.#waitingSinceMs ?? performance.now());
     const holdsSchedule = waitedMs % 3_600_000 > 3_600_000 - holdMs;
-    if (!this.#stopped.signal.aborted) this.#parts.feed({ kind: "backupsChecked", listing, holdsSchedule, ...this.#problems });
+    const cleaner = this.#isDeleting ? localHostname() : this.#abandoned?.hostname;
+    if (!this.#stopped.signal.aborted)
+      this.#parts.feed({ kind: "backupsChecked", listing, holdsSchedule, cleaner, ...this.#problems });
   }
 }
 

@@ -42,6 +42,7 @@ export interface BackupsCheckedEvent {
   readonly retentionProblem?: string | undefined;
   /** The driver waits for the running backups to finish, in order to delete expired ones. */
   readonly holdsSchedule?: boolean | undefined;
+  readonly cleaner?: string | undefined;
 }
 
 export function tagValues(tags: readonly string[], key: string): readonly string[] {

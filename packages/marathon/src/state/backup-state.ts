@@ -23,7 +23,7 @@ export interface BackupTiming {
   retryMs?: number;
 }
 
-/** Only `openedRepository` and `recovery` are stored. The rest follows from the repository. */
+/** Only `openedRepository`, `cleaner` and `recovery` are stored. The rest follows from the repository. */
 export interface BackupState {
   /** Newest first, including those of other clusters. Undefined until the repository has been read. */
   all: readonly SavedBackup[] | undefined;
@@ -43,13 +43,19 @@ export interface BackupState {
   timings: Map<string, BackupTiming>;
   /** If this repository disappears, it is reported instead of created again. */
   openedRepository: string | undefined;
+  /** The host name of the leader that may hold the repository's exclusive lock. */
+  cleaner: string | undefined;
   recovery: VolumeRecovery | undefined;
   recoverySinceMs?: number | undefined;
   /** When the recovery last tried to restore each volume. */
   readonly recoveryAttempts: Map<string, number>;
 }
 
-export function newBackupState(openedRepository: string | undefined, recovery: VolumeRecovery | undefined): BackupState {
+export function newBackupState(
+  openedRepository: string | undefined,
+  recovery: VolumeRecovery | undefined,
+  cleaner: string | undefined,
+): BackupState {
   const catalog = { all: undefined, byTarget: new Map(), latest: new Map(), recorded: 0, unlisted: [] };
-  return { ...catalog, checkedAtMs: 0, timings: new Map(), openedRepository, recovery, recoveryAttempts: new Map() };
+  return { ...catalog, checkedAtMs: 0, timings: new Map(), openedRepository, cleaner, recovery, recoveryAttempts: new Map() };
 }

@@ -28,6 +28,8 @@ export function onBackupsChecked(turn: Turn, event: BackupsCheckedEvent, start: 
   backups.checkedAtMs = turn.nowMs + state.jobs.cron.aheadMs;
   backups.problem = event.problem;
   backups.retentionProblem = event.retentionProblem;
+  if (backups.cleaner !== event.cleaner) turn.persist(storeKeys.repositoryCleaner, event.cleaner);
+  backups.cleaner = event.cleaner;
   if (event.listing) {
     backups.unlisted = backups.unlisted.slice(0, backups.recorded - event.listing.recorded);
     backups.readAtMs = backups.checkedAtMs;
