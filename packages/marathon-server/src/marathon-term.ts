@@ -45,6 +45,7 @@ import { detectOldMarathon } from "./import/detect-old-marathon.ts";
 import { inSlices } from "./in-slices.ts";
 import { prepareStore } from "./backup/prepare-store.ts";
 import { RepositoryKeeper } from "./backup/repository-keeper.ts";
+import { saveCluster } from "./backup/save-cluster.ts";
 import { marathonHttp } from "./http/marathon-http.ts";
 import type { MarathonOptions } from "./marathon-options.ts";
 import { masterListener } from "./mesos/master-listener.ts";
@@ -173,6 +174,7 @@ export class MarathonTerm implements Term {
       agentAddress,
       authorization,
       repository: () => this.#backups.repository(),
+      saveCluster: (tags, signal) => saveCluster(this.#core.state, options.dataDir, tags, signal),
       feed: (event) => this.#feed(event),
       warn: (message) => log.warn(message),
     });

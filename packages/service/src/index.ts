@@ -10,6 +10,8 @@ export { reloadingSecrets } from "./auth/reloading-secrets.ts";
 export { missingEncryption, orStartError, requiresTls } from "./auth/tls.ts";
 export { openRepository, type RepositorySettings, repositorySettings } from "./backup/open-repository.ts";
 export { parseRepositoryLocation, repositorySyntax } from "./backup/repository-location.ts";
+export { ClusterBackupRequests } from "./backup/cluster-backup-requests.ts";
+export { watchRepository } from "./backup/watch-repository.ts";
 export { listSnapshots, type ResticSnapshot, runRestic } from "./backup/run-restic.ts";
 export { withoutCredentials } from "./coordination/address.ts";
 export { reloadingAddress } from "./coordination/reloading-address.ts";

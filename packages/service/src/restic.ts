@@ -96,7 +96,7 @@ function matching(variables: Readonly<Record<string, string | undefined>>, names
   );
 }
 
-async function checkS3(repository: BackupRepository, { host, port }: { host: string; port: number }): Promise<void> {
+export async function checkS3(repository: BackupRepository, { host, port }: { host: string; port: number }): Promise<void> {
   // Without both, restic would request the machine's own credentials from the cloud's metadata service.
   if (!repository.environment["AWS_ACCESS_KEY_ID"] || !repository.environment["AWS_SECRET_ACCESS_KEY"])
     throw new ResticError("invalid", "An S3 repository needs backup.s3_access_key and backup.s3_secret_key");

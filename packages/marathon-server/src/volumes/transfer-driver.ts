@@ -11,6 +11,8 @@ export interface TransferDriverParts {
   readonly agentAddress: (agentId: string) => Promise<string | undefined>;
   readonly authorization: string | undefined;
   readonly repository: () => Promise<BackupRepository>;
+  /** Runs beside a backup, which is done only when this has resolved. The result is a warning. */
+  readonly saveCluster?: (tags: readonly string[], signal: AbortSignal) => Promise<string | undefined>;
   readonly feed: (event: MarathonEvent) => void;
   readonly warn: (message: string) => void;
 }
@@ -104,13 +106,17 @@ export class TransferDriver {
     if (status.state === "running") running.url = url;
     const { kind } = order.transfer;
     const clientDeadlineMs = kind === "export" || kind === "import" ? performance.now() + clientTimeoutMs : Infinity;
-    for (report(status); status.state === "running"; report(status)) {
+    const saving = kind === "backup" ? this.#parts.saveCluster?.(order.transfer.tags, signal) : undefined;
+    while (status.state === "running") {
+      report(status);
       if (!running.hasClient && performance.now() > clientDeadlineMs)
         throw new PermanentError(`No client ${kind === "export" ? "downloaded" : "uploaded"} the tar file within 5 minutes`);
       const interval = sleep(minPollIntervalMs);
       status = await this.#poll(url, signal);
       if (status.state === "running") await interval;
     }
+    const warning = status.state === "done" ? await saving : undefined;
+    report({ ...status, message: [status.message, warning].filter(Boolean).join(". ") || undefined });
   }
 
   async #poll(url: string, signal: AbortSignal): Promise<TransferStatus> {

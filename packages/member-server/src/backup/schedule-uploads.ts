@@ -3,14 +3,14 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { ClusterWarning, Infer, MachineReport, volumeBackupListSchema } from "@mesolite/api";
 import type { MarathonClient } from "@mesolite/client";
 import { hostAndPort } from "@mesolite/membership";
-import { openRepository, type RepositorySettings, ResticError } from "@mesolite/service";
+import { ClusterBackupRequests, openRepository, type RepositorySettings, ResticError } from "@mesolite/service";
 import type { MemberContext } from "../member-context.ts";
 import type { BackupSettings } from "./backup-flags.ts";
 import { uploadBackup } from "./repository-backups.ts";
 import type { BackupSchedule } from "./schedule-backups.ts";
 import { takeSnapshot } from "./stores.ts";
 
-const checkIntervalMs = 2_000;
+const checkIntervalMs = 1_000;
 const retryDelayMs = 20_000;
 /** A round of scheduled volume backups leads to few backups of the cluster. */
 const minIntervalMs = 600_000;
@@ -37,8 +37,8 @@ export function resticWarnings(machines: readonly { name: string; report?: Machi
 }
 
 /**
- * Saves the cluster in the backup repository, if this machine has the leading Marathon. That also happens after a backup of volumes,
- * which a rebuilt cluster can use only if it knows their app.
+ * Saves the cluster in the backup repository, if this machine has the leading Marathon. That also happens at Marathon's request,
+ * and after backups of volumes.
  */
 export function scheduleUploads(
   context: MemberContext,
@@ -49,6 +49,7 @@ export function scheduleUploads(
   const stopped = new AbortController();
   const { signal } = stopped;
   const options = { signal, cacheDir: join(layout.workDir("marathon"), "restic-cache") };
+  const requests = new ClusterBackupRequests(layout.workDir("marathon"));
   let last:
     | {
         readonly access: string;
@@ -62,24 +63,25 @@ export function scheduleUploads(
   async function uploadIfDue(): Promise<void> {
     const { intervalMs, ...retention } = settings();
     const repository = intervalMs === 0 ? undefined : repositoryOf();
-    const leading =
-      repository &&
-      (await context
-        .marathon()
-        .leader({ signal })
-        .catch(() => undefined));
-    if (!repository || leading?.leader !== hostAndPort(config.ip, config.ports.marathon)) return;
+    if (!repository) return requests.disable();
+    const requested = await requests.accept();
+    const leading = await context
+      .marathon()
+      .leader({ signal })
+      .catch(() => undefined);
+    if (leading?.leader !== hostAndPort(config.ip, config.ports.marathon)) return;
     const list = await latestVolumeBackup(context.marathon(), signal).catch(() => undefined);
     if (!list?.readAt || list.problem !== undefined) return; // Marathon creates the repository, and reports its problems.
     const [access, atMs, newest] = [JSON.stringify(repository), performance.now(), list.backups[0]];
     if (last?.access !== access) last = undefined;
     const volumes = newest?.id.slice(0, 8);
-    const afterVolumesMs = newest?.isScheduled ? Math.min(intervalMs, minIntervalMs) : 0;
-    if (last && atMs - last.atMs < (volumes === last.volumes ? intervalMs : afterVolumesMs)) return;
+    const delayMs = volumes === last?.volumes ? intervalMs : Math.min(intervalMs, minIntervalMs);
+    if (last && atMs - last.atMs < delayMs && requested.length === 0) return;
     const opened = last?.opened ?? { ...repository, ...(await openRepository(repository, { ...options, mayCreate: false })) };
     await uploadBackup(opened, keys, await takeSnapshot(context), { ...retention, ...options });
     log.info(`Saved a backup of the cluster in ${repository.location}`);
     last = { access, opened, atMs, volumes };
+    await requests.complete(requested);
   }
 
   async function run(): Promise<void> {

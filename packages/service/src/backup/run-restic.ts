@@ -2,6 +2,7 @@ import { execFile } from "node:child_process";
 import { setImmediate } from "node:timers/promises";
 import { type BackupRepository, spanText } from "@mesolite/base";
 import { resticCommand, resticError, unreachableRepository } from "../restic.ts";
+import { watchRepository } from "./watch-repository.ts";
 
 export interface ResticOptions {
   readonly cacheDir?: string | undefined;
@@ -30,6 +31,8 @@ export async function runRestic(
 ): Promise<Buffer> {
   const { cacheDir, signal, input, timeoutMs = 600_000 } = options;
   const command = await resticCommand(repository, { cacheDir, isNew: args[0] === "init" });
+  const exited = new AbortController();
+  let outage: Error | undefined;
   const output = new Promise<Buffer>((resolve, reject) => {
     signal?.throwIfAborted();
     const settings = { env: command.env, encoding: "buffer", maxBuffer: maxOutputBytes } as const;
@@ -38,6 +41,7 @@ export async function runRestic(
       signal?.removeEventListener("abort", interrupt);
       // Older versions exit with status 0 when they are interrupted.
       if (!error && !child.killed) return resolve(stdout);
+      if (outage) return reject(outage);
       const problem = resticError(repository, stderr.subarray(-65_536).toString() || (error?.message ?? ""));
       const isSilent = child.killed && problem.code === "failed";
       reject(isSilent ? unreachableRepository(repository, `no response within ${spanText(timeoutMs)}`) : problem);
@@ -53,11 +57,13 @@ export async function runRestic(
     };
     let timer = setTimeout(interrupt, timeoutMs);
     signal?.addEventListener("abort", interrupt);
+    void watchRepository(repository, exited.signal).then((error) => (outage = error) && interrupt());
     child.stdin?.on("error", () => {}).end(input);
   });
   try {
     return await output;
   } finally {
+    exited.abort();
     await command.close();
   }
 }
