@@ -167,7 +167,7 @@ step("a restore with --at brings back owners, attributes and links, and follows 
   const before = await describe();
   await ann("volumes backup /shop/db");
   // The time as a user copies it from the list.
-  const time = /\S+Z/.exec(await ann("volumes backups /shop/db"))?.[0];
+  const time = /\d\S+Z/.exec(await ann("volumes backups /shop/db"))?.[0];
   await machine.run(`echo second > '${path}/kept/file'`);
   await ann("volumes backup /shop/db");
   await expect(ann("volumes restore /shop/db --yes --at 2001-01-01T00:00")).rejects.toThrow("The oldest is from");
@@ -191,7 +191,7 @@ step("another team can neither list nor restore the backups", async () => {
     expect(JSON.parse(await bob(`volumes ${list} --json`))).toEqual([]);
   for (const source of ["--from /shop/db", "--from /shop/orders", `--from ${(await current()).id}`, `--backup ${backup?.id}`])
     await expect(bob(`volumes restore /blog/db --yes ${source}`)).rejects.toThrow("There is no backup");
-  await expect(bob("volumes restore /shop/db --yes")).rejects.toThrow(/no volume|not (allowed|authorized|exist)/i);
+  await expect(bob("volumes restore /shop/db --yes")).rejects.toThrow("is neither a volume nor an app");
 });
 
 step("an S3 server that goes away fails backups and restores, and the app continues", async () => {
