@@ -5,6 +5,7 @@ import { type Acls, basicAuthorization } from "@mesolite/http-api";
 import {
   type AcmeChange,
   agentsWithVolumes,
+  unmarkedOldCopies,
   listNotices,
   Marathon,
   type MarathonConfig,
@@ -180,6 +181,7 @@ export class MarathonTerm implements Term {
     });
     this.#volumeWatch = new VolumeWatch({
       agentIds: (scope) => agentsWithVolumes(this.#core.state, scope),
+      unmarked: (agentId) => unmarkedOldCopies(this.#core.state, agentId),
       known: (agentId) => this.#core.state.volumes.reports.ofAgent(agentId),
       agentAddress,
       masterUrl: () => this.#client.masterUrl,
