@@ -116,7 +116,10 @@ export class World {
   });
   readonly usage = new RecordedUsage(this.queue.nowMs);
   readonly images = new PlacedImages();
-  readonly namedData = new NamedData((path) => this.data.isDeleted(path));
+  readonly namedData = new NamedData(
+    (path) => this.data.isDeleted(path),
+    (origin, path) => this.copies.hasMoved(origin, path),
+  );
   readonly coverage = new CoverageRecorder();
   readonly trace: Trace;
   steps = 0;

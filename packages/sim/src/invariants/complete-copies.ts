@@ -81,6 +81,13 @@ export class CompleteCopies {
     }
   }
 
+  /** Whether one or more moves have brought the last data of the volume at `origin` to the one at `path`. */
+  hasMoved(origin: string, path: string): boolean {
+    const { successorOf, filledAt } = this.#created.get(uuidOf(path)) ?? {};
+    if (successorOf === undefined || filledAt !== this.launchesOn(successorOf)) return false;
+    return successorOf === uuidOf(origin) || this.hasMoved(origin, successorOf);
+  }
+
   /** Whether a volume may be destroyed without a request, because an operation has created it and nothing has used it. */
   isDisposable(path: string): boolean {
     return this.#created.has(uuidOf(path)) && this.launchesOn(uuidOf(path)) === 0;

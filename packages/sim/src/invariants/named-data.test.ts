@@ -21,3 +21,13 @@ test("a volume gets another directory only after a deletion", () => {
   deleted.add("a");
   expect(() => data.check([task("b")])).not.toThrow();
 });
+
+test("after a move, nothing may run on the old directory", () => {
+  const data = new NamedData(
+    () => false,
+    (origin, path) => origin === "a" && path === "b",
+  );
+  data.check([task("a")]);
+  data.check([task("b")]);
+  expect(() => data.check([task("a")])).toThrow("the data of its volume is in b");
+});
