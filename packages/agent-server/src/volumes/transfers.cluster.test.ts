@@ -20,6 +20,7 @@ import { HttpAuthenticator } from "../../../service/src/auth/http-authenticator.
 import { requireProgram } from "./run-confined.ts";
 import { addTransferRoutes } from "./transfer-routes.ts";
 import { Transfers } from "./transfers.ts";
+import { volumeContents } from "./volume-contents.ts";
 import { VolumeGuard } from "./volume-guard.ts";
 import { runScript } from "./volume-scripts.ts";
 
@@ -255,6 +256,25 @@ describe.skipIf(process.getuid?.() !== 0)("volume transfers", () => {
       expect(await importInto(agent, archiveOf("tar c ."))).toMatchObject(failed(/already been used/));
     }
     expect(sh(target.workDir, "cat new/f; ls volumes/transfers")).toBe("newer\n");
+  });
+
+  test("reports how far a copy has come, and starts no container on an old copy", async () => {
+    const [source, target] = [await startAgent(), await startAgent()];
+    const content = async (): Promise<string[]> => [...(await volumeContents(target.guard, [target.guard.volume(to)])).values()];
+    sh(source.old, "echo old > f");
+    expect(await content()).toEqual(["unused"]);
+    await copy(source, target, false);
+    expect(await content()).toEqual(["partial"]);
+    await copy(source, target, true);
+    expect(await content()).toEqual(["unused"]);
+    await target.launch("new");
+    expect(await content()).toEqual(["mounted"]);
+    await target.containerizer.destroy("new");
+    expect(await content()).toEqual([]);
+    await target.guard.markOutdated(to.persistenceId);
+    expect(await content()).toEqual(["outdated"]);
+    const restarted = await startAgent(target.workDir);
+    expect(await restarted.launch("new")).toMatchObject({ kind: "failed", message: expect.stringContaining("old copy") });
   });
 
   test("cancels a delayed launch that is killed", async () => {
