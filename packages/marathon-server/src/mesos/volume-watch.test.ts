@@ -18,6 +18,7 @@ async function watching(body: unknown, errorCode?: string) {
   const watch = new VolumeWatch({
     agentIds: (scope) => new Set(scopes.push(scope) > 0 ? ["a"] : []),
     known: () => reports.at(-1) ?? [],
+    unmarked: () => [],
     agentAddress: () => Promise.resolve(errorCode ? undefined : address),
     masterUrl: () => `http://${address}`,
     authorization: undefined,

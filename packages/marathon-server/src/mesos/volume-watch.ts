@@ -18,7 +18,7 @@ export interface VolumeWatchParts {
   /** Returns the report that the core has. */
   readonly known: (agentId: string) => Volumes;
   /** Returns the persistence IDs of the old copies that the agent has not marked yet. */
-  readonly unmarked?: (agentId: string) => readonly string[];
+  readonly unmarked: (agentId: string) => readonly string[];
   readonly agentAddress: (agentId: string) => Promise<string | undefined>;
   readonly masterUrl: () => string | undefined;
   readonly authorization: string | undefined;
@@ -115,7 +115,7 @@ export class VolumeWatch {
   }
 
   async #markOutdated(agentId: string, address: string): Promise<void> {
-    const ids = this.#parts.unmarked?.(agentId) ?? [];
+    const ids = this.#parts.unmarked(agentId);
     if (ids.length > 0) await this.#parts.idle(); // The switch must be stored first.
     for (const id of this.#isStopped ? [] : ids) {
       const url = `${clusterUrl(address)}/volumes/outdated?${new URLSearchParams({ id })}`;
