@@ -1,7 +1,7 @@
 import { addAbortListener } from "node:events";
 import { createInterface } from "node:readline";
 import type { BackupRepository } from "@mesolite/base";
-import { resticCommand, ResticError, resticError } from "@mesolite/service";
+import { resticCommand, ResticError, resticError, watchRepository } from "@mesolite/service";
 import { type ConfinedCommand, runConfined } from "../run-confined.ts";
 import { type TransferContext, TransferError } from "../transfer-context.ts";
 
@@ -55,8 +55,12 @@ export async function withRestic<T>(
         if (!maySkipFiles && line.includes('"message_type":"error"'))
           stopping.abort(new TransferError(`restic cannot read a file: ${line.slice(0, 500)}`));
       });
+      void watchRepository(repository, signal).then((outage) => outage && stopping.abort(outage));
       const finished = exited
-        .finally(() => cancellation[Symbol.dispose]())
+        .finally(() => {
+          cancellation[Symbol.dispose]();
+          stopping.abort();
+        })
         .then(({ code, stderr }) => {
           if (code !== 0 && !(code === incomplete && maySkipFiles)) throw resticError(repository, stderr);
         });
