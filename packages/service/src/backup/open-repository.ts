@@ -70,6 +70,8 @@ export async function openRepository(settings: RepositorySettings, options: Open
 
   const keys = await listKeys(passphrase).catch(async (error: unknown) => {
     const code = error instanceof ResticError && error.code;
+    // Older versions ignore --no-lock here. The passphrase is right, and a daemon needs it to restore and to remove a stale lock.
+    if (code === "locked" && !options.unknownPassphrase) return undefined;
     const first = own ?? passphrase;
     if (code === "missing" && options.mayCreate) {
       await run(first, ["init"]);
@@ -80,6 +82,7 @@ export async function openRepository(settings: RepositorySettings, options: Open
     else throw error;
     return listKeys(passphrase);
   });
+  if (!keys) return { location, passphrase, environment };
   const recoveryName = `mesolite-recovery-${derive(recovery ?? "", "name").slice(0, 8)}`;
   if (recovery !== undefined && !keys.some(({ userName }) => userName === recoveryName))
     await addKey(passphrase, recovery, recoveryName);
