@@ -255,5 +255,6 @@ step("init --restore brings back apps and data, also of an app that was first sa
   expect.soft(await ann("volumes")).toContain("/shop/new");
   for (const app of ["/shop/db", "/shop/queue", "/shop/new"]) await poll(() => inApp("cat name", app)).toBe(`${app}\n`);
   await expectOneWriter();
-  expect(await json("volumes /shop/cache")).toMatchObject([{ state: "missing" }]);
+  // An app without a backup waits for its machine, which is only unreachable, and gets no empty volume.
+  expect(await json("volumes /shop/cache")).toMatchObject([{ machine: "m1" }]);
 });
