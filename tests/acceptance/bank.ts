@@ -4,7 +4,6 @@ import { asAdmin, on, poll } from "./cluster.ts";
 import { unixUser } from "./images.ts";
 
 export const bankFile = (size: string): string => `name: bank
-x-mesolite: { id: /shop/bank }
 services:
   db:
     image: postgres:debian
@@ -24,7 +23,7 @@ insert into receipts values (gen_random_uuid()) returning id \\gset
 \\shell echo :id
 SQL
 while [ $((runs += 1)) -lt 1000 ]; do
-  pgbench -n -T 600 -R 40 -c 2 -b tpcb-like -f /tmp/receipt.sql 'host=db.bank.shop.mesolite.internal user=postgres connect_timeout=2'
+  pgbench -n -T 600 -R 40 -c 2 -b tpcb-like -f /tmp/receipt.sql 'host=db.bank.mesolite.internal user=postgres connect_timeout=2'
   sleep 0.5
 done
 `;
@@ -32,7 +31,7 @@ done
 const committed: string[] = [];
 
 export const inBank = async (command: string): Promise<string> =>
-  (await asAdmin(`exec /shop/bank/db -- ${command} -h 127.0.0.1 -U postgres 2>&1`)).trim();
+  (await asAdmin(`exec /bank/db -- ${command} -h 127.0.0.1 -U postgres 2>&1`)).trim();
 export const bankSql = (statement: string): Promise<string> => inBank(`psql -qAt -c "${statement}"`);
 
 /**

@@ -92,7 +92,7 @@ export async function servicesOpenTo(client: TestMachine, server = on.b): Promis
   const results = probes.flatMap(([name, port, command]) =>
     [...hostPortsOf(port), port].map(async (one) => ((await client.attempt(command(one))).status === 0 ? [name] : [])),
   );
-  return (await Promise.all(results)).flat();
+  return [...new Set((await Promise.all(results)).flat())];
 }
 
 /** The member's probe shows that the services are up while the laptop cannot reach them. */

@@ -2,8 +2,8 @@ import type { Volume } from "@mesolite/api";
 import { expect } from "vitest";
 import { bankFile, bankSql, expectEveryTransaction, expectNoCorruption, inBank, underPgbench } from "../bank.ts";
 import {
+  addUser,
   asAdmin,
-  asDeployer,
   healthyHosts,
   ipsOf,
   joinToken,
@@ -16,9 +16,11 @@ import {
   startRepository,
   step,
 } from "../cluster.ts";
+import { unixUser } from "../images.ts";
 
-const db = "/shop/bank/db";
-const listed = async (): Promise<Volume[]> => JSON.parse(await asDeployer("volumes /shop/bank --json"));
+const asDeployer = (words: string): Promise<string> => on.laptop.run(`MESOLITE_CONTEXT=teller mesolite ${words}`);
+const db = "/bank/db";
+const listed = async (): Promise<Volume[]> => JSON.parse(await asDeployer("volumes /bank --json"));
 const current = async (): Promise<Volume | undefined> => (await listed()).find(({ state }) => state === "in-use");
 
 async function moveTo(machine: Name): Promise<void> {
@@ -29,6 +31,7 @@ async function moveTo(machine: Name): Promise<void> {
 /** Adds and destroys the machine `vault`. Leaves a backup repository, and the bank's database on machine b. */
 export function volumes(): void {
   step("PostgreSQL's volume is reported as nearly full, and is enlarged under pgbench", async () => {
+    await addUser("teller", `--role deployer --group /bank --run-as ${unixUser}`);
     on.laptop.write("bank.yaml", bankFile("147m"));
     await Promise.all([asDeployer("apply bank.yaml --timeout 150secs"), provision(on.vault)]);
     await inBank("pgbench --initialize --scale=6 --quiet postgres");
@@ -36,7 +39,7 @@ export function volumes(): void {
     await on.vault.setUp(`join ${await joinToken("agent")}`);
     await poll(() => asDeployer(`explain ${db} || true`)).toContain("mesolite volumes resize");
     await underPgbench(() => asDeployer(`volumes resize ${db} 400MB --timeout 150secs`));
-    await poll(current).toMatchObject({ name: "/shop/bank/accounts", sizeMiB: 400 });
+    await poll(current).toMatchObject({ name: "/bank/accounts", sizeMiB: 400 });
     await expectEveryTransaction();
   });
 
