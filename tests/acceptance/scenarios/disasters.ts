@@ -166,7 +166,7 @@ export function disasters(): void {
   step("the rebuilt cluster restores the lost master's database from S3, and does not start one that has no backup", async () => {
     await expectEveryTransaction();
     await expectNoCorruption();
-    expect(JSON.parse(await asAdmin("volumes /shop/db --json"))).toMatchObject([{ state: "missing" }]);
+    expect(JSON.parse(await asAdmin("volumes /shop/db --json"))).toMatchObject([{ machine: "b" }]);
     expect(await runningIds("/shop/db")).toEqual([]);
   });
 }
