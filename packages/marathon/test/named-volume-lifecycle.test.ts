@@ -127,6 +127,45 @@ test("a creation that never reached the agent is repeated", () => {
   expect([listed(c), hostsOf(c)]).toMatchObject([[{ state: "in-use" }], ["host-0"]]);
 });
 
+/** The agent becomes unreachable before it reports the volume's first task. Another agent registers later. */
+function unconfirmed(appId: string, hostname: string): FakeCluster {
+  const c = cluster(1);
+  c.outcome = () => [];
+  deploy(c, user("/shop/db"));
+  c.outcome = () => ["TASK_RUNNING"];
+  c.obeysKills = false;
+  c.update([...c.tasks.keys()][0]!, "TASK_UNREACHABLE");
+  const agent = c.agents.pop()!;
+  if (appId !== "/shop/db") c.http("DELETE", "/v2/apps/shop/db?force=true");
+  deploy(c, user(appId));
+  c.advance(400_000);
+  c.agents.push({ ...agent, id: "agent-new", hostname });
+  c.advance(20_000);
+  return c;
+}
+
+test.each(["/shop/db", "/shop/renamed"])("a new volume of %s is missing if its machine has a new ID and lacks it", (id) => {
+  const c = unconfirmed(id, "host-0");
+  expect([listed(c), c.running()]).toMatchObject([[{ state: "missing" }], []]);
+  expect(explained(c, id)).toContain("missing");
+  expect(c.http("DELETE", `/v2/volumes/${listed(c)[0]?.id}`).status).toBe(202);
+  c.advance(20_000);
+  expect([hostsOf(c, id), c.http("GET", "/v2/deployments").json]).toEqual([["host-0"], []]);
+});
+
+test("a new volume that was missing is used when its data returns", () => {
+  const c = unconfirmed("/shop/db", "host-0");
+  const { id } = listed(c)[0]!;
+  c.reservations.renamed("agent-0", "agent-new");
+  c.advance(30_000);
+  expect([listed(c), hostsOf(c)]).toMatchObject([[{ id, state: "in-use" }], ["host-0"]]);
+});
+
+test("a new volume waits for its unreachable machine", () => {
+  const c = unconfirmed("/shop/db", "host-1");
+  expect([listed(c), c.running()]).toMatchObject([[{ state: "in-use", agentId: "agent-0" }], []]);
+});
+
 test("the users follow an agent that returns under a new ID", () => {
   const c = shop();
   const { id } = listed(c)[0]!;
