@@ -10,7 +10,7 @@ import { appIdOfTask } from "../model/task-id.ts";
 import { namedMountsOf } from "../runspec/app/named-mounts.ts";
 import { definitionOf } from "../state/spec-of.ts";
 import type { NamedVolumeRecord, VolumeMounter } from "../state/volume-state.ts";
-import { discoveredCopies, liveUsersOfVolume, mountsOfInstance } from "../state/volume-users.ts";
+import { discoveredCopies, liveUsersOfVolume, mountsOfInstance, specsOfVolume } from "../state/volume-users.ts";
 import { log, type Turn } from "../turn.ts";
 import { isAgentGone, isRejectedByAgent } from "./confirm.ts";
 import { requestResize } from "./resize-named.ts";
@@ -115,11 +115,20 @@ export function checkNamedVolumes(turn: Turn, listed: ReadonlySet<string>, activ
     }
     const users = liveUsersOfVolume(turn.state, name);
     if (users.some(isUnreachable)) pollWithin(turn, absentPollIntervalMs);
-    if (!activeAgents.has(agent.agentId)) continue;
-    if (sinceMs >= polledAtMs || users.length > 0) pollWithin(turn, minPollIntervalMs);
+    if (!activeAgents.has(agent.agentId)) {
+      if (!isPending) continue;
+      // The volume was probably never created. But a task may have run unreported, so only a client may give the volume up.
+      if (sinceMs < polledAtMs && users.every(isUnreachable) && hasSuccessor(turn, agent, activeAgents)) missing.add(uuid);
+      else if (specsOfVolume(turn.state, name).length > 0) pollWithin(turn, absentPollIntervalMs);
+    } else if (sinceMs >= polledAtMs || users.length > 0) pollWithin(turn, minPollIntervalMs);
     else if (isPending) removeNamed(turn, name);
     else missing.add(uuid);
   }
+}
+
+/** Whether an agent's host is registered only under another ID, as happens if the agent never received its first ID. */
+function hasSuccessor({ state: { agents } }: Turn, { agentId, host }: AgentInfo, activeAgents: ReadonlySet<string>): boolean {
+  return !agents.byId.has(agentId) && [...activeAgents].some((id) => agents.byId.get(id)?.agent.host === host);
 }
 
 /** Makes a discovered copy the current one, unless the volume has a current copy or it is unclear which copy has the data. */
