@@ -19,3 +19,18 @@ test.each([mount("media"), { containerPath: "data", persistent: { size: 10 } }])
     expect([listed(c), c.running().length]).toMatchObject([[{ state: "in-use" }], 1]);
   },
 );
+
+test("an app does not adopt the volume of a launch that never reached the agent", () => {
+  const c = cluster(1);
+  const drop = (): void =>
+    c.update([...c.tasks.keys()].at(-1)!, "TASK_DROPPED", { source: "SOURCE_AGENT", reason: "REASON_RECONCILIATION" });
+  c.outcome = () => [];
+  deploy(c, user("/shop/db", [{ containerPath: "data", persistent: { size: 10 } }]));
+  drop();
+  c.advance(12_000);
+  drop();
+  c.reservations.missed("agent-0", []);
+  c.outcome = () => ["TASK_RUNNING"];
+  c.advance(30_000);
+  expect([listed(c), c.running().length]).toMatchObject([[{ state: "in-use" }], 1]);
+});
