@@ -25,9 +25,10 @@ export function hasLostReservation({ reservation }: Instance): boolean {
   return reservation?.isConfirmed === false;
 }
 
-/** Whether an agent has dropped a task because the master's view of its resources is wrong. */
-export function isRejectedByAgent({ source, reason }: TaskStatus): boolean {
-  return source === "SOURCE_AGENT" && (reason === "REASON_INVALID_OFFERS" || reason === "REASON_RESOURCES_UNKNOWN");
+/** Whether an agent has dropped a task because the master's view of its resources is wrong, or the launch never arrived. */
+export function isRejectedByAgent({ state, source, reason }: TaskStatus): boolean {
+  const isUnknown = state === "TASK_DROPPED" && reason === "REASON_RECONCILIATION";
+  return source === "SOURCE_AGENT" && (isUnknown || reason === "REASON_INVALID_OFFERS" || reason === "REASON_RESOURCES_UNKNOWN");
 }
 
 export function isAgentGone({ state, reason }: TaskStatus): boolean {
