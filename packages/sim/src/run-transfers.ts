@@ -28,7 +28,11 @@ export function runTransfers(seed: number): number {
   world.run(30_000);
   runFaultPhase(world, draw, faultPhaseMs, Object.fromEntries(faultKinds.map((kind) => [kind, 0])) as Record<Fault, number>);
   world.heal();
-  world.run(settleMs);
+  // A fault may have deactivated an agent. It can be reactivated only once it has reregistered.
+  for (let leftMs = settleMs; leftMs > 0; leftMs -= 60_000) {
+    clients.operators.master.settle();
+    world.run(60_000);
+  }
   checkSettled(world);
   return world.copies.switches;
 }
