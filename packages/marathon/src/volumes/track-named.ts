@@ -102,8 +102,9 @@ export function onNamedSeen(turn: Turn, record: NamedVolumeRecord, { sizeMiB }: 
 
 /** @param listed the UUIDs of the volumes that the master has listed */
 export function checkNamedVolumes(turn: Turn, listed: ReadonlySet<string>, activeAgents: ReadonlySet<string>): void {
-  const { named, missing, polledAtMs } = turn.state.volumes;
+  const { named, missing, reports, polledAtMs } = turn.state.volumes;
   for (const {
+    instanceId,
     appId: name,
     agent,
     sinceMs,
@@ -121,8 +122,10 @@ export function checkNamedVolumes(turn: Turn, listed: ReadonlySet<string>, activ
       if (sinceMs < polledAtMs && users.every(isUnreachable) && hasSuccessor(turn, agent, activeAgents)) missing.add(uuid);
       else if (specsOfVolume(turn.state, name).length > 0) pollWithin(turn, absentPollIntervalMs);
     } else if (sinceMs >= polledAtMs || users.length > 0) pollWithin(turn, minPollIntervalMs);
-    else if (isPending) removeNamed(turn, name);
-    else missing.add(uuid);
+    else if (isPending) {
+      removeNamed(turn, name);
+      reports.setRejected(instanceId, turn.nowMs); // An offer that is older than the poll may still show the volume.
+    } else missing.add(uuid);
   }
 }
 
