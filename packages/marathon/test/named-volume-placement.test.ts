@@ -87,3 +87,11 @@ test("a volume that fits no agent is reported as a lack of disk", () => {
     { mismatches: [{ reason: "InsufficientDisk", wanted: 20_000 }], changes: [{ resource: "disk", by: 10_000 }] },
   ]);
 });
+
+test("an agent with free GPUs runs the users of its volumes, but gets no new volume", () => {
+  const c = cluster(1);
+  deploy(c, user("/shop/db"));
+  c.agents[0] = { ...c.agents[0]!, gpus: 1 };
+  deploy(c, user("/shop/web"), user("/shop/other", [mount("other")]));
+  expect([hostsOf(c, "/shop/web"), hostsOf(c, "/shop/other")]).toEqual([["host-0"], []]);
+});
