@@ -118,7 +118,7 @@ function planGang(turn: Turn, round: MatchRound, spec: App, uses: readonly Offer
 /** Fills one offer after the other, so that the gang uses few agents. */
 function fillOffers(turn: Turn, round: MatchRound, spec: App, uses: readonly OfferUse[]): Plan {
   const first = matchContextOf(turn, round);
-  const later = { ...first, namedVolumes: undefined }; // The first member creates the named volumes.
+  const later = { ...first, namedVolumes: () => [] }; // The first member creates the named volumes.
   const { stats } = queueEntry(turn, spec.id);
   const members: Plan["members"][number][] = [];
   const placed: PlacedInstance[] = [];

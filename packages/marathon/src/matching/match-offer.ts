@@ -5,7 +5,7 @@ import type { MarathonConfig } from "../config.ts";
 import { isShortage, type Mismatch, type ResourceShortfall } from "../model/mismatch.ts";
 import { portsOf } from "../runspec/app/app-ports.ts";
 import type { App, PersistentVolume } from "../runspec/app/app.ts";
-import { hasNamedVolumes } from "../runspec/app/named-mounts.ts";
+import { hasNamedVolumes, volumeNamesOf } from "../runspec/app/named-mounts.ts";
 import { isResident, reservedMiB } from "../runspec/app/resident.ts";
 import { constraintValue, constraintValueOfInstance, placeOfOffer, type Place } from "./constraint-value.ts";
 import { meetsConstraint } from "./constraints.ts";
@@ -83,7 +83,9 @@ export function matchOffer(
   found.push(...growthShortfalls(app, pool));
   const ports = matchPorts(portsOf(app), pool.portRanges(roles), context.random);
   if (!ports.ok) found.push(portShortage(ports));
-  if (pool.instanceId === undefined && isScarce(app, offer, context.config))
+  // A task whose volume exists has no other agent to go to.
+  const isPinned = context.namedVolumes && hasNamedVolumes(app) && named.length < volumeNamesOf(app).length;
+  if (pool.instanceId === undefined && !isPinned && isScarce(app, offer, context.config))
     found.push({ reason: "DeclinedScarceResources", resource: "gpus" });
   if (found.length > 0 || !ports.ok || !disks.ok) return refuse([...foreignRoles(pool, roles, found), ...found]);
   const resources = [
