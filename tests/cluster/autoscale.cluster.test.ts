@@ -1,3 +1,4 @@
+// @module-tag slow
 // Sends real load through the proxy of `mesolite up` to two autoscaled apps.
 import { writeFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";

@@ -1,3 +1,4 @@
+// @module-tag slow
 // The backup repository with real restic and a real S3 server. The acceptance suite covers the agents' part.
 import { readdirSync } from "node:fs";
 import { hostname } from "node:os";

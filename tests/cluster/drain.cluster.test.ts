@@ -1,3 +1,4 @@
+// @module-tag slow
 import { afterAll, describe, expect, test } from "vitest";
 import { eventually } from "../support/eventually.ts";
 import { json } from "../support/http.ts";

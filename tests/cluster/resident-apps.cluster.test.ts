@@ -1,3 +1,4 @@
+// @module-tag slow
 // Tests that an app with a persistent volume keeps its data when tasks and daemons are killed or restarted.
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { afterAll, beforeAll, expect, test } from "vitest";

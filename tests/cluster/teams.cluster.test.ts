@@ -1,3 +1,4 @@
+// @module-tag slow
 /** Two teams on one agent, with the ACL file of docs/operations/authorization.md and the commands of docs/operations/quota.md. */
 import { chmodSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { expect, onTestFinished, test } from "vitest";

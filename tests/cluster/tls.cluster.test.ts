@@ -1,3 +1,4 @@
+// @module-tag slow
 /** Tests a TLS-only cluster that uses certificates from `mesolite certs`, and the migration of a running cluster to TLS. */
 import { writeFileSync } from "node:fs";
 import { afterAll, beforeAll, expect, test } from "vitest";

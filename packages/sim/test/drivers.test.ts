@@ -1,6 +1,11 @@
 import { expect, test } from "vitest";
 import { runSeed } from "../src/run-seed.ts";
 
-test.each([1, 2, 3, 4])("the invariants hold for frameworks that use the legacy driver (seed %i)", (seed) => {
-  expect(runSeed(seed, { onDrivers: true }).tasks).toBeGreaterThan(20);
-});
+for (const seed of [1, 2, 3, 4])
+  test(
+    `the invariants hold for frameworks that use the legacy driver (seed ${seed})`,
+    seed === 1 ? {} : { tags: ["slow"] },
+    () => {
+      expect(runSeed(seed, { onDrivers: true }).tasks).toBeGreaterThan(20);
+    },
+  );

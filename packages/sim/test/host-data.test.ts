@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { runSeed } from "../src/run-seed.ts";
 
-test.each([1, 4])("apps leave their host data behind only with consent, with seed %i", (seed) => {
-  expect(() => runSeed(seed, { keepsHostData: true })).not.toThrow();
-});
+for (const seed of [1, 4])
+  test(`apps leave their host data behind only with consent, with seed ${seed}`, seed === 1 ? {} : { tags: ["slow"] }, () => {
+    expect(() => runSeed(seed, { keepsHostData: true })).not.toThrow();
+  });

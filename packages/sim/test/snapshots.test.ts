@@ -23,9 +23,14 @@ function renewEvery(steps: number): { renewals: number } {
   return counts;
 }
 
-test.each([1, 2, 3])("a master that continues from its snapshot behaves identically (seed %i)", (seed) => {
-  const { traceHash, events } = runSeed(seed);
-  const counts = renewEvery(97);
-  expect(runSeed(seed)).toMatchObject({ traceHash, events });
-  expect(counts.renewals).toBeGreaterThan(50);
-});
+for (const seed of [1, 2, 3])
+  test(
+    `a master that continues from its snapshot behaves identically (seed ${seed})`,
+    seed === 1 ? {} : { tags: ["slow"] },
+    () => {
+      const { traceHash, events } = runSeed(seed);
+      const counts = renewEvery(97);
+      expect(runSeed(seed)).toMatchObject({ traceHash, events });
+      expect(counts.renewals).toBeGreaterThan(50);
+    },
+  );

@@ -1,3 +1,4 @@
+// @module-tag slow
 // These tests start no daemon, but the preflight check of a master needs ZooKeeper to be installed.
 import { once } from "node:events";
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";

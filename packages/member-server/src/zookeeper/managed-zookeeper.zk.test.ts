@@ -1,3 +1,4 @@
+// @module-tag slow
 // Runs real servers on loopback addresses.
 import { type ChildProcess, spawn } from "node:child_process";
 import { randomBytes, randomInt } from "node:crypto";
