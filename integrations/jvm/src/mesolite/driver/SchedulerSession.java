@@ -2,11 +2,13 @@ package mesolite.driver;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.logging.Level;
 import java.util.logging.Logger;
@@ -37,6 +39,8 @@ public final class SchedulerSession implements Subscriber {
   private static final int TASK_LOST = 5;
   private static final int TASK_DROPPED = 9;
   private static final int REASON_MASTER_DISCONNECTED = 7;
+  /** TASK_STARTING, TASK_RUNNING, TASK_STAGING and TASK_KILLING. */
+  private static final List<Integer> ACTIVE_STATES = Arrays.asList(0, 1, 6, 8);
 
   private final SchedulerDriver driver;
   private final Scheduler scheduler;
@@ -46,8 +50,10 @@ public final class SchedulerSession implements Subscriber {
   private final Subscription subscription;
   private final DriverLifecycle lifecycle = new DriverLifecycle();
   private final Callbacks callbacks = new Callbacks("mesos-scheduler-callbacks", lifecycle, this::abort);
-  /** The RECONCILE entries of tasks whose launch may have been lost in transit, by task ID. */
+  /** The RECONCILE entries of tasks whose launch or agent may have been lost, by task ID. */
   private final Map<String, MessageWriter> unconfirmed = new LinkedHashMap<>();
+  /** The agent ID of each active task. A new master does not know the tasks of an agent that died with the old one. */
+  private final Map<String, String> agents = new ConcurrentHashMap<>();
 
   /** `HOST:PORT` by which the current master names itself in redirects. */
   private volatile String advertised;
@@ -160,6 +166,10 @@ public final class SchedulerSession implements Subscriber {
    */
   public Status accept(MessageWriter contents, List<byte[]> tasks) {
     if (!lifecycle.isRunning()) return lifecycle.status();
+    for (byte[] one : tasks) {
+      MessageReader task = new MessageReader(one);
+      agents.put(task.message(2).text(1), task.message(3).text(1));
+    }
     subscription.call(
         SchedulerCall.ACCEPT.toBytes(framework.id(), contents),
         (outcome, reason) -> {
@@ -167,6 +177,17 @@ public final class SchedulerSession implements Subscriber {
           else if (outcome != Outcome.ACCEPTED) reportLost(tasks, reason);
         });
     return lifecycle.status();
+  }
+
+  /** Names the agent, so that the update for a task that the master does not know has an agent ID too. */
+  public Status kill(byte[] task) {
+    String taskId = new MessageReader(task).text(1);
+    return call(SchedulerCall.KILL, taskOn(taskId, agents.get(taskId)));
+  }
+
+  private static MessageWriter taskOn(String taskId, String agentId) {
+    MessageWriter task = new MessageWriter().message(1, new MessageWriter().text(1, taskId));
+    return agentId == null ? task : task.message(2, new MessageWriter().text(1, agentId));
   }
 
   public Status revive(Collection<String> roles) {
@@ -295,8 +316,12 @@ public final class SchedulerSession implements Subscriber {
   }
 
   private void updated(byte[] status) {
+    MessageReader update = new MessageReader(status);
+    String taskId = update.message(1).text(1);
+    if (!ACTIVE_STATES.contains((int) update.number(2))) agents.remove(taskId);
+    else if (update.has(5)) agents.put(taskId, update.message(5).text(1));
     synchronized (unconfirmed) {
-      if (!unconfirmed.isEmpty()) unconfirmed.remove(new MessageReader(status).message(1).text(1));
+      unconfirmed.remove(taskId);
     }
     callbacks.add(status.length, () -> {
       scheduler.statusUpdate(driver, TaskStatus.parseFrom(status));
@@ -307,16 +332,27 @@ public final class SchedulerSession implements Subscriber {
   /** Handles the failure of an executor or of a whole agent. */
   private void failed(MessageReader failure) {
     byte[] agent = failure.bytes(1);
+    if (!failure.has(2)) reconcileTasksOn(failure.message(1).text(1));
     if (!failure.has(2)) callbacks.add(0, () -> scheduler.slaveLost(driver, SlaveID.parseFrom(agent)));
     else callbacks.add(0, () -> scheduler.executorLost(
           driver, ExecutorID.parseFrom(failure.bytes(2)), SlaveID.parseFrom(agent), (int) failure.number(3)));
   }
 
+  private void reconcileTasksOn(String lostAgentId) {
+    synchronized (unconfirmed) {
+      agents.forEach((taskId, agentId) -> {
+        if (agentId.equals(lostAgentId)) unconfirmed.put(taskId, taskOn(taskId, agentId));
+      });
+    }
+    reconcileUnconfirmed();
+  }
+
   /** The master rejected this framework, or another scheduler took it over. Resubscribing would only displace that scheduler. */
   private void fail(String reason) {
-    if (!lifecycle.fail()) return;
-    log.severe("Aborting the driver: " + reason);
+    boolean wasRunning = lifecycle.fail();
     subscription.hangUp();
+    if (!wasRunning) return;
+    log.severe("Aborting the driver: " + reason);
     callbacks.addError(() -> scheduler.error(driver, reason));
   }
 
@@ -325,6 +361,7 @@ public final class SchedulerSession implements Subscriber {
   private void reportLost(List<byte[]> tasks, String reason) {
     for (byte[] one : tasks) {
       MessageReader task = new MessageReader(one);
+      agents.remove(task.message(2).text(1));
       byte[] status = new MessageWriter()
           .bytes(1, task.bytes(2))
           .number(2, framework.isPartitionAware() ? TASK_DROPPED : TASK_LOST)

@@ -220,7 +220,7 @@ public class MesosSchedulerDriver implements SchedulerDriver {
   // --- Tasks ---
 
   public Status killTask(TaskID taskId) {
-    return session.call(SchedulerCall.KILL, new MessageWriter().bytes(1, taskId.toByteArray()));
+    return session.kill(taskId.toByteArray());
   }
 
   public Status acknowledgeStatusUpdate(TaskStatus status) {
