@@ -405,7 +405,7 @@ export interface ImageQuery {
   readonly pullConfig?: string | undefined;
 }
 
-/** What an image declares. Its environment is left out, because it may contain credentials. */
+/** The configuration of an image. Its environment is left out, because it may contain credentials. */
 export interface ImageDetails {
   readonly id: string;
   readonly volumes: readonly string[];

@@ -71,7 +71,7 @@ export interface ExportTransfer {
   readonly maxPauseMs?: number | undefined;
 }
 
-/** What Marathon's core asks for. It contains no address and no secret. */
+/** A request from Marathon's core. It contains no address and no secret. */
 export type Transfer = CopyTransfer | BackupTransfer | RestoreTransfer | ImportTransfer | ExportTransfer;
 
 /** The body of the `PUT` request. */

@@ -1,4 +1,4 @@
-/** What the code for one kind of transfer gets from the agent, and how it reports a failure. */
+/** The agent's interface for transfer handlers, and their error type. */
 import type { ContainerSpec, VolumeLocation } from "@mesolite/base";
 import type { Containerizer } from "@mesolite/containers";
 

@@ -15,7 +15,7 @@ import { linuxParameters } from "./linux-settings.ts";
 import type { Launchable } from "../state/task-run.ts";
 import { encryptedSecret } from "./secrets.ts";
 
-/** What the source of a volume can refer to. */
+/** The context for resolving the source of a volume. */
 interface ParentContext {
   /** The parent's sandbox, in which the tasks of a group share directories. */
   readonly sharedDir: string | undefined;

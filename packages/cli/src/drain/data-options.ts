@@ -1,4 +1,4 @@
-/** What `drain` and `leave` do with the data on the machine. */
+/** The handling of a machine's data in `drain` and `leave`. */
 import type { Evacuation } from "@mesolite/api";
 import { CommandError } from "../report.ts";
 import { ask, isInteractive } from "../terminal/ask.ts";

@@ -20,7 +20,7 @@ const stepTexts: Partial<Record<VolumeOperation["step"], string>> = {
   finishing: "copying the last changes",
 };
 
-/** What happens to the apps whose volumes are on a machine that is removed. */
+/** Describes the effect of a machine's removal on the apps with volumes there. */
 export const lostDataAdvice: string =
   'Their apps stay down until you run "mesolite volumes restore APP", or start them empty with "mesolite volumes delete ID". Only an app with RELAUNCH_AFTER_TIMEOUT starts empty by itself.';
 

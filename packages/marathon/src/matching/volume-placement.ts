@@ -21,7 +21,7 @@ interface VolumeGroup {
   readonly residentAgentId: string | undefined;
   /** The users whose constraints the agent must meet. Empty if no agent meets them all. */
   readonly constrained: readonly App[];
-  /** What all users and volumes need together. Empty if that leaves no choice between agents. */
+  /** The total resources of all users and volumes. Empty if that leaves no choice between agents. */
   readonly amounts: Readonly<Record<string, number>>;
 }
 

@@ -1,4 +1,4 @@
-/** What a drain exchanges with the master's operator API. The scheduler API can neither change nor report an agent's state. */
+/** A drain's messages for the master's operator API. The scheduler API can neither change nor report an agent's state. */
 import type { Evacuation, evacuationRequestSchema, Parsed } from "@mesolite/api";
 import type { master } from "@mesolite/wire";
 
@@ -23,7 +23,7 @@ export interface AgentCheckedEvent {
   readonly error?: string | undefined;
 }
 
-/** What the server has learned from the master before it passes on a request that starts or cancels a drain. */
+/** The master's state, as read by the server before it passes on a request that starts or cancels a drain. */
 export interface DrainFacts {
   /** The step up to which the permissions were checked. */
   readonly lastStep?: string | undefined;

@@ -33,7 +33,7 @@ export interface SavedBackup {
   readonly volumes: readonly SavedVolume[];
 }
 
-/** What the driver knows about the repository. It sends this every few seconds, which also runs the schedule. */
+/** The state of the repository. The driver sends this every few seconds, which also runs the schedule. */
 export interface BackupsCheckedEvent {
   readonly kind: "backupsChecked";
   /** `recorded` is the value that `state.backups.recorded` had before the repository was read. */

@@ -67,7 +67,7 @@ export interface VolumeOperationRecord extends Pick<
   readonly holdsRuns?: true | undefined;
   /** The ID in the labels of the resources that are held for the users of named volumes. */
   readonly holdId?: string | undefined;
-  /** What one instance of each user needed when the new agent was chosen. */
+  /** The resources per instance of each user when the new agent was chosen. */
   readonly checkedAmounts?: Readonly<Record<string, Amounts>> | undefined;
   readonly order?: TransferOrder | undefined;
   /** The number of transfers that the current step has completed. */

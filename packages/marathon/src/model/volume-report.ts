@@ -1,4 +1,4 @@
-/** What an agent has found out about one of its volumes. */
+/** An agent's report on one of its volumes. */
 export interface VolumeReport {
   readonly uuid: string;
   /** The disk that the volume reserves. */

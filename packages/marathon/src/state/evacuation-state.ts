@@ -32,7 +32,7 @@ export interface Drain {
   readonly manualBecause?: string | undefined;
 }
 
-/** What the master has reported about the agent in this term. */
+/** The master's report on the agent in this term. */
 export interface AgentWatch {
   /** The check whose result is due. It is stale if the request has changed since, because the result may predate the change. */
   pending?: { readonly id: number; isStale: boolean } | undefined;

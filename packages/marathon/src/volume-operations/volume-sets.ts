@@ -87,7 +87,7 @@ export function liveUsersOf(state: MarathonState, sets: readonly VolumeSet[]): r
   return [...new Set(all)].filter(hasLiveTask);
 }
 
-/** What one definition says about a volume. In a pod, `containerPath` is the pod's name for the volume. */
+/** A volume's settings in one definition. In a pod, `containerPath` is the pod's name for the volume. */
 interface Declaration extends Partial<PersistentVolume> {
   readonly spec: App;
   readonly containerPath: string;

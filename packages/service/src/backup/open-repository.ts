@@ -27,7 +27,7 @@ export interface RepositorySettings extends BackupRepository {
 
 interface OpenOptions extends ResticOptions {
   readonly mayCreate: boolean;
-  /** What to do if the daemons' passphrase opens the repository, but the operator's does not. By default, that is not checked. */
+  /** The action if the daemons' passphrase opens the repository, but the operator's does not. By default, that is not checked. */
   readonly unknownPassphrase?: "add" | "reject" | undefined;
 }
 

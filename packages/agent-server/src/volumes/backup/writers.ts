@@ -1,4 +1,4 @@
-/** What happens in the containers of a volume while it is read: their commands before and after, and the pause. */
+/** Runs the backup commands in a volume's containers, and pauses its writers. */
 import { addAbortListener } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type BackupHook, isGoodResult } from "@mesolite/base";

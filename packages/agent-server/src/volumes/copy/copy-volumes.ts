@@ -5,7 +5,7 @@ import { copyPass } from "./copy-pass.ts";
 import { localSource, remoteSource } from "./copy-source.ts";
 import { openTunnel, type SourceAgent } from "./tunnel.ts";
 
-/** What changes during a longer live pass is copied by another one, so that it does not add to the downtime. */
+/** A longer live pass is followed by another one, so that the changes made meanwhile do not add to the downtime. */
 const longPassMs = 30_000;
 
 /** @param agent undefined if the source volumes are on this agent */
