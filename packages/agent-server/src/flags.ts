@@ -2,7 +2,14 @@
 import { parseBytes } from "@mesolite/base";
 import { agentCoreFlags } from "@mesolite/agent/core-flags";
 import { coreFlagTable, flag, type FlagMeaning, type Flags, inRange, notNegative, oneOf } from "@mesolite/runtime";
-import { auditLogFlag, loggingFlags, marathonClientFlags, tokenFlags, zookeeperFlags } from "@mesolite/service/common-flags";
+import {
+  auditLogFlag,
+  clusterNetworkFlag,
+  loggingFlags,
+  marathonClientFlags,
+  tokenFlags,
+  zookeeperFlags,
+} from "@mesolite/service/common-flags";
 import { privatePortsFlags } from "./private-ports-flags.ts";
 import { ignoredFlags } from "./ignored-flags.ts";
 
@@ -136,6 +143,7 @@ export const agentFlags = [
   ),
   flag("systemd_runtime_directory", "path", "/run/systemd/system", "Runtime directory of systemd"),
 
+  clusterNetworkFlag,
   ...privatePortsFlags,
 
   // Name resolution

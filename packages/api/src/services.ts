@@ -130,6 +130,7 @@ const endpoint = object(
     agentId: string("The ID of the agent."),
     host: string("The host name of the agent."),
     ipAddress: string("The IP address of the task, which is the container's address on a container network.").optional(),
+    networks: array(string(), "The IDs of the instance's networks, if `ipAddress` is on the cluster network.").optional(),
     ports: array(
       object({
         hostPort: integer("The port on `host`. Clients use this port if it is present.").optional(),
@@ -147,6 +148,13 @@ const serviceFields = {
   ports: array(servicePort, "The ports, in the order of the definition."),
   routes: array(route, "The HTTP routes."),
   listeners: array(listener, "The dedicated ports on the proxies."),
+  networks: array(
+    object({
+      id: string("The ID of the network, such as `/shop/default`."),
+      aliases: array(string(), "The lowercase names of the service on this network, including the last segment of its ID."),
+    }),
+    "The named networks of the definition. On a cluster network, the service has a virtual IP for all ports.",
+  ).optional(),
   publishedPorts: array(
     string(),
     "The host ports that a Compose service publishes on its agents, such as `31053/udp`.",

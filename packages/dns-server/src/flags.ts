@@ -1,5 +1,5 @@
 import { flag, type Flags, inRange, positiveDuration } from "@mesolite/runtime";
-import { loggingFlags, marathonClientFlags, zookeeperFlags } from "@mesolite/service/common-flags";
+import { clusterNetworkFlag, loggingFlags, marathonClientFlags, zookeeperFlags } from "@mesolite/service/common-flags";
 import { vipFlags } from "./vips/vip-flags.ts";
 
 const [, marathonCredentialFlag] = marathonClientFlags;
@@ -67,6 +67,7 @@ export const dnsFlags = [
   ),
 
   ...vipFlags,
+  clusterNetworkFlag,
   ...loggingFlags,
 ] as const;
 

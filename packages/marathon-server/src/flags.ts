@@ -2,7 +2,7 @@
 import type { FlagMeaning } from "@mesolite/base/flags";
 import { marathonCoreFlags } from "@mesolite/marathon/core-flags";
 import { coreFlagTable, flag, type Flags, inRange, oneOf } from "@mesolite/runtime";
-import { auditLogFlag, tokenFlags, zookeeperFlags } from "@mesolite/service/common-flags";
+import { auditLogFlag, clusterNetworkFlag, tokenFlags, zookeeperFlags } from "@mesolite/service/common-flags";
 import { ignoredFlags } from "./ignored-flags.ts";
 
 function matching(pattern: RegExp, expected: string): FlagMeaning<string, string> {
@@ -13,6 +13,7 @@ export const marathonFlags = [
   auditLogFlag,
   ...tokenFlags,
   ...zookeeperFlags,
+  clusterNetworkFlag,
   flag("help", "bool", undefined, "Print this help and exit"),
   flag("version", "bool", undefined, "Print the version and exit"),
   flag("logging_level", "string", undefined, "Minimum severity to log: error, warn, info or debug"),

@@ -1,6 +1,6 @@
 /** The flags of `mesolite proxy`. This module must not load daemon code. */
 import { flag, type Flags, inRange, notNegative, portNumbers } from "@mesolite/runtime";
-import { loggingFlags, marathonClientFlags } from "@mesolite/service/common-flags";
+import { clusterNetworkFlag, loggingFlags, marathonClientFlags } from "@mesolite/service/common-flags";
 
 const port = { meaning: inRange(0, 65_535, "0 to 65535") };
 const count = { meaning: inRange(1, Infinity, "1 or more") };
@@ -10,6 +10,7 @@ const timeout = { meaning: inRange(1, 14 * 86_400_000, "1ms to 14days") };
 export const proxyFlags = [
   ...loggingFlags,
   ...marathonClientFlags,
+  clusterNetworkFlag,
 
   flag("group", "list", "external", "Proxy groups whose routes this proxy serves, separated by commas. * serves all groups"),
   flag(

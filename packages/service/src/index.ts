@@ -22,6 +22,7 @@ export { type Candidacy, Leadership, type Term, type TermStart } from "./coordin
 export { zookeeperSecurity, zookeeperSecurityOfTools } from "./coordination/zookeeper/zookeeper-security.ts";
 export { aclsFlag } from "./flags/acls-flag.ts";
 export { authConfigFromFlags } from "./flags/auth-from-flags.ts";
+export { type ClusterNetworkFile, clusterNetworkFile, readMachineNetwork } from "./flags/cluster-network-flag.ts";
 export {
   canOthersRead,
   credentialFlag,

@@ -1,11 +1,11 @@
 import { randomInt } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type ContainerCheck, serviceDomain } from "@mesolite/api";
+import { isLoopback } from "@mesolite/base";
 import packet from "dns-packet";
 import type { TaskResolver } from "../resolver/task-resolver.ts";
 import { DnsListeners } from "../transport/dns-listeners.ts";
 import { readLocalAddresses } from "../vips/container-networks.ts";
-import { isLoopback } from "../vips/ipv4-range.ts";
 import { resolverAddress } from "../vips/vip-addresses.ts";
 import type { VipFlags } from "../vips/vip-flags.ts";
 import type { VirtualIps } from "../vips/virtual-ips.ts";

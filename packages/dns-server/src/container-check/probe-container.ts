@@ -1,8 +1,7 @@
 /** A process in its own network namespace on Docker's bridge. To the machine's firewall it is a container, but it needs no image. */
 import { spawn } from "node:child_process";
 import { createInterface } from "node:readline";
-import { oneLine } from "@mesolite/base";
-import { formatIpv4, parseIpv4 } from "../vips/ipv4-range.ts";
+import { formatIpv4, oneLine, parseIpv4 } from "@mesolite/base";
 import { runTool, toolEnv } from "../vips/run-tool.ts";
 import type { Protocol } from "../vips/virtual-ips.ts";
 

@@ -1,8 +1,7 @@
 import { linkSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
-import { must } from "@mesolite/base";
+import { must, parseRange } from "@mesolite/base";
 import { expect, test } from "vitest";
 import { tempDir } from "../../test/test-server.ts";
-import { parseRange } from "../vips/ipv4-range.ts";
 import { publishedRange, publishResolver, taskNsswitchConf, taskResolvConf, unpublishResolver } from "./resolver-files.ts";
 
 const range = must(parseRange("198.18.0.0/16"), "the range");

@@ -1,8 +1,7 @@
 /** The files in `--resolver_dir`, which the agent gives to tasks in place of the machine's own. */
 import { chmodSync, closeSync, constants, ftruncateSync, openSync, readFileSync, rmSync, writeSync } from "node:fs";
-import { parseResolvConf, publishedPortsFileName } from "@mesolite/base";
+import { type Ipv4Range, parseRange, parseResolvConf, publishedPortsFileName } from "@mesolite/base";
 import { makeDirectory } from "@mesolite/runtime";
-import { type Ipv4Range, parseRange } from "../vips/ipv4-range.ts";
 import { resolverAddress } from "../vips/vip-addresses.ts";
 
 const fileNames = ["resolv.conf", "nsswitch.conf"];

@@ -2,7 +2,7 @@
  * Hides a restart of the DNS server from tasks. While no socket is open, the kernel responds to a query with "port unreachable",
  * and the lookup fails immediately. This table drops those responses at the start of an outage, so that clients retry instead.
  */
-import type { Ipv4Range } from "../vips/ipv4-range.ts";
+import type { Ipv4Range } from "@mesolite/base";
 import { resolverAddress } from "../vips/vip-addresses.ts";
 
 /**

@@ -1,6 +1,6 @@
+import type { Ipv4Range } from "@mesolite/base";
 import { type Log, StartError } from "@mesolite/runtime";
 import { OutageLog } from "@mesolite/service";
-import type { Ipv4Range } from "../vips/ipv4-range.ts";
 import { removePreviousRange } from "../vips/open-virtual-ips.ts";
 import { addRoutes, checkRangeIsFree, type Lock, tryLock } from "../vips/range-state.ts";
 import { runTool } from "../vips/run-tool.ts";

@@ -1,4 +1,4 @@
-import { isLoopback, parseIpv4 } from "./ipv4-range.ts";
+import { isLoopback, parseIpv4 } from "@mesolite/base";
 import type { VipBackend, VipPort } from "./virtual-ips.ts";
 
 /** Forwards the connections to virtual IPs. It is implemented with nftables, and with a TCP proxy on loopback. */

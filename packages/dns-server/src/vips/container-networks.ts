@@ -1,8 +1,7 @@
 /** The settings outside the nftables table that containers on a bridge need in order to use virtual IPs. */
 import { readdir, readFile, writeFile } from "node:fs/promises";
-import { ok, type Result } from "@mesolite/base";
+import { type Ipv4Range, isLoopback, ok, parseIpv4, type Result } from "@mesolite/base";
 import { forEachInSlices } from "./for-each-in-slices.ts";
-import { type Ipv4Range, isLoopback, parseIpv4 } from "./ipv4-range.ts";
 import { tableName } from "./nft-script.ts";
 import { runTool } from "./run-tool.ts";
 import type { VipBackend } from "./virtual-ips.ts";

@@ -3,10 +3,10 @@
  * cannot reach these addresses, UDP is not forwarded, and connections close when the DNS server stops.
  */
 import { connect, createServer, type Server, type Socket } from "node:net";
+import { type Ipv4Range, rangeContains } from "@mesolite/base";
 import type { Log } from "@mesolite/runtime";
 import { ThrottledLog } from "@mesolite/service";
 import { type Balancer, weightedSlots } from "./balancer.ts";
-import { type Ipv4Range, rangeContains } from "./ipv4-range.ts";
 import type { VipBackend, VipPort } from "./virtual-ips.ts";
 
 /** Each listener takes one file descriptor and each connection two. The limits leave enough for the DNS server. */

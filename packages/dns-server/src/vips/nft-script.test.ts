@@ -1,7 +1,6 @@
-import { must } from "@mesolite/base";
+import { must, parseRange } from "@mesolite/base";
 import { expect, test } from "vitest";
 import { targetOf } from "./container-networks.ts";
-import { parseRange } from "./ipv4-range.ts";
 import { changeScript } from "./nft-script.ts";
 
 const range = must(parseRange("198.18.0.0/16"), "the range");

@@ -6,7 +6,7 @@
  * replaces a few map elements, and a packet costs two hash lookups for any number of services. The draw is random because
  * services share the chain: a shared counter would pin a client that alternates between two services to one backend of each.
  */
-import { type Ipv4Range, rangeContains } from "./ipv4-range.ts";
+import { type Ipv4Range, rangeContains } from "@mesolite/base";
 import { resolverAddress } from "./vip-addresses.ts";
 import type { Protocol } from "./virtual-ips.ts";
 

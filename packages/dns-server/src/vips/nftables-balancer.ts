@@ -1,5 +1,5 @@
 /** Synchronizes the nftables table of a VIP range with the services. Only one change is in progress at a time. */
-import { err, ok, type Result } from "@mesolite/base";
+import { err, type Ipv4Range, isLoopback, ok, rangeContains, type Result } from "@mesolite/base";
 import type { Log } from "@mesolite/runtime";
 import { ThrottledLog } from "@mesolite/service";
 import { type Balancer, weightedSlots } from "./balancer.ts";
@@ -14,7 +14,6 @@ import {
   targetOf,
 } from "./container-networks.ts";
 import { DrainingConnections, flowName } from "./draining-connections.ts";
-import { type Ipv4Range, isLoopback, rangeContains } from "./ipv4-range.ts";
 import { changeScript, emptyTableScript, pickChainScript, type PortRule, tableName, uplinkScript } from "./nft-script.ts";
 import { addRoutes, checkRangeIsFree, hasRangeRoutes, type Lock, readRoutes, tableState, tryLock } from "./range-state.ts";
 import { runTool } from "./run-tool.ts";

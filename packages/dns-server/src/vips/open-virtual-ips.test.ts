@@ -4,10 +4,9 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { type AddressInfo, connect, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { text } from "node:stream/consumers";
-import { must } from "@mesolite/base";
+import { must, parseRange } from "@mesolite/base";
 import { silentLog } from "@mesolite/runtime";
 import { expect, onTestFinished, test } from "vitest";
-import { parseRange } from "./ipv4-range.ts";
 import { openVirtualIps } from "./open-virtual-ips.ts";
 
 const vip_range = must(parseRange("198.200.0.0/16"), "the range");

@@ -5,10 +5,9 @@
  * that list or watch the machine's addresses would notice an address.
  */
 import { createServer } from "node:net";
-import { err, ok, type Result } from "@mesolite/base";
+import { err, type Ipv4Range, ok, parseRange, rangesOverlap, type Result } from "@mesolite/base";
 import { deleteRestartGraceScript } from "../resolver/restart-grace.ts";
 import { allowInDockerFirewall, routeToLoopback } from "./container-networks.ts";
-import { type Ipv4Range, parseRange, rangesOverlap } from "./ipv4-range.ts";
 import { deleteTableScript, sentinelChain, tableName } from "./nft-script.ts";
 import { runTool } from "./run-tool.ts";
 import { resolverAddress } from "./vip-addresses.ts";

@@ -1,9 +1,8 @@
 import { existsSync } from "node:fs";
-import { must } from "@mesolite/base";
+import { must, parseRange } from "@mesolite/base";
 import { expect, onTestFinished, test } from "vitest";
 import { tempDir } from "../../test/test-server.ts";
 import { publishResolver } from "../resolver/resolver-files.ts";
-import { parseRange } from "./ipv4-range.ts";
 import { toolEnv } from "./run-tool.ts";
 import { claimUpNetwork, removeUpNetwork, upResolverDir } from "./up-network.ts";
 

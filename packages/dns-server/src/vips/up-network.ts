@@ -5,10 +5,9 @@
  */
 import { createHash } from "node:crypto";
 import { existsSync, readlinkSync, rmSync, statSync, symlinkSync } from "node:fs";
-import { must, ok, type Result } from "@mesolite/base";
+import { type Ipv4Range, must, ok, parseRange, rangesOverlap, type Result } from "@mesolite/base";
 import { makeDirectory } from "@mesolite/runtime";
 import { publishedRange, publishResolver, suspendResolver, unpublishResolver } from "../resolver/resolver-files.ts";
-import { type Ipv4Range, parseRange, rangesOverlap } from "./ipv4-range.ts";
 import { addRoutes, type Lock, readRoutes, removeRange, tryLock } from "./range-state.ts";
 
 const claimsDir = "/run/mesolite/up-ranges";

@@ -1,6 +1,5 @@
-import { must } from "@mesolite/base";
+import { must, parseRange, rangeContains } from "@mesolite/base";
 import { expect, test } from "vitest";
-import { parseRange, rangeContains } from "./ipv4-range.ts";
 import { VipAddresses } from "./vip-addresses.ts";
 
 const range = (text: string) => must(parseRange(text), text);

@@ -6,8 +6,7 @@
  * resolves names and balances connections by itself.
  */
 import { createHash } from "node:crypto";
-import { err, ok, type Result } from "@mesolite/base";
-import { formatIpv4, type Ipv4Range, parseIpv4, rangeContains } from "./ipv4-range.ts";
+import { err, formatIpv4, type Ipv4Range, ok, parseIpv4, rangeContains, type Result } from "@mesolite/base";
 
 export function resolverAddress(range: Ipv4Range): string {
   return formatIpv4(range.first + 1);

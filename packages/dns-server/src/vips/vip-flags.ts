@@ -1,5 +1,5 @@
+import { type Ipv4Range, isLoopback, parseRange } from "@mesolite/base";
 import { flag, type FlagValues, oneOf } from "@mesolite/runtime";
-import { type Ipv4Range, isLoopback, parseRange } from "./ipv4-range.ts";
 
 function parseVipRange(text: string): Ipv4Range | undefined {
   const range = parseRange(text);

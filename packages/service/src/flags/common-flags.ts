@@ -75,3 +75,10 @@ export const marathonClientFlags = [
     "File with the credential for Marathon's API. The format is JSON, or one line of the form PRINCIPAL SECRET",
   ),
 ] as const;
+
+export const clusterNetworkFlag = flag(
+  "cluster_network",
+  "path",
+  undefined,
+  "File that describes this machine's part of the cluster network. Set by mesolite init, join and up, and reloaded when it changes",
+);

@@ -1,0 +1,94 @@
+/** What the daemons agree on about the cluster network, which gives each container its own address (ADR 33). */
+import { formatIpv4, type Ipv4Range } from "./ipv4-range.ts";
+
+/** A machine's part of the cluster network. The member daemon or `mesolite up` writes it to the file in `--cluster_network`. */
+export interface MachineNetwork {
+  /** The addresses of all machines' containers, in CIDR notation. */
+  readonly range: string;
+  /** This machine's part of `range`. */
+  readonly subnet: string;
+  readonly mtu: number;
+  /** The name of the bridge device, and of the Docker network on it. */
+  readonly bridge: string;
+  /** The name of the WireGuard device. `mesolite up` has none. */
+  readonly link?: string | undefined;
+  /** The Unix socket on which the DNS server leases addresses to the agent. */
+  readonly leaseSocket: string;
+  /** If false, every task of the cluster can reach every container. */
+  readonly isolation: boolean;
+  /** False in an upgraded cluster until all machines have reached each other once. Compose projects use host ports until then. */
+  readonly isReady: boolean;
+  /** The machines that have the network, including this one. */
+  readonly machines: readonly NetworkMachine[];
+}
+
+export interface NetworkMachine {
+  readonly name: string;
+  /** The address of its agent. */
+  readonly ip: string;
+  readonly subnet: string;
+  /** The UDP port of its WireGuard device. */
+  readonly port?: number | undefined;
+}
+
+/** The machine's address on its bridge, and the source of its ordinary processes. */
+export function gatewayAddress(subnet: Ipv4Range): string {
+  return formatIpv4(subnet.first + 1);
+}
+
+/** The source of health checks and of the proxy, which isolation lets through. Only root can send from it. */
+export function daemonAddress(subnet: Ipv4Range): string {
+  return formatIpv4(subnet.first + 2);
+}
+
+/** The labels of a `NetworkInfo`, and of an entry of `networks` in a definition. */
+export const networkLabels = {
+  /** The network's ID. Marathon sets it in a task, and the agent in a status, where it marks an address on the cluster network. */
+  id: "mesolite.network",
+  /** With `true` on all its networks, a container reaches nothing else. */
+  internal: "mesolite.internal",
+  /** Further names of the service on this network, separated by commas. */
+  aliases: "mesolite.aliases",
+} as const;
+
+export const maxNetworksPerContainer = 32;
+
+const networkIdPattern = /^(\/[a-zA-Z\d_][\w.-]*)+$/;
+
+/**
+ * Returns the ID of a network, such as `/shop/backend`, or undefined if the name is invalid.
+ * @param group the group of a definition or the role of a framework as a path, which a name without a leading slash belongs to
+ */
+export function networkIdOf(name: string, group: string): string | undefined {
+  const id = name.startsWith("/") ? name : `${group === "/" ? "" : group}/${name}`;
+  return id.length <= 512 && networkIdPattern.test(id) ? id : undefined;
+}
+
+/**
+ * The agent's request for an address. The lease socket serves JSON over HTTP, and responds to a failure with `{message}`:
+ *
+ * - `PUT /leases/CONTAINER_ID` takes this, and returns the `AddressLease` when its rules are in force. It can be repeated.
+ * - `POST /leases/CONTAINER_ID/started` reports that the container's port on the bridge exists.
+ * - `DELETE /leases/CONTAINER_ID` releases the address of a container that has stopped.
+ * - `GET /leases` returns an array of all leases.
+ */
+export interface LeaseRequest {
+  /** The agent's work directory. After a restart, an agent releases those of its own leases that have no container. */
+  readonly owner: string;
+  /** The task ID, or for a pod the executor ID, as in a service's endpoint. */
+  readonly endpointId: string;
+  /** Network IDs. */
+  readonly networks: readonly string[];
+  readonly isInternal: boolean;
+  /** The container ports that have a host port, and so are open to all clients of that port. */
+  readonly mappedPorts: readonly { readonly port: number; readonly protocol: "tcp" | "udp" }[];
+  /** The first search domain in the container's resolv.conf, such as `shop.mesolite.internal`. */
+  readonly searchDomain?: string | undefined;
+}
+
+export interface AddressLease extends LeaseRequest {
+  readonly containerId: string;
+  readonly address: string;
+  /** Random, and hidden from other containers. The bridge accepts `address` as a source only with it. */
+  readonly macAddress: string;
+}
