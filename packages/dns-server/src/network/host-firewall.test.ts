@@ -1,0 +1,26 @@
+import { expect, test } from "vitest";
+import { iptablesChanges } from "./host-firewall.ts";
+
+const devices = { bridge: "mesolite0", link: "mesolite-wg" };
+const ufw = "-P INPUT DROP\n-P FORWARD DROP\n";
+const docker = "-N DOCKER-USER\n-A FORWARD -j DOCKER-USER\n";
+const changesOf = (listing: string, network: { bridge: string } = devices) => iptablesChanges(listing, network, "198.18.0.1");
+const opened = (listing: string) => `${listing}${changesOf(listing).join("\n").replaceAll(/^-I/gm, "-A")}\n`;
+
+test("a machine that filters nothing gets no rules", () => {
+  expect(changesOf("-P INPUT ACCEPT\n-P FORWARD ACCEPT\n")).toEqual([]);
+});
+
+test("only the rules that a reload has removed are added again", () => {
+  expect(changesOf(opened(ufw + docker))).toEqual([]);
+  expect(changesOf(opened(ufw + docker).replace(/.*-p icmp.*\n/, ""))).toEqual([expect.stringMatching(/^-I INPUT .*-p icmp/)]);
+});
+
+test("when Docker starts, the rules move to its chain without a gap", () => {
+  const changes = changesOf(opened(ufw) + docker).map((change) => change.split(" ", 2).join(" "));
+  expect(changes).toEqual([...Array(5).fill("-I DOCKER-USER"), ...Array(5).fill("-D FORWARD")]);
+});
+
+test("the rules of another cluster on the machine stay", () => {
+  expect(changesOf(opened(ufw), { bridge: "mesolite" }).filter((change) => change.startsWith("-D"))).toEqual([]);
+});

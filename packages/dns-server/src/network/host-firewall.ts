@@ -1,0 +1,98 @@
+/**
+ * Lets the cluster network through the firewalls of Docker, ufw and firewalld. A packet must pass every table, so these rules grant
+ * nothing that the network's own table denies. They never match a connection from outside the cluster.
+ */
+import { execFile } from "node:child_process";
+import { existsSync } from "node:fs";
+import { promisify } from "node:util";
+import { err, type MachineNetwork, ok, oneLine, type Result } from "@mesolite/base";
+import { runTool, toolEnv } from "../vips/run-tool.ts";
+
+type Devices = Pick<MachineNetwork, "bridge" | "link">;
+
+/** Adds the rules that are missing, as they are after a reload of the firewall or a restart of Docker. */
+export async function openHostFirewall(network: Devices, resolverAddress: string): Promise<Result<void>> {
+  const changed = await changeIptables((listing) => iptablesChanges(listing, network, resolverAddress));
+  return changed.ok ? trustInFirewalld(network, true) : changed;
+}
+
+export async function closeHostFirewall(network: Devices): Promise<Result<void>> {
+  const changed = await changeIptables((listing) => ownRules(listing, network).map(asDeletion));
+  return changed.ok ? trustInFirewalld(network, false) : changed;
+}
+
+/** Returns the arguments of the iptables commands that complete the rules in `listing`, the output of `iptables -S`. */
+export function iptablesChanges(listing: string, network: Devices, resolverAddress: string): string[] {
+  const { bridge, link } = network;
+  const responses = "-m conntrack --ctstate RELATED,ESTABLISHED";
+  // Docker keeps its own chains at the top of FORWARD. Podman and Docker's nftables backend have no DOCKER-USER.
+  const first = `-I ${/^-N DOCKER-USER$/m.test(listing) ? "DOCKER-USER" : "FORWARD"}`;
+  const forwarding = [
+    `${first} -i ${bridge} -o ${bridge}`,
+    ...(link === undefined ? [] : [`${first} -i ${link}`, `${first} -o ${link}`]),
+    `${first} -i docker0 -o ${bridge}`,
+    `${first} -i ${bridge} -o docker0 ${responses}`,
+    // The way out comes last, so that the administrator's rules for containers still apply.
+    `-A FORWARD -i ${bridge}`,
+    `-A FORWARD -o ${bridge} ${responses}`,
+  ];
+  const input = [
+    ...["tcp", "udp"].flatMap((protocol) => [
+      `-I INPUT -d ${resolverAddress}/32 -i ${bridge} -p ${protocol} -m ${protocol} --dport 53`,
+      `-I INPUT -i ${bridge} -p ${protocol} -m ${protocol} --dport 31000:32000`,
+    ]),
+    `-I INPUT -i ${bridge} -m conntrack --ctstate DNAT`,
+    ...(link === undefined ? [] : [`-I INPUT -i ${link} -p icmp`]),
+  ];
+  const filters = (chain: string): boolean => new RegExp(`^(-P ${chain} DROP|-A ${chain} (?!.*mesolite_))`, "m").test(listing);
+  const wanted = [...(filters("FORWARD") ? forwarding : []), ...(filters("INPUT") ? input : [])].map(
+    (rule) => `${rule} ${suffixOf(network)}`,
+  );
+  const present = ownRules(listing, network);
+  const isIn = (rules: readonly string[], rule: string): boolean => rules.map(asDeletion).includes(asDeletion(rule));
+  return [...wanted.filter((rule) => !isIn(present, rule)), ...present.filter((rule) => !isIn(wanted, rule)).map(asDeletion)];
+}
+
+function suffixOf({ bridge }: Devices): string {
+  return `-m comment --comment mesolite_network_${bridge} -j ACCEPT`;
+}
+
+function ownRules(listing: string, network: Devices): string[] {
+  return listing.split("\n").filter((line) => line.endsWith(suffixOf(network)));
+}
+
+function asDeletion(rule: string): string {
+  return rule.replace(/^-[AI]/, "-D");
+}
+
+async function changeIptables(changesOf: (listing: string) => readonly string[]): Promise<Result<void>> {
+  const listed = await runTool("iptables", ["-w", "-S"]);
+  if (!listed.ok) return ok(undefined); // This machine has no iptables.
+  for (const change of changesOf(listed.value)) {
+    const changed = await runTool("iptables", ["-w", ...change.split(" ")]);
+    if (!changed.ok) return changed;
+  }
+  return ok(undefined);
+}
+
+/** `firewall-cmd` takes a third of a second, and the permanent setting survives reloads, so each link is set once. */
+const nextFirewalldAttemptMs = new Map<string, number>();
+const firewalldRetryMs = 60_000;
+const firewalldNotRunning = 252;
+
+/** The bridge is left to Docker, which fails with ZONE_CONFLICT unless it can put the bridge in its own zone. */
+async function trustInFirewalld({ link }: Devices, isTrusted: boolean): Promise<Result<void>> {
+  if (link === undefined || !existsSync("/run/firewalld")) return ok(undefined);
+  if (isTrusted && performance.now() < (nextFirewalldAttemptMs.get(link) ?? 0)) return ok(undefined);
+  nextFirewalldAttemptMs.set(link, performance.now() + firewalldRetryMs);
+  const args = ["--zone=trusted", `--${isTrusted ? "change" : "remove"}-interface=${link}`];
+  try {
+    for (const scope of [["--permanent"], []])
+      await promisify(execFile)("firewall-cmd", [...scope, ...args], { env: toolEnv, timeout: 30_000 });
+    nextFirewalldAttemptMs.set(link, isTrusted ? Infinity : 0);
+  } catch (error) {
+    const { code, message } = error as { code?: unknown; message: string };
+    if (isTrusted && code !== firewalldNotRunning && code !== "ENOENT") return err(oneLine(message, 300));
+  }
+  return ok(undefined);
+}
