@@ -76,6 +76,14 @@ export const infoSchema = object(
       string(),
       "The groups that the ACLs allow users to change, but that no app policy covers. Mesolite only.",
     ).optional(),
+    network: object(
+      {
+        isReady: boolean("Whether all machines have the network. Compose projects use host ports until then."),
+        isolation: boolean("Whether a container is reachable only from its own networks."),
+        range: string("The addresses of all containers, in CIDR notation."),
+      },
+      "The cluster network. Absent if the cluster has none. Mesolite only.",
+    ).optional(),
   },
   "The version and configuration of Marathon.",
 ).named("Info");
