@@ -1,0 +1,39 @@
+import { daemonAddress, gatewayAddress, type Ipv4Range, type MachineNetwork, must, parseRange } from "@mesolite/base";
+
+/** The bit of the packet mark by which the filter shows that it is loaded. Packets without it have no route. */
+export const filteredMark = "0x10000000";
+
+/** The names and addresses of a machine's network in the kernel. They contain the range, so that clusters can share a machine. */
+export interface NetworkLayout {
+  readonly network: MachineNetwork;
+  readonly range: Ipv4Range;
+  readonly subnet: Ipv4Range;
+  readonly gateway: string;
+  readonly daemon: string;
+  readonly bridgeMac: string;
+  /** A bridge without ports, which discards what it is sent. */
+  readonly sink: string;
+  /** The name of the nftables tables, in the families `ip` and `bridge`. */
+  readonly table: string;
+}
+
+export function networkLayout(network: MachineNetwork): NetworkLayout {
+  const range = must(parseRange(network.range), "the range");
+  const subnet = must(parseRange(network.subnet), "the subnet");
+  const hex = ({ first }: Ipv4Range): string => first.toString(16).padStart(8, "0");
+  return {
+    network,
+    range,
+    subnet,
+    gateway: gatewayAddress(subnet),
+    daemon: daemonAddress(subnet),
+    bridgeMac: `02:4d${hex(subnet).replaceAll(/../g, ":$&")}`,
+    sink: `mlsink${hex(range)}`,
+    table: `mesolite_network_${range.text.replaceAll(/\D/g, "_")}`,
+  };
+}
+
+/** Adding a table first makes the deletion succeed if the table does not exist. */
+export function deleteTablesScript({ table }: NetworkLayout): string {
+  return ["ip", "bridge"].map((family) => `add table ${family} ${table}\ndelete table ${family} ${table}\n`).join("");
+}
