@@ -9,18 +9,20 @@ export interface Surroundings {
   readonly environment?: Readonly<Record<string, string>>;
   readonly override?: string;
   readonly cluster?: ComposeInput["cluster"];
+  readonly network?: ComposeInput["network"];
 }
 
 /** Converts the file /home/shop/compose.yaml. */
 export function converted(
   text: string,
-  { files = {}, environment = {}, override, cluster }: Surroundings = {},
+  { files = {}, environment = {}, override, cluster, network }: Surroundings = {},
 ): { project: ConvertedProject | undefined; problems: string[] } {
   const { project, problems } = convertCompose({
     files: [{ file: "compose.yaml", text }, ...(override === undefined ? [] : [{ file: "prod.yaml", text: override }])],
     workingDirectory: "/home/shop",
     environment,
     cluster,
+    network,
     readFile: (path) => (files[path] === undefined ? undefined : ok(Buffer.from(files[path]))),
   });
   return { project, problems: problems.map(problemLine) };

@@ -4,7 +4,7 @@ import type { Addresses } from "../cluster/addresses.ts";
 import { lockedText } from "../cluster/request.ts";
 import { storeSecrets } from "../compose/deploy-project.ts";
 import { handOverVolumes } from "../compose/hand-over-volumes.ts";
-import { print } from "../terminal/print.ts";
+import { print, writeErr } from "../terminal/print.ts";
 import { supportsDryRuns, dryRunOf } from "../plan/dry-run.ts";
 import { outageErrors } from "../plan/outage-errors.ts";
 import { planReport } from "../plan/plan-report.ts";
@@ -34,13 +34,32 @@ type Accepted = DeploymentResult | ApplyResult | Job;
  * @throws CommandError if a definition is rejected, or if an app is not running after its deployment
  */
 export async function apply(files: readonly string[], options: WaitOptions & Addresses): Promise<void> {
-  const { wait, force, marathon } = options;
+  const { wait, marathon, timeout } = options;
   const read = jobsInOrder(await readDefinitions(files));
   const isPlanned = await supportsDryRuns(marathon);
   const compose = read.find(({ project }) => project);
   if (compose && !isPlanned)
     throw new CommandError(`${compose.file}: Apache Marathon cannot run a Compose project. Use Mesolite's Marathon`);
-  const definitions = await forCluster(read, marathon, options.timeout);
+  const definitions = await forCluster(read, marathon, timeout);
+  const moving = definitions.filter(({ project }) => project?.input.network?.isFirstStep);
+  const remind = (): void => {
+    for (const { file } of moving)
+      writeErr(`${file}: the project is not isolated yet. Apply the file again to complete its move\n`);
+  };
+  try {
+    await deploy(definitions, isPlanned, options);
+    if (!wait || moving.length === 0) return remind();
+    for (const { file } of moving)
+      await print(`${file}: all services are on the cluster network. The second step isolates them\n`);
+    await deploy(await forCluster(moving, marathon, timeout), isPlanned, options);
+  } catch (error) {
+    remind();
+    throw error;
+  }
+}
+
+async function deploy(definitions: readonly Definition[], isPlanned: boolean, options: WaitOptions & Addresses): Promise<void> {
+  const { wait, force, marathon } = options;
   const requests: readonly Omit<PlannedRequest, "forecast">[] = isPlanned
     ? await printPlans(definitions, marathon, force === true)
     : definitions.map((definition) => ({ definition }));

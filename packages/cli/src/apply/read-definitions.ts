@@ -1,10 +1,11 @@
 /** Reads the JSON or YAML input of `apply`, `plan` and `diff` from files, directories and standard input. */
 import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { foreignFormatLines } from "@mesolite/api";
+import { composeServiceLabel, foreignFormatLines } from "@mesolite/api";
 import { readTextFile } from "@mesolite/runtime";
 import type { ConvertedProject } from "../compose/convert-compose.ts";
 import type { ComposeFile } from "../compose/load-project.ts";
+import type { NetworkTarget } from "../compose/read-compose.ts";
 import { CommandError } from "../report.ts";
 import { checkJson } from "./check-json.ts";
 import { formatOf } from "./file-format.ts";
@@ -27,7 +28,10 @@ export const filesHelp =
   "JSON or YAML files that define apps, pods, groups or jobs, Compose files, or directories of such files; - reads standard input";
 
 /** @throws CommandError if there are no definitions or one cannot be read. Nothing has been sent at that point. */
-export async function readDefinitions(names: readonly string[]): Promise<readonly Definition[]> {
+export async function readDefinitions(
+  names: readonly string[],
+  target: NetworkTarget = "undecided",
+): Promise<readonly Definition[]> {
   if (names.length === 0)
     throw new CommandError("Specify a file or directory that defines apps, pods, groups or jobs, or - to read standard input.");
   const definitions: Definition[] = [];
@@ -43,7 +47,7 @@ export async function readDefinitions(names: readonly string[]): Promise<readonl
   }
   if (composeFiles.length > 0) {
     const { readCompose } = await import("../compose/read-compose.ts");
-    for (const { file, project } of readCompose(composeFiles, names))
+    for (const { file, project } of readCompose(composeFiles, names, target))
       definitions.push({ ...definitionOf(file, project.group), project });
   }
   return definitions;
@@ -56,7 +60,9 @@ export async function forCluster(
   timeoutMs?: number,
 ): Promise<readonly Definition[]> {
   const completed = [...definitions];
-  for (const [i, { file, project: read }] of definitions.entries()) {
+  for (const [i, { file, text, route, project: read }] of definitions.entries()) {
+    if (!read && route && text.includes(composeServiceLabel))
+      await (await import("../compose/choose-network.ts")).warnOfFallback(file, text, marathon);
     if (!read) continue;
     const { fitToCluster } = await import("../compose/fit-to-cluster.ts");
     const project = await fitToCluster(file, read, marathon, timeoutMs);

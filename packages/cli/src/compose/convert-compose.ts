@@ -4,8 +4,19 @@ import { composeLimitedVolumesLabel } from "@mesolite/base";
 import { keepKey } from "./anonymous-volumes.ts";
 import type { ServiceSource } from "./field-positions.ts";
 import { type ComposeInput, idSegmentOf, loadProject, type Project } from "./load-project.ts";
-import { booleanOf, entriesOf, field, ignoredText, jsonOf, optionalField, secondsOf, textOf } from "./node-values.ts";
+import {
+  booleanOf,
+  entriesOf,
+  field,
+  ignoredText,
+  jsonOf,
+  needsNetworkText,
+  optionalField,
+  secondsOf,
+  textOf,
+} from "./node-values.ts";
 import type { Node } from "./parse-tree.ts";
+import { portUsesOf } from "./port-uses.ts";
 import { type Problem, Problems } from "./problems.ts";
 import type { Handover, ProjectVolume } from "./project-volumes.ts";
 import { mentionedHosts, type References } from "./references.ts";
@@ -17,13 +28,13 @@ import {
   forcesPull,
   healthCheckOf,
   imageOf,
-  isOnHostNetwork,
   labelsOf,
   scaleOf,
 } from "./service-fields.ts";
 import { parametersOfKeys } from "./service-keys.ts";
 import { localVolumesOf, type ProjectSecret, type ServiceMounts, serviceMountsOf } from "./service-mounts.ts";
-import { type ServicePorts, servicePortsOf } from "./service-ports.ts";
+import { type NetworkMode, networkModeOf, serviceNetworksOf } from "./service-networks.ts";
+import { servicePortsOf } from "./service-ports.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -33,6 +44,7 @@ export interface ConvertedProject {
   /** By app ID. */
   readonly sources: ReadonlyMap<string, ServiceSource>;
   readonly handovers: readonly Handover[];
+  readonly hasNetworksKey: boolean;
   readonly input: ComposeInput;
 }
 
@@ -47,7 +59,7 @@ interface Draft {
   readonly name: string;
   readonly node: Node;
   readonly image: string;
-  readonly isOnHost: boolean;
+  readonly mode: NetworkMode;
   readonly app: Fields;
   readonly source: ServiceSource;
   readonly mounts: ServiceMounts | undefined;
@@ -65,7 +77,7 @@ export function convertCompose(input: ComposeInput): Conversion {
   const problems = new Problems();
   const project = problems.attempt(() => {
     const loaded = loadProject(input, problems);
-    return loaded && { ...convertProject({ ...loaded, cluster: input.cluster }), input };
+    return loaded && { ...convertProject({ ...loaded, cluster: input.cluster, network: input.network }), input };
   });
   return { project: problems.hasErrors ? undefined : project, problems: problems.sorted() };
 }
@@ -77,8 +89,11 @@ function convertProject(project: Project): Omit<ConvertedProject, "input"> {
   const handovers = [...volumes.values()].flatMap(({ handover }) => handover ?? []);
   const drafts = [...services].flatMap(([name, node]) => problems.attempt(() => draftOf(name, node, project, volumes)) ?? []);
   checkNames(drafts, problems);
+  if (!project.network) checkWithoutNetwork(drafts, project);
+  const networks = project.network && serviceNetworksOf(drafts, project);
   const apps = drafts.map(
-    (draft) => problems.attempt(() => withImageHosts(appOf(draft, drafts, problems), draft, project)) ?? {},
+    (draft) =>
+      problems.attempt(() => withImageHosts(appOf(draft, drafts, networks?.get(draft.name), project), draft, project)) ?? {},
   );
   const secrets = new Map<string, ProjectSecret>();
   for (const { node, mounts } of drafts) {
@@ -91,16 +106,22 @@ function convertProject(project: Project): Omit<ConvertedProject, "input"> {
   const group = { ...extensionOf(root, ["apps", "pods", "groups"], problems), id, apps };
   const sources = new Map(drafts.map(({ app, source }) => [String(app["id"]), source]));
   // The round trip removes the fields that are undefined.
-  return { group: JSON.parse(JSON.stringify(group)) as typeof group, secrets: [...secrets.values()], sources, handovers };
+  return {
+    group: JSON.parse(JSON.stringify(group)) as typeof group,
+    secrets: [...secrets.values()],
+    sources,
+    handovers,
+    hasNetworksKey: field(root, "networks") !== undefined,
+  };
 }
 
 function checkTopLevel({ root, services, problems }: Project): void {
   if (!field(root, "services") && !field(root, "include"))
     return problems.error(root, '"services" is missing. In a file of the Compose format 1, indent the services under that key');
   for (const [key, node] of entriesOf(root)) {
-    if (key === "networks" || key === "models") problems.warn(node, ignoredText);
+    if (key === "models") problems.warn(node, ignoredText);
     else if (key === "include") problems.error(node, "not supported; copy the services of the included files into this file");
-    else if (!["version", "name", "services", "volumes", "secrets", "configs", "x-mesolite"].includes(key))
+    else if (!["version", "name", "services", "networks", "volumes", "secrets", "configs", "x-mesolite"].includes(key))
       problems.error(node, "not a top-level key of a Compose file; check its spelling and indentation");
   }
   // An empty group would remove all apps of the project.
@@ -125,7 +146,7 @@ function draftOf(name: string, node: Node, project: Project, volumes: ReadonlyMa
   const mounts = read(() => serviceMountsOf(node, id, project, volumes));
   const dependencies = read(() => dependenciesOf(node, project)) ?? [];
   const check = read(healthCheckOf);
-  const isOnHost = read(isOnHostNetwork) ?? false;
+  const mode = read(() => networkModeOf(node, project)) ?? (project.network ? "cluster" : "bridge");
   const parameters = [
     ...(entrypoint === undefined ? [] : [["entrypoint", entrypoint, node] as const]),
     ...ofKeys,
@@ -143,7 +164,7 @@ function draftOf(name: string, node: Node, project: Project, volumes: ReadonlyMa
     args: unlessEmpty(args),
     env: unlessEmpty(Object.fromEntries(env)),
     secrets: unlessEmpty(mounts?.secrets ?? {}),
-    networks: [{ mode: isOnHost ? "host" : "container/bridge" }],
+    networks: [{ mode: mode === "host" ? "host" : "container/bridge" }],
     container: { type: "DOCKER", docker, volumes: unlessEmpty(mounts?.volumes ?? []) },
     healthChecks: check && [check],
     dependencies: unlessEmpty(dependencies.map((other) => `${project.id}/${idSegmentOf(other)}`)),
@@ -161,16 +182,32 @@ function draftOf(name: string, node: Node, project: Project, volumes: ReadonlyMa
   const checked = mentionedHosts({ env: new Map(), texts: [check?.command.value ?? ""] });
   const own = [hosts.get(name.toLowerCase()), checked.get("localhost"), checked.get("127.0.0.1")].flatMap((ports) => ports ?? []);
   const source = { node, parameters: parameters.map(([, , origin]) => origin), volumes: mounts?.volumeNodes ?? [] };
-  return { name, node, image, isOnHost, app, source, mounts, dependencies, hosts: hosts.set(name.toLowerCase(), own) };
+  return { name, node, image, mode, app, source, mounts, dependencies, hosts: hosts.set(name.toLowerCase(), own) };
 }
 
-function appOf(draft: Draft, drafts: readonly Draft[], problems: Problems): Fields {
-  const { node, image, app, isOnHost } = draft;
-  const ports = isOnHost ? undefined : problems.attempt(() => servicePortsOf(node, image, referencesTo(draft, drafts), problems));
-  const published = field(node, "ports");
-  if (isOnHost && published) problems.warn(published, "ignored, because the service uses the network of its agent");
+/** @param networks undefined unless the service is on the cluster network */
+function appOf(draft: Draft, drafts: readonly Draft[], networks: readonly object[] | undefined, project: Project): Fields {
+  const { cluster, network, problems } = project;
+  const { node, image, mode } = draft;
+  const app = networks ? { ...draft.app, networks } : draft.app;
   const extension = { ...extensionOf(node, ["id"], problems), [keepKey]: undefined };
-  return merged(merged(app, isOnHost ? hostNetworkFields : bridgeFields(ports)), extension);
+  const published = field(node, "ports");
+  if (mode === "host" || mode === "none") {
+    const reason = mode === "host" ? "uses the network of its agent" : "has no network";
+    if (published) problems.warn(published, `ignored, because the service ${reason}`);
+    return merged(merged(app, mode === "host" ? hostNetworkFields : { container: { portMappings: [] } }), extension);
+  }
+  const appId = String(draft.app["id"]);
+  const onNetwork = networks && {
+    uses: portUsesOf(merged(app, extension)),
+    deployed: cluster?.apps.get(appId),
+    keepsHostPorts: network?.isFirstStep === true && network.isolation === true,
+  };
+  const { portMappings, expose = [] } =
+    problems.attempt(() =>
+      servicePortsOf(node, { appId, image, references: referencesTo(draft, drafts), onNetwork }, problems),
+    ) ?? {};
+  return merged(merged(app, { container: { portMappings }, expose: unlessEmpty(expose) }), extension);
 }
 
 /** The first launch creates the volumes, and would tie the service to its agent even if that agent cannot get the image. */
@@ -197,10 +234,6 @@ const hostNetworkFields: Fields = {
   upgradeStrategy: { minimumHealthCapacity: 0, maximumOverCapacity: 0 },
 };
 
-function bridgeFields(ports: ServicePorts | undefined): Fields {
-  return { container: { portMappings: ports?.portMappings }, expose: unlessEmpty(ports?.expose ?? []) };
-}
-
 function referencesTo(draft: Draft, drafts: readonly Draft[]): References {
   const host = draft.name.toLowerCase();
   return {
@@ -209,7 +242,7 @@ function referencesTo(draft: Draft, drafts: readonly Draft[]): References {
   };
 }
 
-/** Reports the names that have no app ID, and the uses of a name that only Compose resolves. */
+/** Reports the names that have no app ID. */
 function checkNames(drafts: readonly Draft[], problems: Problems): void {
   const names = new Map<string, string>();
   for (const { name, node } of drafts) {
@@ -219,7 +252,16 @@ function checkNames(drafts: readonly Draft[], problems: Problems): void {
     else if (names.has(segment)) problems.error(node, `has the same app ID as "${names.get(segment)}"; rename one of them`);
     names.set(segment, name);
   }
+}
+
+/** Reports the keys that need the cluster network, and the uses of a name that resolves only there. */
+function checkWithoutNetwork(drafts: readonly Draft[], { root, problems }: Project): void {
+  const names = new Set(drafts.map(({ name }) => idSegmentOf(name)));
+  const warn = (node: Node | undefined, advice: string): void => node && problems.warn(node, `${needsNetworkText}; ${advice}`);
+  warn(field(root, "networks"), "no service is isolated");
   for (const { name, node } of drafts) {
+    warn(field(node, "networks"), "all services can reach each other by their names");
+    warn(field(node, "container_name"), "other services must use the name of the service");
     for (const alias of problems.attempt(() => aliasesOf(node)) ?? []) {
       const host = textOf(alias).toLowerCase();
       // A name with a dot may also exist in the public DNS.
@@ -227,7 +269,11 @@ function checkNames(drafts: readonly Draft[], problems: Problems): void {
         names.has(idSegmentOf(host)) || host.includes(".")
           ? undefined
           : drafts.find((other) => other.name !== name && other.hosts.has(host));
-      if (user) problems.error(alias, `"${user.name}" connects to ${host}, but only service names resolve; use "${name}" there`);
+      if (user)
+        problems.error(
+          alias,
+          `"${user.name}" connects to ${host}, but without the cluster network only service names resolve; use "${name}" there`,
+        );
     }
   }
 }

@@ -78,8 +78,8 @@ describe("apply", () => {
         return reply(200, { deploymentId: "d" });
       });
     });
-    const write = vi.spyOn(process.stdout, "write").mockReturnValue(true);
-    onTestFinished(() => write.mockRestore());
+    for (const stream of [process.stdout, process.stderr]) vi.spyOn(stream, "write").mockReturnValue(true);
+    onTestFinished(() => void vi.restoreAllMocks());
     const content = "name: shop\nservices: { web: { image: app, secrets: [key] } }\nsecrets: { key: { file: key.txt } }";
     const path = directoryWith({ "compose.yaml": content, "key.txt": "abc" });
     return apply([path], { wait: false, master: "", marathon }).then(

@@ -5,7 +5,7 @@ import type { Position } from "./problems.ts";
 
 /** The keys of a service that the other fields come from, in order of precedence. */
 const keysOfField: Readonly<Record<string, readonly string[]>> = {
-  networks: ["network_mode"],
+  networks: ["network_mode", "networks"],
   expose: ["ports"],
   labels: ["labels"],
   cpus: ["deploy", "cpus"],

@@ -1,4 +1,4 @@
-/** Converts a project again with what only the cluster knows: its deployed volumes, and the volumes of its images. */
+/** Converts a project again with what only the cluster knows: its network, the deployed volumes, and the volumes of the images. */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { AppInput, ImageInspection } from "@mesolite/api";
 import { ClientError } from "@mesolite/client";
@@ -6,6 +6,7 @@ import { marathonAt, optional } from "../cluster/request.ts";
 import { CommandError } from "../report.ts";
 import { writeErr } from "../terminal/print.ts";
 import { withProgress } from "../terminal/progress.ts";
+import { chooseNetwork } from "./choose-network.ts";
 import { type ConvertedProject, imageHostsLabel } from "./convert-compose.ts";
 import { requireOwnGroup } from "./deploy-project.ts";
 import { convertReporting } from "./read-compose.ts";
@@ -21,8 +22,12 @@ export async function fitToCluster(
   marathon: string,
   timeoutMs = defaultTimeoutMs,
 ): Promise<ConvertedProject> {
-  const { group, input } = project;
+  const { input } = project;
+  const isSecondStep = input.network?.isFirstStep === true;
+  // The constraints that the first step has added must not limit the search for the images.
+  const { group } = isSecondStep ? convertReporting({ ...input, cluster: undefined }, true) : project;
   const apps = new Map((await requireOwnGroup(file, project, marathon))?.apps?.map((app) => [app.id, app]));
+  const { network, notes } = await chooseNetwork(file, project, apps, marathon);
   const images = new Map<string, ImageInspection>();
   const untilMs = performance.now() + timeoutMs;
   const queue = (group.apps as readonly AppInput[]).values();
@@ -37,7 +42,8 @@ export async function fitToCluster(
   };
   await withProgress("Inspecting the images", () => Promise.all(Array.from({ length: concurrentImages }, work)));
   const volumes = (await optional(marathonAt(marathon).volumes.list({ app: `/${group.id.split("/")[1]}` }))) ?? [];
-  const fitted = convertReporting({ ...input, cluster: { apps, volumes, images, isOlderRelease } }, input);
+  if (!isSecondStep) for (const note of notes) writeErr(`${file}: ${note}\n`);
+  const fitted = convertReporting({ ...input, network, cluster: { apps, volumes, images, isOlderRelease } }, isSecondStep);
   for (const { from, to } of fitted.handovers)
     writeErr(
       `${file}: the volume ${from.containerPath} of ${from.appId} becomes ${to}. Its service is stopped during the copy, and the old volume is retained\n`,

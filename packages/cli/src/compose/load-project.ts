@@ -15,9 +15,24 @@ export interface ComposeFile {
   readonly text: string;
 }
 
+export type DeployedApp = Pick<App, "id" | "instances" | "labels" | "container"> & Partial<Pick<App, "networks">>;
+
+/** The state of the cluster network. It is empty if no cluster was contacted. */
+export interface NetworkState {
+  readonly isolation?: boolean;
+  /**
+   * Set while old instances are on Docker's bridge, which isolated containers cannot exchange traffic with. The services then keep
+   * their host ports, and none is internal.
+   */
+  readonly isFirstStep?: boolean;
+  readonly teams?: ReadonlySet<string>;
+  /** The IDs of the networks that services outside the project are on. */
+  readonly usedByOthers?: ReadonlySet<string>;
+}
+
 interface ClusterState {
   /** The deployed apps of the project, by ID. */
-  readonly apps: ReadonlyMap<string, Pick<App, "id" | "instances" | "labels" | "container">>;
+  readonly apps: ReadonlyMap<string, DeployedApp>;
   readonly volumes: readonly Volume[];
   /** By app ID. */
   readonly images: ReadonlyMap<string, ImageInspection>;
@@ -36,17 +51,22 @@ export interface ComposeInput {
   readonly readFile: (path: string) => Result<Uint8Array> | undefined;
   /** Without it, the result is that for a new project whose images have no volumes. */
   readonly cluster?: ClusterState | undefined;
+  /** Without it, the services use Docker's bridge and host ports. */
+  readonly network?: NetworkState | undefined;
 }
 
 export interface Project {
   /** The ID of the group. */
   readonly id: string;
+  /** The prefix of the container names in Compose. */
+  readonly name: string;
   readonly root: Node;
   /** The services of the active profiles. */
   readonly services: ReadonlyMap<string, Node>;
   readonly variables: Variables;
   readonly readFile: ComposeInput["readFile"];
   readonly cluster?: ComposeInput["cluster"];
+  readonly network?: ComposeInput["network"];
   readonly problems: Problems;
 }
 
@@ -104,7 +124,9 @@ export function loadProject(
     const own = itemsOf(field(service, "profiles")).map(textOf);
     return own.length === 0 || profiles.includes("*") || own.some((profile) => profiles.includes(profile));
   });
-  return { id: `/${id}`, root, services: new Map(services), variables, readFile, problems };
+  // The definition of a project with an explicit ID must not depend on the name of its directory.
+  const stableName = nameNode || !field(field(root, "x-mesolite"), "id") ? name : basename(id);
+  return { id: `/${id}`, name: stableName, root, services: new Map(services), variables, readFile, problems };
 }
 
 /** Converts a Compose name to a segment of an app ID. */

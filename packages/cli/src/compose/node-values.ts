@@ -122,6 +122,7 @@ export function jsonOf(node: Node): unknown {
 }
 
 export const ignoredText = "not supported, and ignored";
+export const needsNetworkText = "ignored without the cluster network";
 
 /** Warns about each key of a mapping that is neither supported nor an extension. */
 export function warnOfOtherKeys(node: Node | undefined, supported: readonly string[], problems: Problems): void {

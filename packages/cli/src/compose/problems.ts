@@ -37,11 +37,20 @@ export class Problems {
 
   /** Returns the result of `convert`, or records its error and returns undefined. */
   attempt<T>(convert: () => T): T | undefined {
+    return this.#catching(convert, ({ position, message }) => this.error(position, message));
+  }
+
+  /** Like `attempt`, but records a warning. */
+  tolerate<T>(convert: () => T): T | undefined {
+    return this.#catching(convert, ({ position, message }) => this.warn(position, `ignored: ${message}`));
+  }
+
+  #catching<T>(convert: () => T, record: (error: InvalidValue) => void): T | undefined {
     try {
       return convert();
     } catch (error) {
       if (!(error instanceof InvalidValue)) throw error;
-      this.error(error.position, error.message);
+      record(error);
       return undefined;
     }
   }

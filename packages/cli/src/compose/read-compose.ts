@@ -11,6 +11,9 @@ import { problemLine } from "./problems.ts";
 /** The largest env file, secret or extended file that is read. */
 const maxFileBytes = 4 * 2 ** 20;
 
+/** With `undecided`, `fitToCluster` converts the project again and prints the warnings, which depend on the network. */
+export type NetworkTarget = "cluster" | "bridge" | "undecided";
+
 interface NamedProject {
   /** The names of the project's files, for messages. */
   readonly file: string;
@@ -18,14 +21,18 @@ interface NamedProject {
 }
 
 /**
- * Converts the files of each directory to one project, and prints the warnings.
+ * Converts the files of each directory to one project.
  * @param names the arguments of the command. A file that is not among them was found in a directory.
  * @throws CommandError
  */
-export function readCompose(files: readonly ComposeFile[], names: readonly string[]): readonly NamedProject[] {
+export function readCompose(
+  files: readonly ComposeFile[],
+  names: readonly string[],
+  target: NetworkTarget,
+): readonly NamedProject[] {
   const projects: NamedProject[] = [];
   for (const ofProject of byDirectory(files, names)) {
-    const [file, project] = [ofProject.map((one) => one.file).join(" + "), convert(ofProject)];
+    const [file, project] = [ofProject.map((one) => one.file).join(" + "), convert(ofProject, target)];
     const other = projects.find((one) => one.project.group.id === project.group.id);
     if (other)
       throw new CommandError(
@@ -57,16 +64,18 @@ function byDirectory(files: readonly ComposeFile[], names: readonly string[]): I
   return directories.values();
 }
 
-function convert(files: ComposeInput["files"]): ConvertedProject {
-  return convertReporting({ files, workingDirectory: process.cwd(), environment: process.env, readFile });
+function convert(files: ComposeInput["files"], target: NetworkTarget): ConvertedProject {
+  // Every file that is valid without the cluster network is also valid with it.
+  const network = target === "bridge" ? undefined : {};
+  const input = { files, workingDirectory: process.cwd(), environment: process.env, readFile, network };
+  return convertReporting(input, target === "undecided");
 }
 
-/** Prints the warnings, except those of the `earlier` input. @throws CommandError */
-export function convertReporting(input: ComposeInput, earlier?: ComposeInput): ConvertedProject {
+/** @param isQuiet print the warnings only if there is also an error @throws CommandError */
+export function convertReporting(input: ComposeInput, isQuiet: boolean): ConvertedProject {
   const { project, problems } = convertCompose(input);
-  const printed = new Set(earlier && convertCompose(earlier).problems.map(problemLine));
-  for (const line of problems.filter(({ severity }) => severity === "warning").map(problemLine))
-    if (!printed.has(line)) writeErr(`${line}\n`);
+  if (!project || !isQuiet)
+    for (const problem of problems) if (problem.severity === "warning") writeErr(`${problemLine(problem)}\n`);
   if (project) return project;
   throw new CommandError(problems.flatMap((problem) => (problem.severity === "error" ? problemLine(problem) : [])).join("\n"));
 }

@@ -9,6 +9,7 @@ import {
   ignoredText,
   itemsOf,
   mibOf,
+  needsNetworkText,
   numberOf,
   optionalField,
   pairsOf,
@@ -139,13 +140,6 @@ export function scaleOf(service: Node, problems: Problems): object {
   };
 }
 
-export function isOnHostNetwork(service: Node): boolean {
-  const mode = field(service, "network_mode");
-  if (mode && !["host", "bridge", "default"].includes(textOf(mode)))
-    throw new InvalidValue(mode, "only host and bridge are supported; define containers that share a network as a pod");
-  return mode !== undefined && textOf(mode) === "host";
-}
-
 export function forcesPull(service: Node, problems: Problems): boolean {
   const policy = field(service, "pull_policy");
   if (policy && !["always", "missing", "if_not_present"].includes(textOf(policy)))
@@ -163,7 +157,7 @@ export function checkRestart(service: Node, problems: Problems): void {
 }
 
 /** Returns the names of the services in `depends_on` and `links`. */
-export function dependenciesOf(service: Node, { services, root, problems }: Project): string[] {
+export function dependenciesOf(service: Node, { services, root, network, problems }: Project): string[] {
   const links = itemsOf(field(service, "links")).map((node) => [textOf(node).split(":")[0] ?? "", node] as const);
   const names = [...entriesOf(optionalField(service, "depends_on", pairsOf)), ...links].flatMap(([name, node]) => {
     const options = node.kind === "map" ? node : undefined;
@@ -184,7 +178,7 @@ export function dependenciesOf(service: Node, { services, root, problems }: Proj
     return [];
   });
   for (const [name, node] of links)
-    if (![name, `${name}:${name}`].includes(textOf(node)))
-      problems.warn(node, `the alias is ${ignoredText}; use the name "${name}"`);
+    if (!network && ![name, `${name}:${name}`].includes(textOf(node)))
+      problems.warn(node, `the alias is ${needsNetworkText}; use the name "${name}"`);
   return [...new Set(names)];
 }

@@ -65,9 +65,9 @@ const words = (text: string): ReadonlySet<string> => new Set(text.split(/\s+/));
 
 /** The keys that other modules convert. */
 const converted =
-  words(`build command configs cpus depends_on deploy entrypoint env_file environment expose extends healthcheck image
-  labels links mem_limit mem_reservation network_mode ports privileged profiles pull_policy restart scale secrets stop_grace_period tty
-  volumes`);
+  words(`build command configs container_name cpus depends_on deploy entrypoint env_file environment expose extends healthcheck image
+  labels links mem_limit mem_reservation network_mode networks ports privileged profiles pull_policy restart scale secrets
+  stop_grace_period tty volumes`);
 
 const ignored = words(`annotations attach blkio_config cgroup_parent cpu_count cpu_percent cpu_period cpu_quota cpu_rt_period
   cpu_rt_runtime cpu_shares credential_spec develop external_links isolation label_file mac_address mem_swappiness memswap_limit
@@ -75,11 +75,9 @@ const ignored = words(`annotations attach blkio_config cgroup_parent cpu_count c
 
 const ignoredWithAdvice: ReadonlyMap<string, string> = new Map(
   Object.entries({
-    container_name: "other services must use the name of the service",
     dns: "the service uses the cluster's DNS server",
     gpus: "set x-mesolite.gpus",
     logging: 'read the output with "mesolite logs"',
-    networks: "all services can reach each other by their names",
     pre_stop: "set x-mesolite.beforeKill",
   }),
 );

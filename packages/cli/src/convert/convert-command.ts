@@ -4,6 +4,12 @@ import { readDefinitions } from "../apply/read-definitions.ts";
 import { CommandError, report } from "../report.ts";
 import { exitOnBrokenPipe, print, writeErr } from "../terminal/print.ts";
 
+interface ConvertOptions {
+  readonly file?: readonly string[];
+  readonly json?: true;
+  readonly clusterNetwork?: true;
+}
+
 export function addConvertCommand(program: Command): void {
   program
     .command("convert")
@@ -11,31 +17,33 @@ export function addConvertCommand(program: Command): void {
     .description("Print the definitions that apply creates from a Compose file")
     .option("-f, --file <file...>", "same as the positional argument")
     .option("--json", "print JSON instead of YAML")
+    .option("--cluster-network", "use the cluster network, as apply does on a cluster that has one")
     .addHelpText(
       "after",
       `
 This command does not contact a cluster, so the output lacks the volumes that the images declare.
+Without --cluster-network, the output runs on any cluster, but uses host ports and ignores "networks".
 Each unsupported key is reported with its line on standard error.
 
 Examples
   mesolite convert compose.yaml
-  mesolite convert compose.yaml compose.prod.yaml > shop.yaml`,
+  mesolite convert --cluster-network compose.yaml compose.prod.yaml > shop.yaml`,
     )
-    .action((files: readonly string[], options: { readonly file?: readonly string[]; readonly json?: true }) => {
+    .action((files: readonly string[], options: ConvertOptions) => {
       exitOnBrokenPipe();
-      return report(() => convert([...files, ...(options.file ?? [])], options.json === true));
+      return report(() => convert([...files, ...(options.file ?? [])], options));
     });
 }
 
-async function convert(files: readonly string[], isJson: boolean): Promise<void> {
+async function convert(files: readonly string[], { json, clusterNetwork }: ConvertOptions): Promise<void> {
   if (files.length === 0) throw new CommandError('Specify a Compose file, as in "mesolite convert compose.yaml".');
-  const projects = (await readDefinitions(files)).map(({ file, project }) => {
+  const projects = (await readDefinitions(files, clusterNetwork ? "cluster" : "bridge")).map(({ file, project }) => {
     if (!project) throw new CommandError(`${file} is not a Compose file: it has no top-level key "services"`);
     return project;
   });
   for (const { name } of projects.flatMap(({ secrets }) => secrets))
     writeErr(`The output does not contain the value of the secret ${name}. Store it with "mesolite secret set ${name}"\n`);
   const groups = projects.map(({ group }) => group);
-  if (isJson) await print(`${JSON.stringify(groups.length === 1 ? groups[0] : groups, undefined, 2)}\n`);
+  if (json) await print(`${JSON.stringify(groups.length === 1 ? groups[0] : groups, undefined, 2)}\n`);
   else await print(groups.map((group) => stringify(group, { lineWidth: 0 })).join("---\n"));
 }

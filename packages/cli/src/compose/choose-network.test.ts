@@ -1,0 +1,120 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { text } from "node:stream/consumers";
+import type { AppInput } from "@mesolite/api";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { converted } from "../../test/compose.ts";
+import { serve } from "../../test/serve.ts";
+import { apply } from "../apply/apply.ts";
+
+interface Group {
+  readonly apps: readonly AppInput[];
+}
+
+const shop = "name: shop\nservices:\n  db: { image: postgres, expose: [7000] }\n  web: { image: app }\n";
+const ready = { isReady: true, isolation: false };
+const isolated = { isReady: true, isolation: true };
+
+/** Starts a mock Marathon that stores one group, and returns a function that applies a file to it. */
+async function startMarathon() {
+  const dir = mkdtempSync(`${tmpdir()}/mesolite-network-`);
+  vi.spyOn(process.stdout, "write").mockReturnValue(true);
+  const stderr = vi.spyOn(process.stderr, "write").mockReturnValue(true);
+  onTestFinished(() => {
+    vi.restoreAllMocks();
+    rmSync(dir, { recursive: true });
+  });
+  const sent: Group[] = [];
+  const responses: Record<string, unknown> = {
+    "/v2/groups/shop": {},
+    "/v2/images::inspect": { state: "found", image: { volumes: [] } },
+    "/v2/cluster/teams": { teams: [{ name: "shop" }] },
+    "/v2/services": { services: [] },
+    "/v2/services::watchers": { watchers: [] },
+    "/v2/apps": { apps: [] },
+  };
+  const withDefaults = ({ container, ...app }: AppInput) => ({
+    instances: 1,
+    ...app,
+    container: { ...container, portMappings: container?.portMappings?.map((port) => ({ protocol: "tcp", ...port })) },
+  });
+  const marathon = await serve((request, response) => {
+    void text(request).then((body) => {
+      const [path = "", query = ""] = request.url?.split("?") ?? [];
+      if (query.includes("dryRun")) return response.end('{"steps":[],"apps":[],"deployments":[]}');
+      if (request.method !== "PUT") return response.end(JSON.stringify(responses[path] ?? []));
+      sent.push(JSON.parse(body) as Group);
+      responses[path] = { apps: sent.at(-1)?.apps.map(withDefaults) };
+      return response.end('{"deploymentId":"d"}');
+    });
+  });
+  return async (content: string, network?: object, wait = true) => {
+    responses["/v2/info"] = { network, marathon_config: { cluster_api: true } };
+    writeFileSync(`${dir}/file.yaml`, content);
+    stderr.mockClear();
+    await apply([dir], { wait, master: "", marathon });
+    return { sent: sent.splice(0), said: stderr.mock.calls.join("") };
+  };
+}
+
+/** Describes the network and the ports of the database. */
+function summary({ apps: [db] }: Group): string {
+  const { mode, name, labels } = db?.networks?.[0] ?? {};
+  const ports = db?.container?.portMappings?.map(({ hostPort, clusterPort }) => `${hostPort === 0 ? "host:" : ""}${clusterPort}`);
+  return [name ?? mode, ...(labels?.["mesolite.internal"] ? ["internal"] : []), ...(ports ?? [])].join(" ");
+}
+
+test.each([
+  [undefined, "has no cluster network"],
+  [{ isReady: false }, "is not ready"],
+])("with the network %j, a project uses host ports and says why", async (network, reason) => {
+  const { sent, said } = await (await startMarathon())(shop, network);
+  expect(sent.map(summary)).toEqual(["container/bridge host:7000 host:5432"]);
+  expect(said).toMatch(new RegExp(`"networks" does not isolate.*${reason}`));
+});
+
+test("a new project has only its declared ports, and loses one that leaves the file", async () => {
+  const applied = await startMarathon();
+  const { sent, said } = await applied(shop, isolated);
+  expect([sent.map(summary), said]).toEqual([["/shop/default 7000"], ""]);
+  expect((await applied(shop.replace("7000", "7001"), isolated)).sent.map(summary)).toEqual(["/shop/default 7001"]);
+});
+
+test.each([
+  ["the same file", shop, ready, ["/shop/default 7000 5432"]],
+  ["a file without its port", shop.replace("7000", ""), ready, ["/shop/default 7000 5432"]],
+  ["isolation", shop, isolated, ["/shop/default host:7000 host:5432", "/shop/default 7000 5432"]],
+  [
+    "an internal network",
+    `${shop}networks: { default: { internal: true } }`,
+    ready,
+    ["/shop/default 7000 5432", "/shop/default internal 7000 5432"],
+  ],
+])("a move with %s keeps the ports, and a further apply changes nothing", async (_, content, network, steps) => {
+  const applied = await startMarathon();
+  await applied(shop);
+  const move = await applied(content, network);
+  expect(move.sent.map(summary)).toEqual(steps);
+  expect(move.said).toContain(steps.length === 1 ? "restarts its services once" : "in two steps");
+  expect(await applied(content, network)).toEqual({ sent: move.sent.slice(-1), said: expect.not.stringContaining("move") });
+});
+
+test("without waiting, the next apply takes the second step", async () => {
+  const applied = await startMarathon();
+  await applied(shop);
+  expect((await applied(shop, isolated, false)).said).toContain("not isolated yet");
+  expect((await applied(shop, isolated, false)).sent.map(summary)).toEqual(["/shop/default 7000 5432"]);
+});
+
+test("a project never leaves the cluster network silently", async () => {
+  const applied = await startMarathon();
+  const { sent } = await applied(shop, ready);
+  expect((await applied(shop, { isReady: false })).sent).toEqual(sent);
+  await expect(applied(shop)).rejects.toThrow("Marathon reports no such network");
+  expect((await applied(JSON.stringify(converted(shop).project?.group), ready)).said).toContain("off the cluster network");
+});
+
+test("a project that is the group of a team shares no network with other top-level projects", async () => {
+  const { sent } = await (await startMarathon())(`${shop}networks: { default: { name: proxy } }`, isolated);
+  expect(sent.map(summary)).toEqual(["/shop/proxy 7000"]);
+});

@@ -1,0 +1,104 @@
+/** Decides whether a project uses the cluster network, and how a deployed project moves to it. */
+import { posix } from "node:path";
+import { type AppInput, composeServiceLabel } from "@mesolite/api";
+import { networkLabels } from "@mesolite/base";
+import { clusterApiPath } from "@mesolite/client";
+import { bestEffort, fromMarathon, marathonAt, optional } from "../cluster/request.ts";
+import { CommandError } from "../report.ts";
+import { writeErr } from "../terminal/print.ts";
+import type { ConvertedProject } from "./convert-compose.ts";
+import type { DeployedApp, NetworkState } from "./load-project.ts";
+
+interface NetworkChoice {
+  readonly network: NetworkState | undefined;
+  /** Lines for the user. */
+  readonly notes: readonly string[];
+}
+
+type Networked = Pick<AppInput, "networks"> | Pick<DeployedApp, "networks">;
+
+const isOnClusterNetwork = ({ networks }: Networked): boolean => networks?.[0]?.name?.startsWith("/") === true;
+const isOnBridge = ({ networks }: Networked): boolean => networks?.[0]?.mode === "container/bridge";
+
+/** @param project converted for the cluster network @throws CommandError */
+export async function chooseNetwork(
+  file: string,
+  project: ConvertedProject,
+  deployed: ReadonlyMap<string, DeployedApp>,
+  marathon: string,
+): Promise<NetworkChoice> {
+  const { network, marathon_config } = await fromMarathon(marathon, marathonAt(marathon).info());
+  const hasMoved = [...deployed.values()].some(isOnClusterNetwork);
+  if (!network && hasMoved)
+    throw new CommandError(
+      `${file}: the project is on the cluster network, but Marathon reports no such network. Nothing was changed, because the services would lose their isolation. Run "mesolite doctor"; during an upgrade, try again when all masters have the new release`,
+    );
+  if (!network || !(network.isReady || hasMoved)) {
+    const reason = network
+      ? 'the cluster network is not ready; "mesolite cluster status" shows why'
+      : 'this cluster has no cluster network; "mesolite init" sets one up, and so does "mesolite up" as root';
+    return {
+      network: undefined,
+      notes: [`services reach only each other's known ports, and "networks" does not isolate them, because ${reason}`],
+    };
+  }
+
+  const { isolation } = network;
+  const apps = project.group.apps as readonly AppInput[];
+  const moving = apps.filter((app) => isOnBridge(deployed.get(String(app.id)) ?? {}) && isOnClusterNetwork(app));
+  const isInternal = ({ networks }: AppInput): boolean =>
+    networks?.every(({ labels }) => labels?.[networkLabels.internal] === "true") === true;
+  const isFirstStep =
+    !hasMoved && moving.length > 0 && (isolation || moving.some(isInternal)) && haveTraffic([...deployed.values()]);
+  const notes: string[] = [];
+  if (moving.length > 0) {
+    const effect = isFirstStep
+      ? " in two steps, so that old and new instances can reach each other. The first restarts its services, and the second restarts those that it isolates"
+      : ", which restarts its services once";
+    notes.push(`the project moves to the cluster network${effect}. Volumes keep their data`);
+    if (isolation) notes.push("after the move, apps outside the project's networks can reach only its published ports");
+  }
+  if (!project.hasNetworksKey) return { network: { isolation, isFirstStep }, notes };
+  if (!isolation)
+    notes.push('only internal networks are isolated, until an administrator runs "mesolite config set network.isolation true"');
+  const others = await othersOf(project.group.id, marathon, marathon_config["cluster_api"] === true);
+  return { network: { isolation, isFirstStep, ...others }, notes };
+}
+
+/** Returns whether one instance of these apps may be using another. */
+function haveTraffic(apps: readonly DeployedApp[]): boolean {
+  const running = apps.filter(({ instances }) => instances > 0);
+  const total = running.reduce((sum, { instances }) => sum + instances, 0);
+  return total > 1 && running.some(({ container }) => container?.portMappings?.length);
+}
+
+async function othersOf(
+  group: string,
+  marathon: string,
+  hasTeams: boolean,
+): Promise<Pick<NetworkState, "teams" | "usedByOthers">> {
+  const { connection, services } = marathonAt(marathon);
+  const others = (await fromMarathon(marathon, services.list())).filter(({ id }) => posix.dirname(id) !== group);
+  const listed =
+    hasTeams && posix.dirname(group) === "/"
+      ? await optional(connection.get<{ teams: readonly { name: string }[] }>(`${clusterApiPath}/teams`))
+      : undefined;
+  return {
+    teams: new Set(listed?.teams.map(({ name }) => name)),
+    usedByOthers: new Set(others.flatMap(({ networks = [] }) => networks.map(({ id }) => id))),
+  };
+}
+
+/** Warns if the output of `convert` would take a project off the cluster network. @param text a definition as valid JSON */
+export async function warnOfFallback(file: string, text: string, marathon: string): Promise<void> {
+  const { id, apps } = JSON.parse(text) as { readonly id?: unknown; readonly apps?: unknown };
+  if (typeof id !== "string" || !Array.isArray(apps)) return;
+  const bridged = new Set(
+    apps.flatMap((app?: AppInput) => (app?.labels?.[composeServiceLabel] && isOnBridge(app) ? app.id : [])),
+  );
+  const deployed = await bestEffort(marathonAt(marathon).groups.get(id));
+  if (deployed?.apps?.some((app) => bridged.has(app.id) && isOnClusterNetwork(app)))
+    writeErr(
+      `${file}: warning: this takes ${id} off the cluster network, and ends its isolation. Apply the Compose file itself, or the output of "mesolite convert --cluster-network"\n`,
+    );
+}

@@ -1,0 +1,161 @@
+/**
+ * The networks of each service on the cluster network, and its names there. Earlier releases ignored most of these keys, so an
+ * invalid value is a warning.
+ */
+import { maxNetworksPerContainer, networkLabels } from "@mesolite/base";
+import { idSegmentOf, type Project } from "./load-project.ts";
+import { entriesOf, field, ignoredText, itemsOf, optionalField, pairsOf, textOf, warnOfOtherKeys } from "./node-values.ts";
+import type { Node } from "./parse-tree.ts";
+import { InvalidValue, type Problems } from "./problems.ts";
+import { privateNetwork, type ProjectNetwork, projectNetworksOf } from "./project-networks.ts";
+
+/** `bridge` is Docker's bridge with host ports. With `custom`, `x-mesolite` selects a network of the Docker Engine. */
+export type NetworkMode = "cluster" | "none" | "host" | "bridge" | "custom";
+
+interface Service {
+  readonly name: string;
+  readonly node: Node;
+  readonly mode: NetworkMode;
+}
+
+interface Membership extends ProjectNetwork {
+  readonly aliases: readonly string[];
+}
+
+/** Marathon's limits for one network. */
+const [maxAliases, maxAliasesLength] = [32, 2048];
+
+/** @throws InvalidValue */
+export function networkModeOf(service: Node, { network }: Project): NetworkMode {
+  const node = field(service, "network_mode") ?? service;
+  const mode = node === service ? "default" : textOf(node);
+  if (!["host", "bridge", "none", "default"].includes(mode))
+    throw new InvalidValue(node, "only host, bridge and none are supported; define containers that share a network as a pod");
+  if (mode === "none" && !network) throw new InvalidValue(node, '"none" needs the cluster network');
+  if (mode === "host" || mode === "none") return mode;
+  return network ? (customNetworkOf(service) ? "custom" : "cluster") : "bridge";
+}
+
+function customNetworkOf(service: Node): Node | undefined {
+  const extension = field(service, "x-mesolite");
+  const parameters = ["container", "docker", "parameters"].reduce<Node | undefined>(field, extension);
+  return (
+    itemsOf(field(extension, "networks")).find((one) => !optionalField(one, "name", textOf)?.startsWith("/")) ??
+    itemsOf(parameters).find((one) => /^net(work)?$/.test(optionalField(one, "key", textOf) ?? ""))
+  );
+}
+
+/** Returns the app field `networks` of each service that is on the cluster network, by the name of the service. */
+export function serviceNetworksOf(services: readonly Service[], project: Project): ReadonlyMap<string, readonly object[]> {
+  const { network, problems } = project;
+  const declared = projectNetworksOf(project);
+  const joined = new Map<string, Membership[]>();
+  for (const service of services) {
+    const { name, node, mode } = service;
+    const listed = field(node, "networks");
+    if (listed && mode !== "cluster")
+      problems.warn(listed, `ignored, because ${mode === "custom" ? "x-mesolite" : "network_mode"} selects the network`);
+    if (mode === "cluster") joined.set(name, membershipsOf(service, declared, project));
+    else if (mode === "none")
+      joined.set(name, [{ id: `${project.id}/none/${idSegmentOf(name)}`, isInternal: true, aliases: [] }]);
+    else if (network?.isolation && services.some((other) => other.mode === "cluster"))
+      problems.warn(
+        field(node, "network_mode") ?? customNetworkOf(node) ?? node,
+        "outside the project's networks, this service can reach only the published ports of the other services",
+      );
+  }
+  for (const service of services) problems.tolerate(() => addLinks(service, joined, project));
+  return new Map(
+    services.flatMap((service) => {
+      const memberships = joined.get(service.name);
+      return memberships ? [[service.name, networksField(service, memberships, project)]] : [];
+    }),
+  );
+}
+
+function membershipsOf(service: Service, declared: ReadonlyMap<string, ProjectNetwork>, project: Project): Membership[] {
+  const { problems } = project;
+  const names = namesOf(service, project);
+  const listed = problems.tolerate(() => entriesOf(optionalField(service.node, "networks", pairsOf))) ?? [];
+  if (listed.length === 0) return [{ ...declared.get("default")!, aliases: names }];
+  return listed.map(([key, node]) => {
+    const network = declared.get(key) ?? privateNetwork(key, project);
+    if (!declared.has(key))
+      problems.warn(node, `"${key}" is not declared in the top-level key "networks"; the service joins ${network.id}`);
+    return { ...network, aliases: [...names, ...(problems.tolerate(() => aliasesOf(node, problems)) ?? [])] };
+  });
+}
+
+/** The names on all networks of a service. They do not depend on the number of replicas, so that scaling restarts nothing. */
+function namesOf({ name, node }: Service, { name: projectName, problems }: Project): string[] {
+  const [container = `${projectName}-${name}-1`, host, domain] = ["container_name", "hostname", "domainname"].map((key) =>
+    problems.tolerate(() => optionalField(node, key, (value) => (textOf(value) === "" ? undefined : hostNameOf(value)))),
+  );
+  return [name, container, host, host && domain && `${host}.${domain}`].flatMap((one) =>
+    one !== undefined && isHostName(one) ? one.toLowerCase() : [],
+  );
+}
+
+function aliasesOf(options: Node, problems: Problems): string[] {
+  const addressKeys = ["ipv4_address", "ipv6_address", "link_local_ips"];
+  warnOfOtherKeys(options, ["aliases", ...addressKeys], problems);
+  for (const address of addressKeys.flatMap((key) => field(options, key) ?? []))
+    problems.warn(address, `${ignoredText}; the cluster assigns the addresses, so connect to the service by its name`);
+  return itemsOf(field(options, "aliases")).flatMap((item) => problems.tolerate(() => hostNameOf(item)) ?? []);
+}
+
+function isHostName(name: string): boolean {
+  return name.length <= 253 && /^[\w-]{1,63}(\.[\w-]{1,63})*$/.test(name);
+}
+
+function hostNameOf(node: Node, text = textOf(node)): string {
+  const name = text.toLowerCase().replace(/\.$/, "");
+  if (!isHostName(name)) throw new InvalidValue(node, `${JSON.stringify(text)} is not a valid DNS name`);
+  return name;
+}
+
+/**
+ * The alias of a link is only for the service that has the link, so it gets a network for those two services. That network is
+ * internal, so that it gives neither of them a way out.
+ */
+function addLinks({ name, node }: Service, joined: ReadonlyMap<string, Membership[]>, { id, services, problems }: Project): void {
+  for (const link of itemsOf(field(node, "links"))) {
+    const [target = "", alias = target] = textOf(link).split(":");
+    if (alias === target || !services.has(target)) continue;
+    problems.tolerate(() => {
+      const [own, other] = [joined.get(name), joined.get(target)];
+      if (!other || !own?.some((one) => other.some((theirs) => theirs.id === one.id)))
+        throw new InvalidValue(link, `the alias needs a network that both "${name}" and "${target}" are on`);
+      const network = { id: `${id}/links/${idSegmentOf(name)}/${idSegmentOf(target)}`, isInternal: true };
+      other.push({ ...network, aliases: [hostNameOf(link, alias)] });
+      own.push({ ...network, aliases: [] });
+    });
+  }
+}
+
+function networksField({ name, node, mode }: Service, memberships: readonly Membership[], project: Project): object[] {
+  const byId = new Map<string, Membership>();
+  for (const one of memberships) byId.set(one.id, { ...one, aliases: [...(byId.get(one.id)?.aliases ?? []), ...one.aliases] });
+  const all = [...byId.values()];
+  const omitted = all.splice(maxNetworksPerContainer).map(({ id }) => id);
+  if (omitted.length > 0)
+    project.problems.warn(
+      field(node, "networks") ?? node,
+      `a service can join ${maxNetworksPerContainer} networks, so it does not join ${omitted.join(", ")}`,
+    );
+  const staysOpen = project.network?.isFirstStep && mode !== "none" && all.every(({ isInternal }) => isInternal);
+  // The order is fixed, so that reordering the file restarts nothing.
+  return all
+    .toSorted((a, b) => (a.id < b.id ? -1 : 1))
+    .map(({ id, isInternal, aliases }) => {
+      const names = [...new Set(aliases)].filter((alias) => alias !== idSegmentOf(name)).toSorted();
+      const end = names.slice(0, maxAliases).findLastIndex((_, i) => names.slice(0, i + 1).join().length <= maxAliasesLength) + 1;
+      if (end < names.length)
+        project.problems.warn(node, `has too many names on ${id}, so these do not resolve: ${names.splice(end).join(", ")}`);
+      const labels = {
+        ...(names.length > 0 && { [networkLabels.aliases]: names.join() }),
+        ...(isInternal && !staysOpen && { [networkLabels.internal]: "true" }),
+      };
+      return { mode: "container", name: id, labels };
+    });
+}
