@@ -15,6 +15,7 @@ export interface GetResponse {
 }
 
 export interface BodyOptions {
+  readonly localAddress?: string | undefined;
   readonly keepBytes: number;
   /** Whether to read and discard the rest of the body, so that an endless response counts as a failure. */
   readonly readToEnd: boolean;
@@ -44,8 +45,9 @@ export class BodyError extends Error {
  * Certificates are not verified, because a check only tests liveness.
  * @throws BodyError, or the connection error if no status was received
  */
-export async function httpGet(url: URL, signal: AbortSignal, { keepBytes, readToEnd }: BodyOptions): Promise<GetResponse> {
-  const response = await sendRequest(url, signal);
+export async function httpGet(url: URL, signal: AbortSignal, options: BodyOptions): Promise<GetResponse> {
+  const { keepBytes, readToEnd, localAddress } = options;
+  const response = await sendRequest(url, signal, localAddress);
   const { statusCode: status = 0, headers } = response;
   const kept: Buffer[] = [];
   let bytes = 0;
@@ -69,10 +71,11 @@ export async function httpGet(url: URL, signal: AbortSignal, { keepBytes, readTo
   return { status, headers, body: Buffer.concat(kept) };
 }
 
-function sendRequest(url: URL, signal: AbortSignal): Promise<IncomingMessage> {
+function sendRequest(url: URL, signal: AbortSignal, localAddress: string | undefined): Promise<IncomingMessage> {
   return new Promise((resolve, reject) => {
     const options: RequestOptions = {
       agent: false,
+      localAddress,
       signal,
       headers: { accept: "*/*", "user-agent": "Mesolite" },
       insecureHTTPParser: true,

@@ -83,7 +83,7 @@ function redirection(from: string, { status, headers }: GetResponse): Result<URL
 }
 
 /** @param other also aborts the probe */
-export function probeTcp(probe: TcpProbe, timeoutMs: number, other?: AbortSignal): Promise<CheckResult> {
+export function probeTcp(probe: TcpProbe, timeoutMs: number, other?: AbortSignal, localAddress?: string): Promise<CheckResult> {
   const { host, port } = probe;
   const where = probeText(probe);
   const refused = (error: unknown): CheckResult => ({
@@ -96,7 +96,7 @@ export function probeTcp(probe: TcpProbe, timeoutMs: number, other?: AbortSignal
     timeoutMs,
     (signal) =>
       new Promise<CheckResult>((resolve) => {
-        const socket = connect({ host, port });
+        const socket = connect({ host, port, localAddress });
         const finish = (result: CheckResult): void => {
           socket.destroy();
           resolve(result);
