@@ -84,6 +84,7 @@ export function composeContainerizers(backends: Backends): Containerizer {
     },
     openSession: async (containerId, spec) =>
       (await owners.get(containerId)?.openSession(containerId, spec)) ?? err("the container is not running"),
+    entry: async (containerId) => owners.get(containerId)?.entry?.(containerId),
     openTerminal: async (containerId) =>
       (await owners.get(containerId)?.openTerminal(containerId)) ?? err("the container is not running"),
     note: (containerId: string, sandboxDir: string, line: string) => owners.get(containerId)?.note(containerId, sandboxDir, line),

@@ -18,6 +18,7 @@ import type {
   Result,
   SessionSpec,
 } from "@mesolite/base";
+import type { ContainerEntry } from "./access/container-entry.ts";
 import type { Session, TerminalInput } from "./sessions/session.ts";
 
 /** The result of a launch. Each `launch` call has exactly one. */
@@ -137,6 +138,8 @@ export interface Containerizer {
   runProbe(containerId: string, probe: CheckProbe, timeoutMs: number): Promise<CheckResult>;
   /** Runs an interactive command inside a running container. The session ends when the container or the agent exits. */
   openSession(containerId: string, spec: SessionSpec): Promise<Result<Session>>;
+  /** Returns undefined if the container has no running process. @throws if the engine does not respond */
+  entry?(containerId: string): Promise<ContainerEntry | undefined>;
   /** Opens the terminal of a running container whose spec requests one. */
   openTerminal(containerId: string): Promise<Result<TerminalInput>>;
   /** Appends a line to the sandbox's stderr, alongside the task's own output. Best effort. */

@@ -1,5 +1,6 @@
 export type * from "./containerizer.ts";
 export type * from "./sessions/session.ts";
+export * from "./access/index.ts";
 export { type CgroupRoots } from "./cgroup/cgroup-v1.ts";
 export { type Cgroups } from "./cgroup/cgroups.ts";
 export { executorsSlice } from "./cgroup/executors-slice.ts";

@@ -28,6 +28,8 @@ import type {
   LaunchOutcome,
   LaunchProgress,
 } from "../containerizer.ts";
+import type { ContainerEntry } from "../access/container-entry.ts";
+import { dockerEntry } from "../access/docker-entry.ts";
 import { ContainerEvents } from "../container-events.ts";
 import { within } from "../deadline.ts";
 import { type Isolator, measureUsage, updateLimits } from "../isolators/isolator.ts";
@@ -373,6 +375,10 @@ export class DockerContainerizer implements Containerizer {
     if (container?.phase !== "running") return err("the container is not running");
     const opening = openDockerSession(this.#engine, container.engineId, spec);
     return this.#sessions.open(containerId, opening, () => container.phase === "running");
+  }
+
+  entry(containerId: string): Promise<ContainerEntry | undefined> {
+    return dockerEntry(this.#engine, this.#containers.get(containerId), this.#options.sandboxDirectory);
   }
 
   async openTerminal(containerId: string): Promise<Result<TerminalInput>> {

@@ -20,6 +20,7 @@ import {
 } from "@mesolite/base";
 import { changeLimits } from "../cgroup/cgroup-limits.ts";
 import type { Cgroups } from "../cgroup/cgroups.ts";
+import { type ContainerEntry, processEntry } from "../access/container-entry.ts";
 import { ContainerEvents } from "../container-events.ts";
 import { type Isolator, measureUsage, notifyStarted, recoverLimits, updateLimits } from "../isolators/isolator.ts";
 import type {
@@ -297,6 +298,10 @@ export class ProcessContainerizer implements Containerizer {
     if (invalid !== undefined) return err(invalid);
     const opening = openProcessSession(session, context);
     return this.#sessions.open(containerId, opening, () => container.phase === "running");
+  }
+
+  async entry(containerId: string): Promise<ContainerEntry | undefined> {
+    return processEntry(this.#containers.get(containerId), this.#options.cgroups);
   }
 
   async openTerminal(containerId: string): Promise<Result<TerminalInput>> {
