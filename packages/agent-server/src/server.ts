@@ -98,6 +98,7 @@ async function start(options: AgentOptions, server: ServerContext): Promise<Omit
   if (repairsCheckpoint) server.onStop(() => checkpoint.close());
   const {
     containerizer: backends,
+    clusterNetwork,
     fetches,
     pruneImages,
     inspectImage,
@@ -138,6 +139,15 @@ async function start(options: AgentOptions, server: ServerContext): Promise<Omit
 
   let runner: CoreRunner<AgentEvent> | undefined;
   const feed = (event: AgentEvent): void => runner?.dispatchFact(event);
+  let reportedRange: string | undefined;
+  /** Dispatches a message or call. The core checks an executor's statuses against the current range. */
+  const dispatch = (event: AgentEvent): boolean => {
+    if (!runner) return false;
+    const range = clusterNetwork.current?.range;
+    if (range !== reportedRange) feed({ kind: "clusterRangeChanged", range });
+    reportedRange = range;
+    return runner.dispatch(event);
+  };
   const disk = new DiskReporter(config.workDir, () => store.space.shortage() ?? guard?.shortage(), feed);
   /**
    * Whether the core is blocked by a full disk. This happens when the last state change cannot be persisted, even after the store
@@ -180,7 +190,7 @@ async function start(options: AgentOptions, server: ServerContext): Promise<Omit
     transfers,
     pruneImages,
     inspectImage,
-    executors: { streams, dispatch: (event) => runner?.dispatch(event) ?? false, feed },
+    executors: { streams, dispatch, feed },
   });
   server.onStop(() => streams.closeAll());
   // The message queue is bounded (see limits.md): if a message is dropped, its sender retries or reconciles. Local events, such
@@ -192,7 +202,7 @@ async function start(options: AgentOptions, server: ServerContext): Promise<Omit
     // so it need not wait for the commit.
     if (isBlocked && message.name === "mesos.internal.PingSlaveMessage" && isAtMaster(core.state, from))
       node.send(processId, from, pong.name, encodeInternal(pong));
-    runner?.dispatch({ kind: "messageReceived", from, message: secrets.encryptInbound(message) });
+    dispatch({ kind: "messageReceived", from, message: secrets.encryptInbound(message) });
   };
   const authentication =
     options.credential &&
@@ -315,6 +325,6 @@ async function repair({ core, info, advertisePort, port, log }: AgentOptions): P
  * running before the last launch is processed.
  */
 function isUrgent(event: AgentEvent): boolean {
-  if (event.kind === "containerStarted") return true;
+  if (event.kind === "containerAddressed" || event.kind === "containerStarted") return true;
   return event.kind === "messageReceived" && event.message.name === "mesos.internal.StatusUpdateAcknowledgementMessage";
 }

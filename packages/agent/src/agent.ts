@@ -7,7 +7,7 @@ import type { ExecutorRecord } from "./state/executor-record.ts";
 import { findExecutor } from "./state/executor-table.ts";
 import { onContainerGpusSet, updateGpuAccess } from "./executors/gpu-access.ts";
 import { onRunTask, onRunTaskGroup } from "./executors/launch.ts";
-import { onContainerExited, onContainerLaunchFailed, onContainerStarted } from "./executors/table.ts";
+import { onContainerAddressed, onContainerExited, onContainerLaunchFailed, onContainerStarted } from "./executors/table.ts";
 import { onContainerThrottled } from "./tasks/throttling.ts";
 import { endDrain, onDrain } from "./lifecycle/drain.ts";
 import type { AgentEffect } from "./state/effect.ts";
@@ -113,6 +113,11 @@ function handle(turn: Turn, event: Exclude<AgentEvent, AgentStarted>): void {
       return onExecutorDisconnected(turn, (one) => one.kind === "stream" && one.streamId === event.streamId);
     case "containersRecovered":
       return onContainersRecovered(turn, event);
+    case "clusterRangeChanged":
+      turn.state.clusterRange = event.range;
+      return;
+    case "containerAddressed":
+      return onContainerAddressed(turn, event);
     case "containerStarted":
       return onContainerStarted(turn, event);
     case "containerLaunchFailed":

@@ -33,6 +33,23 @@ export function dockerContainerName(containerId: string): string {
 export interface ContainerNetwork {
   readonly ipAddresses: readonly string[];
   readonly labels: readonly { readonly key: string; readonly value: string }[];
+  /** Set if the address is on the cluster network. */
+  readonly joined?: readonly JoinedNetwork[];
+}
+
+export interface JoinedNetwork {
+  /** The name that the task uses. */
+  readonly name: string;
+  readonly id: string;
+  /** The labels of the task's `NetworkInfo`, without the one for the ID. */
+  readonly labels: readonly { readonly key: string; readonly value?: string | undefined }[];
+}
+
+/** A network that a task names. It is a Docker network if the engine has one of that name. */
+export interface RequestedNetwork extends Omit<JoinedNetwork, "id"> {
+  /** Undefined if the name is not valid on the cluster network. */
+  readonly id: string | undefined;
+  readonly hasFixedAddress?: true;
 }
 
 /** A URI to fetch into the sandbox before the command starts (Mesos CommandInfo.URI). */
@@ -137,6 +154,8 @@ export interface DockerSpec {
   readonly image: string;
   readonly network: "HOST" | "BRIDGE" | "NONE" | "USER";
   readonly userNetwork?: string;
+  /** Set for the USER network of a task or executor that is not nested. Without it, `userNetwork` is a Docker network. */
+  readonly networks?: readonly RequestedNetwork[];
   readonly portMappings: readonly DockerPortMapping[];
   readonly privileged: boolean;
   readonly forcePullImage: boolean;
@@ -262,7 +281,7 @@ export interface Limitation {
 
 /** The state in which a containerizer finds a checkpointed container after an agent restart. */
 export type RecoveredContainer =
-  | { readonly kind: "running"; readonly pid?: number }
+  | { readonly kind: "running"; readonly pid?: number; readonly network?: ContainerNetwork }
   | { readonly kind: "exited"; readonly exit: Exit; readonly limitation?: Limitation }
   /** The launch was requested, but the command is known never to have started, and it never will. */
   | { readonly kind: "neverStarted" }

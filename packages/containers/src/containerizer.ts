@@ -37,11 +37,13 @@ export type LaunchOutcome =
 /** The Mesos TaskStatus reason for a failed launch. */
 export type LaunchFailureReason = "REASON_CONTAINER_LAUNCH_FAILED";
 
-/** The steps before `started`, for logs and progress displays. Not every containerizer reports all of them. */
+/** The steps before `started`. Not every containerizer reports all of them. */
 export type LaunchProgress =
   | { readonly kind: "fetching"; readonly uri: string }
   | { readonly kind: "pulling"; readonly image: string }
-  | { readonly kind: "starting" };
+  | { readonly kind: "starting" }
+  /** The container has an address on the cluster network, and is about to be created. */
+  | { readonly kind: "addressed"; readonly network: ContainerNetwork };
 
 /**
  * Reports that a container's main process exited. A containerizer emits this event exactly once for each started container, and

@@ -9,6 +9,7 @@ export { composeContainerizers } from "./compose.ts";
 export { type Behaviour, type ContractCase, type ContractHarness, containerizerContract } from "./contract/cases.ts";
 export { hasLeftoverContainers } from "./leftover-containers.ts";
 export { DockerContainerizer, type DockerContainerizerOptions } from "./docker/docker-containerizer.ts";
+export { removeEngineNetwork } from "./docker/cluster-network/engine-network.ts";
 export { EngineError } from "./docker/engine.ts";
 export { type ImageGcConfig } from "./docker/image-gc.ts";
 export type { ArtifactContent, ArtifactSource } from "./fetcher/artifact-source.ts";

@@ -40,7 +40,9 @@ export function containerEffects(
 
   async function launch(spec: ContainerSpec, attempt: number): Promise<void> {
     const { containerId } = spec;
-    const outcome = await containerizer.launch(spec, attempt);
+    const outcome = await containerizer.launch(spec, attempt, (step) => {
+      if (step.kind === "addressed") feed({ kind: "containerAddressed", containerId, network: step.network });
+    });
     if (outcome.kind === "failed")
       return feed({ kind: "containerLaunchFailed", containerId, message: outcome.message, reason: outcome.reason });
     const { pid, networkInfo, data } = outcome;

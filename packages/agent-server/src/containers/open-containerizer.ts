@@ -25,13 +25,14 @@ import {
   acquireLink,
   requiredControllers,
 } from "@mesolite/containers";
-import { StartError } from "@mesolite/service";
+import { type ClusterNetworkFile, clusterNetworkFile, StartError } from "@mesolite/service";
 import type { AgentOptions } from "../agent-options.ts";
 import { chooseIsolation } from "./choose-isolation.ts";
 import { taskDirectories } from "./task-directories.ts";
 
 export interface OpenedContainerizer {
   readonly containerizer: Containerizer;
+  readonly clusterNetwork: ClusterNetworkFile;
   readonly fetches: () => FetchStatistics;
   /** Removes the unused images that this agent has pulled. @throws EngineError */
   readonly pruneImages: (excludedImages: readonly string[]) => Promise<void>;
@@ -57,7 +58,8 @@ export async function openContainerizer(options: AgentOptions): Promise<OpenedCo
   const owner = core.workDir;
   const note = (message: string): void => log.warn(message);
   const shared = { runtimeDir, owner, log: note };
-  const privatePorts = core.containerizers.includes("docker") ? privatePortsOf(options) : undefined;
+  const clusterNetwork = clusterNetworkFile(options.flags?.cluster_network, log);
+  const privatePorts = core.containerizers.includes("docker") ? privatePortsOf(options, clusterNetwork) : undefined;
   const shares = await openLink(options);
   const chosen = core.containerizers.includes("mesos")
     ? await restoreLinkOnError(shares, () => chooseIsolation(options.isolation, log))
@@ -138,6 +140,7 @@ export async function openContainerizer(options: AgentOptions): Promise<OpenedCo
   const { limitsWarning } = chosen ?? {};
   return {
     containerizer: { ...all, recover, close },
+    clusterNetwork,
     fetches: () => launching.fetcher.statistics,
     pruneImages: async (excludedImages) => backends.docker?.pruneImages(excludedImages),
     inspectImage: async (query) =>
@@ -165,6 +168,8 @@ export async function openContainerizer(options: AgentOptions): Promise<OpenedCo
         ...shared,
         ...dockerConfig,
         imageGc,
+        clusterNetwork,
+        resolverDir: dns?.resolverDir,
         isolators,
         socketPath: socket,
         sandboxDirectory,
@@ -177,7 +182,7 @@ export async function openContainerizer(options: AgentOptions): Promise<OpenedCo
   }
 }
 
-function privatePortsOf({ flags, ip, dns, core, log }: AgentOptions): PrivatePortsIsolator | undefined {
+function privatePortsOf({ flags, ip, dns, core, log }: AgentOptions, clusterNetwork: ClusterNetworkFile): PrivatePortsIsolator | undefined {
   if (!flags) return undefined;
   const { private_ports: scope, private_ports_clients: clients, cluster_members_file: membersFile } = flags;
   const invalid = clients.find((client) => !isAddressOrRange(client));
@@ -187,6 +192,7 @@ function privatePortsOf({ flags, ip, dns, core, log }: AgentOptions): PrivatePor
     scope,
     clients,
     membersFile,
+    clusterNetwork,
     resolverDir: dns?.resolverDir,
     ip,
     ownerTag: ownerTag(core.workDir),

@@ -190,8 +190,8 @@ describe("the container of a Docker task", () => {
         expect.stringContaining(dockerMessage),
       ]);
     }
-    const networks = { network_infos: [{ name: "blue" }, { name: "red" }] };
-    expect(errorOf(docker({ network: "USER" }, networks))).toContain("more than one network");
+    const networks = { network_infos: Array.from({ length: 33 }, (_, i) => ({ name: `n${i}` })) };
+    expect(errorOf(docker({ network: "USER" }, networks))).toContain("joins 33 networks, but the limit is 32");
   });
 
   it("applies Linux settings, as docker run options for a Docker container", () => {

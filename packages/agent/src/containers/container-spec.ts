@@ -19,6 +19,7 @@ import { type ContainerContext, containerEnvironment } from "./environment.ts";
 import { withoutImpliedSizes } from "./implied-limits.ts";
 import { linuxSettings } from "./linux-settings.ts";
 import type { Launchable } from "../state/task-run.ts";
+import { requestedNetworks } from "./requested-networks.ts";
 import { lowPrioritySettings, revocableCpus } from "./revocable-cpus.ts";
 import { secretProblem } from "./secrets.ts";
 import { taskVolumes } from "./task-volumes.ts";
@@ -63,6 +64,10 @@ export function containerSpec(given: LaunchRequest, context: SpecContext): Resul
   const outer = { sharedDir: sharedDirOf(context), around: context.around, persistent: persistent.value };
   const docker = containerizer.value === "docker" && task.container ? dockerSpec(task, task.container, outer) : ok(undefined);
   if (!docker.ok) return docker;
+  // The master has not checked the networks of a container from the agent API, and a nested container uses its parent's.
+  const canJoin = docker.value?.network === "USER" && context.parentId === undefined && context.frameworkId !== "";
+  const networks = canJoin ? requestedNetworks(task) : ok(undefined);
+  if (!networks.ok) return networks;
   const linux = containerizer.value === "mesos" && task.container ? linuxSettings(task.container) : ok(undefined);
   if (!linux.ok) return linux;
   const wanted = task.container?.volumes;
@@ -81,6 +86,7 @@ export function containerSpec(given: LaunchRequest, context: SpecContext): Resul
     terminal: terminalOf(task.container),
     docker: docker.value && {
       ...docker.value,
+      ...(networks.value && { networks: networks.value }),
       ...(task !== given && { startsInSandbox: true }),
       user: dockerUser(given, context.config.switchUser),
     },

@@ -37,10 +37,6 @@ const unsupportedForProcesses: readonly (readonly [ContainerPredicate, string])[
  */
 const unsupportedForDocker: readonly (readonly [ContainerPredicate, string])[] = [
   [
-    ({ docker, network_infos = [] }) => docker?.network === "USER" && network_infos.length > 1,
-    "joins more than one network, but a Docker container can start in only one",
-  ],
-  [
     linuxInfoMatches(namesProfile),
     "sets a seccomp profile in linux_info: use the Docker parameter security-opt with a path on the agent instead",
   ],

@@ -11,6 +11,15 @@ import { startChecks } from "../checks/task-checks.ts";
 import { report, reportKilling, save } from "../updates/task-report.ts";
 import { setTimer, type Turn } from "../state/turn.ts";
 
+/** Reports the address before the container starts, because other machines drop its packets until they know it. */
+export function runAddressed(turn: Turn, run: TaskRun): void {
+  if (!run.kill) save(turn, reportStarting(turn, run));
+}
+
+function reportStarting(turn: Turn, run: TaskRun): TaskRun {
+  return run.task.state === "TASK_STARTING" ? run : report(turn, run, { state: "TASK_STARTING", source: "SOURCE_EXECUTOR" });
+}
+
 /** Handles the start of a task's container. */
 export function runStarted(turn: Turn, run: TaskRun, event: ContainerStarted): void {
   if (run.phase !== "launching") return;
@@ -24,8 +33,7 @@ export function runStarted(turn: Turn, run: TaskRun, event: ContainerStarted): v
 /** Moves a task from launching to running, and sends the two status updates that frameworks expect. */
 function markStarted(turn: Turn, run: TaskRun, data: Uint8Array | undefined): TaskRun {
   const started: TaskRun = { ...run, spec: undefined, phase: "running", startedAtMs: turn.nowMs };
-  const starting = report(turn, started, { state: "TASK_STARTING", source: "SOURCE_EXECUTOR" });
-  return report(turn, starting, { state: "TASK_RUNNING", source: "SOURCE_EXECUTOR", data });
+  return report(turn, reportStarting(turn, started), { state: "TASK_RUNNING", source: "SOURCE_EXECUTOR", data });
 }
 
 /** Starts the checks and the completion timer of a running task that is not being killed. */

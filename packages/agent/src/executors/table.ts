@@ -1,6 +1,6 @@
 import { type Exit, type Limitation, type RecoveredContainer, unreachable } from "@mesolite/base";
 import { configOfExecutor } from "../state/config.ts";
-import type { ContainerExited, ContainerLaunchFailed, ContainerStarted } from "../state/event.ts";
+import type { ContainerAddressed, ContainerExited, ContainerLaunchFailed, ContainerStarted } from "../state/event.ts";
 import type { ExecutorRecord } from "../state/executor-record.ts";
 import { findExecutor, isOpen, tasksOf } from "../state/executor-table.ts";
 import { type KillIntent, taskIdOf, type TaskRun } from "../state/task-run.ts";
@@ -9,7 +9,7 @@ import { saveExecutor } from "../store/executor-checkpoint.ts";
 import { requestKill } from "../tasks/end-run.ts";
 import { shutdownGraceMs } from "../tasks/kill-policy.ts";
 import { containerSizeOf } from "../tasks/resize-executor.ts";
-import { adopt, endAsGone, relaunch, runExited, runLaunchFailed, runStarted } from "./container-events.ts";
+import { adopt, endAsGone, relaunch, runAddressed, runExited, runLaunchFailed, runStarted } from "./container-events.ts";
 import { adoptCustom, customExited, customGone, customLaunchFailed, customStarted, endUnstarted } from "./custom/container.ts";
 import { shutDownCustom } from "./custom/shutdown.ts";
 import { adoptGroup, groupExited, groupGone, groupLaunchFailed, groupStarted } from "./default/container.ts";
@@ -74,6 +74,13 @@ function withHandlers(owner: Owner, act: <Kind extends Owner>(handlers: Containe
   }
 }
 
+export function onContainerAddressed(turn: Turn, { containerId, network }: ContainerAddressed): void {
+  const owner = turn.state.containers.get(containerId);
+  if (owner?.phase !== "launching") return;
+  if ("task" in owner) runAddressed(turn, { ...owner, network });
+  else saveExecutor(turn, { ...owner, network }); // The executor may send a status before its start is reported.
+}
+
 export function onContainerStarted(turn: Turn, event: ContainerStarted): void {
   const owner = turn.state.containers.get(event.containerId);
   if (owner) return withHandlers(owner, (handlers, known) => handlers.started(turn, known, event));
@@ -111,7 +118,7 @@ export function onContainerFound(turn: Turn, containerId: string, state: Recover
   withHandlers(owner, (handlers, known) => {
     switch (state.kind) {
       case "running":
-        return handlers.found(turn, known, state.pid);
+        return handlers.found(turn, state.network ? { ...known, network: state.network } : known, state.pid);
       case "neverStarted":
         return handlers.neverStarted(turn, known);
       case "gone":

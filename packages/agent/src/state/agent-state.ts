@@ -29,6 +29,8 @@ export interface AgentState {
   /** The checkpointed reservations and volumes. `info.resources` lists only the underlying resources. */
   kept: CheckpointedResources;
   readonly pid: string;
+  /** The addresses of the cluster network, in CIDR notation. */
+  clusterRange?: string | undefined;
   /** The network info with the agent's own address. It is reported for every container that uses the host network. */
   readonly hostNetworks: readonly NetworkInfo[];
   readonly bootId: string;

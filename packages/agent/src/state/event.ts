@@ -48,6 +48,13 @@ export interface ContainerStarted {
   readonly data?: Uint8Array;
 }
 
+/** The container has an address on the cluster network, and has not started yet. */
+export interface ContainerAddressed {
+  readonly kind: "containerAddressed";
+  readonly containerId: string;
+  readonly network: ContainerNetwork;
+}
+
 /** The fetch, pull or launch failed, and no process of the container is running. */
 export interface ContainerLaunchFailed {
   readonly kind: "containerLaunchFailed";
@@ -135,6 +142,8 @@ export interface AgentDirectory {
 export type AgentEvent =
   | AgentStarted
   | ContainersRecovered
+  | { readonly kind: "clusterRangeChanged"; readonly range: string | undefined }
+  | ContainerAddressed
   | ContainerStarted
   | ContainerLaunchFailed
   | ContainerExited

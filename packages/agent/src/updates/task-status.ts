@@ -1,4 +1,4 @@
-import { type ContainerNetwork, keptBytes } from "@mesolite/base";
+import { type ContainerNetwork, keptBytes, networkLabels } from "@mesolite/base";
 import type {
   CheckStatusInfo,
   ContainerID,
@@ -97,7 +97,7 @@ function statusUpdate(
  * object is reused if nothing has changed.
  */
 export function containerStatus(run: TaskRun, hostNetworks: readonly NetworkInfo[]): ContainerStatus {
-  const network_infos = run.network ? [ownNetwork(run, run.network, hostNetworks)] : hostNetworks;
+  const network_infos = run.network ? ownNetworks(run, run.network, hostNetworks) : hostNetworks;
   const last = run.task.statuses.at(-1)?.container_status;
   if (last?.network_infos === network_infos && last.executor_pid === run.pid) return last;
   return { container_id: containerIdOf(run), network_infos, executor_pid: run.pid };
@@ -107,7 +107,16 @@ export function containerIdOf({ containerId, parentId }: Pick<TaskRun, "containe
   return parentId === undefined ? { value: containerId } : { value: containerId, parent: { value: parentId } };
 }
 
-function ownNetwork(run: TaskRun, own: ContainerNetwork, hostNetworks: readonly NetworkInfo[]): NetworkInfo {
+function ownNetworks(run: TaskRun, own: ContainerNetwork, hostNetworks: readonly NetworkInfo[]): readonly NetworkInfo[] {
+  if (!own.joined) return [engineNetwork(run, own, hostNetworks)];
+  return own.joined.map(({ name, id, labels }) => ({
+    ip_addresses: own.ipAddresses.map(ipAddress),
+    name,
+    labels: { labels: [{ key: networkLabels.id, value: id }, ...own.labels, ...labels] },
+  }));
+}
+
+function engineNetwork(run: TaskRun, own: ContainerNetwork, hostNetworks: readonly NetworkInfo[]): NetworkInfo {
   return {
     ip_addresses: own.ipAddresses.length > 0 ? own.ipAddresses.map(ipAddress) : hostNetworks[0]?.ip_addresses,
     name: run.task.info.container?.network_infos?.[0]?.name,

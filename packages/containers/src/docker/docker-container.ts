@@ -1,5 +1,5 @@
 /** The Docker containerizer's in-memory state for one container. */
-import { type ContainerSpec, dockerContainerName } from "@mesolite/base";
+import { type ContainerNetwork, type ContainerSpec, dockerContainerName } from "@mesolite/base";
 import type { ContainerSignal } from "../containerizer.ts";
 import type { InspectResponse } from "./engine.ts";
 
@@ -87,6 +87,10 @@ export function updateFromInspect(container: DockerContainer, response: InspectR
   container.addresses = [...new Set([...container.plannedAddresses, ...assigned])];
   container.isTerminal = response.Config.Tty === true;
   if (response.State.Pid > 0) container.pid = response.State.Pid;
+}
+
+export function reportedNetwork(ipAddresses: readonly string[]): ContainerNetwork {
+  return { ipAddresses, labels: ipAddresses.slice(0, 1).map((value) => ({ key: "Docker.NetworkSettings.IPAddress", value })) };
 }
 
 function addressesOf(response: InspectResponse): readonly string[] {

@@ -40,6 +40,7 @@ import type { Session, SessionOutput, TerminalInput } from "../sessions/session.
 import type { Launching } from "../process/launching.ts";
 import { ownerTag } from "../process/script-runner.ts";
 import { updateBody } from "./apply-plan.ts";
+import { type AttachmentOptions, Attachments } from "./cluster-network/attachments.ts";
 import { type DockerContainer, updateFromInspect, newDockerContainer } from "./docker-container.ts";
 import { DockerFiles } from "./docker-files.ts";
 import { DockerIsolation } from "./docker-isolation.ts";
@@ -63,9 +64,8 @@ import { SharedCalls } from "./shared-calls.ts";
 import { releaseSubPaths } from "./sub-path-mounts.ts";
 import { VolumeSeeder } from "./volume-seeder.ts";
 
-export interface DockerContainerizerOptions {
+export interface DockerContainerizerOptions extends AttachmentOptions {
   readonly runtimeDir: string;
-  readonly owner: string;
   /** `--docker_socket` */
   readonly socketPath: string;
   /**
@@ -83,7 +83,6 @@ export interface DockerContainerizerOptions {
   readonly killOrphans: boolean;
   /** Without it, images are never removed. */
   readonly imageGc?: ImageGcOptions;
-  readonly log: (message: string) => void;
 }
 
 /** The fields of `GET /info` that are used here. */
@@ -139,6 +138,7 @@ export class DockerContainerizer implements Containerizer {
       defaultLogDriver: async () => (this.#defaultLogDriver ??= (await this.#info()).LoggingDriver),
       puller: new ImagePuller(this.#engine, () => (dockerConfig ? { config: dockerConfig } : readHomeConfig()), this.#imageGc),
       files: this.#files,
+      attachments: new Attachments(this.#engine, options),
       launching,
       isolators: options.isolators,
       settings,
@@ -213,11 +213,13 @@ export class DockerContainerizer implements Containerizer {
     }));
     await releaseSubPaths(this.#files.subPathDirectory(spec.containerId));
     if (!launched.ok) {
+      container.cancel.abort(); // The request for a lease may still be waiting.
       await this.#logs.remove(spec.containerId);
       // Remove the container, because the engine may have started it even though the launch failed. The wait has a timeout, so
       // that a hung engine cannot delay the failure report.
       await Promise.race([this.#removeLater.addNow(container.name), sleep(removalTimeoutMs, undefined, { ref: false })]);
       await this.#isolation.release(spec.containerId);
+      void this.#dependencies.attachments.release(spec.containerId);
       this.#containers.delete(spec.containerId);
       this.#stopIfEmpty(parent);
       return failed(launched.error);
@@ -359,7 +361,7 @@ export class DockerContainerizer implements Containerizer {
       }
       // The network is still unknown if the inspect request failed after the container started.
       if (container.network === "unknown") await within(timeoutMs, (signal) => this.#refresh(container, signal));
-      return probeNetwork(container, probe, timeoutMs, runner);
+      return probeNetwork(container, probe, timeoutMs, runner, (host) => this.#dependencies.attachments.probeSource(containerId, host));
     };
     return run().catch((error: Error) => ({ kind: "failed", message: error.message }));
   }
@@ -398,6 +400,7 @@ export class DockerContainerizer implements Containerizer {
     await this.#sessions.close();
     this.#removeLater.close();
     this.#isolation.close();
+    this.#dependencies.attachments.close();
     for (const container of this.#containers.values()) if (container.phase === "launching") container.cancel.abort();
     await this.#imageGc?.close();
   }
@@ -412,6 +415,7 @@ export class DockerContainerizer implements Containerizer {
   async #release(containerId: string): Promise<void> {
     await this.#logs.remove(containerId);
     await this.#isolation.release(containerId);
+    await this.#dependencies.attachments.release(containerId);
     this.#files.remove(containerId);
   }
 

@@ -15,9 +15,10 @@ import { closeVolumes } from "../sandbox/persistent-volumes.ts";
 import { makeSharedVolumes } from "../sandbox/shared-volumes.ts";
 import { linkTask } from "../sandbox/task-link.ts";
 import { applyPlan } from "./apply-plan.ts";
+import type { Attachments } from "./cluster-network/attachments.ts";
 import { chownForContainer, shareWithContainer } from "./container-access.ts";
 import { createBody, limitEngineLog, type DockerSettings } from "./create-body.ts";
-import { type DockerContainer, updateFromInspect } from "./docker-container.ts";
+import { type DockerContainer, reportedNetwork, updateFromInspect } from "./docker-container.ts";
 import type { DockerFiles } from "./docker-files.ts";
 import { inspect } from "./docker-recovery.ts";
 import { type Engine, EngineError, type InspectResponse } from "./engine.ts";
@@ -37,6 +38,7 @@ export interface DockerLaunchDependencies {
   /** Returns the engine's default log driver. */
   readonly defaultLogDriver: () => Promise<string | undefined>;
   readonly puller: ImagePuller;
+  readonly attachments: Attachments;
   readonly seeder: VolumeSeeder;
   readonly files: DockerFiles;
   readonly launching: Launching;
@@ -71,6 +73,8 @@ export async function launchDocker(
   if (!rotation.ok) return rotation;
   dependencies.files.create(spec.containerId);
   const { signal } = container.cancel;
+  const { attachments } = dependencies;
+  const reserving = attachments.reserve(spec, structuredClone(body.value), signal).catch((error: Error) => err(error.message));
   const user = await sandboxUser(spec.user, dependencies.switchUser);
   if (!user.ok) return user;
   const volumes = await closeVolumes(spec.volumes);
@@ -123,6 +127,12 @@ export async function launchDocker(
   if (subPaths.length > 0) (body.value.HostConfig.Mounts ??= []).push(...subPaths);
   limitEngineLog(body.value, await dependencies.defaultLogDriver());
   await adaptToPodman(body.value, dependencies.engine);
+  const reserved = await unlessAborted(reserving, signal).catch(() => err("the container was killed before it started"));
+  if (!reserved.ok) return reserved;
+  const joined = await attachments.attach(spec, body.value, reserved.value);
+  if (!joined.ok) return joined;
+  const network = attachments.networkOf(spec.containerId);
+  if (network) progress({ kind: "addressed", network });
   const create = { method: "POST", path: "/containers/create", query: { name: container.name }, body: body.value } as const;
   const { Id = container.name } = await dependencies.engine.call<{ Id?: string }>(create);
   const source = { socketPath: dependencies.socketPath, container: Id, isTerminal: container.isTerminal };
@@ -139,7 +149,9 @@ export async function launchDocker(
   if (!attached.ok) return err(`cannot attach to the container's output: ${attached.error}`);
   dependencies.files.markStarting(spec.containerId); // From this point, a restarted agent must assume that the container may have run.
   await dependencies.engine.call({ method: "POST", path: `/containers/${container.name}/start` });
-  return ok(await describeStarted(container, dependencies.engine, spec.secretVariables));
+  attachments.started(spec.containerId);
+  const started = await describeStarted(container, dependencies.engine, spec.secretVariables, reserved.value?.lease.macAddress);
+  return ok(network ? { ...started, networkInfo: network } : started);
 }
 
 function userOf(body: ContainerBody): string {
@@ -185,23 +197,27 @@ async function ensureImage(
   return pulled.ok ? ok(await puller.defaultsOf(image)) : pulled;
 }
 
-/** The container has already started, so the outcome is "started" even if the inspect request fails. */
+/**
+ * The container has already started, so the outcome is "started" even if the inspect request fails.
+ * @param leasedMac is left out, because it authenticates the container's address
+ */
 async function describeStarted(
   container: DockerContainer,
   engine: Engine,
   secretVariables: readonly string[] = [],
+  leasedMac?: string,
 ): Promise<Started> {
   try {
     const response = await inspect(engine, container.name);
     if (!response) return { kind: "started" };
     updateFromInspect(container, response);
     const ipAddresses = container.addresses;
-    const labels = ipAddresses[0] === undefined ? [] : [{ key: "Docker.NetworkSettings.IPAddress", value: ipAddresses[0] }];
+    const data = JSON.stringify([withoutSecrets(response, secretVariables)]);
     return {
       kind: "started",
       ...(response.State.Pid > 0 && { pid: response.State.Pid }),
-      ...(ipAddresses.length > 0 && { networkInfo: { ipAddresses, labels } }),
-      data: new TextEncoder().encode(JSON.stringify([withoutSecrets(response, secretVariables)])),
+      ...(ipAddresses.length > 0 && { networkInfo: reportedNetwork(ipAddresses) }),
+      data: new TextEncoder().encode(leasedMac === undefined ? data : data.replaceAll(leasedMac, "")),
     };
   } catch (error) {
     if (error instanceof EngineError) return { kind: "started" };

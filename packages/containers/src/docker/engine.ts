@@ -67,6 +67,20 @@ export class Engine {
     return this.#withVersion({ ...call, headers }, (versioned) => this.#sendUpgrade(versioned));
   }
 
+  /**
+   * Identifies the engine, which may have been upgraded since the last call. Unlike `/version`, this starts no programs.
+   * @throws EngineError
+   */
+  ping(): Promise<{ readonly apiMinor: number; readonly isPodman: boolean }> {
+    return within(this.#timeoutMs, async (signal) => {
+      const response = await this.#respond({ method: "GET", path: "/_ping", signal });
+      await readText(await this.#bodyOf(response, signal));
+      const [version, minor = 0] = /^1\.(\d+)$/.exec(String(response.headers["api-version"])) ?? [];
+      if (version !== undefined) this.#version = Promise.resolve(`/v${version}`);
+      return { apiMinor: Number(minor), isPodman: "libpod-api-version" in response.headers };
+    });
+  }
+
   async #withVersion<T>(call: EngineCall, send: (versioned: EngineCall) => Promise<T>): Promise<T> {
     const version = await this.#negotiated(call.signal);
     try {
@@ -102,9 +116,11 @@ export class Engine {
   }
 
   async #send(call: EngineCall): Promise<AsyncIterable<Buffer>> {
-    const { signal } = call;
-    const response = await new Promise<IncomingMessage>((resolve, reject) => this.#request(call, reject).on("response", resolve));
-    return this.#bodyOf(response, signal);
+    return this.#bodyOf(await this.#respond(call), call.signal);
+  }
+
+  #respond(call: EngineCall): Promise<IncomingMessage> {
+    return new Promise((resolve, reject) => this.#request(call, reject).on("response", resolve));
   }
 
   async #sendUpgrade(call: EngineCall): Promise<Duplex> {

@@ -7,7 +7,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { type CheckProbe, type CheckResult, isGoodResult, oneLine, programBeside } from "@mesolite/base";
 import { fileURLToPath } from "node:url";
 import { within } from "../deadline.ts";
-import { probeHttp, probeTcp, probeText } from "../probe/network-probes.ts";
+import { probeHttp, probeTcp, probeText, type SourceFor } from "../probe/network-probes.ts";
 import type { ScriptRunner } from "../process/script-runner.ts";
 import { systemProgram } from "../process/system-program.ts";
 import { hostSeenFromOutside } from "../probe/probe-host.ts";
@@ -27,11 +27,12 @@ export async function probeNetwork(
   probe: NetworkProbe,
   timeoutMs: number,
   runner: ScriptRunner,
+  sourceFor?: SourceFor,
 ): Promise<CheckResult> {
   const canEnter = container.network === "own" && container.pid !== undefined && process.getuid?.() === 0;
   const inside = (): Promise<CheckResult> => probeInside(container.pid ?? 0, probe, timeoutMs, runner);
   if (canEnter && container.respondsInside) return inside();
-  const outside = probeOutside(container, probe, timeoutMs);
+  const outside = probeOutside(container, probe, timeoutMs, sourceFor);
   if (!canEnter) return outside;
   const early = await Promise.race([outside, sleep(headStartMs, undefined, { ref: false })]);
   if (early && isGoodResult(early)) return early;
@@ -54,11 +55,11 @@ function firstGood(first: Promise<CheckResult>, second: Promise<CheckResult>): P
   });
 }
 
-async function probeOutside(container: DockerContainer, probe: NetworkProbe, timeoutMs: number): Promise<CheckResult> {
+async function probeOutside(container: DockerContainer, probe: NetworkProbe, timeoutMs: number, sourceFor: SourceFor | undefined): Promise<CheckResult> {
   const host = hostSeenFromOutside(container, probe.host);
   if (host === undefined) return { kind: "failed", message: `cannot check ${probe.host}: the container has no IP address` };
-  if (probe.kind === "tcp") return probeTcp({ ...probe, host }, timeoutMs);
-  return probeHttp({ ...probe, host }, timeoutMs, (other) => hostSeenFromOutside(container, other));
+  if (probe.kind === "tcp") return probeTcp({ ...probe, host }, timeoutMs, undefined, sourceFor?.(host));
+  return probeHttp({ ...probe, host }, timeoutMs, (other) => hostSeenFromOutside(container, other), sourceFor);
 }
 
 async function probeInside(pid: number, probe: NetworkProbe, timeoutMs: number, runner: ScriptRunner): Promise<CheckResult> {

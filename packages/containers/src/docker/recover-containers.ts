@@ -29,6 +29,7 @@ export async function recoverContainers(
   await parts.launching.runner.clearTools();
   for (const id of parts.files.list()) await releaseSubPaths(parts.files.subPathDirectory(id));
   const known = await listMesosContainers(parts.engine, parts.settings.ownerTag);
+  parts.attachments.recover(specs);
   const wanted = new Set(specs.map((spec) => spec.containerId));
   const recovered = new Map<string, RecoveredContainer>();
   // Parents come first, because nested containers refer to them.
@@ -62,7 +63,9 @@ async function recoverOne(
   if (wasRunning || inspected.State.Running) {
     updateFromInspect(container, inspected);
     await parts.adopt(spec, container);
-    return { kind: "running", ...(inspected.State.Pid > 0 && { pid: inspected.State.Pid }) };
+    parts.attachments.started(spec.containerId);
+    const network = parts.attachments.networkOf(spec.containerId);
+    return { kind: "running", ...(inspected.State.Pid > 0 && { pid: inspected.State.Pid }), ...(network && { network }) };
   }
   container.phase = "ended";
   await parts.launching.logs.flush(spec.containerId);

@@ -8,6 +8,9 @@ import { networkErrorText } from "./network-error.ts";
 type HttpProbe = Extract<CheckProbe, { kind: "http" }>;
 type TcpProbe = Extract<CheckProbe, { kind: "tcp" }>;
 
+/** Returns the local address from which to connect to a host, or undefined for the default. */
+export type SourceFor = (host: string) => string | undefined;
+
 /** The maximum number of redirects, the same as in curl. */
 const maxRedirects = 50;
 
@@ -20,13 +23,15 @@ export async function probeHttp(
   probe: HttpProbe,
   timeoutMs: number,
   resolveHost: (host: string) => string | undefined = (host) => host,
+  sourceFor?: SourceFor,
 ): Promise<CheckResult> {
   let url = urlOf(probe);
   const failed = (message: string): CheckResult => ({ kind: "failed", message: `GET ${oneLine(url)}: ${message}` });
   return within(timeoutMs, async (signal) => {
     try {
       for (let hop = 0; hop <= maxRedirects; hop++) {
-        const response = await httpGet(new URL(url), signal, { keepBytes: 0, readToEnd: true });
+        const target = new URL(url);
+        const response = await httpGet(target, signal, { keepBytes: 0, readToEnd: true, localAddress: sourceFor?.(target.hostname) });
         const next = redirection(url, response);
         if (next === undefined) return statusResult(url, response.status);
         if (!next.ok) return failed(next.error);

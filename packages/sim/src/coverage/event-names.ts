@@ -38,6 +38,8 @@ export const agentEvents = all<Exclude<AgentEvent["kind"], "started" | "messageR
   checkDue: true,
   checkFinished: true,
   completionTimeReached: true,
+  clusterRangeChanged: true,
+  containerAddressed: true,
   containerExited: true,
   containerGpusSet: true,
   containerHeldBack: true,

@@ -1,5 +1,5 @@
-import { sameBytes, toValidUuid } from "@mesolite/base";
-import { type internal, isTerminal, type TaskStatus } from "@mesolite/wire";
+import { networkLabels, parseIpv4, parseRange, rangeContains, sameBytes, toValidUuid } from "@mesolite/base";
+import { type internal, isTerminal, type NetworkInfo, type TaskStatus } from "@mesolite/wire";
 import { withGpuLabels } from "../../gpus/gpu-labels.ts";
 import type { ExecutorRecord } from "../../state/executor-record.ts";
 import { taskIdOf, type TaskRun } from "../../state/task-run.ts";
@@ -59,7 +59,7 @@ function applyUpdate(turn: Turn, executor: ExecutorRecord, status: TaskStatus, u
   if (!isTerminalUpdate && waiting.length >= maxPendingUpdates)
     return `${waiting.length} updates of the task are already waiting for acknowledgement`;
   const update = updateOf(turn, executor, run, status, uuid);
-  const updated: TaskRun = { ...run, task: withStatus(run.task, update), ...(isTerminalUpdate && { phase: "ended" }) };
+  const updated: TaskRun = { ...run, ...(executor.network?.joined && { network: executor.network }), task: withStatus(run.task, update), ...(isTerminalUpdate && { phase: "ended" }) };
   save(turn, updated);
   if (!framework.terminating) enqueueUpdate(turn, update);
   if (isTerminalUpdate) resizeExecutor(turn, executor);
@@ -80,6 +80,8 @@ function updateOf(
   const timestamp = reported.timestamp ?? turn.nowMs / 1000;
   const { pid, network } = executor;
   const ours = containerStatus({ ...run, pid, network }, turn.state.hostNetworks);
+  const claimed = reported.container_status?.network_infos;
+  const isAssigned = network?.joined !== undefined || claimed?.some((info) => claimsClusterNetwork(info, turn.state.clusterRange));
   const status: TaskStatus = {
     ...reported,
     ...statusOverride(turn.state, run.frameworkId, reported.task_id.value, reported),
@@ -92,10 +94,22 @@ function updateOf(
     container_status: {
       ...ours,
       ...reported.container_status,
+      ...(isAssigned && { network_infos: ours.network_infos }),
       container_id: reported.container_status?.container_id ?? ours.container_id,
     },
   };
   return { framework_id: { value: run.frameworkId }, executor_id, agent_id, status, timestamp, uuid };
+}
+
+/** Other machines open networks and direct traffic according to statuses, so only the agent may report such an address. */
+function claimsClusterNetwork({ labels, ip_addresses = [] }: NetworkInfo, clusterRange: string | undefined): boolean {
+  if (labels?.labels?.some(({ key }) => key === networkLabels.id)) return true;
+  const range = parseRange(clusterRange ?? "");
+  if (!range) return false;
+  // Names, other notations and IPv4-mapped addresses could also stand for an address in the range.
+  return ip_addresses.some(({ ip_address: address = "" }) =>
+    parseIpv4(address) === undefined ? !/^[1-9a-f][\da-f]{3}:/i.test(address) : rangeContains(range, address),
+  );
 }
 
 /** Forwards an executor's message to its scheduler. Delivery is best effort. */

@@ -35,7 +35,7 @@ function defaultFor({ network, userNetwork }: DockerSpec, defaults: readonly Doc
 }
 
 /** The file is read for each launch, because the DNS server may start after the agent. */
-function readPublished(resolverDir: string | undefined): ResolverSettings | undefined {
+export function readPublished(resolverDir: string | undefined): ResolverSettings | undefined {
   if (resolverDir === undefined) return undefined;
   try {
     const settings = parseResolvConf(readFileSync(`${resolverDir}/resolv.conf`, "utf8"));

@@ -9,6 +9,8 @@ export interface Filter {
   readonly clients: readonly string[];
   /** The names of the machine's network interfaces. */
   readonly interfaces: readonly string[];
+  /** The bridge of the cluster network. */
+  readonly bridge?: string | undefined;
 }
 
 const protocols = ["tcp", "udp"];
@@ -28,7 +30,7 @@ export function isAddressOrRange(text: string): boolean {
  * Returns the script that replaces the table's rules in one transaction, and a digest of the rules, which the chain `version` contains.
  * The input hook covers docker-proxy, which serves IPv6. The forward hook covers Docker's DNAT and routes to the default bridge.
  */
-export function filterScript(table: string, { ports, clients, interfaces }: Filter): { script: string; digest: string } {
+export function filterScript(table: string, { ports, clients, interfaces, bridge }: Filter): { script: string; digest: string } {
   // nft 1.0 lists an anonymous set of original ports in a form that it cannot load, which would break a saved ruleset.
   const sets = protocols
     .flatMap((protocol) => {
@@ -39,7 +41,7 @@ export function filterScript(table: string, { ports, clients, interfaces }: Filt
     .join("\n");
   const portRules = (match: (protocol: string) => string): string =>
     protocols.map((protocol) => `${match(protocol)} @${protocol}_ports goto restrict`).join("\n");
-  const local = ["lo", ...defaultBridges, ...interfaces.filter((name) => containerBridge.test(name))];
+  const local = ["lo", ...defaultBridges, ...interfaces.filter((name) => containerBridge.test(name))].concat(bridge ?? []);
   const [ipv4, ipv6] = [clients.filter((one) => !one.includes(":")), clients.filter((one) => one.includes(":"))];
   const chains = `
   chain restrict {

@@ -7,6 +7,7 @@ import {
   type ContainerSpec,
   type DockerPortMapping,
   err,
+  type MachineNetwork,
   ok,
   publishedPortsFileName,
   publishedPortsVariable,
@@ -26,6 +27,8 @@ interface PrivatePortsOptions {
   readonly membersFile: string | undefined;
   /** `--resolver_dir` */
   readonly resolverDir?: string | undefined;
+  /** `--cluster_network` */
+  readonly clusterNetwork?: { readonly current: MachineNetwork | undefined };
   /** The agent's address. */
   readonly ip: string;
   /** Separates the tables of agents that share a machine. */
@@ -131,6 +134,7 @@ export class PrivatePortsIsolator implements Isolator {
       ports,
       clients: [...this.#members, ...this.#options.clients],
       interfaces,
+      bridge: this.#options.clusterNetwork?.current?.bridge,
     });
     if (digest === this.#applied) {
       const listed = await this.#nft(`list chain inet ${this.#table} version`);
