@@ -78,6 +78,13 @@ export const clusterApiOperations = {
     summary: "Get the state of the machine that receives the request; an agent machine accepts only its own principal",
     response: cluster.machineReportSchema,
   },
+  getAddressUsage: {
+    method: "GET",
+    path: "/machine/addresses",
+    access: "principal",
+    summary: "Get the address ranges in use on the machine that receives the request; only for administrators and that machine",
+    response: cluster.addressUsageSchema,
+  },
   checkOwnContainers: {
     method: "POST",
     path: "/machine/container-check",
@@ -204,6 +211,15 @@ export const clusterApiOperations = {
     params: machine,
     errors: ["machineNotFound"],
   },
+  registerLink: {
+    method: "POST",
+    path: "/machines/{name}/link",
+    access: "principal",
+    summary: "Set a machine's key and MTU on the cluster network; only for that machine",
+    params: machine,
+    body: cluster.linkRequestSchema,
+    errors: ["machineNotFound", "invalidKey"],
+  },
   getView: {
     method: "GET",
     path: "/view",
@@ -211,6 +227,7 @@ export const clusterApiOperations = {
     summary:
       "Follow the changes of the cluster; only for that machine, but a removed machine learns of its removal without credentials",
     query: {
+      peers: string("The digest of the peers of the cluster network that the machine has.").optional(),
       id: string("The ID of the machine."),
       ip: string("The address that the machine uses.").optional(),
       zookeeperId: integer("The server ID that the machine uses.").optional(),

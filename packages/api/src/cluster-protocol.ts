@@ -1,5 +1,5 @@
 /** The messages between member daemons, and between `mesolite join` and a master. */
-import { machineSchema } from "./cluster.ts";
+import { machineSchema, usedRangesSchema } from "./cluster.ts";
 import { boolean, type Infer, integer, object, record, string, unknown } from "./schema.ts";
 
 const { id, name, role, ip, ports } = machineSchema.fields;
@@ -39,6 +39,7 @@ export const joinRequestSchema = protocolVersionsSchema.extend(
     ports,
     publicKey,
     nowMs: integer("The time on the machine's clock, in milliseconds since the epoch."),
+    usedRanges: usedRangesSchema.optional(),
     // Without the signature, any holder of a token could obtain another machine's password.
     signature: string("Proves that the sender has the private key.").max(1_000),
   },
@@ -75,6 +76,7 @@ export const viewResponseSchema = object(
   {
     isMember: boolean("Whether the machine has finished joining."),
     hasQuorum: boolean("Whether the responding master has a quorum."),
+    hasSamePeers: boolean("Whether the view omits the peers of the cluster network, because the machine has them.").optional(),
     view: view.optional(),
     state: state.optional(),
   },

@@ -53,6 +53,7 @@ export const settingsChangeSchema = object(
     remaining: integer("The number of machines after that one."),
     skipped: array(skippedSchema, "The machines that get the settings when they return or are upgraded."),
     error: string("The reason for the rollback.").optional(),
+    notes: array(string(), "Consequences of the change. Only the response to its request has them.").optional(),
   },
   "The progress or the result of a change.",
 );

@@ -1,7 +1,9 @@
 /** The cluster API, which the member daemons of a cluster from `mesolite init` serve below /v2/cluster. */
+import { linkReportSchema, networkStatusSchema } from "./cluster-link.ts";
 import { evacuationSchema } from "./evacuations.ts";
 import { array, boolean, enumOf, type Infer, integer, object, string } from "./schema.ts";
 
+export * from "./cluster-link.ts";
 export * from "./teams.ts";
 
 const machineRole = enumOf(["master", "agent"], "A master machine also runs a master, Marathon and ZooKeeper.");
@@ -9,7 +11,7 @@ export type MachineRole = Infer<typeof machineRole>;
 
 const portsSchema = object(
   {
-    cluster: integer("The port of the cluster API."),
+    cluster: integer("The TCP port of the cluster API, and the UDP port of the cluster network."),
     agent: integer("The agent's port."),
     master: integer("The master's port."),
     marathon: integer("Marathon's HTTPS port."),
@@ -105,7 +107,7 @@ const warningSchema = object({
   code: string("The kind of problem."),
   text: string("The problem and its remedy."),
   machine: string("The name of the machine that has the problem.").optional(),
-  part: string("The part of that machine: the name of a daemon, `docker` or `disk`.").optional(),
+  part: string("The part of that machine: the name of a daemon, `docker`, `disk` or `network`.").optional(),
 });
 export type ClusterWarning = Infer<typeof warningSchema>;
 
@@ -142,6 +144,7 @@ export const machineReportSchema = object(
       "While the ZooKeeper server has lost data: the ID of the last transaction that it had committed, in decimal.",
     ).optional(),
     missingPrograms: array(string(), "The programs for backups and moves of volumes that the machine lacks.").optional(),
+    network: linkReportSchema.optional(),
     zookeeperPlainPort: integer("The port on which ZooKeeper accepts clients without TLS, if there is one.").optional(),
     warnings: array(warningSchema, "Problems that the member daemon has found on this machine."),
   },
@@ -163,6 +166,7 @@ export const clusterStatusSchema = object(
       machineSchema.extend({
         report: machineReportSchema.describe("Absent if the machine does not respond.").optional(),
         health: healthSchema.optional(),
+        subnet: string("The addresses of its containers. Absent if it is not on the cluster network.").optional(),
       }),
       "All machines.",
     ),
@@ -177,6 +181,7 @@ export const clusterStatusSchema = object(
       },
       "The state of ZooKeeper.",
     ),
+    network: networkStatusSchema.optional(),
     caExpiresAtMs: integer("The expiry time of the CA certificate, in milliseconds since the epoch."),
     warnings: array(warningSchema, "Problems that need an operator."),
   },

@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { MachineReport } from "@mesolite/api";
-import { hostAndPort, machineUrl } from "@mesolite/membership";
+import { hostAndPort, machineUrl, registerLink } from "@mesolite/membership";
 import { type HttpListening, isTlsProblem, listenHttp, tlsFrom } from "@mesolite/net";
 import { type Log, StartError } from "@mesolite/runtime";
 import { AuditLog, Cleanup, type Daemon, type Failure, ThrottledLog } from "@mesolite/service";
@@ -32,6 +32,8 @@ import { type Layout, layoutOf } from "./machine/layout.ts";
 import { lockDirectory, makeMachineDirectories, readMachineConfig } from "./machine/machine-files.ts";
 import { releaseInfo } from "./machine/release-info.ts";
 import { repairedFileWarnings, repairFromSpareCopies } from "./machine/spare-copies.ts";
+import { type NetworkHost, networkHost } from "./network/network-host.ts";
+import { NetworkLink } from "./network/network-link.ts";
 import { Catalog, type SettingsSection } from "./settings/catalog.ts";
 import { LocalSettings } from "./settings/local-settings.ts";
 import { valuesOfFlags } from "./settings/machine-flags.ts";
@@ -53,6 +55,8 @@ export interface MemberOptions {
   readonly log: Log;
   /** The default is the runner for the machine's supervisor. */
   readonly runner?: Runner;
+  /** The default is the operating system. */
+  readonly networkHost?: NetworkHost;
   /** The flag rows of the daemons, whose packages this one cannot import. They are the keys of the settings. */
   readonly daemons?: readonly SettingsSection[];
   /** How long a daemon must work after a change of its settings. */
@@ -94,7 +98,18 @@ async function open({ dir, log, ...options }: MemberOptions, cleanup: Cleanup): 
   });
   const monitor = new HealthMonitor(settings.identity, () => daemons.status(), log);
   cleanup.add(() => monitor.close());
-  const sync = new Synchronizer({ replica, daemons, link, certificate, master, settings, monitor, log });
+  const network = new NetworkLink({
+    identity: settings.identity,
+    replica,
+    host: options.networkHost ?? networkHost(config.ip),
+    log,
+    async register(request, signal) {
+      if (!master) await link.registerLink(request, signal);
+      else if (master.store.hasQuorum) await master.store.change((state) => registerLink(state, config.id, request));
+    },
+  });
+  cleanup.add(() => network.close());
+  const sync = new Synchronizer({ replica, daemons, link, certificate, master, settings, monitor, network, log });
 
   const zookeeperFlags = parseZooKeeperFlags(config.flags.zookeeper ?? []);
   const backupSettings = parseBackupFlags(config.flags.member ?? []);
@@ -127,6 +142,7 @@ async function open({ dir, log, ...options }: MemberOptions, cleanup: Cleanup): 
       zookeeperLostZxid: lossRecovery?.lostZxid,
       zookeeperPlainPort: master?.ensemble && zookeeperFlags.ok ? zookeeperFlags.value.plainPort : undefined,
       missingPrograms: missingVolumePrograms(),
+      network: network.report(),
       warnings: [
         ...warnings,
         ...(lossRecovery?.warnings() ?? []),
@@ -134,6 +150,7 @@ async function open({ dir, log, ...options }: MemberOptions, cleanup: Cleanup): 
         ...sync.warnings(),
         ...settings.warnings(),
         ...containers.warnings(),
+        ...network.warnings(),
         ...(backups?.warnings() ?? []),
         ...(uploads?.warnings() ?? []),
       ],
@@ -147,6 +164,7 @@ async function open({ dir, log, ...options }: MemberOptions, cleanup: Cleanup): 
     replica,
     link,
     containers,
+    network,
     settings,
     report,
     isAgent: !master,
@@ -176,6 +194,7 @@ async function open({ dir, log, ...options }: MemberOptions, cleanup: Cleanup): 
 
   const retire = async (): Promise<Failure> => {
     const message = await retireMachine({ identity: settings.identity, link, sync, daemons, runner });
+    await network.device.remove();
     await server.close(settleTimeoutMs); // The request that removed this machine may still be in progress.
     return { message, reason: message, exitStatus: 0 };
   };

@@ -1,4 +1,5 @@
 import type { JoinTokenInfo, Machine, MachinePorts, Team, User } from "@mesolite/api";
+import type { LinkRecord, NetworkState, NetworkView } from "./network/network-state.ts";
 import type { MachineSettings, SettingsState } from "./settings/settings-state.ts";
 
 export const defaultPorts: MachinePorts = {
@@ -40,11 +41,15 @@ export interface ClusterState {
   readonly teams?: readonly TeamRecord[];
   readonly joinTokens: readonly JoinTokenRecord[];
   readonly settings?: SettingsState;
+  /** Read it with `networkOf`, because a cluster from an earlier release has none. */
+  readonly network?: NetworkState;
 }
 
 export interface MachineRecord extends Machine {
   /** The SHA-256 hash of the machine's public key. Certificates are issued only for this key. */
   readonly keySha256: string;
+  /** Absent until the machine's WireGuard device has worked. */
+  readonly link?: LinkRecord;
 }
 
 /** The values that verify a password. Neither is enough to authenticate. */
@@ -94,6 +99,8 @@ export interface MachineView extends Pick<ClusterState, "revision" | "clusterId"
   readonly serviceKeys: Readonly<Record<string, string>>;
   /** The settings of the machine that receives or stores the view. They may contain secrets. */
   readonly settings?: MachineSettings | undefined;
+  /** Absent in a view from a master of an earlier release. */
+  readonly network?: NetworkView | undefined;
 }
 
 /** The principal with which a machine's member daemon, agent, DNS server and proxy authenticate. */

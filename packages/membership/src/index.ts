@@ -5,6 +5,7 @@ export * from "./addresses.ts";
 export * from "./join-token.ts";
 export * from "./machine-health.ts";
 export * from "./machines.ts";
+export * from "./network/index.ts";
 export * from "./refusal.ts";
 export * from "./rejoin.ts";
 export * from "./removal.ts";

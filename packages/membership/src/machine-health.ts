@@ -37,7 +37,15 @@ const failingCodes = [
   "diskFailing",
   "zookeeperDamaged",
 ];
-const degradedCodes = ["diskLow", "daemonDisconnected", "memberFailing", "containerNetwork", "overcommitted"];
+const degradedCodes = [
+  "diskLow",
+  "daemonDisconnected",
+  "memberFailing",
+  "containerNetwork",
+  "overcommitted",
+  "networkFailing",
+  "networkUnreachable",
+];
 
 /** @param warnings those of this machine @param link undefined if no master leads */
 export function machineHealth({ state, report }: Row, warnings: readonly ClusterWarning[], link?: AgentLink): MachineHealth {

@@ -26,7 +26,7 @@ export type Applicant = Pick<MachineRecord, "id" | "name" | "role" | "ip" | "por
 
 /** Omits the fields that are not part of the API. */
 export function publicMachine(record: MachineRecord): Machine {
-  const { keySha256: _, ...machine } = record;
+  const { keySha256: _key, link: _link, ...machine } = record;
   return machine;
 }
 

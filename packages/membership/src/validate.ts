@@ -6,6 +6,8 @@ import { type AnySchema, type Infer, joinTokenSchema, machineSchema, teamSchema,
 import { array, boolean, enumOf, integer, literal, object, record, string, unknown } from "@mesolite/api/schema";
 import { err, ok, type Result, unreachable } from "@mesolite/base";
 import type { ClusterState, MachineView } from "./cluster-state.ts";
+import { parseNetworkRange } from "./network/network-range.ts";
+import { linkRecordSchema, networkStateSchema, networkViewSchema } from "./network/network-state.ts";
 import { machineSettingsSchema, settingsStateSchema } from "./settings/settings-state.ts";
 
 const sha256 = string(undefined, { pattern: /^[\da-f]{64}$/ });
@@ -25,7 +27,7 @@ const storedUserSchema = userSchema.extend({
   publicKey: publicKey.optional(),
 });
 
-const machineRecordSchema = machineSchema.extend({ keySha256: sha256 });
+const machineRecordSchema = machineSchema.extend({ keySha256: sha256, link: linkRecordSchema.optional() });
 /** Checking this many machines takes a few milliseconds, even before the code is optimized. */
 const machinesPerStep = 100;
 
@@ -43,6 +45,7 @@ const stateSchema = object({
   returnedAgentIds: array(string()).optional(),
   joinTokens: array(joinTokenSchema.extend({ secretSha256: sha256, isRevoked: boolean().optional() })),
   settings: settingsStateSchema.optional(),
+  network: networkStateSchema.optional(),
 });
 
 const viewSchema = object({
@@ -52,6 +55,7 @@ const viewSchema = object({
   addresses: array(string()).optional(),
   serviceKeys: record(publicKey),
   settings: machineSettingsSchema.optional(),
+  network: networkViewSchema.optional(),
 });
 
 /** Checks the structure and the invariants of a stored cluster state. */
@@ -92,6 +96,7 @@ function brokenInvariant({
   teams = [],
   joinTokens,
   nextZooKeeperId,
+  network,
 }: ClusterState): string | undefined {
   const zookeeperIds = machines.flatMap(({ zookeeperId }) => zookeeperId ?? []);
   const unique: Readonly<Record<string, readonly unknown[]>> = {
@@ -99,6 +104,8 @@ function brokenInvariant({
     "machine name": machines.map(({ name }) => name.toLowerCase()),
     "machine address": machines.map(({ ip }) => ip),
     "machine key": machines.map(({ keySha256 }) => keySha256),
+    "WireGuard key": machines.flatMap(({ link }) => link?.key ?? []),
+    subnet: machines.flatMap(({ link }) => link?.slot ?? []),
     "ZooKeeper ID": zookeeperIds,
     "user name": users.map(({ name }) => name),
     "team name": teams.map(({ name }) => name),
@@ -106,6 +113,7 @@ function brokenInvariant({
   };
   const duplicate = Object.entries(unique).find(([, values]) => new Set(values).size < values.length);
   if (duplicate) return `a ${duplicate[0]} occurs twice`;
+  if (network?.range !== undefined && !parseNetworkRange(network.range)) return "network.range is invalid";
   if (zookeeperIds.some((id) => id >= nextZooKeeperId)) return "nextZooKeeperId is already in use";
   if (!machines.some(({ role, state }) => role === "master" && state === "member")) return "there is no master";
   return undefined;

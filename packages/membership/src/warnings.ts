@@ -1,6 +1,7 @@
 import type { ClusterStatus, ClusterWarning, Machine, MachineReport, Volume } from "@mesolite/api";
 import { spanText } from "@mesolite/base";
 import { type AgentLink, agentLinkOf, type AgentObservation, machineHealth } from "./machine-health.ts";
+import { unreachableWarnings } from "./network/network-status.ts";
 
 const dayMs = 86_400_000;
 const skewWarningMs = 5_000;
@@ -23,6 +24,7 @@ export function diagnoseCluster(
   const leaderNowMs = nowMs + (skewsMs.get(leader?.id ?? "") ?? 0);
   const hasLeaders = leader !== undefined && status.marathonLeader !== undefined;
   const warnings = [...quorumWarnings(status), ...versionWarnings(status), ...caWarnings(status, nowMs)];
+  const brokenLinks = unreachableWarnings(status.machines);
   const machines = status.machines.map((machine) => {
     const { id, name, report } = machine;
     const link = agents && agentLinkOf(machine, agents.get(name), leaderNowMs);
@@ -34,8 +36,12 @@ export function diagnoseCluster(
     const isExplained = ({ code, part }: ClusterWarning): boolean =>
       own.some((one) => one.code === code || (code === "agentLost" && one.part === part));
     if (report) own.push(...agentWarnings(machine, link, agents?.get(name), leader).filter((one) => !isExplained(one)));
+    const brokenLink = brokenLinks.get(name);
+    if (brokenLink) own.push(brokenLink);
     warnings.push(...own.map((warning) => ({ ...warning, machine: name })));
-    return { ...machine, health: machineHealth(machine, own, link) };
+    // Nothing depends on the cluster network before it is ready.
+    const relevant = own.filter(({ part }) => part !== "network" || status.network?.isReady);
+    return { ...machine, health: machineHealth(machine, relevant, link) };
   });
   return { ...status, machines, warnings };
 }

@@ -70,3 +70,4 @@ export { loadOrCreateSecretKey, readSecretKey } from "./secrets/secret-key-file.
 export { type ServerContext, startServer } from "./server-context.ts";
 export { diskShortage } from "./storage/disk-space.ts";
 export { InUseError, memoryStore, openStore } from "./storage/open-store.ts";
+export { linkEcho, linkEchoAddress, reachesOverLink } from "./link-echo.ts";

@@ -51,6 +51,7 @@ async function change(command: Command, edits: SettingsRequest["edits"]): Promis
   if (json) return;
   if (result.state !== "applied") return print(`Started: ${result.summary}\n${seeHistory}.\n`);
   await print(`Applied: ${result.summary}\n`);
+  for (const note of started.notes ?? []) writeErr(`${cleanText(note)}.\n`);
   for (const { machine: name, reason } of result.skipped)
     writeErr(
       `${name} ${skipReasons[reason]}. It applies the change when it ${reason === "missing" ? "returns" : "is upgraded"}.\n`,

@@ -24,7 +24,7 @@ export function addDoctorCommand(program: Command): void {
   addAddresses(command)
     .addHelpText(
       "after",
-      "\nThe exit status is 1 if something is open to unauthenticated clients, if containers cannot reach DNS or virtual IPs,\nor if the master's flags cannot be read. Warnings about ACLs, app policies and missing programs do not change the exit status.",
+      "\nThe exit status is 1 if something is open to unauthenticated clients, if containers cannot reach DNS, virtual IPs or other machines,\nor if the master's flags cannot be read. Warnings about ACLs, app policies and missing programs do not change the exit status.",
     )
     .action((addresses: Addresses) =>
       report(async () => {
@@ -37,8 +37,9 @@ export function addDoctorCommand(program: Command): void {
         const { text, hasRisks } = diagnose([...daemons, ...others.daemons], unchecked, managed);
         await print(text + (await appPolicyWarning(marathon)) + (await missingAclsWarning(marathon, daemons)));
         if (managed.programs) await print(managed.programs);
+        if (managed.network) await print(managed.network.text);
         if (managed.containers) await print(managed.containers.text);
-        if (hasRisks || managed.containers?.hasFailures) process.exitCode = 1;
+        if (hasRisks || managed.containers?.hasFailures || managed.network?.hasFailures) process.exitCode = 1;
       }),
     );
 }

@@ -9,6 +9,7 @@ import { targetOf } from "../cluster/addresses.ts";
 import { agentTimeoutMs, queryAgents } from "../cluster/query-agents.ts";
 import { attempt } from "../cluster/request.ts";
 import { clusterClientOf } from "../contexts/cluster-client.ts";
+import { clusterNetworkFindings } from "./cluster-network.ts";
 import { checkContainerNetworks, type ContainerFindings } from "./container-network.ts";
 import { checkDowngrade } from "./plain-text.ts";
 import { headOf, type OtherServer, type Risk } from "./unauthenticated-access.ts";
@@ -24,6 +25,7 @@ export interface ManagedFindings {
   /** Lines about the programs that machines lack. */
   readonly programs?: string;
   readonly containers?: ContainerFindings;
+  readonly network?: ContainerFindings;
 }
 
 type Member = ClusterStatus["machines"][number];
@@ -65,6 +67,7 @@ export async function checkManagedCluster(command: Command): Promise<ManagedFind
     ],
     coversZooKeeper: true,
     programs: missingProgramsText(machines),
+    network: clusterNetworkFindings(outcome.value[0]),
     containers: await checkContainerNetworks(
       client,
       machines.filter(({ report }) => report).map(({ name }) => name),

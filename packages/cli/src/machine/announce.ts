@@ -9,19 +9,21 @@ import { registerMachineContext } from "../contexts/machine-context.ts";
 import { containerNetworkWarnings } from "../doctor/container-network.ts";
 import { CommandError } from "../report.ts";
 import { writeErr, writeOut } from "../terminal/print.ts";
+import { awaitNetwork } from "./await-network.ts";
 
 export function readyLine({ name, role, ip }: MachineConfig, { addresses }: LocalClients): string {
   return `The ${role} ${name} (${ip}) is ready in the cluster ${addresses.name}.\n`;
 }
 
 /** Prints everything in one write, so that a script that waits for "is ready" has the rest too. */
-export async function announce(layout: Layout, config: MachineConfig, clients: LocalClients): Promise<void> {
+export async function announce(layout: Layout, config: MachineConfig, clients: LocalClients, isJoining: boolean): Promise<void> {
   if (layout.dir !== defaultMachineDir) registerContext(layout, clients.addresses.name);
   const welcome = await readWelcome(layout);
   const paragraphs = [
     ...(welcome ? [await joinCommands(config, clients)] : []),
     ...(config.role === "master" ? [accessText(layout, config, welcome?.adminPassword)] : []),
     ...(config.zookeeperId !== undefined && clients.addresses.master.length === 2 ? [twoMasters] : []),
+    ...(await awaitNetwork(clients.member, config, isJoining)),
     ...(await containerNetworkWarnings(clients.member)),
     readyLine(config, clients),
   ];

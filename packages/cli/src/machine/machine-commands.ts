@@ -21,6 +21,7 @@ export function addMachineCommands(program: Command): void {
     .description("Create a cluster with TLS and authentication, with this machine as its first master");
   addSetupOptions(init)
     .option("--cluster-name <name>", "name of the cluster, which the web UI and contexts show")
+    .option("--network-range <cidr>", "addresses of the containers; default: a private /11 that no route of this machine uses")
     .option("--zk <url>", "use an existing ZooKeeper ensemble, such as zk://zk1:2181,zk2:2181/mesolite")
     .option(
       "--restore <source>",
@@ -112,7 +113,7 @@ function addSetupOptions(command: Command): Command {
     .addOption(dirOption())
     .option("--foreground", "run the daemons as child processes instead of installing systemd units")
     .option("-y, --yes", "do not ask before stored flags are dropped or a backup is restored")
-    .option("--install-packages", "install restic, rsync, and on a master Java and ZooKeeper, without a prompt")
+    .option("--install-packages", "install WireGuard, restic, rsync, and on a master Java and ZooKeeper, without a prompt")
     .option("--install-zookeeper", "same as --install-packages");
 }
 

@@ -44,6 +44,7 @@ export interface SetupOptions extends ConfirmOptions {
 
 export interface InitOptions extends SetupOptions {
   readonly clusterName?: string;
+  readonly networkRange?: string;
   readonly zk?: string;
   readonly restore?: string;
   readonly passphraseFile?: string;
@@ -62,9 +63,9 @@ const unchanged = "Nothing was changed.";
 const report = (line: string): void => writeErr(`${line}\n`);
 
 export function init(options: InitOptions): Promise<void> {
-  const { clusterName, zk, restore: file } = options;
+  const { clusterName, networkRange, zk, restore: file } = options;
   const backup = file === undefined ? undefined : (backupRepository(file, options) ?? backupFile(file, options));
-  return setUp({ command: "init", clusterName, zk, backup }, options);
+  return setUp({ command: "init", clusterName, networkRange, zk, backup }, options);
 }
 
 export async function join(typed: string | undefined, options: JoinOptions): Promise<void> {
@@ -95,14 +96,15 @@ async function setUp(goal: SetupRequest["goal"], options: SetupOptions): Promise
     return confirm("Drop these flags?", unchanged, options);
   };
   const request = { goal, layout, supervisor, name, ip, flags, systemd, report, mayInstall, confirmDroppedFlags } as const;
+  const isJoining = !existsSync(layout.context);
   const config = await setUpMachine({ ...request, daemons: services }).catch(asCommandError);
   report(`Starting the ${config.role} ${config.name} at ${config.ip}`);
   if (supervisor === "foreground") {
     report(`The daemons log to ${layout.logs}`);
-    return runMember(layout, async () => announce(layout, config, await waitUntilServing({ layout, config, report })));
+    return runMember(layout, async () => announce(layout, config, await waitUntilServing({ layout, config, report }), isJoining));
   }
   await startMemberUnit(systemd, layout.dir, { needsJava: config.zookeeperId !== undefined }).catch(asCommandError);
-  await announce(layout, config, await waitUntilServing({ layout, config, report, timeoutMs: startTimeoutMs }));
+  await announce(layout, config, await waitUntilServing({ layout, config, report, timeoutMs: startTimeoutMs }), isJoining);
 }
 
 /** Converts the expected failures, including those of system calls such as a write to a full disk. */

@@ -1,4 +1,4 @@
-import type { ClusterStatus } from "@mesolite/api";
+import type { ClusterNetworkStatus, ClusterStatus } from "@mesolite/api";
 import { machineHealth, versionText } from "@mesolite/membership";
 import { columns } from "../terminal/columns.ts";
 import { cleanText } from "../terminal/print.ts";
@@ -9,6 +9,7 @@ export function statusText(status: ClusterStatus): string {
     ["Quorum:", quorumText(status.quorum)],
     ["Leading master:", status.masterLeader ?? "none"],
     ["Leading Marathon:", status.marathonLeader ?? "none"],
+    ...(status.network ? [["Network:", networkText(status.network)]] : []),
     ["CA expires:", dayOf(status.caExpiresAtMs)],
   ];
   const machines = status.machines.toSorted(
@@ -19,13 +20,21 @@ export function statusText(status: ClusterStatus): string {
     const details = report
       ? [report.zookeeper ?? "-", versionText(report), dayOf(report.certificateExpiresAtMs)]
       : ["-", "-", "-"];
+    if (status.network) details.push(machine.subnet ?? "-");
     // A master of an older release reports no health.
     return [name, role, ip, machine.health ?? machineHealth(machine, report?.warnings ?? []), ...details];
   });
   const header = ["NAME", "ROLE", "ADDRESS", "STATE", "ZOOKEEPER", "VERSION", "CERTIFICATE EXPIRES"];
+  if (status.network) header.push("SUBNET");
   const tables = [summary, [header, ...rows]].map((table) => columns(table.map((row) => row.map(cleanText))));
   const warnings = status.warnings.map(({ text }) => `Warning: ${cleanText(text)}\n`).join("");
   return [...tables, ...(warnings === "" ? [] : [warnings])].join("\n");
+}
+
+export function networkText({ range, maxMachines, isolation, isReady, waitsFor }: ClusterNetworkStatus): string {
+  const size = range === undefined ? "" : `${range} for up to ${maxMachines} machines, `;
+  const state = isReady ? "ready" : `waiting for ${waitsFor.join(", and for ") || "a master to enable it"}`;
+  return `${state} (${size}isolation ${isolation ? "on" : "off"})`;
 }
 
 function quorumText({ isManaged, hasQuorum, voters, available }: ClusterStatus["quorum"]): string {

@@ -28,6 +28,7 @@ export function settingsPlan(current: ClusterState, backup: ClusterState): Setti
   const changes: RestoreChange[] = [];
   const compare = (before: SettingValues, after: SettingValues, suffix = "", machineId?: string): void => {
     for (const { key, value } of editsBetween(before, after)) {
+      if (key === "network.range") continue; // Like the machines, their subnets stay as they are.
       const texts = [before[key], value].flatMap((one) => (one === undefined ? [] : oneLine(shownValue(one).value, 100)));
       const action = value === undefined ? "delete" : key in before ? "update" : "create";
       edits.push({ key, value, machineId });

@@ -2,7 +2,7 @@
  * The command lines of a machine's daemons. Mesolite's settings are environment variables and the operator's flags are arguments,
  * so the operator's flags take precedence. Tasks do not inherit the agent's environment.
  */
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { ComponentName } from "@mesolite/api";
 import { type MachineView, marathonPrincipal } from "@mesolite/membership";
@@ -38,12 +38,14 @@ export function componentSpecs(machine: Machine): ComponentSpecs {
       ...asVariables(name === "marathon" ? "MARATHON" : "MESOS", settings),
     },
   });
+  // After an upgrade on a full disk, the daemons must start without the file.
+  const network = (path: string): Settings => ({ cluster_network: existsSync(path) ? path : undefined });
   return {
     master: spec("master", { ...masterSettings(machine), ...zookeeper, cluster: view.name }),
-    marathon: spec("marathon", { ...marathonSettings(machine), ...zookeeper }),
-    dns: spec("dns", { ...dnsSettings(machine), ...zookeeper }),
-    proxy: spec("proxy", proxySettings(machine)),
-    agent: spec("agent", { ...agentSettings(machine), ...zookeeper }),
+    marathon: spec("marathon", { ...marathonSettings(machine), ...zookeeper, ...network(layout.networkOfMarathon) }),
+    dns: spec("dns", { ...dnsSettings(machine), ...zookeeper, ...network(layout.network) }),
+    proxy: spec("proxy", { ...proxySettings(machine), ...network(layout.network) }),
+    agent: spec("agent", { ...agentSettings(machine), ...zookeeper, ...network(layout.network) }),
   };
 }
 

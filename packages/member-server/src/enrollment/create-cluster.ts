@@ -1,5 +1,5 @@
 import { createPublicKey, randomBytes, randomUUID } from "node:crypto";
-import { addFirstMaster, type ClusterState, mastersOf } from "@mesolite/membership";
+import { addFirstMaster, type ClusterState, mastersOf, newNetwork } from "@mesolite/membership";
 import { assert } from "@mesolite/base";
 import { clusterPassword } from "@mesolite/net";
 import { ClusterError, orThrow } from "../cluster-error.ts";
@@ -23,6 +23,8 @@ export interface CreateClusterOptions extends EnrollmentOptions {
   readonly adminPassword?: string | undefined;
   /** The `zk://[USER:PASSWORD@]HOSTS/PATH` of an existing ensemble. */
   readonly zk?: string | undefined;
+  /** The range of the cluster network. By default, the member daemon chooses one. */
+  readonly networkRange?: string | undefined;
   /** The keys and the state from a backup, without its masters. */
   readonly restored?: { readonly keys: ClusterKeys; readonly state: ClusterState } | undefined;
 }
@@ -47,7 +49,8 @@ export async function createCluster(options: CreateClusterOptions): Promise<Enro
   await makeMachineDirectories(layout);
   const [key, baseKeys] = await Promise.all([loadOrCreateKey(layout), restored?.keys ?? newKeys(clusterName)]);
   const keys = { ...baseKeys, externalZooKeeperLogin: external?.login };
-  const before = { ...(restored?.state ?? emptyState(clusterName, adminPassword)), externalZooKeeper: external?.url };
+  const initial = restored?.state ?? emptyState(clusterName, adminPassword, options.networkRange);
+  const before = { ...initial, externalZooKeeper: external?.url };
   const publicKey = createPublicKey(key);
   const applicant = { ...chosen, id: randomUUID(), role: "master", keySha256: keySha256(publicKey) } as const;
   const state = orThrow(addFirstMaster(before, applicant, Date.now()));
@@ -79,7 +82,7 @@ async function newKeys(clusterName: string): Promise<ClusterKeys> {
   };
 }
 
-function emptyState(name: string, adminPassword: string): ClusterState {
+function emptyState(name: string, adminPassword: string, range: string | undefined): ClusterState {
   return {
     format: 1,
     revision: 1,
@@ -90,5 +93,6 @@ function emptyState(name: string, adminPassword: string): ClusterState {
     removedIds: [],
     users: [{ name: "admin", role: "admin", groups: [], runAs: [], ...verifiersOf(adminPassword) }],
     joinTokens: [],
+    network: { ...newNetwork, range },
   };
 }

@@ -18,6 +18,8 @@ import { machineCredential } from "../machine/identity.ts";
 import { type Layout, layoutOf } from "../machine/layout.ts";
 import type { MachineConfig } from "../machine/machine-config.ts";
 import { makeMachineDirectories, readTextIfExists, required, writeJson } from "../machine/machine-files.ts";
+import { type NetworkHost, networkHost } from "../network/network-host.ts";
+import { usedRanges } from "../network/used-ranges.ts";
 import {
   checkedMachine,
   type Enrollment,
@@ -34,6 +36,8 @@ export interface JoinClusterOptions extends EnrollmentOptions {
   readonly token: string;
   /** The default is the token's role. */
   readonly role?: MachineRole | undefined;
+  /** The default is the operating system. */
+  readonly networkHost?: NetworkHost;
 }
 
 /**
@@ -48,13 +52,15 @@ export async function joinCluster(options: JoinClusterOptions): Promise<Enrollme
   const role = options.role ?? token.role;
   if (existing && (await isStillKnown(layout, existing, token, role))) return { config: existing, isNew: false };
   const machine = { ...checkedMachine(options), role };
+  const host = options.networkHost ?? networkHost(machine.ip);
+  const used = host.unsupported === undefined ? await usedRanges(host, options.flags) : undefined;
   await makeMachineDirectories(layout);
   // The key is the only way to resume a join that the cluster may have admitted. Otherwise a failure deletes it.
   let mayBeAdmitted = existsSync(layout.key);
   const key = await loadOrCreateKey(layout);
   const { ca, body } = await askMasters(token, async (url, ca) => {
     const client = new ClusterClient({ url, transport: clusterTransport({ ca }), timeoutMs: requestTimeoutMs });
-    const request = joinRequest(token, machine, key, Date.now());
+    const request = { ...joinRequest(token, machine, key, Date.now()), usedRanges: used };
     try {
       return { ca, body: await client.call("POST /machines", { body: request }) };
     } catch (error) {

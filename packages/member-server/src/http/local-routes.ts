@@ -4,6 +4,7 @@ import { hostAndPort, machinePrincipal, memberMasters } from "@mesolite/membersh
 import { jsonResponse } from "@mesolite/net";
 import { ClusterError } from "../cluster-error.ts";
 import type { ContainerNetwork } from "../components/container-network.ts";
+import type { NetworkLink } from "../network/network-link.ts";
 import type { LocalSettings } from "../settings/local-settings.ts";
 import type { Replica } from "../store/replica.ts";
 import type { MasterLink } from "../sync/master-link.ts";
@@ -16,6 +17,7 @@ export interface LocalContext {
   readonly replica: Replica;
   readonly link: MasterLink;
   readonly containers: ContainerNetwork;
+  readonly network: NetworkLink;
   readonly settings: LocalSettings;
   readonly isAgent: boolean;
   /** The senders whose hints are being verified. */
@@ -30,6 +32,11 @@ export const localRoutes = {
     if (role !== "admin" && principal !== machinePrincipal(settings.identity.config.name))
       throw new ClusterError("forbidden", "Only administrators may read the flags of a machine");
     return jsonResponse(settings.report());
+  },
+  async getAddressUsage(_request, { role, principal }, { settings, network }) {
+    if (role !== "admin" && principal !== machinePrincipal(settings.identity.config.name))
+      throw new ClusterError("forbidden", "Only administrators may read the routes of a machine");
+    return jsonResponse(await network.usage());
   },
   async sendHint(request, _caller, { replica, link, isAgent, hinters }) {
     const { ip, port } = await readJsonBody(request, hintSchema, 1_000);

@@ -4,6 +4,7 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import {
   type JoinRequest,
   joinRequestSchema,
+  linkRequestSchema,
   protocolVersionsSchema,
   renewalRequestSchema,
   type ViewResponse,
@@ -12,6 +13,7 @@ import { unknown } from "@mesolite/api/schema";
 import { assert } from "@mesolite/base";
 import {
   checkJoinToken,
+  checkNetworkJoin,
   type ClusterState,
   joinMachine,
   machinePrincipal,
@@ -20,6 +22,7 @@ import {
   minProtocolVersion,
   protocolVersion,
   publicMachine,
+  registerLink,
   reportedStanding,
   standingRefusals,
   validate,
@@ -29,7 +32,7 @@ import { ClusterError, orThrow } from "../cluster-error.ts";
 import { checkClock, checkIp, longPollMs, signedBytes } from "../enrollment/protocol.ts";
 import { issueCertificate, keySha256, parsePublicKey, sha256 } from "../machine/certificates.ts";
 import { derivedPassword } from "../machine/derived-secrets.ts";
-import { viewOf } from "../machine/machine-view.ts";
+import { peersDigest, viewOf } from "../machine/machine-view.ts";
 import { plainSettingsOf } from "../settings/machine-flags.ts";
 import type { MasterContext } from "../sync/open-master.ts";
 import { rejoinRoute } from "./rejoin-route.ts";
@@ -56,6 +59,13 @@ export const machineRoutes = {
     if (name !== params.name || role !== "agent")
       throw new ClusterError("forbidden", "Only an agent machine itself can report that it is ready");
     await store.change((state) => markMember(state, id));
+    return { status: 204 };
+  },
+  async registerLink(request, caller, { store }) {
+    const { id, name } = callingMachine(caller, store.current);
+    if (name !== request.params.name) throw new ClusterError("forbidden", "A machine can set only its own key");
+    const body = await readJsonBody(request, linkRequestSchema, 1_000);
+    await store.change((state) => registerLink(state, id, body));
     return { status: 204 };
   },
   async renewCertificate(request, caller, { store, keys }) {
@@ -88,7 +98,10 @@ async function join(request: HttpRequest, { store, keys, log }: MasterContext): 
   const { cluster, agent, master, marathon, zookeeper, zookeeperQuorum, zookeeperElection } = body.ports;
   const ports = { cluster, agent, master, marathon, zookeeper, zookeeperQuorum, zookeeperElection };
   const applicant = { id: randomUUID(), name, role, ip, ports, keySha256: keySha256(publicKey) };
-  const state = await store.change((before) => joinMachine(before, applicant, token, Date.now()));
+  const state = await store.change((before) => {
+    const fits = checkNetworkJoin(before, applicant, body.usedRanges);
+    return fits.ok ? joinMachine(before, applicant, token, Date.now()) : fits;
+  });
   const machine = state.machines.find((one) => one.keySha256 === applicant.keySha256);
   assert(machine !== undefined, "the machine was admitted");
   log.info(`Admitted the ${role} machine ${name} at ${ip} with the join token ${token.id}`);
@@ -140,10 +153,12 @@ async function view(request: HttpRequest, context: MachineRoutesContext): Promis
     throw new ClusterError("forbidden", "Only the member daemon of that machine may use this endpoint");
   if (booleanParameter(request, "wait") && replica.view.revision <= after) await waitForChange(id, request, context);
   const machine = find();
+  const hasSamePeers = request.query.get("peers") === peersDigest(replica.view);
+  const network = { ...replica.view.network, ...(hasSamePeers && { peers: [] }) };
   const news =
     machine.role === "master"
       ? { state: store.current }
-      : { view: { ...replica.view, settings: plainSettingsOf(store.current, machine, context.keys) } };
+      : { hasSamePeers, view: { ...replica.view, network, settings: plainSettingsOf(store.current, machine, context.keys) } };
   const response: ViewResponse = {
     isMember: machine.state === "member",
     hasQuorum: store.hasQuorum && !replica.isRemoved,

@@ -12,8 +12,10 @@ import {
   diagnoseCluster,
   droppedWarnings,
   hostAndPort,
+  networkStatusOf,
   pauseWarnings,
   publicMachine,
+  subnetOf,
   validate,
 } from "@mesolite/membership";
 import { jsonResponse } from "@mesolite/net";
@@ -68,7 +70,8 @@ export function isInQuorum(report: MachineReport | undefined): boolean {
 
 async function clusterStatus(context: SettingsContext): Promise<ClusterStatus> {
   const { store, ensemble, keys } = context;
-  const { clusterId, name, machines: records, droppedMachines = [] } = store.current;
+  const { current } = store;
+  const { clusterId, name, machines: records, droppedMachines = [] } = current;
   // If a daemon of this machine hangs, there is time left to ask another master.
   const signal = AbortSignal.timeout(1.5 * timeoutMs);
   const tryRead = (): Promise<boolean> => store.read(timeoutMs).then(Boolean, () => false);
@@ -95,7 +98,11 @@ async function clusterStatus(context: SettingsContext): Promise<ClusterStatus> {
           .volumes.list({ signal })
           .catch(() => []),
   ]);
-  const machines = records.map((record) => ({ ...publicMachine(record), report: observations.get(record.id)?.report }));
+  const machines = records.map((record) => ({
+    ...publicMachine(record),
+    subnet: subnetOf(current, record),
+    report: observations.get(record.id)?.report,
+  }));
   const masters = machines.filter(({ role }) => role === "master");
   const leaderName = (daemon: "master" | "marathon", address: string | undefined): string | undefined =>
     masters.find((one) => addressesOfDaemon(one, daemon).includes(address ?? ""))?.name;
@@ -111,6 +118,7 @@ async function clusterStatus(context: SettingsContext): Promise<ClusterStatus> {
     masterLeader: leaderName("master", info && hostAndPort(info.address?.ip ?? info.hostname ?? "", info.port ?? 0)),
     marathonLeader: leaderName("marathon", marathon?.leader),
     quorum: { isManaged: ensemble !== undefined, hasQuorum, ...(ensemble && { voters, available }) },
+    network: networkStatusOf(current, machines),
     caExpiresAtMs: expiryMs(keys.ca.certificate),
   };
   const skewsMs = new Map([...observations].map(([id, { skewMs }]) => [id, skewMs]));

@@ -15,6 +15,8 @@ export function layoutOf(dir: string) {
     machine: secret("machine.json"),
     /** The machine's private key, which never leaves it. */
     key: secret("machine.key"),
+    /** The private WireGuard key. The member daemon replaces a lost one. */
+    linkKey: secret("wireguard.key"),
     /** The `ClusterKeys`. Only on masters. */
     clusterKeys: secret("cluster-keys.json"),
     /** The last `MachineView`. */
@@ -58,6 +60,10 @@ export function layoutOf(dir: string) {
     marathons: config("marathons"),
     /** The addresses of all machines, which can reach the agent's private ports. */
     members: config("members"),
+    /** The `MachineNetwork`, or null until the machine has a subnet. */
+    network: config("network.json"),
+    /** The same for Marathon, which places containers even if its machine has no subnet. The file then names another's. */
+    networkOfMarathon: config("network-marathon.json"),
     /** The ports of this machine's daemons, separated by commas. */
     daemonPorts: config("daemon-ports"),
     /** Marathon's password for the master. Only on masters. */

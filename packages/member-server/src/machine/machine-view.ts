@@ -1,5 +1,6 @@
-import { type ClusterState, type MachineView, mastersOf, storedUser, teamsOf, userOf } from "@mesolite/membership";
+import { type ClusterState, type MachineView, mastersOf, networkViewOf, storedUser, teamsOf, userOf } from "@mesolite/membership";
 import { publicKeyOf } from "@mesolite/net";
+import { sha256 } from "./certificates.ts";
 import type { ClusterKeys } from "./machine-config.ts";
 import { serviceVerifiers } from "./passwords.ts";
 
@@ -17,5 +18,26 @@ export function viewOf(state: ClusterState, keys: ClusterKeys): MachineView {
     masters,
     addresses: state.machines.map(({ ip }) => ip),
     serviceKeys: serviceVerifiers(state, keys, publicKeyOf),
+    network: networkViewOf(state),
   };
+}
+
+const digests = new WeakMap<object, string>();
+
+/** Identifies the peers of the cluster network. They are most of a large view, so they are sent only when they have changed. */
+export function peersDigest({ network }: MachineView): string | undefined {
+  if (network && !digests.has(network.peers)) digests.set(network.peers, sha256(JSON.stringify(network.peers)));
+  return network && digests.get(network.peers);
+}
+
+/** Whether the view is from a master of this release. An upgrade of the masters adds fields without changing the revision. */
+export function isCompleteView({ revision, network }: MachineView): boolean {
+  return network?.revision === revision;
+}
+
+/** A master of an earlier release sends no network. The machine then keeps the one that it has, without the removed machines. */
+export function withKnownNetwork(view: MachineView, { network }: MachineView): MachineView {
+  if (view.network || !network) return view;
+  const listed = view.addresses && new Set(view.addresses);
+  return { ...view, network: { ...network, peers: network.peers.filter(({ ip }) => listed?.has(ip) ?? true) } };
 }

@@ -10,6 +10,20 @@ export function hasProgram(name: string): boolean {
   return findPrograms(name, (process.env["PATH"] ?? "").split(delimiter)).length > 0;
 }
 
+export function canInstallPackages(): boolean {
+  return process.getuid?.() === 0 && ["apt-get", "dnf"].some(hasProgram);
+}
+
+export async function installPackages(names: readonly string[], report: (line: string) => void): Promise<void> {
+  if (hasProgram("apt-get")) {
+    await updatePackageLists(report);
+    return aptInstall(names, report);
+  }
+  report(`Installing ${names.join(", ")}`);
+  // On RHEL, some packages are available only with EPEL.
+  await run("dnf", ["install", "--assumeyes", "--setopt=strict=0", ...names]);
+}
+
 export async function updatePackageLists(report: (line: string) => void): Promise<void> {
   report("Updating the package lists");
   // One unreachable repository fails the update, although the other repositories may have the packages.

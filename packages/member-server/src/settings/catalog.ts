@@ -2,6 +2,7 @@ import { err, nearestNames, ok, oneLine, parseJsonText, type Result } from "@mes
 import { type FlagSpec, type FlagTable, parseFlagValue } from "@mesolite/base/flags";
 import { daemonOfKey } from "@mesolite/membership";
 import { backupFlags } from "../backup/backup-flags.ts";
+import { networkFlags } from "../network/network-flags.ts";
 import { describesMachine, isSecret, refusalOf } from "./key-rules.ts";
 
 /** The settings whose keys start with `name` and a dot. */
@@ -12,7 +13,10 @@ export interface SettingsSection {
 }
 
 /** The sections that the member daemons of the masters read themselves, without a restart. */
-const ownSections: readonly SettingsSection[] = [{ name: "member", flags: backupFlags }];
+const ownSections: readonly SettingsSection[] = [
+  { name: "member", flags: backupFlags },
+  { name: "network", flags: networkFlags },
+];
 
 /** Far below the kernel's limit for one argument, and enough for the logins of many registries. */
 const maxValueLength = 16_384;
@@ -63,7 +67,7 @@ export class Catalog {
     if (!parsed.ok) return err(isSecret(key, text) ? `expected a value of the type ${spec.type}` : oneLine(parsed.error, 300));
     if (key === "marathon.failover_timeout" && Number(text) < minFailoverSeconds)
       return err(`expected ${minFailoverSeconds} or more, because the master kills all tasks if Marathon is down for longer`);
-    if (namesFile(spec, text)) return ok(text);
+    if (namesFile(spec, text) && sectionOf(key) !== "network") return ok(text);
     if (spec.meaning && spec.meaning.convert(parsed.value as never) === undefined)
       return err(`expected ${spec.meaning.expected}`);
     // Many rows accept any number, as Mesos and Marathon do, but a negative one is useful for none of them.

@@ -15,6 +15,7 @@ import { checkBackupEdits } from "../backup/repository-settings.ts";
 import { ClusterError } from "../cluster-error.ts";
 import { presetValues } from "../components/component-specs.ts";
 import { booleanParameter, readJsonBody, type Routes } from "../http/route.ts";
+import { networkNotes, networkPresets, planNetworkEdits } from "../network/network-settings.ts";
 import { encodeValue, shownValue } from "./encrypted-values.ts";
 import { describesMachine, machineOnlyKeys, permanentKeys } from "./key-rules.ts";
 import { type SettingsContext, surveySettings } from "./survey-settings.ts";
@@ -33,14 +34,19 @@ export const settingsRoutes = {
     const given = body.edits.map((edit) => checkedEdit(context, before, edit));
     if (new Set(given.map(({ key, machineId }) => `${key} ${machineId}`)).size < given.length)
       throw new ClusterError("invalidField", "A setting is given twice. Remove one of the values");
+    const changeNetwork = await planNetworkEdits(context, given);
     const added = await checkBackupEdits(context, before, given);
     const edits = [...given.filter(({ key }) => !added.some((edit) => edit.key === key)), ...added];
     const summary = edits.map((edit) => editText(before, edit)).join(", ");
     audit.recordAction(request.raw, `config ${summary}`);
     const leaders = await leadersOf(context, before);
-    const state = await store.change((latest) => startRollout(latest, { by, atMs: Date.now(), summary, edits, leaders }));
+    const state = await store.change((latest) => {
+      const changed = changeNetwork(latest);
+      return changed.ok ? startRollout(changed.value, { by, atMs: Date.now(), summary, edits, leaders }) : changed;
+    });
     log.info(`${by} is changing the settings: ${summary}`);
-    return jsonResponse(settingsChanges(state)[0]);
+    const notes = await networkNotes(context, state, edits);
+    return jsonResponse({ ...settingsChanges(state)[0], ...(notes.length > 0 && { notes }) });
   },
 } satisfies Routes<SettingsContext & { readonly audit: AuditLog }>;
 
@@ -59,7 +65,7 @@ async function listSettings(request: HttpRequest, context: SettingsContext): Pro
   const surveyed = await surveySettings(context, state, machines);
   const overridden = new Set(surveyed.flatMap(({ own }) => Object.keys(own)));
   const { values } = settingsOf(state);
-  const presets = presetValues(context);
+  const presets = { ...presetValues(context), ...networkPresets(state) };
   const settingOf = (key: string): Setting => {
     const [spec, value] = [catalog.specs.get(key), values[key]];
     const presetVaries = key in presets && (describesMachine(key) || spec?.type === "path");

@@ -46,7 +46,7 @@ export function checkAddress(ip: string, peers: readonly string[]): void {
 
 function ownAddresses(): NetworkInterfaceInfo[] {
   return Object.entries(networkInterfaces())
-    .flatMap(([name, entries = []]) => (/^(docker|br-|virbr)/.test(name) ? [] : entries))
+    .flatMap(([name, entries = []]) => (/^(docker|br-|virbr|mesolite)/.test(name) ? [] : entries))
     .filter(({ internal, family }) => !internal && family === "IPv4");
 }
 

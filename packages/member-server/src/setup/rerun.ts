@@ -39,6 +39,9 @@ export async function planSetUpAgain(
   const { goal, layout } = request;
   const identity = await readIdentity(layout, before);
   await checkSameSetup(request, identity, token);
+  // The command that created a cluster also restarts its machine, and must not undo `mesolite config set`.
+  if (goal.command === "init" && goal.networkRange && goal.networkRange !== (await storedView(identity)).network?.range)
+    request.report("Note: --network-range is ignored, because the cluster exists. Use `mesolite config set network.range`");
   const { flags, ports } = requestedFlags(request, before);
   const portFlag = changedPortFlag(before.ports, ports);
   if (portFlag !== undefined) throw mismatch(identity, `so ${portFlag} cannot be changed`);

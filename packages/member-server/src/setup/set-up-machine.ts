@@ -28,6 +28,7 @@ import { repairFromSpareCopies } from "../machine/spare-copies.ts";
 import { installZooKeeper } from "../zookeeper/install-zookeeper.ts";
 import { checkAddress, defaultAddress } from "./default-address.ts";
 import { preflight } from "./preflight.ts";
+import { checkNetworkRange, installNetworkPackages } from "./prepare-network.ts";
 import { planSetUpAgain } from "./rerun.ts";
 import { type InitGoal, type PlannedMachine, requestedFlags, type SetupPlan, type SetupRequest } from "./setup-request.ts";
 import { shareFlags } from "./share-flags.ts";
@@ -55,6 +56,7 @@ export async function setUpMachine(request: SetupRequest): Promise<MachineConfig
     const { stored, effective } = await shareFlags(request, plan.machine, before);
     const hasDocker = await checkMachine(request, { ...plan, machine: { ...plan.machine, flags: effective } }, before);
     if (!needsRestic) await installVolumePrograms(request);
+    await installNetworkPackages(request, plan.machine);
     await plan.apply();
     const config = { ...required(layout.machine, await readMachineConfig(layout)), ...stored, hasDocker };
     await writeMachineConfig(layout, config);
@@ -115,6 +117,7 @@ async function planNewMachine(request: SetupRequest, token: JoinToken | undefine
     };
     return { machine, runsZooKeeper: machine.role === "master" && !goal.hasExternalZooKeeper, apply };
   }
+  await checkNetworkRange(request, machine);
   const restored = await goal.backup?.open();
   if (restored) await checkMastersLost(restored);
   return { machine, runsZooKeeper: goal.zk === undefined, apply: () => create(layout, goal, options, restored) };
@@ -150,7 +153,7 @@ async function checkMachine(
 
 async function create(
   layout: Layout,
-  { clusterName, zk, backup }: InitGoal,
+  { clusterName, networkRange, zk, backup }: InitGoal,
   options: PlannedMachine & Pick<SetupRequest, "supervisor"> & { readonly dir: string },
   restored: RestoredCluster | undefined,
 ): Promise<void> {
@@ -161,5 +164,5 @@ async function create(
   await writeJson(layout.welcome, welcome);
   await restored?.saveStores(layout);
   const restoredFrom = backup && restored && { path: backup.path, createdAtMs: restored.createdAtMs };
-  await createCluster({ ...options, ...welcome, clusterName, zk, restored, restoredFrom });
+  await createCluster({ ...options, ...welcome, clusterName, networkRange, zk, restored, restoredFrom });
 }

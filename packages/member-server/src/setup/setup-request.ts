@@ -23,6 +23,7 @@ export interface BackupFile {
 export interface InitGoal {
   readonly command: "init";
   readonly clusterName?: string | undefined;
+  readonly networkRange?: string | undefined;
   /** The address of an existing ZooKeeper ensemble. */
   readonly zk?: string | undefined;
   readonly backup?: BackupFile | undefined;

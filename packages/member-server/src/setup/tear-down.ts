@@ -12,6 +12,8 @@ import type { Layout } from "../machine/layout.ts";
 import type { MachineConfig } from "../machine/machine-config.ts";
 import { moveAside } from "../machine/move-aside.ts";
 import { runCleanup } from "../machine/run-cleanup.ts";
+import { networkHost } from "../network/network-host.ts";
+import { WireGuardDevice } from "../network/wireguard-device.ts";
 import { removeUnits, runsOtherMachine } from "./member-unit.ts";
 import { runningConfig } from "../settings/machine-flags.ts";
 
@@ -45,17 +47,17 @@ export async function tearDown({
   if (config.supervisor === "systemd" && !runsOtherMachine(systemd, layout.dir)) await removeUnits(systemd);
   await stopRecorded(layout.pidFile("member"), memberStopTimeoutMs);
   await stopLeftoverChildren(layout, silentLog);
+  const warn = (what: string) => (error: Error) => report(`Warning: cannot ${what}: ${error.message}`);
+  await new WireGuardDevice({ layout, config }, networkHost(config.ip)).remove().catch(warn("remove the WireGuard device"));
   // The member daemon writes the files that the daemons need before it starts them, and they are deleted after this step.
   if (existsSync(layout.credential) && existsSync(layout.view)) {
     const { agent, dns } = componentSpecs({ layout, config: await runningConfig(layout, config) });
-    const warn = (what: string) => (error: Error) => report(`Warning: cannot ${what}: ${error.message}`);
-    await Promise.all([
-      runCleanup(agent, "--recover=cleanup")
-        // The machine may be leaving because it has lost its address.
-        .catch(() => runCleanup(agent, "--recover=cleanup", { MESOS_IP: "127.0.0.1", MESOS_PORT: "0" }))
-        .catch(warn("stop the remaining tasks")),
-      process.getuid?.() === 0 && runCleanup(dns, "--cleanup").catch(warn("remove the routes of the virtual IPs")),
-    ]);
+    await runCleanup(agent, "--recover=cleanup")
+      // The machine may be leaving because it has lost its address.
+      .catch(() => runCleanup(agent, "--recover=cleanup", { MESOS_IP: "127.0.0.1", MESOS_PORT: "0" }))
+      .catch(warn("stop the remaining tasks"));
+    // The packet filter stays until the containers have stopped.
+    if (process.getuid?.() === 0) await runCleanup(dns, "--cleanup").catch(warn("remove the virtual IPs and the bridge"));
   }
   removeCgroups(cgroupsRootOf(config));
   return moveData(layout, config, isRemoved);

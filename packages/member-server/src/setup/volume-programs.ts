@@ -1,5 +1,5 @@
 /** The programs that move and back up volumes. A machine works without them, so their absence is only a warning. */
-import { aptInstall, hasProgram, run, updatePackageLists } from "../machine/system-packages.ts";
+import { canInstallPackages, hasProgram, installPackages } from "../machine/system-packages.ts";
 import type { SetupRequest } from "./setup-request.ts";
 
 export function missingVolumePrograms(): string[] {
@@ -10,9 +10,12 @@ export async function installVolumePrograms({ mayInstall, report }: Pick<SetupRe
   const needs = (names: readonly string[]): string => `Backups and moves of volumes need ${names.join(" and ")}`;
   const missing = missingVolumePrograms();
   if (missing.length === 0) return;
-  const canInstall = process.getuid?.() === 0 && ["apt-get", "dnf"].some(hasProgram);
+  const canInstall = canInstallPackages();
   const isDeclined = canInstall && !(await mayInstall(needs(missing)));
-  if (canInstall && !isDeclined) await install(missing, report).catch((error: Error) => report(error.message));
+  // restic runs ssh for an SFTP repository.
+  const ssh = hasProgram("apt-get") && !hasProgram("ssh") ? ["openssh-client"] : [];
+  if (canInstall && !isDeclined)
+    await installPackages([...missing, ...ssh], report).catch((error: Error) => report(error.message));
   const left = missingVolumePrograms();
   if (left.length > 0)
     report(`Warning: ${needs(left)}. ${advice(left.join(" "))}${isDeclined ? ", or add --install-packages" : ""}`);
@@ -21,16 +24,4 @@ export async function installVolumePrograms({ mayInstall, report }: Pick<SetupRe
 function advice(names: string): string {
   if (hasProgram("apt-get")) return `Run sudo apt install ${names}`;
   return hasProgram("dnf") ? `Run sudo dnf install ${names} (on RHEL, restic needs EPEL)` : "Use this system's package manager";
-}
-
-async function install(names: readonly string[], report: SetupRequest["report"]): Promise<void> {
-  if (hasProgram("apt-get")) {
-    await updatePackageLists(report);
-    // restic runs ssh for an SFTP repository.
-    await aptInstall([...names, ...(hasProgram("ssh") ? [] : ["openssh-client"])], report);
-  } else if (hasProgram("dnf")) {
-    report(`Installing ${names.join(", ")}`);
-    // On RHEL, restic is available only with EPEL.
-    await run("dnf", ["install", "--assumeyes", "--setopt=strict=0", ...names]);
-  }
 }

@@ -20,6 +20,7 @@ import { derivedKey, derivedPassword } from "../machine/derived-secrets.ts";
 import { type Identity, machineCredential, rootCredential } from "../machine/identity.ts";
 import { writeIfChanged, writeJson } from "../machine/machine-files.ts";
 import { serviceVerifiers } from "../machine/passwords.ts";
+import { writeNetworkFiles } from "../network/network-files.ts";
 import { listenersOf } from "../setup/ports.ts";
 import type { Replica } from "../store/replica.ts";
 import { loginOf } from "../store/zookeeper-access.ts";
@@ -60,6 +61,7 @@ export async function writeConfigFiles({ layout, config, ca, keys }: Identity, r
   if (view.addresses) await writeIfChanged(layout.members, `${view.addresses.join("\n")}\n`);
   // Masters of an earlier release do not list the machines. Closing the ports before their upgrade would cut off the other agents.
   else if (!existsSync(layout.members)) await writeIfChanged(layout.members, "0.0.0.0/0\n");
+  await writeNetworkFiles({ layout, config }, view);
   const listeners = listenersOf({ ...config, runsZooKeeper: config.role === "master" && view.externalZooKeeper === undefined });
   await writeIfChanged(layout.daemonPorts, [...new Set(listeners.map(({ port }) => port))].sort((a, b) => a - b).join(","));
   // The key stays the same, because running executors have tokens that it has signed.

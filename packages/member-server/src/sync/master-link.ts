@@ -1,6 +1,6 @@
 import { randomInt } from "node:crypto";
 import { Agent } from "node:https";
-import { viewResponseSchema } from "@mesolite/api";
+import { type LinkRequest, viewResponseSchema } from "@mesolite/api";
 import { ClientError, ClusterClient, type Transport } from "@mesolite/client";
 import {
   machineUrl,
@@ -15,6 +15,7 @@ import type { Result } from "@mesolite/base";
 import { longPollMs } from "../enrollment/protocol.ts";
 import { clusterTransport } from "../machine/cluster-transport.ts";
 import { type Identity, machineCredential } from "../machine/identity.ts";
+import { isCompleteView, peersDigest } from "../machine/machine-view.ts";
 import { hasAddress, missingAddressError } from "../machine/presence.ts";
 import type { Replica } from "../store/replica.ts";
 import { validateWithoutBlocking } from "../store/validate-without-blocking.ts";
@@ -66,11 +67,11 @@ export class MasterLink {
     const urls = this.#urls();
     try {
       const hasQuorum = await this.fetchView(urls[this.#turn % urls.length] ?? "", this.#isConnected, signal);
-      // A master of an earlier release sends no settings, so after each wait the next master is asked for the whole view.
-      const needsSettings = this.#isConnected && !this.#replica.view.settings;
-      if (!hasQuorum || needsSettings) this.#turn++;
+      // A master of an earlier release omits fields, so after each wait the next master is asked for the whole view.
+      const needsFields = this.#isConnected && !this.#hasWholeView;
+      if (!hasQuorum || needsFields) this.#turn++;
       this.#misses = hasQuorum ? 0 : this.#misses + 1;
-      this.#isConnected = !needsSettings;
+      this.#isConnected = !needsFields;
     } catch (error) {
       this.#turn++;
       this.#misses++;
@@ -95,14 +96,18 @@ export class MasterLink {
     const replica = this.#replica;
     const { id, ip, zookeeperId } = this.#identity.config;
     // An upgrade of the masters adds fields to the view without changing its revision.
-    const after = wait || this.#identity.keys || replica.view.settings ? replica.view.revision : -1;
-    const query = { id, ip, zookeeperId, after, wait };
+    const after = wait || this.#identity.keys || this.#hasWholeView ? replica.view.revision : -1;
+    const peers = replica.view.network?.peers ?? [];
+    const query = { id, ip, zookeeperId, after, wait, peers: peersDigest(replica.view) };
     const client = this.#connect(url, requestTimeoutMs + (wait ? longPollMs : 0));
     try {
       const body = await client.call("GET /view", { query, signal });
-      const { view, state, isMember, hasQuorum } = valid(validate(viewResponseSchema, body));
+      const { view, state, isMember, hasQuorum, hasSamePeers } = valid(validate(viewResponseSchema, body));
       if (state !== undefined) replica.adoptState(valid(await validateWithoutBlocking(state)));
-      else if (view !== undefined) replica.adoptView(valid(validateMachineView(view)));
+      else if (view !== undefined) {
+        const received = valid(validateMachineView(view));
+        replica.adoptView(hasSamePeers && received.network ? { ...received, network: { ...received.network, peers } } : received);
+      }
       replica.confirmMembership(isMember);
       return hasQuorum;
     } catch (error) {
@@ -125,6 +130,20 @@ export class MasterLink {
     return (await this.#connect(this.#urls(), changeTimeoutMs).call("POST /certificate", options)).certificate;
   }
 
+  /** Tries each master, because one of an earlier release lacks the route. */
+  async registerLink(body: LinkRequest, signal: AbortSignal): Promise<void> {
+    const options = { params: { name: this.#identity.config.name }, body, signal };
+    const urls = this.#urls();
+    for (const url of urls) {
+      try {
+        await this.#connect(url, changeTimeoutMs).call("POST /machines/{name}/link", options);
+        return;
+      } catch (error) {
+        if (url === urls.at(-1) || (error instanceof ClientError && error.code === "invalidKey")) throw error;
+      }
+    }
+  }
+
   /** @throws if the host has lost the address under which the masters know this machine */
   async checkOwnAddress(): Promise<void> {
     if (!(await hasAddress(this.#identity.config.ip))) throw missingAddressError(this.#identity.config);
@@ -132,6 +151,10 @@ export class MasterLink {
 
   close(): void {
     this.#agent.destroy();
+  }
+
+  get #hasWholeView(): boolean {
+    return this.#replica.view.settings !== undefined && isCompleteView(this.#replica.view);
   }
 
   #dismiss(standing: Standing): void {

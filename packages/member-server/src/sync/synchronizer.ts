@@ -10,6 +10,8 @@ import type { Log } from "@mesolite/runtime";
 import { applySeed } from "../backup/seed.ts";
 import type { HealthMonitor } from "../health/health-monitor.ts";
 import type { StateStore } from "../member-context.ts";
+import { advanceNetwork } from "../network/advance-network.ts";
+import type { NetworkLink } from "../network/network-link.ts";
 import { followSettings } from "../settings/follow-settings.ts";
 import type { LocalSettings } from "../settings/local-settings.ts";
 import type { Replica } from "../store/replica.ts";
@@ -36,6 +38,7 @@ export interface SynchronizerOptions {
   readonly master: MasterContext | undefined;
   readonly settings: LocalSettings;
   readonly monitor: HealthMonitor;
+  readonly network: NetworkLink;
   readonly log: Log;
 }
 
@@ -67,7 +70,7 @@ export class Synchronizer {
   }
 
   start(): void {
-    const { replica, daemons, link, certificate, master, log } = this.#options;
+    const { replica, daemons, link, certificate, master, network, log } = this.#options;
     const loops = this.#loops;
     replica.onChange(loops.start("write the configuration files", 2_000, () => daemons.writeFiles()));
     // An outdated copy of a machine must learn that before its daemons contact the cluster.
@@ -78,6 +81,7 @@ export class Synchronizer {
         if (!signal.aborted) await daemons.ensure();
       }),
     );
+    network.start(loops, firstCheck);
     loops.start("use this machine's address", 5_000, () => link.checkOwnAddress());
     // With a wrong clock, a new certificate is due again immediately.
     let hasRenewed = false;
@@ -162,6 +166,13 @@ export class Synchronizer {
     loops.start("apply the quota and weight of the teams", 3_000, async (signal) => {
       if (this.#isReady && store.hasQuorum) await keepTeamsInSync(master, signal);
     });
+    // Until the network is ready, a step may contact every machine.
+    const networkIntervalMs = (): number => 2_000 + 50 * store.current.machines.length;
+    replica.onChange(
+      loops.start("set up the cluster network", networkIntervalMs, async () => {
+        if (replica.isMember && store.hasQuorum) await advanceNetwork(master);
+      }),
+    );
     const lacksAgentId = (): boolean => store.current.machines.some(({ agentId }) => agentId === undefined);
     let refreshedMs = -Infinity;
     loops.start("record the IDs of the agents", 5_000, async (signal) => {

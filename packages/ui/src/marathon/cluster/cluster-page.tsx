@@ -34,6 +34,11 @@ export function ClusterPage(): ReactNode {
               <span>{withCode(text)}</span>
             </Banner>
           ))}
+          {data.network && data.network.waitsFor.length > 0 && (
+            <Banner isBad={false}>
+              <span>{messages.networkWaitsFor(data.network.waitsFor.join("; "))}</span>
+            </Banner>
+          )}
           <Summary status={data} nowMs={dataUpdatedAt} />
           <DataTable
             label={messages.machines}
@@ -69,7 +74,7 @@ function withCode(text: string): ReactNode {
   );
 }
 
-function Summary({ status: { quorum, ...rest }, nowMs }: { status: ClusterStatus; nowMs: number }): ReactNode {
+function Summary({ status: { quorum, network, ...rest }, nowMs }: { status: ClusterStatus; nowMs: number }): ReactNode {
   const { hasQuorum, available, voters, isManaged } = quorum;
   const isComplete = available === undefined || available === voters;
   const leader = (name: string | undefined): ReactNode => name ?? <StateLabel tone="bad">{messages.noLeader}</StateLabel>;
@@ -94,6 +99,19 @@ function Summary({ status: { quorum, ...rest }, nowMs }: { status: ClusterStatus
           <dt>{messages.leadingMarathon}</dt>
           <dd>{leader(rest.marathonLeader)}</dd>
         </div>
+        {network && (
+          <div>
+            <dt>{messages.clusterNetwork}</dt>
+            <dd>
+              {network.isReady ? (
+                <span className="mono">{network.range}</span>
+              ) : (
+                <StateLabel tone="wait">{messages.networkWaiting}</StateLabel>
+              )}{" "}
+              <span className="muted">{network.isolation ? messages.isolationOn : messages.isolationOff}</span>
+            </dd>
+          </div>
+        )}
         <div>
           <dt>{messages.caExpiry}</dt>
           <dd>
@@ -105,11 +123,18 @@ function Summary({ status: { quorum, ...rest }, nowMs }: { status: ClusterStatus
   );
 }
 
-function columns({ masterLeader, marathonLeader, warnings }: ClusterStatus, nowMs: number): CellColumn<Member>[] {
+function columns({ masterLeader, marathonLeader, network, warnings }: ClusterStatus, nowMs: number): CellColumn<Member>[] {
   const leads = ({ name, report }: Member): string =>
     [name === masterLeader && "Mesos", name === marathonLeader && "Marathon", report?.zookeeper === "leader" && "ZooKeeper"]
       .filter(Boolean)
       .join(", ");
+  const subnetColumn: CellColumn<Member> = {
+    key: "subnet",
+    title: messages.subnet,
+    isOptional: true,
+    value: ({ subnet }) => subnet ?? "",
+    cell: ({ subnet }) => <span className="mono">{subnet}</span>,
+  };
   return [
     { key: "name", title: messages.machine, value: ({ name }) => name, cell: ({ name }) => <b>{name}</b> },
     {
@@ -129,6 +154,7 @@ function columns({ masterLeader, marathonLeader, warnings }: ClusterStatus, nowM
       value: ({ ip }) => ip,
       cell: ({ ip }) => <span className="mono">{ip}</span>,
     },
+    ...(network ? [subnetColumn] : []),
     {
       key: "version",
       title: messages.release,
