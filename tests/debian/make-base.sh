@@ -11,7 +11,7 @@ in_root() { env -i PATH=/usr/local/bin:/usr/bin:/bin:/usr/sbin:/sbin chroot root
 
 # The installation of Java needs /proc, which debootstrap has unmounted by now.
 unshare --mount sh -c 'mount -t proc proc root/proc && exec env -i PATH=/usr/bin:/bin:/usr/sbin:/sbin DEBIAN_FRONTEND=noninteractive \
-  chroot root apt-get install --yes --no-install-recommends zookeeper' >> debootstrap.log 2>&1
+  chroot root apt-get install --yes --no-install-recommends zookeeper wireguard-tools conntrack docker.io apparmor' >> debootstrap.log 2>&1
 
 install "$2" root/usr/local/bin/node
 mkdir -p root/usr/local/lib/node_modules
@@ -38,6 +38,8 @@ TTYPath=/dev/ttyS1
 WantedBy=multi-user.target
 UNIT
 in_root systemctl --quiet enable start.service
+# Only the check of the cluster network starts Docker.
+in_root systemctl --quiet disable docker.service docker.socket containerd.service
 in_root systemctl --quiet set-default multi-user.target
 # The unused login service would wait for its device, which a slow machine detects late.
 in_root systemctl --quiet mask serial-getty@ttyS0.service

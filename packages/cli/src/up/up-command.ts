@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { parseRange } from "@mesolite/base";
 import { services } from "@mesolite/cluster/services";
 import { defaultUpOptions, maxUpAgents, portOptionOf, startAllInOne, type UpOptions, type UpPorts } from "@mesolite/cluster/up";
 import { InvalidArgumentError, Option, type Command } from "commander";
@@ -8,7 +9,7 @@ import { report } from "../report.ts";
 import { contextNote, shutdownMessage, startupMessage } from "./messages.ts";
 import { writeErr, writeOut } from "../terminal/print.ts";
 
-type Typed = Pick<UpOptions, "dir" | keyof UpPorts | "agents"> & {
+type Typed = Pick<UpOptions, "dir" | keyof UpPorts | "agents" | "networkIsolation" | "networkRange"> & {
   readonly resources?: string;
   readonly attributes?: string;
   readonly cgroups_root?: string;
@@ -63,6 +64,8 @@ const options: readonly Option[] = [
     .default(defaultUpOptions.agents)
     .env("MESOLITE_AGENTS")
     .argParser(wholeNumber(1, maxUpAgents)),
+  new Option("--network-isolation <state>", "whether containers are reachable only from their networks; remembered, and on in a new cluster").choices(["on", "off"]),
+  new Option("--network-range <cidr>", "addresses of containers; remembered, and by default a free /22").argParser(subnet),
 ];
 
 /** Agent flags that are common enough to be listed in the help. */
@@ -90,6 +93,13 @@ function wholeNumber(min: number, max: number): (text: string) => number {
       throw new InvalidArgumentError(`Expected a whole number from ${min} to ${max}.`);
     return value;
   };
+}
+
+function subnet(text: string): string {
+  const size = parseRange(text)?.size ?? 0;
+  if (size < 256 || size > 1024 || /^(0|127|169\.254|198\.1[89]|22[4-9]|23\d|255)\./.test(text))
+    throw new InvalidArgumentError("Expected a private IPv4 range from /22 to /24, such as 10.50.0.0/22.");
+  return text;
 }
 
 const startGraceMs = 1_000;

@@ -10,6 +10,7 @@ import { Cleanup } from "@mesolite/service";
 import { agentShare } from "../agent-share.ts";
 import {
   type ComponentStart,
+  networkEnv,
   openComponentLog,
   overridesOf,
   placeOf,
@@ -70,6 +71,7 @@ export function dockerSocketOf(options: UpOptions, argv: readonly string[]): str
 export function readAgentFlags(options: UpOptions, index: number, docker: boolean, argv: readonly string[]): AgentServerFlags {
   const env = {
     ...agentService.up.env(placeOf(options, "agent", index)),
+    ...networkEnv(options),
     MESOS_RUNTIME_DIR: `${options.dir}/run`,
     MESOS_RESOLVER_DIR: options.disabled.includes("dns") ? "" : upResolverDir(options.dir),
     MESOS_FETCHER_CACHE_DIR: `${options.dir}/fetch`,

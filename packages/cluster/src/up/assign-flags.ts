@@ -29,6 +29,7 @@ const reserved: Readonly<Record<string, string>> = {
   master: loopback,
   marathon: loopback,
   zk: loopback,
+  cluster_network: "use --network-range or --network-isolation",
   quiet: "the daemons log only to files; remove the flag",
   version: "see mesolite --version",
   help: `see ${services.map(({ programs }) => `${programs[0]} --help`).join(", ")}`,
@@ -48,6 +49,8 @@ const upRules: FlagRules = {
   options: [
     "dir",
     "agents",
+    "network-isolation",
+    "network-range",
     ...services.map(({ name }) => portOptionOf(name).slice(2)),
     ...services.filter(({ up }) => up.optional).map(({ name }) => `no-${name}`),
   ],

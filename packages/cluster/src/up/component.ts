@@ -1,4 +1,6 @@
 // Starts one service of `mesolite up` in the current thread.
+import { existsSync } from "node:fs";
+import { upNetworkFile } from "@mesolite/dns-server/up-network";
 import type { Flags, FlagTable, Logger } from "@mesolite/runtime";
 import { type Failure, type LogFlags, logUncaughtErrors, openLog, StartError } from "@mesolite/service";
 import { parseDaemonFlags, type Service, type StartOverrides, type UpPlace } from "@mesolite/service/define-service";
@@ -31,7 +33,7 @@ export async function startComponent(start: ComponentStart): Promise<RunningComp
   const service = serviceNamed(start.service);
   const flags = readFlags(
     service,
-    { ...service.up.env(placeOf(options, service.name)), ...daemonPortsEnv(options) },
+    { ...service.up.env(placeOf(options, service.name)), ...daemonPortsEnv(options), ...networkEnv(options) },
     start.flags,
   );
   // The cast is safe because every daemon's flag table includes the logging flags.
@@ -45,6 +47,11 @@ export async function startComponent(start: ComponentStart): Promise<RunningComp
 export function daemonPortsEnv(options: UpOptions): Readonly<Record<string, string>> {
   const ports = [...new Set(fixedAddresses(options).map(({ port }) => port))].filter((port) => port > 0).join();
   return { MARATHON_DAEMON_PORTS: ports, MESOS_DAEMON_PORTS: ports };
+}
+
+export function networkEnv({ dir, disabled }: UpOptions): Readonly<Record<string, string>> {
+  const file = upNetworkFile(dir);
+  return disabled.includes("dns") || !existsSync(file) ? {} : { MARATHON_CLUSTER_NETWORK: file, MESOS_CLUSTER_NETWORK: file };
 }
 
 export function placeOf(options: UpOptions, service: ServiceName, index = 0): UpPlace {

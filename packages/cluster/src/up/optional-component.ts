@@ -6,6 +6,7 @@ import { type ServiceName, serviceNamed, services } from "../services.ts";
 import {
   type ComponentStart,
   daemonPortsEnv,
+  networkEnv,
   openComponentLog,
   overridesOf,
   placeOf,
@@ -85,7 +86,7 @@ async function startOne(start: MemberStart, onLogOpened: (log: Logger) => void):
     marathon: start.marathon ?? usual.marathon,
   });
   const flagsWith = (ports: Ports): Flags =>
-    readFlags(service, { ...service.up.env(placeWith(ports)), ...daemonPortsEnv(options), ...start.env }, [
+    readFlags(service, { ...service.up.env(placeWith(ports)), ...daemonPortsEnv(options), ...networkEnv(options), ...start.env }, [
       ...Object.entries(ports).map(([flag, port]) => `--${flag}=${port}`),
       ...start.flags,
     ]);

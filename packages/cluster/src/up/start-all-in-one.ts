@@ -6,6 +6,7 @@ import { claimUpNetwork, withdrawUpResolver } from "@mesolite/dns-server/up-netw
 import { Cleanup, makeDir } from "@mesolite/service";
 import { mapServices, type ServiceName, serviceNamed, services } from "../services.ts";
 import { hasTasks } from "./has-tasks.ts";
+import { networkOptionsOf } from "./network-options.ts";
 import { portsInUse, withAllPorts } from "./ports-in-use.ts";
 import { Supervisor, type SupervisorOptions } from "./supervisor.ts";
 import {
@@ -51,7 +52,8 @@ async function start(given: UpOptions, notify: (line: string) => void, cleanup: 
   const inUse = await portsInUse(options);
   // The threads load their code while the range of the virtual IPs is claimed. The range is released last, when it is known whether
   // any tasks keep running.
-  const claiming = options.disabled.includes("dns") ? Promise.resolve(undefined) : claimUpNetwork(options.dir, hasTasks);
+  const bridge = networkOptionsOf(options, flags);
+  const claiming = options.disabled.includes("dns") ? Promise.resolve(undefined) : claimUpNetwork(options.dir, hasTasks, bridge);
   cleanup.add(async () => (await claiming)?.release());
   const started = new Map<ServiceName, Promise<ComponentReady>>();
   let runningTasks: number | undefined;
@@ -74,7 +76,7 @@ async function start(given: UpOptions, notify: (line: string) => void, cleanup: 
   // Services stop in reverse order. The agents stop last, so that the master does not see them disconnect.
   const agents = supervise("agent", { after: claiming }); // The first task needs the published resolver.
   const master = supervise("master", { onReady: () => agents.send({ kind: "masterStarted" }) });
-  const afterMaster = master.started.then(deferWasmOptimization);
+  const afterMaster = Promise.all([master.started, claiming]).then(deferWasmOptimization);
   for (const { name, up } of services)
     if (!started.has(name) && !up.optional) supervise(name, up.afterMaster ? { after: afterMaster } : {});
   const members = services

@@ -34,7 +34,7 @@ export async function endTasks(given: UpOptions): Promise<number> {
     await agent.stop();
   }
   const removed = await removeUpNetwork(options.dir);
-  if (!removed.ok) throw new StartError(`down: the tasks were stopped, but removing the virtual IPs failed: ${removed.error}`);
+  if (!removed.ok) throw new StartError(`down: the tasks were stopped, but removing their network failed: ${removed.error}`);
   return killed;
 }
 

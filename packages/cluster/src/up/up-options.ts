@@ -16,6 +16,9 @@ export interface UpOptions extends UpPorts {
   readonly disabled: readonly ServiceName[];
   /** The services whose port the user has chosen. Such a port is never replaced by another. */
   readonly explicitPorts: readonly ServiceName[];
+  /** The cluster's directory remembers both network options. */
+  readonly networkIsolation?: "on" | "off" | undefined;
+  readonly networkRange?: string | undefined;
   /** Flags for the daemons, as on their own command lines: `--offer_timeout=5secs`. */
   readonly flags: readonly string[];
 }

@@ -1,5 +1,5 @@
 /**
- * Gives each cluster of `mesolite up` its own VIP range, so that several can run on one machine. A running cluster holds a lock
+ * Gives each cluster of `mesolite up` its own VIP range and bridge, so that several can share a machine. A running cluster holds a lock
  * on its range. As root it also leaves a claim, a symlink to its directory, because the range stays in use after `up` has exited
  * for as long as tasks are running. The next `up` removes the ranges of clusters that were killed and have no tasks.
  */
@@ -7,8 +7,11 @@ import { createHash } from "node:crypto";
 import { existsSync, readlinkSync, rmSync, statSync, symlinkSync } from "node:fs";
 import { type Ipv4Range, must, ok, parseRange, rangesOverlap, type Result } from "@mesolite/base";
 import { makeDirectory } from "@mesolite/runtime";
+import { claimUpBridge, hasUpBridge, publishUpBridge, removeUpBridge, type UpBridgeOptions, upNetworkFile, type UpSlot } from "../network/up-bridge.ts";
 import { publishedRange, publishResolver, suspendResolver, unpublishResolver } from "../resolver/resolver-files.ts";
 import { addRoutes, type Lock, readRoutes, removeRange, tryLock } from "./range-state.ts";
+
+export { type UpBridgeOptions, upNetworkFile };
 
 const claimsDir = "/run/mesolite/up-ranges";
 
@@ -32,13 +35,14 @@ export function upResolverDir(clusterDir: string): string {
   return `${clusterDir}/run/dns`;
 }
 
-/** Gives tasks the machine's name servers, for a cluster that runs although its DNS server has failed to start. */
+/** Gives tasks the machine's name servers and no cluster network, for a cluster whose DNS server has failed to start. */
 export function withdrawUpResolver(clusterDir: string): void {
   suspendResolver(upResolverDir(clusterDir));
+  if (existsSync(upNetworkFile(clusterDir))) publishUpBridge(clusterDir, undefined);
 }
 
 /** @param clusterDir an absolute path */
-export async function claimUpNetwork(clusterDir: string, hasTasks: HasTasks): Promise<UpNetwork> {
+export async function claimUpNetwork(clusterDir: string, hasTasks: HasTasks, bridge?: UpBridgeOptions): Promise<UpNetwork> {
   const isRoot = process.getuid?.() === 0;
   if (isRoot) await reclaimUpNetworks(async (dir) => dir === clusterDir || hasTasks(dir));
   const routes = isRoot ? await readRoutes() : ok([]);
@@ -46,6 +50,7 @@ export async function claimUpNetwork(clusterDir: string, hasTasks: HasTasks): Pr
   const own = claims.find(({ dir }) => dir === clusterDir)?.range;
   // Without a claim, a published resolver is from before a reboot. Its address is unreachable, or belongs to another cluster now.
   if (isRoot && !own) unpublishResolver(upResolverDir(clusterDir));
+  if (!own) rmSync(upNetworkFile(clusterDir), { force: true });
   const taken = [...claims.map(({ range }) => range), ...(routes.ok ? routes.value.map(({ destination }) => destination) : [])];
   const start = createHash("sha256").update(clusterDir).digest().readUInt8(0) % ranges.length;
   const free = [...ranges.slice(start), ...ranges.slice(0, start)].filter(
@@ -57,7 +62,11 @@ export async function claimUpNetwork(clusterDir: string, hasTasks: HasTasks): Pr
     const dnsEnv = { MESOS_VIP_RANGE: range.text, MESOS_RESOLVER_DIR: upResolverDir(clusterDir) };
     const release = (): Promise<void> => lock.release();
     if (!isRoot) return { dnsEnv, notes: [], release };
-    if (own || routes.ok) return claimAsRoot({ dir: clusterDir, range }, lock, dnsEnv, hasTasks);
+    if (own || routes.ok) {
+      const claim = { dir: clusterDir, range };
+      const claimed = await claimAsRoot(claim, lock, dnsEnv, hasTasks);
+      return claimed.notes.length > 0 ? claimed : { ...claimed, notes: await addBridge(claim, bridge, taken) };
+    }
     // Without a working `ip` program, the cluster adds nothing to the machine, and `mesolite down` could not remove a claim.
     return { dnsEnv, notes: [`Tasks cannot resolve cluster names: ${routes.error}`], release };
   }
@@ -89,7 +98,26 @@ async function claimAsRoot(claim: Claim, lock: Lock, dnsEnv: UpNetwork["dnsEnv"]
   return { dnsEnv, notes, release };
 }
 
-/** Removes the nftables table, the routes and the resolver of a stopped cluster. A running cluster is left alone. */
+/** @returns notes for the terminal */
+async function addBridge({ dir, range }: Claim, options: UpBridgeOptions | undefined, routes: readonly Ipv4Range[]): Promise<string[]> {
+  const slot = slotOf(range);
+  const isWanted = options !== undefined && (existsSync(options.dockerSocket) || hasUpBridge(slot));
+  try {
+    const claimed = isWanted ? await claimUpBridge(slot, options, routes) : ok(undefined);
+    publishUpBridge(dir, claimed.ok ? claimed.value : undefined);
+    if (!claimed.ok) throw new Error(claimed.error);
+    const isRangeIgnored = options?.range && claimed.value && options.range.text !== claimed.value.range;
+    return isRangeIgnored ? ['--network-range takes effect after "mesolite down", because tasks use the previous range.'] : [];
+  } catch (error) {
+    return [`Containers get no networks of their own: ${(error as Error).message}`];
+  }
+}
+
+function slotOf(range: Ipv4Range): UpSlot {
+  return { index: ranges.indexOf(range), path: claimPath(range) };
+}
+
+/** Removes the bridge, the nftables tables, the routes and the resolver of a stopped cluster. A running cluster is left alone. */
 export async function removeUpNetwork(clusterDir: string): Promise<Result<void>> {
   const claim = readClaims().find(({ dir }) => dir === clusterDir);
   return claim ? removeIfStopped(claim, () => false) : ok(undefined);
@@ -120,6 +148,8 @@ async function removeIfStopped(claim: Claim, hasTasks: HasTasks): Promise<Result
 
 /** After a failure the claim is kept, so that the next `up` tries again. */
 async function removeClaim({ range, dir }: Claim): Promise<Result<void>> {
+  const withoutBridge = await removeUpBridge(slotOf(range));
+  if (!withoutBridge.ok) return withoutBridge;
   const overridden = publishedRange(upResolverDir(dir)); // The user may have set --dns.vip_range.
   for (const one of overridden && overridden.text !== range.text ? [overridden, range] : [range]) {
     const removed = await removeRange(one);

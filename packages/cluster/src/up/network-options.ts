@@ -1,0 +1,45 @@
+import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { parseRange } from "@mesolite/base";
+import type { UpBridgeOptions } from "@mesolite/dns-server/up-network";
+import { StartError } from "@mesolite/service";
+import { addressOf, type ServiceFlags, type UpOptions } from "./up-options.ts";
+
+type Remembered = Pick<UpOptions, "networkIsolation" | "networkRange">;
+
+/** Returns undefined if the flags turn off something that the cluster network needs. @throws StartError */
+export function networkOptionsOf(options: UpOptions, flags: ServiceFlags): UpBridgeOptions | undefined {
+  const { networkIsolation, networkRange = "" } = remember(options);
+  if (["off", "loopback"].includes(valueOf(flags.dns, "vip_mode") ?? "") || valueOf(flags.dns, "resolver_dir") === "")
+    return undefined;
+  return {
+    dockerSocket: valueOf(flags.agent, "docker_socket")?.replace(/^unix:\/\//, "") ?? "/var/run/docker.sock",
+    agentIps: Array.from({ length: options.agents }, (_, index) => addressOf(options, "agent", index).ip),
+    isolation: networkIsolation === "on",
+    range: parseRange(networkRange),
+  };
+}
+
+/** Isolation is on in a new cluster, and off in one from a release without it. */
+function remember({ dir, networkIsolation, networkRange }: UpOptions): Remembered {
+  const path = `${dir}/network-options.json`;
+  try {
+    const text = existsSync(path) ? readFileSync(path, "utf8") : "{}";
+    const stored = JSON.parse(text) as Remembered;
+    const current: Remembered = {
+      networkIsolation: networkIsolation ?? stored.networkIsolation ?? (existsSync(`${dir}/master`) ? undefined : "on"),
+      networkRange: networkRange ?? stored.networkRange,
+    };
+    if (JSON.stringify(current) !== text) {
+      writeFileSync(`${path}.new`, JSON.stringify(current), { flush: true });
+      renameSync(`${path}.new`, path);
+    }
+    return current;
+  } catch (error) {
+    throw new StartError(`up: cannot use ${path}: ${(error as Error).message}`);
+  }
+}
+
+function valueOf(args: readonly string[], flag: string): string | undefined {
+  const prefix = `--${flag}=`;
+  return args.findLast((arg) => arg.toLowerCase().startsWith(prefix))?.slice(prefix.length);
+}
