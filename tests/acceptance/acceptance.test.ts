@@ -5,6 +5,7 @@ import { useMachines } from "./cluster.ts";
 import { access } from "./scenarios/access.ts";
 import { disasters } from "./scenarios/disasters.ts";
 import { mistakes } from "./scenarios/mistakes.ts";
+import { network } from "./scenarios/network.ts";
 import { newCluster } from "./scenarios/new-cluster.ts";
 import { operations } from "./scenarios/operations.ts";
 import { repairs } from "./scenarios/repairs.ts";
@@ -20,6 +21,7 @@ describe("repairs", repairs);
 describe("mistakes", mistakes);
 describe("teams", teams);
 describe("volumes", volumes);
+describe("network", network);
 describe("operations", operations);
 // Add scenarios above this line. The following ones destroy machines.
 describe("disasters", disasters);

@@ -1,6 +1,6 @@
-// Images of PostgreSQL, Redis and nginx, made from Debian's packages. As in the official images, PostgreSQL and
+// Images of PostgreSQL, Redis, nginx and ZooKeeper, made from Debian's packages. As in the official images, PostgreSQL and
 // nginx can start as root, and then change to their own user.
-import { readdirSync } from "node:fs";
+import { readdirSync, realpathSync } from "node:fs";
 import { importImage } from "../docker/image.ts";
 
 export const unixUser = "2001:2001";
@@ -66,5 +66,31 @@ export function importImages(socket: string): void {
   add("redis:debian", ["redis-server"], ["/usr/bin/redis-server", "/usr/bin/redis-cli"]);
   add("nginx:debian", ["nginx", "-e", "stderr"], ["/usr/sbin/nginx"], ["/usr/share/nginx/html"], {
     "/etc/nginx/nginx.conf": nginxConfig,
+  });
+}
+
+const startZooKeeper = `echo $ID > /tmp/myid
+printf '%s\\n' dataDir=/tmp clientPort=2181 tickTime=2000 initLimit=10 syncLimit=5 admin.enableServer=false > /tmp/zoo.cfg
+for id in 1 2 3; do echo server.$id=zoo$id:2888:3888 >> /tmp/zoo.cfg; done
+exec java -Xmx64m -XX:TieredStopAtLevel=1 -cp '/usr/share/java/*' org.apache.zookeeper.server.quorum.QuorumPeerMain /tmp/zoo.cfg
+`;
+
+/** A member of the ensemble zoo1, zoo2 and zoo3. `bash /ask HOST` prints the status of a server. */
+export function importZooKeeperImage(socket: string): void {
+  const java = realpathSync("/usr/lib/jvm/default-java");
+  const libraries = ["java", "jimage", "net", "nio", "zip", "verify", "extnet", "management", "management_ext"];
+  const jars = "zookeeper zookeeper-jute slf4j-api slf4j-simple metrics-core snappy-java commons-io netty-handler netty-common";
+  importImage(socket, "zookeeper:debian", {
+    programs: [
+      ...["bash", "cat", "grep", "sleep", "timeout", "getent"].map((name) => `/usr/bin/${name}`),
+      ...["bin/java", "lib/server/libjvm.so", ...libraries.map((name) => `lib/lib${name}.so`)].map((path) => `${java}/${path}`),
+    ],
+    copies: [
+      ...["conf", "lib/modules", "lib/jvm.cfg", "lib/tzdb.dat", "lib/server/classes.jsa"].map((path) => `${java}/${path}`),
+      ...jars.split(" ").map((name) => `/usr/share/java/${name}.jar`),
+    ],
+    files: { "/start": startZooKeeper, "/ask": `timeout 5 bash -c "exec 3<> /dev/tcp/$1/2181 && echo srvr >&3 && cat <&3"` },
+    links: { "/bin/sh": "/usr/bin/bash" },
+    changes: ['CMD ["bash", "/start"]', `ENV PATH=${java}/bin:/usr/bin`],
   });
 }

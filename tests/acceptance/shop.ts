@@ -1,7 +1,7 @@
 // The deployer's Compose project, and the record of the rows that PostgreSQL has committed.
 import { expect } from "vitest";
 import type { TestMachine } from "../support/machines/cluster-machines.ts";
-import { asDeployer, on, poll } from "./cluster.ts";
+import { asAdmin, asDeployer, on, poll } from "./cluster.ts";
 import { unixUser } from "./images.ts";
 
 /** A load of 50 requests per second needs all four instances of `web`. The volume has no size. */
@@ -78,8 +78,9 @@ export async function expectEveryRow(): Promise<void> {
   expect(committed.orders.filter((id) => !stored.has(id))).toEqual([]);
 }
 
-/** Returns the services that respond to a machine, at their host ports or their own ports on the server. */
-export async function servicesOpenTo(client: TestMachine, server = on.b): Promise<string[]> {
+/** Returns the services that respond to a machine at their host ports, which they have until the project is on the cluster network. */
+export async function servicesOpenTo(client: TestMachine): Promise<string[]> {
+  const server = on.b;
   const ports = () => server.run("docker ps --format '{{.Ports}}'");
   await poll(ports).toMatch(/^(?=[^]*->5432)(?=[^]*->6379)/);
   const listing = await ports();
@@ -95,8 +96,11 @@ export async function servicesOpenTo(client: TestMachine, server = on.b): Promis
   return [...new Set((await Promise.all(results)).flat())];
 }
 
-/** The member's probe shows that the services are up while the laptop cannot reach them. */
-export async function expectPrivate(member = on.c, server = on.b): Promise<void> {
-  await poll(() => servicesOpenTo(member, server)).toEqual(["postgres", "redis"]);
-  expect(await servicesOpenTo(on.laptop, server)).toEqual([]);
+/** The databases respond to their project, have no host port, and stay closed to a laptop that routes to them through their machine. */
+export async function expectPrivate(server = on.b): Promise<void> {
+  await poll(() => asAdmin("exec /shop/client -- pg_isready -h db -U postgres")).toContain("accepting connections");
+  expect(await server.run("docker ps --format '{{.Ports}}'")).not.toContain("->");
+  const [address] = (await asAdmin("exec /shop/db -- getent hosts db")).split(" ");
+  const probe = await on.laptop.attempt(`ip route replace ${address} via ${server.ip}; pg_isready -t 2 -h ${address}`);
+  expect(probe.output).toBe(`${address}:5432 - no response\n`);
 }

@@ -80,8 +80,11 @@ export function disasters(): void {
     expect(await runningIds()).toEqual(expect.arrayContaining(survivors));
   });
 
-  step("the dead machine is removed, and a replacement joins as a master", async () => {
+  step("the dead machine is removed with its key, and a replacement joins as a master", async () => {
+    const peers = (): Promise<string> => on.worker.run("wg show all endpoints");
+    expect(await peers()).toContain(`${on.a.ip}:`);
     await on.laptop.run("mesolite cluster remove a --yes");
+    await poll(peers).not.toContain(`${on.a.ip}:`);
     await provision(on.replacement);
     await on.replacement.setUp(`join ${await joinToken("master")}`);
     await expectMembers(["b", "c", "replacement"], ["worker"]);
@@ -142,7 +145,7 @@ export function disasters(): void {
     await on.b.setUp(restore);
     await expectMembers(["b"], ["worker"]);
     await expectEveryRow();
-    await expectPrivate(on.worker);
+    await expectPrivate();
   });
 
   step("after the loss of all masters, init --restore rebuilds the cluster, and the agent returns with its volume", async () => {

@@ -15,7 +15,6 @@ import {
   waitMs,
   welcome,
 } from "../cluster.ts";
-import { expectPrivate } from "../shop.ts";
 import { expectServed, requestsOf, startLoad } from "../web.ts";
 
 const shopHosts = (): Promise<string[]> => healthyHosts("/shop/web");
@@ -60,10 +59,9 @@ export function operations(): void {
     expect(requestsOf(load).filter(({ outcome }) => outcome !== "200")).toEqual([]);
   });
 
-  step("the new machine serves apps and reaches the databases, and nginx scales down without load", async () => {
+  step("the new machine serves apps, and nginx scales down without load", async () => {
     await expectMembers(["a", "b", "c"], ["worker"]);
     await expectServed("worker", "a", "b", "c");
-    await expectPrivate(on.worker);
     await poll(shopHosts).toHaveLength(1);
   });
 

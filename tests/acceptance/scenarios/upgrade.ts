@@ -30,7 +30,7 @@ import {
   sql,
   whileOrdering,
 } from "../shop.ts";
-import { expectServed, web } from "../web.ts";
+import { expectServed, requestsOf, startLoad, web } from "../web.ts";
 
 const commits = async (): Promise<unknown[]> => (await status()).machines.map(({ report }) => report?.gitSha?.slice(0, 8));
 
@@ -88,12 +88,18 @@ export function upgrade(): void {
     await expectEveryRow();
     for (let count = 0; count < 2; count++) await addBatch();
     expect(await databaseGiB()).toBeGreaterThan(1);
-    await expectPrivate();
+    await poll(() => servicesOpenTo(on.c)).toEqual(["postgres", "redis"]);
+    expect(await servicesOpenTo(on.laptop)).toEqual([]);
   });
 
-  step("the upgraded laptop applies the same file", async () => {
+  step("the upgraded laptop applies the same file, which moves it to the cluster network without a failed request", async () => {
     await on.laptop.install();
-    await asDeployer("apply compose.yaml --timeout 150secs");
+    await poll(warnings).toBe("");
+    const load = await startLoad("shop.test", "a", "b", "c");
+    await asDeployer("apply compose.yaml --timeout 150secs").finally(() => load.stop());
+    expect(requestsOf(load).filter(({ outcome }) => outcome !== "200")).toEqual([]);
+    await expectPrivate();
+    await expectEveryRow();
     // An app counts as crashing until its task has run for a while.
     await poll(() => asDeployer("apps")).toMatch(/^\/shop\/db +Running[^]*^\/shop\/web +Running/m);
     await poll(() => asDeployer("top")).toContain("/shop/web");
