@@ -13,8 +13,9 @@ export async function docker(socket, ...args) {
 }
 
 /** Builds the image `tag` in `directory` from this machine's `sh` and `sleep`, so that no registry is needed. Returns its ID. */
-export function importImage(socket, tag, directory) {
-  for (const program of ["/bin/sh", "/bin/sleep"]) {
+export function importImage(socket, tag, directory, morePrograms = []) {
+  mkdirSync(`${directory}/tmp`, { recursive: true });
+  for (const program of ["/bin/sh", "/bin/sleep", ...morePrograms]) {
     const libraries = execFileSync("ldd", [program], { encoding: "utf8" }).match(/\/\S+(?= \(0x)/g) ?? [];
     for (const file of [program, ...libraries]) {
       mkdirSync(dirname(directory + file), { recursive: true });

@@ -20,6 +20,7 @@ export const names = [
   "proxy",
   "rollout",
   "volumes",
+  "network",
   "million",
   "ui",
   "peers",

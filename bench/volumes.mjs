@@ -1,11 +1,8 @@
 // Moves and backs up a volume of 2,000 files of 1 MB on a cluster from `mesolite init`. A number as the argument sets the file count.
 // The baselines are comparisons: `rsync -a` over SSH between the same machines, a restart of the app, and `restic backup`.
 import { spawnSync } from "node:child_process";
-import { chmodSync, mkdtempSync, rmSync } from "node:fs";
-import { join } from "node:path";
-import { root } from "../scripts/prepare.mjs";
 import { line, median, runDirectly, sized } from "./measure.mjs";
-import { runInSandbox, sandboxObstacle } from "./peers/sandbox.mjs";
+import { runRoundInSandbox, sandboxObstacle } from "./peers/sandbox.mjs";
 
 export async function* run({ full, words = [] }) {
   const missing = ["rsync", "restic", "java"].find((name) => spawnSync("which", [name]).status !== 0);
@@ -13,7 +10,7 @@ export async function* run({ full, words = [] }) {
   if (obstacle) return console.error(`volumes: skipped, because ${obstacle}`);
   const rounds = full ? 3 : 1;
   const results = [];
-  for (let round = 0; round < rounds; round++) results.push(await runRound(words[0] ?? String(sized(2000))));
+  for (let round = 0; round < rounds; round++) results.push(await runRoundInSandbox("volumes/round.mjs", words[0] ?? sized(2000)));
   const all = (key) => results.flatMap((result) => result[key] ?? []);
   const compared = (name, ours, baseline, mark) =>
     line({ name, unit: "ms", rounds, mark, markOf: "ratio", figures: all(ours), floors: all(baseline) });
@@ -23,16 +20,6 @@ export async function* run({ full, words = [] }) {
   yield line({ name: "move, agent growth", unit: "MB", rounds, mark: 30, figures: all("growthMB") });
   yield compared("first backup", "firstBackupMs", "firstResticMs", 1.2);
   yield compared("second backup", "secondBackupMs", "secondResticMs", 1.2);
-}
-
-async function runRound(fileCount) {
-  const directory = mkdtempSync("/var/tmp/mesolite-volumes-");
-  chmodSync(directory, 0o755);
-  try {
-    return JSON.parse(await runInSandbox(process.execPath, [join(root, "bench/volumes/round.mjs"), directory, fileCount]));
-  } finally {
-    rmSync(directory, { recursive: true, force: true });
-  }
 }
 
 await runDirectly("volumes", import.meta.url, run);

@@ -110,7 +110,7 @@ function makeTestDisk(write) {
 
 /** Adds the checks and a later version of the package to the disk. */
 function writeChecks(content) {
-  for (const file of ["start.sh", "machine.mjs", ...checks.map((name) => `checks/${name}`)])
+  for (const file of ["start.sh", "machine.mjs", "managed.mjs", ...checks.map((name) => `checks/${name}`)])
     cpSync(join(source, file), join(content, file));
   writeLaterVersion(content);
 }

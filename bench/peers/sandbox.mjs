@@ -2,7 +2,7 @@
 // exits, the kernel kills its remaining processes and releases its mounts and interfaces, so only cgroups need to be removed.
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, writeFileSync } from "node:fs";
+import { chmodSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { eventually } from "../real-cluster.mjs";
 
@@ -14,6 +14,17 @@ export function sandboxObstacle() {
   if (!existsSync("/sys/fs/cgroup/memory/tasks")) return "the benchmark needs cgroup v1";
   if (spawnSync("unshare", [...namespaces, "true"]).status !== 0) return "namespaces cannot be created";
   return undefined;
+}
+
+/** Runs a script of bench/ with a temporary directory as its first argument, and parses its output. */
+export async function runRoundInSandbox(script, ...args) {
+  const directory = mkdtempSync("/var/tmp/mesolite-bench-");
+  chmodSync(directory, 0o755);
+  try {
+    return JSON.parse(await runInSandbox(process.execPath, [join(import.meta.dirname, "..", script), directory, ...args.map(String)]));
+  } finally {
+    rmSync(directory, { recursive: true, force: true });
+  }
 }
 
 /** Returns the program's standard output. */

@@ -4,7 +4,7 @@ import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { until } from "../peers/daemon.mjs";
 import { residentMB } from "../process-memory.mjs";
-import { ips, sh, startCluster, startSsh } from "./cluster.mjs";
+import { addSecondNamespace, ips, sh, startCluster, startSsh } from "../two-machines.mjs";
 
 const [directory, fileCount] = process.argv.slice(2);
 const repository = `${directory}/repository`;
@@ -69,6 +69,7 @@ async function measureMove(source) {
 }
 
 process.chdir(directory);
+await addSecondNamespace();
 process.env.HOME = directory;
 const { api, agentPids, addSecondMachine } = await startCluster([
   `--marathon.backup_repository=${repository}`,

@@ -1,40 +1,14 @@
 import { deepEqual, equal, match, notEqual, ok } from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { test } from "node:test";
 import { eventually, run } from "../machine.mjs";
+import { addAddress, disableClassicUnits, installedUnits, ip, packageDir, slowFlags } from "../managed.mjs";
 
-const ip = "192.0.2.10";
-const dir = "/var/lib/mesolite/machine";
-const classicUnits = ["mesos-master.service", "marathon.service", "mesos-slave.service"];
 const daemons = ["zookeeper", "master", "marathon", "agent", "dns", "proxy"];
 
 const pidOf = (unit) => run("systemctl", "show", "--value", "--property=MainPID", unit).trim();
 const daemonPids = () => Object.fromEntries(daemons.map((name) => [name, pidOf(`mesolite@${name}`)]));
-const installedUnits = () => readdirSync("/etc/systemd/system").filter((name) => /^mesolite(@.*)?\.service$/.test(name));
-const packageDir = () => `${run("npm", "root", "--global").trim()}/mesolite`;
-
-/** The virtual machine has no network card, so a virtual one provides its only address until the check `t` finishes. */
-function addAddress(t) {
-  run("ip", "link", "add", "lan0", "type", "veth", "peer", "name", "lan1");
-  t.after(() => run("ip", "link", "delete", "lan0"));
-  run("ip", "address", "add", `${ip}/24`, "dev", "lan0");
-  for (const name of ["lan0", "lan1"]) run("ip", "link", "set", name, "up");
-}
-
-/** Replaces the classic units with the machine of `init` until the check `t` finishes. */
-function disableClassicUnits(t) {
-  run("systemctl", "disable", "--now", ...classicUnits);
-  t.after(async () => {
-    if (installedUnits().length > 0) {
-      console.log(run("journalctl", "--no-pager", "--lines=150", "--unit=mesolite*"));
-      run("mesolite", "leave", "--force", "--yes");
-    }
-    rmSync(dir, { recursive: true, force: true });
-    run("systemctl", "enable", "--now", ...classicUnits.map((unit) => `${packageDir()}/systemd/${unit}`));
-    await eventually("the classic agent responds", async () => (await fetch("http://localhost:5051/health")).ok || undefined);
-  });
-}
 
 /** Makes the installed package look like a later build until the check `t` finishes. */
 function upgradePackage(t) {
@@ -59,14 +33,7 @@ void test("init installs units that serve an app, an upgrade keeps its task, and
   deepEqual(installedUnits(), []);
   disableClassicUnits(t);
 
-  // The emulated CPU is too slow for the default timeouts. For example, the agent needs over a minute to restart.
-  const flags = [
-    "--master.zk_session_timeout=60secs",
-    "--marathon.zk_session_timeout=60000",
-    "--agent_ping_timeout=30secs",
-    "--master.agent_reregister_timeout=5mins",
-  ];
-  const output = run("mesolite", "init", "--", ...flags);
+  const output = run("mesolite", "init", "--", ...slowFlags);
   match(output, /Password: \w+/);
   match(output, /The master debian \(192\.0\.2\.10\) is ready/);
   equal(run("systemctl", "is-enabled", "mesolite").trim(), "enabled");

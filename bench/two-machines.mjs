@@ -1,12 +1,12 @@
-// A cluster of two machines in the benchmark's sandbox. The second machine is a network namespace with an SSH server.
+// A cluster of two machines in the benchmark's sandbox. The second machine is a network namespace with its own /run.
 import { execFile } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { request } from "node:https";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { promisify } from "node:util";
-import { root } from "../../scripts/prepare.mjs";
-import { startDaemon, until } from "../peers/daemon.mjs";
+import { root } from "../scripts/prepare.mjs";
+import { startDaemon, until } from "./peers/daemon.mjs";
 
 export const ips = ["10.77.0.1", "10.77.0.2"];
 const mesolite = join(root, "bin/mesolite");
@@ -16,19 +16,30 @@ export async function sh(script) {
   return (await promisify(execFile)("sh", ["-ec", script])).stdout;
 }
 
-/** Starts the first machine in the current directory. */
-export async function startCluster(flags) {
+/** Returns the words that run a command on a machine. */
+export function onMachine(index) {
+  return index === 0 ? ["env"] : ["nsenter", `--target=${readFileSync("second.pid", "utf8").trim()}`, "--net", "--mount", "--wd"];
+}
+
+export async function addSecondNamespace() {
   await sh(`ip netns add second; ip link add eth0 type veth peer name eth0 netns second
     ip addr add ${ips[0]}/24 dev eth0; ip link set eth0 up
     ip -n second addr add ${ips[1]}/24 dev eth0; ip -n second link set eth0 up; ip -n second link set lo up`);
+  const holder = "mount -t tmpfs tmpfs /run; echo $$ > second.pid; exec sleep infinity";
+  startDaemon("second.log", "nsenter", [...onSecond, "unshare", "--mount", "sh", "-ec", holder]);
+  await until(() => sh("cat second.pid"));
+}
+
+/** Starts the first machine in the current directory, after `addSecondNamespace`. */
+export async function startCluster(flags) {
   const output = await startMachine(0, ["init"], flags);
   const auth = `admin:${/^Password: (\S+)/m.exec(output)[1]}`;
   const { ca, marathon } = JSON.parse(await sh("cat $(find m0 -name context.json)"));
   return {
     addSecondMachine: () => startMachine(1, ["join", [...output.matchAll(/sudo mesolite join (\S+)/g)][1][1]], []),
     agentPids: () => ips.map((_, index) => Number.parseInt(readFileSync(`m${index}/run/agent.pid`, "utf8"))),
-    async api(path, body) {
-      const options = { method: body ? "POST" : "GET", auth, ca, headers: { "Content-Type": "application/json" } };
+    async api(path, body, method = body ? "POST" : "GET") {
+      const options = { method, auth, ca, headers: { "Content-Type": "application/json" } };
       const response = await new Promise((resolve, reject) => {
         request(marathon[0] + path, options, resolve)
           .on("error", reject)
@@ -44,7 +55,7 @@ async function startMachine(index, words, flags) {
   const name = `m${index}`;
   const options = ["--foreground", "--ip", ips[index], "--name", name, "--dir", join(process.cwd(), name)];
   const command = [process.execPath, mesolite, ...words, ...options, "--", ...flags];
-  startDaemon(`${name}.log`, ...(index === 0 ? ["env", command] : ["nsenter", [...onSecond, ...command]]));
+  startDaemon(`${name}.log`, "env", [...onMachine(index), ...command]);
   await until(async () => readFileSync(`${name}.log`, "utf8").includes("is ready in the cluster"));
   return readFileSync(`${name}.log`, "utf8");
 }
