@@ -17,7 +17,10 @@ export async function* run({ full, words = [] }) {
     yield compared("container starts", "ms", 1.1, all("startMs"), all("bridgeStartMs"));
   }
   if (words.includes("containers")) return;
-  for (const [name, perService] of [["one change, services of 10", 10], ["one change, one service", Infinity]]) {
+  for (const [name, perService] of [
+    ["one change, services of 10", 10],
+    ["one change, one service", Infinity],
+  ]) {
     const changeMs = (count) => runRoundInSandbox("network/changes.mjs", count, perService);
     yield compared(name, "ms", 2, await changeMs(sized(10_000)), await changeMs(100));
   }

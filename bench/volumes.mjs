@@ -10,7 +10,8 @@ export async function* run({ full, words = [] }) {
   if (obstacle) return console.error(`volumes: skipped, because ${obstacle}`);
   const rounds = full ? 3 : 1;
   const results = [];
-  for (let round = 0; round < rounds; round++) results.push(await runRoundInSandbox("volumes/round.mjs", words[0] ?? sized(2000)));
+  for (let round = 0; round < rounds; round++)
+    results.push(await runRoundInSandbox("volumes/round.mjs", words[0] ?? sized(2000)));
   const all = (key) => results.flatMap((result) => result[key] ?? []);
   const compared = (name, ours, baseline, mark) =>
     line({ name, unit: "ms", rounds, mark, markOf: "ratio", figures: all(ours), floors: all(baseline) });

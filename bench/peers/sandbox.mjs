@@ -2,7 +2,17 @@
 // exits, the kernel kills its remaining processes and releases its mounts and interfaces, so only cgroups need to be removed.
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { chmodSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmdirSync, rmSync, writeFileSync } from "node:fs";
+import {
+  chmodSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmdirSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
 import { eventually } from "../real-cluster.mjs";
 
@@ -21,7 +31,9 @@ export async function runRoundInSandbox(script, ...args) {
   const directory = mkdtempSync("/var/tmp/mesolite-bench-");
   chmodSync(directory, 0o755);
   try {
-    return JSON.parse(await runInSandbox(process.execPath, [join(import.meta.dirname, "..", script), directory, ...args.map(String)]));
+    return JSON.parse(
+      await runInSandbox(process.execPath, [join(import.meta.dirname, "..", script), directory, ...args.map(String)]),
+    );
   } finally {
     rmSync(directory, { recursive: true, force: true });
   }

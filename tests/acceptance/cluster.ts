@@ -37,7 +37,18 @@ let s3: Awaited<ReturnType<typeof startS3Server>> | undefined;
 let failedStep: string | undefined;
 
 export function useMachines(): void {
-  const programs = ["docker", "zookeeper", "curlAndJq", "dig", "postgresql", "redis", "nginx", "ufw", "wireguard", "tcpdump"] as const;
+  const programs = [
+    "docker",
+    "zookeeper",
+    "curlAndJq",
+    "dig",
+    "postgresql",
+    "redis",
+    "nginx",
+    "ufw",
+    "wireguard",
+    "tcpdump",
+  ] as const;
   const { beforeAll, afterAll } = onMachineWith("root", "netns", "cgroupV1", "mpi", "pip", "micromamba", ...programs);
   let scratch: ReturnType<typeof scratchDir> | undefined;
   beforeAll(async () => {

@@ -6,13 +6,13 @@ export const ip = "192.0.2.10";
 const dir = "/var/lib/mesolite/machine";
 const classicUnits = ["mesos-master.service", "marathon.service", "mesos-slave.service"];
 
-  // The emulated CPU is too slow for the default timeouts. For example, the agent needs over a minute to restart.
-  export const slowFlags = [
-    "--master.zk_session_timeout=60secs",
-    "--marathon.zk_session_timeout=60000",
-    "--agent_ping_timeout=30secs",
-    "--master.agent_reregister_timeout=5mins",
-  ];
+// The emulated CPU is too slow for the default timeouts. For example, the agent needs over a minute to restart.
+export const slowFlags = [
+  "--master.zk_session_timeout=60secs",
+  "--marathon.zk_session_timeout=60000",
+  "--agent_ping_timeout=30secs",
+  "--master.agent_reregister_timeout=5mins",
+];
 
 export const installedUnits = () => readdirSync("/etc/systemd/system").filter((name) => /^mesolite(@.*)?\.service$/.test(name));
 export const packageDir = () => `${run("npm", "root", "--global").trim()}/mesolite`;
@@ -38,4 +38,3 @@ export function disableClassicUnits(t) {
     await eventually("the classic agent responds", async () => (await fetch("http://localhost:5051/health")).ok || undefined);
   });
 }
-

@@ -67,7 +67,9 @@ const missing = {
   nginx: () => (existsSync("/usr/sbin/nginx") ? undefined : "needs nginx (package nginx-light)"),
   ufw: () => (existsSync("/usr/sbin/ufw") ? undefined : "needs ufw (package ufw)"),
   wireguard: () =>
-    ["/usr/bin/wg", "/usr/bin/wireguard-go"].every(existsSync) ? undefined : "needs the packages wireguard-go and wireguard-tools",
+    ["/usr/bin/wg", "/usr/bin/wireguard-go"].every(existsSync)
+      ? undefined
+      : "needs the packages wireguard-go and wireguard-tools",
   tcpdump: () => (existsSync("/usr/bin/tcpdump") ? undefined : "needs tcpdump"),
   python3: () => (spawnSync("python3", ["--version"]).status === 0 ? undefined : "needs python3"),
 } satisfies Record<string, () => string | undefined>;

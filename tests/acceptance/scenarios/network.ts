@@ -58,7 +58,11 @@ export function network(): void {
     on.laptop.write("rival.yaml", rival);
     await as("rita", "apply rival.yaml --timeout 150secs");
     await as("keeper", "apply zoo.yaml --timeout 150secs");
-    const modes = async () => (await Promise.all(["zoo1", "member_b", "zoo3"].map(askFromMember))).join().match(/(?<=Mode: )\w+/g)?.sort();
+    const modes = async () =>
+      (await Promise.all(["zoo1", "member_b", "zoo3"].map(askFromMember)))
+        .join()
+        .match(/(?<=Mode: )\w+/g)
+        ?.sort();
     await poll(modes).toEqual(["follower", "follower", "leader"]);
     for (const name of servers) expect(await on[name].run("docker ps --format '{{.Ports}}'")).not.toContain("->");
   });

@@ -25,7 +25,9 @@ export function newCluster(): void {
     await asSam("apply compose.yaml --timeout 150secs");
     await poll(() => asSam("exec /shop/client -- pg_isready -h db")).toContain("accepting connections");
     await expectPrivate(on.solo);
-    expect((await on.solo.attempt("pg_isready -t 2 -h $(dig +short @198.18.0.1 db.shop.mesolite.internal)")).output).toMatch(/^198\.18\..* no response/);
+    expect((await on.solo.attempt("pg_isready -t 2 -h $(dig +short @198.18.0.1 db.shop.mesolite.internal)")).output).toMatch(
+      /^198\.18\..* no response/,
+    );
     await poll(warnings).toBe("");
   });
 }

@@ -23,7 +23,9 @@ function joinSecondMachine(t, token) {
     ip -n second link set lan1 up; ip -n second link set lo up
     systemd-run --unit=second -p NetworkNamespacePath=/run/netns/second -p TemporaryFileSystem=/run \\
       mesolite join ${token} --foreground --ip 192.0.2.11 --name second --dir /var/tmp/second`);
-  t.after(() => console.log(sh("systemctl stop second; ip netns delete second; journalctl -n 30 -u second; rm -r /var/tmp/second")));
+  t.after(() =>
+    console.log(sh("systemctl stop second; ip netns delete second; journalctl -n 30 -u second; rm -r /var/tmp/second")),
+  );
 }
 
 void test("with the kernel's WireGuard, another machine's proxy reaches a container, and another group does not", async (t) => {
@@ -36,7 +38,11 @@ void test("with the kernel's WireGuard, another machine's proxy reaches a contai
   joinSecondMachine(t, [...output.matchAll(/sudo mesolite join (\S+)/g)][1][1]);
 
   const here = { constraints: [["hostname", "IS", ip]] };
-  const apps = [appOf("/shop/web", { ...here, expose: { host: "192.0.2.11" } }), appOf("/shop/client", here), appOf("/rival/client", here)];
+  const apps = [
+    appOf("/shop/web", { ...here, expose: { host: "192.0.2.11" } }),
+    appOf("/shop/client", here),
+    appOf("/rival/client", here),
+  ];
   writeFileSync("/tmp/apps.json", JSON.stringify(apps));
   await eventually("the apps are deployed", () => run("mesolite", "apply", "/tmp/apps.json"));
   const served = async () => (await (await fetch("http://192.0.2.11")).text()) === "hello" || undefined;

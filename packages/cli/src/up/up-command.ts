@@ -64,7 +64,10 @@ const options: readonly Option[] = [
     .default(defaultUpOptions.agents)
     .env("MESOLITE_AGENTS")
     .argParser(wholeNumber(1, maxUpAgents)),
-  new Option("--network-isolation <state>", "whether containers are reachable only from their networks; remembered, and on in a new cluster").choices(["on", "off"]),
+  new Option(
+    "--network-isolation <state>",
+    "whether containers are reachable only from their networks; remembered, and on in a new cluster",
+  ).choices(["on", "off"]),
   new Option("--network-range <cidr>", "addresses of containers; remembered, and by default a free /22").argParser(subnet),
 ];
 

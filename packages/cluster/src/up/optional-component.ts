@@ -86,10 +86,11 @@ async function startOne(start: MemberStart, onLogOpened: (log: Logger) => void):
     marathon: start.marathon ?? usual.marathon,
   });
   const flagsWith = (ports: Ports): Flags =>
-    readFlags(service, { ...service.up.env(placeWith(ports)), ...daemonPortsEnv(options), ...networkEnv(options), ...start.env }, [
-      ...Object.entries(ports).map(([flag, port]) => `--${flag}=${port}`),
-      ...start.flags,
-    ]);
+    readFlags(
+      service,
+      { ...service.up.env(placeWith(ports)), ...daemonPortsEnv(options), ...networkEnv(options), ...start.env },
+      [...Object.entries(ports).map(([flag, port]) => `--${flag}=${port}`), ...start.flags],
+    );
   // The cast is safe because every daemon's flag table includes the logging flags.
   const log = openComponentLog(service.programs[0], flagsWith({}) as Flags & LogFlags, start);
   onLogOpened(log);

@@ -7,7 +7,15 @@ import { createHash } from "node:crypto";
 import { existsSync, readlinkSync, rmSync, statSync, symlinkSync } from "node:fs";
 import { type Ipv4Range, must, ok, parseRange, rangesOverlap, type Result } from "@mesolite/base";
 import { makeDirectory } from "@mesolite/runtime";
-import { claimUpBridge, hasUpBridge, publishUpBridge, removeUpBridge, type UpBridgeOptions, upNetworkFile, type UpSlot } from "../network/up-bridge.ts";
+import {
+  claimUpBridge,
+  hasUpBridge,
+  publishUpBridge,
+  removeUpBridge,
+  type UpBridgeOptions,
+  upNetworkFile,
+  type UpSlot,
+} from "../network/up-bridge.ts";
 import { publishedRange, publishResolver, suspendResolver, unpublishResolver } from "../resolver/resolver-files.ts";
 import { addRoutes, type Lock, readRoutes, removeRange, tryLock } from "./range-state.ts";
 
@@ -99,7 +107,11 @@ async function claimAsRoot(claim: Claim, lock: Lock, dnsEnv: UpNetwork["dnsEnv"]
 }
 
 /** @returns notes for the terminal */
-async function addBridge({ dir, range }: Claim, options: UpBridgeOptions | undefined, routes: readonly Ipv4Range[]): Promise<string[]> {
+async function addBridge(
+  { dir, range }: Claim,
+  options: UpBridgeOptions | undefined,
+  routes: readonly Ipv4Range[],
+): Promise<string[]> {
   const slot = slotOf(range);
   const isWanted = options !== undefined && (existsSync(options.dockerSocket) || hasUpBridge(slot));
   try {
