@@ -30,6 +30,7 @@ export function testCatalog(overrides = {}) {
     onVipsDirty: () => {},
     hasServices: () => marathon.isLoaded,
     warn: (line) => warnings.push(line),
+    readBridges: () => overrides.bridges ?? { subnets: [], ownAddresses: [] },
   });
   const note = (_, line) => warnings.push(line);
   const parts = { ...settings, zones: catalog.zones, forwarding: undefined, flags: 0, random: new Random(1), note };
