@@ -4,6 +4,7 @@ import { type AnswerContext, answerQuery } from "./protocol/answer-query.ts";
 import { type Query, type Rcode, rcodes, readQuery, recordTypes } from "./protocol/read-query.ts";
 import { emptyResponse, headerFlags, maxTcpBytes } from "./protocol/response-writer.ts";
 import { relativeName } from "./records/dns-names.ts";
+import type { NetworkClients } from "./records/network-clients.ts";
 import type { Zone } from "./records/record-set.ts";
 import type { Exchange, Transport } from "./transport/exchange.ts";
 
@@ -18,6 +19,7 @@ export interface Forwarding {
 
 export interface ResponderParts extends AnswerContext {
   readonly zones: readonly Zone[];
+  readonly clients?: NetworkClients;
   /** Undefined if forwarding is disabled. */
   readonly forwarding: Forwarding | undefined;
   /** Reports a problem that a client can cause any number of times. */
@@ -80,33 +82,43 @@ export class Responder {
   #respond(query: Query, client: Client): Buffer | Promise<Buffer> {
     if (query.error !== undefined) return this.#reject(query, query.error);
     if (query.type === recordTypes.AXFR || query.type === recordTypes.IXFR) return this.#reject(query, rcodes.refused);
+    const response = this.#route(query, client);
+    const mayWait = client.isLocal && this.#waitingQueries < waitForData.maxQueries;
+    if (response instanceof Promise || !mayWait || !lacksData(response)) return response;
+    return this.#awaitData(query, client).catch(() => response);
+  }
+
+  #route(query: Query, client: Client): Buffer | Promise<Buffer> {
+    const ofClient = this.#parts.clients?.zoneFor(query.name, client.address);
+    if (ofClient) return this.#answer(query, client, ofClient, query.name);
     for (const route of this.#routes) {
       const name = relativeName(query.name, route.domain);
       if (name === undefined) continue;
-      if ("resolvers" in route) return this.#forward(query, client, route.resolvers());
-      if (!query.isInternetClass) return this.#reject(query, rcodes.refused);
-      const maxBytes = client.transport === "udp" ? query.udpBytes : maxTcpBytes;
-      const answer = (): Buffer => answerQuery(query, route.zone, name, maxBytes, this.#parts);
-      const response = answer();
-      const mayWait = client.isLocal && this.#waitingQueries < waitForData.maxQueries;
-      return mayWait && lacksData(response) ? this.#awaitData(answer).catch(() => response) : response;
+      return "resolvers" in route ? this.#forward(query, client, route.resolvers()) : this.#answer(query, client, route.zone, name);
     }
     return this.#forward(query, client, this.#parts.forwarding?.defaultResolvers() ?? []);
   }
 
+  #answer(query: Query, { transport }: Client, zone: Zone, name: string): Buffer {
+    if (!query.isInternetClass) return this.#reject(query, rcodes.refused);
+    return answerQuery(query, zone, name, transport === "udp" ? query.udpBytes : maxTcpBytes, this.#parts);
+  }
+
   /** Many programs exit if a lookup fails at their start, even with a temporary error. */
-  async #awaitData(answer: () => Buffer): Promise<Buffer> {
+  async #awaitData(query: Query, client: Client): Promise<Buffer> {
     for (let poll = 1; ; poll++) {
       this.#waitingQueries++;
       await new Promise((resolve) => void setTimeout(resolve, waitForData.pollIntervalMs).unref());
       this.#waitingQueries--;
-      const response = answer();
-      if (!lacksData(response) || poll === waitForData.polls) return response;
+      const response = this.#route(query, client);
+      if (response instanceof Promise || !lacksData(response) || poll === waitForData.polls) return response;
     }
   }
 
   #forward(query: Query, client: Client, resolvers: readonly Resolver[]): Buffer | Promise<Buffer> {
-    const { forwarding, note } = this.#parts;
+    const { forwarding, clients, note } = this.#parts;
+    // After REFUSED, musl waits for its timeout, and c-ares skips the remaining search domains.
+    if (clients?.isInternal(client.address)) return this.#reject(query, rcodes.nxDomain);
     if (!forwarding || resolvers.length === 0 || (forwarding.isForTasksOnly && !client.isLocal))
       return this.#reject(query, rcodes.refused);
     if (!client.isLocal && !forwarding.allowsClient(client.address)) {

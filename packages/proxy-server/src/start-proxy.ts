@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { watchProtocol } from "@mesolite/api";
 import { listenFault } from "@mesolite/net";
 import type { Log } from "@mesolite/runtime";
-import { type Daemon, makeDir, portHolderText, type ServerContext, StartError, startServer } from "@mesolite/service";
+import { clusterNetworkFile, type Daemon, makeDir, portHolderText, type ServerContext, StartError, startServer } from "@mesolite/service";
 import { followServices, marathonClientFromFlags, type ServiceFollower } from "@mesolite/service/discovery";
 import { parseTrustedProxies } from "./clients.ts";
 import { DedicatedPorts, listenTcp } from "./dedicated-ports.ts";
@@ -57,7 +57,7 @@ export function startProxy(flags: ProxyFlags, log: Log, moreExtensions: readonly
       onPortClaimed: (port) => dedicatedPorts.open(port),
       onPortReleased: (port) => dedicatedPorts.close(port),
       onClaimRemoved: (claim) => metrics.remove(claim),
-    });
+    }, clusterNetworkFile(flags.cluster_network, log).sourceFor);
     const context: ProxyContext = {
       limits: limitsOf(flags),
       routes,
@@ -78,7 +78,7 @@ export function startProxy(flags: ProxyFlags, log: Log, moreExtensions: readonly
     server.onStop(() => tls.stop());
     extensions.push(
       tls,
-      traefikExtension({ routes, hasRoutes: () => context.hasRoutes(), drainDelayMs: flags.traefik_drain_delay }),
+      traefikExtension({ routes, hasRoutes: () => context.hasRoutes(), drainDelayMs: flags.traefik_drain_delay, ownAddress: () => ({ host: listensEverywhere ? host : flags.ip, port }) }),
     );
     const frontend = new Frontend(context, trusted.value, log, (address, line) => server.peerLog.write(address, line));
 
@@ -111,7 +111,8 @@ export function startProxy(flags: ProxyFlags, log: Log, moreExtensions: readonly
     const httpsPort = flags.https ? await listen("https_port", (socket) => frontend.acceptHttps(socket)) : undefined;
     context.httpsPort = httpsPort;
 
-    const host = flags.hostname ?? (["0.0.0.0", "::"].includes(flags.ip) ? hostname() : flags.ip);
+const listensEverywhere = ["0.0.0.0", "::"].includes(flags.ip);
+    const host = flags.hostname ?? (listensEverywhere ? hostname() : flags.ip);
     follower = followServices({
       marathon,
       log,

@@ -29,7 +29,7 @@ export function answerQuery(query: Query, zone: Zone, name: string, maxBytes: nu
   const writer = new ResponseWriter(query, maxBytes);
   const found = name === "" ? noRecords : zone.lookup(zone.isMesosDns ? name.replaceAll(".*", "") : name);
   if (found === "unknown") return writer.finish(rcodes.servFail, flags);
-  if (name !== "" && (found === "absent" || !hasRecords(found)) && context.isCatchingUp?.(zone))
+  if (name !== "" && (found === "absent" || !hasRecords(found)) && !zone.neverWaits && context.isCatchingUp?.(zone))
     return writer.finish(rcodes.servFail, flags);
 
   if (found !== "absent") addAnswers(writer, type, found, zone.ttlSeconds, context);
@@ -61,10 +61,14 @@ function addAnswers(
   ttl: number,
   { random, nowMs }: AnswerContext,
 ): void {
-  const { A, AAAA, SRV, ANY } = recordTypes;
+  const { A, AAAA, PTR, SRV, ANY } = recordTypes;
   const start = writer.end;
-  if (type === A || type === ANY)
-    inRandomOrder(records.ipv4, random, (address) => writer.add(sections.answer, headerBytes, A, ttl, codecs.a, address));
+  if (type === A || type === ANY) {
+    const add = (address: string): boolean => writer.add(sections.answer, headerBytes, A, ttl, codecs.a, address);
+    if (records.first !== undefined) add(records.first);
+    inRandomOrder(records.ipv4, random, (address) => address === records.first || add(address));
+  }
+  if (records.ptr !== undefined && (type === PTR || type === ANY)) writer.add(sections.answer, headerBytes, PTR, ttl, codecs.ptr, records.ptr);
   if (type === AAAA || type === ANY)
     inRandomOrder(records.ipv6, random, (address) => writer.add(sections.answer, headerBytes, AAAA, ttl, codecs.aaaa, address));
   if (type === SRV || type === ANY) addSrv(writer, records.srv, ttl, random);

@@ -10,11 +10,12 @@ export interface Codec<Value> {
   readonly encode: ((value: Value, buffer: Buffer, offset: number) => void) & { readonly bytes: number };
 }
 
-export const { name, a, aaaa, ns, soa, srv } = packet as unknown as {
+export const { name, a, aaaa, ns, ptr, soa, srv } = packet as unknown as {
   readonly name: Codec<string>;
   readonly a: Codec<string>;
   readonly aaaa: Codec<string>;
   readonly ns: Codec<string>;
+  readonly ptr: Codec<string>;
   readonly soa: Codec<SoaData>;
   readonly srv: Codec<SrvData>;
 };

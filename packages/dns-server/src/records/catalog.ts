@@ -3,9 +3,13 @@ import type { FollowedService } from "@mesolite/service/discovery";
 import { type ClusterAgent, type ClusterFramework, ClusterTable } from "../cluster/cluster-table.ts";
 import type { ClusterTask } from "../cluster/cluster-task.ts";
 import { type TaskKey, TaskMap } from "../cluster/task-map.ts";
+import type { LocalNetwork } from "../network/local-network.ts";
 import type { VirtualIps } from "../vips/virtual-ips.ts";
 import { dcosTaskZone, dcosVipZone, zookeeperZone } from "./dcos-zones.ts";
+import { type BridgeListing, LocalBridges, readBridges } from "./local-bridges.ts";
 import { MesosZone, type MesosZoneSettings } from "./mesos-zone.ts";
+import { NetworkClients } from "./network-clients.ts";
+import { NetworkServices } from "./network-services.ts";
 import type { Zone } from "./record-set.ts";
 import { ServiceZone } from "./service-zone.ts";
 import { TaskIndex } from "./task-index.ts";
@@ -13,7 +17,9 @@ import { VirtualServices } from "./virtual-services.ts";
 
 export interface CatalogParts {
   readonly settings: MesosZoneSettings & { readonly zookeeperHosts: readonly string[] };
-  readonly vips: Pick<VirtualIps, "set" | "addressOf">;
+  readonly vips: Pick<VirtualIps, "set" | "addressOf" | "mode" | "range">;
+readonly network?: LocalNetwork | undefined;
+readonly readBridges?: () => BridgeListing;
   /** Called when `virtualServices.flush` has new work. */
   readonly onVipsDirty: () => void;
   /** Whether all of Marathon's services are known. */
@@ -33,10 +39,17 @@ export class Catalog {
   readonly virtualServices: VirtualServices;
   readonly mesosZone: MesosZone;
   readonly zones: readonly Zone[];
+readonly clients: NetworkClients;
   readonly hasServices: () => boolean;
   /** The serial number in SOA records: the time of the last change, in seconds. */
   serial = 0;
 
+readonly #parts: CatalogParts;
+readonly #bridges = new LocalBridges();
+readonly #networkServices = new NetworkServices();
+#hasNetwork = false;
+/** The facts about this machine that the records depend on, as JSON. */
+#machine = "";
   readonly #serviceZone: ServiceZone;
   /** The draining endpoints, by service ID and endpoint ID. */
   readonly #draining = new Map<string, Map<string, DrainingEndpoint>>();
@@ -45,26 +58,51 @@ export class Catalog {
   /** The agents at each address, with the newest last. */
   readonly #agentAddresses = new Map<string, readonly ClusterAgent[]>();
 
-  constructor({ settings, vips, onVipsDirty, hasServices, warn }: CatalogParts) {
+  constructor(parts: CatalogParts) {
+const { settings, vips, network, onVipsDirty, hasServices, warn } = parts;
+const [bridges, services] = [this.#bridges, this.#networkServices];
+const hasNetwork = (): boolean => this.#hasNetwork;
+this.#parts = parts;
     const cluster = new ClusterTable({
       taskChanged: (before, after) => this.#taskChanged(before, after),
       agentChanged: (before, after) => this.#agentChanged(before, after),
       frameworkChanged: (before, after) => this.#frameworkChanged(before, after),
     });
-    const virtualServices = new VirtualServices({ cluster, vips, onDirty: onVipsDirty });
+    const virtualServices = new VirtualServices({ cluster, vips, bridges, hasNetwork, onDirty: onVipsDirty });
     this.cluster = cluster;
     this.hasServices = hasServices;
     this.virtualServices = virtualServices;
     this.tasks = new TaskIndex(settings.enforcesRfc952);
-    this.mesosZone = new MesosZone(settings, cluster, this.tasks);
-    this.#serviceZone = new ServiceZone({ cluster, virtualServices, isLoaded: hasServices, warn });
+    this.mesosZone = new MesosZone(settings, cluster, this.tasks, bridges);
+    this.#serviceZone = new ServiceZone({ cluster, virtualServices, bridges, networkServiceOf: (id) => (hasNetwork() ? services.get(id) : undefined), isLoaded: hasServices, warn });
+this.clients = new NetworkClients({ network, services, zone: this.#serviceZone, vipRange: vips.range, isLoaded: hasServices });
     this.zones = [
       this.#serviceZone,
       this.mesosZone,
-      dcosTaskZone(cluster, this.tasks),
+      dcosTaskZone(cluster, this.tasks, bridges),
       dcosVipZone(virtualServices, () => hasServices() && cluster.isLoaded),
       zookeeperZone(cluster, () => settings.zookeeperHosts),
     ];
+    this.refreshMachine();
+  }
+
+  /** Call it periodically. It notices new bridges, and the arrival of the cluster network. */
+  refreshMachine(): void {
+    const listing = (this.#parts.readBridges ?? readBridges)();
+    const hadNetwork = this.#hasNetwork;
+    this.#hasNetwork = this.#parts.network?.current !== undefined;
+    const machine = JSON.stringify([listing, this.#hasNetwork]);
+    if (machine === this.#machine) return;
+    this.#machine = machine;
+    this.#bridges.set(listing);
+    this.cluster.epoch++;
+    if (hadNetwork !== this.#hasNetwork) for (const { service } of this.#networkServices.all()) void this.#serviceZone.set(service.id, service);
+    this.virtualServices.refreshAll();
+  }
+
+  /** Whether Marathon last reported an instance at this address of the cluster network, so that traffic for it may still arrive. */
+  hasEndpointAt(address: string): boolean {
+    return this.#networkServices.at(address) !== undefined;
   }
 
   agentPortOf(address: string): number | undefined {
@@ -93,8 +131,9 @@ export class Catalog {
   ): Promise<void>[] {
     this.virtualServices.setMarathonFramework(frameworkId);
     this.#updateDraining(id, service, frameworkId ?? "", endpointIds);
-    this.virtualServices.setService(id, service);
-    return this.#serviceZone.set(id, service);
+this.#networkServices.set(id, service, endpointIds);
+    this.virtualServices.setService(id, service, endpointIds);
+    return this.#serviceZone.set(id, service, endpointIds);
   }
 
   /** Returns the time until which clients may have cached an answer that led to a draining endpoint. */

@@ -2,7 +2,8 @@
 import { vipDomain } from "@mesolite/api";
 import { toLabel } from "@mesolite/base";
 import type { ClusterTable } from "../cluster/cluster-table.ts";
-import { type IpSource, taskAddresses } from "../cluster/cluster-task.ts";
+import type { IpSource } from "../cluster/cluster-task.ts";
+import type { LocalBridges } from "./local-bridges.ts";
 import { addressRecords, type Lookup, noRecords, type Zone } from "./record-set.ts";
 import type { IndexedTask, TaskIndex } from "./task-index.ts";
 import type { VirtualServices } from "./virtual-services.ts";
@@ -11,7 +12,7 @@ const ttls = { ttlSeconds: 5, negativeTtlSeconds: 1 };
 const containerSources: readonly IpSource[] = ["netinfo", "mesos", "docker", "host"];
 
 /** `TASK.FRAMEWORK.agentip`, `.containerip` and `.autoip`. */
-export function dcosTaskZone(cluster: ClusterTable, tasks: TaskIndex): Zone {
+export function dcosTaskZone(cluster: ClusterTable, tasks: TaskIndex, bridges: LocalBridges): Zone {
   const isNamed = (frameworkId: string, label: string): boolean =>
     toLabel(cluster.frameworks.get(frameworkId)?.name ?? "") === label;
 
@@ -23,7 +24,7 @@ export function dcosTaskZone(cluster: ClusterTable, tasks: TaskIndex): Zone {
       if (agent === undefined || names.dcos !== name || !matches.get(task.frameworkId)) continue;
       yield* kind === "agentip" || (kind === "autoip" && task.hasHostPort)
         ? [agent]
-        : taskAddresses(task, agent, containerSources);
+        : bridges.taskAddresses(task, agent, containerSources);
     }
   }
 

@@ -1,7 +1,8 @@
 import { toLabel, toLabels } from "@mesolite/base";
 import type { ClusterFramework, ClusterTable } from "../cluster/cluster-table.ts";
-import { type ClusterTask, type IpSource, taskAddresses } from "../cluster/cluster-task.ts";
+import type { ClusterTask, IpSource } from "../cluster/cluster-task.ts";
 import { isDnsName, relativeName, withTaskSuffix } from "./dns-names.ts";
+import type { LocalBridges } from "./local-bridges.ts";
 import { NameIndex } from "./name-index.ts";
 import {
   addressRecords,
@@ -58,18 +59,20 @@ export class MesosZone implements Zone {
   readonly #settings: MesosZoneSettings;
   readonly #cluster: ClusterTable;
   readonly #tasks: TaskIndex;
+readonly #bridges: LocalBridges;
   readonly #nameServer: string | undefined;
   readonly #frameworks = new NameIndex<ClusterFramework>();
   /** The part of the names for each framework ID. */
   readonly #frameworkNames = new Map<string, string>();
   #agents: AgentRecords | undefined;
 
-  constructor(settings: MesosZoneSettings, cluster: ClusterTable, tasks: TaskIndex) {
+  constructor(settings: MesosZoneSettings, cluster: ClusterTable, tasks: TaskIndex, bridges: LocalBridges) {
     this.domain = settings.domain;
     this.ttlSeconds = this.negativeTtlSeconds = settings.ttlSeconds;
     this.#settings = settings;
     this.#cluster = cluster;
     this.#tasks = tasks;
+this.#bridges = bridges;
     this.#nameServer = relativeName(settings.soa.mname, settings.domain);
   }
 
@@ -181,7 +184,7 @@ export class MesosZone implements Zone {
     for (const indexed of candidates) {
       const agent = this.#agentIfNamed(indexed, name);
       if (agent === undefined) continue;
-      addresses.push(...(name.isOnAgent ? [agent] : taskAddresses(indexed.task, agent, this.#settings.ipSources)));
+      addresses.push(...(name.isOnAgent ? [agent] : this.#bridges.taskAddresses(indexed.task, agent, this.#settings.ipSources)));
     }
     return addresses;
   }
@@ -196,7 +199,7 @@ export class MesosZone implements Zone {
       const target = `${withTaskSuffix(name.task, suffix)}.${name.framework}${discovery ? "" : ".slave"}.${this.domain}`;
       if (!isDnsName(target)) continue;
       if (discovery) {
-        const addresses = taskAddresses(task, agent, ipSources);
+        const addresses = this.#bridges.taskAddresses(task, agent, ipSources);
         for (const port of discovery.ports)
           if (protocolsOf(port).includes(name.protocol ?? "") && (!name.portName || name.portName === toLabel(port.name ?? "")))
             yield { target, port: port.number, weight, addresses };

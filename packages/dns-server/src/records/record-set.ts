@@ -16,6 +16,9 @@ export interface RecordSet {
   readonly ipv4: string[];
   readonly ipv6: string[];
   readonly srv: SrvRecord[];
+  /** An IPv4 address that precedes the others, and may be among them. */
+  readonly first?: string | undefined;
+  readonly ptr?: string;
   /** The leases that an answer with these records extends. */
   readonly leases: readonly CacheLease[];
 }
@@ -39,6 +42,8 @@ export interface Zone {
   readonly negativeTtlSeconds: number;
   /** Whether responses deviate from the DNS standard in the way that those of mesos-dns do. */
   readonly isMesosDns?: boolean;
+  /** Whether a name counts as absent even while the server is catching up after its start. */
+  readonly neverWaits?: boolean;
   /** @param name in lower case and relative to `domain`, never empty */
   lookup(name: string): Lookup;
 }
@@ -65,8 +70,8 @@ export function srvRecords(records: Iterable<SrvRecord>, leases: readonly CacheL
   return { ipv4: [], ipv6: [], srv: [...distinct.values()], leases };
 }
 
-export function hasRecords({ ipv4, ipv6, srv }: RecordSet): boolean {
-  return ipv4.length + ipv6.length + srv.length > 0;
+export function hasRecords({ ipv4, ipv6, srv, first }: RecordSet): boolean {
+  return ipv4.length + ipv6.length + srv.length > 0 || first !== undefined;
 }
 
 /** Combines the records of a name that has several meanings. */
@@ -74,5 +79,5 @@ export function mergeRecords(first: RecordSet | undefined, second: RecordSet | u
   if (!first || !second) return first ?? second;
   if (!hasRecords(first) || !hasRecords(second)) return hasRecords(first) ? first : second;
   const addresses = addressRecords([...first.ipv4, ...first.ipv6, ...second.ipv4, ...second.ipv6]);
-  return { ...addresses, srv: srvRecords([...first.srv, ...second.srv]).srv, leases: [...first.leases, ...second.leases] };
+  return { ...addresses, first: first.first ?? second.first, srv: srvRecords([...first.srv, ...second.srv]).srv, leases: [...first.leases, ...second.leases] };
 }

@@ -1,9 +1,12 @@
 import { serviceDomain, type ServiceEndpoint } from "@mesolite/api";
+import type { AddressLease } from "@mesolite/base";
 import type { FollowedService } from "@mesolite/service/discovery";
 import type { ClusterTable } from "../cluster/cluster-table.ts";
 import { isAddress } from "../cluster/cluster-task.ts";
 import { isDnsName, relativeName } from "./dns-names.ts";
+import type { LocalBridges } from "./local-bridges.ts";
 import { NameIndex } from "./name-index.ts";
+import { isMember, isRunningMember, isServing, type NetworkService } from "./network-services.ts";
 import {
   addressRecords,
   type CacheLease,
@@ -27,22 +30,28 @@ interface NamedService extends CacheLease {
 interface Derived {
   readonly epoch: number;
   serving?: RecordSet;
+running?: RecordSet;
   /** The address for each `N` and `ADDRESS.tasks`. */
   instances?: ReadonlyMap<string, string>;
   /** By port index. */
   readonly srv: RecordSet[];
+/** The same for clients on a network of the service, which need no host port. */
+readonly directSrv: RecordSet[];
 }
 
 export interface ServiceZoneParts {
   readonly cluster: ClusterTable;
   readonly virtualServices: VirtualServices;
+readonly bridges: LocalBridges;
+/** Returns undefined on a machine without the cluster network. */
+readonly networkServiceOf: (id: string) => NetworkService | undefined;
   /** Whether all of Marathon's services are known. */
   readonly isLoaded: () => boolean;
   readonly warn: (message: string) => void;
 }
 
 /** The labels before a service's name: an instance, the serving instances, a port, or the parent of the ports. */
-const prefixPattern = /^(?:(\d+|[\da-f]*-[\da-f-]*\.tasks)|(tasks)|(?:_([^.]+)\.)?_(tcp|udp))\.(.+)$/;
+const prefixPattern = /^(\d+|[\da-f]*-[\da-f-]*\.tasks|tasks|(?:_[^.]+\.)?_(?:tcp|udp))\.(.+)$/;
 /** A weight of 1 becomes this SRV weight, which leaves room for the fractional weights of canaries. */
 const srvWeightScale = 100;
 
@@ -67,7 +76,7 @@ export class ServiceZone implements Zone {
   }
 
   /** @returns the promises for the changes to the virtual IP of the service's name */
-  set(id: string, service: FollowedService | undefined): Promise<void>[] {
+  set(id: string, service: FollowedService | undefined, endpointIds?: readonly string[]): Promise<void>[] {
     const named = this.#byId.get(id) ?? (service && this.#add(service));
     if (!named) return [];
     if (service) Object.assign(named, { service, derived: undefined });
@@ -76,30 +85,62 @@ export class ServiceZone implements Zone {
       this.#byName.delete(named.name, named);
     }
     if (named.name === "") return [];
-    return this.#parts.virtualServices.setNamedService(`${named.name}.${serviceDomain}`, this.#owner(named.name)?.service);
+    const { virtualServices, networkServiceOf } = this.#parts;
+    const owner = this.#owner(named.name)?.service;
+    const isOnNetwork = owner !== undefined && networkServiceOf(owner.id) !== undefined;
+    return virtualServices.setNamedService(`${named.name}.${serviceDomain}`, owner, isOnNetwork, endpointIds);
   }
 
-  lookup(name: string): Lookup {
-    // An app ID has no underscores, so the Compose service `my_db` is the app `my-db`. A leading underscore marks an SRV name.
-    const owner = this.#owner(name) ?? this.#owner(name.replace(/(?<=[^.])_/g, "-"));
-    if (owner) return this.#ofService(owner);
-    const [, instance, tasks, portName, protocol, serviceName = ""] = prefixPattern.exec(name) ?? [];
-    const named = this.#owner(serviceName);
-    if (named && this.#awaitsAgents(named)) return "unknown";
-    if (named && tasks !== undefined) return this.#serving(named);
-    if (named && instance !== undefined) {
-      const address = this.#instances(named).get(instance);
-      if (address !== undefined) return addressRecords([address]);
-    } else if (named) {
-      const index = named.service.ports.findIndex(
-        (port, at) =>
-          port.protocols.some((each) => each === protocol) &&
-          (portName === undefined || portName === port.name?.toLowerCase() || portName === `port${at}`),
-      );
-      if (index >= 0) return portName === undefined ? noRecords : this.#srv(named, index);
-    }
+  /** @param client present if a container on the cluster network asks */
+  lookup(name: string, client?: AddressLease): Lookup {
+    const exact = this.serviceNamed(name);
+    const [prefix = "", rest = ""] = (exact ? undefined : splitServiceName(name)) ?? [];
+    const service = exact ?? this.serviceNamed(rest);
+    const found = service && this.lookupIn(service.id, prefix, client);
+    if (found) return found;
     if (this.#byName.isParent(name)) return noRecords;
     return this.#parts.isLoaded() ? "absent" : "unknown";
+  }
+
+  serviceNamed(name: string): FollowedService | undefined {
+    // An app ID has no underscores, so the Compose service `my_db` is the app `my-db`. A leading underscore marks an SRV name.
+    return (this.#owner(name) ?? this.#owner(name.replace(/(?<=[^.])_/g, "-")))?.service;
+  }
+
+  /** Like `serviceNamed`, but also for the names of a service's instances and ports. */
+  serviceOf(name: string): FollowedService | undefined {
+    return this.serviceNamed(name) ?? this.serviceNamed(splitServiceName(name)?.[1] ?? "");
+  }
+
+  /** @param prefix the labels before the service's name, or "" */
+  lookupIn(id: string, prefix: string, client?: AddressLease): RecordSet | "unknown" | undefined {
+    const named = this.#byId.get(id);
+    if (!named) return undefined;
+    const { endpoints, networks } = named.service;
+    // A server binds to its own name, possibly before Marathon has learned its address.
+    const self = client && endpoints.get(client.endpointId);
+    if (self && (prefix === "" || prefix === "tasks")) return { ...(prefix === "" ? this.#serving(named) : this.#running(named)), first: client.address };
+    if (self?.number?.toString() === prefix && client) return addressRecords([client.address]);
+    const sharesNetwork = networks?.some((network) => client?.networks.includes(network.id)) ?? false;
+    const vip = prefix === "" ? this.#vipOf(named, sharesNetwork) : undefined;
+    if (vip !== undefined) return addressRecords([vip]);
+    if (this.#awaitsAgents(named)) return "unknown";
+    if (prefix === "" || prefix === "tasks") return this.#serving(named);
+    if (prefix.startsWith("_")) return this.#ofPort(named, prefix, sharesNetwork);
+    const address = this.#instances(named).get(prefix);
+    return address === undefined ? undefined : addressRecords([address]);
+  }
+
+  #ofPort(named: NamedService, prefix: string, isDirect: boolean): RecordSet | undefined {
+    const [protocol, portName] = prefix.slice(1).split("._").reverse();
+    const index = named.service.ports.findIndex(
+      (port, at) =>
+        port.protocols.some((each) => each === protocol) &&
+        (portName === undefined || portName === port.name?.toLowerCase() || portName === `port${at}`),
+    );
+    if (index < 0) return undefined;
+    if (portName === undefined) return noRecords;
+    return (this.#derived(named)[isDirect ? "directSrv" : "srv"][index] ??= srvRecords(this.#srvOf(named, index, isDirect), [named]));
   }
 
   #add(service: FollowedService): NamedService {
@@ -133,43 +174,49 @@ export class ServiceZone implements Zone {
     return owner;
   }
 
-  #ofService(named: NamedService): Lookup {
-    const address = this.#parts.virtualServices.addressOf(`${named.name}.${serviceDomain}`);
-    if (address !== undefined) return addressRecords([address]);
-    return this.#awaitsAgents(named) ? "unknown" : this.#serving(named);
+  /** While no instance is on the cluster network, the virtual IP for all ports is only for clients that wait for one there. */
+  #vipOf(named: NamedService, sharesNetwork: boolean): string | undefined {
+    const { virtualServices, networkServiceOf } = this.#parts;
+    const { id, ports } = named.service;
+    const isUseful = sharesNetwork || networkServiceOf(id)?.isOnNetwork || ports.some(({ vips }) => vips.length > 0);
+    return isUseful && this.#owner(named.name) === named ? virtualServices.addressOf(`${named.name}.${serviceDomain}`) : undefined;
   }
 
   /** Whether the addresses of the service's instances depend on the master's first state. */
   #awaitsAgents({ service }: NamedService): boolean {
     const { cluster } = this.#parts;
     return (
-      !cluster.isLoaded && [...service.endpoints.values()].some((endpoint) => agentAddressOf(endpoint, cluster) === undefined)
+      !cluster.isLoaded && [...service.endpoints.values()].some((endpoint) => !isMember(endpoint) && agentAddressOf(endpoint, cluster) === undefined)
     );
   }
 
   #derived(named: NamedService): Derived {
     const { epoch } = this.#parts.cluster;
-    return named.derived?.epoch === epoch ? named.derived : (named.derived = { epoch, srv: [] });
+    return named.derived?.epoch === epoch ? named.derived : (named.derived = { epoch, srv: [], directSrv: [] });
   }
 
   #serving(named: NamedService): RecordSet {
     return (this.#derived(named).serving ??= addressRecords(
-      servingEndpoints(named.service).flatMap((endpoint) => this.#addressOf(endpoint) ?? []),
+      servingEndpoints(named.service).flatMap((endpoint) => this.#addressOf(named.service, endpoint) ?? []),
       [named],
     ));
   }
 
-  #srv(named: NamedService, portIndex: number): RecordSet {
-    return (this.#derived(named).srv[portIndex] ??= srvRecords(this.#srvOf(named, portIndex), [named]));
+  #running(named: NamedService): RecordSet {
+    return (this.#derived(named).running ??= addressRecords(
+      [...named.service.endpoints.values()].filter(isRunningMember).flatMap((endpoint) => this.#ownAddressOf(endpoint) ?? []),
+      [named],
+    ));
   }
 
-  *#srvOf({ service, name }: NamedService, portIndex: number): Generator<SrvRecord> {
+  *#srvOf({ service, name }: NamedService, portIndex: number, isDirect: boolean): Generator<SrvRecord> {
     for (const endpoint of servingEndpoints(service)) {
-      const { hostPort, containerPort } = endpoint.ports[portIndex] ?? {};
+      const { containerPort, hostPort: mapped } = endpoint.ports[portIndex] ?? {};
+      const hostPort = isDirect && isMember(endpoint) ? undefined : mapped;
       const port = hostPort ?? containerPort;
-      const address = hostPort === undefined ? ownAddressOf(endpoint) : agentAddressOf(endpoint, this.#parts.cluster);
+      const address = hostPort === undefined ? this.#ownAddressOf(endpoint) : agentAddressOf(endpoint, this.#parts.cluster);
       if (port === undefined || address === undefined) continue;
-      const isNumbered = endpoint.number !== undefined && address === this.#addressOf(endpoint);
+      const isNumbered = endpoint.number !== undefined && address === this.#addressOf(service, endpoint);
       const target = `${isNumbered ? endpoint.number : addressName(address)}.${name}.${serviceDomain}`;
       const weight = Math.min(Math.max(Math.round(endpoint.weight * srvWeightScale), 1), 65_535);
       if (isDnsName(target)) yield { target, port, weight, addresses: [address] };
@@ -182,9 +229,9 @@ export class ServiceZone implements Zone {
     if (derived.instances) return derived.instances;
     const instances = new Map<string, string>();
     for (const endpoint of named.service.endpoints.values()) {
-      for (const address of [agentAddressOf(endpoint, this.#parts.cluster), ownAddressOf(endpoint)])
+      for (const address of [agentAddressOf(endpoint, this.#parts.cluster), this.#ownAddressOf(endpoint)])
         if (address !== undefined) instances.set(addressName(address), address);
-      const address = this.#addressOf(endpoint);
+      const address = this.#addressOf(named.service, endpoint);
       if (endpoint.number === undefined || address === undefined) continue;
       // A replacement takes the number from an instance that is draining or unreachable.
       const isLeaving = endpoint.state === "draining" || endpoint.state === "unreachable";
@@ -193,26 +240,38 @@ export class ServiceZone implements Zone {
     return (derived.instances = instances);
   }
 
-  /** Returns the agent's address if any port has a host port, and otherwise the task's. */
-  #addressOf(endpoint: ServiceEndpoint): string | undefined {
-    const { ports } = endpoint;
+  /** Returns the task's address, or outside the cluster network the agent's if any port has a host port. */
+  #addressOf(service: FollowedService, endpoint: ServiceEndpoint): string | undefined {
+    const { ports, ipAddress } = endpoint;
+    const isOnNetwork = this.#parts.networkServiceOf(service.id)?.isOnNetwork;
+    if (isOnNetwork && (isMember(endpoint) || ipAddress === undefined)) return this.#ownAddressOf(endpoint);
     const agentAddress = agentAddressOf(endpoint, this.#parts.cluster);
     if (ports.some(({ hostPort }) => hostPort !== undefined)) return agentAddress;
     // A task that has only container ports is not reachable at its agent's address, even while its own address is unknown.
-    return ownAddressOf(endpoint) ?? (ports.length === 0 ? agentAddress : undefined);
+    return ipAddress === undefined && ports.length === 0 ? agentAddress : this.#ownAddressOf(endpoint);
+  }
+
+  #ownAddressOf(endpoint: ServiceEndpoint): string | undefined {
+    const { bridges, cluster } = this.#parts;
+    const { ipAddress = "" } = endpoint;
+    return isAddress(ipAddress) && !bridges.shadows(ipAddress, agentAddressOf(endpoint, cluster)) ? ipAddress : undefined;
   }
 }
 
-function servingEndpoints({ endpoints }: FollowedService): ServiceEndpoint[] {
-  return [...endpoints.values()].filter(({ state, weight }) => state === "serving" && weight > 0);
+/** Splits a name such as `tasks.db` or `_http._tcp.db` before the name of the service. */
+export function splitServiceName(name: string): readonly [prefix: string, service: string] | undefined {
+  const [, prefix, service] = prefixPattern.exec(name) ?? [];
+  return prefix === undefined || service === undefined ? undefined : [prefix, service];
 }
 
-function ownAddressOf({ ipAddress }: ServiceEndpoint): string | undefined {
-  return ipAddress !== undefined && isAddress(ipAddress) ? ipAddress : undefined;
+/** While no instance is serving, those that run on the cluster network take their place. */
+function servingEndpoints({ endpoints }: FollowedService): ServiceEndpoint[] {
+  const serving = [...endpoints.values()].filter(isServing);
+  return serving.length > 0 ? serving : [...endpoints.values()].filter((endpoint) => isRunningMember(endpoint) && endpoint.weight > 0);
 }
 
 /** Returns the first labels of an SRV target, such as `10-0-0-5.tasks`. */
-function addressName(address: string): string {
+export function addressName(address: string): string {
   return `${address.replace(/[.:]/g, "-").toLowerCase()}.tasks`;
 }
 

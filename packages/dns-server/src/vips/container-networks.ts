@@ -78,7 +78,7 @@ export async function allowInDockerFirewall(range: Ipv4Range, destinations: read
 }
 
 const settingsDir = "/proc/sys/net/ipv4/conf";
-const containerBridge = /^(docker\d+|br-[\da-f]{12}|(cni-)?podman\d+)$/;
+export const containerBridge = /^(docker\d+|br-[\da-f]{12}|(cni-)?podman\d+)$/;
 
 /** The kernel treats every value except 0 as "on". This value marks the bridges that Mesolite has changed. */
 const enabledByMesolite = "2";
@@ -87,10 +87,10 @@ const enabledByMesolite = "2";
  * Sets `route_localnet` on container bridges, so that containers can reach backends on 127.0.0.x, as under `mesolite up`. The
  * table's chain `protect_loopback` must exist meanwhile: it drops the packets that containers send to loopback addresses directly.
  */
-export async function routeToLoopback(isEnabled: boolean): Promise<void> {
+export async function routeToLoopback(isEnabled: boolean, clusterBridge?: string): Promise<void> {
   const [from, to] = isEnabled ? ["0", enabledByMesolite] : [enabledByMesolite, "0"];
   for (const device of await readdir(settingsDir).catch(() => [])) {
-    if (!containerBridge.test(device)) continue;
+    if (!containerBridge.test(device) && device !== clusterBridge && isEnabled) continue;
     const file = `${settingsDir}/${device}/route_localnet`;
     try {
       if ((await readFile(file, "utf8")).trim() === from) await writeFile(file, to);

@@ -7,7 +7,8 @@ import { type Ipv4Range, rangeContains } from "@mesolite/base";
 import type { Log } from "@mesolite/runtime";
 import { ThrottledLog } from "@mesolite/service";
 import { type Balancer, weightedSlots } from "./balancer.ts";
-import type { VipBackend, VipPort } from "./virtual-ips.ts";
+import type { ReadPorts } from "./port-table.ts";
+import type { VipBackend } from "./virtual-ips.ts";
 
 /** Each listener takes one file descriptor and each connection two. The limits leave enough for the DNS server. */
 const maxListeners = 1024;
@@ -47,7 +48,8 @@ export class LoopbackBalancer implements Balancer {
     return rangeContains(this.#range, address) ? address.replace(/^\d+/, "127") : undefined;
   }
 
-  update(address: string, ports: readonly VipPort[]): void {
+  update(address: string, read: ReadPorts | undefined): void {
+ const ports = read?.().filter(({ protocol }) => protocol !== "all") ?? [];
     const host = this.clientAddress(address);
     if (host === undefined) return this.#warnings.write(address, `The virtual IP ${address} needs nftables and root`);
     const before = this.#listeners.get(host) ?? new Map<number, Listener>();

@@ -5,17 +5,20 @@
  * of the VIP's port. That chain draws a slot and looks up its backend in `tcp_backends` or `udp_backends`. A change therefore only
  * replaces a few map elements, and a packet costs two hash lookups for any number of services. The draw is random because
  * services share the chain: a shared counter would pin a client that alternates between two services to one backend of each.
+ * A connection that matches no port goes the same way through `all_ports`, `pick_all_N` and `all_backends`.
  */
 import { type Ipv4Range, rangeContains } from "@mesolite/base";
+import type { SlotChange } from "./slot-table.ts";
 import { resolverAddress } from "./vip-addresses.ts";
-import type { Protocol } from "./virtual-ips.ts";
+import type { Protocol, VipPort } from "./virtual-ips.ts";
 
-export interface PortRule {
-  readonly protocol: Protocol;
-  readonly port: number;
-  /** The target of each slot, as `ADDRESS:PORT`. */
-  readonly slots: readonly string[];
+export interface PortChange extends SlotChange, Omit<VipPort, "backends"> {
+  readonly existed: boolean;
+  readonly exists: boolean;
 }
+
+/** The conntrack mark by which the cluster network's filter lets this machine's root through to a declared port. */
+const rootMark = 0x2000_0000;
 
 /** The name contains the range, so that several clusters can share a machine. */
 export function tableName(range: Ipv4Range): string {
@@ -37,21 +40,33 @@ export function emptyTableScript(range: Ipv4Range): string {
     `map ${protocol}_backends { typeof ip daddr . ${protocol} dport . numgen random mod 1 : ip daddr . ${protocol} dport; }`;
   // The NAT chains run just before Docker's. Containers are recognized by their bridge, so other machines cannot use this one as
   // a relay. Masquerading makes responses return through this machine, also between two containers on one bridge.
+  // It does not apply to backends on the cluster network, whose own table has already chosen the source.
   // A UDP server on this machine that listens on all addresses responds from the address closest to the client. Its clients
   // therefore get the server's own address as their source, so that the response matches the flow.
   return `${deleteTableScript(range)}table ip ${tableName(range)} {
   map services { type ipv4_addr . inet_proto . inet_service : verdict; }
   ${backendMap("tcp")}
   ${backendMap("udp")}
+  map all_ports { type ipv4_addr : verdict; }
+  map all_backends { typeof ip daddr . numgen random mod 1 : ip daddr; }
   set outside_range { type ipv4_addr . inet_proto . inet_service; }
   set uplinks { type ifname; }
+  chain from_root {
+    ct mark set ct mark | ${rootMark}
+    ${destination} vmap @services
+    ct mark set ct mark ^ ${rootMark}
+  }
   chain nat_output {
     type nat hook output priority -110;
+    meta skuid 0 meta skgid 0 ip daddr ${range.text} jump from_root
+    meta skuid 0 meta skgid 0 ${destination} @outside_range jump from_root
     ${destination} vmap @services
+    ip daddr vmap @all_ports
   }
   chain nat_prerouting {
     type nat hook prerouting priority -110;
     meta iifkind "bridge" iifname != @uplinks ${destination} vmap @services
+    meta iifkind "bridge" iifname != @uplinks ip daddr vmap @all_ports
   }
   chain local_backend {
     meta l4proto udp ct status dnat ct original ip daddr ${range.text} snat to ip daddr
@@ -106,36 +121,31 @@ export function pickChainScript(range: Ipv4Range, slotCount: number): string {
   const chain = `ip ${tableName(range)} pick_${slotCount}`;
   const rule = (protocol: Protocol): string =>
     `add rule ${chain} meta l4proto ${protocol} dnat ip to ip daddr . ${protocol} dport . numgen random mod ${slotCount} map @${protocol}_backends\n`;
-  return `add chain ${chain}\n${rule("tcp")}${rule("udp")}`;
+  const allChain = `ip ${tableName(range)} pick_all_${slotCount}`;
+  const allRule = `add rule ${allChain} dnat ip to ip daddr . numgen random mod ${slotCount} map @all_backends\n`;
+  return `add chain ${chain}\n${rule("tcp")}${rule("udp")}add chain ${allChain}\n${allRule}`;
 }
 
-/** Changes the ports of one address. The `pick_N` chains for `after` must exist. */
-export function changeScript(range: Ipv4Range, address: string, before: readonly PortRule[], after: readonly PortRule[]): string {
-  const [oldElements, newElements] = [elementsOf(range, address, before), elementsOf(range, address, after)];
-  let script = "";
-  for (const name of mapNames) {
-    const removed = [...oldElements[name]].filter(([key, value]) => newElements[name].get(key) !== value).map(([key]) => key);
-    const added = [...newElements[name]].filter(([key, value]) => oldElements[name].get(key) !== value);
-    if (removed.length > 0) script += `delete element ip ${tableName(range)} ${name} { ${removed.join(", ")} }\n`;
-    if (added.length > 0)
-      script += `add element ip ${tableName(range)} ${name} { ${added.map(([key, value]) => key + value).join(", ")} }\n`;
-  }
-  return script;
+export function deletePickChainScript(range: Ipv4Range, slotCount: number): string {
+  return ["pick", "pick_all"].map((name) => `delete chain ip ${tableName(range)} ${name}_${slotCount}\n`).join("");
 }
 
-const mapNames = ["services", "tcp_backends", "udp_backends", "outside_range"] as const;
-
-/** For each map, the text of every element's key and the text that follows the key. */
-type Elements = Readonly<Record<(typeof mapNames)[number], Map<string, string>>>;
-
-function elementsOf(range: Ipv4Range, address: string, rules: readonly PortRule[]): Elements {
-  const elements: Elements = { services: new Map(), tcp_backends: new Map(), udp_backends: new Map(), outside_range: new Map() };
-  for (const { protocol, port, slots } of rules) {
-    const key = `${address} . ${protocol} . ${port}`;
-    if (slots.length > 0) elements.services.set(key, ` : goto pick_${slots.length}`);
-    if (!rangeContains(range, address)) elements.outside_range.set(key, "");
-    for (const [slot, target] of slots.entries())
-      elements[`${protocol}_backends`].set(`${address} . ${port} . ${slot}`, ` : ${target.replace(":", " . ")}`);
-  }
-  return elements;
+/** Changes one port of an address. The chains for its new size must exist. */
+export function changeScript(range: Ipv4Range, address: string, change: PortChange): string {
+  const { protocol, port, sizeBefore, size, slots, existed, exists } = change;
+  const isAll = protocol === "all";
+  const [services, key, pick] = isAll ? ["all_ports", address, "pick_all"] : ["services", `${address} . ${protocol} . ${port}`, "pick"];
+  const slotKey = (slot: number): string => (isAll ? `${address} . ${slot}` : `${address} . ${port} . ${slot}`);
+  const valueOf = (target: string): string => (isAll ? target.replace(":0", "") : target.replace(":", " . "));
+  const command = (verb: string, name: string, elements: readonly string[]): string =>
+    elements.length === 0 ? "" : `${verb} element ip ${tableName(range)} ${name} { ${elements.join(", ")} }\n`;
+  const removed = slots.flatMap(({ slot, before }) => (before === undefined ? [] : slotKey(slot)));
+  const added = slots.flatMap(({ slot, after }) => (after === undefined ? [] : `${slotKey(slot)} : ${valueOf(after)}`));
+  return (
+    command("delete", services, size !== sizeBefore && sizeBefore > 0 ? [key] : []) +
+    command("add", services, size !== sizeBefore && size > 0 ? [`${key} : goto ${pick}_${size}`] : []) +
+    command("delete", `${protocol}_backends`, removed) +
+    command("add", `${protocol}_backends`, added) +
+    command(exists ? "add" : "delete", "outside_range", existed === exists || rangeContains(range, address) ? [] : [key])
+  );
 }

@@ -1,10 +1,13 @@
 import { isDeepStrictEqual } from "node:util";
+import { daemonAddress, type Ipv4Range, parseRange, rangeContains } from "@mesolite/base";
 import { type Log, StartError } from "@mesolite/runtime";
 import { ThrottledLog } from "@mesolite/service";
+import type { LocalNetwork } from "../network/local-network.ts";
 import { publishedRange, unpublishResolver } from "../resolver/resolver-files.ts";
 import { type Balancer, usablePorts } from "./balancer.ts";
 import { LoopbackBalancer } from "./loopback-balancer.ts";
 import { openNftablesBalancer } from "./nftables-balancer.ts";
+import { PortTable } from "./port-table.ts";
 import { type Probing, ProbingBalancer } from "./probing-balancer.ts";
 import { removeRange } from "./range-state.ts";
 import { forEachInSlices } from "./for-each-in-slices.ts";
@@ -19,6 +22,7 @@ export interface VirtualIpsOptions {
   readonly workDir: string | undefined;
   /** Without it, backends are not probed. */
   readonly probing?: Probing;
+  readonly network?: LocalNetwork | undefined;
   readonly log: Log;
 }
 
@@ -28,10 +32,10 @@ export async function openVirtualIps(options: VirtualIpsOptions): Promise<Virtua
   await removePreviousRange(options);
   if (flags.vip_mode === "off") {
     const done = async (): Promise<void> => {};
-    return { mode: "off", set: done, addressOf: () => undefined, removeStale: done, isBusy: () => false, stop: done };
+    return { mode: "off", range: flags.vip_range, set: done, addressOf: () => undefined, removeStale: done, isBusy: () => false, stop: done };
   }
   if (flags.vip_mode !== "loopback") {
-    const nftables = await openNftablesBalancer(flags.vip_range, log);
+    const nftables = await openNftablesBalancer(flags.vip_range, options.network, log);
     if (nftables.ok) return new BalancedVirtualIps("nftables", nftables.value, options).restore();
     if (flags.vip_mode === "nftables") throw new StartError(`dns: --vip_mode=nftables: ${nftables.error}`);
     log.warn(
@@ -63,22 +67,33 @@ export async function removePreviousRange({ flags, log }: Pick<VirtualIpsOptions
   else log.warn(`Failed to remove the previous --vip_range=${previous.text}: ${removed.error}`);
 }
 
+/** Isolation lets a probe reach a container only from the daemons' address. */
+function fromDaemonAddress(probing: Probing, network: LocalNetwork | undefined): Probing {
+  const probe: Probing["probe"] = (address, port) => {
+    const [range, subnet] = [parseRange(network?.current?.range ?? ""), parseRange(network?.current?.subnet ?? "")];
+    return probing.probe(address, port, range && subnet && rangeContains(range, address) ? daemonAddress(subnet) : undefined);
+  };
+  return { ...probing, probe };
+}
+
 class BalancedVirtualIps implements VirtualIps {
   readonly mode: VirtualIps["mode"];
+  readonly range: Ipv4Range;
   readonly #balancer: Balancer;
   readonly #addresses: VipAddresses;
   readonly #store: VipStore | undefined;
   readonly #warnings: ThrottledLog;
-  readonly #services = new Map<string, VipService>();
+  readonly #services = new Map<string, { readonly fixedAddress: string | undefined; readonly ports: PortTable }>();
   /** The keys of the previous run that have not been set since. */
   readonly #restored = new Set<string>();
   /** The keys that got no address, so that each one is logged once. */
   readonly #rejected = new Set<string>();
   #isStopped = false;
 
-  constructor(mode: VirtualIps["mode"], balancer: Balancer, { flags, workDir, probing, log }: VirtualIpsOptions) {
+  constructor(mode: VirtualIps["mode"], balancer: Balancer, { flags, workDir, probing, network, log }: VirtualIpsOptions) {
     this.mode = mode;
-    this.#balancer = probing ? new ProbingBalancer(balancer, probing, log) : balancer;
+this.range = flags.vip_range;
+    this.#balancer = probing ? new ProbingBalancer(balancer, fromDaemonAddress(probing, network), log) : balancer;
     this.#addresses = new VipAddresses(flags.vip_range, flags.vip_allowed_ranges);
     this.#store = workDir === undefined ? undefined : new VipStore(`${workDir}/vips`, log);
     this.#warnings = new ThrottledLog((line) => log.warn(line));
@@ -87,17 +102,17 @@ class BalancedVirtualIps implements VirtualIps {
   async restore(): Promise<this> {
     await this.#store?.load((key, { address, service }) => {
       this.#restored.add(key);
-      this.#change(key, service, address);
+      this.#change(key, service, undefined, address);
     });
     // The start does not wait, because loading a large table takes seconds, and the previous rules work meanwhile.
     if (this.#restored.size > 0) void this.#balancer.flush();
     return this;
   }
 
-  set(key: string, service: VipService | undefined): Promise<void> {
+  set(key: string, service: VipService | undefined, endpointIds?: readonly string[]): Promise<void> {
     if (this.#isStopped) return Promise.resolve();
     this.#restored.delete(key);
-    if (service) this.#change(key, service);
+    if (service) this.#change(key, service, endpointIds);
     else this.#remove(key);
     return this.#balancer.flush();
   }
@@ -127,11 +142,16 @@ class BalancedVirtualIps implements VirtualIps {
   }
 
   /** @param storedAddress the address in the store, if the VIP is being restored */
-  #change(key: string, { fixedAddress, ports }: VipService, storedAddress?: string): void {
-    const service = { fixedAddress, ports: usablePorts(ports) };
-    const previous = this.#services.get(key);
-    if (isDeepStrictEqual(previous, service)) return;
-    if (previous && previous.fixedAddress !== fixedAddress) this.#remove(key);
+  #change(key: string, service: VipService, endpointIds?: readonly string[], storedAddress?: string): void {
+    const { fixedAddress } = service;
+    const usable = usablePorts(service.ports);
+    if (this.#services.has(key) && this.#services.get(key)?.fixedAddress !== fixedAddress) this.#remove(key);
+    const previous = this.#services.get(key)?.ports;
+    const isActive = previous !== undefined && !this.#rejected.has(key);
+    if (isActive && isDeepStrictEqual(previous.read(endpointIds), usable)) return;
+    if (endpointIds) previous?.replace(endpointIds, usable);
+    const ports = (endpointIds && previous) ?? new PortTable(usable);
+    this.#services.set(key, { fixedAddress, ports });
     const address = this.#addresses.assign(key, fixedAddress, storedAddress);
     if (!address.ok) {
       if (!this.#rejected.has(key)) this.#warnings.write("virtual IPs", `The virtual IP ${key} is disabled: ${address.error}`);
@@ -140,18 +160,17 @@ class BalancedVirtualIps implements VirtualIps {
       return;
     }
     this.#rejected.delete(key);
-    this.#services.set(key, service);
-    this.#balancer.update(address.value, service.ports);
-    if (address.value !== storedAddress) this.#store?.save(key, { address: address.value, service });
+    this.#balancer.update(address.value, ports.read, isActive ? endpointIds : undefined);
+    if (address.value !== storedAddress) this.#store?.save(key, () => ({ address: address.value, service: { fixedAddress, ports: ports.read() } }));
   }
 
   #remove(key: string): void {
+    this.#services.delete(key);
     this.#rejected.delete(key);
     const address = this.#addresses.get(key);
     if (address === undefined) return;
     this.#addresses.release(key);
-    this.#services.delete(key);
-    this.#balancer.update(address, []);
+    this.#balancer.update(address, undefined);
     this.#store?.save(key, undefined);
   }
 }

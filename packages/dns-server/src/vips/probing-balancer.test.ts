@@ -1,5 +1,7 @@
 import { silentLog } from "@mesolite/runtime";
 import { expect, it, onTestFinished, vi } from "vitest";
+import { weightedSlots } from "./balancer.ts";
+import { PortTable } from "./port-table.ts";
 import { ProbingBalancer } from "./probing-balancer.ts";
 
 /** One virtual IP with a backend on each machine. `results` has the result of probes by `MACHINE` or `MACHINE:PORT`. */
@@ -8,7 +10,7 @@ function cluster(machines, { protocol = "tcp", isInformed = false } = {}) {
   onTestFinished(() => void vi.useRealTimers());
   const state = { results: {}, probes: [], serving: [] };
   const inner = {
-    update: (_, [{ backends }]) => (state.serving = backends.filter(({ weight }) => weight > 0).map(({ address }) => address)),
+    update: (_, read) => (state.serving = weightedSlots(read()[0].backends).map(({ address }) => address)),
     flush: async () => {},
   };
   const probe = async (address, port) => {
@@ -18,7 +20,7 @@ function cluster(machines, { protocol = "tcp", isInformed = false } = {}) {
   const balancer = new ProbingBalancer(inner, { probe, agentPortOf: () => 5051, isInformed: () => isInformed }, silentLog);
   const set = (addresses) => {
     const backends = addresses.map((address) => ({ endpointId: address, address, port: 31000, weight: 1 }));
-    balancer.update("198.18.16.1", [{ protocol, port: 80, backends }]);
+    balancer.update("198.18.16.1", new PortTable([{ protocol, port: 80, backends }]).read);
   };
   const servingWith = async (results, seconds = 3) => {
     Object.assign(state, { results, probes: [] });
@@ -29,7 +31,7 @@ function cluster(machines, { protocol = "tcp", isInformed = false } = {}) {
   return { state, set, servingWith };
 }
 
-it.each(["tcp", "udp"])("avoids a dead machine over %s until it returns, but never all machines", async (protocol) => {
+it.each(["tcp", "udp", "all"])("avoids a dead machine over %s until it returns, but never all machines", async (protocol) => {
   const { state, set, servingWith } = cluster(["a", "b"], { protocol });
   expect(await servingWith({ b: "silent" })).toEqual(["a"]);
   set(["a", "b", "c"]);

@@ -10,13 +10,15 @@ import type { Log } from "@mesolite/runtime";
 import { ThrottledLog } from "@mesolite/service";
 import type { Balancer } from "./balancer.ts";
 import { forEachInSlices } from "./for-each-in-slices.ts";
-import type { Protocol, VipBackend, VipPort } from "./virtual-ips.ts";
+import { PendingChanges } from "./pending-changes.ts";
+import type { ReadPorts } from "./port-table.ts";
+import type { VipBackend, VipPort } from "./virtual-ips.ts";
 
 type ProbeResult = "accepted" | "refused" | "silent";
 
 export interface Probing {
   /** Resolves with undefined if this machine is unable to probe, for example because it has no free file descriptors. */
-  readonly probe: (address: string, port: number) => Promise<ProbeResult | undefined>;
+  readonly probe: (address: string, port: number, localAddress?: string) => Promise<ProbeResult | undefined>;
   /** A machine whose agent is unknown is not probed. */
   readonly agentPortOf: (address: string) => number | undefined;
   /** Whether the master and Marathon are able to report dead machines. */
@@ -32,10 +34,16 @@ const maxProbes = { machinesWhileInformed: 4, machines: 64, suspected: 64, exclu
 const recheckIntervalMs = 30_000;
 /** Collects the results of a round, so that a large service is not updated once for each of its backends. */
 const batchDelayMs = 50;
+/** A larger VIP is watched even if it is on one machine, so that a change need not look at all its backends. */
+const maxRereadEndpoints = 100;
+/** An excluded backend comes after all others. It is still used if all have failed, because the fault may be in the probes. */
+const excludedRank = 100;
+/** No port of a backend for all ports is known. A container that refuses a connection to the discard port is alive. */
+const discardPort = 9;
 
 interface Machine {
   readonly address: string;
-  /** By protocol, address and port. */
+  /** By endpoint, protocol, address and port. */
   readonly targets: Map<string, Target>;
   result: ProbeResult;
   suspectedAtMs: number;
@@ -45,7 +53,7 @@ interface Machine {
 interface Target {
   readonly key: string;
   readonly machine: Machine;
-  readonly protocol: Protocol;
+  readonly protocol: VipPort["protocol"];
   readonly backend: VipBackend;
   readonly vips: Set<string>;
 }
@@ -55,14 +63,14 @@ export class ProbingBalancer implements Balancer {
   readonly #probing: Probing;
   readonly #log: ThrottledLog;
   readonly #timer: NodeJS.Timeout;
-  readonly #vips = new Map<string, { readonly ports: readonly VipPort[]; readonly targets: ReadonlySet<Target> }>();
+  readonly #vips = new Map<string, { readonly read: ReadPorts; readonly byEndpoint: Map<string, readonly Target[]> }>();
   readonly #machines = new Map<string, Machine>();
   /** These three sets are queues: the item that has waited longest for a probe comes first. */
   readonly #watched = new Set<Machine>();
   readonly #suspected = new Set<Target>();
   readonly #excluded = new Set<Target>();
   readonly #inProgress = new Set<Machine | Target>();
-  readonly #changedVips = new Set<string>();
+  readonly #changedVips = new PendingChanges<string>();
   #applyTimer: NodeJS.Timeout | undefined;
   #isStopped = false;
 
@@ -77,19 +85,35 @@ export class ProbingBalancer implements Balancer {
     return this.#inner.clientAddress(address);
   }
 
-  update(address: string, ports: readonly VipPort[]): void {
+  update(address: string, read: ReadPorts | undefined, endpointIds?: readonly string[]): void {
+    const byEndpoint = this.#vips.get(address)?.byEndpoint ?? new Map<string, readonly Target[]>();
+    const reread = byEndpoint.size > maxRereadEndpoints ? endpointIds : undefined;
     const targets = new Set<Target>();
-    for (const { protocol, backends } of ports) {
+    for (const { protocol, backends } of read?.(reread) ?? []) {
       const serving = backends.filter(({ weight }) => weight > 0);
       // Without a second machine, there is nowhere else to send connections.
-      if (new Set(serving.map(machineAddressOf)).size < 2) continue;
+      if (!reread && serving.length <= maxRereadEndpoints && new Set(serving.map(machineAddressOf)).size < 2) continue;
       for (const backend of serving) targets.add(this.#find(protocol, backend) ?? this.#add(protocol, backend));
     }
-    for (const target of targets) target.vips.add(address);
-    for (const target of this.#vips.get(address)?.targets ?? []) if (!targets.has(target)) this.#release(target, address);
-    if (targets.size > 0) this.#vips.set(address, { ports, targets });
+    const changed = endpointIds && new Set(endpointIds);
+    for (const id of reread ?? byEndpoint.keys()) {
+      for (const target of byEndpoint.get(id) ?? []) {
+        if (targets.has(target)) continue;
+        if (this.#excluded.has(target)) changed?.add(id);
+        this.#release(target, address);
+      }
+      byEndpoint.delete(id);
+    }
+    for (const target of targets) {
+      const { endpointId } = target.backend;
+      if (this.#excluded.has(target)) changed?.add(endpointId);
+      target.vips.add(address);
+      byEndpoint.set(endpointId, byEndpoint.get(endpointId)?.concat(target) ?? [target]);
+    }
+    const ranked: ReadPorts | undefined = read && ((ids) => this.#withExcludedLast(address, read(ids)));
+    if (ranked && byEndpoint.size > 0) this.#vips.set(address, { read: ranked, byEndpoint });
     else this.#vips.delete(address);
-    this.#inner.update(address, this.#withoutExcluded(ports));
+    this.#inner.update(address, ranked, changed && [...changed]);
   }
 
   flush(): Promise<void> {
@@ -107,11 +131,11 @@ export class ProbingBalancer implements Balancer {
     return this.#inner.stop();
   }
 
-  #find(protocol: Protocol, backend: VipBackend): Target | undefined {
+  #find(protocol: VipPort["protocol"], backend: VipBackend): Target | undefined {
     return this.#machines.get(machineAddressOf(backend))?.targets.get(keyOf(protocol, backend));
   }
 
-  #add(protocol: Protocol, backend: VipBackend): Target {
+  #add(protocol: VipPort["protocol"], backend: VipBackend): Target {
     const address = machineAddressOf(backend);
     const machine: Machine = this.#machines.get(address) ?? { address, targets: new Map(), result: "accepted", suspectedAtMs: 0 };
     this.#machines.set(address, machine);
@@ -134,15 +158,14 @@ export class ProbingBalancer implements Balancer {
     this.#watched.delete(machine);
   }
 
-  /** A port whose backends have all failed keeps them all, because the fault may be in the probes. */
-  #withoutExcluded(ports: readonly VipPort[]): readonly VipPort[] {
+  #withExcludedLast(vip: string, ports: readonly VipPort[]): readonly VipPort[] {
     if (this.#excluded.size === 0) return ports;
     return ports.map((port) => {
       const backends = port.backends.map((backend) => {
         const target = this.#find(port.protocol, backend);
-        return target && this.#excluded.has(target) ? { ...backend, weight: 0 } : backend;
+        return target?.vips.has(vip) && this.#excluded.has(target) ? { ...backend, rank: excludedRank + (backend.rank ?? 0) } : backend;
       });
-      return backends.some(({ weight }) => weight > 0) ? { ...port, backends } : port;
+      return { ...port, backends };
     });
   }
 
@@ -183,25 +206,25 @@ export class ProbingBalancer implements Balancer {
   async #probeTarget(target: Target): Promise<void> {
     const { protocol, backend, machine, vips } = target;
     // A UDP server need not respond, so it counts as working while its machine is up.
-    const result = await (protocol === "tcp" ? this.#probing.probe(backend.address, backend.port) : this.#probeAgent(machine));
+    const result = await (protocol === "udp" ? this.#probeAgent(machine) : this.#probing.probe(backend.address, backend.port || discardPort));
     if (result === undefined || vips.size === 0 || this.#isStopped) return;
     this.#suspected.delete(target);
     const hasFailed = result === "silent" || (result === "refused" && protocol === "tcp");
     if (hasFailed === this.#excluded.has(target)) return;
     if (hasFailed) this.#excluded.add(target);
     else this.#excluded.delete(target);
-    const message = hasFailed ? `avoid ${target.key}, which does not accept connections` : `use ${target.key} again`;
+    const name = protocol === "all" ? backend.address : `${backend.address}:${backend.port}/${protocol}`;
+    const message = hasFailed ? `avoid ${name}, which does not accept connections` : `use ${name} again`;
     this.#log.write(machine.address, `Virtual IPs ${message}`);
-    for (const address of vips) this.#changedVips.add(address);
+    for (const address of vips) this.#changedVips.add(address, [backend.endpointId]);
     this.#applyTimer ??= setTimeout(() => void this.#applyChanges(), batchDelayMs).unref();
   }
 
   async #applyChanges(): Promise<void> {
     this.#applyTimer = undefined;
-    await forEachInSlices(this.#changedVips, (address) => {
-      this.#changedVips.delete(address);
-      const ports = this.#vips.get(address)?.ports;
-      if (ports && !this.#isStopped) this.#inner.update(address, this.#withoutExcluded(ports));
+    await forEachInSlices(this.#changedVips.keys(), (address) => {
+      const [endpointIds, read] = [this.#changedVips.take(address), this.#vips.get(address)?.read];
+      if (read && !this.#isStopped) this.#inner.update(address, read, endpointIds);
     });
     if (!this.#isStopped) await this.#inner.flush();
   }
@@ -211,8 +234,8 @@ function machineAddressOf({ agentAddress, address }: VipBackend): string {
   return agentAddress ?? address;
 }
 
-function keyOf(protocol: Protocol, { address, port }: VipBackend): string {
-  return `${address}:${port}/${protocol}`;
+function keyOf(protocol: VipPort["protocol"], { endpointId, address, port }: VipBackend): string {
+  return `${endpointId} ${address}:${port}/${protocol}`;
 }
 
 const resultsOfErrors: Readonly<Record<string, ProbeResult>> = {
@@ -223,9 +246,9 @@ const resultsOfErrors: Readonly<Record<string, ProbeResult>> = {
 };
 
 /** Opens a TCP connection, and closes it without sending anything. */
-export function probeTcp(host: string, port: number): Promise<ProbeResult | undefined> {
+export function probeTcp(host: string, port: number, localAddress?: string): Promise<ProbeResult | undefined> {
   return new Promise((resolve) => {
-    const socket = connect({ host, port, timeout: probeTimeoutMs }).unref();
+    const socket = connect({ host, port, localAddress, timeout: probeTimeoutMs }).unref();
     const finish = (result: ProbeResult | undefined): void => {
       socket.destroy();
       resolve(result);

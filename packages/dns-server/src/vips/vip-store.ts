@@ -3,6 +3,7 @@
  * happen in the background, because a slow or full disk must not delay a change of backends.
  */
 import { existsSync } from "node:fs";
+import { setTimeout as sleep } from "node:timers/promises";
 import type { Log } from "@mesolite/runtime";
 import { openStore, ThrottledLog } from "@mesolite/service";
 import { forEachInSlices } from "./for-each-in-slices.ts";
@@ -15,12 +16,15 @@ export interface StoredVip {
 
 /** Keeps the encoding of one commit short. */
 const maxPutsPerCommit = 200;
+/** A VIP is written whole. The pause after a large one keeps the cost of its changes independent of its size. */
+const bytesPerPauseMs = 500;
 
 export class VipStore {
   readonly #dir: string;
   readonly #log: Log;
   readonly #warnings: ThrottledLog;
-  readonly #unsaved = new Map<string, StoredVip | undefined>();
+  readonly #unsaved = new Map<string, (() => StoredVip) | undefined>();
+  readonly #closed = new AbortController();
   /** Opened with the first VIP, so that a cluster without VIPs has no files. */
   #store: Awaited<ReturnType<typeof openStore>> | undefined;
   #saving: Promise<void> | undefined;
@@ -47,12 +51,14 @@ export class VipStore {
     }
   }
 
-  save(key: string, vip: StoredVip | undefined): void {
+  /** @param vip is called at the time of the write. Each change needs a new function. */
+  save(key: string, vip: (() => StoredVip) | undefined): void {
     this.#unsaved.set(key, vip);
     this.#saving ??= this.#saveAll();
   }
 
   async close(): Promise<void> {
+    this.#closed.abort();
     await this.#saving;
     await this.#store?.close();
   }
@@ -63,10 +69,13 @@ export class VipStore {
     try {
       const store = (this.#store ??= await this.#create());
       while (this.#unsaved.size > 0) {
-        const batch: [string, StoredVip | undefined][] = [];
+        const batch: [string, (() => StoredVip) | undefined][] = [];
         for (const entry of this.#unsaved) if (batch.push(entry) === maxPutsPerCommit) break;
-        await store.commit(batch.map(([key, vip]) => ({ key, value: vip && encoder.encode(JSON.stringify(vip)) })));
+        const puts = batch.map(([key, vip]) => ({ key, value: vip && encoder.encode(JSON.stringify(vip())) }));
+await store.commit(puts);
         for (const [key, vip] of batch) if (this.#unsaved.get(key) === vip) this.#unsaved.delete(key);
+const pauseMs = Math.max(...puts.map(({ value }) => value?.length ?? 0)) / bytesPerPauseMs;
+await sleep(pauseMs, undefined, { signal: this.#closed.signal }).catch(() => {});
       }
     } catch (error) {
       this.#warnings.write("the store", `Failed to save the virtual IPs in ${this.#dir}: ${(error as Error).message}`);

@@ -1,11 +1,15 @@
 /** The virtual IP addresses (VIPs) of one machine. A VIP is a stable address and port that is balanced over a service's instances. */
+import type { Ipv4Range } from "@mesolite/base";
 
 export type Protocol = "tcp" | "udp";
+
+/** Matches the traffic that no other port of the VIP takes. It keeps its destination port, so the backends have port 0. */
+export const allPorts = { protocol: "all", port: 0 } as const;
 
 export interface VipBackend {
   /** The ID by which `isBusy` finds this backend: the ID of a Marathon endpoint, or a task ID. */
   readonly endpointId: string;
-  /** The IPv4 address that connections go to: the agent's if the task has a host port, and otherwise the task's own. */
+  /** The IPv4 address that connections go to: the task's own, or outside the cluster network the agent's if there is a host port. */
   readonly address: string;
   readonly port: number;
   /**
@@ -13,6 +17,8 @@ export interface VipBackend {
    * endpoint with weight 0, so that `isBusy` can find its connections.
    */
   readonly weight: number;
+  /** Of the backends with a weight, only those with the lowest rank receive connections. The default is 0. */
+  readonly rank?: number | undefined;
   /** The IPv4 address of the task's agent. */
   readonly agentAddress?: string | undefined;
   /**
@@ -23,7 +29,7 @@ export interface VipBackend {
 }
 
 export interface VipPort {
-  readonly protocol: Protocol;
+  readonly protocol: Protocol | "all";
   /** The port that clients connect to. */
   readonly port: number;
   /** Connections are rejected while no backend has a weight above 0. */
@@ -40,12 +46,14 @@ export interface VipService {
 export interface VirtualIps {
   /** `nftables` needs root. `loopback` is a TCP proxy on 127.x addresses, which only this machine's host network can reach. */
   readonly mode: "nftables" | "loopback" | "off";
+  readonly range: Ipv4Range;
   /**
    * Creates, replaces or removes a VIP. Calls are batched, and a call that changes nothing is cheap. The promise resolves when
    * new connections follow the change. It never rejects: a failure is logged and retried.
    * @param key a stable name, such as the DNS name. The address is derived from it, so it must be the same on every machine.
+   * @param endpointIds if present, only these endpoints have changed since the last call, and `service` has only their backends
    */
-  set(key: string, service: VipService | undefined): Promise<void>;
+  set(key: string, service: VipService | undefined, endpointIds?: readonly string[]): Promise<void>;
   /**
    * Returns the address of a VIP, which is known as soon as `set` has been called. Returns undefined if the key is unknown, the
    * range is full, the fixed address is not allowed, or the mode is `off`.

@@ -81,6 +81,7 @@ const maxAvoidMs = 8_000;
 export class Backend {
   readonly host: string;
   readonly port: number;
+readonly localAddress: string | undefined;
   /** Requests in flight, including connections that are not established yet. */
   requests = 0;
   /** TCP connections, upgraded connections and event streams. */
@@ -100,9 +101,10 @@ export class Backend {
   #avoidUntilMs = 0;
   #earlyClose: { readonly idleMs: number; readonly atMs: number } | undefined;
 
-  constructor(host: string, port: number) {
+  constructor(host: string, port: number, localAddress?: string) {
     this.host = host;
     this.port = port;
+this.localAddress = localAddress;
   }
 
   get address(): string {
@@ -236,7 +238,8 @@ export class BackendConnection {
   #state: ConnectionState = "closed";
 
   constructor(backend: Backend, isTunnel: boolean) {
-    const options = { host: backend.host, port: backend.port, noDelay: true, allowHalfOpen: true, lookup: cachedLookup };
+    const { host, port, localAddress } = backend;
+const options = { host, port, localAddress, noDelay: true, allowHalfOpen: true, lookup: cachedLookup };
     const callback = (length: number): boolean => {
       this.#onData(readBuffer.subarray(0, length));
       return true;

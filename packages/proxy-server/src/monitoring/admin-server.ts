@@ -112,7 +112,7 @@ function* routesJson(parts: AdminParts, serviceId: string | null): Generator<str
 function* backendsJson({ service, rule }: Claim): Generator<string> {
   let separator = "";
   for (const endpoint of service.endpoints.values()) {
-    const address = addressOf(endpoint, rule.portIndex);
+    const address = addressOf(endpoint, rule.portIndex, service.sourceFor);
     const backend = address && findBackend(service, endpoint.id, address);
     const view = {
       task: endpoint.id,

@@ -5,8 +5,12 @@ import { Backend } from "../backends/backend.ts";
 
 export type Rule = ServiceRoute | ServiceListener;
 
+/** Returns the address from which the proxy reaches a host on the cluster network, and undefined for any other host. */
+export type SourceFor = (host: string) => string | undefined;
+
 export interface ServiceEntry {
   readonly id: string;
+readonly sourceFor: SourceFor;
   endpoints: ReadonlyMap<string, ServiceEndpoint>;
   claims: readonly Claim[];
   /** By endpoint ID, one backend for each port that has received traffic. */
@@ -146,7 +150,7 @@ export class Balancer {
     for (const claim of this.#claims) {
       if (claim.rank !== this.#claims[0]!.rank || modeOf(claim.rule) !== modeOf(this.#claims[0]!.rule)) continue;
       for (const endpoint of claim.service.endpoints.values()) {
-        const address = endpoint.state === "serving" && endpoint.weight > 0 && addressOf(endpoint, claim.rule.portIndex);
+        const address = endpoint.state === "serving" && endpoint.weight > 0 && addressOf(endpoint, claim.rule.portIndex, claim.service.sourceFor);
         if (!address) continue;
         weightSum += endpoint.weight;
         instances.push({ host: address.host, port: address.port, claim, endpoint, weightSum });
@@ -162,11 +166,13 @@ export function modeOf(rule: Rule): "http" | "tcp" {
   return "mode" in rule ? rule.mode : "http";
 }
 
-export function addressOf({ host, ipAddress, ports }: ServiceEndpoint, portIndex: number): Address | undefined {
+/** Prefers the cluster network, which is encrypted, and then the host port. */
+export function addressOf({ host, ipAddress, networks, ports }: ServiceEndpoint, portIndex: number, sourceFor?: SourceFor): Address | undefined {
   const { hostPort, containerPort } = ports[portIndex] ?? {};
-  const port = hostPort || containerPort;
+  const isDirect = !hostPort || (containerPort && networks && ipAddress && sourceFor?.(ipAddress));
+  const port = isDirect ? containerPort : hostPort;
   if (!port || port < 0 || port > 65_535) return undefined;
-  if (hostPort) return { host, port };
+  if (!isDirect) return { host, port };
   return ipAddress === undefined ? undefined : { host: ipAddress, port };
 }
 
@@ -177,10 +183,11 @@ export function findBackend(service: ServiceEntry, endpointId: string, { host, p
 
 export function backendOf(instance: Instance): Backend {
   const { service } = instance.claim;
-  const { id } = instance.endpoint;
+  const { id, networks } = instance.endpoint;
   const known = findBackend(service, id, instance);
   if (known) return known;
-  const backend = new Backend(instance.host, instance.port);
+  // Isolation lets this source through, so it is only for an address that the agent has leased to the instance.
+  const backend = new Backend(instance.host, instance.port, networks && service.sourceFor(instance.host));
   service.backends ??= new Map();
   service.backends.set(id, service.backends.get(id)?.concat(backend) ?? [backend]);
   return backend;

@@ -2,7 +2,7 @@
 import { proxyGroupRank, type ServiceEndpoint } from "@mesolite/api";
 import type { FollowedService } from "@mesolite/service/discovery";
 import type { Backend } from "../backends/backend.ts";
-import { Balancer, type Claim, type Rule, type ServiceEntry } from "./balancer.ts";
+import { Balancer, type Claim, type Rule, type ServiceEntry, type SourceFor } from "./balancer.ts";
 import { barePrefix } from "./request-target.ts";
 
 export interface RouteTableObserver {
@@ -22,11 +22,13 @@ interface HostRoutes {
 export class RouteTable {
   readonly #groups: readonly string[];
   readonly #observer: RouteTableObserver;
+readonly #sourceFor: SourceFor;
   readonly #services = new Map<string, ServiceEntry>();
   readonly #hosts = new Map<string, HostRoutes>();
   readonly #ports = new Map<number, Balancer>();
 
-  constructor(groups: readonly string[], observer: RouteTableObserver) {
+  constructor(groups: readonly string[], observer: RouteTableObserver, sourceFor: SourceFor) {
+this.#sourceFor = sourceFor;
     this.#groups = groups;
     this.#observer = observer;
   }
@@ -57,7 +59,7 @@ export class RouteTable {
     let entry = this.#services.get(id);
     if (!entry) {
       if (!service || rules.length === 0) return;
-      entry = { id, endpoints: service.endpoints, claims: [], backends: undefined };
+      entry = { id, sourceFor: this.#sourceFor, endpoints: service.endpoints, claims: [], backends: undefined };
       this.#services.set(id, entry);
     }
     entry.endpoints = service?.endpoints ?? new Map();

@@ -24,17 +24,25 @@ interface Server {
 const maxWeight = 10_000;
 
 /** @param claims all claims of one route or port. The options of the first one apply */
-export function traefikItems(claims: readonly [Claim, ...Claim[]], names: TraefikNames): ConfigItem[] {
+export function traefikItems(claims: readonly [Claim, ...Claim[]], names: TraefikNames, proxy: Address): ConfigItem[] {
   const [{ rule, balancer }] = claims;
   const name = nameOf(balancer.name);
-  const servers = serversOf(claims.filter((claim) => modeOf(claim.rule) === modeOf(rule)));
+  const active = claims.filter((claim) => modeOf(claim.rule) === modeOf(rule));
+  const isRelayed = active.some(needsRelay);
+  const relay = { address: hostPortOf({ host: proxy.host, port: "port" in rule ? rule.port : proxy.port }), weight: 1 };
+  const servers = isRelayed ? [relay] : serversOf(active);
   if ("port" in rule && rule.mode === "tcp") return tcpItems(name, `port-${rule.port}`, servers);
   const loadBalancer = {
     passHostHeader: true,
     servers: servers.map(({ address, weight }) => ({ url: `http://${address}`, weight })),
-    ...(rule.sticky && { sticky: { cookie: { name: balancer.cookieName, httpOnly: true } } }),
+    ...(rule.sticky && !isRelayed && { sticky: { cookie: { name: balancer.cookieName, httpOnly: true } } }),
   };
-  return [["http.services", name, { loadBalancer }], ...httpRouters(name, rule, names)];
+  return [["http.services", name, { loadBalancer }], ...httpRouters(name, isRelayed ? { ...rule, stripPrefix: undefined } : rule, names)];
+}
+
+/** Only the proxy can reach an isolated port, so Traefik sends the route there. The proxy then balances and removes the prefix. */
+function needsRelay({ service, rule }: Claim): boolean {
+  return [...service.endpoints.values()].some(({ networks, ports }) => networks && !ports[rule.portIndex]?.hostPort);
 }
 
 /** Traefik logs these names and uses them in metrics. The hash keeps `a.b` and `a-b` apart. */

@@ -2,7 +2,7 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import type { ProxyExtension } from "../extension.ts";
-import type { Balancer, Claim } from "../routing/balancer.ts";
+import type { Address, Balancer, Claim } from "../routing/balancer.ts";
 import type { RouteTable } from "../routing/route-table.ts";
 import { type Section, traefikItems, type TraefikNames } from "./traefik-config.ts";
 import { TraefikPollers } from "./traefik-pollers.ts";
@@ -12,6 +12,8 @@ export interface TraefikExtensionParts {
   /** Whether the routes have been loaded. */
   readonly hasRoutes: () => boolean;
   readonly drainDelayMs: number;
+/** Returns the address of the proxy's HTTP port, once the routes have been loaded. */
+readonly ownAddress: () => Address;
 }
 
 interface Document {
@@ -23,7 +25,7 @@ interface Document {
 /** The document is built in slices of this duration, so that a large one does not delay requests. */
 const sliceMs = 4;
 
-export function traefikExtension({ routes, hasRoutes, drainDelayMs }: TraefikExtensionParts): ProxyExtension {
+export function traefikExtension({ routes, hasRoutes, drainDelayMs, ownAddress }: TraefikExtensionParts): ProxyExtension {
   const pollers = new TraefikPollers(drainDelayMs);
   let revision = 0;
   let last: Document | undefined;
@@ -38,7 +40,7 @@ export function traefikExtension({ routes, hasRoutes, drainDelayMs }: TraefikExt
       certResolver: query.get("certResolver") ?? undefined,
     };
     if (last?.revision !== revision || last.names !== JSON.stringify(names))
-      last = { revision, names: JSON.stringify(names), chunks: buildDocument(routes, names) };
+      last = { revision, names: JSON.stringify(names), chunks: buildDocument(routes, names, ownAddress()) };
     const document = last;
     const chunks = await document.chunks;
     // A person who looks at the document must not delay deployments, so only Traefik counts as a poller.
@@ -59,7 +61,7 @@ export function traefikExtension({ routes, hasRoutes, drainDelayMs }: TraefikExt
 }
 
 /** Returns the JSON text. It contains all changes up to the time of the call, and possibly later ones. */
-async function buildDocument(routes: RouteTable, names: TraefikNames): Promise<readonly Buffer[]> {
+async function buildDocument(routes: RouteTable, names: TraefikNames, proxy: Address): Promise<readonly Buffer[]> {
   const claimsByRoute = new Map<Balancer, [Claim, ...Claim[]]>();
   for (const { claims } of routes.services.values())
     for (const claim of claims) {
@@ -78,7 +80,7 @@ async function buildDocument(routes: RouteTable, names: TraefikNames): Promise<r
   };
   let sliceStartMs = performance.now();
   for (const claims of claimsByRoute.values()) {
-    for (const [key, name, value] of traefikItems(claims, names)) {
+    for (const [key, name, value] of traefikItems(claims, names, proxy)) {
       const member = `"${name}":${JSON.stringify(value)}`;
       const section = sections.get(key);
       if (section) section.text += `,${member}`;
