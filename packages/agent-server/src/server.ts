@@ -7,6 +7,7 @@ import {
   agentInboundNames,
   countTasks,
   expiredSandboxes,
+  hasExecutorAt,
   isAtMaster,
   locateVolumes,
   measuredTasks,
@@ -223,6 +224,8 @@ async function start(options: AgentOptions, server: ServerContext): Promise<Omit
       const decoded = readAuthenticator(message);
       if (decoded) authentication?.receive(message.from, message.to, decoded);
     },
+    // A sender chooses the address for replies, so only executors are contacted from the address that passes isolation.
+    sourceFor: (host) => (hasExecutorAt(core.state, host) ? clusterNetwork.sourceFor(host) : undefined),
     onLinkBroken: (pid) => feed({ kind: "linkBroken", pid }),
   });
   if (config.domainSocket !== undefined) {

@@ -20,3 +20,4 @@ export { agentCapabilities, agentVersion, isAtMaster } from "./registration/regi
 export { dockerImageNames } from "./api/operator/docker-image-names.ts";
 export * from "./store/identity-records.ts";
 export { agentInfoKey } from "./store/store-keys.ts";
+export { hasExecutorAt } from "./state/executor-table.ts";

@@ -1,7 +1,8 @@
 /** The Docker containerizer on Podman's Docker-compatible socket. */
+import { execFileSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
-import { describe, expect, test } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { docker } from "../../../tests/docker/image.ts";
 import { addNetns, type Netns } from "../../../tests/support/machines/netns.ts";
 import { type PrivatePodman, startPrivatePodman } from "../../../tests/docker/private-podman.ts";
@@ -10,6 +11,7 @@ import type { DockerContainerizer } from "../src/docker/docker-containerizer.ts"
 import { testUsers } from "./docker-users.ts";
 import { testVolumes } from "./docker-volumes.ts";
 import { dockerWorld, type DockerWorld } from "./docker-world.ts";
+import { FakeLeaseServer } from "./fake-lease-server.ts";
 import { killLogWriter } from "./task-output.ts";
 import { launched, nestedIn, runToExit } from "./run-to-exit.ts";
 
@@ -79,6 +81,48 @@ test("a container that exits while the agent and the log writer are down keeps i
   expect((await containerizer.recover([spec])).get(spec.containerId)).toMatchObject({ kind: "exited", exit: { code: 5 } });
   expect(readFileSync(`${spec.sandboxDir}/stdout`, "utf8")).toBe("last\n");
   await containerizer.destroy(spec.containerId);
+});
+
+test("a pod on the cluster network gets its interface and its port mappings from the agent", async () => {
+  const dir = world.directory;
+  // The agent's tools must change Podman's network namespace, and not that of this process.
+  for (const tool of ["ip", "nft"]) {
+    const enter = `[ /proc/self/ns/net -ef /proc/${process.pid}/ns/net ] && prefix="${netns.prefix.join(" ")}"`;
+    writeFileSync(`${dir}/${tool}`, `#!/bin/sh\nPATH=/usr/sbin:/usr/bin\n${enter}\nexec $prefix ${tool} "$@"\n`, { mode: 0o755 });
+  }
+  vi.stubEnv("PATH", `${dir}:${process.env["PATH"]}`);
+  const server = new FakeLeaseServer();
+  await server.listen(`${dir}/leases`);
+  onTestFinished(async () => {
+    vi.unstubAllEnvs();
+    await server.close();
+  });
+  const rules = (): string => execFileSync("ip", ["netns", "exec", netns.name, "nft", "list", "ruleset"], { encoding: "utf8" });
+  execFileSync("ip", ["-n", netns.name, "link", "add", "ml0", "up", "type", "bridge"]);
+  writeFileSync(`${dir}/resolv.conf`, "nameserver 10.89.1.1\n");
+  const addresses = { range: "10.89.0.0/16", subnet: "10.89.1.0/24", machines: [] };
+  const current = { ...addresses, mtu: 1400, bridge: "ml0", leaseSocket: `${dir}/leases`, isolation: true, isReady: true };
+  await containerizer.close();
+  containerizer = await world.make({
+    switchUser: true,
+    resolverDir: dir,
+    clusterNetwork: { current, sourceFor: () => undefined },
+  });
+  await containerizer.recover([]);
+
+  const user = { network: "USER", userNetwork: "a" } as const;
+  const portMappings = [{ hostPort: 31_000, containerPort: 80, protocol: "tcp" }] as const;
+  const settings = { ...user, networks: [{ name: "a", id: "/a", labels: [] }], portMappings };
+  const pod = await launched(containerizer, world.command("", { command: { kind: "none" } }, settings));
+  const show = "cat /sys/class/net/eth0/address /etc/resolv.conf /proc/net/fib_trie";
+  expect(await runToExit(containerizer, nestedIn(pod, world.command(show, {}, user)))).toMatch(
+    /^02:aa:00:00:00:10\nnameserver 10\.89\.1\.1\n.* 10\.89\.1\.10\n/s,
+  );
+  expect(rules()).toContain("tcp dport 31000 dnat to 10.89.1.10:80");
+  await containerizer.destroy(pod.containerId);
+  expect(rules()).not.toContain("10.89.1.10");
+  expect(server.leases.size).toBe(0);
+  expect(await runToExit(containerizer, world.command(show, {}, settings))).toContain("10.89.1.11");
 });
 
 describe("users", () => testUsers(() => ({ socket: podman.socket, world, containerizer })));

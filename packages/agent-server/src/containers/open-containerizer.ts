@@ -182,7 +182,10 @@ export async function openContainerizer(options: AgentOptions): Promise<OpenedCo
   }
 }
 
-function privatePortsOf({ flags, ip, dns, core, log }: AgentOptions, clusterNetwork: ClusterNetworkFile): PrivatePortsIsolator | undefined {
+function privatePortsOf(
+  { flags, ip, dns, core, log }: AgentOptions,
+  clusterNetwork: ClusterNetworkFile,
+): PrivatePortsIsolator | undefined {
   if (!flags) return undefined;
   const { private_ports: scope, private_ports_clients: clients, cluster_members_file: membersFile } = flags;
   const invalid = clients.find((client) => !isAddressOrRange(client));

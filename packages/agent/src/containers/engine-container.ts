@@ -28,7 +28,8 @@ export function engineContainer(container: ContainerInfo, image?: Image): Contai
     docker: {
       image: image?.docker?.name ?? "",
       network: network === undefined ? "HOST" : isBridge ? "BRIDGE" : "USER",
-      port_mappings: others.length === 0 ? network?.port_mappings : container.network_infos?.flatMap((one) => one.port_mappings ?? []),
+      port_mappings:
+        others.length === 0 ? network?.port_mappings : container.network_infos?.flatMap((one) => one.port_mappings ?? []),
       force_pull_image: image?.cached === false,
     },
   };

@@ -86,3 +86,10 @@ export function openMembers({ state }: Turn, { frameworkId, executorId }: Execut
   const framework = state.frameworks.get(frameworkId);
   return framework ? tasksOf(framework, executorId).filter(isOpen) : [];
 }
+
+/** Whether a custom executor has this address of its own. */
+export function hasExecutorAt({ containers }: AgentState, address: string): boolean {
+  return [...containers.values()].some(
+    (one) => one.kind === "custom" && isOpen(one) && one.network?.ipAddresses.includes(address),
+  );
+}

@@ -34,7 +34,7 @@ export interface DockerContainer {
    */
   network: "unknown" | "host" | "own";
   addresses: readonly string[];
-  /** The addresses from the launch plan, which the engine does not know about. */
+  /** The addresses from the launch plan and the cluster network, which the engine may not know about. */
   plannedAddresses: readonly string[];
   /** The pid of the main process, in the host's pid namespace. */
   pid?: number;

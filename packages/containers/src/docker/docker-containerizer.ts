@@ -361,7 +361,9 @@ export class DockerContainerizer implements Containerizer {
       }
       // The network is still unknown if the inspect request failed after the container started.
       if (container.network === "unknown") await within(timeoutMs, (signal) => this.#refresh(container, signal));
-      return probeNetwork(container, probe, timeoutMs, runner, (host) => this.#dependencies.attachments.probeSource(containerId, host));
+      return probeNetwork(container, probe, timeoutMs, runner, (host) =>
+        this.#dependencies.attachments.probeSource(containerId, host),
+      );
     };
     return run().catch((error: Error) => ({ kind: "failed", message: error.message }));
   }

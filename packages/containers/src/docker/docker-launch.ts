@@ -89,8 +89,6 @@ export async function launchDocker(
   if (!plan.ok) return plan;
   const applied = applyPlan(body.value, plan.value);
   if (!applied.ok) return applied;
-  container.plannedAddresses = plan.value.addresses;
-  dependencies.files.writeAddresses(spec.containerId, plan.value.addresses);
   const onUri = (uri: string) => progress({ kind: "fetching", uri });
   const fetched = await dependencies.launching.fetcher.fetch({
     containerId: spec.containerId,
@@ -132,6 +130,8 @@ export async function launchDocker(
   const joined = await attachments.attach(spec, body.value, reserved.value);
   if (!joined.ok) return joined;
   const network = attachments.networkOf(spec.containerId);
+  container.plannedAddresses = [...(network?.ipAddresses ?? []), ...plan.value.addresses];
+  dependencies.files.writeAddresses(spec.containerId, container.plannedAddresses);
   if (network) progress({ kind: "addressed", network });
   const create = { method: "POST", path: "/containers/create", query: { name: container.name }, body: body.value } as const;
   const { Id = container.name } = await dependencies.engine.call<{ Id?: string }>(create);
@@ -147,6 +147,8 @@ export async function launchDocker(
   );
   if (signal.aborted) return err("the container was killed before it started");
   if (!attached.ok) return err(`cannot attach to the container's output: ${attached.error}`);
+  const connected = await attachments.connect(Id, reserved.value);
+  if (!connected.ok) return connected;
   dependencies.files.markStarting(spec.containerId); // From this point, a restarted agent must assume that the container may have run.
   await dependencies.engine.call({ method: "POST", path: `/containers/${container.name}/start` });
   attachments.started(spec.containerId);

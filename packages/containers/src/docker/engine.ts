@@ -25,6 +25,12 @@ export interface EngineCall {
   readonly signal?: AbortSignal;
 }
 
+export interface EngineIdentity {
+  /** 41 for version 1.41 of the API. */
+  readonly apiMinor: number;
+  readonly isPodman: boolean;
+}
+
 /** The timeout for engine requests, so that a hung engine does not hang the agent. Streams and wait requests have no timeout. */
 const callTimeoutMs = 60_000;
 /** The maximum size of a response from the engine. For comparison, a list of 10,000 containers is about 20 MB. */
@@ -71,7 +77,7 @@ export class Engine {
    * Identifies the engine, which may have been upgraded since the last call. Unlike `/version`, this starts no programs.
    * @throws EngineError
    */
-  ping(): Promise<{ readonly apiMinor: number; readonly isPodman: boolean }> {
+  ping(): Promise<EngineIdentity> {
     return within(this.#timeoutMs, async (signal) => {
       const response = await this.#respond({ method: "GET", path: "/_ping", signal });
       await readText(await this.#bodyOf(response, signal));
@@ -267,7 +273,12 @@ export interface InspectResponse {
     readonly FinishedAt: string;
   };
   readonly Mounts?: readonly { readonly Name?: string; readonly Source: string; readonly Destination: string }[];
-  readonly Config: { readonly StopSignal?: string; readonly Tty?: boolean; readonly Env?: readonly string[] };
+  readonly Config: {
+    readonly StopSignal?: string;
+    readonly Tty?: boolean;
+    readonly Env?: readonly string[];
+    readonly Labels?: Readonly<Record<string, string>> | null;
+  };
   readonly HostConfig: {
     readonly NetworkMode?: string;
     readonly Memory?: number;

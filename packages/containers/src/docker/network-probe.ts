@@ -55,7 +55,12 @@ function firstGood(first: Promise<CheckResult>, second: Promise<CheckResult>): P
   });
 }
 
-async function probeOutside(container: DockerContainer, probe: NetworkProbe, timeoutMs: number, sourceFor: SourceFor | undefined): Promise<CheckResult> {
+async function probeOutside(
+  container: DockerContainer,
+  probe: NetworkProbe,
+  timeoutMs: number,
+  sourceFor: SourceFor | undefined,
+): Promise<CheckResult> {
   const host = hostSeenFromOutside(container, probe.host);
   if (host === undefined) return { kind: "failed", message: `cannot check ${probe.host}: the container has no IP address` };
   if (probe.kind === "tcp") return probeTcp({ ...probe, host }, timeoutMs, undefined, sourceFor?.(host));

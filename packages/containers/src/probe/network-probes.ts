@@ -31,7 +31,11 @@ export async function probeHttp(
     try {
       for (let hop = 0; hop <= maxRedirects; hop++) {
         const target = new URL(url);
-        const response = await httpGet(target, signal, { keepBytes: 0, readToEnd: true, localAddress: sourceFor?.(target.hostname) });
+        const response = await httpGet(target, signal, {
+          keepBytes: 0,
+          readToEnd: true,
+          localAddress: sourceFor?.(target.hostname),
+        });
         const next = redirection(url, response);
         if (next === undefined) return statusResult(url, response.status);
         if (!next.ok) return failed(next.error);

@@ -142,6 +142,7 @@ class Node implements LibprocessNode {
     const peer = new Peer({
       host,
       port,
+      localAddress: this.#options.sourceFor?.(host),
       tls: this.#options.tls,
       ...(this.#acceptsFrameworks(to) && {
         acceptsFrameworks: true,

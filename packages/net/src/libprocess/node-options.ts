@@ -20,6 +20,8 @@ export interface LibprocessNodeOptions {
   /** The address advertised to peers. Defaults to the listen address. Must not be a wildcard address: see `advertisedIp`. */
   readonly advertiseIp?: string;
   readonly advertisePort?: number;
+  /** Returns the local address of a connection to a host, or undefined for the default. */
+  readonly sourceFor?: ((host: string) => string | undefined) | undefined;
   /** TLS for incoming and outgoing connections. Defaults to the process-wide settings. */
   readonly tls?: Tls | undefined;
   /** Handles all requests on the port that are not libprocess messages. */

@@ -6,6 +6,7 @@ import { isTlsProblem } from "../tls/tls-problem.ts";
 export interface PeerOptions {
   readonly host: string;
   readonly port: number;
+  readonly localAddress?: string | undefined;
   /** Defaults to the process-wide settings. */
   readonly tls?: Tls | undefined;
   /** Whether the node may have the certificate of a framework. */
@@ -52,11 +53,11 @@ export class Peer {
 
   constructor(options: PeerOptions) {
     this.#options = options;
-    const { host, port, acceptsFrameworks, tls = clusterTls() } = options;
+    const { host, port, localAddress, acceptsFrameworks, tls = clusterTls() } = options;
     const isSecure = tls.settings.isEnabled;
     const timeoutMs = isSecure ? handshakeTimeoutMs : connectTimeoutMs;
     this.#cancelConnect = connectTo(
-      { host, port, isSecure, timeoutMs, acceptsFrameworks },
+      { host, port, localAddress, isSecure, timeoutMs, acceptsFrameworks },
       (error, socket) => this.#opened(error, socket),
       tls,
     );

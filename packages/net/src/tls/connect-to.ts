@@ -6,6 +6,7 @@ import { TlsProblem } from "./tls-problem.ts";
 export interface Destination {
   readonly host: string;
   readonly port: number;
+  readonly localAddress?: string | undefined;
   /** A unix socket to connect to instead of the host and port. */
   readonly socketPath?: string | undefined;
   readonly isSecure: boolean;
@@ -75,9 +76,9 @@ async function reach(to: Destination, open: () => Promise<Socket>, tls: Tls): Pr
   throw new TlsProblem("the peer does not use TLS, or closed the connection during the handshake");
 }
 
-function plainSocket({ host, port, socketPath }: Destination): Socket {
+function plainSocket({ host, port, socketPath, localAddress }: Destination): Socket {
   if (socketPath !== undefined) return connect({ path: socketPath });
-  return connect({ host, port, noDelay: true, keepAlive: true, keepAliveInitialDelay: keepAliveMs });
+  return connect({ host, port, localAddress, noDelay: true, keepAlive: true, keepAliveInitialDelay: keepAliveMs });
 }
 
 function timeoutError(timeoutMs: number): Error {

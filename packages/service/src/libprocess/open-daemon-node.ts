@@ -24,6 +24,8 @@ export interface LibprocessHandlers<Message> {
   readonly onMessage: (from: string, message: Message, to: string) => void;
   readonly isAuthenticationProcess: (id: string) => boolean;
   readonly onAuthenticationMessage: (message: LibprocessMessage) => void;
+  /** Returns the local address of a connection to a host, or undefined for the default. */
+  readonly sourceFor?: ((host: string) => string | undefined) | undefined;
   readonly onLinkBroken: (pid: string) => void;
 }
 
@@ -49,6 +51,7 @@ export function openDaemonNode<Message extends NamedMessage>(
       if ("message" in decoded) handlers.onMessage(from, decoded.message, to);
       else peerLog.write(hostOfPid(from), `Dropped a message from ${from}: ${decoded.dropped}`);
     },
+    sourceFor: handlers.sourceFor,
     onLinkBroken: handlers.onLinkBroken,
     onNote: (message, peer) => peerLog.write(peer, message),
   });

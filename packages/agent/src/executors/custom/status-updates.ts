@@ -59,7 +59,12 @@ function applyUpdate(turn: Turn, executor: ExecutorRecord, status: TaskStatus, u
   if (!isTerminalUpdate && waiting.length >= maxPendingUpdates)
     return `${waiting.length} updates of the task are already waiting for acknowledgement`;
   const update = updateOf(turn, executor, run, status, uuid);
-  const updated: TaskRun = { ...run, ...(executor.network?.joined && { network: executor.network }), task: withStatus(run.task, update), ...(isTerminalUpdate && { phase: "ended" }) };
+  const updated: TaskRun = {
+    ...run,
+    ...(executor.network?.joined && { network: executor.network }),
+    task: withStatus(run.task, update),
+    ...(isTerminalUpdate && { phase: "ended" }),
+  };
   save(turn, updated);
   if (!framework.terminating) enqueueUpdate(turn, update);
   if (isTerminalUpdate) resizeExecutor(turn, executor);
@@ -81,7 +86,8 @@ function updateOf(
   const { pid, network } = executor;
   const ours = containerStatus({ ...run, pid, network }, turn.state.hostNetworks);
   const claimed = reported.container_status?.network_infos;
-  const isAssigned = network?.joined !== undefined || claimed?.some((info) => claimsClusterNetwork(info, turn.state.clusterRange));
+  const isAssigned =
+    network?.joined !== undefined || claimed?.some((info) => claimsClusterNetwork(info, turn.state.clusterRange));
   const status: TaskStatus = {
     ...reported,
     ...statusOverride(turn.state, run.frameworkId, reported.task_id.value, reported),

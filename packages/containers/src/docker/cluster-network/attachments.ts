@@ -18,13 +18,22 @@ import {
 } from "@mesolite/base";
 import { readPublished } from "../../isolators/dns/dns-isolator.ts";
 import { reportedNetwork } from "../docker-container.ts";
-import type { Engine } from "../engine.ts";
+import type { Engine, EngineIdentity } from "../engine.ts";
 import type { ContainerBody } from "../run-options.ts";
 import { SharedCalls } from "../shared-calls.ts";
 import { checkOutsider, checkParameters, chooseNetworks } from "./choose-networks.ts";
 import { ensureEngineNetwork } from "./engine-network.ts";
 import { HeldLeases, leaseLabel } from "./held-leases.ts";
-import { applyResolver, hideHostname, mountNameFiles, ownResolver, setDefaultVariable, writeNameFiles } from "./name-files.ts";
+import {
+  applyResolver,
+  hideHostname,
+  hostFiles,
+  mountNameFiles,
+  ownResolver,
+  setDefaultVariable,
+  writeNameFiles,
+} from "./name-files.ts";
+import { addPodmanInterface, prepareForPodman } from "./podman-interface.ts";
 
 export interface AttachmentOptions {
   /** The agent's work directory. */
@@ -51,6 +60,8 @@ interface Attachment {
 
 interface Reservation {
   readonly machine: MachineNetwork;
+  readonly engine: EngineIdentity;
+  readonly gateway: string;
   readonly lease: AddressLease;
   readonly networks: readonly JoinedNetwork[];
   readonly resolver: ResolverSettings;
@@ -92,11 +103,15 @@ export class Attachments {
     const checked = checkParameters(docker);
     if (!checked.ok) return checked;
     const resolver = ownResolver(body, networks);
-    const invalid = [...resolver.nameservers, ...resolver.search, ...resolver.options].find((word) => !/^[\w.:%-]{1,253}$/.test(word));
+    const invalid = [...resolver.nameservers, ...resolver.search, ...resolver.options].find(
+      (word) => !/^[\w.:%-]{1,253}$/.test(word),
+    );
     if (invalid !== undefined) return err(`"${invalid}" is not a valid name server, search domain or resolver option`);
     const request = { ...leaseRequest(spec, body, networks, resolver), owner: this.#options.owner };
+    const engine = await this.#engine.ping();
+    const gateway = gatewayAddress(must(parseRange(machine.subnet), "the machine's subnet"));
     const lease = await this.#leases.acquire(machine.leaseSocket, spec.containerId, request, signal);
-    return lease.ok ? ok({ machine, lease: lease.value, networks, resolver }) : lease;
+    return lease.ok ? ok({ machine, engine, gateway, lease: lease.value, networks, resolver }) : lease;
   }
 
   /** Completes the request that creates the container. @throws EngineError */
@@ -113,6 +128,11 @@ export class Attachments {
     const agentIp = spec.environment["MESOS_AGENT_ENDPOINT"]?.replace(/:\d+$/, "");
     body.Env = body.Env.map((entry) => (agentIp && entry === `LIBPROCESS_IP=${agentIp}` ? `LIBPROCESS_IP=${address}` : entry));
     return ok(undefined);
+  }
+
+  /** Call this between creating and starting the container. @throws EngineError */
+  async connect(engineId: string, reservation: Reservation | undefined): Promise<Result<unknown>> {
+    return reservation?.engine.isPodman ? addPodmanInterface(this.#engine, engineId, reservation) : ok(undefined);
   }
 
   started(containerId: string): void {
@@ -164,32 +184,44 @@ export class Attachments {
     return `${this.#leases.directoryOf(containerId)}/attachment.json`;
   }
 
-  async #join(body: ContainerBody, { machine, lease, networks, resolver }: Reservation): Promise<Result<Attachment>> {
-    const { containerId, address, macAddress: MacAddress } = lease;
+  async #join(body: ContainerBody, reservation: Reservation): Promise<Result<Attachment>> {
+    const { lease, networks, resolver, gateway, engine } = reservation;
+    const { containerId, address } = lease;
+    // Podman does not know the address, so it cannot put a default hostname into /etc/hosts.
+    if (engine.isPodman) body["Hostname"] ||= containerId.slice(-12);
     const hostname = body["Hostname"] as string | undefined;
     if (hostname && Buffer.byteLength(hostname) > maxHostnameBytes)
       return err(`the hostname "${hostname}" is longer than ${maxHostnameBytes} characters`);
-    const { apiMinor } = await this.#engine.ping();
-    const ensured = await this.#networkCalls.run(machine.subnet, () => ensureEngineNetwork(this.#engine, machine, apiMinor));
-    if (!ensured.ok) return ensured;
-    if (ensured.value !== undefined && this.#lastWarning === undefined) this.#options.log(ensured.value);
-    this.#lastWarning = ensured.value;
-    body.HostConfig.NetworkMode = machine.bridge;
-    body.NetworkingConfig = { EndpointsConfig: { [machine.bridge]: { IPAMConfig: { IPv4Address: address }, MacAddress } } };
-    if (apiMinor < endpointMacApiMinor) body["MacAddress"] = MacAddress;
-    body.Labels[leaseLabel] = containerId;
-
-    const gateway = gatewayAddress(must(parseRange(machine.subnet), "the machine's subnet"));
     // The launch plan may have been made before the DNS server had started.
     const published = readPublished(this.#options.resolverDir);
     const files = {
       ...(published && applyResolver(body, resolver, published)),
-      ...(hostname ? hideHostname(body, hostname, address, gateway) : {}),
+      ...(hostname ? hostFiles(body, hostname, address, gateway) : {}),
     };
-    writeNameFiles(this.#leases.directoryOf(containerId), files);
+    const directory = this.#leases.directoryOf(containerId);
+    writeNameFiles(directory, files);
     const attachment: Attachment = { containerId, address, networks, hostname, files: Object.keys(files) };
     writeFileSync(this.#recordOf(containerId), JSON.stringify(attachment));
-    return ok(attachment);
+    body.Labels[leaseLabel] = containerId;
+    const prepared = await (engine.isPodman
+      ? prepareForPodman(body, lease, directory)
+      : this.#prepareForDocker(body, reservation));
+    return prepared.ok ? ok(attachment) : prepared;
+  }
+
+  async #prepareForDocker(body: ContainerBody, { machine, lease, engine }: Reservation): Promise<Result<unknown>> {
+    const ensured = await this.#networkCalls.run(machine.subnet, () =>
+      ensureEngineNetwork(this.#engine, machine, engine.apiMinor),
+    );
+    if (!ensured.ok) return ensured;
+    if (ensured.value !== undefined && this.#lastWarning === undefined) this.#options.log(ensured.value);
+    this.#lastWarning = ensured.value;
+    const endpoint = { IPAMConfig: { IPv4Address: lease.address }, MacAddress: lease.macAddress };
+    body.HostConfig.NetworkMode = machine.bridge;
+    body.NetworkingConfig = { EndpointsConfig: { [machine.bridge]: endpoint } };
+    if (engine.apiMinor < endpointMacApiMinor) body["MacAddress"] = lease.macAddress;
+    hideHostname(body);
+    return ensured;
   }
 }
 
@@ -202,7 +234,9 @@ function leaseRequest(
   return {
     endpointId: taskId,
     networks: [...new Set(networks.map(({ id }) => id))],
-    isInternal: networks.every(({ labels }) => labels.some(({ key, value }) => key === networkLabels.internal && value === "true")),
+    isInternal: networks.every(({ labels }) =>
+      labels.some(({ key, value }) => key === networkLabels.internal && value === "true"),
+    ),
     mappedPorts: Object.keys(HostConfig["PublishAllPorts"] ? ExposedPorts : HostConfig.PortBindings).flatMap((text) => {
       const [port, protocol] = text.split("/");
       return protocol === "tcp" || protocol === "udp" ? [{ port: Number(port), protocol }] : [];

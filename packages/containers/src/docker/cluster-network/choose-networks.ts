@@ -4,6 +4,7 @@ import { inspect } from "../docker-recovery.ts";
 import type { Engine } from "../engine.ts";
 import type { ContainerBody } from "../run-options.ts";
 import { type EngineNetwork, isClusterNetwork, listNetworks } from "./engine-network.ts";
+import { leaseLabel } from "./held-leases.ts";
 
 const builtInModes = ["host", "bridge", "none"];
 const reservedParameters = ["net", "network", "ip", "ip6", "mac-address", "net-alias", "network-alias", "link"];
@@ -25,7 +26,8 @@ export async function chooseNetworks(
     if (id === undefined) return err(`"${name}" is not a valid network name: expected a name such as backend or /shop/backend`);
     if (!hasClusterNetwork)
       return err(`cannot join the network "${name}": this agent has no cluster network, and no Docker network of that name`);
-    if (hasFixedAddress) return err(`the network "${name}" assigns the container's address: remove ip_address from network_infos`);
+    if (hasFixedAddress)
+      return err(`the network "${name}" assigns the container's address: remove ip_address from network_infos`);
     joined.push({ name, id, labels });
   }
   return ok(joined);
@@ -58,8 +60,9 @@ async function leadsToClusterNetwork(engine: Engine, mode: string, hops: number)
   if (mode === "" || builtInModes.includes(mode)) return false;
   const [, other] = /^container:\/?(.+)$/.exec(mode) ?? [];
   if (other !== undefined) {
-    const next = hops > 0 ? (await inspect(engine, encodeURIComponent(other)))?.HostConfig.NetworkMode : undefined;
-    return next !== undefined && leadsToClusterNetwork(engine, next, hops - 1);
+    const found = hops > 0 ? await inspect(engine, encodeURIComponent(other)) : undefined;
+    if (found?.Config.Labels?.[leaseLabel] !== undefined) return true;
+    return leadsToClusterNetwork(engine, found?.HostConfig.NetworkMode ?? "", hops - 1);
   }
   const networks = await listNetworks(engine);
   const network = networks.find(({ Name }) => Name === mode) ?? networks.find(({ Id }) => Id.startsWith(mode));

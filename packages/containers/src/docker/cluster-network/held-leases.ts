@@ -4,6 +4,7 @@ import { readdir, rm } from "node:fs/promises";
 import { type AddressLease, err, type LeaseRequest, type Result } from "@mesolite/base";
 import { type Engine, EngineError } from "../engine.ts";
 import { acquireLease, listLeases, releaseLease, reportStarted } from "./lease-client.ts";
+import { unmapPodmanPorts } from "./podman-interface.ts";
 
 /** The Docker label of a container that was created with a lease. Its value is the container ID. */
 export const leaseLabel = "mesolite.lease";
@@ -112,6 +113,7 @@ export class HeldLeases {
   /** Returns false if the container still has its lease. @throws EngineError */
   async #detach(containerId: string, container: ListedContainer | undefined, isLeased: boolean): Promise<boolean> {
     if (container && ["running", "paused", "restarting"].includes(container.State)) return false;
+    if (!(await unmapPodmanPorts(containerId, this.directoryOf(containerId)))) return false;
     if (container) await this.#disconnect(container);
     else await rm(this.directoryOf(containerId), { recursive: true, force: true });
     const socket = this.#socket();

@@ -23,7 +23,8 @@ export function ownResolver(body: ContainerBody, networks: readonly JoinedNetwor
 /** Points the container directly at its name servers. The embedded resolver, at 127.0.0.11, forwards to the same ones. */
 export function applyResolver({ HostConfig }: ContainerBody, own: ResolverSettings, cluster: ResolverSettings): NameFiles {
   const chosen = (field: keyof ResolverSettings): readonly string[] => (own[field].length > 0 ? own : cluster)[field];
-  const line = (keyword: string, values: readonly string[]): string => (values.length > 0 ? `${keyword} ${values.join(" ")}\n` : "");
+  const line = (keyword: string, values: readonly string[]): string =>
+    values.length > 0 ? `${keyword} ${values.join(" ")}\n` : "";
   // With a search domain and `ndots`, the embedded resolver would not forward a name such as `db`.
   Object.assign(HostConfig, { Dns: chosen("nameservers"), DnsSearch: ["."], DnsOptions: undefined });
   const servers = chosen("nameservers").map((address) => line("nameserver", [address]));
@@ -34,16 +35,24 @@ export function applyResolver({ HostConfig }: ContainerBody, own: ResolverSettin
 /**
  * Hides the hostname from the embedded resolver, which nginx and HAProxy are often configured to use. Docker has no option for
  * that, so the name gets a trailing NUL: the kernel's hostname ends there, and no query matches it. Docker's other copies of the
- * name must be replaced: these files, and the variable HOSTNAME.
+ * name must be replaced: `hostFiles`, and the variable HOSTNAME.
  */
-export function hideHostname(body: ContainerBody, hostname: string, address: string, gateway: string): NameFiles {
-  body["Hostname"] = `${hostname}\0`;
+export function hideHostname(body: ContainerBody): void {
+  if (body["Hostname"]) body["Hostname"] = `${body["Hostname"] as string}\0`;
+}
+
+export function hostFiles(body: ContainerBody, hostname: string, address: string, gateway: string): NameFiles {
   const domain = body["Domainname"] as string | undefined;
   const names = new Set([domain ? `${hostname}.${domain}` : hostname, hostname, ...hostname.split(".", 1)]);
   const extra = listOf(body, "ExtraHosts").map((entry) =>
     entry.replace(/:host-gateway$/, `:${gateway}`).replace(/^([^:]*):(.*)$/, "$2\t$1"),
   );
-  const hosts = ["127.0.0.1\tlocalhost", "::1\tlocalhost ip6-localhost ip6-loopback", ...extra, `${address}\t${[...names].join(" ")}`];
+  const hosts = [
+    "127.0.0.1\tlocalhost",
+    "::1\tlocalhost ip6-localhost ip6-loopback",
+    ...extra,
+    `${address}\t${[...names].join(" ")}`,
+  ];
   return { hostname: `${hostname}\n`, hosts: `${hosts.join("\n")}\n` };
 }
 

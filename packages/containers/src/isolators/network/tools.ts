@@ -1,24 +1,23 @@
-/** Runs `tc` and `nft` with batches of commands for many containers. */
+/** Runs network tools with batches of commands. */
 import { execFile } from "node:child_process";
 import { err, ok, type Result } from "@mesolite/base";
 
-export type Tool = "tc" | "nft";
+export type Tool = "tc" | "nft" | "ip" | "nsenter";
 
-const packages: Readonly<Record<Tool, string>> = { tc: "iproute2", nft: "nftables" };
+const packages: Readonly<Record<Tool, string>> = { tc: "iproute2", nft: "nftables", ip: "iproute2", nsenter: "util-linux" };
 
-/** A daemon's PATH often lacks /sbin. */
-const env = { PATH: `${process.env["PATH"] ?? ""}:/usr/sbin:/sbin`, LC_ALL: "C" };
 /** `tc` and `nft` normally take milliseconds. The timeout keeps a hung process from blocking all later changes forever. */
-const options = { env, timeout: 30_000, maxBuffer: 64 * 2 ** 20 };
+const options = { timeout: 30_000, maxBuffer: 64 * 2 ** 20 };
 
 /** @returns the tool's stdout, or the line of its stderr that explains the failure */
 export function run(tool: Tool, args: readonly string[], input = ""): Promise<Result<string>> {
+  const env = { PATH: `${process.env["PATH"] ?? ""}:/usr/sbin:/sbin`, LC_ALL: "C" }; // A daemon's PATH often lacks /sbin.
   return new Promise((resolve) => {
-    const child = execFile(tool, withInput(tool, args, input), options, (error, stdout, stderr) =>
+    const child = execFile(tool, withInput(tool, args, input), { ...options, env }, (error, stdout, stderr) =>
       resolve(error ? err(describeFailure(tool, stderr, error)) : ok(stdout)),
     );
     child.stdin?.on("error", () => undefined); // If the tool exits before reading all its input, its exit status reports the failure.
-    child.stdin?.end(tool === "tc" ? input : "");
+    child.stdin?.end(tool === "nft" ? "" : input);
   });
 }
 
@@ -30,7 +29,7 @@ const maxArgumentLength = 100_000;
  * a socket as its stdin.
  */
 function withInput(tool: Tool, args: readonly string[], input: string): readonly string[] {
-  if (tool === "tc" || input === "") return args;
+  if (tool !== "nft" || input === "") return args;
   const parts = [""];
   for (const line of input.split(/(?<=\n)/)) {
     if ((parts.at(-1)?.length ?? 0) + line.length > maxArgumentLength) parts.push("");
