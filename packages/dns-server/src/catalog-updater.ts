@@ -10,6 +10,8 @@ import { clusterLines, parseClusterLines } from "./cluster/cluster-cache.ts";
 import type { ClusterState } from "./cluster/cluster-table.ts";
 import { HostLookups } from "./cluster/host-lookups.ts";
 import { MasterFollower } from "./cluster/master-follower.ts";
+import { replaceMembers, updateMembers } from "./network/follow-members.ts";
+import type { NetworkManager } from "./network/network-manager.ts";
 import { Catalog } from "./records/catalog.ts";
 import type { PublishedPortsFile } from "./resolver/published-ports-file.ts";
 import type { DnsSettings } from "./settings/dns-settings.ts";
@@ -19,6 +21,7 @@ export interface CatalogUpdaterParts {
   readonly settings: DnsSettings;
   readonly marathon: MarathonClient | undefined;
   readonly vips: VirtualIps;
+  readonly network: NetworkManager;
   readonly publishedPorts: PublishedPortsFile;
   readonly log: Log;
 }
@@ -52,12 +55,13 @@ export class CatalogUpdater {
   #hasRemovedStaleVips = false;
 
   constructor(parts: CatalogUpdaterParts) {
-    const { settings, vips, log } = parts;
+    const { settings, vips, network, log } = parts;
     const warnings = new ThrottledLog((line) => log.warn(line));
     this.#parts = parts;
     this.catalog = new Catalog({
       settings,
       vips,
+      network,
       onVipsDirty: () => void this.#flushVips(),
       hasServices: () => this.#hasServices(),
       warn: (message) => warnings.write("service names", message),
@@ -76,7 +80,7 @@ export class CatalogUpdater {
 
   /** Loads the cache of the master's state, and starts following. */
   async start(listeners: OwnListeners): Promise<void> {
-    const { settings, marathon, log } = this.#parts;
+    const { settings, marathon, network, log } = this.#parts;
     const { cluster } = this.catalog;
     const cached = await this.#cache?.read(parseClusterLines);
     if (cached) {
@@ -93,12 +97,14 @@ export class CatalogUpdater {
         intern: (task) => cluster.intern(task),
         onState: async (state) => {
           await this.#replaceCluster(state);
+          for (const _ of replaceMembers(network.members, cluster, state)) if (this.#slices.isOver) await this.#slices.next();
           this.#onClusterChanged();
           void this.#hosts.refresh();
         },
         onEvent: (event) => {
           if (event.type === "HEARTBEAT") return;
           cluster.apply(event);
+          updateMembers(network.members, cluster, event);
           this.#onClusterChanged();
           if (event.framework_added ?? event.framework_updated) void this.#hosts.refresh();
         },
@@ -168,6 +174,7 @@ export class CatalogUpdater {
   }
 
   #tick(): void {
+    this.catalog.refreshMachine();
     this.#noteConnections();
     void this.#hosts.refresh();
     if (!this.isCurrent || this.#hasRemovedStaleVips) return;

@@ -5,7 +5,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
 import { oneLine, Random } from "@mesolite/base";
 import type { Log } from "@mesolite/runtime";
-import { type Daemon, type ServerContext, startServer } from "@mesolite/service";
+import { clusterNetworkFile, type Daemon, type ServerContext, startServer } from "@mesolite/service";
 import type { StartOverrides } from "@mesolite/service/define-service";
 import { marathonClientFromFlags } from "@mesolite/service/discovery";
 import { CatalogUpdater } from "./catalog-updater.ts";
@@ -14,6 +14,8 @@ import type { DnsFlags } from "./flags.ts";
 import { openForwarding } from "./forwarding/open-forwarding.ts";
 import { dnsHttp } from "./http/dns-http.ts";
 import { dnsMetrics } from "./http/dns-metrics.ts";
+import { cleanUpNetwork, networkDir, prepareNetwork } from "./network/network-commands.ts";
+import { NetworkManager } from "./network/network-manager.ts";
 import { headerFlags } from "./protocol/response-writer.ts";
 import { PublishedPortsFile } from "./resolver/published-ports-file.ts";
 import { prepareAndExit, startTaskResolver } from "./resolver/task-resolver.ts";
@@ -23,6 +25,7 @@ import { ConfiguredListeners, listInterfaces } from "./transport/configured-list
 import { DnsListeners } from "./transport/dns-listeners.ts";
 import { cleanUpAndExit, openVirtualIps } from "./vips/open-virtual-ips.ts";
 import { probeTcp, type Probing } from "./vips/probing-balancer.ts";
+import { resolverAddress } from "./vips/vip-addresses.ts";
 
 export interface DnsDaemon extends Daemon {
   /** The DNS port. `url` is that of the HTTP API, if it is enabled. */
@@ -34,8 +37,8 @@ const refreshIntervalMs = 2_000;
 
 /** @throws StartError */
 export async function startDns(flags: DnsFlags, log: Log, overrides?: StartOverrides): Promise<DnsDaemon> {
-  if (flags.cleanup) return cleanUpAndExit(flags);
-  if (flags.prepare) return prepareAndExit(flags, log);
+  if (flags.cleanup) return cleanUpNetwork(flags).then(() => cleanUpAndExit(flags));
+  if (flags.prepare) return prepareNetwork(flags, log).then(() => prepareAndExit(flags, log));
   const settings = dnsSettingsOf(flags, log);
   for (const [name, path] of Object.entries(settings.tlsEnvironment)) if (path !== undefined) process.env[name] ??= path;
   const daemon = await startServer({ name: "dns", subject: "The DNS server", tls: { listens: false }, log }, async (server) => {
@@ -48,10 +51,19 @@ export async function startDns(flags: DnsFlags, log: Log, overrides?: StartOverr
       agentPortOf: (address) => sources.updater?.catalog.agentPortOf(address),
       isInformed: () => sources.updater?.isCurrent ?? false,
     };
-    const vips = await openVirtualIps({ flags, workDir: settings.workDir, probing, log });
+    const network = new NetworkManager({
+      file: clusterNetworkFile(flags.cluster_network, log),
+      dir: networkDir(flags),
+      resolver: resolverAddress(flags.vip_range),
+      isConnected: () => sources.updater?.master?.isConnected ?? false,
+      isTarget: (address) => sources.updater?.catalog.hasEndpointAt(address) ?? false,
+      log,
+    });
+    server.onStop(() => network.stop());
+    const vips = await openVirtualIps({ flags, workDir: settings.workDir, probing, network, log });
     server.onStop(() => vips.stop());
     const publishedPorts = new PublishedPortsFile(flags.resolver_dir, log);
-    const updater = new CatalogUpdater({ settings, marathon, vips, publishedPorts, log });
+    const updater = new CatalogUpdater({ settings, marathon, vips, network, publishedPorts, log });
     sources.updater = updater;
     server.onStop(() => updater.stop());
     const { catalog } = updater;
@@ -70,6 +82,7 @@ export async function startDns(flags: DnsFlags, log: Log, overrides?: StartOverr
     server.onStop(() => listeners.close());
     const responder = new Responder({
       zones: catalog.zones,
+      clients: catalog.clients,
       forwarding,
       soa: settings.soa,
       flags: settings.announcesRecursion ? headerFlags.recursionAvailable : 0,
@@ -98,7 +111,9 @@ export async function startDns(flags: DnsFlags, log: Log, overrides?: StartOverr
     await refresh();
     const resolver = settings.ips.length > 0 ? await startTaskResolver({ flags, log, listen }) : undefined;
     server.onStop(() => resolver?.stop());
-    const checker = new ContainerChecker({ flags, vips, resolver, ownAddresses: () => configured.addresses });
+    // The agent reads the resolver's files as soon as it has a lease.
+    if (flags.cluster_network) await network.start();
+    const checker = new ContainerChecker({ flags, vips, network, resolver, ownAddresses: () => configured.addresses });
     server.onStop(() => checker.stop());
     repeatUntilStop(server, refresh);
     const { http } = settings;

@@ -103,6 +103,10 @@ export class ClusterTable {
     for (const { task } of this.#tasks.values()) yield task;
   }
 
+  tasksOf(agentId: string): ClusterTask[] {
+    return this.#tasks.ofAgent(agentId).map(({ task }) => task);
+  }
+
   addressesOf(host: string | undefined): readonly string[] {
     if (host === undefined) return [];
     return isAddress(host) ? [host] : (this.hosts.get(host) ?? []);

@@ -1,5 +1,6 @@
 /** Reduces a Mesos task to what its DNS records and virtual IPs need. The result is stored as JSON in the cluster cache. */
 import { isIP, isIPv4 } from "node:net";
+import { maxNetworksPerContainer, networkIdOf, networkLabels, parseIpv4 } from "@mesolite/base";
 import { sharedJson, sharedText } from "@mesolite/service/discovery";
 import {
   type ContainerInfo,
@@ -31,6 +32,12 @@ export interface TaskVip {
   readonly containerPort?: number | undefined;
 }
 
+/** A task's address on the cluster network, and the IDs of its networks. */
+export interface TaskNetwork {
+  readonly address: string;
+  readonly ids: readonly string[];
+}
+
 export interface ClusterTask {
   readonly id: string;
   readonly frameworkId: string;
@@ -46,6 +53,7 @@ export interface ClusterTask {
   readonly hasHostPort: boolean;
   readonly addresses: { readonly [Source in Exclude<IpSource, "host">]?: readonly string[] };
   readonly vips?: readonly TaskVip[] | undefined;
+  readonly network?: TaskNetwork | undefined;
 }
 
 interface PortMapping {
@@ -116,6 +124,7 @@ export function withSharedParts(task: ClusterTask): ClusterTask {
     hasHostPort: task.hasHostPort,
     addresses: sharedJson(task.addresses),
     vips: task.vips,
+    network: task.network,
   };
 }
 
@@ -143,11 +152,25 @@ export function withStatus(task: ClusterTask, status: TaskStatus, state: TaskSta
   const netinfo: string[] = [];
   for (const { ip_addresses = [] } of status.container_status?.network_infos ?? [])
     for (const { ip_address = "" } of ip_addresses) if (isAddress(ip_address)) netinfo.push(ip_address);
-  if (netinfo.length > 0) addresses.netinfo = netinfo.slice(0, maxAddresses);
+  if (netinfo.length > 0) addresses.netinfo = [...new Set(netinfo)].slice(0, maxAddresses);
   for (const { key, value = "" } of status.labels?.labels ?? [])
     for (const source of ["mesos", "docker"] as const)
       if (key === addressLabels[source] && isAddress(value)) addresses[source] = [value];
-  return { ...task, isRunning: state === "TASK_RUNNING", isHealthy: status.healthy ?? task.isHealthy, addresses };
+  const network = taskNetworkOf(status) ?? task.network;
+  return { ...task, isRunning: state === "TASK_RUNNING", isHealthy: status.healthy ?? task.isHealthy, addresses, network };
+}
+
+/** Only the agent can set the label that this function reads. */
+function taskNetworkOf({ container_status }: TaskStatus): TaskNetwork | undefined {
+  const entries = (container_status?.network_infos ?? []).flatMap(({ labels, ip_addresses }) => {
+    const id = labels?.labels?.find(({ key }) => key === networkLabels.id)?.value;
+    const address = ip_addresses?.[0]?.ip_address ?? "";
+    return id !== undefined && networkIdOf(id, "/") === id && parseIpv4(address) !== undefined ? { id, address } : [];
+  });
+  const address = entries[0]?.address;
+  if (address === undefined) return undefined;
+  const ids = new Set(entries.filter((entry) => entry.address === address).map(({ id }) => id));
+  return { address, ids: sharedJson([...ids].slice(0, maxNetworksPerContainer)) };
 }
 
 /** Returns the addresses from the first source that has any. */

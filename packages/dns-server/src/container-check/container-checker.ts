@@ -3,6 +3,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { type ContainerCheck, serviceDomain } from "@mesolite/api";
 import { isLoopback } from "@mesolite/base";
 import packet from "dns-packet";
+import { type LocalSubnet, outageText } from "../network/local-subnet.ts";
+import type { NetworkManager } from "../network/network-manager.ts";
 import type { TaskResolver } from "../resolver/task-resolver.ts";
 import { DnsListeners } from "../transport/dns-listeners.ts";
 import { readLocalAddresses } from "../vips/container-networks.ts";
@@ -15,6 +17,7 @@ import { type Bridge, type Destination, type ProbeContainer, withProbeContainer 
 export interface ContainerCheckerParts {
   readonly flags: VipFlags;
   readonly vips: VirtualIps;
+  readonly network: NetworkManager;
   readonly resolver: TaskResolver | undefined;
   readonly ownAddresses: () => readonly string[];
 }
@@ -26,7 +29,7 @@ export interface PortRange {
 }
 
 const dockerBridge = "docker0";
-/** Not a valid DNS name, so that no service has it. */
+/** Not a valid name, so that no service, container or network has it. */
 const vipKey = "(container check)";
 /** The ports of the temporary virtual IP. Connections to the first pass the input chain, and those to the second the forward chain. */
 const vipPorts = { host: 1, container: 2 };
@@ -35,7 +38,7 @@ const protocols = ["udp", "tcp"] as const;
 const minPauseMs = 1_000;
 const freePortAttempts = 50;
 
-/** Tests the DNS server and virtual IPs from the position of a container on Docker's bridge. */
+/** Tests the DNS server and virtual IPs from the position of a container, on Docker's bridge and on the cluster network. */
 export class ContainerChecker {
   readonly #parts: ContainerCheckerParts;
   #running: Promise<ContainerCheck> | undefined;
@@ -61,20 +64,51 @@ export class ContainerChecker {
   }
 
   async #run(taskPorts: PortRange): Promise<ContainerCheck> {
-    const { flags, vips, resolver } = this.#parts;
+    const { network, resolver } = this.#parts;
     if (!resolver) return result("skipped", "the resolver for tasks is disabled");
     if (process.getuid?.() !== 0) return result("skipped", "the DNS server does not run as root");
     const { problem } = resolver;
     if (problem !== undefined) return result("failed", `Containers cannot resolve cluster names: ${problem}`);
+    if (network.problem !== undefined) return result("failed", outageText(network.problem));
     const local = await readLocalAddresses();
     if (!local.ok) return result("skipped", local.error);
     const found = [...local.value].find(([, { device }]) => device === dockerBridge);
     if (!found) return result("skipped", `the bridge ${dockerBridge} does not exist`);
     const bridge = { address: found[0], ...found[1] };
     const host = this.#parts.ownAddresses().find((address) => local.value.has(address) && !isLoopback(address)) ?? bridge.address;
+    const first = await this.#probe(bridge, host, taskPorts);
+    return network.subnet ? combined(first, await this.#probeNetwork(network.subnet, host, taskPorts)) : first;
+  }
+
+  async #probeNetwork(subnet: LocalSubnet, host: string, taskPorts: PortRange): Promise<ContainerCheck> {
+    const { layout } = subnet;
+    try {
+      await this.#parts.network.refresh();
+      const lease = await subnet.lease(vipKey, {
+        owner: vipKey,
+        endpointId: vipKey,
+        networks: [vipKey],
+        isInternal: false,
+        mappedPorts: [],
+      });
+      if (!lease.ok) return result("failed", lease.error.message);
+      const prefixLength = 32 - Math.log2(layout.subnet.size);
+      return await this.#probe(
+        { device: layout.network.bridge, address: layout.gateway, prefixLength, lease: lease.value },
+        host,
+        taskPorts,
+      );
+    } finally {
+      await subnet.release(vipKey);
+    }
+  }
+
+  async #probe(bridge: Bridge, host: string, taskPorts: PortRange): Promise<ContainerCheck> {
+    const { flags, vips, network } = this.#parts;
     const listeners = new DnsListeners();
     try {
       return await withProbeContainer(bridge, async (container) => {
+        if (bridge.lease) await network.subnet?.started();
         const dns = protocols.map((protocol) => ({ protocol, host: resolverAddress(flags.vip_range), port: 53 }));
         const vip =
           vips.mode === "nftables" ? await this.#addVip(container, host, await listenIn(taskPorts, host, listeners)) : [];
@@ -139,6 +173,12 @@ async function explain(
     text: `Containers cannot ${failures.join(" or ")}, because the firewall blocks traffic from the bridge ${device}`,
     commands: firewallCommands(await readRuleset(), blocked),
   };
+}
+
+function combined(first: ContainerCheck, second: ContainerCheck): ContainerCheck {
+  if (second.outcome !== "failed" || second.text === first.text) return first;
+  if (first.outcome !== "failed") return second;
+  return { outcome: "failed", text: `${first.text}. ${second.text}`, commands: [...first.commands, ...second.commands] };
 }
 
 function result(outcome: ContainerCheck["outcome"], text: string): ContainerCheck {

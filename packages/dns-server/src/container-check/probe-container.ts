@@ -1,7 +1,7 @@
-/** A process in its own network namespace on Docker's bridge. To the machine's firewall it is a container, but it needs no image. */
+/** A process in its own network namespace on a bridge. To the machine's firewall it is a container, but it needs no image. */
 import { spawn } from "node:child_process";
 import { createInterface } from "node:readline";
-import { formatIpv4, oneLine, parseIpv4 } from "@mesolite/base";
+import { type AddressLease, formatIpv4, oneLine, parseIpv4 } from "@mesolite/base";
 import { runTool, toolEnv } from "../vips/run-tool.ts";
 import type { Protocol } from "../vips/virtual-ips.ts";
 
@@ -9,6 +9,8 @@ export interface Bridge {
   readonly device: string;
   readonly address: string;
   readonly prefixLength: number;
+  /** The container's addresses, on the bridge of the cluster network. */
+  readonly lease?: Pick<AddressLease, "address" | "macAddress">;
 }
 
 export interface Destination {
@@ -79,7 +81,7 @@ export async function withProbeContainer<T>(bridge: Bridge, use: (container: Pro
   let hasDevice = false;
   try {
     await readLine();
-    const peer = `peer name eth0 address 02:4d:00:00:00:01 mtu ${mtu} netns ${child.pid}`;
+    const peer = `peer name eth0 address ${bridge.lease?.macAddress ?? "02:4d:00:00:00:01"} mtu ${mtu} netns ${child.pid}`;
     await ip(`link add ${hostDevice} address fe:ff:ff:ff:ff:fe mtu ${mtu} type veth ${peer}`);
     hasDevice = true;
     await ip(`link set ${hostDevice} master ${bridge.device} up`);
@@ -91,14 +93,21 @@ export async function withProbeContainer<T>(bridge: Bridge, use: (container: Pro
 }
 
 /** Docker assigns the lowest free address, so the highest is free unless the subnet is nearly full. */
-async function chooseAddress({ device, address, prefixLength }: Bridge): Promise<Pick<ProbeContainer, "address" | "subnet">> {
+async function chooseAddress({
+  device,
+  address,
+  prefixLength,
+  lease,
+}: Bridge): Promise<Pick<ProbeContainer, "address" | "subnet">> {
   const size = 2 ** (32 - prefixLength);
   const own = parseIpv4(address) ?? 0;
   const first = own - (own % size);
+  const subnet = `${formatIpv4(first)}/${prefixLength}`;
+  if (lease) return { address: lease.address, subnet };
   const ports = (await ip(`-o link show master ${device}`)).split("\n").length;
   if (ports > size / 2) throw new Error(`${device} has too few free addresses`);
   const last = first + size - 2;
-  return { address: formatIpv4(last === own ? last - 1 : last), subnet: `${formatIpv4(first)}/${prefixLength}` };
+  return { address: formatIpv4(last === own ? last - 1 : last), subnet };
 }
 
 async function ip(command: string): Promise<string> {

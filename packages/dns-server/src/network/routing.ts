@@ -159,3 +159,8 @@ async function runBatch(commands: readonly string[]): Promise<Result<void>> {
   const changed = await runTool("ip", ["-force", "-batch", "-"], [`${commands.join("\n")}\n`]);
   return changed.ok ? ok(undefined) : changed;
 }
+
+export async function hasPorts({ network }: NetworkLayout): Promise<boolean> {
+  const listed = await runTool("ip", ["-o", "link", "show", "master", network.bridge]);
+  return listed.ok && listed.value.trim() !== "";
+}

@@ -52,10 +52,20 @@ export async function scanFlows(onFlow: (flow: Flow) => void): Promise<Result<vo
   }
 }
 
-export async function deleteFlows({ protocol, address, port, target }: Flow): Promise<Result<void>> {
+export function deleteFlows({ protocol, address, port, target }: Flow): Promise<Result<void>> {
   const [targetAddress = "", targetPort = ""] = target.split(":");
   const original = ["--orig-dst", address, "--orig-port-dst", `${port}`];
   const reply = ["--reply-src", targetAddress, "--reply-port-src", targetPort];
-  const deleted = await runTool("conntrack", ["-D", "-p", protocol, ...original, ...reply]);
+  return deleteMatching(["-p", protocol, ...original, ...reply]);
+}
+
+/** Deletes the flows that an address has opened or received. */
+export async function deleteFlowsOf(address: string): Promise<Result<void>> {
+  const opened = await deleteMatching(["--orig-src", address]);
+  return opened.ok ? deleteMatching(["--reply-src", address]) : opened;
+}
+
+async function deleteMatching(filter: readonly string[]): Promise<Result<void>> {
+  const deleted = await runTool("conntrack", ["-D", ...filter]);
   return deleted.ok || deleted.error.includes(" 0 flow entries") ? ok(undefined) : deleted;
 }

@@ -20,6 +20,7 @@ export function runTool(
   tool: keyof typeof packages,
   args: readonly string[],
   input?: readonly string[],
+  maxErrorChars = 300,
 ): Promise<Result<string>> {
   const [program, words] = input ? ["/bin/sh", ["-c", 'cat | "$0" "$@"', tool, ...args]] : [tool, args];
   return new Promise((resolve) => {
@@ -27,7 +28,7 @@ export function runTool(
       const child = execFile(program, words, options, (error, stdout, stderr) => {
         if (!error) resolve(ok(stdout));
         else if (error.code === "ENOENT" || error.code === 127) resolve(err(`${tool} was not found: install ${packages[tool]}`));
-        else resolve(err(`${tool}: ${oneLine(stderr.trim() || error.message, 300)}`));
+        else resolve(err(`${tool}: ${oneLine(stderr.trim() || error.message, maxErrorChars)}`));
       });
       // If the tool exits before it has read its input, its exit status reports the failure.
       if (child.stdin) Readable.from(inChunks(input ?? [])).pipe(child.stdin.on("error", () => {}));

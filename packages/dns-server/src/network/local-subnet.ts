@@ -1,0 +1,191 @@
+import { randomBytes } from "node:crypto";
+import { type AddressLease, err, type LeaseRequest, type MachineNetwork, ok, rangeContains, type Result } from "@mesolite/base";
+import type { Log } from "@mesolite/runtime";
+import { ThrottledLog } from "@mesolite/service";
+import { deleteFlowsOf } from "../vips/conntrack.ts";
+import { runTool } from "../vips/run-tool.ts";
+import { type Access, accessOf } from "./access.ts";
+import { openHostFirewall } from "./host-firewall.ts";
+import type { LeaseFile } from "./lease-file.ts";
+import type { LeaseService } from "./lease-socket.ts";
+import { type LeaseRefusal, LeaseTable, type SavedLeases } from "./lease-table.ts";
+import type { Member } from "./member-rules.ts";
+import type { MemberTable } from "./member-table.ts";
+import { type NetworkLayout, networkLayout } from "./network-layout.ts";
+import { PacketFilter } from "./packet-filter.ts";
+import { configurePorts, ensureRouting } from "./routing.ts";
+import { sharedRuns } from "./shared-runs.ts";
+
+export interface LocalSubnetParts {
+  readonly members: MemberTable;
+  readonly file: LeaseFile;
+  /** The address of the resolver for tasks. */
+  readonly resolver: string;
+  /** Whether load balancers may still send traffic to an address. */
+  readonly isTarget: (address: string) => boolean;
+  readonly log: Log;
+}
+
+/** Leases the addresses of one subnet, and keeps the kernel and the lease file in line with the leases. */
+export class LocalSubnet implements LeaseService {
+  readonly leases: LeaseTable;
+  layout: NetworkLayout;
+
+  readonly #parts: LocalSubnetParts;
+  readonly #filter: PacketFilter;
+  readonly #warnings: ThrottledLog;
+  readonly #route = sharedRuns(() => this.#updateRouting());
+  readonly #load = sharedRuns(() => this.#updateFilter());
+  readonly #save = sharedRuns(() => this.#writeFile());
+  /** Each flush scans the connection table, so only one runs at a time. */
+  #flushing: Promise<unknown> = Promise.resolve();
+  #configuredPorts = new Set<string>();
+  #savedRevision = -1;
+  #routingProblem: string | undefined = "the DNS server is starting";
+  #filterProblem: string | undefined;
+  /** The filter of a range that conflicts with the machine's routes would cut the machine off. */
+  #hasRoutes = false;
+  #isCheckDue = false;
+  #isStopped = false;
+
+  constructor(network: MachineNetwork, saved: SavedLeases | "lost" | undefined, parts: LocalSubnetParts) {
+    this.#parts = parts;
+    this.#warnings = new ThrottledLog((line) => parts.log.warn(line));
+    this.layout = networkLayout(network);
+    this.#filter = new PacketFilter(this, parts.resolver);
+    this.leases = new LeaseTable(this.layout.subnet, saved, parts.members, (address) => this.#filter.markChanged(address));
+  }
+
+  /** Why the rules or the routes are not in force. */
+  get problem(): string | undefined {
+    return this.#routingProblem ?? this.#filterProblem;
+  }
+
+  *addresses(): Generator<string> {
+    yield* this.#parts.members.addresses();
+    for (const { address } of this.leases.leases) yield address;
+  }
+
+  memberAt(address: string): Member | undefined {
+    const held = this.leases.at(address);
+    if (held) return { networks: held.lease.networks, held };
+    const networks = rangeContains(this.layout.subnet, address) ? undefined : this.#parts.members.networksAt(address);
+    return networks && { networks };
+  }
+
+  noteMember(address: string): void {
+    this.leases.noteMember(address);
+    if (!this.#hasRoutes) return;
+    this.#filter.markChanged(address);
+    if (this.#filterProblem === undefined) void this.#load();
+  }
+
+  /** Applies `layout`, and restores what other programs have removed. */
+  async repair(): Promise<void> {
+    await this.#route();
+    if (!this.#hasRoutes) return;
+    this.#isCheckDue = true;
+    const [loaded, saved] = await Promise.all([this.#load(), this.#save()]);
+    if (!saved.ok) this.#warnings.write("leases", `Containers get no new addresses: ${saved.error}`);
+    if (!loaded.ok) return;
+    const opened = await openHostFirewall(this.layout.network, this.#parts.resolver);
+    if (!opened.ok) this.#warnings.write("firewall", `The machine's firewall may block the cluster network: ${opened.error}`);
+  }
+
+  /** The rules and the routes stay, so that traffic continues. */
+  async stop(): Promise<void> {
+    if (this.#hasRoutes) await Promise.all([this.#load(), this.#save()]);
+    this.#isStopped = true;
+    await Promise.all([this.#route(), this.#load(), this.#save(), this.#flushing]);
+  }
+
+  list(): readonly AddressLease[] {
+    return this.leases.leases;
+  }
+
+  async lease(containerId: string, request: LeaseRequest): Promise<Result<AddressLease, LeaseRefusal>> {
+    if (this.problem !== undefined) return unavailable(this.problem);
+    const macAddress = `06${randomBytes(5).toString("hex").replaceAll(/../g, ":$&")}`;
+    const granted = this.leases.grant({ ...request, containerId, macAddress }, this.#parts.isTarget);
+    if (!granted.ok) return granted;
+    for (const step of await Promise.all([this.#save(), this.#load()])) if (!step.ok) return unavailable(step.error);
+    return granted;
+  }
+
+  async started(): Promise<Result<void, LeaseRefusal>> {
+    await this.#route();
+    return this.#routingProblem === undefined ? ok(undefined) : unavailable(this.#routingProblem);
+  }
+
+  /** The file lists the lease until the kernel has forgotten the address, so the agent repeats an interrupted release. */
+  async release(containerId: string): Promise<Result<void, LeaseRefusal>> {
+    if (!this.#hasRoutes) return unavailable(this.problem ?? "");
+    const lease = this.leases.of(containerId);
+    if (lease) {
+      this.leases.revoke(lease);
+      const loaded = await this.#load();
+      if (!loaded.ok) return unavailable(loaded.error);
+      await (this.#flushing = this.#flushing.then(() => this.#flushAndFree(lease)));
+    }
+    const saved = await this.#save();
+    return saved.ok ? saved : unavailable(saved.error);
+  }
+
+  access(from: string, to: string): Access {
+    if (this.problem !== undefined) return { isAllowed: false, reason: "notInForce", message: outageText(this.problem) };
+    return accessOf(this.layout.network, (address) => this.memberAt(address), from, to);
+  }
+
+  async #flushAndFree(lease: AddressLease): Promise<void> {
+    if (this.#isStopped || this.leases.of(lease.containerId) !== lease) return;
+    const flushed = await deleteFlowsOf(lease.address);
+    if (!flushed.ok) this.#warnings.write("conntrack", `Failed to remove the connections of ${lease.address}: ${flushed.error}`);
+    await runTool("ip", ["neighbour", "flush", "to", lease.address, "dev", this.layout.network.bridge]);
+    this.leases.free(lease);
+  }
+
+  async #updateRouting(): Promise<void> {
+    if (this.#isStopped) return;
+    const ports = await ensureRouting(this.layout);
+    this.#routingProblem = ports.ok ? undefined : ports.error;
+    if (!ports.ok) return;
+    this.#hasRoutes = true;
+    const added = ports.value.filter((port) => !this.#configuredPorts.has(port));
+    const configured = await configurePorts(this.layout, added);
+    if (configured.ok) this.#configuredPorts = new Set(ports.value);
+    // A device is missing if its container has just exited.
+    else if (!configured.error.includes("Cannot find device"))
+      this.#warnings.write("ports", `Failed to configure the ports of ${this.layout.network.bridge}: ${configured.error}`);
+  }
+
+  async #updateFilter(): Promise<Result<unknown>> {
+    if (this.#isStopped) return stopping;
+    if (this.#isCheckDue) {
+      this.#isCheckDue = false;
+      if (!(await this.#filter.check()))
+        this.#warnings.write("filter", "Restoring the packet filter of the cluster network, which another program has changed");
+    }
+    const updated = await this.#filter.update(this.layout);
+    this.#filterProblem = updated.ok ? undefined : updated.error;
+    return updated;
+  }
+
+  async #writeFile(): Promise<Result<void>> {
+    if (this.#isStopped) return stopping;
+    const { revision } = this.leases;
+    if (revision === this.#savedRevision) return ok(undefined);
+    const written = await this.#parts.file.write({ network: { ...this.layout.network, machines: [] }, ...this.leases.saved });
+    if (written.ok) this.#savedRevision = revision;
+    return written;
+  }
+}
+
+const stopping = err("the DNS server is stopping");
+
+export function outageText(problem: string): string {
+  return `The cluster network is unavailable on this machine: ${problem}`;
+}
+
+function unavailable(problem: string): Result<never, LeaseRefusal> {
+  return err({ code: "unavailable", message: outageText(problem) });
+}

@@ -1,0 +1,159 @@
+import { existsSync } from "node:fs";
+import { type AddressLease, type MachineNetwork, ok, err, type Result } from "@mesolite/base";
+import type { Log } from "@mesolite/runtime";
+import { CacheFile } from "@mesolite/service/discovery";
+import { type Lock, tryLock } from "../vips/range-state.ts";
+import { checkedLine, LeaseFile, parseCheckedLine } from "./lease-file.ts";
+import { type LeaseSocket, openLeaseSocket } from "./lease-socket.ts";
+import { type LocalNetwork, removeMachineNetwork } from "./local-network.ts";
+import { LocalSubnet, type LocalSubnetParts, outageText } from "./local-subnet.ts";
+import { type AgentClaims, MemberTable } from "./member-table.ts";
+import { networkLayout } from "./network-layout.ts";
+import { hasPorts } from "./routing.ts";
+import { sharedRuns } from "./shared-runs.ts";
+
+export interface NetworkManagerParts extends Pick<LocalSubnetParts, "resolver" | "isTarget"> {
+  readonly file: { readonly current: MachineNetwork | undefined };
+  /** The directory for the leases and the cached members. */
+  readonly dir: string;
+  /** Whether `members` follows the master. */
+  readonly isConnected: () => boolean;
+  readonly log: Log;
+}
+
+/** Traffic stops for up to this time after a firewall reload. */
+const repairIntervalMs = 2_000;
+const fileCheckIntervalMs = 250;
+
+/** Follows the file in `--cluster_network`, and runs the subnet that it names. A failure is logged and retried. */
+export class NetworkManager implements LocalNetwork {
+  readonly members = new MemberTable((address) => {
+    this.subnet?.noteMember(address);
+    if (this.#timer) this.#cache.markStale();
+  });
+  subnet: LocalSubnet | undefined;
+  /** Why containers cannot use the network. */
+  problem: string | undefined;
+  /** Applies the file and repairs the kernel's state now. */
+  readonly refresh = sharedRuns(() => this.#refresh());
+
+  readonly #parts: NetworkManagerParts;
+  readonly #cache: CacheFile;
+  #applied: MachineNetwork | undefined;
+  #lock: Lock | undefined;
+  #socket: LeaseSocket | undefined;
+  #timer: NodeJS.Timeout | undefined;
+  #nextRepairMs = 0;
+
+  constructor(parts: NetworkManagerParts) {
+    this.#parts = parts;
+    this.#cache = new CacheFile(`${parts.dir}/members`, "network members", parts.log, () => this.#memberLines());
+  }
+
+  get current(): MachineNetwork | undefined {
+    return this.#parts.file.current;
+  }
+
+  leaseAt(address: string): AddressLease | undefined {
+    return this.subnet?.leases.at(address)?.lease;
+  }
+
+  networksAt(address: string): readonly string[] | undefined {
+    return this.subnet?.memberAt(address)?.networks;
+  }
+
+  async start(): Promise<void> {
+    await this.#cache.read(async (lines) => {
+      for await (const line of lines) {
+        const agent = parseCheckedLine(line) as AgentClaims | undefined;
+        if (agent) this.members.setAgent(agent, "unconfirmed");
+      }
+    });
+    this.#timer = setInterval(() => {
+      if (this.current !== this.#applied || performance.now() >= this.#nextRepairMs) void this.refresh();
+    }, fileCheckIntervalMs);
+    await this.refresh();
+  }
+
+  async stop(): Promise<void> {
+    clearInterval(this.#timer);
+    this.#timer = undefined;
+    await this.refresh();
+    await this.#close();
+    await this.#cache.close();
+  }
+
+  *#memberLines(): Generator<string> {
+    for (const agent of this.members.agents()) yield checkedLine(agent);
+  }
+
+  async #refresh(): Promise<void> {
+    if (!this.#timer) return;
+    this.#nextRepairMs = Infinity;
+    const network = this.current;
+    if (network !== this.#applied) await this.#change(network);
+    const served = network ? await this.#serve(network) : ok(undefined);
+    const problem = served.ok ? this.subnet?.problem : served.error;
+    if (problem !== this.problem) {
+      if (problem === undefined) this.#parts.log.info("The cluster network is available again");
+      else this.#parts.log.warn(outageText(problem));
+    }
+    this.problem = problem;
+    this.#nextRepairMs = performance.now() + repairIntervalMs;
+  }
+
+  async #change(network: MachineNetwork | undefined): Promise<void> {
+    this.#applied = network;
+    const previous = this.subnet?.layout.network;
+    if (previous && !(network && isSameSubnet(previous, network) && previous.leaseSocket === network.leaseSocket))
+      await this.#close();
+    if (!network) return;
+    const layout = networkLayout(network);
+    this.members.setMachines(network.machines, network.link === undefined ? layout.subnet : undefined);
+    if (this.subnet) this.subnet.layout = layout;
+  }
+
+  async #serve(network: MachineNetwork): Promise<Result<unknown>> {
+    const opened = this.subnet ? ok(this.subnet) : await this.#open(network);
+    if (!opened.ok) return opened;
+    const subnet = (this.subnet = opened.value);
+    subnet.leases.tick(performance.now(), this.#parts.isConnected());
+    await subnet.repair();
+    if (this.#socket && existsSync(network.leaseSocket)) return opened;
+    await this.#socket?.close();
+    const socket = await openLeaseSocket(network.leaseSocket, subnet);
+    this.#socket = socket.ok ? socket.value : undefined;
+    return socket;
+  }
+
+  async #open(network: MachineNetwork): Promise<Result<LocalSubnet>> {
+    const { dir, log } = this.#parts;
+    if (process.getuid?.() !== 0) return err("the DNS server does not run as root");
+    const file = new LeaseFile(dir);
+    let saved = await file.read();
+    if (saved && !isSameSubnet(saved.network, network)) {
+      const removed = await removeMachineNetwork(saved.network);
+      if (removed.ok) log.warn(`Removed the previous subnet ${saved.network.subnet}. Restart the tasks that still use it`);
+      else log.warn(`Failed to remove the previous subnet ${saved.network.subnet}: ${removed.error}`);
+      saved = undefined;
+    }
+    const layout = networkLayout(network);
+    this.#lock = await tryLock("daemon", layout.subnet);
+    if (!this.#lock) return err(`another DNS server on this machine uses the subnet ${network.subnet}`);
+    const isLost = !saved && (await hasPorts(layout));
+    if (isLost) log.error(`The leases in ${dir} are missing or damaged. Restart this machine's tasks on the cluster network`);
+    log.info(`Containers get addresses from ${network.subnet}, on the bridge ${network.bridge}`);
+    return ok(new LocalSubnet(network, isLost ? "lost" : saved, { ...this.#parts, members: this.members, file }));
+  }
+
+  async #close(): Promise<void> {
+    await this.#socket?.close();
+    await this.subnet?.stop();
+    await this.#lock?.release();
+    this.#socket = this.subnet = this.#lock = undefined;
+  }
+}
+
+function isSameSubnet(a: MachineNetwork, b: MachineNetwork): boolean {
+  return a.range === b.range && a.subnet === b.subnet && a.bridge === b.bridge;
+}
