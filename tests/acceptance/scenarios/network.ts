@@ -79,7 +79,7 @@ export function network(): void {
   });
 
   step("a capture on the link shows no plaintext", async () => {
-    const captures = ["eth0", "mesolite0"].map((device) => on.b.start(`exec tcpdump -lnA --immediate-mode -i ${device}`));
+    const captures = ["eth0", "mesolite-br"].map((device) => on.b.start(`exec tcpdump -lnA --immediate-mode -i ${device}`));
     try {
       for (const capture of captures) await capture.waitForOutput("listening on", waitMs);
       await askFromMember("zoo2");

@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
 import { iptablesChanges } from "./host-firewall.ts";
 
-const devices = { bridge: "mesolite0", link: "mesolite-wg" };
+const devices = { bridge: "mesolite-br", link: "mesolite-wg", machines: [] };
 const ufw = "-P INPUT DROP\n-P FORWARD DROP\n";
 const docker = "-N DOCKER-USER\n-A FORWARD -j DOCKER-USER\n";
-const changesOf = (listing: string, network: { bridge: string } = devices) => iptablesChanges(listing, network, "198.18.0.1");
+const changesOf = (listing: string, network = devices) => iptablesChanges(listing, network, "198.18.0.1");
 const opened = (listing: string) => `${listing}${changesOf(listing).join("\n").replaceAll(/^-I/gm, "-A")}\n`;
 
 test("a machine that filters nothing gets no rules", () => {
@@ -22,5 +22,5 @@ test("when Docker starts, the rules move to its chain without a gap", () => {
 });
 
 test("the rules of another cluster on the machine stay", () => {
-  expect(changesOf(opened(ufw), { bridge: "mesolite" }).filter((change) => change.startsWith("-D"))).toEqual([]);
+  expect(changesOf(opened(ufw), { ...devices, bridge: "mesolite" }).filter((change) => change.startsWith("-D"))).toEqual([]);
 });

@@ -6,12 +6,13 @@ import { execFile } from "node:child_process";
 import { existsSync } from "node:fs";
 import { promisify } from "node:util";
 import { err, type MachineNetwork, ok, oneLine, type Result } from "@mesolite/base";
+import { linkEchoAddress } from "@mesolite/service";
 import { runTool, toolEnv } from "../vips/run-tool.ts";
 
 type Devices = Pick<MachineNetwork, "bridge" | "link">;
 
 /** Adds the rules that are missing, as they are after a reload of the firewall or a restart of Docker. */
-export async function openHostFirewall(network: Devices, resolverAddress: string): Promise<Result<void>> {
+export async function openHostFirewall(network: MachineNetwork, resolverAddress: string): Promise<Result<void>> {
   const changed = await changeIptables((listing) => iptablesChanges(listing, network, resolverAddress));
   return changed.ok ? trustInFirewalld(network, true) : changed;
 }
@@ -22,7 +23,7 @@ export async function closeHostFirewall(network: Devices): Promise<Result<void>>
 }
 
 /** Returns the arguments of the iptables commands that complete the rules in `listing`, the output of `iptables -S`. */
-export function iptablesChanges(listing: string, network: Devices, resolverAddress: string): string[] {
+export function iptablesChanges(listing: string, network: MachineNetwork, resolverAddress: string): string[] {
   const { bridge, link } = network;
   const responses = "-m conntrack --ctstate RELATED,ESTABLISHED";
   // Docker keeps its own chains at the top of FORWARD. Podman and Docker's nftables backend have no DOCKER-USER.
@@ -36,6 +37,8 @@ export function iptablesChanges(listing: string, network: Devices, resolverAddre
     `-A FORWARD -i ${bridge}`,
     `-A FORWARD -o ${bridge} ${responses}`,
   ];
+  const own = network.machines.find(({ subnet }) => subnet === network.subnet);
+  const echo = own && linkEchoAddress(own);
   const input = [
     ...["tcp", "udp"].flatMap((protocol) => [
       `-I INPUT -d ${resolverAddress}/32 -i ${bridge} -p ${protocol} -m ${protocol} --dport 53`,
@@ -43,6 +46,7 @@ export function iptablesChanges(listing: string, network: Devices, resolverAddre
     ]),
     `-I INPUT -i ${bridge} -m conntrack --ctstate DNAT`,
     ...(link === undefined ? [] : [`-I INPUT -i ${link} -p icmp`]),
+    ...(link && echo ? [`-I INPUT -d ${echo.address}/32 -i ${link} -p udp -m udp --dport ${echo.port}`] : []),
   ];
   const filters = (chain: string): boolean => new RegExp(`^(-P ${chain} DROP|-A ${chain} (?!.*mesolite_))`, "m").test(listing);
   const wanted = [...(filters("FORWARD") ? forwarding : []), ...(filters("INPUT") ? input : [])].map(

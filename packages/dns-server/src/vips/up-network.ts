@@ -116,7 +116,8 @@ async function addBridge(
   const isWanted = options !== undefined && (existsSync(options.dockerSocket) || hasUpBridge(slot));
   try {
     const claimed = isWanted ? await claimUpBridge(slot, options, routes) : ok(undefined);
-    publishUpBridge(dir, claimed.ok ? claimed.value : undefined);
+    if (claimed.ok && claimed.value) publishUpBridge(dir, claimed.value);
+    else rmSync(upNetworkFile(dir), { force: true });
     if (!claimed.ok) throw new Error(claimed.error);
     const isRangeIgnored = options?.range && claimed.value && options.range.text !== claimed.value.range;
     return isRangeIgnored ? ['--network-range takes effect after "mesolite down", because tasks use the previous range.'] : [];
