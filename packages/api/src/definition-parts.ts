@@ -77,16 +77,17 @@ export const networkModes = ["container", "container/bridge", "host"] as const;
 
 export const networkDescriptions = {
   mode: "The network mode. `host` shares the agent's network. `container/bridge` uses a bridge with port mappings. `container` joins the network that is specified in `name`.",
-  name: "The name of the network to join if `mode` is `container`.",
-  labels: "Labels that are passed to the network provider.",
+  name: "The network to join if `mode` is `container`. On a cluster network, `backend` belongs to the group of the definition, and `/shop/backend` is absolute.",
+  labels:
+    "Labels that are passed to the network provider. On a cluster network, `mesolite.aliases` lists further DNS names, separated by commas. With `mesolite.internal` set to `true` on all its networks, a task reaches nothing outside them.",
 } as const;
 
 export const network = object(
   {
     mode: enumOf(networkModes, networkDescriptions.mode, anyCase).lateDefault("container"),
-    name: string(networkDescriptions.name, { pattern: /^[a-z0-9]([-a-z0-9_]*[a-z0-9])?$/ })
-      .max(63)
-      .optional("`--default_network_name`"),
+    name: string(networkDescriptions.name, { pattern: /^[a-z0-9]([-a-z0-9_]{0,61}[a-z0-9])?$|^(\/\w[\w.-]*)+$/ })
+      .max(512)
+      .optional("`--default_network_name`, or else `default`"),
     labels: labels(networkDescriptions.labels).optional(),
   },
   "A network that the tasks join.",

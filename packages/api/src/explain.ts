@@ -82,6 +82,7 @@ const mismatchSchema = union(
         needsDocker: boolean(
           "True if the constraint is implicit: the app has an image, and the agent cannot run images.",
         ).optional(),
+        needsNetwork: boolean("True if the constraint is implicit: the agent is not on the cluster network.").optional(),
         ...mismatchText,
       },
       "The agent does not satisfy a constraint.",
@@ -166,6 +167,7 @@ const fitChangeSchema = union(
       {
         kind: literal("upgradeAgent"),
         needsDocker: boolean("True if the agent needs Docker instead of a newer release.").optional(),
+        needsNetwork: boolean("True if the agent needs the cluster network.").optional(),
         text,
       },
       "Upgrade the agent.",

@@ -115,7 +115,7 @@ const volume = object({
 
 const network = object({
   mode: enumOf(networkModes, networkDescriptions.mode),
-  name: string(networkDescriptions.name).optional("`--default_network_name`"),
+  name: string(networkDescriptions.name).optional("`--default_network_name`, or else `default`"),
   labels: labels(networkDescriptions.labels).optional(),
 });
 
@@ -140,7 +140,10 @@ const run = object(
     artifacts: array(artifact, "Files to download into the sandbox before the task starts.").default([]),
     docker: docker.optional(),
     ucr: ucr.optional(),
-    networks: array(network, "The networks that the task joins. If none are listed, the task uses the host network.").default([]),
+    networks: array(
+      network,
+      "The networks that the task joins. If none are listed, an image in the group of a Compose project joins the project's networks, and any other task uses the host network.",
+    ).default([]),
     volumes: array(volume, "The volumes. Each has exactly one of `hostPath`, `named` and `secret`.").default([]),
     maxLaunchDelay: integer("The maximum delay in seconds between two attempts.").min(1).default(3600),
     taskKillGracePeriodSeconds: number("The time between SIGTERM and SIGKILL when a run is stopped.")

@@ -15,7 +15,7 @@ export const teamPolicySchema = object(
     local_fetches: list("Paths that tasks may fetch from the agent's disk."),
     external_volumes: list("Names of external volumes."),
     docker_parameters: list("Further Docker parameters, as KEY or KEY=VALUE."),
-    networks: list("Networks. The default is host and container/bridge."),
+    networks: list("Networks besides the team's own, such as /other/bus. The default is host and container/bridge."),
     hosts: list("Host names at the proxy. The default is any free name."),
     shared_hosts: list("Host names of other teams on which this team may add routes."),
     listen_ports: list("Ports and port ranges at the proxy. The default is any free port."),

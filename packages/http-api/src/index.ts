@@ -21,6 +21,7 @@ export { deniedAccess, harmlessVolumeOptions, type HostAccess, isLocalFetch } fr
 export * from "./auth/launch-access.ts";
 export * from "./auth/login-throttle.ts";
 export type { UncheckedToken } from "./auth/json-web-token.ts";
+export * from "./auth/network-policy.ts";
 export * from "./auth/operator-token.ts";
 export * from "./auth/parse-acls.ts";
 export { policyProblem } from "./auth/parse-app-policies.ts";

@@ -7,6 +7,7 @@ import { coreFlagValues, type Logger, readTextFile } from "@mesolite/runtime";
 import {
   aclsFlag,
   canOthersRead,
+  clusterNetworkFile,
   coordinationAddress,
   type CoordinationOptions,
   reloadingAddress,
@@ -71,6 +72,7 @@ export function marathonOptionsFromFlags(flags: MarathonServerFlags, log: Logger
       secretKeyId: secrets?.keyId,
       ...(flags.artifact_peers.length > 0 && { keepsArtifactUris: true }),
     },
+    network: flags.cluster_network ? clusterNetworkFile(flags.cluster_network, log) : undefined,
     acls: aclsFlag("marathon", flags, log, invalidFlag),
     secrets,
     acme: acmeOptionsFromFlags(flags, secrets !== undefined),

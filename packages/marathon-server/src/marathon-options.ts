@@ -2,7 +2,7 @@ import type { Acls, Credential, Credentials, AuthConfig } from "@mesolite/http-a
 import type { MarathonConfig } from "@mesolite/marathon";
 import type { IdentityFiles } from "@mesolite/net";
 import type { Logger } from "@mesolite/runtime";
-import type { SecretBox, CoordinationOptions, Reloading, RepositorySettings } from "@mesolite/service";
+import type { ClusterNetworkFile, SecretBox, CoordinationOptions, Reloading, RepositorySettings } from "@mesolite/service";
 import type { AcmeOptions } from "./certificates/acme-options.ts";
 import type { MarathonServerFlags } from "./flags.ts";
 
@@ -37,6 +37,8 @@ export interface MarathonOptions {
   readonly core: MarathonConfig;
   /** The rules of `--acls`. They replace those in `core`. */
   readonly acls?: Reloading<Acls> | undefined;
+  /** Absent without `--cluster_network`. */
+  readonly network?: ClusterNetworkFile | undefined;
   /** The ensemble in which several Marathon instances share their state. Without it, the store in `dataDir` is used. */
   readonly zookeeper?: CoordinationOptions | undefined;
   /** Where to discover the leading master, if the core's `master` is a `zk://` address. */

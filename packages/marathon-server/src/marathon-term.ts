@@ -55,6 +55,7 @@ import { checkAgent } from "./mesos/check-agent.ts";
 import { getAgent } from "./mesos/get-agent.ts";
 import { listReservations } from "./mesos/list-reservations.ts";
 import { MissingAgentsWatch } from "./mesos/missing-agents-watch.ts";
+import { NetworkWatch } from "./mesos/network-watch.ts";
 import { NoticeReporter } from "./mesos/notice-reporter.ts";
 import { UsageCollector } from "./mesos/usage-collector.ts";
 import { VolumeWatch } from "./mesos/volume-watch.ts";
@@ -94,7 +95,8 @@ export class MarathonTerm implements Term {
   readonly #core: Marathon;
   readonly #artifacts: ArtifactStore | undefined;
   readonly #pending = new PendingReplies(asMarathonError);
-  readonly #probes = new Probes();
+  readonly #probes: Probes;
+  readonly #network: NetworkWatch | undefined;
   readonly #client: SchedulerClient;
   readonly #events: EventBus;
   readonly #services: ServiceFeed;
@@ -157,6 +159,14 @@ export class MarathonTerm implements Term {
     this.#runner = this.#drive();
     const { masterCredential } = options;
     const authorization = masterCredential && basicAuthorization(masterCredential);
+    this.#probes = new Probes(options.network?.sourceFor);
+    this.#network =
+      options.network &&
+      new NetworkWatch({
+        file: options.network,
+        listAgents: async () => (this.#client.masterUrl ? listReservations(this.#client.masterUrl, authorization) : undefined),
+        feed: (event) => this.#feed(event),
+      });
     this.#missingAgents = new MissingAgentsWatch({
       masterUrl: () => this.#client.masterUrl,
       authorization,
@@ -236,7 +246,9 @@ export class MarathonTerm implements Term {
     const term = new MarathonTerm(parts, core, artifacts);
     const { acls: file } = parts.options;
     term.#stopAclsWatch = file && watchSetting(file, (acls) => term.#feed({ kind: "aclsChanged", acls }));
-    const config = file ? withAcls(parts.config, file.current) : parts.config;
+    term.#network?.start();
+    const withNetwork = term.#network ? { ...parts.config, network: term.#network.current } : parts.config;
+    const config = file ? withAcls(withNetwork, file.current) : withNetwork;
     term.#feed({ kind: "started", seed: nodeEnv().randomInt(2 ** 32), recovered, config });
     await term.#runner.idleOrFull();
     // Otherwise the first request that needs the claims would index all of them in one step.
@@ -259,6 +271,7 @@ export class MarathonTerm implements Term {
   async end(): Promise<void> {
     clearInterval(this.#clockWatch);
     this.#stopAclsWatch?.();
+    this.#network?.stop();
     this.#certificates.stop();
     this.#artifacts?.stop();
     this.#missingAgents.stop();

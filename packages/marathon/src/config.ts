@@ -1,3 +1,4 @@
+import type { MachineNetwork } from "@mesolite/base";
 import { coreFlagDefaults, type CoreFlagValues } from "@mesolite/base/flags";
 import { type Acls, limitedGroups } from "@mesolite/http-api";
 import { marathonCoreFlags } from "./core-flags.ts";
@@ -34,6 +35,8 @@ export interface MarathonConfig extends CoreFlagValues<typeof marathonCoreFlags>
   readonly localPortMin: number;
   readonly localPortMax: number;
   readonly envVarsPrefix?: string;
+  /** The content of --cluster_network. It is null if Marathon's own machine lacks the network, which other machines may have. */
+  readonly network?: MachineNetwork | null | undefined;
   readonly defaultNetworkName?: string;
   readonly mesosBridgeName: string;
   readonly maxApps?: number;

@@ -22,6 +22,7 @@ export type { ApiRequest, PendingExplanation } from "./api/request.ts";
 export type { ClusterFacts, FactQuery, MasterFacts } from "./explain/cluster-facts.ts";
 export type { WithoutProblem } from "./explain/messages.ts";
 export { appIdOfTask } from "./model/task-id.ts";
+export { networkMachineAt } from "./model/network-machine.ts";
 export { agentOfOffer } from "./instances/provision.ts";
 export { allVolumes } from "./volumes/list-volumes.ts";
 export { contentOrderOf } from "./api/volume-operations.ts";

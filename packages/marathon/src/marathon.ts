@@ -27,10 +27,11 @@ import { onReadinessCheckDue, onReadinessProbed } from "./probes/readiness-check
 import { watchHealth } from "./probes/watch-health.ts";
 import { recoverState } from "./recover.ts";
 import { isResident } from "./runspec/app/resident.ts";
+import { onNetworkChanged } from "./scheduler/network-changed.ts";
 import { onCallFailed, onDisconnected, onSchedulerEvent, subscribe } from "./scheduler/scheduler-events.ts";
 import { onVolumesMeasured } from "./scheduler/volumes-measured.ts";
 import { onCertificatesChecked, storeAcmeChange } from "./secrets/record-certificates.ts";
-import { continueIndexingClaims, startIndexingClaims } from "./services/publish-services.ts";
+import { continueIndexingClaims, republishNetworks, startIndexingClaims } from "./services/publish-services.ts";
 import { resumeEndpoints } from "./services/resume-endpoints.ts";
 import {
   continueKillingReleased,
@@ -140,7 +141,9 @@ function handle(turn: Turn, event: Exclude<MarathonEvent, StartedEvent>, changes
       return onClockSet(turn, event.aheadMs);
     case "aclsChanged":
       turn.state.config = withAcls(turn.state.config, event.acls);
-      return;
+      return republishNetworks(turn);
+    case "networkChanged":
+      return onNetworkChanged(turn, event.network);
     case "acmeRecordChanged":
       storeAcmeChange(turn, event.change);
       return void turn.effects.push({ kind: "reply", requestId: event.requestId, status: 204 });

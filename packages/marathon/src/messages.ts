@@ -1,6 +1,6 @@
 import type { Amounts, Certificate, RemovalPause } from "@mesolite/api";
 import type { ServiceWatcher, ServiceWatchEvent, WatchReport } from "@mesolite/api";
-import type { CommonEffect, TransferStatus } from "@mesolite/base";
+import type { CommonEffect, MachineNetwork, TransferStatus } from "@mesolite/base";
 import type { Acls } from "@mesolite/http-api";
 import type { FrameworkInfo, master, Resource, scheduler } from "@mesolite/wire";
 import type { MarathonConfig } from "./config.ts";
@@ -47,6 +47,8 @@ export type MarathonEvent =
   | { readonly kind: "clockSet"; readonly aheadMs: number }
   /** The --acls file has changed. */
   | { readonly kind: "aclsChanged"; readonly acls: Acls }
+  /** The --cluster_network file has changed. */
+  | { readonly kind: "networkChanged"; readonly network: MachineNetwork | null }
   /** Stores an ACME record. The `reply` effect for `requestId` confirms that the record is durable. */
   | { readonly kind: "acmeRecordChanged"; readonly requestId: string; readonly change: AcmeChange }
   /** The server process has checked the certificates that routes use. `removed` lists values of `certificateId`. */
@@ -92,6 +94,7 @@ export interface ContainerSample {
 /** An agent that is registered with the master, and the reservations that any Marathon has made on it. */
 export interface AgentReservations {
   readonly agent: AgentInfo;
+  readonly ip?: string | undefined;
   /** Whether the agent is connected and not deactivated, so that its resources are offered. */
   readonly isActive: boolean;
   readonly resources: readonly Resource[];
@@ -186,7 +189,8 @@ export type MarathonTimer =
 export type ProbeResult =
   | { readonly kind: "http"; readonly status: number; readonly contentType?: string; readonly body?: string }
   | { readonly kind: "tcp" }
-  | { readonly kind: "failed"; readonly message: string };
+  /** `isLocal` means that Marathon could not send the probe, which says nothing about the task. */
+  | { readonly kind: "failed"; readonly message: string; readonly isLocal?: true };
 
 /** The effects that the Marathon core asks its driver to perform. */
 export type MarathonEffect =
@@ -244,4 +248,6 @@ export interface ProbeEffect {
   readonly timeoutMs: number;
   /** Whether to return the response body and content type, for readiness checks with `preserveLastResponse`. */
   readonly wantBody?: boolean;
+  /** Set if `host` is the task's address on the cluster network. Only such a probe may pass the isolation. */
+  readonly isOnNetwork?: true;
 }

@@ -45,8 +45,8 @@ export interface FakeAgent {
   readonly mem: number;
   readonly attributes?: readonly Attribute[];
   readonly gpus?: number;
-  /** Additional offer fields: the maintenance window and the fault domain. */
-  readonly more?: Pick<Offer, "unavailability" | "domain">;
+  /** Additional offer fields: the maintenance window, the fault domain and the address. */
+  readonly more?: Pick<Offer, "unavailability" | "domain" | "url">;
 }
 
 export interface FakeTask {
@@ -463,7 +463,8 @@ export class FakeCluster {
   #listReservations(): AgentReservations[] {
     return this.agents
       .filter(({ id }) => !this.away.has(id))
-      .map(({ id: agentId, hostname: host, attributes = [], cpus, mem, gpus = 0 }) => ({
+      .map(({ id: agentId, hostname: host, attributes = [], cpus, mem, gpus = 0, more }) => ({
+        ip: more?.url?.address.ip,
         agent: { agentId, host, attributes },
         isActive: true,
         resources: this.reservations.of(agentId),

@@ -167,6 +167,7 @@ const forbidden: readonly (readonly [string, Part])[] = [
   ["SYS_ADMIN", container({ linux_info: { effective_capabilities: { capabilities: ["SYS_ADMIN"] } } })],
   ["share_pid_namespace", container({ linux_info: { share_pid_namespace: true } })],
   ["RLMT_RTPRIO", container({ rlimit_info: { rlimits: [{ type: "RLMT_RTPRIO" }] } })],
+  ["mesolite team set data --network /web/db", container({ network_infos: [{ name: "own" }, { name: "/web/db" }] })],
   ["privileged containers", docker({ privileged: true })],
   ["this Docker option", docker({ parameters: [{ key: "pid", value: "host" }] })],
   ["shares the machine's network", { ...docker({}), ...command({ user: "root" }) }],
@@ -226,6 +227,21 @@ describe("a team's policy", () => {
       command: { user: "nobody" },
       labels: { labels: [{ key: "MESOLITE_NO_NEW_PRIVILEGES" }, { key: "MESOLITE_CONFINED" }] },
     });
+  });
+
+  it("makes unlisted network names absolute, and removes the label with a network's ID", () => {
+    const world = newWorld();
+    world.step({ kind: "aclsChanged", acls: aclsOf(members, { networks: ["weave", "/web/bus"] }) });
+    const scheduler = join(world, { roles: ["data/etl"] });
+    const labels = { labels: [{ key: "mesolite.network", value: "/web/db" }] };
+    const network_infos = ["bridge", undefined, "/data/a", "weave", "/web/bus"].map((name) => ({ name, labels }));
+    launchAs(1, scheduler, "e", container({ mesos: { image: { type: "DOCKER", docker: { name: "a" } } }, network_infos }));
+    const sent = world.state.executors
+      .get("m0-S0")
+      ?.get(scheduler.id ?? "")
+      ?.get("e")?.info.container?.network_infos;
+    expect(sent?.map(({ name }) => name)).toEqual(["/data/etl/bridge", "/data/etl/default", "/data/a", "weave", "/web/bus"]);
+    expect(JSON.stringify(sent)).not.toContain("/web/db");
   });
 
   it("explains a refusal to the team, and applies a change without a new subscription", () => {

@@ -12,8 +12,17 @@ test("names the job after the group and the program, and converts units", () => 
 });
 
 test.each([
+  ["host", { mode: "host" }],
+  ["bridge", { mode: "container/bridge" }],
+  ["/shop/back", { mode: "container", name: "/shop/back" }],
+])("joins the network %s", (name, network) => {
+  expect(oneOffJob([], "/", { image: "a", network: [name] }).run.networks).toEqual([network]);
+});
+
+test.each([
   ["--cpus", { cpus: "two" }],
   ["--mem", { mem: "4 GBs" }],
+  ["--network", { network: ["back"] }],
   ["--ranks", { ranks: "0" }],
   ["--time-limit", { timeLimit: "10" }],
   ["--env", { env: ["=x"] }],

@@ -14,14 +14,17 @@ export interface JobOptions {
   readonly ranks?: string;
   readonly timeLimit?: string;
   readonly priority?: string;
+  readonly network?: readonly string[];
   readonly env?: readonly string[];
   readonly fetch?: readonly string[];
 }
 
 /** Builds the job for a command. Its ID is unique, so that repeating the request cannot start a second run. @throws CommandError */
 export function oneOffJob(args: readonly string[], group: string, options: JobOptions): JobInput {
-  const { image, user, ranks, timeLimit, env = [], fetch = [] } = options;
+  const { image, user, ranks, timeLimit, network, env = [], fetch = [] } = options;
   if (args.length === 0 && image === undefined) throw new CommandError("Specify a command, as in: mesolite run -- hostname");
+  if (image === undefined && network?.some((name) => name !== "host"))
+    throw new CommandError("--network must be used with --image, because a command without an image uses the machine's network");
   const program = (options.name ?? args[0] ?? image ?? "").split("/").at(-1) ?? "";
   const name = program
     .toLowerCase()
@@ -40,6 +43,13 @@ export function oneOffJob(args: readonly string[], group: string, options: JobOp
       args: args.length > 0 ? args : undefined,
       docker: image === undefined ? undefined : { image },
       user,
+      networks: network?.map((name) =>
+        name === "host"
+          ? { mode: "host" }
+          : /^(container\/)?bridge$/.test(name)
+            ? { mode: "container/bridge" }
+            : { mode: "container", name },
+      ),
       cpus: numberOf("--cpus", options.cpus, /^\d*\.?\d+$/, "a number such as 2 or 0.5"),
       mem: options.mem === undefined ? undefined : mebibytesOf(options.mem),
       gpus: numberOf("--gpus", options.gpus, /^\d+$/, "a whole number"),

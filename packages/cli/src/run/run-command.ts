@@ -26,6 +26,8 @@ The exit status is that of the command, 124 at the time limit, or 125 if the run
 A relative path in --fetch is uploaded from this computer; an absolute path is a file on the agent.
 To download an output file, run "mesolite cp JOB:FILE .".
 
+Without --network, an image in the group of a Compose project joins the project's networks.
+
 --ranks sets MARATHON_JOB_RANK, MARATHON_JOB_SIZE and MARATHON_JOB_HOSTS in each task. It is not an MPI launcher:
 the copies of an MPI program would run independently. For MPI, see "mesolite example mpi".
 
@@ -33,6 +35,7 @@ Examples:
   mesolite run -- hostname
   mesolite run --fetch etl.py --fetch in.csv -- python3 etl.py in.csv
   mesolite run --image python:3 --cpus 4 --mem 8G --time-limit 2h -- python -c 'print(6 * 7)'
+  mesolite run --group /shop --image postgres:17 -- pg_isready -h db
   mesolite run --ranks 4 -- sh -c 'echo $MARATHON_JOB_RANK of $MARATHON_JOB_SIZE'
 `;
 
@@ -48,6 +51,7 @@ export function addRunCommand(program: Command): void {
       .argument("[command...]", "the program and its arguments")
       .passThroughOptions()
       .option("--image <name>", "Docker image; the command is passed to its entry point, as with docker run")
+      .option("--network <name>", "network of the image, such as backend, /shop/default, bridge or host; repeatable", collect)
       .option("--cpus <number>", "CPUs per task; default: 1")
       .option("--mem <size>", "memory per task, in MiB or such as 4G; default: 128")
       .option("--gpus <number>", "GPUs per task")

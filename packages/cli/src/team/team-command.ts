@@ -65,7 +65,8 @@ async function setTeam(command: Command, name: string): Promise<void> {
   const given = teamChangeOf(command);
   if (Object.values(given).every((value) => value === undefined))
     throw new CommandError('Name a setting to change, as in --limit cpus=32. See "mesolite team set --help"');
-  const body = (given.guarantee ?? given.limit) ? teamChangeOf(command, await readTeam(command, name)) : given;
+  const body =
+    (given.guarantee ?? given.limit ?? given.policy?.networks) ? teamChangeOf(command, await readTeam(command, name)) : given;
   const team = await teamRequest(clusterClientOf(command).call("POST /teams/{name}", { params: { name }, body }));
   await printResult(command, team, `Changed the team ${name}.\n${teamDetails(team)}`, warningsOf(team));
 }

@@ -11,6 +11,8 @@ test.each<[string, object]>([
   ["--limit mem=1.5GB,gpus=none --limit disk:100", { limit: { cpus: 4, mem: 1536, disk: 100 } }],
   ["--guarantee none --no-preemptible", { guarantee: {}, preemptible: false }],
   ["--local-fetch /a,/b --local-fetch /c", { policy: { local_fetches: ["/a,/b", "/c"] } }],
+  ["--network /a/bus", { policy: { networks: ["host", "container/bridge", "/a/bus"] } }],
+  ["--network /a/bus --network host", { policy: { networks: ["/a/bus", "host"] } }],
   ["--listen-port 80,443", { policy: { listen_ports: ["80", "443"] } }],
   ["--docker-parameter mount=a,b", { policy: { docker_parameters: ["mount=a,b"] } }],
   ["--host none --network default --no-container-root", { policy: { hosts: [], networks: null, container_root: false } }],

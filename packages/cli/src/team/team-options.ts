@@ -34,11 +34,15 @@ export function addTeamOptions(command: Command): Command {
   return command;
 }
 
-/** @param current the quota of the resources that the options do not name */
-export function teamChangeOf(command: Command, current?: Pick<Team, "guarantee" | "limit">): TeamChange {
+/** @param current has the resources and networks that the options do not name */
+export function teamChangeOf(
+  command: Command,
+  current?: Pick<Team, "guarantee" | "limit"> & Partial<Pick<Team, "policy">>,
+): TeamChange {
   const { guarantee, limit, weight, preemptible, runAs } = command.opts<TeamOptions>();
   const policy = policyOptions.flatMap(({ member, name }) => {
-    const value = command.getOptionValue(new Option(`--${name}`).attributeName()) as readonly string[] | boolean | undefined;
+    const given = command.getOptionValue(new Option(`--${name}`).attributeName()) as readonly string[] | boolean | undefined;
+    const value = member === "networks" && typeof given === "object" ? withKeptNetworks(given, current?.policy?.networks) : given;
     const word = String(value);
     return value === undefined
       ? []
@@ -52,6 +56,15 @@ export function teamChangeOf(command: Command, current?: Pick<Team, "guarantee" 
     runAs,
     policy: policy.length > 0 ? Object.fromEntries(policy) : undefined,
   };
+}
+
+/** Sharing another group's network must not take the host and bridge networks away from the team. */
+function withKeptNetworks(
+  given: readonly string[],
+  current: readonly string[] = ["host", "container/bridge"],
+): readonly string[] {
+  const isId = (entry: string): boolean => entry.startsWith("/");
+  return given.every(isId) ? [...current.filter((entry) => !isId(entry)), ...given] : given;
 }
 
 function repeated(value: string, previous: readonly string[] = []): readonly string[] {

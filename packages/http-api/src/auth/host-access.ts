@@ -92,7 +92,9 @@ export function allowedValues(policy: AppPolicy, rule: HostAccess["rule"]): read
 
 /** Whether an entry of the rule matches the value. */
 export function isListed(policy: AppPolicy, { rule, value }: Pick<HostAccess, "rule" | "value">): boolean {
-  return allowedValues(policy, rule).some((entry) => entry === "%" || allows(rule, entry, value));
+  // For networks, `%` stands for all Docker networks. The networks of all groups are `/%`.
+  const isNetworkId = rule === "networks" && value.startsWith("/");
+  return allowedValues(policy, rule).some((entry) => (entry === "%" ? !isNetworkId : allows(rule, entry, value)));
 }
 
 function allows(rule: HostAccess["rule"], entry: string, value: string): boolean {

@@ -38,6 +38,8 @@ export function accessDenialText(found: FoundPolicy, access: HostAccess): string
     );
   if (choosesContainerUser(access) && policy.team !== undefined)
     return `${subject}, but ${limitText(found, "container_root", policy.users ?? [], value)}`;
+  if (rule === "networks" && value.startsWith("/"))
+    return `${subject}, but that network belongs to another group. ${grantText(found, rule, value)}`;
   return `${subject}, but ${limitText(found, rule, allowedValues(policy, rule), value)}`;
 }
 
@@ -60,7 +62,9 @@ export function grantText({ policy, number }: FoundPolicy, rule: Rule, value: st
 function optionsOf(policy: AppPolicy, rule: Rule, value: string): string {
   const [, option] = permissions[rule];
   if (rule === "container_root" || rule === "privileged" || rule === "custom_executors") return option;
-  const current = rule === "networks" ? allowedValues(policy, rule) : (policy[rule] ?? []);
+  // A list of only network IDs keeps the other networks.
+  const isReplaced = (entry: string): boolean => entry.startsWith("/") || !value.startsWith("/");
+  const current = rule === "networks" ? allowedValues(policy, rule).filter(isReplaced) : (policy[rule] ?? []);
   const added = rule === "local_fetches" ? value.replace(/^file:\/\/(localhost)?/i, "") : value;
   return [...current, oneLine(added, 200)].map((entry) => `${option} ${shellWord(entry)}`).join(" ");
 }

@@ -1,5 +1,6 @@
 import { once } from "node:events";
-import type { RequestListener } from "node:http";
+import { createServer, type RequestListener } from "node:http";
+import type { AddressInfo } from "node:net";
 import type { ProbeEffect } from "@mesolite/marathon";
 import { listenHttp } from "@mesolite/net";
 import { afterEach, expect, test } from "vitest";
@@ -90,4 +91,23 @@ test("closing cancels running checks", async () => {
   const running = probes.run({ kind: "probe", probeId: "p", protocol: "http", host: "127.0.0.1", port, timeoutMs: 600_000 });
   probes.close();
   expect(await running).toMatchObject({ kind: "failed" });
+});
+
+test.each(["http", "tcp"] as const)("sends a %s check from the daemon address only on the cluster network", async (protocol) => {
+  const server = createServer((_request, response) => response.end()).listen(0, "127.0.0.1");
+  closers.push(async () => void server.close());
+  await once(server, "listening");
+  const { port } = server.address() as AddressInfo;
+  const effect: ProbeEffect = { kind: "probe", probeId: "p", protocol, host: "127.0.0.1", port, timeoutMs: 60_000 };
+  const run = (source: string | undefined, isOnNetwork?: true) => new Probes(() => source).run({ ...effect, isOnNetwork });
+  for (const isOnNetwork of [true, undefined] as const) {
+    const client = new Promise((resolve) => server.once("connection", (socket) => resolve(socket.remoteAddress)));
+    await run("127.0.0.2", isOnNetwork);
+    expect(await client).toBe(isOnNetwork ? "127.0.0.2" : "127.0.0.1");
+  }
+  // No machine can bind an IPv4 socket to ::1.
+  for (const missing of [undefined, "::1"])
+    expect(await run(missing, true)).toMatchObject({ kind: "failed", isLocal: true });
+  server.close();
+  expect(await run("127.0.0.2", true)).toEqual({ kind: "failed", message: expect.any(String) });
 });

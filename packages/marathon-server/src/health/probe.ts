@@ -1,3 +1,4 @@
+import { createSocket } from "node:dgram";
 import { setMaxListeners } from "node:events";
 import { getErrorText, httpGet, probeTcp, within } from "@mesolite/containers";
 import type { ProbeEffect, ProbeResult } from "@mesolite/marathon";
@@ -14,16 +15,27 @@ const bodyBytes = 64 * 1024;
  */
 export class Probes {
   readonly #closing = new AbortController();
+  readonly #sourceFor: ((host: string) => string | undefined) | undefined;
 
-  constructor() {
+  /** @param sourceFor returns the address from which a container on the cluster network accepts checks */
+  constructor(sourceFor?: (host: string) => string | undefined) {
+    this.#sourceFor = sourceFor;
     setMaxListeners(0, this.#closing.signal); // Remove the limit on listeners, because each running check adds one.
   }
 
   async run(probe: ProbeEffect): Promise<ProbeResult> {
+    if (!probe.isOnNetwork) return this.#send(probe, undefined);
+    const source = this.#sourceFor?.(probe.host);
+    if (source === undefined) return notOnNetwork;
+    const result = await this.#send(probe, source);
+    return result.kind === "failed" && !(await isOwnAddress(source)) ? notOnNetwork : result;
+  }
+
+  async #send(probe: ProbeEffect, localAddress: string | undefined): Promise<ProbeResult> {
     const { host, port, timeoutMs } = probe;
     const { signal } = this.#closing;
-    if (probe.protocol !== "tcp") return get(probe, signal);
-    const result = await probeTcp({ kind: "tcp", host, port }, timeoutMs, signal);
+    if (probe.protocol !== "tcp") return get(probe, signal, localAddress);
+    const result = await probeTcp({ kind: "tcp", host, port }, timeoutMs, signal, localAddress);
     return result.kind === "tcp" && result.connected
       ? { kind: "tcp" }
       : { kind: "failed", message: result.message ?? "no connection" };
@@ -34,15 +46,30 @@ export class Probes {
   }
 }
 
+const notOnNetwork: ProbeResult = {
+  kind: "failed",
+  isLocal: true,
+  message: 'the machine of the leading Marathon is not on the cluster network; see "mesolite cluster status"',
+};
+
+/** After a reboot, the address is missing until the DNS server has set up the bridge. */
+function isOwnAddress(address: string): Promise<boolean> {
+  const socket = createSocket("udp4");
+  return new Promise<boolean>((resolve) => {
+    socket.once("error", () => resolve(false)).bind(0, address, () => resolve(true));
+  }).finally(() => socket.close());
+}
+
 async function get(
   { protocol, host, port, path = "/", timeoutMs, wantBody = false }: ProbeEffect,
   closing: AbortSignal,
+  localAddress: string | undefined,
 ): Promise<ProbeResult> {
   const url = `${protocol}://${host.includes(":") ? `[${host}]` : host}:${port}${path.startsWith("/") ? path : `/${path}`}`;
   const request = async (signal: AbortSignal): Promise<ProbeResult> => {
     try {
       const keepBytes = wantBody ? bodyBytes : 0;
-      const { status, headers, body } = await httpGet(new URL(url), signal, { keepBytes, readToEnd: false });
+      const { status, headers, body } = await httpGet(new URL(url), signal, { keepBytes, readToEnd: false, localAddress });
       const contentType = headers["content-type"];
       return {
         kind: "http",

@@ -8,6 +8,7 @@ import { inSlices } from "../in-slices.ts";
 interface ListedAgent {
   readonly id: string;
   readonly hostname: string;
+  readonly pid?: string;
   readonly active?: boolean;
   readonly attributes?: Readonly<Record<string, string | number>>;
   readonly domain?: unknown;
@@ -42,6 +43,7 @@ function* decodeAgents({ slaves: agents, recovered_slaves: recovered = [] }: Age
   const decoded: AgentReservations[] = [];
   for (const {
     id,
+    pid,
     hostname,
     active = false,
     attributes = {},
@@ -58,7 +60,13 @@ function* decodeAgents({ slaves: agents, recovered_slaves: recovered = [] }: Age
     });
     // While agents are missing, the sizes of the others would make the cluster look smaller than it is.
     const total = resources && recovered.length === 0 ? scalarsOf(resources) : undefined;
-    decoded.push({ agent, isActive: active, resources: toPostRefinement(reserved).filter(holderOf), total });
+    decoded.push({
+      agent,
+      ip: pid?.match(/@(.+):\d+$/)?.[1],
+      isActive: active,
+      resources: toPostRefinement(reserved).filter(holderOf),
+      total,
+    });
     yield 0.05 * (1 + reserved.length);
   }
   return decoded;

@@ -47,6 +47,7 @@ export const listPlugins: Read = () => json<PluginList>({ plugins: [] });
  */
 export const getInfo: Read = (state, _params, request) => {
   const { config } = state;
+  const { network } = config;
   const isShown = forbidden(state, request, "view_marathon", "config") === undefined;
   const canView = viewOf(state, request);
   const unlimited = config.acls ? groupsWithoutPolicy(config.acls).filter((id) => isShown || canView(id)) : [];
@@ -61,6 +62,7 @@ export const getInfo: Read = (state, _params, request) => {
     zookeeper_config: isShown ? zookeeperConfig(state) : {},
     http_config: isShown ? config.info.http : {},
     groupsWithoutPolicy: unlimited.length > 0 ? unlimited : undefined,
+    network: network ? { isReady: network.isReady, isolation: network.isolation, range: network.range } : undefined,
   });
 };
 

@@ -12,6 +12,7 @@ import { type ActiveRun, maxConcurrentRuns } from "../model/job-run.ts";
 import { unavailableSecrets } from "../model/stored-secret.ts";
 import { publishJob } from "../outbox/job-events.ts";
 import { forbiddenMount } from "../permissions/forbidden-mount.ts";
+import { forbiddenNetwork } from "../permissions/forbidden-network.ts";
 import { invalid, type Refusal } from "../refusal.ts";
 import { forbiddenByPolicy, withDefaultUser } from "../permissions/app-policies.ts";
 import { forbiddenIfHidden } from "../permissions/conceal.ts";
@@ -113,6 +114,7 @@ function definitionRoute(wanted: Resolve, perform: Perform = putJob): { readonly
       forbiddenByPolicy(state.config, before && appOf(before), appOf(after), (field) =>
         pathInJob(field, after.run.ucr !== undefined),
       ) ??
+      forbiddenNetwork(state, request, before && appOf(before), appOf(after)) ??
       forbiddenDependency(state, request, before && parentPaths(before), parentPaths(after)) ??
       conflictingMount(state, request, change.value, appOf);
     return refusal ? err(refusal) : change;

@@ -4,8 +4,8 @@ import { diagnoseTraffic } from "../explain/traffic-problems.ts";
 import { type CanView, forbiddenToWatch, viewOf } from "../permissions/permissions.ts";
 import type { App } from "../runspec/app/app.ts";
 import { absoluteId, isWithin } from "../runspec/path-id.ts";
-import { servedDefinitionOf } from "../runspec/service/claims.ts";
 import { endpointOf, weightsOf } from "../services/endpoints-of.ts";
+import { publishedDefinitionOf } from "../services/published-definition.ts";
 import { type Watchers, watchersOf } from "../services/service-addresses.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { arrayPieces, objectPieces } from "./json-pieces.ts";
@@ -43,7 +43,7 @@ export const listServiceWatchers: Read = (state, _params, request) => {
 
 /** Yields one endpoint at a time, because a service can have thousands. */
 function* servicePieces(state: MarathonState, app: App, canView: CanView, watchers: Watchers): Generator<string> {
-  const head = { ...servedDefinitionOf(state.root, app), ...diagnoseTraffic(state, app, canView, watchers) };
+  const head = { ...publishedDefinitionOf(state, app), ...diagnoseTraffic(state, app, canView, watchers) };
   const [instances, weights] = [state.instances.ofApp(app.id), weightsOf(state, app)];
   yield `${JSON.stringify(head satisfies Omit<ServiceStatus, "endpoints">).slice(0, -1)},"endpoints":[`;
   let separator = "";

@@ -3,6 +3,7 @@ import type { Instance } from "../model/instance.ts";
 import { portsOf } from "../runspec/app/app-ports.ts";
 import type { App } from "../runspec/app/app.ts";
 import { underscoredId } from "../runspec/path-id.ts";
+import { endpointOf } from "../services/endpoints-of.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 
 /** The tab-separated list that load-balancer scripts read: app, service port, then host:port of every running task. */
@@ -23,19 +24,24 @@ function linesOf(state: MarathonState, app: App): string[] {
       ),
     ];
   return ports.map((port, i) => {
-    const endpoints = running.flatMap((instance) => endpointsOf(app, instance, port.hostPort !== undefined, i));
+    const endpoints = running.flatMap((instance) =>
+      port.hostPort === undefined ? unmappedEndpoints(state, app, instance, i) : mappedEndpoint(app, instance, i),
+    );
     return line(name, String(port.servicePort), endpoints);
   });
 }
 
-/**
- * Returns the `host:port` of one port of an instance. If the task was launched from an older definition without this port, the
- * port is reported as 0. For a port that is not mapped to the host, the result is empty until the container's address is known.
- */
-function endpointsOf(app: App, instance: Instance, isMapped: boolean, portIndex: number): readonly string[] {
-  const address = instanceAddress(app, instance, undefined, portIndex);
-  if (address) return [`${address.host}:${address.port}`];
-  return isMapped ? [`${instance.agent?.host ?? ""}:0`] : [];
+/** If the task was launched from an older definition without this port, the port is reported as 0. */
+function mappedEndpoint(app: App, instance: Instance, portIndex: number): string {
+  return `${instance.agent?.host ?? ""}:${instanceAddress(app, instance, undefined, portIndex)?.port ?? 0}`;
+}
+
+/** The result is empty until the container's address is known. A task of an older definition may still have a host port. */
+function unmappedEndpoints(state: MarathonState, app: App, instance: Instance, portIndex: number): readonly string[] {
+  const { host, ipAddress, ports } = endpointOf(state, app, { current: 1, previous: 1 }, instance) ?? {};
+  const { hostPort, containerPort } = ports?.[portIndex] ?? {};
+  if (hostPort !== undefined) return [`${host}:${hostPort}`];
+  return ipAddress && containerPort ? [`${ipAddress}:${containerPort}`] : [];
 }
 
 function line(name: string, port: string, endpoints: readonly string[]): string {

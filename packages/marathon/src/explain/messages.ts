@@ -344,6 +344,7 @@ export function mismatchText(mismatch: Mismatch): string {
         ? `the offered resources are ${reservedText(mismatch.held)}, but the app only accepts resources that are ${reservedText(mismatch.accepted)}`
         : `the offer is for role ${mismatch.offered}, but the app has role ${mismatch.wanted}`;
     case "UnfulfilledConstraint":
+      if (mismatch.needsNetwork) return "the agent is not on the cluster network";
       if (mismatch.needsDocker) return "the agent cannot run images, because it was started without Docker";
       return `constraint ${mismatch.constraint.join(" ")} is not met (${mismatch.constraint[0]} is ${mismatch.found ?? "not set"})`;
     case "NoCorrespondingReservationFound":
@@ -394,6 +395,7 @@ export function fitText(change: WithoutText<FitChange>): string {
         ? "end the agent's maintenance"
         : `wait until the maintenance ends at ${new Date(change.endMs).toISOString()}`;
     case "upgradeAgent":
+      if (change.needsNetwork) return 'add the machine with "mesolite join", or see "mesolite cluster status" if it is a member';
       return change.needsDocker
         ? 'install Docker, and run "mesolite init", "join" or "up" again, or start the agent with --containerizers=mesos,docker'
         : "upgrade the agent to a release that supports persistent volumes";

@@ -1,7 +1,7 @@
 import { recordHealth } from "../endpoints/endpoint-records.ts";
 import type { ProbeResult } from "../messages.ts";
-import { instanceAddress } from "../model/instance-address.ts";
 import { requestProbe } from "../probes/probe-queue.ts";
+import { probeTarget } from "../probes/probe-target.ts";
 import { scheduleCheck } from "../probes/watch-health.ts";
 import type { HealthCheck } from "../runspec/app/app.ts";
 import type { HealthResult } from "../state/health-state.ts";
@@ -27,7 +27,7 @@ export function onHealthCheckDue(turn: Turn, instanceId: string, index: number):
   const isStarting = isInGrace(turn, instanceId, check, turn.state.health.results.get(instanceId)?.get(index));
   const intervalMs = Math.max(1, check.intervalSeconds) * 1000;
   scheduleCheck(turn, instanceId, index, turn.nowMs + (isStarting ? Math.min(intervalMs, startingIntervalMs) : intervalMs));
-  const address = instanceAddress(app, instance, check.port, check.portIndex);
+  const address = probeTarget(turn.state, app, instance, check.port, check.portIndex);
   if (!address || !instance.task) return;
   requestProbe(turn, {
     purpose: "health",
@@ -66,6 +66,8 @@ export function onHealthProbed(turn: Turn, instanceId: string, index: number, re
   const check = app?.healthChecks[index];
   if (!instance || !check || instance.condition !== "Running") return;
   const before = turn.state.health.results.get(instanceId)?.get(index);
+  if (result.kind === "failed" && result.isLocal)
+    return void turn.state.health.excused.set(instanceId, { cause: result.message, untilMs: turn.nowMs });
   const verdict = verdictOf(check, result);
   if (verdict.kind === "ignored" || (verdict.kind === "failed" && mayBePaused(turn.state, app, instanceId))) return;
   if (verdict.kind === "failed" && isInGrace(turn, instanceId, check, before)) {

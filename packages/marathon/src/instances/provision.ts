@@ -81,6 +81,7 @@ function stagedTask(id: string, incarnation: number, hostPorts: readonly number[
     startedAtMs: undefined,
     hostPorts,
     ipAddresses: [],
+    networks: undefined,
     message: undefined,
     heldBack: undefined,
     unreachableSinceMs: undefined,

@@ -1,7 +1,7 @@
 import { recordHistory, taskFacts } from "../history/record-history.ts";
 import type { Instance } from "../model/instance.ts";
-import { isRunSpecId } from "../runspec/job/run-spec.ts";
 import { podAt } from "../runspec/kinds.ts";
+import { isRunSpecId } from "../runspec/path-id.ts";
 import { timestampOf } from "../runspec/timestamp.ts";
 import { specOf } from "../state/spec-of.ts";
 import { storeKeys } from "../store-keys.ts";

@@ -6,6 +6,7 @@ import { enforcedJobRole, runSpecId, volumeNamesOfJob } from "../runspec/job/run
 import { marksOf, specOfRun } from "../state/job-state.ts";
 import { roleOfVolume } from "../state/volume-users.ts";
 import { log, setTimer, type Turn } from "../turn.ts";
+import { projectNetworksOf } from "./project-networks.ts";
 import { saveMarks, saveRun } from "./save-jobs.ts";
 
 /** A job cannot set a role, so it follows its named volumes. */
@@ -21,6 +22,7 @@ export function startRun(turn: Turn, job: Job, due?: JobRun["due"], request?: Pi
     job,
     createdAtMs: turn.nowMs,
     role,
+    projectNetworks: projectNetworksOf(turn.state, job),
     due,
     ...request,
     tasks: [],

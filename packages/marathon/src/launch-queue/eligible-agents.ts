@@ -1,12 +1,14 @@
 import { capacityOn, instanceAmounts, limitOf, tasksThatFit } from "../matching/agent-capacity.ts";
 import { constraintValue, constraintValueOfInstance } from "../matching/constraint-value.ts";
 import { meetsConstraint } from "../matching/constraints.ts";
-import { avoidsGpuAgents, constraintMismatches, usesImage } from "../matching/match-offer.ts";
+import { avoidsGpuAgents, constraintMismatches } from "../matching/match-offer.ts";
+import { needsClusterNetwork, networkMismatches } from "../matching/network-mismatches.ts";
 import { isSameMachine, requiredHostsOf } from "../matching/pinned-hosts.ts";
 import { type PlacedInstance, placedInstances } from "../matching/placed-instances.ts";
 import { volumeObstacle } from "../matching/volume-obstacle.ts";
 import { VolumePlacement } from "../matching/volume-placement.ts";
 import type { AgentInfo } from "../model/instance.ts";
+import { usesImage } from "../runspec/app/app-networks.ts";
 import type { App } from "../runspec/app/app.ts";
 import { hasNamedVolumes } from "../runspec/app/named-mounts.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
@@ -58,6 +60,7 @@ export class AgentSearch {
       instanceAmounts(app),
       app.constraints,
       usesImage(app),
+      needsClusterNetwork(this.#state.config, app),
       avoidsGpuAgents(app, this.#state.config),
     ]);
     shapes.set(app, shape);
@@ -116,7 +119,10 @@ export class AgentSearch {
     const avoidsGpus = config.enableFeatures.includes("gpu_resources") && avoidsGpuAgents(app, config);
     const large = [...known.byId.values()].filter((agent) => tasksThatFit(agent, amounts) > 0);
     const agents = large.filter(
-      ({ agent, total }) => !(avoidsGpus && total?.["gpus"]) && constraintMismatches(app, agent, [], homeRegion).length === 0,
+      ({ agent, total, ip }) =>
+        !(avoidsGpus && total?.["gpus"]) &&
+        networkMismatches(config, app, ip).length === 0 &&
+        constraintMismatches(app, agent, [], homeRegion).length === 0,
     );
     return { agents, isRestricted: app.constraints.length > 0 || agents.length < large.length };
   }

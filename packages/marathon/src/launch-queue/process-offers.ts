@@ -69,7 +69,8 @@ export function addOffers(turn: Turn, offers: readonly Offer[]): void {
   const evacuated: Offer[] = [];
   for (const offer of offers) {
     discoverInOffer(turn, offer);
-    if (!state.agents.byId.has(offer.agent_id.value)) addKnownAgent(state.agents, agentOfOffer(offer));
+    const [known, ip] = [state.agents.byId.get(offer.agent_id.value), offer.url?.address.ip];
+    if (!known || (state.config.network && known.ip !== ip)) addKnownAgent(state.agents, agentOfOffer(offer), ip);
     recordOffer(state.spread, offer, offer.allocation_info?.role ?? state.config.mesosRole);
     if (reclaimVolumes(turn, offer) || resizeNamedVolumes(turn, offer) || restartStranded(turn, offer)) continue;
     if (state.evacuations.has(offer.agent_id.value)) evacuated.push(offer);

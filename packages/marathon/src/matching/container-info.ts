@@ -1,14 +1,16 @@
-import { composeServiceLabel, serviceDomain } from "@mesolite/api";
-import type { ContainerInfo, ContainerInfo_DockerInfo, Image, NetworkInfo, Secret, Volume as WireVolume } from "@mesolite/wire";
+import { composeServiceLabel } from "@mesolite/api";
+import type { ContainerInfo, ContainerInfo_DockerInfo, Image, Secret, Volume as WireVolume } from "@mesolite/wire";
+import type { MarathonConfig } from "../config.ts";
+import { joinedNetworks } from "../permissions/joined-networks.ts";
 import type { App, Container, DockerImage, Volume } from "../runspec/app/app.ts";
 import { isHostNetworking } from "../runspec/app/normalise-networks.ts";
 import { wireLinuxInfo } from "../runspec/linux-info.ts";
 import { wireExternal } from "../runspec/app/external-volumes.ts";
 import { isLocalVolume } from "../runspec/app/resident.ts";
-import { hostnameOf, parentId } from "../runspec/path-id.ts";
 import { secretName } from "../runspec/secret-uses.ts";
 import { secretReference } from "../secrets/secret-values.ts";
 import type { TaskPlacement } from "./environment.ts";
+import { networkInfos, searchDomainOf } from "./network-infos.ts";
 import { namedMount } from "./volume-mounts.ts";
 
 interface BoundPort {
@@ -17,27 +19,24 @@ interface BoundPort {
   readonly protocol: string;
 }
 
-/** Returns the ports that are mapped to the host, for one network or for all networks. */
-type PortsOn = (network?: string) => readonly BoundPort[];
-
 /** Returns the ContainerInfo of a task, or undefined if the app defines no container. */
-export function containerInfo(app: App, place: TaskPlacement, bridgeName: string): ContainerInfo | undefined {
+export function containerInfo(app: App, place: TaskPlacement, config: MarathonConfig): ContainerInfo | undefined {
   const container = app.container;
   if (!container) return undefined;
   const tty_info = app.tty ? {} : undefined;
   // Persistent volumes are passed in the task's resources instead.
   const volumes = container.volumes.filter((volume) => !isLocalVolume(volume)).map((volume) => wireVolume(volume, app));
   const linux_info = container.linuxInfo && wireLinuxInfo(container.linuxInfo);
-  const ports: PortsOn = (network) => boundPorts(container, place, network);
+  const ports = (network?: string): readonly BoundPort[] => boundPorts(container, place, network);
   if (container.type === "DOCKER") {
-    const network_infos = networkInfos(app, () => [], bridgeName).filter((info) => info.name !== bridgeName);
-    const docker = dockerInfo(app, container, ports(), place.taskId);
+    const network_infos = networkInfos(app, () => [], config).filter((info) => info.name !== config.mesosBridgeName);
+    const docker = dockerInfo(app, container, ports(), place.taskId, config);
     // DockerInfo has no field for the pull config.
     const mesos = container.docker?.pullConfig && { image: imageOf(container.docker, app.secrets) };
     return { type: "DOCKER", volumes, docker, mesos, linux_info, network_infos, tty_info };
   }
   const image = container.docker && imageOf(container.docker, app.secrets);
-  const network_infos = networkInfos(app, ports, bridgeName);
+  const network_infos = networkInfos(app, ports, config);
   return { type: "MESOS", volumes, mesos: { image }, linux_info, network_infos, tty_info };
 }
 
@@ -54,25 +53,28 @@ export function secretOf(secrets: App["secrets"], key: string): Secret {
   return secretReference(secretName(secrets, key) ?? key);
 }
 
-function dockerInfo(app: App, container: Container, ports: readonly BoundPort[], taskId: string): ContainerInfo_DockerInfo {
+function dockerInfo(
+  app: App,
+  container: Container,
+  ports: readonly BoundPort[],
+  taskId: string,
+  config: MarathonConfig,
+): ContainerInfo_DockerInfo {
   const docker = container.docker;
   return {
     image: docker?.image ?? "",
     network: dockerNetwork(app),
     port_mappings: ports,
     privileged: docker?.privileged ?? false,
-    parameters: [...searchDomain(app), ...(docker?.parameters ?? []), { key: "label", value: `MESOS_TASK_ID=${taskId}` }],
+    parameters: [...searchDomain(app, config), ...(docker?.parameters ?? []), { key: "label", value: `MESOS_TASK_ID=${taskId}` }],
     force_pull_image: docker?.forcePullImage ?? false,
   };
 }
 
-/**
- * Lets a Compose service resolve the other apps of its group by their bare names. The definition does not contain this parameter,
- * because the app policy of a deployer allows no Docker parameters.
- */
-function searchDomain({ id, labels }: App): readonly { readonly key: string; readonly value: string }[] {
-  if (labels[composeServiceLabel] === undefined) return [];
-  return [{ key: "dns-search", value: [hostnameOf(parentId(id)), serviceDomain].filter((part) => part !== "").join(".") }];
+/** Lets a container on a network or in a Compose project resolve the other apps of its group by their bare names. */
+function searchDomain(app: App, config: MarathonConfig): readonly { readonly key: string; readonly value: string }[] {
+  const isWanted = app.isInProject ?? (composeServiceLabel in app.labels || joinedNetworks(config, app).length > 0);
+  return isWanted ? [{ key: "dns-search", value: searchDomainOf(app) }] : [];
 }
 
 function dockerNetwork(app: App): ContainerInfo_DockerInfo["network"] {
@@ -92,17 +94,6 @@ function boundPorts(container: Container, place: TaskPlacement, network: string 
     const containerPort = mapping.containerPort || hostPort;
     return mapping.protocol.split(",").map((protocol) => ({ host_port: hostPort, container_port: containerPort, protocol }));
   });
-}
-
-function networkInfos(app: App, ports: PortsOn, bridgeName: string): readonly NetworkInfo[] {
-  return app.networks
-    .filter((network) => network.mode !== "host")
-    .map((network) => ({
-      ip_addresses: [{}],
-      name: network.mode === "container" ? network.name : bridgeName,
-      labels: network.labels && { labels: Object.entries(network.labels).map(([key, value]) => ({ key, value })) },
-      port_mappings: ports(network.name),
-    }));
 }
 
 function wireVolume(volume: Volume, { id, secrets, container }: App): WireVolume {

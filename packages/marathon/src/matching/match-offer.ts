@@ -3,6 +3,7 @@ import { fromMillis, fullDiskAttribute, hasMarker, noImagesAttribute, noVolumesA
 import type { Offer, Resource } from "@mesolite/wire";
 import type { MarathonConfig } from "../config.ts";
 import { isShortage, type Mismatch, type ResourceShortfall } from "../model/mismatch.ts";
+import { usesImage } from "../runspec/app/app-networks.ts";
 import { portsOf } from "../runspec/app/app-ports.ts";
 import type { App, PersistentVolume } from "../runspec/app/app.ts";
 import { hasNamedVolumes, volumeNamesOf } from "../runspec/app/named-mounts.ts";
@@ -11,6 +12,7 @@ import { constraintValue, constraintValueOfInstance, placeOfOffer, type Place } 
 import { meetsConstraint } from "./constraints.ts";
 import { type DiskPlace, matchDisks } from "./disk-match.ts";
 import { growthShortfalls } from "./growth-shortfalls.ts";
+import { networkMismatches } from "./network-mismatches.ts";
 import { reservedRole, unreserved, type OfferPool } from "./offer-pool.ts";
 import { hostDataMismatches } from "./pinned-hosts.ts";
 import type { PlacedInstance } from "./placed-instances.ts";
@@ -107,6 +109,7 @@ export function matchOffer(
 export function agentMismatches(app: App, offer: Offer, placed: readonly PlacedInstance[], context: MatchContext): Mismatch[] {
   return [
     ...constraintMismatches(app, placeOfOffer(offer), placed, context.homeRegion),
+    ...networkMismatches(context.config, app, offer.url?.address.ip),
     ...volumeSupportMismatches(app, offer),
     ...maintenance(offer, context),
     ...(hasMarker(offer, fullDiskAttribute) ? [{ reason: "AgentMaintenance", isDiskFull: true } as const] : []),
@@ -184,10 +187,6 @@ const noImages: Mismatch = {
   found: "unsupported",
   needsDocker: true,
 };
-
-export function usesImage({ container, pod }: App): boolean {
-  return pod ? pod.containers.some(({ image }) => image !== undefined) : container?.docker !== undefined;
-}
 
 /** No tasks are launched on an agent whose maintenance window has started, or starts within `--draining_seconds`. */
 function maintenance(offer: Offer, { config, nowMs }: MatchContext): Mismatch[] {

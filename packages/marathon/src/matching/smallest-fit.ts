@@ -106,6 +106,7 @@ function changeFor({ app, offer }: Case, mismatch: FitMismatch, placed: readonly
     case "UnfulfilledRole":
       return { kind: "role", to: mismatch.offered };
     case "UnfulfilledConstraint":
+      if (mismatch.needsNetwork) return { kind: "upgradeAgent", needsNetwork: true };
       return mismatch.needsDocker ? { kind: "upgradeAgent", needsDocker: true } : relaxConstraint(app, offer, mismatch, placed);
     case "NoCorrespondingReservationFound":
       return { kind: "upgradeAgent" };
@@ -202,6 +203,7 @@ export function applyFit({ app, offer }: Case, change: FitChange): Case {
     case "maintenance":
       return { app, offer: { ...offer, unavailability: undefined } };
     case "upgradeAgent":
+      if (change.needsNetwork) return { app, offer: { ...offer, url: undefined } };
       return { app, offer: withoutAttribute(offer, change.needsDocker ? noImagesAttribute : noVolumesAttribute) };
     case "freeDisk":
       return { app, offer: withoutAttribute(offer, fullDiskAttribute) };

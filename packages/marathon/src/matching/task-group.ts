@@ -5,7 +5,6 @@ import type {
   ContainerInfo,
   ExecutorInfo,
   HealthCheck as WireHealthCheck,
-  NetworkInfo,
   Offer,
   Offer_Operation,
   Resource,
@@ -16,14 +15,17 @@ import type { MarathonConfig } from "../config.ts";
 import type { Task } from "../model/instance.ts";
 import { underPolicy } from "../permissions/app-policies.ts";
 import { accessOfPod } from "../permissions/host-access.ts";
+import { isHostNetworking } from "../runspec/app/normalise-networks.ts";
 import { wireLinuxInfo } from "../runspec/linux-info.ts";
 import { hostnameOf } from "../runspec/path-id.ts";
+import { podAsApp } from "../runspec/pod/pod-as-app.ts";
 import { endpointsOf, type Pod } from "../runspec/pod/pod.ts";
 import { transportsOf } from "../runspec/pod/transports.ts";
 import { artifactUrl } from "./artifact-url.ts";
 import { secretOf, secretVolume } from "./container-info.ts";
 import { wireEnvironment } from "./environment.ts";
 import type { Match } from "./match-offer.ts";
+import { networkInfos, type PortsOn } from "./network-infos.ts";
 import { type PodPlacement, podEnvironment } from "./pod-environment.ts";
 import { wireLabels } from "./task-info.ts";
 import { copyImageLabels, namedMount } from "./volume-mounts.ts";
@@ -56,7 +58,7 @@ export function launchGroup(
     executor_id: { value: task.id },
     framework_id: { value: frameworkId },
     resources: [...match.executorResources, ...match.resources.filter(isVolume)],
-    container: networkContainer(pod, match.hostPorts, config.mesosBridgeName),
+    container: networkContainer(pod, match.hostPorts, config),
     labels: wireLabels(pod.labels),
   };
   return { type: "LAUNCH_GROUP", launch_group: { executor, task_group: { tasks } } };
@@ -191,25 +193,18 @@ function containerInfo(pod: Pod, { image, volumeMounts, tty, linuxInfo }: PodCon
  * Returns the ContainerInfo for a pod's executor. It defines the networks and the shared memory for all containers of the pod.
  * Returns undefined if the pod uses the host's network and the host's shared memory.
  */
-function networkContainer(pod: Pod, hostPorts: Match["hostPorts"], bridgeName: string): ContainerInfo | undefined {
-  const networks = pod.networks.filter(({ mode }) => mode !== "host");
+function networkContainer(pod: Pod, hostPorts: Match["hostPorts"], config: MarathonConfig): ContainerInfo | undefined {
   const linux_info = pod.linuxInfo && wireLinuxInfo(pod.linuxInfo);
-  if (networks.length === 0) return linux_info && { type: "MESOS", linux_info };
-  const infos = networks.map(({ mode, name = bridgeName, labels }): NetworkInfo => {
-    const port_mappings = endpointsOf(pod).flatMap(({ endpoint }, i) => {
+  if (isHostNetworking(pod.networks)) return linux_info && { type: "MESOS", linux_info };
+  const ports: PortsOn = (network) =>
+    endpointsOf(pod).flatMap(({ endpoint }, i) => {
       const host_port = hostPorts[i];
-      const isHere = endpoint.networkNames === undefined || endpoint.networkNames.includes(name);
+      const isHere = network === undefined || endpoint.networkNames === undefined || endpoint.networkNames.includes(network);
       if (host_port === undefined || endpoint.containerPort === undefined || !isHere) return [];
       return transportsOf(endpoint).map((protocol) => ({ host_port, container_port: endpoint.containerPort ?? 0, protocol }));
     });
-    return {
-      name: mode === "container" ? name : bridgeName,
-      ip_addresses: [{}],
-      labels: labels && wireLabels(labels),
-      port_mappings,
-    };
-  });
-  return { type: "MESOS", linux_info, network_infos: infos };
+  const app = podAsApp(pod, { lastScalingAt: pod.version, lastConfigChangeAt: pod.version });
+  return { type: "MESOS", linux_info, network_infos: networkInfos(app, ports, config) };
 }
 
 type Check = NonNullable<PodContainer["check"]>;

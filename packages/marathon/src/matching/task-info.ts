@@ -3,8 +3,9 @@ import type { CommandInfo, DiscoveryInfo, Labels, Offer, TaskInfo } from "@mesol
 import type { MarathonConfig } from "../config.ts";
 import { underPolicy } from "../permissions/app-policies.ts";
 import { hostAccessOf } from "../permissions/host-access.ts";
+import { joinedNetworks } from "../permissions/joined-networks.ts";
 import type { App, Labels as LabelMap } from "../runspec/app/app.ts";
-import { portsOf, type AppPort } from "../runspec/app/app-ports.ts";
+import { networkPortsOf, portsOf, type AppPort } from "../runspec/app/app-ports.ts";
 import { isHostNetworking } from "../runspec/app/normalise-networks.ts";
 import { hostnameOf } from "../runspec/path-id.ts";
 import { artifactUrl } from "./artifact-url.ts";
@@ -24,12 +25,13 @@ export function taskInfo(
   random: Random,
   enforceGroupRole?: boolean,
 ): TaskInfo {
+  const fixed = joinedNetworks(config, app).length > 0 ? networkPortsOf(app) : [];
   const containerPorts = portsOf(app).map(
-    (port, i) => port.containerPort || match.hostPorts[i] || 1025 + random.int(65_535 - 1024),
+    (port, i) => port.containerPort || match.hostPorts[i] || fixed[i] || 1025 + random.int(65_535 - 1024),
   );
   const place: TaskPlacement = { taskId, host: offer.hostname, hostPorts: match.hostPorts, containerPorts };
   const environment = environmentOf(app, place, config.envVarsPrefix, enforceGroupRole);
-  const container = containerInfo(app, place, config.mesosBridgeName);
+  const container = containerInfo(app, place, config);
   const kill_policy =
     app.taskKillGracePeriodSeconds === undefined
       ? undefined

@@ -26,6 +26,7 @@ export function withTask(instance: Instance, changed: Instance, nowMs: number): 
   const containers = task.containers.map((one) =>
     one.task.id === own.id ? { ...one, condition: state, sinceMs: since, healthy: health, task: own } : one,
   );
+  const { ipAddresses, networks } = own.networks || (own.ipAddresses.length > 0 && !task.networks) ? own : task;
   const found = conditionOfAll(containers.map((container) => container.condition));
   const condition = found === "Unreachable" && instance.condition === "UnreachableInactive" ? instance.condition : found;
   return {
@@ -38,7 +39,8 @@ export function withTask(instance: Instance, changed: Instance, nowMs: number): 
       ...task,
       containers,
       startedAtMs: task.startedAtMs ?? (condition === "Running" ? nowMs : undefined),
-      ipAddresses: own.ipAddresses.length > 0 ? own.ipAddresses : task.ipAddresses,
+      ipAddresses,
+      networks,
       message: own.message ?? task.message,
       heldBack: own.heldBack ?? task.heldBack,
       unreachableSinceMs: condition.startsWith("Unreachable") ? (task.unreachableSinceMs ?? own.unreachableSinceMs) : undefined,

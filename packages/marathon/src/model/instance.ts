@@ -60,6 +60,8 @@ export interface Task {
   /** One entry for each port that is mapped to the host, in the order of the app's ports. */
   readonly hostPorts: readonly number[];
   readonly ipAddresses: readonly { readonly ipAddress: string; readonly protocol: "IPv4" | "IPv6" }[];
+  /** The IDs of the task's networks, if its address is on the cluster network. */
+  readonly networks?: readonly string[] | undefined;
   readonly message?: string;
   /**
    * Set while a resource limit throttles the task without killing it. This is the agent's message, which names the limit and the

@@ -11,6 +11,8 @@ export interface JobRun {
   readonly createdAtMs: number;
   /** The role that the job's group enforced when the run began. If absent, the run has Marathon's default role. */
   readonly role?: string;
+  /** Set if the job's group had a Compose project when the run began: the IDs of the project's networks that the run joins. */
+  readonly projectNetworks?: readonly string[] | undefined;
   /** The principal whose request started the run. */
   readonly owner?: string;
   /** Set for the run that was submitted together with its job. */

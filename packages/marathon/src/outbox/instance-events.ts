@@ -3,7 +3,7 @@ import type { TaskStatus } from "@mesolite/wire";
 import type { MarathonEventType } from "../events/event-types.ts";
 import { taskStateOf, type Condition } from "../model/condition.ts";
 import type { Instance } from "../model/instance.ts";
-import { isRunSpecId } from "../runspec/job/run-spec.ts";
+import { isRunSpecId } from "../runspec/path-id.ts";
 import type { Turn } from "../turn.ts";
 import { publishRunUpdated } from "./job-events.ts";
 

@@ -8,6 +8,7 @@ import type { App } from "../runspec/app/app.ts";
 import { jobPath, runSpecOf, type StoredJob } from "../runspec/job/run-spec.ts";
 import { timestampOf } from "../runspec/timestamp.ts";
 import { hostAccessOf } from "./host-access.ts";
+import { requestedNetworks } from "./joined-networks.ts";
 import { aclIdOf } from "./permissions.ts";
 import { runsSameCode } from "./runs-same-code.ts";
 import { uncountedResource } from "./within-quota.ts";
@@ -19,18 +20,18 @@ import { uncountedResource } from "./within-quota.ts";
  * @param fieldName translates the path of a field for the error message
  */
 export function forbiddenByPolicy(
-  { acls }: MarathonConfig,
+  config: MarathonConfig,
   before: App | null | undefined,
   after: App | null | undefined,
   fieldName: (path: string) => string = (path) => path,
 ): Forbidden | undefined {
-  const found = after && appPolicyOf(acls, after.id);
+  const found = after && appPolicyOf(config.acls, after.id);
   if (!found) return undefined;
   const refusal = (reason: string): Forbidden => ({ kind: "forbidden", message: `'${after.id}' is not allowed: ${reason}` });
   const uncounted = uncountedResource(found.policy, before, after, fieldName);
   if (uncounted !== undefined) return refusal(uncounted);
   const policy = defaultUserOf(after) === undefined ? withoutDefaultUser(found.policy) : found.policy;
-  const denied = deniedAccess(policy, hostAccessOf(after));
+  const denied = deniedAccess(policy, accessToCheck(config, after));
   if (!denied || (before && runsSameCode(before, after))) return undefined;
   const { rule, field, value } = denied;
   const reason = accessDenialText(found, { ...denied, field: fieldName(field) });
@@ -38,16 +39,26 @@ export function forbiddenByPolicy(
   return refusal(lacksComposeUser ? `${reason}. Add "x-mesolite: { user: USER }" to the service` : reason);
 }
 
+/** On the cluster network, only another group's network needs an entry in the policy, and that entry is its ID. */
+function accessToCheck(config: MarathonConfig, app: App): readonly HostAccess[] {
+  const byName = new Map(requestedNetworks(config, app).map((network) => [network.name, network]));
+  return hostAccessOf(app).flatMap((access) => {
+    const network = access.rule === "networks" ? byName.get(access.value) : undefined;
+    if (!network || network.mayBeDocker) return access;
+    return network.isAllowed ? [] : { ...access, value: network.id };
+  });
+}
+
 export function defaultUserOf(app: App): string | undefined {
   return (app.pod ?? app).defaultUser;
 }
 
 /** Returns the value of `App.defaultUser` for a definition that replaces `before`. */
-export function defaultUserAfter({ acls }: MarathonConfig, before: App | null | undefined, after: App): string | undefined {
+export function defaultUserAfter(config: MarathonConfig, before: App | null | undefined, after: App): string | undefined {
   if (before && runsSameCode(before, after)) return defaultUserOf(before);
-  const policy = appPolicyOf(acls, after.id)?.policy;
+  const policy = appPolicyOf(config.acls, after.id)?.policy;
   if (!policy || policy.unrestricted) return undefined;
-  const accesses = hostAccessOf(after);
+  const accesses = accessToCheck(config, after);
   const leavesUserToPolicy =
     accesses.some(({ rule, value }) => (rule === "users" ? value === "" : /^(u|user)=/.test(value))) ||
     deniedAccess(withoutDefaultUser(policy), accesses) !== undefined;

@@ -9,6 +9,7 @@ import { concealed, forbiddenMember, type Requester } from "./conceal.ts";
 import { forbiddenClaim } from "./forbidden-claims.ts";
 import { forbiddenDependency } from "./forbidden-dependency.ts";
 import { forbiddenMount } from "./forbidden-mount.ts";
+import { forbiddenNetwork } from "./forbidden-network.ts";
 import { forbiddenCertificate, forbiddenSecret } from "./forbidden-secrets.ts";
 import type { MarathonAction } from "./permissions.ts";
 import { forbiddenGrowth } from "./within-quota.ts";
@@ -52,6 +53,7 @@ export function forbiddenChange(
       forbiddenMount(state, caller, before, after) ??
       forbiddenCertificate(state, caller, before, after) ??
       forbiddenByPolicy(state.config, before, after) ??
+      forbiddenNetwork(state, caller, before, after) ??
       forbiddenGrowth(state, caller, before, after) ??
       forbiddenClaim(state.config, before, after) ??
       ofDependencies(apps[id]) ??

@@ -1,8 +1,7 @@
 /** Authorization with the rules of `--acls`, which grant permission to view and change apps and groups by ID. */
 import { type AclAction, allowsAll, decide, denialMessage, refusalText, Viewer } from "@mesolite/http-api";
 import type { Forbidden } from "../refusal.ts";
-import { isRunSpecId } from "../runspec/job/run-spec.ts";
-import { ancestorsOf, parentId } from "../runspec/path-id.ts";
+import { ancestorsOf, isRunSpecId, parentId } from "../runspec/path-id.ts";
 import { newRoot, type Root } from "../runspec/root.ts";
 import type { AppAccess } from "../runspec/service/validate-claims.ts";
 import type { MarathonState } from "../state/marathon-state.ts";

@@ -1,7 +1,6 @@
 import type { ReadinessCheck } from "@mesolite/api";
 import { pendingReadinessOf, recordReadiness } from "../endpoints/endpoint-records.ts";
 import type { ProbeResult } from "../messages.ts";
-import { instanceAddress } from "../model/instance-address.ts";
 import type { Instance } from "../model/instance.ts";
 import { portsOf } from "../runspec/app/app-ports.ts";
 import type { App } from "../runspec/app/app.ts";
@@ -9,6 +8,7 @@ import type { MarathonState } from "../state/marathon-state.ts";
 import { definitionOf } from "../state/spec-of.ts";
 import { setTimer, type Turn } from "../turn.ts";
 import { requestProbe } from "./probe-queue.ts";
+import { probeTarget } from "./probe-target.ts";
 
 /**
  * Starts the readiness checks of a running instance if its task has never passed them, or if a deployment includes its app. The
@@ -54,7 +54,7 @@ export function onReadinessCheckDue(turn: Turn, instanceId: string, index: numbe
   if (!instance || !check || instance.condition !== "Running" || !isNeeded) return;
   scheduleCheck(turn, instanceId, index, turn.nowMs + Math.max(1, check.intervalSeconds) * 1000);
   const portIndex = portsOf(app).findIndex((port) => port.name === check.portName);
-  const address = instanceAddress(app, instance, undefined, portIndex);
+  const address = probeTarget(state, app, instance, undefined, portIndex);
   if (!address || !instance.task) return;
   const effect = {
     probeId: `readiness/${instance.task.id}/${index}`,

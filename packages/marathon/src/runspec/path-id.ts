@@ -60,3 +60,8 @@ export function underscoredId(id: string): string {
 export function hostnameOf(id: string): string {
   return segmentsOf(id).reverse().join(".");
 }
+
+/** Whether this is the ID of the app that represents a job run. See `runSpecId`. */
+export function isRunSpecId(id: string): boolean {
+  return /[A-Z]/.test(id);
+}

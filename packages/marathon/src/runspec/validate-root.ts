@@ -40,6 +40,7 @@ export function* validateRoot(
       teamRole !== undefined && app.role !== "*" && (hasNamedVolumes(app) || (!previous && isResident(app)));
     const rules = {
       enableFeatures: config.enableFeatures,
+      hasClusterNetwork: config.network !== undefined,
       defaultRole: config.mesosRole,
       // `forbiddenGrowth` decides who may create an app with volumes outside its team's role.
       existingRole: mayFollowVolumes && app.role === config.mesosRole ? app.role : previous?.role,

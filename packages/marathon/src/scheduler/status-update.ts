@@ -1,5 +1,5 @@
-import { beforeKillFailed } from "@mesolite/base";
-import { encodeBase64, type TaskStatus } from "@mesolite/wire";
+import { beforeKillFailed, networkLabels } from "@mesolite/base";
+import { encodeBase64, type NetworkInfo, type TaskStatus } from "@mesolite/wire";
 import { reportUnhealthyKill } from "../health/apply-health.ts";
 import { failureCause, publishAlive } from "../health/check-result.ts";
 import { withMesosHealth } from "../health/mesos-health.ts";
@@ -211,7 +211,7 @@ export function withStatus(instance: Instance, status: TaskStatus, nowMs: number
   const next: Task = {
     ...task,
     startedAtMs: task.startedAtMs ?? (condition === "Running" ? nowMs : undefined),
-    ipAddresses: ipAddresses(status) ?? task.ipAddresses,
+    ...addressesAfter(task, status),
     message: status.message ?? task.message,
     heldBack: throttlingMessage(status) ?? task.heldBack,
     unreachableSinceMs: isReachable ? undefined : (task.unreachableSinceMs ?? unreachableTime(status, nowMs)),
@@ -241,9 +241,19 @@ function unreachableTime(status: TaskStatus, nowMs: number): number {
   return nanoseconds === undefined ? nowMs : nanoseconds / 1e6;
 }
 
-function ipAddresses(status: TaskStatus): Task["ipAddresses"] | undefined {
+/** A task keeps its address on the cluster network for life. Its status repeats that address for each network. */
+function addressesAfter(task: Task, status: TaskStatus): Pick<Task, "ipAddresses" | "networks"> | undefined {
   const infos = status.container_status?.network_infos;
-  if (!infos?.length) return undefined;
+  if (!infos?.length || task.networks) return undefined;
+  const idOf = ({ labels }: NetworkInfo): string | undefined =>
+    labels?.labels?.find(({ key }) => key === networkLabels.id)?.value;
+  const [address] = ipAddresses(infos.filter(idOf));
+  return address
+    ? { ipAddresses: [address], networks: infos.flatMap((info) => idOf(info) ?? []) }
+    : { ipAddresses: ipAddresses(infos) };
+}
+
+function ipAddresses(infos: readonly NetworkInfo[]): Task["ipAddresses"] {
   return infos.flatMap((info) =>
     (info.ip_addresses ?? []).flatMap((ip) =>
       ip.ip_address ? [{ ipAddress: ip.ip_address, protocol: ip.protocol ?? "IPv4" }] : [],

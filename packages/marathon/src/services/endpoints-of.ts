@@ -27,7 +27,8 @@ export function endpointOf(state: MarathonState, app: App, weights: Weights, ins
     agentId: agent.agentId,
     host: agent.host,
     ...(address && { ipAddress: address.ipAddress }),
-    ports: endpointPortsOf(app, launchedAppOf(state, app, instance), task.hostPorts),
+    ...(task.networks && { networks: task.networks }),
+    ports: endpointPortsOf(app, launchedAppOf(state, app, instance), task.hostPorts, task.networks !== undefined),
   };
 }
 

@@ -3,11 +3,12 @@ import { isSameJson } from "@mesolite/base";
 import type { ServiceDefinition, ServiceEndpoint } from "@mesolite/api";
 import { recordHealth } from "../endpoints/endpoint-records.ts";
 import { serviceAppOf } from "../endpoints/endpoint-state.ts";
-import { rivalsOf, servedDefinitionOf } from "../runspec/service/claims.ts";
+import { rivalsOf } from "../runspec/service/claims.ts";
 import { runSlice } from "../slices.ts";
 import { markEndpointChanged, type PublishedService } from "../state/service-state.ts";
 import { setTimer, type Turn } from "../turn.ts";
 import { endpointOf, weightsOf } from "./endpoints-of.ts";
+import { publishedDefinitionOf } from "./published-definition.ts";
 
 /** The work of one step, where an endpoint or a route costs 1. It takes a few milliseconds, and keeps each update small. */
 const maxCost = 500;
@@ -37,6 +38,11 @@ export function startPublishing({ state: { services, root, instances } }: Turn):
   services.phase = "syncing";
   for (const id of root.apps.keys()) services.changedServices.add(id);
   for (const id of instances.appIds()) services.changedServices.add(id);
+}
+
+/** Called when the policies have changed, which decide the networks of a service. */
+export function republishNetworks({ state: { services } }: Turn): void {
+  for (const [id, { definition }] of services.published) if (definition.networks) services.changedServices.add(id);
 }
 
 /** Indexes the claims of the recovered apps, one slice now and the others in later steps. */
@@ -107,7 +113,7 @@ function compareService({ state }: Turn, draft: Draft, id: string): void {
     if (services.published.delete(id)) draft.removedServices.push(id);
     return;
   }
-  const [definition, weights] = [servedDefinitionOf(root, app), weightsOf(state, app)];
+  const [definition, weights] = [publishedDefinitionOf(state, app), weightsOf(state, app)];
   if (!isSameJson(before?.definition, definition)) {
     changeOf(draft, id).definition = definition;
     draft.cost += definition.routes.length + definition.listeners.length;

@@ -97,10 +97,15 @@ export function recoverJobs(all: <T>(prefix: string) => T[], config: MarathonCon
   return state;
 }
 
-export function specOfRun({ id, job, createdAtMs, role, finishedRanks = [] }: JobRun, config: MarathonConfig): App {
+export function specOfRun(
+  { id, job, createdAtMs, role, projectNetworks, finishedRanks = [] }: JobRun,
+  config: MarathonConfig,
+): App {
   // Use the role that was chosen when the run began. The default for `acceptedResourceRoles` must also be based on that role,
   // even if the job's group enforces a different role now.
   const withRole: MarathonConfig = { ...config, mesosRole: role ?? config.mesosRole, newGroupEnforceRole: "off" };
-  const spec = runSpecOf(job, runSpecId(job.id, id), withRole, timestampOf(createdAtMs));
-  return { ...spec, instances: spec.instances - finishedRanks.length };
+  const networks = projectNetworks?.map((name) => ({ mode: "container", name }) as const);
+  const joined = networks?.length ? { ...job, run: { ...job.run, networks } } : job;
+  const spec = runSpecOf(joined, runSpecId(job.id, id), withRole, timestampOf(createdAtMs));
+  return { ...spec, instances: spec.instances - finishedRanks.length, ...(projectNetworks && { isInProject: true }) };
 }

@@ -7,6 +7,8 @@ import type { AgentInfo } from "../model/instance.ts";
 
 export interface KnownAgent {
   readonly agent: AgentInfo;
+  /** Absent if the master has not reported it. */
+  readonly ip?: string | undefined;
   /** The agent's scalar resources, used or not. Absent if the master has not reported them. */
   readonly total?: Amounts | undefined;
 }
@@ -24,9 +26,10 @@ export function newKnownAgents(): KnownAgents {
   return { byId: new Map(), revision: 0 };
 }
 
-export function addKnownAgent(agents: KnownAgents, agent: AgentInfo): void {
-  if (agents.byId.size >= maxKnownAgents) return;
-  agents.byId.set(agent.agentId, { agent });
+export function addKnownAgent(agents: KnownAgents, agent: AgentInfo, ip: string | undefined): void {
+  const known = agents.byId.get(agent.agentId);
+  if (!known && agents.byId.size >= maxKnownAgents) return;
+  agents.byId.set(agent.agentId, { ...known, agent, ip });
   agents.revision++;
 }
 
@@ -36,6 +39,6 @@ export function removeKnownAgent(agents: KnownAgents, agentId: string): void {
 
 export function replaceKnownAgents(agents: KnownAgents, listed: readonly KnownAgent[]): void {
   agents.byId.clear();
-  for (const { agent, total } of listed) agents.byId.set(agent.agentId, { agent, total });
+  for (const { agent, ip, total } of listed) agents.byId.set(agent.agentId, { agent, ip, total });
   agents.revision++;
 }

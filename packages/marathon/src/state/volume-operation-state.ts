@@ -4,7 +4,7 @@ import type { Mismatch } from "../model/mismatch.ts";
 import { isReplacing, partialCopiesOf, type VolumeOperationRecord } from "../model/volume-operation.ts";
 import type { App } from "../runspec/app/app.ts";
 import { volumeNamesOf } from "../runspec/app/named-mounts.ts";
-import { isRunSpecId } from "../runspec/job/run-spec.ts";
+import { isRunSpecId } from "../runspec/path-id.ts";
 import type { InstanceIndex } from "./instance-index.ts";
 
 export class VolumeOperations {

@@ -1,5 +1,6 @@
 /** The conditions for an agent to get the volumes, other than its free resources. */
 import { constraintMismatches } from "../matching/match-offer.ts";
+import { networkMismatches } from "../matching/network-mismatches.ts";
 import { type PlacedInstance, placedInstances } from "../matching/placed-instances.ts";
 import type { AgentInfo } from "../model/instance.ts";
 import type { Mismatch } from "../model/mismatch.ts";
@@ -27,7 +28,10 @@ export function destinationProblem(state: MarathonState, record: VolumeOperation
   if (isAgentDown(state, agent.agentId)) return `${machineOf(agent)} is not reachable`;
   if (agent.agentId === homeOf(record)?.agentId) return undefined;
   for (const { id, spec } of usersOf(state, record.sets)) {
-    const [mismatch] = constraintMismatches(spec, agent, remainingOf(state, record, spec), state.homeRegion);
+    const [mismatch] = [
+      ...constraintMismatches(spec, agent, remainingOf(state, record, spec), state.homeRegion),
+      ...networkMismatches(state.config, spec, state.agents.byId.get(agent.agentId)?.ip),
+    ];
     if (mismatch) return `${id} cannot run on ${machineOf(agent)}: ${unfitText(mismatch)}`;
   }
   return undefined;
@@ -68,7 +72,11 @@ export function newerCopyProblem(state: MarathonState, { kind, request, sets }: 
 
 export function unfitText(mismatch: Mismatch): string {
   if (mismatch.reason === "UnfulfilledConstraint")
-    return mismatch.needsDocker ? "it cannot run images" : `constraint ${mismatch.constraint.join(" ")} is not met`;
+    return mismatch.needsNetwork
+      ? "it is not on the cluster network"
+      : mismatch.needsDocker
+        ? "it cannot run images"
+        : `constraint ${mismatch.constraint.join(" ")} is not met`;
   if (mismatch.reason === "InsufficientPorts" && mismatch.missing.length > 0) return `port ${mismatch.missing[0]} is not free`;
   if ("available" in mismatch) {
     const resource = mismatch.reason.replace("Insufficient", "").replace("Network", "").toLowerCase();

@@ -10,7 +10,7 @@ import type { TransferReportedEvent } from "../messages.ts";
 import { counts, type Instance, isHealthy, isUnreachable } from "../model/instance.ts";
 import { volumesExcept } from "../model/reservation.ts";
 import { machineOf, isReplacing, type VolumeOperationRecord } from "../model/volume-operation.ts";
-import { isRunSpecId } from "../runspec/job/run-spec.ts";
+import { isRunSpecId } from "../runspec/path-id.ts";
 import { timestampOf } from "../runspec/timestamp.ts";
 import { isKillRequested } from "../state/kill-state.ts";
 import type { MarathonState } from "../state/marathon-state.ts";

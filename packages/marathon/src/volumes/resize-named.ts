@@ -9,7 +9,7 @@ import { wakeUsers } from "../instances/named-records.ts";
 import { requestCleanup } from "../instances/volume-records.ts";
 import { holderOf, volumeOf } from "../model/reservation.ts";
 import { reservedMiB } from "../runspec/app/resident.ts";
-import { isRunSpecId } from "../runspec/job/run-spec.ts";
+import { isRunSpecId } from "../runspec/path-id.ts";
 import { operationOfVolume } from "../state/volume-operation-state.ts";
 import type { NamedResize, NamedVolumeRecord } from "../state/volume-state.ts";
 import { declaredDisk, liveUsersOfVolume, usersOfVolume } from "../state/volume-users.ts";

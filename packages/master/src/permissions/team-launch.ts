@@ -9,9 +9,10 @@ import {
   hasImage,
   type HostAccess,
   launchAccess,
-  networkAccess,
   policyOfRole,
+  teamNetworkAccess,
   teamOf,
+  withTeamNetworks,
 } from "@mesolite/http-api";
 import { type ExecutorInfo, type TaskInfo, withExecutorSecrets } from "@mesolite/wire";
 import type { AgentRecord } from "../state/agent.ts";
@@ -29,7 +30,7 @@ export interface Launch {
 /** Returns the launch as the agent must run it, or the reason why the framework may not make it. */
 export function authorizeLaunch(
   state: MasterState,
-  framework: FrameworkRecord,
+  { framework, role }: { readonly framework: FrameworkRecord; readonly role: string },
   agent: AgentRecord,
   launch: Launch,
 ): Result<Launch> {
@@ -57,7 +58,10 @@ export function authorizeLaunch(
   const parts = outer ? [outer, ...tasks] : tasks;
   const accesses: readonly HostAccess[] = [
     ...parts.flatMap((part) => launchAccess(withUser(part))),
-    ...networkAccess(parts[0] ?? {}),
+    ...teamNetworkAccess(
+      team,
+      parts.map((part) => withTeamNetworks(policy, role, part)),
+    ),
   ];
   const denied = deniedAccess(policy, accesses);
   const problem = denied
@@ -65,7 +69,8 @@ export function authorizeLaunch(
     : [...parts.map(secretProblem), ...tasks.map((task) => virtualIpProblem(state, framework, found, task))].find(Boolean);
   if (problem !== undefined)
     return err(`${launch.executor ? "The task group" : `Task '${tasks[0]?.task_id.value}'`} is not allowed: ${problem}`);
-  const confine = <T extends TaskInfo | ExecutorInfo>(part: T): T => confineTask(acls, policy, withUser(part), accesses);
+  const confine = <T extends TaskInfo | ExecutorInfo>(part: T): T =>
+    confineTask(acls, policy, withTeamNetworks(policy, role, withUser(part)), accesses);
   return ok({
     tasks: tasks.map((task) => confine(task.executor ? { ...task, executor: confine(task.executor) } : task)),
     executor: launch.executor && confine(launch.executor),

@@ -12,16 +12,18 @@ export function Funnel({ app, why }: { app: App; why: Explanation }): ReactNode 
   const all = rows[0]?.left ?? 0;
   if (all === 0) return null;
   const last = rows.at(-1);
-  // Marathon reports the need for Docker as a constraint, but the app does not define it.
-  const needsDocker = why.agents.some(({ mismatches }) => mismatches.some((mismatch) => "needsDocker" in mismatch));
-  const isOnlyDocker = needsDocker && last?.rule === "UnfulfilledConstraint" && !app.constraints?.length;
+  // Marathon reports the need for Docker or the cluster network as a constraint, but the app does not define it.
+  const needs = (field: string): boolean => why.agents.some(({ mismatches }) => mismatches.some((mismatch) => field in mismatch));
+  const implicit = [...(needs("needsDocker") ? ["Docker"] : []), ...(needs("needsNetwork") ? [messages.networkRule] : [])];
+  const isOnlyImplicit = implicit.length > 0 && last?.rule === "UnfulfilledConstraint" && !app.constraints?.length;
+  const lacking = needs("needsNetwork") ? "network" : "docker";
   return (
     <>
-      {last?.left === 0 && <p className="muted">{messages.noneLeft(all, isOnlyDocker ? "docker" : last.rule)}</p>}
+      {last?.left === 0 && <p className="muted">{messages.noneLeft(all, isOnlyImplicit ? lacking : last.rule)}</p>}
       <div className="funnel">
         {rows.map(({ rule, left }) => (
           <Fragment key={rule}>
-            <span className={left === 0 ? "cut" : ""}>{ruleText(rule, app, needsDocker)}</span>
+            <span className={left === 0 ? "cut" : ""}>{ruleText(rule, app, implicit)}</span>
             <div>
               <i style={{ width: `${(100 * left) / all}%` }} />
             </div>
@@ -33,13 +35,10 @@ export function Funnel({ app, why }: { app: App; why: Explanation }): ReactNode 
   );
 }
 
-function ruleText(rule: FunnelRow["rule"], app: App, needsDocker: boolean): string {
+function ruleText(rule: FunnelRow["rule"], app: App, implicit: readonly string[]): string {
   switch (rule) {
     case "UnfulfilledConstraint":
-      return (
-        [...(needsDocker ? ["Docker"] : []), ...(app.constraints ?? []).map(constraintText)].join(", ") ||
-        messages.rules.UnfulfilledConstraint
-      );
+      return [...implicit, ...(app.constraints ?? []).map(constraintText)].join(", ") || messages.rules.UnfulfilledConstraint;
     case "InsufficientCpus":
       return `${trim(app.cpus)} CPU`;
     case "InsufficientMemory":

@@ -54,3 +54,20 @@ export function withServicePorts(app: App, ports: readonly number[]): App {
   const portMappings = container.portMappings.map((mapping, i) => ({ ...mapping, servicePort: ports[i] ?? mapping.servicePort }));
   return { ...app, container: { ...container, portMappings } };
 }
+
+/** Below the ephemeral ports of Linux and the default ports of an agent. */
+const firstNetworkPort = 20_000;
+
+/**
+ * Returns the container ports on the cluster network, where a port without a host port needs a number that clients can know. So 0
+ * becomes the same number in every task.
+ */
+export function networkPortsOf(app: App): readonly number[] {
+  const given = portsOf(app).map(({ containerPort = 0 }) => containerPort);
+  const taken = new Set(given);
+  let next = firstNetworkPort;
+  return given.map((port) => {
+    while (taken.has(next)) next++;
+    return port || next++;
+  });
+}

@@ -29,7 +29,7 @@ export function defaultsFor(config: MarathonConfig, appId: string, groups: Group
   const role = enforcedRole(appId, groups, config) ?? config.mesosRole;
   return {
     role,
-    defaultNetworkName: config.defaultNetworkName,
+    defaultNetworkName: config.defaultNetworkName ?? (config.network === undefined ? undefined : "default"),
     mesosBridgeName: config.mesosBridgeName,
     acceptedResourceRoles: behaviour === "any" ? undefined : behaviour === "unreserved" ? ["*"] : [role],
   };

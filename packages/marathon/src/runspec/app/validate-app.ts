@@ -9,13 +9,13 @@ import { validateChecks } from "./validate-checks.ts";
 import { validateContainer } from "./validate-container.ts";
 import { validateConstraints } from "../validate-constraints.ts";
 import { validateNamedUser } from "./validate-named.ts";
+import { type NetworkRules, validateNetworks } from "./validate-networks.ts";
 import { validatePorts } from "./validate-ports.ts";
 import { validateEveryAgent } from "./validate-every-agent.ts";
 import { validateResident } from "./validate-resident.ts";
 import { maxIdLength, uuidLength } from "@mesolite/base";
 
-export interface ValidationRules {
-  readonly enableFeatures: readonly string[];
+export interface ValidationRules extends NetworkRules {
   /** Any app may use this role. An app may also use the name of its top-level group as its role. */
   readonly defaultRole: string;
   /** The role of the app's previous version. The app may keep this role. */
@@ -31,7 +31,8 @@ export function validateApp(app: App, rules: ValidationRules): readonly Violatio
     ...validateCommand(app),
     ...validateBeforeKill(app),
     ...validateContainer(app, rules.enableFeatures),
-    ...validatePorts(app),
+    ...validatePorts(app, rules.hasClusterNetwork),
+    ...validateNetworks(app, rules),
     ...validateConstraints(app.constraints),
     ...validateChecks(app),
     ...validateRoles(app, rules),

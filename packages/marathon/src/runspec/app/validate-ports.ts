@@ -2,8 +2,8 @@ import type { App } from "./app.ts";
 import { violation, type Violation } from "../failure.ts";
 import { hasRepeats } from "./validate-raw.ts";
 
-export function validatePorts(app: App): readonly Violation[] {
-  return [...portDefinitions(app), ...portMappings(app), ...validateNetworks(app)];
+export function validatePorts(app: App, hasClusterNetwork = false): readonly Violation[] {
+  return [...portDefinitions(app), ...portMappings(app, hasClusterNetwork)];
 }
 
 function portDefinitions(app: App): Violation[] {
@@ -18,7 +18,7 @@ function portDefinitions(app: App): Violation[] {
   return found;
 }
 
-function portMappings(app: App): Violation[] {
+function portMappings(app: App, hasClusterNetwork: boolean): Violation[] {
   const mappings = app.container?.portMappings ?? [];
   const path = "/container/portMappings";
   const found: Violation[] = [];
@@ -29,7 +29,8 @@ function portMappings(app: App): Violation[] {
   if (hasRepeats(hostPorts)) found.push(violation(path, "Host ports must be unique."));
   const known = new Set(app.networks.flatMap((network) => network.name ?? []));
   mappings.forEach((mapping, i) => {
-    if (known.size > 1 && mapping.hostPort !== undefined && mapping.networkNames?.length !== 1) {
+    // On the cluster network, a container has one address for all its networks.
+    if (!hasClusterNetwork && known.size > 1 && mapping.hostPort !== undefined && mapping.networkNames?.length !== 1) {
       const message = "must name exactly one network if the mapping has a hostPort and the app has several networks";
       found.push(violation(`${path}(${i})/networkNames`, message));
     }
@@ -42,30 +43,4 @@ function portMappings(app: App): Violation[] {
 
 function names(ports: readonly { readonly name?: string }[]): readonly string[] {
   return ports.flatMap((port) => port.name ?? []);
-}
-
-export function validateNetworks(app: Pick<App, "networks" | "container">): Violation[] {
-  const found: Violation[] = [];
-  const count = (mode: string): number => app.networks.filter((network) => network.mode === mode).length;
-  const others = app.networks.length - count("container");
-  if (others > 1 || (others === 1 && count("container") > 0)) {
-    found.push(violation("/networks", "must contain either one host network, one bridge network, or only container networks"));
-  }
-  if (app.container?.type === "DOCKER" && count("container") > 1) {
-    found.push(violation("/networks", "may only specify a single container network when using the Docker container engine"));
-  }
-  app.networks.forEach((network, i) => {
-    if (network.mode === "container" && network.name === undefined) {
-      found.push(
-        violation(
-          `/networks(${i})/name`,
-          "a container network needs a name: set this field, or start Marathon with --default_network_name",
-        ),
-      );
-    }
-    if (network.mode !== "container" && network.name !== undefined) {
-      found.push(violation(`/networks(${i})/name`, "only a container network can have a name"));
-    }
-  });
-  return found;
 }

@@ -98,7 +98,11 @@ function runViolations(job: Job, config: MarathonConfig, nowMs: number): Violati
   // Also validate the job as an app, to reject settings that cannot be applied to a task.
   const group = volumeNamesOfJob(job).length > 0 ? topGroupOf(jobPath(job.id)) : undefined;
   const app = runSpecOf(job, group === undefined ? "/job" : `/${group}/job`, config, timestampOf(nowMs));
-  const rules = { enableFeatures: config.enableFeatures, defaultRole: config.mesosRole };
+  const rules = {
+    enableFeatures: config.enableFeatures,
+    hasClusterNetwork: config.network !== undefined,
+    defaultRole: config.mesosRole,
+  };
   // Unlike an app, a job may have both cmd and args.
   return validateApp(args.length > 0 ? { ...app, cmd: undefined } : app, rules).map(({ path, errors }) => ({
     path: pathInJob(path, ucr !== undefined),

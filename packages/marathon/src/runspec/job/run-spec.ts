@@ -113,7 +113,3 @@ export function jobPath(jobId: string): string {
 export function enforcedJobRole(jobId: string, groups: Groups, config: MarathonConfig): string | undefined {
   return teamRoleOf(config, jobPath(jobId)) ?? enforcedRole(jobPath(jobId), groups, config);
 }
-
-export function isRunSpecId(id: string): boolean {
-  return /[A-Z]/.test(id);
-}

@@ -3,7 +3,7 @@ import type { App } from "../app/app.ts";
 import { validateAutoscale } from "../app/autoscale-settings.ts";
 import { type ValidationRules, validateIds, validateLimits, validateRoles } from "../app/validate-app.ts";
 import { validateBackup, validateNamedUser, validateNamedVolume } from "../app/validate-named.ts";
-import { validateNetworks } from "../app/validate-ports.ts";
+import { validateNetworks } from "../app/validate-networks.ts";
 import { hasRepeats } from "../app/validate-raw.ts";
 import { validateLocalVolume, validateResident } from "../app/validate-resident.ts";
 import { isLocalVolume } from "../app/resident.ts";
@@ -23,7 +23,7 @@ export function validatePod(app: App, pod: Pod, rules: ValidationRules): readonl
   const shared = [
     ...validateIds(app),
     ...validateConstraints(app.constraints),
-    ...validateNetworks(app),
+    ...validateNetworks(app, rules),
     ...validateRoles(app, rules),
     ...validateResident(app),
     ...validateNamedUser(app),
@@ -41,7 +41,7 @@ export function validatePod(app: App, pod: Pod, rules: ValidationRules): readonl
     ...(pod.legacySharedCgroups
       ? [violation("/legacySharedCgroups", "is not supported: each container has its own limits")]
       : []),
-    ...(rules.enableFeatures.includes(isolation) ? [] : validateForMesoliteAgents(pod)),
+    ...(rules.enableFeatures.includes(isolation) ? [] : validateForMesoliteAgents(pod, rules)),
   ];
 }
 
@@ -163,7 +163,7 @@ const isolation = "pod_isolation";
  * Rejects pods that a Mesolite agent cannot start. Such an agent runs a container in Docker Engine if the container has an image,
  * and as a host process otherwise.
  */
-function validateForMesoliteAgents(pod: Pod): Violation[] {
+function validateForMesoliteAgents(pod: Pod, { hasClusterNetwork }: ValidationRules): Violation[] {
   const { containers, networks, linuxInfo } = pod;
   const hasImages = containers.some(({ image }) => image);
   const found = hasImages ? [] : validateForProcesses(pod);
@@ -181,7 +181,8 @@ function validateForMesoliteAgents(pod: Pod): Violation[] {
         ),
       );
   });
-  if (networks.length > 1) found.push(violation("/networks", "must list only one network if the containers have images"));
+  if (networks.length > 1 && !hasClusterNetwork)
+    found.push(violation("/networks", "must list only one network if the containers have images"));
   return found;
 }
 

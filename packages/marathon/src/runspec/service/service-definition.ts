@@ -11,6 +11,7 @@ import {
   type ServicePort,
   type ServiceRoute,
 } from "@mesolite/api";
+import { namedNetworksOf } from "../app/app-networks.ts";
 import { type AppPort, portsOf } from "../app/app-ports.ts";
 import type { App } from "../app/app.ts";
 import { hostnameOf } from "../path-id.ts";
@@ -79,12 +80,14 @@ function derive(app: App): DerivedService {
   }
   const values = [...claims.values()].flat().map(({ value }) => value);
   const publishedPorts = app.labels[composeServiceLabel] === undefined ? [] : publishedPortsOf(app);
+  const networks = namedNetworksOf(app).map(({ id, aliases }) => ({ id, aliases }));
   const definition = {
     id: app.id,
     dnsName: `${hostnameOf(app.id)}.${serviceDomain}`,
     ports: appPorts.map((port) => servicePortOf(port, labelIssues)),
     routes: values.filter((value) => "host" in value),
     listeners: values.filter((value) => "port" in value),
+    ...(networks.length > 0 && { networks }),
     ...(publishedPorts.length > 0 && { publishedPorts }),
     ...(app.autoscale?.requestsPerSecond !== undefined && { countsRequests: true }),
   };

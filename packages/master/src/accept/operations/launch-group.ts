@@ -19,7 +19,7 @@ export function launchGroup(turn: Turn, accepted: AcceptedOffers, { operation, t
     for (const task of given) dropTask(turn, accepted, task, agent);
     return;
   }
-  const allowed = authorizeLaunch(turn.state, framework, agent, { tasks: given, executor: operation.launch_group?.executor });
+  const allowed = authorizeLaunch(turn.state, accepted, agent, { tasks: given, executor: operation.launch_group?.executor });
   if (!allowed.ok) {
     noteRefusal(framework, allowed.error, turn.nowMs);
     for (const task of given) rejectTask(turn, framework, task, "TASK_ERROR", "REASON_TASK_GROUP_UNAUTHORIZED", allowed.error);

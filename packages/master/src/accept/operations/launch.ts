@@ -35,7 +35,7 @@ export function launch(turn: Turn, accepted: AcceptedOffers, { operation, tasks 
       dropTask(turn, accepted, given, agent);
       continue;
     }
-    const allowed = authorizeLaunch(turn.state, framework, agent, { tasks: [given] });
+    const allowed = authorizeLaunch(turn.state, accepted, agent, { tasks: [given] });
     if (!allowed.ok) {
       noteRefusal(framework, allowed.error, turn.nowMs);
       rejectTask(turn, framework, given, "TASK_ERROR", "REASON_TASK_UNAUTHORIZED", allowed.error);

@@ -11,6 +11,7 @@ import {
   unallocate,
 } from "@mesolite/resources";
 import { Offer } from "@mesolite/wire";
+import { urlOf } from "../../offers/create-offers.ts";
 import { offerFor } from "../../outbox/downgrade.ts";
 import { advertisedInfo } from "../../state/agent-markers.ts";
 import type { AgentRecord, FrameworkRecord, MasterState } from "../../state/index.ts";
@@ -80,6 +81,7 @@ function agentCapacityJson(
     framework_id: { value: id },
     agent_id: { value: agent.id },
     hostname: agent.info.hostname,
+    url: urlOf(agent),
     domain: agent.info.domain,
     resources,
     attributes: advertisedInfo(agent).attributes,

@@ -67,7 +67,7 @@ function attributeJson(attribute: Attribute): string {
 
 /** Returns the fields of `/slaves?view=reservations`. */
 export function agentReservationMembers(agent: AgentRecord, viewer: Viewer): string {
-  return `${agentInfoMembers(advertisedInfo(agent), agent.id)},"active":${isActive(agent)},"resources":${resourcesJson(agent.total)},${reservedInFull(agent, viewer)}`;
+  return `${agentInfoMembers(advertisedInfo(agent), agent.id)},"pid":${quote(agent.pid)},"active":${isActive(agent)},"resources":${resourcesJson(agent.total)},${reservedInFull(agent, viewer)}`;
 }
 
 function reservedInFull(agent: AgentRecord, viewer: Viewer): string {

@@ -1,0 +1,14 @@
+import type { ServiceDefinition } from "@mesolite/api";
+import { joinedNetworks } from "../permissions/joined-networks.ts";
+import type { App } from "../runspec/app/app.ts";
+import { servedDefinitionOf } from "../runspec/service/claims.ts";
+import type { MarathonState } from "../state/marathon-state.ts";
+
+/** Returns a service as the watchers get it. It has no names on a network that its policy does not allow. */
+export function publishedDefinitionOf({ root, config }: MarathonState, app: App): ServiceDefinition {
+  const served = servedDefinitionOf(root, app);
+  if (!served.networks) return served;
+  const { networks: _, ...rest } = served;
+  const networks = joinedNetworks(config, app).map(({ id, aliases }) => ({ id, aliases }));
+  return networks.length > 0 ? { ...rest, networks } : rest;
+}
