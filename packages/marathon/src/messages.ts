@@ -250,4 +250,6 @@ export interface ProbeEffect {
   readonly wantBody?: boolean;
   /** Set if `host` is the task's address on the cluster network. Only such a probe may pass the isolation. */
   readonly isOnNetwork?: true;
+  /** The host port to use if Marathon's own machine is not on the cluster network. */
+  readonly fallback?: { readonly host: string; readonly port: number };
 }

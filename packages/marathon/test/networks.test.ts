@@ -230,15 +230,15 @@ describe("Marathon's checks", () => {
     c.advance(6_000);
     attach(c, "TASK_RUNNING", address, infos);
     c.advance(500);
-    return { c, targets: probes.map(({ host, port, isOnNetwork }) => (isOnNetwork ? `network ${host}:${port}` : host)) };
+    return { c, probes, targets: probes.map(({ host, port, isOnNetwork }) => (isOnNetwork ? `network ${host}:${port}` : host)) };
   }
 
   it.each([{}, { hostPort: 0 }])("use the container's address with the mapping %j", (mapping) => {
     expect(checked("10.32.0.9", mapping).targets).toEqual(["network 10.32.0.9:80", "network 10.32.0.9:80"]);
   });
 
-  it("use a host port if Marathon's machine lacks the network", () => {
-    expect(checked("10.32.0.9", { hostPort: 0 }, { network: null }).targets).toEqual(["host-0", "host-0"]);
+  it("name a host port in case Marathon's machine lacks the network", () => {
+    expect(checked("10.32.0.9", { hostPort: 0 }, { network: null }).probes[0]?.fallback?.host).toBe("host-0");
   });
 
   it("pass the isolation only for an address that the task's agent has assigned", () => {

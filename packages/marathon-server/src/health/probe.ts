@@ -26,9 +26,11 @@ export class Probes {
   async run(probe: ProbeEffect): Promise<ProbeResult> {
     if (!probe.isOnNetwork) return this.#send(probe, undefined);
     const source = this.#sourceFor?.(probe.host);
-    if (source === undefined) return notOnNetwork;
-    const result = await this.#send(probe, source);
-    return result.kind === "failed" && !(await isOwnAddress(source)) ? notOnNetwork : result;
+    if (source !== undefined) {
+      const result = await this.#send(probe, source);
+      if (result.kind !== "failed" || (await isOwnAddress(source))) return result;
+    }
+    return probe.fallback ? this.#send({ ...probe, ...probe.fallback }, undefined) : notOnNetwork;
   }
 
   async #send(probe: ProbeEffect, localAddress: string | undefined): Promise<ProbeResult> {

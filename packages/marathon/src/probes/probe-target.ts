@@ -14,14 +14,15 @@ export function probeTarget(
   instance: Instance,
   port: number | undefined,
   portIndex = 0,
-): Pick<ProbeEffect, "host" | "port" | "isOnNetwork"> | undefined {
+): Pick<ProbeEffect, "host" | "port" | "isOnNetwork" | "fallback"> | undefined {
   const { task } = instance;
   const host = task?.ipAddresses[0]?.ipAddress;
   if (!task?.networks || host === undefined) return instanceAddress(app, instance, port, portIndex);
   const ports = port === undefined ? endpointPortsOf(app, app, task.hostPorts, true)[portIndex] : { containerPort: port };
-  if (ports?.containerPort === undefined || (ports.hostPort !== undefined && !state.config.network))
-    return instanceAddress(app, instance, port, portIndex);
-  return isForeign(state, instance, host) ? undefined : { host, port: ports.containerPort, isOnNetwork: true };
+  if (ports?.containerPort === undefined) return undefined;
+  const fallback = ports.hostPort === undefined ? undefined : instanceAddress(app, instance, undefined, portIndex);
+  if (isForeign(state, instance, host)) return fallback;
+  return { host, port: ports.containerPort, isOnNetwork: true, ...(fallback && { fallback }) };
 }
 
 /** An older agent forwards any address that an executor reports, and the subnet of a removed machine is assigned again. */
