@@ -166,6 +166,7 @@ export const marathonEvents = all<MarathonKind | Exclude<scheduler.Event_Type, "
   certificatesChecked: true,
   changeContinued: true,
   clockSet: true,
+  networkChanged: true,
   eventStreamAttached: true,
   eventStreamDetached: true,
   healthCheck: true,
