@@ -106,8 +106,7 @@ test.each(["http", "tcp"] as const)("sends a %s check from the daemon address on
     expect(await client).toBe(isOnNetwork ? "127.0.0.2" : "127.0.0.1");
   }
   // No machine can bind an IPv4 socket to ::1.
-  for (const missing of [undefined, "::1"])
-    expect(await run(missing, true)).toMatchObject({ kind: "failed", isLocal: true });
+  for (const missing of [undefined, "::1"]) expect(await run(missing, true)).toMatchObject({ kind: "failed", isLocal: true });
   const fallback = { host: "127.0.0.1", port };
   expect(await new Probes().run({ ...effect, port: 0, isOnNetwork: true, fallback })).toMatchObject({ kind: protocol });
   server.close();
