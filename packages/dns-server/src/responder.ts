@@ -94,7 +94,9 @@ export class Responder {
     for (const route of this.#routes) {
       const name = relativeName(query.name, route.domain);
       if (name === undefined) continue;
-      return "resolvers" in route ? this.#forward(query, client, route.resolvers()) : this.#answer(query, client, route.zone, name);
+      return "resolvers" in route
+        ? this.#forward(query, client, route.resolvers())
+        : this.#answer(query, client, route.zone, name);
     }
     return this.#forward(query, client, this.#parts.forwarding?.defaultResolvers() ?? []);
   }

@@ -20,28 +20,36 @@ export function testCatalog(overrides = {}) {
   const catalog = new Catalog({
     settings,
     vips: {
-mode: "nftables",
-range: parseRange("198.18.0.0/16"),
+      mode: "nftables",
+      range: parseRange("198.18.0.0/16"),
       set: async (key, service, endpointIds) => {
         sets.push(key);
         if (!addresses.has(key)) addresses.set(key, service?.fixedAddress ?? `198.18.0.${addresses.size + 1}`);
-if (endpointIds) {
-const table = new PortTable(vips.get(key).ports);
-table.replace(endpointIds, service.ports);
-vips.set(key, { ...service, ports: table.read() });
-} else if (service) vips.set(key, service);
+        if (endpointIds) {
+          const table = new PortTable(vips.get(key).ports);
+          table.replace(endpointIds, service.ports);
+          vips.set(key, { ...service, ports: table.read() });
+        } else if (service) vips.set(key, service);
         else vips.delete(key);
       },
       addressOf: (key) => (vips.has(key) ? addresses.get(key) : undefined),
     },
-network: overrides.network,
+    network: overrides.network,
     onVipsDirty: () => {},
     hasServices: () => marathon.isLoaded,
     warn: (line) => warnings.push(line),
     readBridges: () => overrides.bridges ?? { subnets: [], ownAddresses: [] },
   });
   const note = (_, line) => warnings.push(line);
-  const parts = { ...settings, zones: catalog.zones, clients: catalog.clients, forwarding: undefined, flags: 0, random: new Random(1), note };
+  const parts = {
+    ...settings,
+    zones: catalog.zones,
+    clients: catalog.clients,
+    forwarding: undefined,
+    flags: 0,
+    random: new Random(1),
+    note,
+  };
   const responder = new Responder({ ...parts, serial: () => 42, nowMs: () => clock.nowMs, ...overrides.responder });
   const flush = () => Array.from(catalog.virtualServices.flush());
   const send = (message, transport = "udp", client = "127.0.0.1") => responder.exchange(message, client, transport);
@@ -79,7 +87,7 @@ network: overrides.network,
         definition.id,
         { ...definition, endpoints: new Map(endpoints.map((each) => [each.id, each])) },
         "marathon-id",
-endpointIds,
+        endpointIds,
       );
       flush();
     },

@@ -4,7 +4,15 @@ import { join } from "node:path";
 import { watchProtocol } from "@mesolite/api";
 import { listenFault } from "@mesolite/net";
 import type { Log } from "@mesolite/runtime";
-import { clusterNetworkFile, type Daemon, makeDir, portHolderText, type ServerContext, StartError, startServer } from "@mesolite/service";
+import {
+  clusterNetworkFile,
+  type Daemon,
+  makeDir,
+  portHolderText,
+  type ServerContext,
+  StartError,
+  startServer,
+} from "@mesolite/service";
 import { followServices, marathonClientFromFlags, type ServiceFollower } from "@mesolite/service/discovery";
 import { parseTrustedProxies } from "./clients.ts";
 import { DedicatedPorts, listenTcp } from "./dedicated-ports.ts";
@@ -53,13 +61,17 @@ export function startProxy(flags: ProxyFlags, log: Log, moreExtensions: readonly
       log,
     );
     await keepPortsReserved(dedicatedPorts, flags.daemon_ports, server);
-    const routes = new RouteTable(flags.group, {
-      onPortClaimed: (port) => dedicatedPorts.open(port),
-      onPortReleased: (port) => dedicatedPorts.close(port),
-      onClaimRemoved: (claim) => metrics.remove(claim),
-    }, clusterNetworkFile(flags.cluster_network, log).sourceFor);
+    const routes = new RouteTable(
+      flags.group,
+      {
+        onPortClaimed: (port) => dedicatedPorts.open(port),
+        onPortReleased: (port) => dedicatedPorts.close(port),
+        onClaimRemoved: (claim) => metrics.remove(claim),
+      },
+      clusterNetworkFile(flags.cluster_network, log).sourceFor,
+    );
     const context: ProxyContext = {
-      limits: limitsOf(flags),
+      limits: limitsOf(flags, () => !follower?.isConnected && performance.now() < awaitMarathonUntilMs),
       routes,
       extensions,
       httpsPort: undefined,
@@ -78,7 +90,12 @@ export function startProxy(flags: ProxyFlags, log: Log, moreExtensions: readonly
     server.onStop(() => tls.stop());
     extensions.push(
       tls,
-      traefikExtension({ routes, hasRoutes: () => context.hasRoutes(), drainDelayMs: flags.traefik_drain_delay, ownAddress: () => ({ host: listensEverywhere ? host : flags.ip, port }) }),
+      traefikExtension({
+        routes,
+        hasRoutes: () => context.hasRoutes(),
+        drainDelayMs: flags.traefik_drain_delay,
+        ownAddress: () => ({ host: listensEverywhere ? host : flags.ip, port }),
+      }),
     );
     const frontend = new Frontend(context, trusted.value, log, (address, line) => server.peerLog.write(address, line));
 
@@ -111,8 +128,9 @@ export function startProxy(flags: ProxyFlags, log: Log, moreExtensions: readonly
     const httpsPort = flags.https ? await listen("https_port", (socket) => frontend.acceptHttps(socket)) : undefined;
     context.httpsPort = httpsPort;
 
-const listensEverywhere = ["0.0.0.0", "::"].includes(flags.ip);
+    const listensEverywhere = ["0.0.0.0", "::"].includes(flags.ip);
     const host = flags.hostname ?? (listensEverywhere ? hostname() : flags.ip);
+    const awaitMarathonUntilMs = performance.now() + Math.min(maxAwaitMarathonMs, flags.instance_timeout / 2);
     follower = followServices({
       marathon,
       log,
@@ -148,6 +166,9 @@ const listensEverywhere = ["0.0.0.0", "::"].includes(flags.ip);
   });
 }
 
+/** After this time Marathon counts as down. No machine reuses the address of an instance until Marathon has reported its end. */
+const maxAwaitMarathonMs = 2_000;
+
 /** An operator who moves SSH to a port that the proxy has opened waits this long for it. */
 const sshCheckIntervalMs = 3_000;
 
@@ -159,8 +180,9 @@ async function keepPortsReserved(ports: DedicatedPorts, daemonPorts: readonly nu
   server.onStop(() => clearInterval(timer));
 }
 
-function limitsOf(flags: ProxyFlags): Limits {
+function limitsOf(flags: ProxyFlags, awaitsMarathon: () => boolean): Limits {
   return {
+    awaitsMarathon,
     headerTimeoutMs: Math.ceil(flags.header_timeout),
     keepAliveTimeoutMs: Math.ceil(flags.keep_alive_timeout),
     connectTimeoutMs: flags.connect_timeout,

@@ -13,7 +13,10 @@ function start(endpoint, fields = {}, argv = []) {
   const range = "127.0.0.0/24";
   const network = { range, subnet: range, mtu: 1420, bridge: "b", leaseSocket: "", isolation: true, isReady: true, machines: [] };
   writeFileSync(`${dir}/network.json`, JSON.stringify(network));
-  return ProxyLab.start([service("/web", [], { endpoints: [endpoint], ...fields })], [`--cluster_network=${dir}/network.json`, ...argv]);
+  return ProxyLab.start(
+    [service("/web", [], { endpoints: [endpoint], ...fields })],
+    [`--cluster_network=${dir}/network.json`, ...argv],
+  );
 }
 
 const member = (port, id = "a") => fakeEndpoint(id, 0, { ipAddress: "127.0.0.1", networks: ["/default"], ports: [port] });

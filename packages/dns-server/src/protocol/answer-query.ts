@@ -68,7 +68,8 @@ function addAnswers(
     if (records.first !== undefined) add(records.first);
     inRandomOrder(records.ipv4, random, (address) => address === records.first || add(address));
   }
-  if (records.ptr !== undefined && (type === PTR || type === ANY)) writer.add(sections.answer, headerBytes, PTR, ttl, codecs.ptr, records.ptr);
+  if (records.ptr !== undefined && (type === PTR || type === ANY))
+    writer.add(sections.answer, headerBytes, PTR, ttl, codecs.ptr, records.ptr);
   if (type === AAAA || type === ANY)
     inRandomOrder(records.ipv6, random, (address) => writer.add(sections.answer, headerBytes, AAAA, ttl, codecs.aaaa, address));
   if (type === SRV || type === ANY) addSrv(writer, records.srv, ttl, random);

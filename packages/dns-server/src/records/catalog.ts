@@ -18,8 +18,8 @@ import { VirtualServices } from "./virtual-services.ts";
 export interface CatalogParts {
   readonly settings: MesosZoneSettings & { readonly zookeeperHosts: readonly string[] };
   readonly vips: Pick<VirtualIps, "set" | "addressOf" | "mode" | "range">;
-readonly network?: LocalNetwork | undefined;
-readonly readBridges?: () => BridgeListing;
+  readonly network?: LocalNetwork | undefined;
+  readonly readBridges?: () => BridgeListing;
   /** Called when `virtualServices.flush` has new work. */
   readonly onVipsDirty: () => void;
   /** Whether all of Marathon's services are known. */
@@ -39,17 +39,17 @@ export class Catalog {
   readonly virtualServices: VirtualServices;
   readonly mesosZone: MesosZone;
   readonly zones: readonly Zone[];
-readonly clients: NetworkClients;
+  readonly clients: NetworkClients;
   readonly hasServices: () => boolean;
   /** The serial number in SOA records: the time of the last change, in seconds. */
   serial = 0;
 
-readonly #parts: CatalogParts;
-readonly #bridges = new LocalBridges();
-readonly #networkServices = new NetworkServices();
-#hasNetwork = false;
-/** The facts about this machine that the records depend on, as JSON. */
-#machine = "";
+  readonly #parts: CatalogParts;
+  readonly #bridges = new LocalBridges();
+  readonly #networkServices = new NetworkServices();
+  #hasNetwork = false;
+  /** The facts about this machine that the records depend on, as JSON. */
+  #machine = "";
   readonly #serviceZone: ServiceZone;
   /** The draining endpoints, by service ID and endpoint ID. */
   readonly #draining = new Map<string, Map<string, DrainingEndpoint>>();
@@ -59,10 +59,10 @@ readonly #networkServices = new NetworkServices();
   readonly #agentAddresses = new Map<string, readonly ClusterAgent[]>();
 
   constructor(parts: CatalogParts) {
-const { settings, vips, network, onVipsDirty, hasServices, warn } = parts;
-const [bridges, services] = [this.#bridges, this.#networkServices];
-const hasNetwork = (): boolean => this.#hasNetwork;
-this.#parts = parts;
+    const { settings, vips, network, onVipsDirty, hasServices, warn } = parts;
+    const [bridges, services] = [this.#bridges, this.#networkServices];
+    const hasNetwork = (): boolean => this.#hasNetwork;
+    this.#parts = parts;
     const cluster = new ClusterTable({
       taskChanged: (before, after) => this.#taskChanged(before, after),
       agentChanged: (before, after) => this.#agentChanged(before, after),
@@ -74,8 +74,21 @@ this.#parts = parts;
     this.virtualServices = virtualServices;
     this.tasks = new TaskIndex(settings.enforcesRfc952);
     this.mesosZone = new MesosZone(settings, cluster, this.tasks, bridges);
-    this.#serviceZone = new ServiceZone({ cluster, virtualServices, bridges, networkServiceOf: (id) => (hasNetwork() ? services.get(id) : undefined), isLoaded: hasServices, warn });
-this.clients = new NetworkClients({ network, services, zone: this.#serviceZone, vipRange: vips.range, isLoaded: hasServices });
+    this.#serviceZone = new ServiceZone({
+      cluster,
+      virtualServices,
+      bridges,
+      networkServiceOf: (id) => (hasNetwork() ? services.get(id) : undefined),
+      isLoaded: hasServices,
+      warn,
+    });
+    this.clients = new NetworkClients({
+      network,
+      services,
+      zone: this.#serviceZone,
+      vipRange: vips.range,
+      isLoaded: hasServices,
+    });
     this.zones = [
       this.#serviceZone,
       this.mesosZone,
@@ -96,7 +109,8 @@ this.clients = new NetworkClients({ network, services, zone: this.#serviceZone, 
     this.#machine = machine;
     this.#bridges.set(listing);
     this.cluster.epoch++;
-    if (hadNetwork !== this.#hasNetwork) for (const { service } of this.#networkServices.all()) void this.#serviceZone.set(service.id, service);
+    if (hadNetwork !== this.#hasNetwork)
+      for (const { service } of this.#networkServices.all()) void this.#serviceZone.set(service.id, service);
     this.virtualServices.refreshAll();
   }
 
@@ -131,7 +145,7 @@ this.clients = new NetworkClients({ network, services, zone: this.#serviceZone, 
   ): Promise<void>[] {
     this.virtualServices.setMarathonFramework(frameworkId);
     this.#updateDraining(id, service, frameworkId ?? "", endpointIds);
-this.#networkServices.set(id, service, endpointIds);
+    this.#networkServices.set(id, service, endpointIds);
     this.virtualServices.setService(id, service, endpointIds);
     return this.#serviceZone.set(id, service, endpointIds);
   }

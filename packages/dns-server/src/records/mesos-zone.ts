@@ -59,7 +59,7 @@ export class MesosZone implements Zone {
   readonly #settings: MesosZoneSettings;
   readonly #cluster: ClusterTable;
   readonly #tasks: TaskIndex;
-readonly #bridges: LocalBridges;
+  readonly #bridges: LocalBridges;
   readonly #nameServer: string | undefined;
   readonly #frameworks = new NameIndex<ClusterFramework>();
   /** The part of the names for each framework ID. */
@@ -72,7 +72,7 @@ readonly #bridges: LocalBridges;
     this.#settings = settings;
     this.#cluster = cluster;
     this.#tasks = tasks;
-this.#bridges = bridges;
+    this.#bridges = bridges;
     this.#nameServer = relativeName(settings.soa.mname, settings.domain);
   }
 

@@ -6,22 +6,45 @@ import { testCatalog } from "../../test/test-catalog.ts";
 
 const [client, domain] = ["10.64.0.9", "shop.mesolite.internal"];
 const member = (number, fields = {}) =>
-  fakeEndpoint(`e${number}`, 0, { agentId: "c-S2", ipAddress: `10.64.1.${number}`, networks: ["/shop/default"], ports: [], number, ...fields });
+  fakeEndpoint(`e${number}`, 0, {
+    agentId: "c-S2",
+    ipAddress: `10.64.1.${number}`,
+    networks: ["/shop/default"],
+    ports: [],
+    number,
+    ...fields,
+  });
 
 /** The client is a container in /shop. Forwarding is off, so a query that would be forwarded gets REFUSED. */
 function cluster(leaseFields = {}, responder = {}) {
-  const lease = { address: client, endpointId: "e9", networks: ["/shop/default", "/infra/shared"], searchDomain: domain, ...leaseFields };
-  const network = { current: { range: "10.64.0.0/12", isolation: true }, leaseAt: (address) => (address === client ? lease : undefined) };
+  const lease = {
+    address: client,
+    endpointId: "e9",
+    networks: ["/shop/default", "/infra/shared"],
+    searchDomain: domain,
+    ...leaseFields,
+  };
+  const network = {
+    current: { range: "10.64.0.0/12", isolation: true },
+    leaseAt: (address) => (address === client ? lease : undefined),
+  };
   const dns = testCatalog({ network, responder }).load();
   /** Returns the service's virtual IP as an answer. */
   const add = (id, { on = "/shop/default", aliases = [], changed, ...fields } = {}) => {
-    const service = fakeService(id, { ports: [], networks: [{ id: on, aliases: [id.split("/").at(-1), ...aliases] }], ...fields });
+    const service = fakeService(id, {
+      ports: [],
+      networks: [{ id: on, aliases: [id.split("/").at(-1), ...aliases] }],
+      ...fields,
+    });
     dns.setService(service, changed);
     return [dns.catalog.virtualServices.addressOf(service.dnsName)];
   };
   const backends = (key = `db.${domain}`) =>
-    dns.vips.get(key).ports.flatMap(({ protocol, backends: list }) =>
-      list.map(({ address, port, weight, rank }) => `${protocol} ${address}:${port}*${weight}${rank ? " fallback" : ""}`));
+    dns.vips
+      .get(key)
+      .ports.flatMap(({ protocol, backends: list }) =>
+        list.map(({ address, port, weight, rank }) => `${protocol} ${address}:${port}*${weight}${rank ? " fallback" : ""}`),
+      );
   return { dns, network, add, backends, ask: (name, type) => dns.resolve(name, type, client) };
 }
 
@@ -88,9 +111,18 @@ describe("short names", () => {
     const self = member(9, { state: "starting", ipAddress: undefined, networks: undefined });
     add("/shop/db", { endpoints: [member(1), member(2, { state: "starting" }), self] });
     for (let round = 0; round < 8; round++)
-      expect(packet.decode(dns.send(queryOf("db"), "udp", client)).answers.map(({ data }) => data)).toEqual([client, "10.64.1.1"]);
+      expect(packet.decode(dns.send(queryOf("db"), "udp", client)).answers.map(({ data }) => data)).toEqual([
+        client,
+        "10.64.1.1",
+      ]);
     expect([ask("9.db"), ask("tasks.db")]).toEqual([[client], [client, "10.64.1.1", "10.64.1.2"]]);
     expect(dns.resolve(`tasks.db.${domain}`)).toEqual(["10.64.1.1"]);
+  });
+
+  it("gives a member the virtual IP if a cluster port differs from its container port", () => {
+    const { add, ask } = cluster();
+    const ports = [{ protocols: ["tcp"], vips: [{ port: 80 }] }];
+    expect(add("/shop/db", { ports, endpoints: [member(9, { ports: [{ containerPort: 8080 }] })] })).toEqual(ask("db"));
   });
 
   it("forwards nothing for an internal client", () => {

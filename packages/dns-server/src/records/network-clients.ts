@@ -40,7 +40,13 @@ export class NetworkClients {
     const found = isReverse ? this.#reverse(name) : lease && this.#lookup(name, lease);
     if (found === undefined) return undefined;
     const { ttlSeconds, negativeTtlSeconds } = zone;
-    return { domain: isReverse ? "in-addr.arpa" : zone.domain, ttlSeconds, negativeTtlSeconds, neverWaits: isReverse, lookup: () => found };
+    return {
+      domain: isReverse ? "in-addr.arpa" : zone.domain,
+      ttlSeconds,
+      negativeTtlSeconds,
+      neverWaits: isReverse,
+      lookup: () => found,
+    };
   }
 
   /** Java, MySQL and sshd look up their peers, and would wait for a name server that knows nothing of these addresses. */
@@ -58,7 +64,8 @@ export class NetworkClients {
     const { zone, isLoaded } = this.#parts;
     const inZone = relativeName(name, serviceDomain);
     if (name === "" || inZone === "") return undefined;
-    if (inZone === undefined) return this.#ofShortName(name, lease, false) ?? (isLoaded() || name.includes(".") ? undefined : "unknown");
+    if (inZone === undefined)
+      return this.#ofShortName(name, lease, false) ?? (isLoaded() || name.includes(".") ? undefined : "unknown");
     // The full name of a service always means that service.
     const owner = zone.serviceOf(inZone);
     if (owner && this.#isHidden(owner, lease)) return "absent";

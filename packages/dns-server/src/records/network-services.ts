@@ -38,9 +38,14 @@ export class NetworkServices {
   /** @param endpointIds if present, only these endpoints have changed */
   set(id: string, service: FollowedService | undefined, endpointIds?: readonly string[]): void {
     const known = this.#byId.get(id);
-    const changed = endpointIds ?? [...(service?.endpoints.keys() ?? []), ...(known?.members.keys() ?? []), ...(known?.outsiders ?? [])];
     const namesNetwork = Boolean(service?.networks?.length);
-    if (!known && !namesNetwork && !changed.some((one) => isMember(service?.endpoints.get(one)))) return;
+    // An instance that outlives its definition's networks is already known, or arrives with the whole service.
+    if (!known && !namesNetwork && (endpointIds || ![...(service?.endpoints.values() ?? [])].some(isMember))) return;
+    const changed = endpointIds ?? [
+      ...(service?.endpoints.keys() ?? []),
+      ...(known?.members.keys() ?? []),
+      ...(known?.outsiders ?? []),
+    ];
     const entry = known ?? (service && { service, members: new Map(), outsiders: new Set<string>(), isOnNetwork: true });
     if (!entry) return;
     if (!endpointIds || !known) this.#setAliases(entry, service);
@@ -56,7 +61,8 @@ export class NetworkServices {
       const entries = this.#byAlias.get(key);
       if (entries?.delete(entry) && entries.size === 0) this.#byAlias.delete(key);
     }
-    for (const key of aliasKeys(service)) this.#byAlias.set(key, (this.#byAlias.get(key) ?? new Set<NetworkService>()).add(entry));
+    for (const key of aliasKeys(service))
+      this.#byAlias.set(key, (this.#byAlias.get(key) ?? new Set<NetworkService>()).add(entry));
   }
 
   #setEndpoint(entry: NetworkService, id: string, endpoint: ServiceEndpoint | undefined): void {

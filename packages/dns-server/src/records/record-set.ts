@@ -79,5 +79,10 @@ export function mergeRecords(first: RecordSet | undefined, second: RecordSet | u
   if (!first || !second) return first ?? second;
   if (!hasRecords(first) || !hasRecords(second)) return hasRecords(first) ? first : second;
   const addresses = addressRecords([...first.ipv4, ...first.ipv6, ...second.ipv4, ...second.ipv6]);
-  return { ...addresses, first: first.first ?? second.first, srv: srvRecords([...first.srv, ...second.srv]).srv, leases: [...first.leases, ...second.leases] };
+  return {
+    ...addresses,
+    first: first.first ?? second.first,
+    srv: srvRecords([...first.srv, ...second.srv]).srv,
+    leases: [...first.leases, ...second.leases],
+  };
 }

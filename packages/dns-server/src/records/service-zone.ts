@@ -30,21 +30,21 @@ interface NamedService extends CacheLease {
 interface Derived {
   readonly epoch: number;
   serving?: RecordSet;
-running?: RecordSet;
+  running?: RecordSet;
   /** The address for each `N` and `ADDRESS.tasks`. */
   instances?: ReadonlyMap<string, string>;
   /** By port index. */
   readonly srv: RecordSet[];
-/** The same for clients on a network of the service, which need no host port. */
-readonly directSrv: RecordSet[];
+  /** The same for clients on a network of the service, which need no host port. */
+  readonly directSrv: RecordSet[];
 }
 
 export interface ServiceZoneParts {
   readonly cluster: ClusterTable;
   readonly virtualServices: VirtualServices;
-readonly bridges: LocalBridges;
-/** Returns undefined on a machine without the cluster network. */
-readonly networkServiceOf: (id: string) => NetworkService | undefined;
+  readonly bridges: LocalBridges;
+  /** Returns undefined on a machine without the cluster network. */
+  readonly networkServiceOf: (id: string) => NetworkService | undefined;
   /** Whether all of Marathon's services are known. */
   readonly isLoaded: () => boolean;
   readonly warn: (message: string) => void;
@@ -119,7 +119,8 @@ export class ServiceZone implements Zone {
     const { endpoints, networks } = named.service;
     // A server binds to its own name, possibly before Marathon has learned its address.
     const self = client && endpoints.get(client.endpointId);
-    if (self && (prefix === "" || prefix === "tasks")) return { ...(prefix === "" ? this.#serving(named) : this.#running(named)), first: client.address };
+    if (self && prefix === "tasks") return { ...this.#running(named), first: client.address };
+    if (self && prefix === "" && !translatesPorts(named.service, self)) return { ...this.#serving(named), first: client.address };
     if (self?.number?.toString() === prefix && client) return addressRecords([client.address]);
     const sharesNetwork = networks?.some((network) => client?.networks.includes(network.id)) ?? false;
     const vip = prefix === "" ? this.#vipOf(named, sharesNetwork) : undefined;
@@ -140,7 +141,9 @@ export class ServiceZone implements Zone {
     );
     if (index < 0) return undefined;
     if (portName === undefined) return noRecords;
-    return (this.#derived(named)[isDirect ? "directSrv" : "srv"][index] ??= srvRecords(this.#srvOf(named, index, isDirect), [named]));
+    return (this.#derived(named)[isDirect ? "directSrv" : "srv"][index] ??= srvRecords(this.#srvOf(named, index, isDirect), [
+      named,
+    ]));
   }
 
   #add(service: FollowedService): NamedService {
@@ -179,14 +182,17 @@ export class ServiceZone implements Zone {
     const { virtualServices, networkServiceOf } = this.#parts;
     const { id, ports } = named.service;
     const isUseful = sharesNetwork || networkServiceOf(id)?.isOnNetwork || ports.some(({ vips }) => vips.length > 0);
-    return isUseful && this.#owner(named.name) === named ? virtualServices.addressOf(`${named.name}.${serviceDomain}`) : undefined;
+    return isUseful && this.#owner(named.name) === named
+      ? virtualServices.addressOf(`${named.name}.${serviceDomain}`)
+      : undefined;
   }
 
   /** Whether the addresses of the service's instances depend on the master's first state. */
   #awaitsAgents({ service }: NamedService): boolean {
     const { cluster } = this.#parts;
     return (
-      !cluster.isLoaded && [...service.endpoints.values()].some((endpoint) => !isMember(endpoint) && agentAddressOf(endpoint, cluster) === undefined)
+      !cluster.isLoaded &&
+      [...service.endpoints.values()].some((endpoint) => !isMember(endpoint) && agentAddressOf(endpoint, cluster) === undefined)
     );
   }
 
@@ -264,10 +270,17 @@ export function splitServiceName(name: string): readonly [prefix: string, servic
   return prefix === undefined || service === undefined ? undefined : [prefix, service];
 }
 
+/** Whether the service has a port number that only its virtual IP serves. */
+function translatesPorts({ ports }: FollowedService, endpoint: ServiceEndpoint): boolean {
+  return ports.some(({ vips }, index) => vips.some(({ port }) => port !== (endpoint.ports[index]?.containerPort ?? port)));
+}
+
 /** While no instance is serving, those that run on the cluster network take their place. */
 function servingEndpoints({ endpoints }: FollowedService): ServiceEndpoint[] {
   const serving = [...endpoints.values()].filter(isServing);
-  return serving.length > 0 ? serving : [...endpoints.values()].filter((endpoint) => isRunningMember(endpoint) && endpoint.weight > 0);
+  return serving.length > 0
+    ? serving
+    : [...endpoints.values()].filter((endpoint) => isRunningMember(endpoint) && endpoint.weight > 0);
 }
 
 /** Returns the first labels of an SRV target, such as `10-0-0-5.tasks`. */

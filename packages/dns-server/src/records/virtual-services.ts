@@ -43,9 +43,9 @@ type Target = `${"service" | "address" | "name"} ${string}`;
 export interface VirtualServicesParts {
   readonly cluster: ClusterTable;
   readonly vips: Pick<VirtualIps, "set" | "addressOf" | "mode">;
-readonly bridges: LocalBridges;
-/** Whether this machine is on the cluster network. */
-readonly hasNetwork: () => boolean;
+  readonly bridges: LocalBridges;
+  /** Whether this machine is on the cluster network. */
+  readonly hasNetwork: () => boolean;
   /** Called when `flush` has new work. */
   readonly onDirty: () => void;
 }
@@ -63,8 +63,8 @@ export class VirtualServices {
   readonly #targetsOfOwner = new Map<string, readonly Target[]>();
   readonly #keys = new Map<Target, readonly string[]>();
   readonly #dirty = new PendingChanges<Target>();
-/** The targets whose last change could not be published. */
-readonly #deferred = new Set<Target>();
+  /** The targets whose last change could not be published. */
+  readonly #deferred = new Set<Target>();
   /** The targets that refer to an agent or a framework that the master has not reported. */
   readonly #incomplete = new Set<Target>();
   #marathonFrameworkId: string | undefined;
@@ -92,7 +92,12 @@ readonly #deferred = new Set<Target>();
   }
 
   /** Sets the virtual IP of a service's own name. The address is known when this method returns. */
-  setNamedService(dnsName: string, service: FollowedService | undefined, isOnNetwork: boolean, endpointIds?: readonly string[]): Promise<void>[] {
+  setNamedService(
+    dnsName: string,
+    service: FollowedService | undefined,
+    isOnNetwork: boolean,
+    endpointIds?: readonly string[],
+  ): Promise<void>[] {
     const [id, target]: [string, Target] = [`name ${dnsName}`, `service ${dnsName}`];
     const hasAllPorts = isOnNetwork && this.#parts.vips.mode === "nftables";
     const hasVips = hasAllPorts || service?.ports.some(({ vips }) => vips.length > 0);
@@ -107,7 +112,7 @@ readonly #deferred = new Set<Target>();
       `task ${frameworkId}/${agentId}/${id}`,
       task && { task },
       task?.vips?.map(({ target }) => targetOf(target)) ?? [],
-frameworkId === this.#marathonFrameworkId ? [] : undefined,
+      frameworkId === this.#marathonFrameworkId ? [] : undefined,
     );
   }
 
@@ -182,7 +187,7 @@ frameworkId === this.#marathonFrameworkId ? [] : undefined,
     const keys = new Map<string | undefined, string>();
     for (const owner of this.#owners.get(target)?.values() ?? []) {
       if ("task" in owner && owner.task.frameworkId === this.#marathonFrameworkId) continue;
- const isUnchanged = "task" in owner && endpointIds?.includes(owner.task.id) === false;
+      const isUnchanged = "task" in owner && endpointIds?.includes(owner.task.id) === false;
       const contributions =
         "task" in owner ? this.#ofTask(target, owner.task, onMissing) : this.#ofService(target, owner, onMissing, endpointIds);
       for (const { frameworkId, protocol, port, backends } of contributions) {
@@ -212,10 +217,18 @@ frameworkId === this.#marathonFrameworkId ? [] : undefined,
     }
   }
 
-  *#ofService(target: Target, { service, hasAllPorts }: ServiceOwner, onMissing: (hasFallback: boolean) => void, endpointIds?: readonly string[]): Generator<Contribution> {
+  *#ofService(
+    target: Target,
+    { service, hasAllPorts }: ServiceOwner,
+    onMissing: (hasFallback: boolean) => void,
+    endpointIds?: readonly string[],
+  ): Generator<Contribution> {
     const { cluster, bridges, hasNetwork } = this.#parts;
     const endpoints = endpointIds?.flatMap((id) => service.endpoints.get(id) ?? []) ?? [...service.endpoints.values()];
-    const backendOf = (endpoint: ServiceEndpoint, { hostPort, containerPort }: ServiceEndpoint["ports"][number] = {}): VipBackend | undefined => {
+    const backendOf = (
+      endpoint: ServiceEndpoint,
+      { hostPort, containerPort }: ServiceEndpoint["ports"][number] = {},
+    ): VipBackend | undefined => {
       const { id, state, ipAddress: taskAddress } = endpoint;
       // The members of a cluster become healthy only after they have reached each other.
       const isFallback = hasAllPorts && state !== "serving" && isRunningMember(endpoint);
@@ -236,7 +249,7 @@ frameworkId === this.#marathonFrameworkId ? [] : undefined,
         ({ name, address }) => target.startsWith("service ") || targetOf(address ?? name ?? "") === target,
       );
       if (matching.length === 0) continue;
-const backends = endpoints.flatMap((endpoint) => backendOf(endpoint, endpoint.ports[index]) ?? []);
+      const backends = endpoints.flatMap((endpoint) => backendOf(endpoint, endpoint.ports[index]) ?? []);
       for (const port of new Set(matching.map((vip) => vip.port)))
         for (const protocol of protocols) yield { frameworkId: this.#marathonFrameworkId, protocol, port, backends };
     }
@@ -255,7 +268,9 @@ function targetOf(text: string): Target {
 function backendAt(place: Place, endpointId: string, weight: number, bridges: LocalBridges): VipBackend | undefined {
   const { agentAddress, taskAddress = "", hostPort, containerPort } = place;
   const container =
-    containerPort !== undefined && isIPv4(taskAddress) && !bridges.shadows(taskAddress, agentAddress) ? { address: taskAddress, port: containerPort } : undefined;
+    containerPort !== undefined && isIPv4(taskAddress) && !bridges.shadows(taskAddress, agentAddress)
+      ? { address: taskAddress, port: containerPort }
+      : undefined;
   if (hostPort === undefined) return container && { endpointId, ...container, weight, agentAddress };
   if (agentAddress === undefined) return undefined;
   const isPublished = container !== undefined && container.address !== agentAddress;

@@ -22,7 +22,11 @@ export function usablePorts(ports: readonly VipPort[]): readonly VipPort[] {
   const byName = new Map<string, VipPort>();
   for (const { protocol, port, backends } of ports)
     if (protocol === "all" ? port === 0 : isPort(port) && (protocol === "tcp" || protocol === "udp"))
-      byName.set(`${protocol} ${port}`, { protocol, port, backends: backends.filter((one) => isUsable(one, protocol === "all")) });
+      byName.set(`${protocol} ${port}`, {
+        protocol,
+        port,
+        backends: backends.filter((one) => isUsable(one, protocol === "all")),
+      });
   return [...byName.values()];
 }
 

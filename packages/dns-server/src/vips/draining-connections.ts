@@ -38,7 +38,7 @@ export class DrainingConnections {
       if (this.#byEndpoint.get(id)?.size === 0) this.#byEndpoint.delete(id);
     }
     for (const [id, flows] of endpoints) {
- ids.add(id);
+      ids.add(id);
       const [known, names] = [this.#byEndpoint.get(id), flows.map(flowName)];
       // A new map replaces the old one, so that the result of an earlier scan does not count for the new flows.
       if (known?.get(address)?.join() !== names.join()) this.#byEndpoint.set(id, new Map(known).set(address, names));

@@ -49,7 +49,7 @@ export class LoopbackBalancer implements Balancer {
   }
 
   update(address: string, read: ReadPorts | undefined): void {
- const ports = read?.().filter(({ protocol }) => protocol !== "all") ?? [];
+    const ports = read?.().filter(({ protocol }) => protocol !== "all") ?? [];
     const host = this.clientAddress(address);
     if (host === undefined) return this.#warnings.write(address, `The virtual IP ${address} needs nftables and root`);
     const before = this.#listeners.get(host) ?? new Map<number, Listener>();

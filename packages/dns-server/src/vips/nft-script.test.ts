@@ -4,7 +4,13 @@ import { targetOf } from "./container-networks.ts";
 import { TableContent, Transaction } from "./table-content.ts";
 
 const range = must(parseRange("198.18.0.0/16"), "the range");
-const backend = (id: number, fields = {}) => ({ endpointId: `${id}`, address: `10.0.${id >> 8}.${id & 255}`, port: 0, weight: 1, ...fields });
+const backend = (id: number, fields = {}) => ({
+  endpointId: `${id}`,
+  address: `10.0.${id >> 8}.${id & 255}`,
+  port: 0,
+  weight: 1,
+  ...fields,
+});
 
 /** Returns a function that changes one port of a VIP, and returns the commands for elements. */
 function vip(address: string, protocol: string, port: number, content = new TableContent(range)) {

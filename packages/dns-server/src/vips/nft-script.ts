@@ -134,7 +134,9 @@ export function deletePickChainScript(range: Ipv4Range, slotCount: number): stri
 export function changeScript(range: Ipv4Range, address: string, change: PortChange): string {
   const { protocol, port, sizeBefore, size, slots, existed, exists } = change;
   const isAll = protocol === "all";
-  const [services, key, pick] = isAll ? ["all_ports", address, "pick_all"] : ["services", `${address} . ${protocol} . ${port}`, "pick"];
+  const [services, key, pick] = isAll
+    ? ["all_ports", address, "pick_all"]
+    : ["services", `${address} . ${protocol} . ${port}`, "pick"];
   const slotKey = (slot: number): string => (isAll ? `${address} . ${slot}` : `${address} . ${port} . ${slot}`);
   const valueOf = (target: string): string => (isAll ? target.replace(":0", "") : target.replace(":", " . "));
   const command = (verb: string, name: string, elements: readonly string[]): string =>

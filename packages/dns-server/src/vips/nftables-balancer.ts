@@ -5,13 +5,7 @@ import { ThrottledLog } from "@mesolite/service";
 import type { LocalNetwork } from "../network/local-network.ts";
 import type { Balancer } from "./balancer.ts";
 import { deleteFlows, type Flow, scanFlows } from "./conntrack.ts";
-import {
-  allowInDockerFirewall,
-  enableHairpin,
-  readLocalAddresses,
-  readUplinks,
-  routeToLoopback,
-} from "./container-networks.ts";
+import { allowInDockerFirewall, enableHairpin, readLocalAddresses, readUplinks, routeToLoopback } from "./container-networks.ts";
 import { DrainingConnections, flowName } from "./draining-connections.ts";
 import { emptyTableScript, pickChainScript, tableName, uplinkScript } from "./nft-script.ts";
 import { addRoutes, checkRangeIsFree, hasRangeRoutes, type Lock, readRoutes, tableState, tryLock } from "./range-state.ts";
@@ -25,7 +19,11 @@ import { TableContent, Transaction } from "./table-content.ts";
 const repairIntervalMs = 2000;
 
 /** Changes nothing in the kernel. The table is created with the first VIP. @returns an error if nftables cannot be used */
-export async function openNftablesBalancer(range: Ipv4Range, network: LocalNetwork | undefined, log: Log): Promise<Result<Balancer>> {
+export async function openNftablesBalancer(
+  range: Ipv4Range,
+  network: LocalNetwork | undefined,
+  log: Log,
+): Promise<Result<Balancer>> {
   if (process.getuid?.() !== 0) return err("the DNS server does not run as root");
   const [supported, free, state] = await Promise.all([
     runTool("nft", ["--check", emptyTableScript(range) + pickChainScript(range, 2)]),
@@ -65,8 +63,8 @@ class NftablesBalancer implements Balancer {
 
   constructor(range: Ipv4Range, network: LocalNetwork | undefined, lock: Lock, tableExists: boolean, log: Log) {
     this.#range = range;
-this.#network = network;
-this.#content = new TableContent(range);
+    this.#network = network;
+    this.#content = new TableContent(range);
     this.#lock = lock;
     this.#log = log;
     this.#table = tableExists ? "unknown" : "absent";
@@ -86,10 +84,7 @@ this.#content = new TableContent(range);
 
   update(address: string, read: ReadPorts | undefined, endpointIds?: readonly string[]): void {
     if (read) this.#wanted.set(address, read);
-    else {
-      this.#wanted.delete(address);
-      this.#draining.set(address, new Map());
-    }
+    else this.#wanted.delete(address);
     this.#changed.add(address, endpointIds);
   }
 
@@ -189,7 +184,7 @@ this.#content = new TableContent(range);
     this.#udpCleanup = this.#udpCleanup.then(async () => {
       await this.#lastPass; // A table that is being rebuilt lacks some VIPs.
       this.#isUdpCleanupQueued = false;
- const content = this.#content;
+      const content = this.#content;
       const flows = new Map<string, Flow>();
       const scanned = await scanFlows((flow) => {
         const stale = flow.protocol === "udp" && content.staleFlow(flow);
@@ -198,6 +193,9 @@ this.#content = new TableContent(range);
       this.#warnOnError("list UDP flows", scanned);
       for (const flow of flows.values())
         if (!this.#isStopped) this.#warnOnError("remove the UDP flows of a stopped instance", await deleteUdpFlows(flow));
+      // A running ping keeps its backend too. Its next request chooses again.
+      if (this.#network?.current && !this.#isStopped)
+        this.#warnOnError("remove the flows of pings", await deleteMatching("-p", "icmp", "--orig-dst", this.#range.text));
     });
   }
 
@@ -206,8 +204,12 @@ this.#content = new TableContent(range);
   }
 }
 
-async function deleteUdpFlows(flow: Flow): Promise<Result<unknown>> {
+function deleteUdpFlows(flow: Flow): Promise<Result<unknown>> {
   if (flow.port !== 0) return deleteFlows(flow);
-  const deleted = await runTool("conntrack", ["-D", "-p", "udp", "--orig-dst", flow.address, "--reply-src", flow.target.replace(":0", "")]);
+  return deleteMatching("-p", "udp", "--orig-dst", flow.address, "--reply-src", flow.target.replace(":0", ""));
+}
+
+async function deleteMatching(...filter: string[]): Promise<Result<unknown>> {
+  const deleted = await runTool("conntrack", ["-D", ...filter]);
   return deleted.ok || deleted.error.includes(" 0 flow entries") ? ok(undefined) : deleted;
 }

@@ -6,6 +6,7 @@ import { tmpdir } from "node:os";
 import { text } from "node:stream/consumers";
 import { must, parseRange } from "@mesolite/base";
 import { silentLog } from "@mesolite/runtime";
+import { openStore } from "@mesolite/service";
 import { expect, onTestFinished, test } from "vitest";
 import { openVirtualIps } from "./open-virtual-ips.ts";
 
@@ -74,6 +75,23 @@ test("VIPs work after a restart until their source says that they are gone", asy
   await vips.set("kept", service(a.port, a));
   await vips.removeStale();
   expect([vips.addressOf("kept"), vips.addressOf("stale")]).toEqual([first.vips.addressOf("kept"), undefined]);
+});
+
+test("the store of a release without the cluster network opens, and keeps a change of single endpoints", async () => {
+  const [dir, a, b] = [scratchDir(), await backend("a"), await backend("b")];
+  const store = await openStore("dns", `${dir}/vips`, "work_dir", silentLog);
+  await store.load();
+  const stored = `{"address":"198.200.77.7","service":{"ports":[{"protocol":"tcp","port":${a.port},"backends":[{"endpointId":"a","address":"127.0.0.1","port":${a.port},"weight":1}]}]}}`;
+  await store.commit([{ key: "db", value: Buffer.from(stored) }]);
+  await store.close();
+  const first = await open(dir);
+  expect(await request("127.200.77.7", a.port)).toBe("a:hi");
+  await first.vips.set("db", service(a.port, { ...b, rank: 1 }), ["b"]);
+  expect(await request("127.200.77.7", a.port)).toBe("a:hi");
+  await first.vips.set("db", service(a.port), ["a"]);
+  await first.stop();
+  await open(dir);
+  expect(await request("127.200.77.7", a.port)).toBe("b:hi");
 });
 
 test("an unusable store is reported, and the VIPs still work", async () => {

@@ -32,7 +32,15 @@ export async function openVirtualIps(options: VirtualIpsOptions): Promise<Virtua
   await removePreviousRange(options);
   if (flags.vip_mode === "off") {
     const done = async (): Promise<void> => {};
-    return { mode: "off", range: flags.vip_range, set: done, addressOf: () => undefined, removeStale: done, isBusy: () => false, stop: done };
+    return {
+      mode: "off",
+      range: flags.vip_range,
+      set: done,
+      addressOf: () => undefined,
+      removeStale: done,
+      isBusy: () => false,
+      stop: done,
+    };
   }
   if (flags.vip_mode !== "loopback") {
     const nftables = await openNftablesBalancer(flags.vip_range, options.network, log);
@@ -92,7 +100,7 @@ class BalancedVirtualIps implements VirtualIps {
 
   constructor(mode: VirtualIps["mode"], balancer: Balancer, { flags, workDir, probing, network, log }: VirtualIpsOptions) {
     this.mode = mode;
-this.range = flags.vip_range;
+    this.range = flags.vip_range;
     this.#balancer = probing ? new ProbingBalancer(balancer, fromDaemonAddress(probing, network), log) : balancer;
     this.#addresses = new VipAddresses(flags.vip_range, flags.vip_allowed_ranges);
     this.#store = workDir === undefined ? undefined : new VipStore(`${workDir}/vips`, log);
@@ -161,7 +169,8 @@ this.range = flags.vip_range;
     }
     this.#rejected.delete(key);
     this.#balancer.update(address.value, ports.read, isActive ? endpointIds : undefined);
-    if (address.value !== storedAddress) this.#store?.save(key, () => ({ address: address.value, service: { fixedAddress, ports: ports.read() } }));
+    if (address.value !== storedAddress)
+      this.#store?.save(key, () => ({ address: address.value, service: { fixedAddress, ports: ports.read() } }));
   }
 
   #remove(key: string): void {

@@ -95,7 +95,7 @@ export class ProbingBalancer implements Balancer {
       if (!reread && serving.length <= maxRereadEndpoints && new Set(serving.map(machineAddressOf)).size < 2) continue;
       for (const backend of serving) targets.add(this.#find(protocol, backend) ?? this.#add(protocol, backend));
     }
-    const changed = endpointIds && new Set(endpointIds);
+    const changed = endpointIds && !this.#changedVips.has(address) ? new Set(endpointIds) : undefined;
     for (const id of reread ?? byEndpoint.keys()) {
       for (const target of byEndpoint.get(id) ?? []) {
         if (targets.has(target)) continue;
@@ -163,7 +163,9 @@ export class ProbingBalancer implements Balancer {
     return ports.map((port) => {
       const backends = port.backends.map((backend) => {
         const target = this.#find(port.protocol, backend);
-        return target?.vips.has(vip) && this.#excluded.has(target) ? { ...backend, rank: excludedRank + (backend.rank ?? 0) } : backend;
+        return target?.vips.has(vip) && this.#excluded.has(target)
+          ? { ...backend, rank: excludedRank + (backend.rank ?? 0) }
+          : backend;
       });
       return { ...port, backends };
     });
@@ -206,7 +208,9 @@ export class ProbingBalancer implements Balancer {
   async #probeTarget(target: Target): Promise<void> {
     const { protocol, backend, machine, vips } = target;
     // A UDP server need not respond, so it counts as working while its machine is up.
-    const result = await (protocol === "udp" ? this.#probeAgent(machine) : this.#probing.probe(backend.address, backend.port || discardPort));
+    const result = await (protocol === "udp"
+      ? this.#probeAgent(machine)
+      : this.#probing.probe(backend.address, backend.port || discardPort));
     if (result === undefined || vips.size === 0 || this.#isStopped) return;
     this.#suspected.delete(target);
     const hasFailed = result === "silent" || (result === "refused" && protocol === "tcp");

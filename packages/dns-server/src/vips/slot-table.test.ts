@@ -12,7 +12,10 @@ test("the reported changes add up to the slots of the current backends", () => {
       if (random.int(4) === 0) candidates.delete(endpointId);
       else candidates.set(endpointId, { endpointId, target: `t${random.int(8)}`, weight, rank: random.int(2) });
     }
-    const { slots, size } = table.update(ids.flatMap((id) => candidates.get(id) ?? []), ids);
+    const { slots, size } = table.update(
+      ids.flatMap((id) => candidates.get(id) ?? []),
+      ids,
+    );
     expect(slots.filter(({ slot, before }) => kernel.get(slot) !== before)).toEqual([]);
     for (const { slot, after } of slots) kernel.set(slot, after);
     const expected = weightedSlots([...candidates.values()]).map(({ target }) => target);

@@ -14,7 +14,11 @@ export class Transaction {
   readonly bridges = new Set<string>();
   readonly agents = new Set<string>();
   /** The TCP flows of the endpoints with weight 0. */
-  readonly draining: [address: string, flows: ReadonlyMap<string, readonly Flow[]>, endpointIds?: readonly string[] | undefined][] = [];
+  readonly draining: [
+    address: string,
+    flows: ReadonlyMap<string, readonly Flow[]>,
+    endpointIds?: readonly string[] | undefined,
+  ][] = [];
   mayHaveStaleFlows = false;
 }
 
@@ -41,7 +45,13 @@ export class TableContent {
   }
 
   /** @param endpointIds if present, `ports` has only the backends of these endpoints */
-  change(transaction: Transaction, local: LocalAddresses, address: string, ports: readonly VipPort[], endpointIds?: readonly string[]): void {
+  change(
+    transaction: Transaction,
+    local: LocalAddresses,
+    address: string,
+    ports: readonly VipPort[],
+    endpointIds?: readonly string[],
+  ): void {
     const known = this.#addresses.get(address) ?? new Map<string, PortSlots>();
     const names = new Set(ports.map(portName));
     const removed = [...known.values()].filter((port) => !names.has(portName(port)));

@@ -72,10 +72,10 @@ export class VipStore {
         const batch: [string, (() => StoredVip) | undefined][] = [];
         for (const entry of this.#unsaved) if (batch.push(entry) === maxPutsPerCommit) break;
         const puts = batch.map(([key, vip]) => ({ key, value: vip && encoder.encode(JSON.stringify(vip())) }));
-await store.commit(puts);
+        await store.commit(puts);
         for (const [key, vip] of batch) if (this.#unsaved.get(key) === vip) this.#unsaved.delete(key);
-const pauseMs = Math.max(...puts.map(({ value }) => value?.length ?? 0)) / bytesPerPauseMs;
-await sleep(pauseMs, undefined, { signal: this.#closed.signal }).catch(() => {});
+        const pauseMs = Math.max(...puts.map(({ value }) => value?.length ?? 0)) / bytesPerPauseMs;
+        await sleep(pauseMs, undefined, { signal: this.#closed.signal }).catch(() => {});
       }
     } catch (error) {
       this.#warnings.write("the store", `Failed to save the virtual IPs in ${this.#dir}: ${(error as Error).message}`);

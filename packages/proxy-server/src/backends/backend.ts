@@ -81,7 +81,7 @@ const maxAvoidMs = 8_000;
 export class Backend {
   readonly host: string;
   readonly port: number;
-readonly localAddress: string | undefined;
+  readonly localAddress: string | undefined;
   /** Requests in flight, including connections that are not established yet. */
   requests = 0;
   /** TCP connections, upgraded connections and event streams. */
@@ -104,7 +104,7 @@ readonly localAddress: string | undefined;
   constructor(host: string, port: number, localAddress?: string) {
     this.host = host;
     this.port = port;
-this.localAddress = localAddress;
+    this.localAddress = localAddress;
   }
 
   get address(): string {
@@ -239,7 +239,7 @@ export class BackendConnection {
 
   constructor(backend: Backend, isTunnel: boolean) {
     const { host, port, localAddress } = backend;
-const options = { host, port, localAddress, noDelay: true, allowHalfOpen: true, lookup: cachedLookup };
+    const options = { host, port, localAddress, noDelay: true, allowHalfOpen: true, lookup: cachedLookup };
     const callback = (length: number): boolean => {
       this.#onData(readBuffer.subarray(0, length));
       return true;

@@ -14,6 +14,8 @@ export interface DialTimeouts {
   readonly connectTimeoutMs: number;
   /** The time from the first failure or wait until the request fails. */
   readonly instanceTimeoutMs: number;
+  /** Whether the proxy has just started from its stored routes, whose container addresses may have new owners. */
+  readonly awaitsMarathon: () => boolean;
 }
 
 /**
@@ -56,6 +58,7 @@ export class Dialer {
     const mayTry = this.#failed.length < maxAttemptsPerRound;
     const instance = mayTry ? this.#balancer.pick(nowMs, this.#failed, this.#cookie) : undefined;
     if (!instance) return this.#retry(reuse, this.#failed.length > 0 ? roundPauseMs : pollIntervalMs);
+    if (instance.endpoint.networks && this.#timeouts.awaitsMarathon()) return this.#retry(reuse, pollIntervalMs);
     const backend = backendOf(instance);
     this.#traffic.instance = instance;
     this.#traffic.attempts++;

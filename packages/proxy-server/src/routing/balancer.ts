@@ -10,7 +10,7 @@ export type SourceFor = (host: string) => string | undefined;
 
 export interface ServiceEntry {
   readonly id: string;
-readonly sourceFor: SourceFor;
+  readonly sourceFor: SourceFor;
   endpoints: ReadonlyMap<string, ServiceEndpoint>;
   claims: readonly Claim[];
   /** By endpoint ID, one backend for each port that has received traffic. */
@@ -150,7 +150,10 @@ export class Balancer {
     for (const claim of this.#claims) {
       if (claim.rank !== this.#claims[0]!.rank || modeOf(claim.rule) !== modeOf(this.#claims[0]!.rule)) continue;
       for (const endpoint of claim.service.endpoints.values()) {
-        const address = endpoint.state === "serving" && endpoint.weight > 0 && addressOf(endpoint, claim.rule.portIndex, claim.service.sourceFor);
+        const address =
+          endpoint.state === "serving" &&
+          endpoint.weight > 0 &&
+          addressOf(endpoint, claim.rule.portIndex, claim.service.sourceFor);
         if (!address) continue;
         weightSum += endpoint.weight;
         instances.push({ host: address.host, port: address.port, claim, endpoint, weightSum });
@@ -167,7 +170,11 @@ export function modeOf(rule: Rule): "http" | "tcp" {
 }
 
 /** Prefers the cluster network, which is encrypted, and then the host port. */
-export function addressOf({ host, ipAddress, networks, ports }: ServiceEndpoint, portIndex: number, sourceFor?: SourceFor): Address | undefined {
+export function addressOf(
+  { host, ipAddress, networks, ports }: ServiceEndpoint,
+  portIndex: number,
+  sourceFor?: SourceFor,
+): Address | undefined {
   const { hostPort, containerPort } = ports[portIndex] ?? {};
   const isDirect = !hostPort || (containerPort && networks && ipAddress && sourceFor?.(ipAddress));
   const port = isDirect ? containerPort : hostPort;

@@ -22,13 +22,13 @@ interface HostRoutes {
 export class RouteTable {
   readonly #groups: readonly string[];
   readonly #observer: RouteTableObserver;
-readonly #sourceFor: SourceFor;
+  readonly #sourceFor: SourceFor;
   readonly #services = new Map<string, ServiceEntry>();
   readonly #hosts = new Map<string, HostRoutes>();
   readonly #ports = new Map<number, Balancer>();
 
   constructor(groups: readonly string[], observer: RouteTableObserver, sourceFor: SourceFor) {
-this.#sourceFor = sourceFor;
+    this.#sourceFor = sourceFor;
     this.#groups = groups;
     this.#observer = observer;
   }

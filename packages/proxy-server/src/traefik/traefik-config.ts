@@ -37,7 +37,10 @@ export function traefikItems(claims: readonly [Claim, ...Claim[]], names: Traefi
     servers: servers.map(({ address, weight }) => ({ url: `http://${address}`, weight })),
     ...(rule.sticky && !isRelayed && { sticky: { cookie: { name: balancer.cookieName, httpOnly: true } } }),
   };
-  return [["http.services", name, { loadBalancer }], ...httpRouters(name, isRelayed ? { ...rule, stripPrefix: undefined } : rule, names)];
+  return [
+    ["http.services", name, { loadBalancer }],
+    ...httpRouters(name, isRelayed ? { ...rule, stripPrefix: undefined } : rule, names),
+  ];
 }
 
 /** Only the proxy can reach an isolated port, so Traefik sends the route there. The proxy then balances and removes the prefix. */

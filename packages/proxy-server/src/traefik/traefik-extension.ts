@@ -12,8 +12,8 @@ export interface TraefikExtensionParts {
   /** Whether the routes have been loaded. */
   readonly hasRoutes: () => boolean;
   readonly drainDelayMs: number;
-/** Returns the address of the proxy's HTTP port, once the routes have been loaded. */
-readonly ownAddress: () => Address;
+  /** Returns the address of the proxy's HTTP port, once the routes have been loaded. */
+  readonly ownAddress: () => Address;
 }
 
 interface Document {

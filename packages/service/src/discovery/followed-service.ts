@@ -84,7 +84,7 @@ function withSharedParts(parsed: ServiceEndpoint, id: string = parsed.id): Servi
   endpoint.host = sharedText(parsed.host);
   if (parsed.ipAddress === parsed.host) endpoint.ipAddress = endpoint.host;
   endpoint.ports = sharedJson(parsed.ports);
-if (parsed.networks) endpoint.networks = sharedJson(parsed.networks);
+  if (parsed.networks) endpoint.networks = sharedJson(parsed.networks);
   return endpoint;
 }
 
