@@ -160,6 +160,10 @@ test("the agent rejects a team that knows the sandbox path and container id of a
     },
   });
   expect(session.status).toBe(403);
+  const access = `${urls.agent}/container-access/${container}`;
+  expect(await read("ops", `${access}/archive?path=data/key`)).toContain("ops-key");
+  for (const [path, body] of [["archive?path=data/key"], ["ports"], ["ports/80", {}]] as const)
+    expect((await request("eng", `${access}/${path}`, body)).status).toBe(403);
 });
 
 test.each(["master", "agent"] as const)("the %s hides another team's tasks, commands and volumes", async (daemon) => {

@@ -42,6 +42,7 @@ export const commands: Readonly<Record<string, () => Promise<(program: Command) 
   logs: async () => (await import("./logs/logs-command.ts")).addLogsCommand,
   cp: async () => (await import("./cp/cp-command.ts")).addCpCommand,
   exec: async () => (await import("./exec/exec-command.ts")).addExecCommand,
+  "port-forward": async () => (await import("./port-forward/port-forward-command.ts")).addPortForwardCommand,
   explain: async () => (await import("./explain/explain-command.ts")).addExplainCommand,
   drain: async () => (await import("./drain/drain-command.ts")).addDrainCommands,
   undrain: async () => (await import("./drain/drain-command.ts")).addDrainCommands,

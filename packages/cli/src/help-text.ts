@@ -69,11 +69,13 @@ Monitoring and troubleshooting
   agents [AGENT]      list agents with their state and allocated resources, or show one with its tasks
   services [APP]      show the addresses of apps, which instances receive traffic, and why an app receives none
   logs APP|JOB|TASK   print task logs; -f follows them across restarts
-  cp NAME:FILE [DEST] download a file from the sandbox of an app, job or task
+  cp SOURCE [DEST]    copy files to or from an app, job or task, which is written as NAME:PATH
   history APP         show the restart count of an app, and its changes, deployments and task failures
   events [APP|GROUP]  list the changes, deployments and task failures of all apps; --watch follows them
   exec TASK -- COMMAND
                       run a command in a task's container; for a shell: exec -it web -- sh
+  port-forward APP [LOCAL:]PORT
+                      forward a local port to a task, for example to reach its database
   explain NAME        show why an app is not running or a framework gets no offers, and how to fix it
   top [apps|tasks|agents]
                       show the CPU and memory in use, beside what is allocated

@@ -7,6 +7,7 @@ import {
   handleRoute,
   attachRefusal,
   attachedPaths,
+  containerAccess,
   filesRefusal,
   findRoute,
   inputRefusal,
@@ -17,7 +18,14 @@ import {
   routes,
   streamedMessages,
 } from "@mesolite/agent";
-import type { Containerizer, FetchStatistics, NestedContainers, VolumeMeter } from "@mesolite/containers";
+import { err } from "@mesolite/base";
+import {
+  type Containerizer,
+  ContainerSockets,
+  type FetchStatistics,
+  type NestedContainers,
+  type VolumeMeter,
+} from "@mesolite/containers";
 import {
   addFilesRoutes,
   type HttpResponse,
@@ -31,7 +39,7 @@ import {
   textResponse,
   responseSignal,
 } from "@mesolite/net";
-import { mediaTypes, viewersOf } from "@mesolite/http-api";
+import { forbidden, mediaTypes, nearestRoute, viewersOf } from "@mesolite/http-api";
 import {
   listFilesResponse,
   type AuditLog,
@@ -54,6 +62,7 @@ import {
 } from "@mesolite/service";
 import { agent as agentApi, encodeRecord, encodeUtf8, executor } from "@mesolite/wire";
 import type { AgentOptions } from "../agent-options.ts";
+import { addAccessRoutes } from "./container-access/access-routes.ts";
 import { receiveInput } from "./container-streams.ts";
 import { measure } from "../containers/container-usage.ts";
 import { imageRoute, type InspectImage } from "../containers/image-route.ts";
@@ -110,8 +119,21 @@ export function agentHttp(parts: AgentHttpParts): RequestListener {
   const app = guardedApp({ errorPage, guard, onBug }, parts.authenticator, endpointRule(options.acls, routes));
   const inState = (principal: string | undefined) => ({ state: core.state, called: nested, viewer: viewers.current(principal) });
   addFilesRoutes(app.within("readonly"), files, (path, principal) => filesRefusal(inState(principal), path));
+  const requiresPrincipal = options.auth?.realms.has("readwrite") === true;
+  const sockets = new ContainerSockets();
+  const isExecDisabled = disabledEndpoints?.some((path) => nearestRoute(routes, path)?.route === routes.get("/api/v1"));
+  addAccessRoutes(app, {
+    ...parts,
+    sockets,
+    heartbeatMs: options.streamHeartbeatMs,
+    authorize: (principal, containerId) => {
+      if (isExecDisabled) return err(forbidden("Endpoint '/api/v1' is disabled"));
+      if (requiresPrincipal && principal === undefined) return err(forbidden("An executor's token does not allow this request"));
+      return containerAccess(inState(principal), containerId);
+    },
+  });
   addTransferRoutes(app, parts.transfers, {
-    requiresPrincipal: options.auth?.realms.has("readwrite") === true,
+    requiresPrincipal,
     acls: () => options.acls?.current,
     isRecovering: () => core.state.phase === "recovering",
   });

@@ -6,6 +6,7 @@ export {
   type ContainerEnd,
   isContainerCallResult,
 } from "./operator/containers/container-call-result.ts";
+export { type AccessedContainer, containerAccess } from "./operator/containers/container-access.ts";
 export { ContainerInput, type InputStep } from "./operator/containers/container-input.ts";
 export { inputRefusal } from "./operator/containers/executor-permissions.ts";
 export { isStreamed, type StreamFormat, streamedMessages } from "./operator/containers/stream-format.ts";

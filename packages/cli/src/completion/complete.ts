@@ -33,6 +33,7 @@ export const kindsByCommand: Readonly<Record<string, readonly NameKind[]>> = {
   logs: ["app", "job"],
   explain: ["app", "job"],
   exec: ["app"],
+  "port-forward": ["app"],
   top: ["view", "app", "group"],
   "secret set": ["secret"],
   "secret remove": ["secret"],

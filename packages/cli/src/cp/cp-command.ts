@@ -1,10 +1,11 @@
+import { existsSync } from "node:fs";
 import { posix } from "node:path";
 import { deletedText } from "@mesolite/base";
 import type { Command } from "commander";
 import { failOnFile } from "../artifact/artifacts-api.ts";
 import { addAddresses } from "../cluster/addresses.ts";
 import { required } from "../cluster/request.ts";
-import { shortId } from "../cluster/task.ts";
+import { shortId, type Task } from "../cluster/task.ts";
 import { logFile, LogProblem } from "../logs/log-file.ts";
 import { rankOf } from "../logs/logs-command.ts";
 import { type LogsOptions, selectTasks } from "../logs/logs.ts";
@@ -12,37 +13,86 @@ import { note } from "../logs/note.ts";
 import { CommandError, report } from "../report.ts";
 import { exitOnBrokenPipe } from "../terminal/print.ts";
 import { saveDownload } from "../terminal/save-download.ts";
+import { copyFromContainer, type CopyOptions, copyToContainer } from "./copy-container.ts";
+
+type CpOptions = LogsOptions & CopyOptions;
 
 export function addCpCommand(program: Command): void {
   addAddresses(
     program
       .command("cp")
-      .description("Download a file from the sandbox of a running or finished task")
-      .argument("<source>", "NAME:FILE, where NAME is an app, job or task, and FILE is relative to its sandbox")
-      .argument("[destination]", "a local file or directory, or - for standard output", ".")
-      .option("--rank <rank>", "download from this rank of a parallel job", rankOf),
-  ).action((source: string, destination: string, options: LogsOptions) => {
-    exitOnBrokenPipe();
-    return report(() => copy(source, destination, options));
-  });
+      .description("Copy a file or directory to or from a task")
+      .argument(
+        "<source>",
+        "NAME:PATH, where NAME is an app, job or task; a local path; or - for a tar archive on standard input",
+      )
+      .argument("[destination]", "a local path, - for standard output, or NAME:PATH", ".")
+      .option("-a, --archive", "keep the numeric owner and group of each file")
+      .option("--rank <rank>", "copy to or from this rank of a parallel job", rankOf),
+  )
+    .addHelpText(
+      "after",
+      `
+An absolute PATH is in the container, and a relative PATH is in its sandbox. A file in the sandbox can also be downloaded after the
+task has finished. Everything else needs a running task and the permission of "mesolite exec", but no program in the image.
+
+Examples
+  mesolite cp /shop/web:/etc/nginx .
+  mesolite cp dump.sql /shop/db:/tmp/
+  mesolite cp data.report:out.csv -`,
+    )
+    .action((source: string, destination: string, options: CpOptions) => {
+      exitOnBrokenPipe();
+      return report(() => copy(source, destination, options));
+    });
 }
 
-async function copy(source: string, destination: string, options: LogsOptions): Promise<void> {
-  const [, name, given = ""] = /^([^:]+):(.+)$/s.exec(source) ?? [];
-  if (name === undefined) throw new CommandError('The source must be NAME:FILE. To upload a file, use "mesolite artifact put"');
-  const path = posix.normalize(given);
-  if (/^(\.\.)?(\/|$)/.test(path)) throw new CommandError(`${given} must be a relative path inside the sandbox`);
+async function copy(source: string, destination: string, options: CpOptions): Promise<void> {
+  const [from, to] = [source, destination].map(remotePath);
+  if (to && (!from || existsSync(source)))
+    return copyToContainer(source, requireRunning(await oneTask(to.name, options)), to.path, options);
+  if (!from) throw new CommandError("Either the source or the destination must be NAME:PATH, such as /shop/web:/etc/hosts");
+  const task = await oneTask(from.name, options);
+  if (!from.path.startsWith("/") && !options.archive) {
+    try {
+      return await copyFromSandbox(task, from.path, destination, options);
+    } catch (error) {
+      if (!(error instanceof LogProblem)) throw error;
+      // The sandbox endpoints serve only single files, but need neither the permission of exec nor a route to the agent.
+      if (task.state !== "running") throw new CommandError(`Cannot download ${source}: ${error.message}`);
+    }
+  }
+  return copyFromContainer(requireRunning(task), from.path, destination, options);
+}
+
+/** A local path that contains a colon can be written with a leading `./`. */
+function remotePath(text: string): { readonly name: string; readonly path: string } | undefined {
+  const [, name, path] = /^(?!\.\.?\/)([^:]+):(.*)$/s.exec(text) ?? [];
+  return name === undefined ? undefined : { name, path: path || "." };
+}
+
+async function oneTask(name: string, options: LogsOptions): Promise<Task> {
   const { tasks, target, all } = await selectTasks(name, options);
   if (new Set(tasks.filter(target.includes).flatMap(({ rank }) => rank ?? [])).size > 1)
     throw new CommandError(`${name} has several ranks. Select one with --rank`);
   const [task] = all;
   if (!task || all.length > 1)
     throw new CommandError(`${name} has ${all.length} active tasks. Specify one of those that "mesolite ps ${name}" lists`);
-  const { isMissing, start, chunks } = await logFile(task, path, options)
-    .download()
-    .catch((error: unknown) => {
-      throw error instanceof LogProblem ? new CommandError(`Cannot download ${source}: ${error.message}`) : error;
-    });
+  return task;
+}
+
+function requireRunning(task: Task): Task {
+  if (task.state === "running" || task.state === "killing") return task;
+  throw new CommandError(
+    `${shortId(task)} is not running: its state is ${task.state}. Only files in its sandbox can be downloaded, by their relative paths`,
+  );
+}
+
+/** @throws LogProblem */
+async function copyFromSandbox(task: Task, given: string, destination: string, options: LogsOptions): Promise<void> {
+  const path = posix.normalize(given);
+  if (/^\.\.(\/|$)/.test(path)) throw new CommandError(`${given} is outside the sandbox. Use an absolute path`);
+  const { isMissing, start, chunks } = await logFile(task, path, options).download();
   if (isMissing)
     throw new CommandError(
       `${path} was not found in the sandbox of ${shortId(task)} on ${task.host}, or the sandbox is no longer available`,

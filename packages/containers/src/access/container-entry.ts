@@ -1,5 +1,5 @@
+import type { LinuxSettings } from "@mesolite/base";
 import type { Cgroups } from "../cgroup/cgroups.ts";
-import type { ProcessContainer } from "../process/process-container.ts";
 import { processTree, readProcessTable } from "../process/process-table.ts";
 
 /** Lets the agent reach the network and the files of a running container without running a program in it. */
@@ -23,6 +23,16 @@ export interface Credentials {
   readonly user: { readonly uid: number; readonly gid: number; readonly groups: readonly number[] } | undefined;
   /** The capabilities of root, as `setpriv` names them. Undefined means all. */
   readonly capabilities: readonly string[] | undefined;
+}
+
+/** The fields of the process containerizer's state that an entry needs. */
+interface ProcessContainer extends Pick<Credentials, "user"> {
+  readonly containerId: string;
+  readonly phase: string;
+  readonly isHeld: boolean;
+  readonly pid: number;
+  readonly linux: LinuxSettings | undefined;
+  readonly plan: Pick<ContainerEntry, "addresses"> | undefined;
 }
 
 export function processEntry(container: ProcessContainer | undefined, cgroups: Cgroups | undefined): ContainerEntry | undefined {

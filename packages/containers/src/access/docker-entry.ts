@@ -24,6 +24,7 @@ export async function dockerEntry(
   if (!found?.State.Running) return undefined;
   const pid = found.State.Pid;
   const credentials = async (): Promise<Credentials> => {
+    if (found.State.Status === "paused") throw new Error("the container is paused, for example for a backup");
     const signal = AbortSignal.timeout(timeoutMs);
     const name = (found.Config as { readonly User?: string }).User?.split(":")[0] || "0";
     const uid = /^\d+$/.test(name) ? Number(name) : (await imageUsers(engine, engineId, signal)).get(name);

@@ -13,20 +13,33 @@ export interface TcpListener {
 const maxListeners = 20_000;
 
 /** Returns the listening sockets in the network namespace of a process, IPv4 first. There are none if the process has exited. */
-export async function tcpListeners(pid: number): Promise<readonly TcpListener[]> {
-  return (await Promise.all(["tcp", "tcp6"].map((table) => readTable(`/proc/${pid}/net/${table}`).catch(() => [])))).flat();
+export function tcpListeners(pid: number): Promise<readonly TcpListener[]> {
+  return readTables(pid, "tcp");
 }
 
-async function readTable(path: string): Promise<readonly TcpListener[]> {
+/** Returns the UDP sockets that are bound but not connected. */
+export function udpListeners(pid: number): Promise<readonly TcpListener[]> {
+  return readTables(pid, "udp");
+}
+
+const listeningState = { tcp: "0A", udp: "07" } as const;
+
+async function readTables(pid: number, protocol: "tcp" | "udp"): Promise<readonly TcpListener[]> {
+  const tables = ["", "6"].map((suffix) => readTable(`/proc/${pid}/net/${protocol}${suffix}`, protocol).catch(() => []));
+  return (await Promise.all(tables)).flat();
+}
+
+async function readTable(path: string, protocol: "tcp" | "udp"): Promise<readonly TcpListener[]> {
   const found: TcpListener[] = [];
   let rest = "";
   for await (const chunk of createReadStream(path, { encoding: "latin1", highWaterMark: 4096 })) {
     const lines = `${rest}${chunk as string}`.split("\n");
     rest = lines.pop() ?? "";
     for (const fields of lines.map((line) => line.trim().split(/\s+/))) {
-      if (fields[0] === "sl") continue;
-      // The kernel lists all listeners before the connections, of which there may be millions.
-      if (fields[3] !== "0A" || found.length >= maxListeners) return found;
+      const isListening = fields[3] === listeningState[protocol];
+      if (fields[0] === "sl" || (protocol === "udp" && !isListening)) continue;
+      // The kernel lists all TCP listeners before the connections, of which there may be millions.
+      if (!isListening || found.length >= maxListeners) return found;
       const [address = "", port = ""] = fields[1]?.split(":") ?? [];
       found.push({ address: addressOf(address), port: Number.parseInt(port, 16), inode: fields[9] ?? "" });
     }

@@ -203,7 +203,7 @@ function post({ origin, authorization }: Endpoint, types: OutgoingHttpHeaders, b
   return sent;
 }
 
-function responseTo(sent: ClientRequest): Promise<IncomingMessage> {
+export function responseTo(sent: ClientRequest): Promise<IncomingMessage> {
   return new Promise((resolve, reject) => {
     sent.on("response", resolve);
     // Connecting to a name with several addresses fails with an aggregate error that has an empty message.
@@ -211,7 +211,7 @@ function responseTo(sent: ClientRequest): Promise<IncomingMessage> {
   });
 }
 
-async function errorOf(response: IncomingMessage): Promise<SessionProblem> {
+export async function errorOf(response: IncomingMessage): Promise<SessionProblem> {
   let text = "";
   for await (const chunk of response) {
     text += String(chunk);

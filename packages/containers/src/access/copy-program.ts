@@ -1,0 +1,59 @@
+/**
+ * Copies between a container's files and a tar stream on stdin or stdout, with the credentials of a session in that container. It
+ * writes a `CopyReport` to stderr. Descriptor 3 is the container's root directory, and 4 its `cgroup.procs`.
+ */
+import { readSync, writeFileSync } from "node:fs";
+import { byteString, copiedName, fileErrorText, packTree, readTar, unpackTree, writeTar } from "@mesolite/net/archive";
+import { containerNode, resolveIn } from "./container-node.ts";
+import type { CopyJob } from "./start-copy.ts";
+
+/** The report must fit into an HTTP trailer. */
+const maxListed = 5;
+const maxMessageLength = 200;
+
+const job = JSON.parse(process.env["MESOLITE_COPY"] ?? "") as CopyJob;
+const skipped: string[] = [];
+const counts = { skipped: 0, errors: 0 };
+let needsCgroup = job.hasCgroup;
+let problem: string | undefined;
+try {
+  await copy(job);
+  if (counts.errors > 0) problem = `${counts.errors} of the files could not be read`;
+} catch (error) {
+  problem = fileErrorText(error).slice(-maxMessageLength);
+}
+if (counts.skipped > maxListed) skipped.push(`${counts.skipped - maxListed} more files`);
+writeFileSync(2, `\n${JSON.stringify({ error: problem, skipped })}`);
+
+async function copy({ direction, path, keepsOwners, user }: CopyJob): Promise<void> {
+  // If an upload fills the container's memory, the kernel should kill this process rather than the task.
+  if (needsCgroup) writeFileSync("/proc/self/oom_score_adj", "1000");
+  // This happens only now, because the user may be unable to read Node.js and this program.
+  if (user) {
+    process.setgroups!([...user.groups]);
+    process.setgid!(user.gid);
+    process.setuid!(user.uid);
+  }
+  process.umask(0);
+  const { directory, name } = resolveIn(containerNode(3, joinCgroup), byteString(path));
+  if (direction === "in")
+    return unpackTree(readTar(input()), directory, { name, keepsOwners, needsDirectory: /\/\.?$/.test(path) });
+  const top = name === undefined ? directory : directory.child(name);
+  for await (const chunk of writeTar(packTree(top, copiedName(byteString(path)), onSkip))) writeFileSync(1, chunk);
+}
+
+function onSkip(message: string, isError: boolean): void {
+  if (isError) counts.errors++;
+  if (counts.skipped++ < maxListed) skipped.push(message.slice(-maxMessageLength));
+}
+
+/** Files in a tmpfs count against the memory limit of their writer. The memory that this process already has is not moved. */
+function joinCgroup(): void {
+  if (needsCgroup) writeFileSync(4, "0");
+  needsCgroup = false;
+}
+
+function* input(): Generator<Uint8Array> {
+  const buffer = Buffer.alloc(256 * 1024);
+  for (let length = readSync(0, buffer); length > 0; length = readSync(0, buffer)) yield buffer.subarray(0, length);
+}

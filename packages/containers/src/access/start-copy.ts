@@ -1,0 +1,107 @@
+/**
+ * Starts copy-program.ts. The Docker Engine's archive API is not used, because it acts as root whatever the container's user is, and
+ * sees neither tmpfs mounts nor containers without an image.
+ */
+import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
+import { constants, type FileHandle, open, readFile } from "node:fs/promises";
+import type { Readable, Writable } from "node:stream";
+import { fileURLToPath } from "node:url";
+import { programBeside } from "@mesolite/base";
+import type { CopyReport } from "@mesolite/net";
+import { systemProgram } from "../process/system-program.ts";
+import type { ContainerEntry, Credentials } from "./container-entry.ts";
+
+interface CopyRequest {
+  readonly direction: "in" | "out";
+  /** Absolute, as the container sees it. */
+  readonly path: string;
+  readonly keepsOwners: boolean;
+}
+
+export interface CopyJob extends CopyRequest, Pick<Credentials, "user"> {
+  readonly hasCgroup: boolean;
+}
+
+export interface Copy {
+  readonly input: Writable;
+  /** The caller must start reading before it awaits anything else. */
+  readonly output: Readable;
+  /** Resolves when the process has exited and its output has been read. */
+  readonly report: Promise<CopyReport>;
+  cancel(): void;
+}
+
+const program = fileURLToPath(programBeside(import.meta.url, "copy-program"));
+/** How long a cancelled copy may take to remove its incomplete file. */
+const cleanupMs = 3_000;
+const maxReportLength = 16 * 1024;
+
+/** @throws if the container cannot be entered */
+export async function startCopy(entry: ContainerEntry, request: CopyRequest): Promise<Copy> {
+  const root = await open(`/proc/${entry.pid}/root`, constants.O_DIRECTORY).catch((error: NodeJS.ErrnoException) => {
+    throw error.code === "EACCES" ? new Error("the agent must run as root to reach the files of this container") : error;
+  });
+  const cgroup = request.direction === "in" ? await openMemoryCgroup(entry).catch(() => undefined) : undefined;
+  try {
+    // This call also confirms that the directory which is now open belongs to the container.
+    const credentials = await entry.credentials();
+    const isRoot = process.getuid?.() === 0;
+    const user = isRoot && credentials.user?.uid ? credentials.user : undefined;
+    const prefix = isRoot && !user ? limitRoot(credentials) : [];
+    const [file, ...args] = [...prefix, process.execPath, "--max-semi-space-size=1", "--no-opt", program];
+    const job: CopyJob = { ...request, user, hasCgroup: cgroup !== undefined };
+    const env = { MESOLITE_COPY: JSON.stringify(job), UV_USE_IO_URING: "0" };
+    const child = spawn(file, args, { cwd: "/", env, stdio: ["pipe", "pipe", "pipe", root.fd, cgroup?.fd ?? "ignore"] });
+    return watch(child as ChildProcessWithoutNullStreams);
+  } finally {
+    for (const handle of [root, cgroup]) handle?.close().catch(() => undefined);
+  }
+}
+
+/** Any other user loses all capabilities when the program switches to it. */
+function limitRoot({ user, capabilities }: Credentials): readonly string[] {
+  if (!capabilities) return [];
+  const groups = user?.groups.length ? `--groups=${user.groups.join(",")}` : "--clear-groups";
+  const bounding = ["-all", ...capabilities.map((name) => `+${name}`)].join(",");
+  return [systemProgram("setpriv"), `--regid=${user?.gid ?? 0}`, groups, "--inh-caps=-all", `--bounding-set=${bounding}`, "--"];
+}
+
+async function openMemoryCgroup(entry: ContainerEntry): Promise<FileHandle | undefined> {
+  const pids = await entry.pids();
+  // The supervisor of a command may be outside the container's cgroup.
+  const member = pids.includes(entry.pid) ? entry.pid : pids[0];
+  const [its, own] = await Promise.all(
+    [member, "self"].map(async (pid) => {
+      const text = await readFile(`/proc/${pid}/cgroup`, "utf8");
+      return (/^\d+:(memory):(.*)/m.exec(text) ?? /^0::(.*)/m.exec(text))?.slice(1).join("");
+    }),
+  );
+  return its === undefined || its === own ? undefined : open(`/sys/fs/cgroup/${its}/cgroup.procs`, constants.O_WRONLY);
+}
+
+function watch(child: ChildProcessWithoutNullStreams): Copy {
+  let text = "";
+  child.on("error", ({ message }) => (text = message));
+  const { stdin, stdout, stderr } = child;
+  for (const stream of [stdin, stdout, stderr]) stream.on("error", () => undefined);
+  stderr.setEncoding("utf8").on("data", (more: string) => (text = (text + more).slice(-maxReportLength)));
+  return {
+    input: stdin,
+    output: stdout,
+    report: new Promise((resolve) => child.once("close", (_, signal) => resolve(reportOf(text, signal)))),
+    cancel: () => {
+      stdin.destroy();
+      stdout.destroy();
+      setTimeout(() => child.kill("SIGKILL"), cleanupMs).unref();
+    },
+  };
+}
+
+function reportOf(text: string, signal: string | null): CopyReport {
+  try {
+    return JSON.parse(text.slice(text.lastIndexOf("\n") + 1)) as CopyReport;
+  } catch {
+    const why = signal === null ? `failed: ${text.trim().slice(0, 500)}` : "was killed, possibly at the container's memory limit";
+    return { error: `the copying process ${why}`, skipped: [] };
+  }
+}
