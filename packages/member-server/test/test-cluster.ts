@@ -23,6 +23,7 @@ import { joinCluster, type JoinClusterOptions } from "../src/enrollment/join-clu
 import { clusterTransport } from "../src/machine/cluster-transport.ts";
 import { type Layout, layoutOf } from "../src/machine/layout.ts";
 import type { MachineConfig } from "../src/machine/machine-config.ts";
+import type { NetworkHost } from "../src/network/network-host.ts";
 import type { SettingsSection } from "../src/settings/catalog.ts";
 import { setUpMachine } from "../src/setup/set-up-machine.ts";
 import type { SetupRequest } from "../src/setup/setup-request.ts";
@@ -97,6 +98,8 @@ class TestMachine {
   /** A daemon with a matching flag keeps exiting. */
   crashesWith: RegExp | undefined;
   hasKilledTasks = false;
+  /** Without one, the machine has no cluster network, because its address is a loopback address. */
+  networkHost: NetworkHost | undefined;
   readonly #cluster: TestCluster;
   #stop = async (): Promise<void> => {};
 
@@ -179,6 +182,7 @@ class TestMachine {
       runner: this.#runner(),
       daemons: this.#cluster.daemons,
       stableMs: 0,
+      networkHost: this.networkHost,
     });
     const { ports } = this.#cluster;
     const identity = { cert: this.read("certificate"), key: this.read("key") };

@@ -1,5 +1,5 @@
 /** The member daemon and the commands, with simulated I/O around the functions that the real ones call. */
-import type { MachineRole } from "@mesolite/api";
+import type { LinkRequest, MachineRole } from "@mesolite/api";
 import { assert, ok } from "@mesolite/base";
 import * as membership from "../src/index.ts";
 import type { ClusterState, Repair, RepairStep } from "../src/index.ts";
@@ -16,6 +16,10 @@ export const token = { id: "t", role: "master", secretSha256: "0".repeat(64), ex
 
 export function applicant(n: number, role: MachineRole, ip: string): membership.Applicant {
   return { id: `id${n}`, name: `m${n}`, role, ip, ports: membership.defaultPorts, keySha256: String(n).padStart(64, "0") };
+}
+
+export function linkOf(n: number): LinkRequest {
+  return { key: `${String(n).padStart(42, "A")}A=`, mtu: 1_420 };
 }
 
 export function start(world: SimulatedHosts, host: SetUpHost): void {
@@ -51,7 +55,11 @@ export function* synchronize(world: SimulatedHosts, host: SetUpHost): Command {
   world.commit(via, (state) => membership.markMember(state, config.id));
   yield "markMember";
   world.commit(via, (state) => ok(membership.recordAgentIds(state, new Map([[config.name, `agent-of-${config.id}`]]))));
+  // A machine that has moved stands for one that has lost its WireGuard key.
+  const link = linkOf(Number(`${config.id}${config.ip}`.replace(/\D/g, "")));
+  world.commit(via, (state) => membership.registerLink(state, config.id, link));
   if (world.quorumOf(host) !== ensemble) return;
+  world.commit(host, (state) => ok(membership.assignSubnets(state)));
   reconfigure(world, ensemble, host);
   yield* updateAgents(world, ensemble, host);
 }

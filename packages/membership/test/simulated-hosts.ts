@@ -142,10 +142,13 @@ export class SimulatedHosts {
 export function checkIdentities(before: ClusterState, after: ClusterState, removedId?: string): void {
   assert(validateClusterState(after).ok, "the state is valid");
   assert(after.revision > before.revision, "the revision grows");
-  for (const { id, state, agentId } of knownMachines(before)) {
+  const slots = [...knownMachines(after).flatMap(({ link }) => link?.slot ?? []), ...(after.network?.freedSlots ?? [])];
+  assert(new Set(slots).size === slots.length, "a subnet is either free or belongs to one machine");
+  for (const { id, state, agentId, link } of knownMachines(before)) {
     if (state !== "member" || id === removedId) continue;
     const kept = knownMachines(after).find((one) => one.id === id);
     assert(kept !== undefined && (agentId ?? kept.agentId) === kept.agentId, "only a removal ends an identity");
+    assert((link?.slot ?? kept.link?.slot) === kept.link?.slot, "a machine keeps its subnet");
     assert(!after.goneAgentIds?.includes(agentId ?? ""), "only a removal abandons volumes");
   }
   const isRemoved = (state: ClusterState, id: string): boolean => standingOf(state, { id, ip: "" }) === "removed";

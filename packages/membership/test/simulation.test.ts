@@ -1,7 +1,7 @@
 /** Random histories of joins, removals, clones, new addresses, recoveries and restores, with a power cut between any two steps. */
 import { expect, test } from "vitest";
 import { assert, Random } from "@mesolite/base";
-import { addFirstMaster, knownMachines, mastersOf, repairSteps, standingOf } from "../src/index.ts";
+import { addFirstMaster, knownMachines, mastersOf, newNetwork, repairSteps, standingOf } from "../src/index.ts";
 import { applicant, joinAgain, joinNew, leave, recover, remove, restore, start, synchronize } from "./simulated-commands.ts";
 import { type Command, type Ensemble, type Host, type SetUpHost, SimulatedHosts } from "./simulated-hosts.ts";
 
@@ -19,8 +19,10 @@ class Simulation {
     this.#random = new Random(seed);
     const ip = "10.0.0.1";
     const empty = { format: 1, revision: 1, clusterId: "c", name: "c", nextZooKeeperId: 1 } as const;
+    // With four subnets, the range fills up and its subnets are reused.
+    const network = { ...newNetwork, range: "10.1.0.0/22" };
     const first = addFirstMaster(
-      { ...empty, machines: [], removedIds: [], users: [], joinTokens: [] },
+      { ...empty, machines: [], removedIds: [], users: [], joinTokens: [], network },
       applicant(1, "master", ip),
       0,
     );
@@ -84,6 +86,8 @@ class Simulation {
       const machine = state.machines.find((one) => one.id === id);
       assert(machine?.state === "member" && world.isRunning(machine), `${id} runs as a member`);
       assert(machine.agentId === `agent-of-${id}` && !drained.has(machine.agentId), `${id} has its agent, which gets tasks`);
+      const isFull = knownMachines(state).filter(({ link }) => link?.slot !== undefined).length === 4;
+      assert(machine.link?.slot !== undefined || isFull, `${id} has a subnet`);
       assert(machine.role === "agent" || voters.includes(machine.zookeeperId ?? 0), `${id} votes`);
     }
     assert(

@@ -45,8 +45,6 @@ export class WireGuardDevice {
    */
   async ensure(peers: readonly ConnectedPeer[]): Promise<LinkRequest> {
     const [host, name, { layout, config }] = [this.#host, this.#name, this.#machine];
-    if (missingToolPackages(host).length > 0)
-      throw new Error(`Programs are missing. ${installAdvice(host, await missingNetworkPackages(host))}`);
     if (!this.exists) await this.#create();
     const dump = (await host.run("wg", "show", name, "dump")).trim().split("\n");
     const [[, currentKey, currentPort] = [], ...rows] = dump.map((line) => line.split("\t"));
@@ -74,6 +72,8 @@ export class WireGuardDevice {
 
   async #create(): Promise<void> {
     const [host, name] = [this.#host, this.#name];
+    if (missingToolPackages(host).length > 0)
+      throw new Error(`Programs are missing. ${installAdvice(host, await missingNetworkPackages(host))}`);
     try {
       await host.run("ip", "link", "add", name, "type", "wireguard");
     } catch (error) {

@@ -17,9 +17,11 @@ interface Props {
   readonly row: SettingRow;
   readonly isReset: boolean;
   readonly close: () => void;
+  /** Receives the consequences that the server reports. */
+  readonly showNotes: (notes: readonly string[]) => void;
 }
 
-export function SettingDialog({ row, isReset, close }: Props): ReactNode {
+export function SettingDialog({ row, isReset, close, showNotes }: Props): ReactNode {
   const { key, help, scope, restarts, ...setting } = row.setting;
   const id = useId();
   const [value, setValue] = useState(row.isHidden ? "" : (row.value ?? setting.default ?? ""));
@@ -29,7 +31,10 @@ export function SettingDialog({ row, isReset, close }: Props): ReactNode {
     .map(({ name }) => name);
   const machine = chosen || (scope === "machine" ? names[0] : undefined);
   const edits = [{ key, machine, value: isReset ? undefined : value }];
-  const action = useAction(() => cluster.call("POST /settings/changes", { body: { edits } }), close);
+  const action = useAction(async () => {
+    const { notes = [] } = await cluster.call("POST /settings/changes", { body: { edits } });
+    showNotes(notes);
+  }, close);
   const targets = {
     ...(scope === "cluster" && { "": messages.wholeCluster }),
     ...Object.fromEntries(names.map((name) => [name, name])),

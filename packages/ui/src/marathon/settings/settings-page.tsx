@@ -41,6 +41,7 @@ export function SettingsPage(): ReactNode {
   const [search, setSearch] = useState("");
   const [filter, setFilter] = useState<"changed" | "all">("changed");
   const [opened, open] = useState<Opened>();
+  const [notes, showNotes] = useState<readonly string[]>([]);
   const needle = search.trim().toLowerCase();
   const all = data?.settings.filter(({ key, help }) => `${key} ${help}`.toLowerCase().includes(needle)).flatMap(rowsOf) ?? [];
   const changed = all.filter(({ value }) => value !== undefined);
@@ -61,6 +62,9 @@ export function SettingsPage(): ReactNode {
         <SearchBox className="push" label={messages.searchSettings} value={search} change={find} />
       </div>
       <Problem error={error} what={messages.requestFailed} />
+      {notes.map((note) => (
+        <Banner key={note}>{note}</Banner>
+      ))}
       {latest && latest.state !== "applied" && (
         <Banner isBad={latest.state !== "applying"}>
           <div style={wrapped}>
@@ -95,7 +99,7 @@ export function SettingsPage(): ReactNode {
           )}
         </Section>
       )}
-      {opened && <SettingDialog {...opened} close={() => open(undefined)} />}
+      {opened && <SettingDialog {...opened} showNotes={showNotes} close={() => open(undefined)} />}
     </>
   );
 }
