@@ -161,6 +161,9 @@ test("every route of the server returns documented responses", async () => {
   await send(200, "GET", "/v2/usage/history?appId=/a");
   await send(200, "GET", "/metrics/targets");
 
+  const connection = JSON.stringify({ from: "/a", to: `localhost:${new URL(url).port}` });
+  expect(JSON.parse(await send(200, "POST", "/v2/networks::explain", connection))).toMatchObject({ works: true });
+  await send(422, "POST", "/v2/networks::explain", '{ "from": "/a", "to": "no port" }');
   await send(200, "POST", "/v2/images::inspect", '{ "id": "/b", "container": { "docker": { "image": "none" } } }');
 
   const container = { type: "MESOS", volumes: [{ containerPath: "data", mode: "RW", persistent: { size: 10 } }] };

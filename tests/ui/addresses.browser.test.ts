@@ -42,6 +42,12 @@ test("the page of an app links to its address, and shows its problems and a drai
   const { host, port } = new URL(opened.url());
   await opened.close();
 
+  const network = page.getByRole("region", { name: "Network" });
+  await network.getByText("mesolite port-forward /shop/web").waitFor();
+  await network.getByLabel("Connect to").fill(`127.0.0.1:${port}`);
+  await network.getByRole("button", { name: "Test connection" }).click();
+  await network.getByText(`The connection to 127.0.0.1:${port} works.`).waitFor();
+
   // Requests in flight keep the instance that the scale-down stops in the state "draining".
   const slow = Array.from({ length: 8 }, () =>
     get({ host: "127.0.0.1", port, path: "/slow", headers: { host } }).on("error", () => {}),

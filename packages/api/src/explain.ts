@@ -702,6 +702,8 @@ const failureKindSchema = enumOf(
     "fetchFailed",
     "unknownUser",
     "volumeUnusable",
+    "networkUnavailable",
+    "networkRejected",
     "imageFailed",
     "healthCheckFailed",
     "other",

@@ -41,6 +41,7 @@ export * from "./file-format.ts";
 export * from "./groups.ts";
 export * from "./history.ts";
 export * from "./jobs.ts";
+export * from "./networks.ts";
 export * from "./offer-explanation.ts";
 export * from "./plan.ts";
 export * from "./pods.ts";

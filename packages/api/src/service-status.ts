@@ -14,6 +14,7 @@ export const serviceAddressSchema = object(
     ),
     address: string("The address, such as `http://shop.localhost:8000` or `db.shop.mesolite.internal:5432`."),
     portIndex: integer("The index in the service's `ports`. Absent for a DNS name without a port.").optional(),
+    allPorts: boolean("True for a name at which the members of the service's networks reach every TCP and UDP port.").optional(),
     unserved: boolean(
       "True if no connected proxy serves the address. It then lacks the proxy's port, and has `*` in place of the proxy's host.",
     ).optional(),
@@ -79,6 +80,10 @@ export const serviceProblemSchema = union(
         text,
       },
       "Proxies do not open a listen port, because it belongs to SSH or a daemon on their machines.",
+    ),
+    object(
+      { code: literal("withdrawnNetwork"), network: string("The ID of the network."), reason: string("The denial."), text },
+      "The policy no longer allows a network of the definition, so new tasks start without it.",
     ),
     object({ code: literal("ignoredLabel"), ...labelIssueFields, text }, "A load balancer label has no effect."),
     object(

@@ -19,6 +19,7 @@ export * from "./kept-bytes.ts";
 export * from "./log-index.ts";
 export * from "./log-times.ts";
 export * from "./nearest-names.ts";
+export * from "./network-probe.ts";
 export * from "./one-line.ts";
 export * from "./out-of-space.ts";
 export * from "./parse-time.ts";

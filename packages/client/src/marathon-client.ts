@@ -256,6 +256,13 @@ export class MarathonClient {
       (await this.connection.get<api.ServiceWatcherList>("/v2/services::watchers", options)).watchers,
   };
 
+  readonly networks = {
+    list: (options?: CallOptions): Promise<api.NetworkList> => this.#get("/v2/networks", options),
+    /** Tests a connection from inside the running tasks of `from`, which takes up to nine seconds. */
+    explain: async (body: api.ConnectionQuery, options?: CallOptions): Promise<api.ConnectionExplanation> =>
+      (await this.write<api.ConnectionExplanation>("POST", "/v2/networks::explain", { ...options, body })).body,
+  };
+
   readonly certificates = {
     list: async (options?: CallOptions): Promise<readonly api.Certificate[]> =>
       (await this.#get<api.CertificateList>("/v2/certificates", options)).certificates,

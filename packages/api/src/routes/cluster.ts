@@ -7,6 +7,7 @@ import { queueSchema } from "../queue.ts";
 import { moveListSchema, rebalancePlanSchema, rebalanceRequestSchema } from "../rebalance.ts";
 import { array, boolean, enumOf, integer, string } from "../schema.ts";
 import { secretListSchema, secretSchema, secretValueSchema } from "../secrets.ts";
+import { networkListSchema } from "../networks.ts";
 import { serviceListSchema, serviceResponseSchema } from "../service-status.ts";
 import { serviceWatcherListSchema } from "../services.ts";
 import { volumeListSchema, volumeResponseSchema } from "../volumes.ts";
@@ -52,6 +53,12 @@ export const clusterOperations = {
     errors: { 404: ["notFound"] },
   },
 
+  listNetworks: {
+    method: "GET",
+    path: "/v2/networks",
+    summary: "List the networks of apps, pods and jobs, with their members",
+    responses: { 200: returns(networkListSchema) },
+  },
   listServices: {
     method: "GET",
     path: "/v2/services",

@@ -4,6 +4,7 @@ import { artifactListSchema } from "../artifacts.ts";
 import { certificateKeysSchema } from "../certificates.ts";
 import { eventSchema } from "../events.ts";
 import { imageInspectionSchema } from "../images.ts";
+import { connectionExplanationSchema, connectionQuerySchema } from "../networks.ts";
 import { type Errors, type Operation, optionalText } from "../operation.ts";
 import { appsUsageSchema, scrapeTargetsSchema, usageHistorySchema } from "../resource-usage.ts";
 import { array, boolean, enumOf, integer, object, record, string, unknown } from "../schema.ts";
@@ -100,6 +101,14 @@ export const serverHandledOperations = {
     body: json(appFields),
     responses: { 200: returns(imageInspectionSchema) },
     errors: { 422: ["validationFailed", "invalidField"] },
+  },
+  explainConnection: {
+    method: "POST",
+    path: "/v2/networks::explain",
+    summary: "Test a connection from an app, pod or job, and report which step fails",
+    body: json(connectionQuerySchema),
+    responses: { 200: returns(connectionExplanationSchema) },
+    errors: { 404: ["appNotFound"], 422: ["invalidField"] },
   },
   listRecentEvents: {
     method: "GET",

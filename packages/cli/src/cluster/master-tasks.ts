@@ -1,3 +1,4 @@
+import { networkLabels } from "@mesolite/base";
 import type { Json } from "@mesolite/client";
 import type { master, Task as MesosTask } from "@mesolite/wire";
 import { marathonId, type Task } from "./task.ts";
@@ -50,6 +51,7 @@ function taskOf(task: WireTask, framework: string | undefined, agent: WireAgent 
     host: agent?.agent_info.hostname ?? agentId,
     agentAddress: agent?.pid?.replace(/^.*@/, ""),
     container: statuses.findLast((status) => status.container_status?.container_id)?.container_status?.container_id,
+    ...(!hasEnded(state) && networksOf(task)),
     ports: portsOf(task),
     gpus: hasEnded(state) ? undefined : gpusOf(task),
     state,
@@ -77,6 +79,13 @@ function healthOf(healthy: boolean | undefined): Task["health"] {
 function gpusOf({ statuses = [] }: WireTask): number[] | undefined {
   const label = statuses.flatMap(({ labels }) => labels?.labels ?? []).findLast(({ key }) => key === gpuIndexesLabel);
   return label?.value ? label.value.split(",").map(Number) : undefined;
+}
+
+function networksOf({ statuses = [] }: WireTask): Pick<Task, "ipAddress" | "networks"> {
+  const infos =
+    statuses.findLast((status) => status.container_status?.network_infos?.length)?.container_status?.network_infos ?? [];
+  const networks = infos.flatMap(({ labels }) => labels?.labels?.find(({ key }) => key === networkLabels.id)?.value ?? []);
+  return networks.length > 0 ? { ipAddress: infos[0]?.ip_addresses?.[0]?.ip_address, networks } : {};
 }
 
 function portsOf({ resources = [] }: WireTask): number[] {

@@ -23,6 +23,10 @@ export interface Task {
   readonly agentAddress?: string;
   /** Set only for tasks that the master reports. */
   readonly container?: ContainerId;
+  /** The address of a non-terminal task on the cluster network. */
+  readonly ipAddress?: string | undefined;
+  /** The IDs of the networks on which it has that address. */
+  readonly networks?: readonly string[];
   readonly ports: readonly number[];
   /** The indexes of the GPUs of a non-terminal task, as `nvidia-smi` shows them on its host. Absent if it has none. */
   readonly gpus?: readonly number[];

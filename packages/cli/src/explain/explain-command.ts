@@ -3,11 +3,13 @@ import { type Addresses, addAddresses } from "../cluster/addresses.ts";
 import { exitOnBrokenPipe, print } from "../terminal/print.ts";
 import { CommandError, report } from "../report.ts";
 import { appReport } from "./app-report.ts";
+import { connectionReport, explainConnection } from "./explain-connection.ts";
 import { hasProblem } from "./has-problem.ts";
 import { findExplanation } from "./find-explanation.ts";
 import { frameworksReport } from "./role-report.ts";
 
 interface Options extends Addresses {
+  readonly to?: string;
   readonly json?: true;
   readonly exitCode?: true;
 }
@@ -19,13 +21,19 @@ export function addExplainCommand(program: Command): void {
   const command = program
     .command("explain")
     .argument("<name>", "app ID (such as /web), job ID, framework ID or name, role, or ID of a preempted task")
-    .description("Diagnose why an app or job is not running or a framework receives no offers, and suggest fixes");
+    .description(
+      "Diagnose why an app or job is not running, a connection fails or a framework receives no offers, and suggest fixes",
+    );
   addAddresses(command)
+    .option("--to <host:port>", "test the connection to a name, address or app ID, such as db:5432 or statsd:8125/udp")
     .option("--json", "print the full explanation as JSON")
-    .option("--exit-code", "exit with status 2 if the app, pod or job has a problem, and with 0 if it has none; 1 means an error")
+    .option(
+      "--exit-code",
+      "exit with status 2 if the app, pod, job or connection has a problem, and with 0 if it has none; 1 means an error",
+    )
     .action((name: string, options: Options) => {
       exitOnBrokenPipe();
-      return report(() => explain(name, options));
+      return report(() => (options.to === undefined ? explain(name, options) : testConnection(name, options.to, options)));
     });
 }
 
@@ -35,6 +43,12 @@ async function explain(name: string, { json, exitCode, ...addresses }: Options):
     throw new CommandError(`--exit-code applies only to apps, pods and jobs, and ${name} is a framework, a role or a task`);
   if (exitCode && found.kind === "app" && hasProblem(found.explanation)) process.exitCode = problemExitStatus;
   await print(json === true ? `${JSON.stringify(found.explanation, null, 2)}\n` : textOf(found));
+}
+
+async function testConnection(from: string, to: string, { json, exitCode, marathon }: Options): Promise<void> {
+  const explanation = await explainConnection(marathon, { from, to });
+  if (exitCode && !explanation.works) process.exitCode = explanation.failedStep ? problemExitStatus : 1;
+  await print(json === true ? `${JSON.stringify(explanation, null, 2)}\n` : connectionReport(explanation));
 }
 
 function textOf(found: Awaited<ReturnType<typeof findExplanation>>): string {

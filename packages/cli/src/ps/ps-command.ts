@@ -27,6 +27,7 @@ export function addPsCommand(program: Command): void {
       `
 The state "unconfirmed" means that the task's agent is missing, so the task may or may not be running.
 LAST EXIT shows why a task terminated. For a running task, it shows why the previous task terminated.
+CONTAINER IP shows a task's address on the cluster network, and appears only if a task has one.
 GPU shows the indexes of a task's GPUs on its host, and appears only if a task has any.
 Pass the value of TASK to "mesolite logs".`,
     )

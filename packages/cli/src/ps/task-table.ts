@@ -93,10 +93,17 @@ const heads = ["FRAMEWORK", "APP", "TASK", "STATE", "FOR", "HEALTH", "ADDRESS", 
 /** @param width the terminal width */
 export function taskTable(rows: readonly Row[], nowMs: number, width?: number): string {
   const lines = [heads, ...rows.map((row) => cellsOf(row, nowMs))];
-  if (rows.every(({ task }) => task.gpus === undefined)) return columns(lines, width);
-  const gpus = ["GPU", ...rows.map(({ task }) => task.gpus?.join(",") ?? "-")];
-  const withGpus = lines.map((cells, i) => [...cells.slice(0, -1), gpus[i] ?? "", ...cells.slice(-1)]);
-  return columns(withGpus, width);
+  const optional = [
+    ["CONTAINER IP", ...rows.map(({ task }) => task.ipAddress && cleanText(task.ipAddress))],
+    ["GPU", ...rows.map(({ task }) => task.gpus?.join(","))],
+  ].filter((column) => column.some((cell, i) => i > 0 && cell !== undefined));
+  if (optional.length === 0) return columns(lines, width);
+  const extended = lines.map((cells, i) => [
+    ...cells.slice(0, -1),
+    ...optional.map((column) => column[i] ?? "-"),
+    ...cells.slice(-1),
+  ]);
+  return columns(extended, width);
 }
 
 function cellsOf({ task, before }: Row, nowMs: number): string[] {

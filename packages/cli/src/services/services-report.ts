@@ -5,7 +5,8 @@ import { cleanText } from "../terminal/print.ts";
 /** The number of addresses in a row of the list. The details of a service show all of them. */
 const maxListedAddresses = 3;
 
-function addressText({ address, unserved }: ServiceAddress): string {
+function addressText({ address, unserved, allPorts }: ServiceAddress): string {
+  if (allPorts) return `${address} (all ports)`;
   return unserved ? `${address} (no proxy serves it)` : address;
 }
 
@@ -29,15 +30,21 @@ export function serviceDetails(service: ServiceStatus): string {
   const totalWeight = endpoints.reduce((sum, endpoint) => sum + weightOf(endpoint), 0);
   const share = (endpoint: ServiceEndpoint): string =>
     weightOf(endpoint) === 0 ? "none" : `${Number(((100 * weightOf(endpoint)) / totalWeight).toPrecision(3))}%`;
+  const networks = hasAllPorts(service) ? (service.networks ?? []) : [];
+  const inside = networks.length > 0 ? "its networks" : "the cluster";
   const sections = [
     `${id}: ${servingText(service)} serving\n${problems.map(({ text }) => `  ${cleanText(text)}\n`).join("")}`,
     table(
       ["ADDRESS", "PORT", "FROM"],
-      addresses.map(({ kind, address, portIndex, unserved }) => [
+      addresses.map(({ kind, address, portIndex, unserved, allPorts }) => [
         address,
-        portName(portIndex),
-        kind === "dns" ? "the cluster" : unserved ? "nowhere: no proxy serves it" : "outside, through a proxy",
+        allPorts ? "all ports" : portName(portIndex),
+        kind === "dns" ? inside : unserved ? "nowhere: no proxy serves it" : "outside, through a proxy",
       ]),
+    ),
+    table(
+      ["NETWORK", "NAMES"],
+      networks.map((network) => [network.id, network.aliases.join(" ")]),
     ),
     table(
       ["INSTANCE", "STATE", "TRAFFIC", "ADDRESS"],
@@ -61,16 +68,21 @@ export function certificateTable(certificates: readonly Certificate[], services:
 
 /** Returns what `apply` prints about a service. */
 export function appliedLines({ id, addresses, problems }: ServiceStatus): Record<"addresses" | "warnings", readonly string[]> {
+  const inside = hasAllPorts({ addresses }) ? " on its networks" : " inside the cluster";
   return {
     // Every service has a name, so only addresses with a port are worth a line. An unserved address gets a warning instead.
     addresses: addresses
       .filter(({ portIndex, unserved }) => portIndex !== undefined && !unserved)
-      .map(({ kind, address }) => cleanText(`${id} is at ${address}${kind === "dns" ? " inside the cluster" : ""}`)),
+      .map(({ kind, address }) => cleanText(`${id} is at ${address}${kind === "dns" ? inside : ""}`)),
     // `apply` has already printed the state of the instances, and Marathon's warnings about labels.
     warnings: problems
       .filter(({ code }) => code !== "noServingInstance" && code !== "ignoredLabel")
       .map(({ text }) => cleanText(`${id}: warning: ${text}`)),
   };
+}
+
+function hasAllPorts({ addresses }: Pick<ServiceStatus, "addresses">): boolean {
+  return addresses.some(({ allPorts }) => allPorts);
 }
 
 function weightOf({ state, weight }: ServiceEndpoint): number {
@@ -82,7 +94,9 @@ function servingText({ endpoints }: ServiceStatus): string {
 }
 
 /** Returns the address of each port of an instance, or its host if it has no ports. */
-function targetsOf({ host, ipAddress = host, ports }: ServiceEndpoint): string {
+function targetsOf({ host, ipAddress = host, ports, networks }: ServiceEndpoint): string {
+  if (networks?.length)
+    return [ipAddress, ...ports.flatMap(({ hostPort }) => (hostPort === undefined ? [] : `${host}:${hostPort}`))].join(" ");
   const targets = ports.flatMap(({ hostPort, containerPort }) => {
     if (hostPort !== undefined) return [`${host}:${hostPort}`];
     return containerPort === undefined ? [] : [`${ipAddress}:${containerPort}`];

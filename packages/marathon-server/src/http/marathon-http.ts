@@ -32,6 +32,7 @@ import { withRestoreContent } from "../backup/restore-content.ts";
 import { type CertificateRouteParts, getCertificateKeys, sealFor } from "../certificates/certificate-routes.ts";
 import type { EventBus } from "../events/event-bus.ts";
 import { indexPage } from "./index-page.ts";
+import { connectionRoute } from "../explain/connection-route.ts";
 import { explainWithCluster } from "../explain/explain-with-cluster.ts";
 import { dryRunWithCluster } from "../dry-run/dry-run-with-cluster.ts";
 import { rejectionOnFullDisk } from "../full-disk.ts";
@@ -127,6 +128,7 @@ export function marathonHttp(parts: MarathonHttpParts): RequestListener {
   const { files, statistics } = agentHandlers({ state: parts.state, caller, agentAddress: parts.agentAddress, own });
   const forwarded = ({ headers }: HttpRequest): string | undefined => (own ?? headers).authorization;
   const usage = new UsageRoutes({ state: parts.state, nowMs: parts.nowMs, caller, authorization: forwarded });
+  const explainConnection = connectionRoute(parts);
   const handlers: Readonly<Record<ServerOperationId, Handler>> = {
     streamEvents: withEvents((request, sees) => subscribe(parts, request, sees)),
     listRecentEvents: withEvents((_, sees) => ({
@@ -138,6 +140,7 @@ export function marathonHttp(parts: MarathonHttpParts): RequestListener {
     watchServices: (request) => watchServices(parts, request, caller(request)),
     reportWatch: (request) => reportWatch(parts, request, caller(request)),
     inspectImage: (request) => inspectImage(parts, request, caller(request)),
+    explainConnection: (request) => explainConnection(request, caller(request)),
     getLogLevel: (request) => refuse(request, "view_marathon", "config") ?? logging.show(),
     setLogLevel: async (request) =>
       refuse(request, "update_marathon", "config") ?? logging.change(Buffer.from(await request.readBody(4096)).toString()),

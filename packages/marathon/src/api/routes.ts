@@ -36,6 +36,7 @@ import {
 } from "./jobs-write.ts";
 import { keepingExtensions } from "./keep-extensions.ts";
 import { getMetrics, getPrometheusMetrics } from "./metrics.ts";
+import { listNetworks } from "./networks.ts";
 import { getPod, getPodStatus, getPodVersion, listPods, listPodStatuses, listPodVersions } from "./pods-read.ts";
 import { createPod, deletePod, deletePodInstance, deletePodInstances, putPod } from "./pods-write.ts";
 import { listQueue, resetQueueDelay } from "./queue.ts";
@@ -185,6 +186,7 @@ const handlers: Readonly<Record<CoreOperationId, Handler>> = {
   deleteSecret: { write: deleteSecret },
   listCertificates: { read: listCertificates },
   resetCertificateDelay: { write: resetCertificateDelay },
+  listNetworks: { read: listNetworks },
   listServices: { read: listServices },
   getService: readApp(getService),
   listServiceWatchers: { read: listServiceWatchers },

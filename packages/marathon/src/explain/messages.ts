@@ -452,6 +452,8 @@ const failureAdvice: Readonly<Record<TaskFailureKind, string>> = {
   commandNotExecutable: "fix the command: the program is not executable",
   fetchFailed: "check the URIs in fetch: a download failed",
   unknownUser: "set user to an account that exists on the agents",
+  networkUnavailable: 'repair the cluster network on that machine: "mesolite cluster status" shows its state',
+  networkRejected: 'correct "networks" or the Docker parameters, or run the app on agents that have the network',
   volumeUnusable: "check the volume's directory on the agent: mount its disk, or restore the directory from a backup",
   imageFailed: "check the image name and the registry credentials",
   healthCheckFailed: "fix the health check, or the problem that it detects",

@@ -30,6 +30,8 @@ function problemText(problem: WithoutText<ServiceProblem>): string {
     }
     case "reservedPort":
       return `the listen port ${problem.port} is not served on ${problem.hosts.join(", ")}, because it is reserved for SSH or a daemon there: choose another port`;
+    case "withdrawnNetwork":
+      return `new tasks start without one of their networks, because ${problem.reason}`;
     case "ignoredLabel":
       return labelIssueText(problem);
     case "noHostPort":

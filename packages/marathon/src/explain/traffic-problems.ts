@@ -1,7 +1,8 @@
 /** Finds the reasons why a service receives no traffic, or only a part of it. */
 import { proxyGroupRank, type ServiceDefinition, type ServiceProblem, type ServiceStatus, type WithoutText } from "@mesolite/api";
 import { endpointStateOf } from "../endpoints/endpoint-state.ts";
-import { hasLiveTask } from "../model/instance.ts";
+import { hasLiveTask, isNew } from "../model/instance.ts";
+import { joinedNetworks, withdrawnNetworks } from "../permissions/joined-networks.ts";
 import type { CanView } from "../permissions/permissions.ts";
 import { portsOf } from "../runspec/app/app-ports.ts";
 import type { App } from "../runspec/app/app.ts";
@@ -29,19 +30,28 @@ export function diagnoseTraffic(
     claim,
     ...(canView(holder) && { holder }),
   }));
+  const hasAllPorts = isOnClusterNetwork(state, app);
   const problems = [
     conflicts,
+    withdrawnNetworks(state.config, app).map(({ id, reason }): Problem => ({ code: "withdrawnNetwork", network: id, reason })),
     reservedPorts(service, watchers),
     missingWatchers(service, watchers),
     missingInstances(state, app, service),
     certificateProblems(state, service),
-    unmappedPorts(app, service),
+    hasAllPorts ? [] : unmappedPorts(app, service),
     derivedServiceOf(app).labelIssues.map((issue): Problem => ({ code: "ignoredLabel", ...issue })),
   ];
   return {
-    addresses: addressesOf(service, watchers, state.config.frameworkName),
+    addresses: addressesOf(service, watchers, state.config.frameworkName, hasAllPorts),
     problems: problems.flatMap((list) => list.slice(0, maxPerCode)).map(renderServiceProblem),
   };
+}
+
+/** Only a running task shows whether a bare name has selected a Docker network of its agent instead. */
+function isOnClusterNetwork({ config, instances }: MarathonState, app: App): boolean {
+  if (!config.network || joinedNetworks(config, app).length === 0) return false;
+  const running = instances.ofApp(app.id).filter((instance) => instance.condition === "Running" && isNew(app, instance));
+  return running.length === 0 || running.some(({ task }) => task?.networks?.length);
 }
 
 /** Returns the app that receives the traffic of each claim instead, within a group or on a proxy that serves several groups. */

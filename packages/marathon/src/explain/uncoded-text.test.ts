@@ -7,6 +7,8 @@ test.each([
   ["Command exited with status 127", "commandNotFound"],
   ["Command exited with status 126", "commandNotExecutable"],
   ["Command exited with status 1", "other"],
+  ["Failed to launch container: cannot get an address on the cluster network: timed out", "networkUnavailable"],
+  ['Failed to launch container: cannot join the network "images": this agent has no cluster network', "networkRejected"],
   ["Failed to launch container: cannot use the persistent volume at images: ENOENT", "volumeUnusable"],
   ['Failed to launch container: can\'t run as user "ghost": this machine has no user', "unknownUser"],
   ["Failed to launch container: can't pull the image nobody/nothing:1", "imageFailed"],

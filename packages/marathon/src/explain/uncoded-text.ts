@@ -16,6 +16,8 @@ const failuresByMessage: readonly (readonly [RegExp, TaskFailureKind])[] = [
   [/exited with status 127\b/, "commandNotFound"],
   [/exited with status 126\b/, "commandNotExecutable"],
   [/cannot use the persistent volume/, "volumeUnusable"],
+  [/cannot get an address on the cluster network|the Docker network \S+( was not created| has outdated|:)/, "networkUnavailable"],
+  [/cluster network|valid network name|the (Docker )?network "/, "networkRejected"],
   [/fetch/i, "fetchFailed"],
   [/\b(as|no) user\b/, "unknownUser"],
   [/\b(image|pull)/i, "imageFailed"],

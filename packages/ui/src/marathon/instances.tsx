@@ -127,7 +127,12 @@ function columnsOf(app: App, hasData: boolean, usage: ReadonlyMap<string, Usage>
       key: "host",
       title: messages.address,
       value: (row) => (isNext(row) ? "" : row.host),
-      cell: (row) => (isNext(row) ? <span className="muted">–</span> : <Endpoints instance={row} />),
+      cell: (row) =>
+        isNext(row) ? (
+          <span className="muted">–</span>
+        ) : (
+          <Endpoints instance={row} address={routing.traffic.get(row.id)?.address} />
+        ),
     },
     ...(routing.isBalanced
       ? [
@@ -300,16 +305,21 @@ function Health({ row }: { row: Row }): ReactNode {
   return <span className={word === messages.healthy ? "ok" : "bad"}>{word}</span>;
 }
 
-function Endpoints({ instance }: { instance: Instance }): ReactNode {
+function Endpoints({ instance, address }: { instance: Instance; address: string | undefined }): ReactNode {
   const { host, ports = [] } = instance;
-  if (ports.length === 0) return <span className="mono">{host}</span>;
   return (
     <span className="endpoints mono">
+      {ports.length === 0 && <span>{host}</span>}
       {ports.map((port) => (
         <a key={port} href={`http://${host}:${port}`} target="_blank" rel="noreferrer">
           {host}:{port}
         </a>
       ))}
+      {address && (
+        <span className="muted" title={serviceMessages.containerAddress}>
+          {address}
+        </span>
+      )}
     </span>
   );
 }

@@ -5,6 +5,7 @@ import { AutoscalePanel } from "./autoscale/autoscale-panel.tsx";
 import { Facts } from "./facts.tsx";
 import { Instances, listName } from "./instances.tsx";
 import { WhyPanel, useWhy } from "./diagnosis/diagnosis-panel.tsx";
+import { NetworkPanel } from "./network/network-panel.tsx";
 import { Addresses } from "./services/addresses.tsx";
 import { messages } from "./messages.ts";
 
@@ -32,6 +33,7 @@ export function Overview({ app, queued }: { app: App; queued: QueueItem | undefi
       <AutoscalePanel app={app} />
       <h2 className="apart">{listName(app)}</h2>
       <Instances app={app} queued={queued} maxRows={6} />
+      <NetworkPanel key={app.id} appId={app.id} />
       <Suspense>
         <AppLogs app={app} />
       </Suspense>

@@ -305,6 +305,8 @@ export const failureAdvice: Readonly<Record<TaskFailureKind, string>> = {
   commandNotExecutable: "该程序不可执行，请检查命令",
   fetchFailed: "文件下载失败，请检查 fetch 中的地址",
   volumeLimit: "请扩大卷：数据已超出卷的大小",
+  networkUnavailable: "请修复该机器上的集群网络：mesolite cluster status 会显示其状态",
+  networkRejected: "请修正 networks 或 Docker 参数，或在具备该网络的节点上运行应用",
   volumeUnusable: "请检查节点上的卷目录：挂载其磁盘，或从备份恢复该目录",
   unknownUser: "请将 user 设为节点上存在的用户",
   imageFailed: "请检查镜像名称和镜像仓库的凭据",
@@ -352,6 +354,7 @@ export const serviceProblem = renderer<ServiceProblem, "code">("code", {
   ignoredLabel,
   reservedPort: ({ port, hosts }) =>
     `${hosts.join("、")} 上的代理不会打开监听端口 ${port}，因为该端口保留给 SSH 或守护进程：请选择其他端口`,
+  withdrawnNetwork: ({ network, reason }) => `策略已不允许使用 ${network}，新任务不会加入该网络${quoted("详情", reason)}`,
   noHostPort: ({ port }) =>
     `端口 ${port} 没有主机端口，只有能路由到容器网络的机器才能访问。如需从所有机器访问，请设置 "hostPort": 0`,
   certificate: ({ host, status, problem }) => `${host} 的证书${certificateStatuses[status]}${quoted("详情", problem)}`,

@@ -30,6 +30,8 @@ export interface Traffic {
   readonly state: ServiceEndpoint["state"];
   /** The instance's share of new traffic, from 0 to 1. */
   readonly share: number;
+  /** The instance's address on the cluster network. */
+  readonly address: string | undefined;
 }
 
 /** Returns the traffic by task ID. All containers of a pod instance have the same entry. */
@@ -38,7 +40,8 @@ export function trafficByTask(endpoints: readonly ServiceEndpoint[]): ReadonlyMa
   const total = endpoints.reduce((sum, endpoint) => sum + weightOf(endpoint), 0);
   return new Map(
     endpoints.flatMap((endpoint) => {
-      const traffic = { state: endpoint.state, share: total === 0 ? 0 : weightOf(endpoint) / total };
+      const address = endpoint.networks?.length ? endpoint.ipAddress : undefined;
+      const traffic = { address, state: endpoint.state, share: total === 0 ? 0 : weightOf(endpoint) / total };
       return (endpoint.taskIds ?? [endpoint.id]).map((taskId) => [taskId, traffic] as const);
     }),
   );
