@@ -3,8 +3,8 @@ import type { RequestListener } from "node:http";
 import { type HttpListening, listenHttp } from "@mesolite/net";
 import { StartError } from "@mesolite/service";
 
-const executorApi = /\/api\/v1\/executor\/?(\?|$)/;
-const bothApis = /\/api\/v1(\/executor)?\/?(\?|$)/;
+const executorApi = /^(\/+slave(\(|%28)\d+(\)|%29))?\/+api\/v1\/executor\/?(\?|$)/;
+const bothApis = /^(\/+slave(\(|%28)\d+(\)|%29))?\/+api\/v1(\/executor)?\/?(\?|$)/;
 
 /**
  * Opens a Unix socket through which executors can reach the agent even if their network has no route to the agent. By default the
