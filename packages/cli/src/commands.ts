@@ -37,6 +37,7 @@ export const commands: Readonly<Record<string, () => Promise<(program: Command) 
   events: async () => (await import("./history/history-command.ts")).addHistoryCommands,
   history: async () => (await import("./history/history-command.ts")).addHistoryCommands,
   services: async () => (await import("./services/services-command.ts")).addServicesCommand,
+  networks: async () => (await import("./networks/networks-command.ts")).addNetworksCommand,
   top: async () => (await import("./top/top-command.ts")).addTopCommand,
   usage: async () => (await import("./usage/usage-command.ts")).addUsageCommand,
   logs: async () => (await import("./logs/logs-command.ts")).addLogsCommand,
@@ -75,6 +76,7 @@ export const aliases: Readonly<Record<string, string>> = {
   contexts: "context",
   volume: "volumes",
   service: "services",
+  network: "networks",
   app: "apps",
   deployment: "deployments",
 };

@@ -66,6 +66,7 @@ import { addAccessRoutes } from "./container-access/access-routes.ts";
 import { receiveInput } from "./container-streams.ts";
 import { measure } from "../containers/container-usage.ts";
 import { imageRoute, type InspectImage } from "../containers/image-route.ts";
+import { probeRoute } from "../network-probe/probe-route.ts";
 import type { UsageSampler } from "../usage/usage-sampler.ts";
 import { addTransferRoutes } from "../volumes/transfer-routes.ts";
 import type { Transfers } from "../volumes/transfers.ts";
@@ -140,6 +141,9 @@ export function agentHttp(parts: AgentHttpParts): RequestListener {
   app
     .within("readwrite")
     .route("POST", "/images/inspect", (request) => imageRoute(request, viewers.current(request.principal), parts.inspectImage));
+  app
+    .within("readwrite")
+    .route("POST", "/network/probe", (request) => probeRoute(request, viewers.current(request.principal), parts, sockets));
   const notFound = (): never => {
     throw new HttpError(404, "404 Not Found.");
   };
