@@ -1,5 +1,5 @@
 import { daemonAddress, gatewayAddress, type MachineNetwork, parseRange, rangeContains } from "@mesolite/base";
-import type { Member } from "./member-rules.ts";
+import type { Member } from "./lease-table.ts";
 
 const grants = ["sharedNetwork", "isolationOff", "daemon"] as const;
 type Refusal = "noSharedNetwork" | "internal" | "hostProcess" | "unknownSource" | "unknownDestination" | "unconfirmedMachine";

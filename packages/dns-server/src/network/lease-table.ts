@@ -14,6 +14,7 @@ import {
   isSameJson,
   type LeaseRequest,
   ok,
+  rangeContains,
   type Result,
 } from "@mesolite/base";
 import type { MemberTable } from "./member-table.ts";
@@ -22,6 +23,12 @@ export interface HeldLease {
   readonly lease: AddressLease;
   /** The machines that this container cannot reach until the master has confirmed their members. */
   readonly awaitedSubnets: readonly string[];
+}
+
+export interface Member {
+  readonly networks: readonly string[];
+  /** Present for a container on this machine. */
+  readonly held?: HeldLease | undefined;
 }
 
 export interface SavedLeases {
@@ -86,8 +93,12 @@ export class LeaseTable {
     return Array.from(this.#held.values(), ({ lease }) => lease);
   }
 
-  at(address: string): HeldLease | undefined {
-    return this.#revoked.has(address) ? undefined : this.#held.get(address);
+  /** Only a lease makes a member in this subnet, because the master's reports are delayed. */
+  memberAt(address: string): Member | undefined {
+    const held = this.#held.get(address);
+    if (held && !this.#revoked.has(address)) return { networks: held.lease.networks, held };
+    const networks = rangeContains(this.#subnet, address) ? undefined : this.#members.networksAt(address);
+    return networks && { networks };
   }
 
   of(containerId: string): AddressLease | undefined {

@@ -1,5 +1,5 @@
 import { randomBytes } from "node:crypto";
-import { type AddressLease, err, type LeaseRequest, type MachineNetwork, ok, rangeContains, type Result } from "@mesolite/base";
+import { type AddressLease, err, type LeaseRequest, type MachineNetwork, ok, type Result } from "@mesolite/base";
 import type { Log } from "@mesolite/runtime";
 import { ThrottledLog } from "@mesolite/service";
 import { deleteFlowsOf } from "../vips/conntrack.ts";
@@ -8,8 +8,7 @@ import { type Access, accessOf } from "./access.ts";
 import { openHostFirewall } from "./host-firewall.ts";
 import type { LeaseFile } from "./lease-file.ts";
 import type { LeaseService } from "./lease-socket.ts";
-import { type LeaseRefusal, LeaseTable, type SavedLeases } from "./lease-table.ts";
-import type { Member } from "./member-rules.ts";
+import { type LeaseRefusal, LeaseTable, type Member, type SavedLeases } from "./lease-table.ts";
 import type { MemberTable } from "./member-table.ts";
 import { type NetworkLayout, networkLayout } from "./network-layout.ts";
 import { PacketFilter } from "./packet-filter.ts";
@@ -67,10 +66,7 @@ export class LocalSubnet implements LeaseService {
   }
 
   memberAt(address: string): Member | undefined {
-    const held = this.leases.at(address);
-    if (held) return { networks: held.lease.networks, held };
-    const networks = rangeContains(this.layout.subnet, address) ? undefined : this.#parts.members.networksAt(address);
-    return networks && { networks };
+    return this.leases.memberAt(address);
   }
 
   noteMember(address: string): void {

@@ -5,14 +5,8 @@
  * which looks the peer up in the sets of its networks. A change therefore costs a few elements for any size of the cluster.
  */
 import { isSameJson } from "@mesolite/base";
-import type { HeldLease } from "./lease-table.ts";
+import type { HeldLease, Member } from "./lease-table.ts";
 import type { NetworkLayout } from "./network-layout.ts";
-
-export interface Member {
-  readonly networks: readonly string[];
-  /** Present for a container on this machine. */
-  readonly held?: HeldLease | undefined;
-}
 
 interface NetworkState {
   readonly addresses: Set<string>;

@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { type AddressLease, type MachineNetwork, ok, err, type Result } from "@mesolite/base";
+import { type AddressLease, err, type MachineNetwork, ok, type Result } from "@mesolite/base";
 import type { Log } from "@mesolite/runtime";
 import { CacheFile } from "@mesolite/service/discovery";
 import { type Lock, tryLock } from "../vips/range-state.ts";
@@ -55,7 +55,7 @@ export class NetworkManager implements LocalNetwork {
   }
 
   leaseAt(address: string): AddressLease | undefined {
-    return this.subnet?.leases.at(address)?.lease;
+    return this.subnet?.memberAt(address)?.held?.lease;
   }
 
   networksAt(address: string): readonly string[] | undefined {

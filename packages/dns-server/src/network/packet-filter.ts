@@ -2,7 +2,8 @@ import { randomInt } from "node:crypto";
 import { ok, type Result } from "@mesolite/base";
 import { forEachInSlices } from "../vips/for-each-in-slices.ts";
 import { runTool } from "../vips/run-tool.ts";
-import { type Member, MemberRules } from "./member-rules.ts";
+import type { Member } from "./lease-table.ts";
+import { MemberRules } from "./member-rules.ts";
 import type { NetworkLayout } from "./network-layout.ts";
 import { checkScript, isIntact, tableScript, versionScript } from "./table-script.ts";
 

@@ -80,7 +80,7 @@ function bridgeTable({ table, range, subnet, bridgeMac }: NetworkLayout): string
 `;
 }
 
-function ipTable({ table, network, gateway, daemon }: NetworkLayout, resolver: string): string {
+function ipTable({ table, network, gateway, daemon, bridgeMac }: NetworkLayout, resolver: string): string {
   const { range, subnet } = network;
   // No device can have the name that stands in for a missing link.
   const [bridge, link] = [`"${network.bridge}"`, `"${network.link ?? "no/link"}"`];
@@ -118,7 +118,7 @@ function ipTable({ table, network, gateway, daemon }: NetworkLayout, resolver: s
   chain check_origin {
     type filter hook prerouting priority -300;
     iif "lo" accept
-    iifname ${bridge} ip saddr ${subnet} meta pkttype host accept
+    iifname ${bridge} ip saddr ${subnet} ether daddr ${bridgeMac} accept
     iifname ${link} ip saddr ${range} ip saddr != ${subnet} ip daddr ${subnet} accept
     iifname { ${bridge}, ${link} } drop
     ip saddr ${range} drop
