@@ -45,7 +45,7 @@ export function addPeer() {
   child.on("message", ({ id, value }) => waiting[id](value));
   const call = (command, argument) =>
     new Promise((resolve) => void child.send({ id: waiting.push(resolve) - 1, name: command, argument }));
-  const run = (args, input) => execFileSync(prefix[0], [...prefix.slice(1), ...args], { input, encoding: "utf8" });
+  const run = (args, input) => execFileSync(prefix[0], [...prefix.slice(1), ...args], { input, encoding: "utf8", stdio: "pipe" });
   return {
     name,
     start,

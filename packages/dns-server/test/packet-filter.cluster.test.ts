@@ -19,6 +19,10 @@ const translations = ["prerouting", "output"].map(
   }\n`,
 );
 
+/** Node cannot set SO_BINDTODEVICE, with which a socket needs no route. */
+const sendOnDevice = `socket S, AF_INET, SOCK_DGRAM, 0; setsockopt S, SOL_SOCKET, 25, $ARGV[0] or die;
+  send S, $ARGV[2], 0, pack_sockaddr_in(80, inet_aton($ARGV[1]))`;
+
 async function startLab() {
   const master = await fakeMaster({ tasks: [] });
   const [one, two] = await Promise.all([
@@ -113,6 +117,7 @@ async function checkSwitchingIsolation({ one, two, outside, bridged, web, cache,
 
 async function checkOutage({ master, one, two, outside, bridged, web, cache, blog, db, wiki }) {
   const leases = await one.request("GET", "/leases");
+  expect(await wiki.connect("10.0.0.2")).toBe(wiki.address);
   master.state = undefined;
   await Promise.all([one.killDns(), two.killDns()]);
   expect(await web.connect(db.address)).toBe(web.address);
@@ -122,10 +127,10 @@ async function checkOutage({ master, one, two, outside, bridged, web, cache, blo
     for (const client of [blog, wiki, one, two, bridged, outside])
       for (const { address } of [web, db]) await client.send(address, text);
     for (const host of [outside.address, "10.0.0.1"]) await cache.send(host, text);
-    await wiki.send(outside.address, text);
+    for (const host of [outside.address, "10.0.0.2"]) await wiki.send(host, text);
+    one.run(["perl", "-MSocket", "-e", sendOnDevice, "mesh0", web.address, `${text}, bound to the bridge`]);
     for (const client of [blog, wiki]) client.ip("neighbour flush all");
   }
-  for (const client of [blog, wiki]) client.ip("neighbour flush all");
   writeFileSync(`${one.dir}/network-state/leases`, "damaged");
   await Promise.all([one.startDns(), two.startDns()]);
   expect(await one.request("GET", "/leases")).toEqual(leases);
@@ -150,11 +155,11 @@ async function checkRelease({ one, two, web, cache, db }) {
 test("only permitted packets pass, also after a change of isolation, a crash, a firewall reload and a release", async (context) => {
   need(context, "netns");
   const lab = await startLab();
-  const { one, outside, web, cache, blog, db } = lab;
+  const { one, two, outside, web, cache, blog, db } = lab;
   expect(await one.access(web.address, db.address)).toBe("sharedNetwork");
   expect(await one.access(blog.address, db.address)).toBe("noSharedNetwork");
   for (const check of [checkIsolation, checkSwitchingIsolation, checkOutage, checkRelease]) await check(lab);
-  for (const [name, peer] of Object.entries({ one, outside, web, cache, db }))
+  for (const [name, peer] of Object.entries({ one, two, outside, web, cache, db }))
     expect
       .soft(
         (await peer.received()).filter((text) => text.startsWith("forbidden")),

@@ -43,7 +43,10 @@ function simulatedCluster(random) {
     subscribe(machine) {
       const registered = machines.filter(({ isRegistered }) => isRegistered);
       const tasks = registered.flatMap((each) => leasesOf(each).map((lease) => leasedTask(lease, each.on)));
-      machine.view.subscribe(registered.map(({ on }) => on), tasks);
+      machine.view.subscribe(
+        registered.map(({ on }) => on),
+        tasks,
+      );
       machine.view.leases.tick(cluster.nowMs, true);
       Object.assign(machine, { position: events.length, isSubscribed: true });
     },
@@ -65,7 +68,21 @@ test("a reused address inherits no access and no traffic, however late each mach
   const cluster = simulatedCluster(random);
   const { machines, steps, votes } = cluster;
   const { launch, stop, receive, toggleAgent, restart, subscribe } = steps;
-  const choices = [launch, launch, launch, launch, stop, stop, receive, receive, toggleAgent, toggleAgent, restart, subscribe, subscribe];
+  const choices = [
+    launch,
+    launch,
+    launch,
+    launch,
+    stop,
+    stop,
+    receive,
+    receive,
+    toggleAgent,
+    toggleAgent,
+    restart,
+    subscribe,
+    subscribe,
+  ];
   let staleViews = 0;
   for (let step = 0; step < 10_000; step++) {
     random.pick(choices)(random.pick(machines));

@@ -17,7 +17,10 @@ test("the socket is private, and passes on only valid requests", async () => {
   expect(await put(valid, "late")).toEqual({ status: 507, body: { message: "Full" } });
   const invalid = [
     ...[[], ["relative"], "/shop", [null]].map((networks) => ({ ...valid, networks })),
-    ...[null, { port: "80", protocol: "tcp" }, { port: 80, protocol: "tcp }" }].map((port) => ({ ...valid, mappedPorts: [port] })),
+    ...[null, { port: "80", protocol: "tcp" }, { port: 80, protocol: "tcp }" }].map((port) => ({
+      ...valid,
+      mappedPorts: [port],
+    })),
   ];
   for (const body of ["", "null", " ".repeat(2 ** 21), ...invalid]) expect((await put(body)).status).toBe(400);
   expect((await callSocket(path, "GET", "/access?from=web")).status).toBe(400);

@@ -45,7 +45,10 @@ test("a reused address waits for a machine whose changes may have been missed", 
   view.apply(taskAdded(remote, 2));
   view.release(a);
   view.subscribe([1]).grant("e");
-  expect([a, b].map(({ address }) => view.access(address, remote.address).reason)).toEqual(["unconfirmedMachine", "sharedNetwork"]);
+  expect([a, b].map(({ address }) => view.access(address, remote.address).reason)).toEqual([
+    "unconfirmedMachine",
+    "sharedNetwork",
+  ]);
   view.apply(taskAdded(remote, 2), agentAdded(2));
   view.leases.tick(0, true);
   expect(view.access(a.address, remote.address).isAllowed).toBe(true);

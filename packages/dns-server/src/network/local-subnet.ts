@@ -12,7 +12,7 @@ import { type LeaseRefusal, LeaseTable, type Member, type SavedLeases } from "./
 import type { MemberTable } from "./member-table.ts";
 import { type NetworkLayout, networkLayout } from "./network-layout.ts";
 import { PacketFilter } from "./packet-filter.ts";
-import { configurePorts, ensureRouting } from "./routing.ts";
+import { configurePorts, ensureRouting, requireMarks } from "./routing.ts";
 import { sharedRuns } from "./shared-runs.ts";
 
 export interface LocalSubnetParts {
@@ -38,7 +38,7 @@ export class LocalSubnet implements LeaseService {
   readonly #save = sharedRuns(() => this.#writeFile());
   /** Each flush scans the connection table, so only one runs at a time. */
   #flushing: Promise<unknown> = Promise.resolve();
-  #configuredPorts = new Set<string>();
+  #configuredDevices = new Set<string>();
   #savedRevision = -1;
   #routingProblem: string | undefined = "the DNS server is starting";
   #filterProblem: string | undefined;
@@ -142,16 +142,25 @@ export class LocalSubnet implements LeaseService {
 
   async #updateRouting(): Promise<void> {
     if (this.#isStopped) return;
-    const ports = await ensureRouting(this.layout);
-    this.#routingProblem = ports.ok ? undefined : ports.error;
-    if (!ports.ok) return;
+    const devices = await ensureRouting(this.layout);
+    this.#routingProblem = devices.ok ? undefined : devices.error;
+    if (!devices.ok) return;
     this.#hasRoutes = true;
-    const added = ports.value.filter((port) => !this.#configuredPorts.has(port));
-    const configured = await configurePorts(this.layout, added);
-    if (configured.ok) this.#configuredPorts = new Set(ports.value);
+    const { bridge, link } = this.layout.network;
+    const added = devices.value.filter((one) => !this.#configuredDevices.has(one)).map((one) => one.replace(/^\d+: /, ""));
+    const ports = added.filter((name) => name !== bridge && name !== link);
+    const others = added.filter((name) => !ports.includes(name));
+    const guarded = await requireMarks(this.layout, others);
+    if (!guarded.ok)
+      this.#warnings.write(
+        "tc",
+        `Datagrams can pass between this machine and containers during a firewall reload: ${guarded.error}`,
+      );
+    const configured = await configurePorts(this.layout, ports);
+    if (configured.ok) this.#configuredDevices = new Set(devices.value);
     // A device is missing if its container has just exited.
     else if (!configured.error.includes("Cannot find device"))
-      this.#warnings.write("ports", `Failed to configure the ports of ${this.layout.network.bridge}: ${configured.error}`);
+      this.#warnings.write("ports", `Failed to configure the ports of ${bridge}: ${configured.error}`);
   }
 
   async #updateFilter(): Promise<Result<unknown>> {

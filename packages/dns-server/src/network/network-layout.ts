@@ -2,6 +2,8 @@ import { daemonAddress, gatewayAddress, type Ipv4Range, type MachineNetwork, mus
 
 /** The bit of the packet mark by which the filter shows that it is loaded. Packets without it have no route. */
 export const filteredMark = "0x10000000";
+/** The bit that shows that the bridge table has verified the sender of a frame. */
+export const verifiedMark = "0x08000000";
 
 /** The names and addresses of a machine's network in the kernel. They contain the range, so that clusters can share a machine. */
 export interface NetworkLayout {

@@ -12,7 +12,7 @@ import { readFileSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
 import { err, ok, parseRange, rangesOverlap, type Result } from "@mesolite/base";
 import { runTool } from "../vips/run-tool.ts";
-import { filteredMark, type NetworkLayout } from "./network-layout.ts";
+import { filteredMark, type NetworkLayout, verifiedMark } from "./network-layout.ts";
 
 /** An unassigned routing protocol number. The routes of virtual IPs have 77. */
 const protocol = "proto 78";
@@ -91,18 +91,27 @@ function findConflict({ network, range }: NetworkLayout, listing: Listing): stri
   return undefined;
 }
 
-/** Adds whatever is missing. @returns the ports of the bridge, as `INDEX: NAME` */
+/** Adds whatever is missing. @returns the bridge, its ports and the link, as `INDEX: NAME` */
 export async function ensureRouting(layout: NetworkLayout): Promise<Result<readonly string[]>> {
   const listing = await readListing();
   if (!listing.ok) return listing;
   const conflict = hasDevice(listing.value, layout.sink) ? undefined : findConflict(layout, listing.value);
   if (conflict !== undefined)
     return err(`the range ${layout.range.text} overlaps this machine's route to ${conflict}: change network.range`);
-  const changed = await runBatch(missingCommands(layout, listing.value));
+  const commands = missingCommands(layout, listing.value);
+  const changed = await runBatch("ip", commands);
   if (!changed.ok) return changed;
   const configured = await writeSettings(layout);
-  const ports = listing.value.filter((line) => line.includes(` master ${layout.network.bridge} `));
-  return configured.ok ? ok(ports.flatMap((line) => /^\d+: [^@:]+/.exec(line) ?? [])) : configured;
+  if (!configured.ok) return configured;
+  const current = commands.length > 0 ? await readListing() : listing;
+  return current.ok ? ok(ownDevices(layout, current.value)) : current;
+}
+
+function ownDevices({ network: { bridge, link } }: NetworkLayout, listing: Listing): string[] {
+  return listing.flatMap((line) => {
+    const [device = "", name = ""] = /^\d+: ([^@: ]+)(?=[@:])/.exec(line) ?? [];
+    return name === bridge || name === link || line.includes(` master ${bridge} `) ? device : [];
+  });
 }
 
 /** Forwarding is enabled for each device. Docker enables it for the machine, and restricts it only if it was off before. */
@@ -126,10 +135,26 @@ async function writeSettings({ network: { bridge, link }, sink }: NetworkLayout)
   return ok(undefined);
 }
 
-/** Turns flooding off, and lets each container reach itself through a virtual IP. @param ports from `ensureRouting` */
+/**
+ * Discards unmarked packets that routing cannot stop: those of a socket that is bound to a device, and those to the machine itself
+ * if its reverse path check is loose.
+ */
+export function requireMarks({ network }: NetworkLayout, devices: readonly string[]): Promise<Result<void>> {
+  // Classic BPF: load the mark, test the bit, and continue with the next filter or drop the packet.
+  const filter = (mark: string): string =>
+    `priority 1 handle 1 bpf da bytecode "4,32 0 0 4294963220,69 0 1 ${Number(mark)},6 0 0 4294967295,6 0 0 2"`;
+  const commands = devices.flatMap((device) => [
+    `qdisc replace dev ${device} clsact`,
+    `filter replace dev ${device} egress protocol ip ${filter(filteredMark)}`,
+    ...(device === network.bridge ? [`filter replace dev ${device} ingress ${filter(verifiedMark)}`] : []),
+  ]);
+  return runBatch("tc", commands);
+}
+
+/** Turns flooding off, and lets each container reach itself through a virtual IP. */
 export async function configurePorts({ network }: NetworkLayout, ports: readonly string[]): Promise<Result<void>> {
   const commands: string[] = [];
-  for (const name of ports.map((port) => port.replace(/^\d+: /, ""))) {
+  for (const name of ports) {
     // iproute2 has `bcast_flood` only since 5.18, whereas /sys may belong to another network namespace.
     const broadcast = await writeFile(`/sys/class/net/${network.bridge}/brif/${name}/broadcast_flood`, "0").then(
       () => "",
@@ -137,7 +162,7 @@ export async function configurePorts({ network }: NetworkLayout, ports: readonly
     );
     commands.push(`link set dev ${name} type bridge_slave flood off mcast_flood off hairpin on ${broadcast}`);
   }
-  return runBatch(commands);
+  return runBatch("ip", commands);
 }
 
 export async function removeRouting(layout: NetworkLayout): Promise<Result<void>> {
@@ -146,7 +171,7 @@ export async function removeRouting(layout: NetworkLayout): Promise<Result<void>
   const { network, range, sink } = layout;
   const { marked } = routeTables(layout);
   const mainRoute = `${range.text} ${lastResort}`;
-  return runBatch([
+  return runBatch("ip", [
     ...[network.bridge, sink].flatMap((device) => (hasDevice(listing.value, device) ? `link delete ${device}` : [])),
     ...policyRules(layout).flatMap(({ listed, text }) => (has(listing.value, listed) ? `rule delete ${text}` : [])),
     ...(has(listing.value, mainRoute) ? [`route delete unreachable ${mainRoute}`] : []),
@@ -154,9 +179,9 @@ export async function removeRouting(layout: NetworkLayout): Promise<Result<void>
   ]);
 }
 
-async function runBatch(commands: readonly string[]): Promise<Result<void>> {
+async function runBatch(tool: "ip" | "tc", commands: readonly string[]): Promise<Result<void>> {
   if (commands.length === 0) return ok(undefined);
-  const changed = await runTool("ip", ["-force", "-batch", "-"], [`${commands.join("\n")}\n`]);
+  const changed = await runTool(tool, ["-force", "-batch", "-"], [`${commands.join("\n")}\n`]);
   return changed.ok ? ok(undefined) : changed;
 }
 

@@ -5,7 +5,7 @@
  * that a change also applies to open connections.
  */
 import { daemonAddress, gatewayAddress, parseRange } from "@mesolite/base";
-import { deleteTablesScript, filteredMark, type NetworkLayout } from "./network-layout.ts";
+import { deleteTablesScript, filteredMark, type NetworkLayout, verifiedMark } from "./network-layout.ts";
 
 /** The bit of the connection mark by which the table of virtual IPs lets root reach a declared port. */
 const declaredPortMark = "0x20000000";
@@ -54,6 +54,7 @@ function bridgeTable({ table, range, subnet, bridgeMac }: NetworkLayout): string
   set senders { type ether_addr . ipv4_addr; }
   set macs { type ether_addr; }
   chain sent {
+    meta mark set meta mark | ${verifiedMark}
     ether daddr ${bridgeMac} ether saddr . ip saddr @senders accept
     ether saddr @macs arp saddr ether . arp saddr ip @senders meta mark set meta mark | ${filteredMark} accept
     drop
@@ -80,7 +81,7 @@ function bridgeTable({ table, range, subnet, bridgeMac }: NetworkLayout): string
 `;
 }
 
-function ipTable({ table, network, gateway, daemon, bridgeMac }: NetworkLayout, resolver: string): string {
+function ipTable({ table, network, gateway, daemon }: NetworkLayout, resolver: string): string {
   const { range, subnet } = network;
   // No device can have the name that stands in for a missing link.
   const [bridge, link] = [`"${network.bridge}"`, `"${network.link ?? "no/link"}"`];
@@ -118,7 +119,7 @@ function ipTable({ table, network, gateway, daemon, bridgeMac }: NetworkLayout, 
   chain check_origin {
     type filter hook prerouting priority -300;
     iif "lo" accept
-    iifname ${bridge} ip saddr ${subnet} ether daddr ${bridgeMac} accept
+    iifname ${bridge} ip saddr ${subnet} meta mark & ${verifiedMark} != 0 accept
     iifname ${link} ip saddr ${range} ip saddr != ${subnet} ip daddr ${subnet} accept
     iifname { ${bridge}, ${link} } drop
     ip saddr ${range} drop

@@ -4,7 +4,7 @@ import { Readable } from "node:stream";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { err, ok, oneLine, type Result } from "@mesolite/base";
 
-const packages = { nft: "nftables", ip: "iproute2", iptables: "iptables", conntrack: "conntrack" } as const;
+const packages = { nft: "nftables", ip: "iproute2", tc: "iproute2", iptables: "iptables", conntrack: "conntrack" } as const;
 
 /** A daemon's PATH often lacks /sbin. */
 export const toolEnv = { PATH: `${process.env["PATH"] ?? "/usr/bin:/bin"}:/usr/sbin:/sbin`, LC_ALL: "C" };
