@@ -65,7 +65,9 @@ export async function deleteFlowsOf(address: string): Promise<Result<void>> {
   return opened.ok ? deleteMatching(["--reply-src", address]) : opened;
 }
 
-async function deleteMatching(filter: readonly string[]): Promise<Result<void>> {
+/** conntrack aborts if an entry disappears while it runs, so that failure is retried. */
+export async function deleteMatching(filter: readonly string[], retries = 5): Promise<Result<void>> {
   const deleted = await runTool("conntrack", ["-D", ...filter]);
+  if (!deleted.ok && deleted.error.includes("doesn't exist") && retries > 0) return deleteMatching(filter, retries - 1);
   return deleted.ok || deleted.error.includes(" 0 flow entries") ? ok(undefined) : deleted;
 }
