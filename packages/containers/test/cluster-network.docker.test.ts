@@ -90,8 +90,10 @@ test("a pod has its leased address and a private hostname, also after an agent r
     await expect(launched(containerizer, world.command("true", {}, { parameters: [{ key: "network", value }] }))).rejects.toThrow(
       "cannot be joined directly",
     );
-  await containerizer.destroy(pod.containerId);
+  await Promise.all([new Promise((resolve) => containerizer.onExit(resolve)), containerizer.kill(pod.containerId, "SIGKILL")]);
+  await containerizer.close();
   expect([...server.leases.keys()]).toEqual(["foreign"]);
+  await startAgent([]);
 });
 
 test("a launch waits for the DNS server, and a released container does not get its address back", async () => {

@@ -402,8 +402,8 @@ export class DockerContainerizer implements Containerizer {
     await this.#sessions.close();
     this.#removeLater.close();
     this.#isolation.close();
-    this.#dependencies.attachments.close();
     for (const container of this.#containers.values()) if (container.phase === "launching") container.cancel.abort();
+    await this.#dependencies.attachments.close();
     await this.#imageGc?.close();
   }
 
@@ -438,6 +438,7 @@ export class DockerContainerizer implements Containerizer {
     await this.#sessions.close(containerId);
     const exit = response ? ({ kind: "exited", code: response.State.ExitCode } as const) : ({ kind: "unknown" } as const);
     const limitation = this.#isolation.exited(containerId) ?? (response && memoryLimitationOf(response));
+    void this.#dependencies.attachments.release(containerId);
     this.#events.emitExit({ containerId, exit, ...(limitation && { limitation }) });
     container.reportExit();
     this.#stopIfEmpty(container.parent);

@@ -172,8 +172,8 @@ export class Attachments {
     return this.#leases.release(containerId);
   }
 
-  close(): void {
-    this.#leases.close();
+  close(): Promise<void> {
+    return this.#leases.close();
   }
 
   #sharedBy({ parent, docker }: ContainerSpec): Attachment | undefined {

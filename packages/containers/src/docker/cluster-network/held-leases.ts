@@ -1,6 +1,7 @@
 /** The leases of one agent. Reports and releases are repeated until the DNS server has confirmed them. */
 import { existsSync, mkdirSync } from "node:fs";
 import { readdir, rm } from "node:fs/promises";
+import { setTimeout as sleep } from "node:timers/promises";
 import { type AddressLease, err, type LeaseRequest, type Result } from "@mesolite/base";
 import { type Engine, EngineError } from "../engine.ts";
 import { acquireLease, listLeases, releaseLease, reportStarted } from "./lease-client.ts";
@@ -12,6 +13,8 @@ export const leaseLabel = "mesolite.lease";
 const retryIntervalMs = 3_000;
 /** Without a failure, reconciliation only removes the files of containers that are gone. */
 const sweepIntervalMs = 600_000;
+/** An agent that exits after its last container waits this long for the releases. The next agent repeats them. */
+const closeTimeoutMs = 3_000;
 
 interface ListedContainer {
   readonly Id: string;
@@ -28,6 +31,7 @@ export class HeldLeases {
   /** The containers that need their lease, each with its request if this process has made one. */
   readonly #held = new Map<string, Promise<unknown> | undefined>();
   readonly #unreported = new Set<string>();
+  readonly #releases = new Map<string, Promise<void>>();
   #timer: NodeJS.Timeout | undefined;
   #reconcileAtMs = 0;
   #isReconciling = false;
@@ -62,8 +66,14 @@ export class HeldLeases {
     if (socket === undefined || !(await reportStarted(socket, containerId))) this.#unreported.add(containerId);
   }
 
-  async release(containerId: string): Promise<void> {
-    if (!this.#held.has(containerId)) return;
+  release(containerId: string): Promise<void> {
+    const release =
+      this.#releases.get(containerId) ?? this.#release(containerId).finally(() => this.#releases.delete(containerId));
+    this.#releases.set(containerId, release);
+    return release;
+  }
+
+  async #release(containerId: string): Promise<void> {
     await this.#held.get(containerId);
     if (!this.#held.delete(containerId)) return;
     const isReleased = await this.#list(`${leaseLabel}=${containerId}`)
@@ -81,9 +91,10 @@ export class HeldLeases {
     return held;
   }
 
-  close(): void {
+  async close(): Promise<void> {
     clearInterval(this.#timer);
     this.#timer = undefined;
+    await Promise.race([Promise.all(this.#releases.values()), sleep(closeTimeoutMs, undefined, { ref: false })]);
   }
 
   async #retry(): Promise<void> {

@@ -3,7 +3,7 @@
  * the container gets the network `none`, and the agent adds the interface and the port mappings.
  */
 import { createHash } from "node:crypto";
-import { existsSync, writeFileSync } from "node:fs";
+import { existsSync, rmSync, writeFileSync } from "node:fs";
 import { type AddressLease, err, type MachineNetwork, ok, parseIpv4, type Result } from "@mesolite/base";
 import { run } from "../../isolators/network/tools.ts";
 import { inspect } from "../docker-recovery.ts";
@@ -58,7 +58,10 @@ export async function addPodmanInterface(
 
 /** Returns false if mappings remain. */
 export async function unmapPodmanPorts(containerId: string, directory: string): Promise<boolean> {
-  return !existsSync(`${directory}/has-ports`) || (await run("nft", [], deletion(containerId))).ok;
+  const marker = `${directory}/has-ports`;
+  if (existsSync(marker) && !(await run("nft", [], deletion(containerId))).ok) return false;
+  rmSync(marker, { force: true });
+  return true;
 }
 
 function deletion(containerId: string): string {
