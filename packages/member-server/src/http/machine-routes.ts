@@ -33,10 +33,14 @@ import { checkClock, checkIp, longPollMs, signedBytes } from "../enrollment/prot
 import { issueCertificate, keySha256, parsePublicKey, sha256 } from "../machine/certificates.ts";
 import { derivedPassword } from "../machine/derived-secrets.ts";
 import { peersDigest, viewOf } from "../machine/machine-view.ts";
+import { surveyUsage } from "../network/advance-network.ts";
 import { plainSettingsOf } from "../settings/machine-flags.ts";
 import type { MasterContext } from "../sync/open-master.ts";
 import { rejoinRoute } from "./rejoin-route.ts";
 import { booleanParameter, type Caller, readJsonBody, type Routes } from "./route.ts";
+
+/** The range that a refused join suggests avoids the routes of this many machines, which can be asked concurrently. */
+const maxSurveyedMachines = 32;
 
 export interface MachineRoutesContext extends MasterContext {
   authenticate(request: HttpRequest): Caller;
@@ -83,7 +87,8 @@ function callingMachine({ principal }: Caller, state: ClusterState): MachineReco
   return machine;
 }
 
-async function join(request: HttpRequest, { store, keys, log }: MasterContext): Promise<HttpResponse> {
+async function join(request: HttpRequest, context: MasterContext): Promise<HttpResponse> {
+  const { store, keys, log } = context;
   const body = await readJoinRequest(request);
   const { name, role, ip } = body;
   const token = { id: body.tokenId, secretSha256: sha256(body.tokenSecret) };
@@ -98,8 +103,10 @@ async function join(request: HttpRequest, { store, keys, log }: MasterContext): 
   const { cluster, agent, master, marathon, zookeeper, zookeeperQuorum, zookeeperElection } = body.ports;
   const ports = { cluster, agent, master, marathon, zookeeper, zookeeperQuorum, zookeeperElection };
   const applicant = { id: randomUUID(), name, role, ip, ports, keySha256: keySha256(publicKey) };
+  const isRefused = !checkNetworkJoin(store.current, applicant, body.usedRanges).ok;
+  const usage = await surveyUsage(context, isRefused ? store.current.machines.slice(0, maxSurveyedMachines) : []);
   const state = await store.change((before) => {
-    const fits = checkNetworkJoin(before, applicant, body.usedRanges);
+    const fits = checkNetworkJoin(before, applicant, body.usedRanges, usage);
     return fits.ok ? joinMachine(before, applicant, token, Date.now()) : fits;
   });
   const machine = state.machines.find((one) => one.keySha256 === applicant.keySha256);

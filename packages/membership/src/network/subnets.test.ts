@@ -82,6 +82,11 @@ test("a join is refused if the machine's addresses overlap the range, or the ran
   expect(checkNetworkJoin(small, machine(9), ["10.0.0.0/8"])).toMatchObject({
     error: { message: expect.stringContaining("config set network.range 100.64.0.0/11") },
   });
+  expect(
+    checkNetworkJoin(small, machine(9), ["10.1.0.0/16"], new Map([["id2", { usedRanges: ["10.40.0.0/16"] }]])),
+  ).toMatchObject({
+    error: { message: expect.stringContaining("10.96.0.0/11") },
+  });
   expect(checkNetworkJoin(small, { ...machine(9), ip: "10.1.0.9" }, undefined).ok).toBe(false);
   expect(checkNetworkJoin(add(small, 4), machine(9), [])).toMatchObject({ error: { code: "limitReached" } });
   expect(checkNetworkJoin(add(small, 4), machine(4), []).ok).toBe(true);

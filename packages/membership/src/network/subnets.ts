@@ -98,11 +98,15 @@ export function changeRange(state: ClusterState, range: string, usage: UsageSurv
   return ok(withRange(state, range));
 }
 
-/** @param usedRanges undefined if the machine will not have the network */
+/**
+ * @param usedRanges undefined if the machine will not have the network
+ * @param usage only affects the range that the error suggests
+ */
 export function checkNetworkJoin(
   state: ClusterState,
   applicant: Pick<MachineRecord, "ip" | "keySha256">,
   usedRanges: readonly string[] | undefined,
+  usage: UsageSurvey = new Map(),
 ): Result<undefined, Refusal> {
   const { range } = networkOf(state);
   if (range === undefined) return ok(undefined);
@@ -110,7 +114,10 @@ export function checkNetworkJoin(
   const used = usedBy(applicant, usedRanges);
   const overlap = firstOverlap(range, used);
   if (overlap !== undefined) {
-    const free = chooseNetworkRange([...used, ...others.flatMap((one) => usedBy(one))], others.length + 1);
+    const free = chooseNetworkRange(
+      [...used, ...others.flatMap((one) => usedBy(one, usage.get(one.id)?.usedRanges))],
+      others.length + 1,
+    );
     return refuse("conflict", overlapText(range, overlap, free));
   }
   const isFull = usedRanges && others.filter((one) => one.link ?? one.state === "joining").length >= slotCount(range);
