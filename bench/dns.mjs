@@ -7,15 +7,13 @@
 //   node bench/dns.mjs [--full]
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
-import { createServer } from "node:http";
-import { text } from "node:stream/consumers";
 import packet from "dns-packet";
-import { encodeRecord, master } from "../packages/wire/dist/index.js";
 import { startChild } from "./daemon/start.mjs";
 import { firstRound, line, runDirectly, sized } from "./measure.mjs";
 import { cpuUs, residentMB } from "./process-memory.mjs";
 import { eventually, freePorts, getJson, startProgram } from "./real-cluster.mjs";
 import { range } from "./reregistration.mjs";
+import { startStandInMaster } from "./stand-in-master.mjs";
 
 const outstanding = 64;
 
@@ -26,7 +24,7 @@ export async function* run({ full = false } = {}) {
   );
   const standIn = await startMaster(tasks, sized(1_000));
   const [port, httpPort] = await freePorts(2);
-  const addresses = [`--master=127.0.0.1:${standIn.address().port}`, `--port=${port}`, `--http_port=${httpPort}`];
+  const addresses = [`--master=127.0.0.1:${standIn.port}`, `--port=${port}`, `--http_port=${httpPort}`];
   const dns = startProgram("mesolite-dns", [...addresses, "--no-forward", "--vip_mode=off", "--resolver_dir="]);
   const echo = startChild("../floor/udp-echo.mjs", []);
   try {
@@ -44,7 +42,7 @@ export async function* run({ full = false } = {}) {
   } finally {
     echo.child.disconnect();
     await Promise.all([dns.stop(), echo.stop()]);
-    standIn.close().closeAllConnections();
+    standIn.close();
   }
 }
 
@@ -72,7 +70,7 @@ async function load(pid, port, queries, count, answers) {
   return { perSecond: (1_000 * count) / (performance.now() - startMs), cpuUs: (cpuUs(pid) - startCpuUs) / count };
 }
 
-async function startMaster(taskCount, agentCount) {
+function startMaster(taskCount, agentCount) {
   const addressOf = (first, i) => `${first}.${i >> 16}.${(i >> 8) & 255}.${i & 255}`;
   const id = { value: "marathon" };
   const tasks = range(taskCount).map((i) => {
@@ -89,25 +87,7 @@ async function startMaster(taskCount, agentCount) {
       statuses: [{ task_id, state, container_status }],
     };
   });
-  const agents = range(agentCount).map((i) => ({
-    agent_info: { id: { value: `cluster-S${i}` }, hostname: `agent${i}` },
-    active: true,
-    version: "1.12.0",
-    pid: `slave(1)@${addressOf(10, i)}:5051`,
-  }));
-  const frameworks = [{ framework_info: { id, name: "marathon", user: "" }, active: true, connected: true, recovered: false }];
-  const get_state = { get_tasks: { tasks }, get_frameworks: { frameworks }, get_agents: { agents } };
-  const [subscribed, heartbeat] = [{ type: "SUBSCRIBED", subscribed: { get_state } }, { type: "HEARTBEAT" }].map((event) =>
-    encodeRecord(master.Event.encode(event)),
-  );
-  const respond = async (request, response) => {
-    if (JSON.parse(await text(request)).type !== "SUBSCRIBE") return void response.end("{}");
-    const timer = setInterval(() => response.write(heartbeat), 15_000);
-    response.on("close", () => clearInterval(timer)).write(subscribed);
-  };
-  const server = createServer((request, response) => void respond(request, response));
-  await once(server.listen(0, "127.0.0.1"), "listening");
-  return server;
+  return startStandInMaster(tasks, range(agentCount).map((i) => addressOf(10, i)));
 }
 
 await runDirectly("dns", import.meta.url, run);
