@@ -87,7 +87,10 @@ function startMaster(taskCount, agentCount) {
       statuses: [{ task_id, state, container_status }],
     };
   });
-  return startStandInMaster(tasks, range(agentCount).map((i) => addressOf(10, i)));
+  return startStandInMaster(
+    tasks,
+    range(agentCount).map((i) => addressOf(10, i)),
+  );
 }
 
 await runDirectly("dns", import.meta.url, run);

@@ -26,5 +26,9 @@ export async function startStandInMaster(tasks, agentAddresses) {
   };
   const server = createServer((request, response) => void respond(request, response));
   await once(server.listen(0, "127.0.0.1"), "listening");
-  return { port: server.address().port, send: (event) => stream.write(recordOf(event)), close: () => server.close().closeAllConnections() };
+  return {
+    port: server.address().port,
+    send: (event) => stream.write(recordOf(event)),
+    close: () => server.close().closeAllConnections(),
+  };
 }

@@ -30,7 +30,15 @@ function taskOf(i, state = "TASK_RUNNING") {
 
 function endpointOf(i) {
   const place = { agentId: `cluster-S${i % agentCount}`, host: machines[i % agentCount].ip, ipAddress: addressOf(i) };
-  return { id: `task${i}`, instanceId: `${i}`, state: "serving", weight: 1, ...place, networks: [networkId], ports: [{ containerPort: 80 }] };
+  return {
+    id: `task${i}`,
+    instanceId: `${i}`,
+    state: "serving",
+    weight: 1,
+    ...place,
+    networks: [networkId],
+    ports: [{ containerPort: 80 }],
+  };
 }
 
 async function startMarathon() {
@@ -60,7 +68,10 @@ async function startMarathon() {
 
 async function lease(socketPath) {
   const body = { owner: dir, endpointId: "local", networks: [networkId], isInternal: false, mappedPorts: [] };
-  const [response] = await once(request({ socketPath, method: "PUT", path: "/leases/local" }).end(JSON.stringify(body)), "response");
+  const [response] = await once(
+    request({ socketPath, method: "PUT", path: "/leases/local" }).end(JSON.stringify(body)),
+    "response",
+  );
   const reply = await text(response);
   if (response.statusCode !== 200) throw new Error(`the lease failed: ${reply}`);
 }
@@ -69,17 +80,31 @@ async function lease(socketPath) {
 async function inKernel(lines, address) {
   const missing = new Set([" network_", " all_backends "]);
   for await (const [line] of on(lines, "line", { signal: AbortSignal.timeout(30_000) })) {
-    for (const name of missing) if (line.startsWith("add") && line.includes(name) && line.includes(` ${address} `)) missing.delete(name);
+    for (const name of missing)
+      if (line.startsWith("add") && line.includes(name) && line.includes(` ${address} `)) missing.delete(name);
     if (missing.size === 0) return;
   }
 }
 
 const [leaseSocket, { subnet }] = [`${dir}/leases.sock`, machines.at(-1)];
-const network = { range: "10.89.0.0/16", subnet, mtu: 1420, bridge: "bench0", link: "link0", leaseSocket, isolation: true, isReady: true, machines };
+const network = {
+  range: "10.89.0.0/16",
+  subnet,
+  mtu: 1420,
+  bridge: "bench0",
+  link: "link0",
+  leaseSocket,
+  isolation: true,
+  isReady: true,
+  machines,
+};
 writeFileSync(`${dir}/network.json`, JSON.stringify(network));
 // The DNS server probes the agents' ports.
 const agents = machines.map(({ ip }) => createServer().listen(5051, ip));
-const master = await startStandInMaster(range(count).map((i) => taskOf(i)), machines.map(({ ip }) => ip));
+const master = await startStandInMaster(
+  range(count).map((i) => taskOf(i)),
+  machines.map(({ ip }) => ip),
+);
 const marathon = await startMarathon();
 const [port, httpPort] = await freePorts(2);
 const dns = startProgram("mesolite-dns", [

@@ -251,6 +251,8 @@ describe("virtual IPs and cluster names", { tags: ["slow"], retry: 0 }, () => {
     for (const kind of ["command", "bridge"] as const) await send("POST", "/v2/apps", app(kind, kind, undefined));
     for (const client of ["command", "bridge"])
       for (const server of ["command", "bridge"]) await poll(() => getFrom(client, server)).toMatch(taskOf(server));
+    await send("POST", "/v2/apps", app("member", "user", undefined, { networks: [{ mode: "container", name: "backend" }] }));
+    for (const server of ["command", "bridge", "member"]) await poll(() => getFrom("member", server)).toMatch(taskOf(server));
     await up.stop("SIGINT");
     expect(await leftovers(0)).toContain("mesolite_vips");
     await machine(0).run(`mesolite down --dir ${upDir}`);

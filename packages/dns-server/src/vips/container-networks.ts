@@ -87,10 +87,10 @@ const enabledByMesolite = "2";
  * Sets `route_localnet` on container bridges, so that containers can reach backends on 127.0.0.x, as under `mesolite up`. The
  * table's chain `protect_loopback` must exist meanwhile: it drops the packets that containers send to loopback addresses directly.
  */
-export async function routeToLoopback(isEnabled: boolean, clusterBridge?: string): Promise<void> {
+export async function routeToLoopback(isEnabled: boolean, otherDevices: readonly string[] = []): Promise<void> {
   const [from, to] = isEnabled ? ["0", enabledByMesolite] : [enabledByMesolite, "0"];
   for (const device of await readdir(settingsDir).catch(() => [])) {
-    if (!containerBridge.test(device) && device !== clusterBridge && isEnabled) continue;
+    if (isEnabled && !containerBridge.test(device) && !otherDevices.includes(device)) continue;
     const file = `${settingsDir}/${device}/route_localnet`;
     try {
       if ((await readFile(file, "utf8")).trim() === from) await writeFile(file, to);

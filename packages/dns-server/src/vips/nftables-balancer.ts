@@ -3,8 +3,9 @@ import { err, type Ipv4Range, ok, type Result } from "@mesolite/base";
 import type { Log } from "@mesolite/runtime";
 import { ThrottledLog } from "@mesolite/service";
 import type { LocalNetwork } from "../network/local-network.ts";
+import { networkLayout } from "../network/network-layout.ts";
 import type { Balancer } from "./balancer.ts";
-import { deleteFlows, type Flow, scanFlows } from "./conntrack.ts";
+import { deleteFlows, deleteMatching, type Flow, scanFlows } from "./conntrack.ts";
 import { allowInDockerFirewall, enableHairpin, readLocalAddresses, readUplinks, routeToLoopback } from "./container-networks.ts";
 import { DrainingConnections, flowName } from "./draining-connections.ts";
 import { emptyTableScript, pickChainScript, tableName, uplinkScript } from "./nft-script.ts";
@@ -168,7 +169,9 @@ class NftablesBalancer implements Balancer {
   /** @param verify whether to check Docker's firewall even if the rules that it needs have not changed */
   async #configureBridges(verify: boolean): Promise<void> {
     const destinations = new Set(this.#content.bridgedRanges);
-    if (this.#content.hasLoopbackBackend) await routeToLoopback(true, this.#network?.current?.bridge);
+    const network = this.#network?.current;
+    // A response to the cluster network is routed to the sink first, while it still has the loopback source.
+    if (this.#content.hasLoopbackBackend) await routeToLoopback(true, network && [network.bridge, networkLayout(network).sink]);
     // The range's rule is kept when its last container is removed, because that container may still have connections.
     if (this.#dockerDestinations.includes(this.#range.text)) destinations.add(this.#range.text);
     const text = [...destinations].sort().join();
@@ -195,7 +198,7 @@ class NftablesBalancer implements Balancer {
         if (!this.#isStopped) this.#warnOnError("remove the UDP flows of a stopped instance", await deleteUdpFlows(flow));
       // A running ping keeps its backend too. Its next request chooses again.
       if (this.#network?.current && !this.#isStopped)
-        this.#warnOnError("remove the flows of pings", await deleteMatching("-p", "icmp", "--orig-dst", this.#range.text));
+        this.#warnOnError("remove the flows of pings", await deleteMatching(["-p", "icmp", "--orig-dst", this.#range.text]));
     });
   }
 
@@ -206,10 +209,5 @@ class NftablesBalancer implements Balancer {
 
 function deleteUdpFlows(flow: Flow): Promise<Result<unknown>> {
   if (flow.port !== 0) return deleteFlows(flow);
-  return deleteMatching("-p", "udp", "--orig-dst", flow.address, "--reply-src", flow.target.replace(":0", ""));
-}
-
-async function deleteMatching(...filter: string[]): Promise<Result<unknown>> {
-  const deleted = await runTool("conntrack", ["-D", ...filter]);
-  return deleted.ok || deleted.error.includes(" 0 flow entries") ? ok(undefined) : deleted;
+  return deleteMatching(["-p", "udp", "--orig-dst", flow.address, "--reply-src", flow.target.replace(":0", "")]);
 }
