@@ -1,6 +1,6 @@
 /**
  * Lets the cluster network through the firewalls of Docker, ufw and firewalld. A packet must pass every table, so these rules grant
- * nothing that the network's own table denies. They never match a connection from outside the cluster.
+ * nothing that the network's own table denies. From outside the cluster, they admit only mapped ports, as Docker does.
  */
 import { execFile } from "node:child_process";
 import { existsSync } from "node:fs";
@@ -33,9 +33,9 @@ export function iptablesChanges(listing: string, network: MachineNetwork, resolv
     ...(link === undefined ? [] : [`${first} -i ${link}`, `${first} -o ${link}`]),
     `${first} -i docker0 -o ${bridge}`,
     `${first} -i ${bridge} -o docker0 ${responses}`,
-    // The way out comes last, so that the administrator's rules for containers still apply.
+    // Traffic with the outside comes last, so that the administrator's rules for containers still apply.
     `-A FORWARD -i ${bridge}`,
-    `-A FORWARD -o ${bridge} ${responses}`,
+    `-A FORWARD -o ${bridge} ${responses},DNAT`,
   ];
   const own = network.machines.find(({ subnet }) => subnet === network.subnet);
   const echo = own && linkEchoAddress(own);
