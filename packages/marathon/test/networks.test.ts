@@ -192,6 +192,15 @@ describe("a service", () => {
     expect([c.running().length, c.marathon.state.kills.draining.size]).toEqual([1, 1]);
   });
 
+  it("keeps two host ports of one container port apart during an update", () => {
+    const c = clusterOf();
+    const mappings = [31_001, 31_002].map((hostPort) => ({ containerPort: 80, hostPort }));
+    c.http("POST", "/v2/apps", app("/shop/web", [on()], mappings));
+    c.advance(6_000);
+    c.http("PUT", "/v2/apps/shop/web", { mem: 64 });
+    expect(serviceOf(c).endpoints[0].ports).toEqual(mappings);
+  });
+
   it("keeps the host ports of old tasks while it moves from the bridge, and allocates none", () => {
     const c = clusterOf();
     c.http("POST", "/v2/apps", app("/shop/web", [{ mode: "container/bridge" }], [{ containerPort: 9 }, { containerPort: 80 }]));

@@ -25,9 +25,14 @@ export function endpointPortsOf(
   const wanted = portsOf(current);
   const indexByName = new Map(launched.flatMap(({ name, index }) => (name === undefined ? [] : [[name, index]])));
   const indexByNumber = new Map(launched.flatMap((port) => keysOf(port).map((key) => [key, port.index] as const)));
-  const matched = wanted.map(
-    (port) => indexByName.get(port.name ?? "") ?? keysOf(port).flatMap((key) => indexByNumber.get(key) ?? [])[0],
-  );
+  const matched = wanted.map((port) => {
+    // Several mappings can have the same container port.
+    const same = launched[port.index];
+    const isInPlace = same?.name === port.name && same?.containerPort === port.containerPort && same?.protocol === port.protocol;
+    return isInPlace
+      ? port.index
+      : (indexByName.get(port.name ?? "") ?? keysOf(port).flatMap((key) => indexByNumber.get(key) ?? [])[0]);
+  });
   const taken = new Set(matched);
   return wanted.map(({ index }) => numbers[matched[index] ?? (taken.has(index) ? -1 : index)] ?? {});
 }
