@@ -34,8 +34,8 @@ test("a network without a link is not ready while another host runs an agent", a
     return reported.splice(0);
   };
   watch.start();
-  expect(await reportsWith("127.0.0.1", "192.0.2.1")).toEqual([]);
-  expect(await reportsWith("192.0.2.1", "192.0.2.2")).toEqual([false]);
+  expect(await reportsWith("192.0.2.1")).toEqual([]);
+  expect(await reportsWith("192.0.2.1", "127.0.0.9")).toEqual([false]);
   expect(await reportsWith()).toEqual([]); // The master has restarted.
   expect(await reportsWith("192.0.2.1")).toEqual([true]);
   file.current = { ...current, link: "link0" };
