@@ -186,7 +186,9 @@ describe("a service", () => {
       ],
       endpoints: [{ state: "starting", ipAddress: "10.32.0.9", networks: ["/shop/a", "/shop/default"] }],
     });
-    attach(c, "TASK_RUNNING");
+    attach(c, "TASK_RUNNING", "10.32.0.10"); // The agent has lost the lease and launched the task again.
+    attach(c, "TASK_RUNNING", "192.0.2.1", [{}]);
+    expect(serviceOf(c).endpoints[0].ipAddress).toBe("10.32.0.10");
     c.dispatch({ kind: "watchOpened", watcher: { id: "dns", kind: "dns", host: "host-0", port: 53 } });
     c.http("DELETE", `/v2/${kind}s/shop/web`);
     expect([c.running().length, c.marathon.state.kills.draining.size]).toEqual([1, 1]);
