@@ -241,13 +241,14 @@ function unreachableTime(status: TaskStatus, nowMs: number): number {
   return nanoseconds === undefined ? nowMs : nanoseconds / 1e6;
 }
 
-/** A task keeps its address on the cluster network for life. Its status repeats that address for each network. */
+/** Only an address on the cluster network replaces another one there. A status repeats that address for each network. */
 function addressesAfter(task: Task, status: TaskStatus): Pick<Task, "ipAddresses" | "networks"> | undefined {
   const infos = status.container_status?.network_infos;
-  if (!infos?.length || task.networks) return undefined;
+  if (!infos?.length) return undefined;
   const idOf = ({ labels }: NetworkInfo): string | undefined =>
     labels?.labels?.find(({ key }) => key === networkLabels.id)?.value;
   const [address] = ipAddresses(infos.filter(idOf));
+  if (!address && task.networks) return undefined;
   return address
     ? { ipAddresses: [address], networks: infos.flatMap((info) => idOf(info) ?? []) }
     : { ipAddresses: ipAddresses(infos) };
