@@ -2,6 +2,7 @@
  * The networks of each service on the cluster network, and its names there. Earlier releases ignored most of these keys, so an
  * invalid value is a warning.
  */
+import { serviceDomain } from "@mesolite/api";
 import { maxNetworksPerContainer, networkLabels } from "@mesolite/base";
 import { idSegmentOf, type Project } from "./load-project.ts";
 import { entriesOf, field, ignoredText, itemsOf, optionalField, pairsOf, textOf, warnOfOtherKeys } from "./node-values.ts";
@@ -9,7 +10,7 @@ import type { Node } from "./parse-tree.ts";
 import { InvalidValue, type Problems } from "./problems.ts";
 import { privateNetwork, type ProjectNetwork, projectNetworksOf } from "./project-networks.ts";
 
-/** `bridge` is Docker's bridge with host ports. With `custom`, `x-mesolite` selects a network of the Docker Engine. */
+/** `bridge` is Docker's bridge with host ports. With `custom`, `x-mesolite` needs a network of the Docker Engine. */
 export type NetworkMode = "cluster" | "none" | "host" | "bridge" | "custom";
 
 interface Service {
@@ -41,7 +42,7 @@ function customNetworkOf(service: Node): Node | undefined {
   const parameters = ["container", "docker", "parameters"].reduce<Node | undefined>(field, extension);
   return (
     itemsOf(field(extension, "networks")).find((one) => !optionalField(one, "name", textOf)?.startsWith("/")) ??
-    itemsOf(parameters).find((one) => /^net(work)?$/.test(optionalField(one, "key", textOf) ?? ""))
+    itemsOf(parameters).find((one) => /^(net|network|link|mac-address)$/.test(optionalField(one, "key", textOf) ?? ""))
   );
 }
 
@@ -105,12 +106,12 @@ function aliasesOf(options: Node, problems: Problems): string[] {
 }
 
 function isHostName(name: string): boolean {
-  return name.length <= 253 && /^[\w-]{1,63}(\.[\w-]{1,63})*$/.test(name);
+  return name.length <= 253 && /^[\w-]{1,63}(\.[\w-]{1,63})*$/.test(name) && !`.${name}`.endsWith(`.${serviceDomain}`);
 }
 
 function hostNameOf(node: Node, text = textOf(node)): string {
   const name = text.toLowerCase().replace(/\.$/, "");
-  if (!isHostName(name)) throw new InvalidValue(node, `${JSON.stringify(text)} is not a valid DNS name`);
+  if (!isHostName(name)) throw new InvalidValue(node, `${JSON.stringify(text)} is not a valid DNS name for a service`);
   return name;
 }
 

@@ -21,7 +21,9 @@ async function setUp(secrets?: string[], deployments: object[] = []) {
   });
   const directory = mkdtempSync(join(tmpdir(), "mesolite-outage-"));
   const write = vi.spyOn(process.stdout, "write").mockReturnValue(true);
+  const writeError = vi.spyOn(process.stderr, "write").mockReturnValue(true);
   onTestFinished(() => {
+    writeError.mockRestore();
     write.mockRestore();
     rmSync(directory, { recursive: true });
   });
