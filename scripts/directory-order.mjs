@@ -142,6 +142,7 @@ export const directoryOrder = {
     "final-checks.ts",
     "run-seed.ts",
     "run-backlog.ts",
+    "run-networks.ts",
     "run-transfers.ts",
     "batch.ts",
     "index.ts",

@@ -1,4 +1,4 @@
-// A Compose project on two machines, each with an agent, a DNS server and a Docker Engine.
+// A Compose project on two machines, each with an agent, a DNS server and a Docker Engine, but without the cluster network.
 import { mkdirSync, writeFileSync } from "node:fs";
 import { afterAll, expect, test } from "vitest";
 import { eventually } from "../support/eventually.ts";
@@ -110,7 +110,7 @@ test(
     for (const [name, content] of Object.entries(files)) writeFileSync(`${scratch.path}/shop/${name}`, content);
     const databaseTask = (): Promise<string> => run(`curl -sS -m 10 '${ips[0]}:7080/get?url=http://shop_db:7000/'`);
 
-    await run("mesolite apply compose.yaml");
+    expect(await run("mesolite apply compose.yaml")).toContain("this cluster has no cluster network");
     await poll(databaseTask).toMatch(/^shop_shop-db\..*_app\.1$/);
 
     await run(`mesolite convert compose.yaml > ${scratch.path}/shop/group.yaml`);

@@ -11,11 +11,11 @@ import { withBug } from "./with-bug.mjs";
 
 const [index, maxSeeds] = process.argv.slice(2).map(Number);
 const bug = JSON.parse(readFileSync(new URL("planted-bugs.json", import.meta.url), "utf8"))[index];
-const { runBacklog, runSeeds, runTransfers } = await importSimulator();
+const { runBacklog, runNetworks, runSeeds, runTransfers } = await importSimulator();
 
 const seeds = Array.from({ length: maxSeeds }, (_, index) => index + 1);
 for (const seed of bug.seed === undefined ? seeds : [bug.seed, ...seeds.slice(0, -1)]) {
-  const run = bug.backlog ? runBacklog : bug.transfers && runTransfers;
+  const run = bug.backlog ? runBacklog : bug.networks ? runNetworks : bug.transfers && runTransfers;
   const failure = run ? failureOf(run, seed) : runSeeds(seed, 1).failures[0];
   if (failure === undefined) continue;
   console.log(failure.split("\n", 1)[0]);

@@ -1,4 +1,5 @@
 import { type ContainerSpec, InvariantError, Random } from "@mesolite/base";
+import type { Acls } from "@mesolite/http-api";
 import type { MarathonConfig } from "@mesolite/marathon";
 import type { MasterFlags } from "@mesolite/master";
 import { parseResources } from "@mesolite/resources";
@@ -14,6 +15,7 @@ import { CompleteCopies } from "./invariants/complete-copies.ts";
 import { DrainedEndpoints } from "./invariants/drained-endpoints.ts";
 import { KeptVolumes } from "./invariants/kept-volumes.ts";
 import { NamedData } from "./invariants/named-data.ts";
+import { NetworkMembers } from "./invariants/network-members.ts";
 import { PlacedImages } from "./invariants/placed-images.ts";
 import { RecordedUsage } from "./invariants/recorded-usage.ts";
 import { reservationsAt, ResidentData } from "./invariants/resident-data.ts";
@@ -42,6 +44,7 @@ import { type MessageBody, subjectOf, Trace } from "./platform/trace.ts";
 import { guestRules } from "./workloads/guest.ts";
 import type { GpuDemand } from "./workloads/gpu-demand.ts";
 import { hasDocker } from "./workloads/image-operator.ts";
+import { machineNetwork, teamAcls } from "./workloads/network-operator.ts";
 import { drawClients, type Clients } from "./workloads/operators.ts";
 import { drawFrameworkBehavior, ScriptedFramework } from "./workloads/scripted-framework.ts";
 import { drawSharingFlags, Tenants } from "./workloads/tenants.ts";
@@ -64,6 +67,8 @@ export interface Shape {
   readonly movesInstances?: boolean;
   /** Adds an app with an image, and Docker on some machines. */
   readonly runsImages?: boolean;
+  /** Adds the cluster network, Docker on all machines, and the policy of a team. */
+  readonly hasClusterNetwork?: boolean;
   /** Adds apps that share named volumes. */
   readonly sharesVolumes?: boolean;
   /** Agents must authenticate. */
@@ -116,6 +121,7 @@ export class World {
   });
   readonly usage = new RecordedUsage(this.queue.nowMs);
   readonly images = new PlacedImages();
+  readonly members = new NetworkMembers();
   readonly namedData = new NamedData(
     (path) => this.data.isDeleted(path),
     (origin, path) => this.copies.hasMoved(origin, path),
@@ -150,6 +156,7 @@ export class World {
     const pauses = drawRemovalPause(seed);
     if (pauses) Object.assign(this.#masterFlags, { agentRemovalPauseThreshold: 0.4, probesAgents: true });
     this.#marathonConfig = { ...drawMarathonConfig(this.random), reconcilesOnConnect: pauses };
+    if (shape.hasClusterNetwork) Object.assign(this.#marathonConfig, { network: machineNetwork, acls: teamAcls(true) });
     const { queue, random } = this;
     this.trace = new Trace(queue);
     this.network = new SimulatedNetwork(queue, random);
@@ -198,6 +205,7 @@ export class World {
       podsRandom: hasPods ? podsRandom : undefined,
       autoscales: shape.autoscales ?? false,
       sharesVolumes: shape.sharesVolumes,
+      hasClusterNetwork: shape.hasClusterNetwork,
       runsImages: shape.runsImages,
       keepsHostData: shape.keepsHostData,
       movesInstances: shape.movesInstances,
@@ -292,6 +300,11 @@ export class World {
     for (const daemon of this.daemons) daemon.start();
   }
 
+  reloadMarathonAcls(acls: Acls): void {
+    Object.assign(this.#marathonConfig, { acls });
+    for (const { process } of this.marathons) process.deliver({ kind: "aclsChanged", acls });
+  }
+
   /** Returns Marathon's running containers on all machines. */
   marathonTasks(): ContainerSpec[] {
     const frameworkId = this.leadingMarathon?.marathon?.state.frameworkId;
@@ -303,11 +316,14 @@ export class World {
     return this.agents.flatMap(({ host }) => host.alive().filter(isExecutor));
   }
 
-  /** Returns whether a running task on the host has this port. During the fault phase, some probes are lost. */
+  /** Returns whether a running task at the host or address has this port. During the fault phase, some probes are lost. */
   #isListening(host: string, port: number): boolean {
     if (this.network.faults.loss > 0 && this.random.chance(this.network.faults.loss)) return false;
     const node = this.agents.find((agent) => agent.hostname === host);
-    return node?.host.alive().some((spec) => spec.environment["PORT0"] === String(port)) ?? false;
+    if (node) return node.host.alive().some((spec) => spec.environment["PORT0"] === String(port));
+    return this.agents.some((agent) =>
+      agent.host.alive().some(({ containerId }) => agent.leases.of(containerId)?.ipAddresses[0] === host),
+    );
   }
 
   #machine({ cpus, memMiB, gpus = 0 }: Shape["agents"][number], index: number, shape: Shape): AgentNode {
@@ -323,7 +339,8 @@ export class World {
       index,
       resources,
       authenticates: shape.requiresAuthentication,
-      hasDocker: shape.runsImages ? (start) => hasDocker(index, start) : undefined,
+      hasDocker: shape.runsImages ? (start) => hasDocker(index, start) : () => shape.hasClusterNetwork === true,
+      launched: (taskId, { environment }, network) => this.members.launched(taskId, environment, network),
       usage: this.#usageRandom && new ChangingUsage(this.queue, this.#usageRandom),
       leader: () => this.#leaders.knownTo(agent)?.pid,
       note: (text) => this.trace.note(text),
@@ -432,6 +449,7 @@ export class World {
           if (this.clients.autoscale) this.watch.autoscaling.stepped(node.marathon.state, event, this.queue.nowMs);
           this.endpoints?.stepped(node.marathon.state, event, this.queue.nowMs);
         }
+        if (this.#marathonConfig.network) this.members.stepped(node.marathon.state);
         this.copies.stepped(node.marathon.state);
         this.clients.jobs?.runs.checkStepped(node.marathon.state);
         this.clients.batch?.runs.checkStepped(node.marathon.state);

@@ -45,6 +45,11 @@ export const machines: Readonly<Record<string, Machine>> = {
         "checkDue checkFinished containerGpusSet containerLaunchFailed containerStarted diskWatchDue executorSilent operationRetryDue pingTimedOut registrationDue updateRetryDue usageDue usageMeasured",
         "timers, checks and launches begin after recovery",
       ),
+      rule(
+        "recovering|disconnected|registering|running",
+        "clusterRangeChanged containerAddressed",
+        "randomly drawn clusters have no cluster network",
+      ),
       rule("recovering", "executorSpoke executorUpdated", "executor calls are rejected until the agent has recovered"),
       rule("disconnected|registering|running", "containersRecovered", "occurs once, at the end of recovery"),
       rule(
@@ -216,6 +221,11 @@ export const machines: Readonly<Record<string, Machine>> = {
         "ScaleApplication|RestartApplication|StopApplication",
         "aclsChanged acmeRecordChanged certificatesChecked clockSet eventStreamAttached eventStreamDetached readinessCheck",
         "the simulation has no ACL changes, certificates, clock changes, event streams or readiness checks",
+      ),
+      rule(
+        "ScaleApplication|RestartApplication|StopApplication",
+        "networkChanged",
+        "randomly drawn clusters have no cluster network",
       ),
       rule("ScaleApplication|RestartApplication|StopApplication", "missingAgentsListed", "Marathon only displays this list"),
       rule(

@@ -164,11 +164,12 @@ export function checkOnce(
   const machineOf = new Map<string, string>();
   for (const { name, alive } of machines) {
     const taskOn = new Map<string, string>();
-    for (const { taskId, frameworkId, environment } of alive) {
+    for (const { taskId, frameworkId, environment, docker } of alive) {
       const elsewhere = machineOf.get(taskId);
       if (elsewhere !== undefined) throw usedTwice(`task ${taskId}`, elsewhere, name);
       machineOf.set(taskId, name);
-      const port = environment["PORT0"];
+      // On the cluster network, PORT0 can be a port of the container's own address.
+      const port = docker?.networks ? docker.portMappings[0]?.hostPort.toString() : environment["PORT0"];
       if (port === undefined || removed.has(frameworkId)) continue;
       const other = taskOn.get(port);
       if (other !== undefined) throw usedTwice(`port ${port} of ${name}`, other, taskId);

@@ -7,10 +7,19 @@ import {
   defaultAgentConfig,
   gpuCount,
 } from "@mesolite/agent";
-import { type CheckProbe, InvariantError, must, type Random, unreachable } from "@mesolite/base";
+import {
+  type CheckProbe,
+  type ContainerNetwork,
+  type ContainerSpec,
+  InvariantError,
+  must,
+  type Random,
+  unreachable,
+} from "@mesolite/base";
 import { AuthenticationClient, type AuthenticatorMessage, isAuthenticationClient } from "@mesolite/http-api";
 import { parseResources } from "@mesolite/resources";
 import type { TaskStatus } from "@mesolite/wire";
+import { AddressLeases } from "../containers/address-leases.ts";
 import type { ChangingUsage } from "../containers/changing-usage.ts";
 import { isExecutor } from "../containers/executor-container.ts";
 import { ExecutorHost } from "../containers/executor-host.ts";
@@ -47,6 +56,8 @@ export interface AgentNodeParts {
   readonly before?: ((event: AgentEvent, node: AgentNode) => void) | undefined;
   /** See `Slowness`. If this is absent, nothing is slowed down. */
   readonly extraMs?: ((kind: SlowKind) => number) | undefined;
+  /** Called for each launch. The ID and the network are those of the outermost container. */
+  readonly launched?: (taskId: string, spec: ContainerSpec, network: ContainerNetwork | undefined) => void;
   /** The persistent volumes on the agent's disk. */
   readonly volumes?: KeptVolumes;
   /** If this is set, the agent oversubscribes its CPUs. */
@@ -68,6 +79,7 @@ export class AgentNode {
   readonly pid: string;
   readonly process: SimulatedProcess<AgentEvent, AgentEffect>;
   readonly host: ScriptedHost;
+  readonly leases: AddressLeases;
   readonly executors: ExecutorHost;
   /** Delivers a stale registration attempt that the agent made before it had an ID. */
   lateAttempt: () => void = () => {};
@@ -88,6 +100,7 @@ export class AgentNode {
     this.#authentication = this.#newAuthentication();
     this.address = `127.0.0.1:${5051 + parts.index}`;
     this.hostname = `host-${parts.index}`;
+    this.leases = new AddressLeases(parts.index);
     this.pid = `slave(1)@${this.address}`;
     this.process = new SimulatedProcess(
       {
@@ -109,7 +122,7 @@ export class AgentNode {
     const listener: HostListener = {
       started: (containerId) => {
         parts.observe(this);
-        this.process.deliver({ kind: "containerStarted", containerId });
+        this.process.deliver({ kind: "containerStarted", containerId, ...this.#networkOf(containerId) });
       },
       exited: (containerId, exit, limitation) => this.process.deliver({ kind: "containerExited", containerId, exit, limitation }),
       launchFailed: (containerId, message) => this.process.deliver({ kind: "containerLaunchFailed", containerId, message }),
@@ -253,6 +266,21 @@ export class AgentNode {
     });
   }
 
+  #networkOf(containerId: string): { readonly network?: ContainerNetwork } {
+    const network = this.leases.of(this.host.containers.get(containerId)?.spec.parent ?? containerId);
+    return network ? { network } : {};
+  }
+
+  #launch(spec: ContainerSpec): void {
+    const { containerId, parent } = spec;
+    this.#parts.volumes?.launched(spec);
+    const outer = parent === undefined ? spec : this.host.containers.get(parent)?.spec;
+    const network = outer && this.leases.acquire(outer);
+    if (outer) this.#parts.launched?.(outer.taskId, spec, network);
+    if (network) this.process.deliverAfter(0, { kind: "containerAddressed", containerId, network });
+    this.host.launch(spec);
+  }
+
   #perform(effect: AgentEffect): void {
     const { network, queue } = this.#parts;
     const { process, host } = this;
@@ -268,8 +296,7 @@ export class AgentNode {
       case "detectMaster":
         return this.#detectAfter(this.#detectionMs());
       case "launchContainer":
-        this.#parts.volumes?.launched(effect.spec);
-        return host.launch(effect.spec);
+        return this.#launch(effect.spec);
       case "killContainer":
         if (effect.signal === "SIGTERM")
           this.#beforeKill.checkTerminated(
@@ -278,11 +305,16 @@ export class AgentNode {
           );
         return host.kill(effect.containerId, effect.signal);
       case "destroyContainer":
+        this.leases.release(effect.containerId);
         return host.destroy(effect.containerId);
       case "recoverContainers": {
         // Inspect the containers now, and watch them from now on. If a container exits before recovery completes, the agent gets
         // the usual exit event.
-        const containers = host.recover(effect.containers);
+        const containers = host.recover(effect.containers).map(({ containerId, state }) => ({
+          containerId,
+          state: state.kind === "running" ? { ...state, ...this.#networkOf(containerId) } : state,
+        }));
+        this.leases.keepOnly(effect.containers);
         const recoveryMs = 1 + this.#extraMs("slowRecovery");
         process.deliverAfter(recoveryMs, { kind: "containersRecovered", containers });
         return this.#detectAfter(recoveryMs + this.#detectionMs());

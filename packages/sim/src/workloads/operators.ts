@@ -72,6 +72,7 @@ interface Chances {
   readonly podsRandom: Random | undefined;
   readonly autoscales: boolean;
   readonly sharesVolumes?: boolean | undefined;
+  readonly hasClusterNetwork?: boolean | undefined;
   readonly runsImages?: boolean | undefined;
   readonly keepsHostData?: boolean | undefined;
   readonly movesInstances?: boolean | undefined;
@@ -81,7 +82,17 @@ interface Chances {
 export function drawClients(
   seed: number,
   cluster: Cluster,
-  { rulesRandom, hasRules, podsRandom, autoscales, keepsHostData, movesInstances, runsImages, sharesVolumes }: Chances,
+  {
+    rulesRandom,
+    hasRules,
+    podsRandom,
+    autoscales,
+    keepsHostData,
+    movesInstances,
+    runsImages,
+    sharesVolumes,
+    hasClusterNetwork,
+  }: Chances,
 ): Clients {
   const { queue, random, masters, agents, frameworks, marathons, backups } = cluster;
   const leader = (): MarathonNode => cluster.leadingMarathon ?? random.pick(marathons);
@@ -119,7 +130,8 @@ export function drawClients(
     secrets,
     whitelister,
     subscribers,
-    serviceWatchers: drawServiceWatchers(seed, cluster),
+    // Marathon publishes no endpoints without a watcher.
+    serviceWatchers: drawServiceWatchers(seed, cluster, hasClusterNetwork ? 1 : 0),
     machines: drawMachineOperator(seed, cluster, operators.master),
     evacuations: evacuationsRandom.chance(0.4)
       ? new EvacuationOperator(queue, evacuationsRandom, () => cluster.leadingMarathon, operators.master)
@@ -158,9 +170,9 @@ function drawSubscribers(seed: number, cluster: Cluster, hasRules: boolean): rea
   );
 }
 
-function drawServiceWatchers(seed: number, cluster: Cluster): readonly ServiceWatcher[] {
+function drawServiceWatchers(seed: number, cluster: Cluster, minCount: number): readonly ServiceWatcher[] {
   const random = new Random(seed ^ 0x05e271ce);
-  const count = random.chance(0.4) ? 1 + random.int(3) : 0;
+  const count = random.chance(0.4) ? 1 + random.int(3) : minCount;
   return Array.from({ length: count }, () => new ServiceWatcher(cluster.queue, random, () => cluster.leadingMarathon));
 }
 

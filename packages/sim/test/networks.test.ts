@@ -1,0 +1,13 @@
+import { expect, test } from "vitest";
+import { runNetworks } from "../src/index.ts";
+
+test("apps and pods have their own addresses and networks through crashes and a change of policy", () => {
+  const reports = [1, 2].map(runNetworks);
+  const names = reports.flatMap(({ served }) => served.map((id) => /team_shop_(\w+)/.exec(id)?.[1]));
+  expect(new Set(names)).toEqual(new Set(["web", "db", "pod", "consumer"]));
+  expect(reports.flatMap(({ restricted }) => restricted)).not.toEqual([]);
+});
+
+test.each(Array.from({ length: 20 }, (_, i) => 3 + i))("networks, seed %i", { tags: ["slow"] }, (seed) => {
+  expect(() => runNetworks(seed)).not.toThrow();
+});
