@@ -1,5 +1,5 @@
 /** Runs `mesolite port-forward` and `mesolite cp` against containers whose only program is a server. */
-import { existsSync, mkdirSync, readFileSync, readlinkSync, statSync, symlinkSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, readlinkSync, statSync, symlinkSync, truncateSync, writeFileSync } from "node:fs";
 import { connect } from "node:net";
 import { text } from "node:stream/consumers";
 import { expect, onTestFinished, test } from "vitest";
@@ -79,9 +79,12 @@ test("cp copies a directory in both directions as the container's user, and stay
   expect(existsSync(local("escaped"))).toBe(false);
 });
 
-test("cp writes to a tmpfs, and respects a read-only root and dropped capabilities", async () => {
+test("cp writes to a tmpfs, and respects the memory limit, a read-only root and dropped capabilities", async () => {
   expect(await cp("tree/run", "shared:/scratch/copy")).toMatchObject({ status: 0 });
   expect(await cp("shared:/scratch/copy", "-")).toEqual({ status: 0, output: "text" });
+  writeFileSync(local("large"), "");
+  truncateSync(local("large"), 2 ** 27);
+  expect(await cp("large", "shared:/scratch")).toEqual(failure("does not fit"));
   expect(await cp("tree/run", "shared:/server")).toEqual(failure("read-only file system"));
   expect(await cp("-a", "back/run", "shared:/scratch")).toEqual(failure("operation not permitted"));
 });
