@@ -14,7 +14,7 @@ const virtualTypes = new Set([0x9fa0, 0x6265_6572, 0x27_e0eb, 0x6367_7270, 0x646
 const tmpfsType = 0x102_1994;
 
 /** @param onMemoryWrite called before a write to a file system that is kept in memory */
-export function containerNode(fd: number, onMemoryWrite: () => void, parentFd = fd): FileNode {
+export function containerNode(fd: number, onMemoryWrite: (bytes: number) => void, parentFd = fd): FileNode {
   const path = `/proc/self/fd/${fd}`;
   const stats = fstatSync(fd);
   const type = stats.isFile() || stats.isDirectory() ? statfsSync(path).type : 0;
@@ -24,7 +24,7 @@ export function containerNode(fd: number, onMemoryWrite: () => void, parentFd = 
     isVirtual: virtualTypes.has(type),
     child: (name) => containerNode(openSync(bytesOf(`${path}/${name}`), pathOnly | constants.O_NOFOLLOW), onMemoryWrite, fd),
     isMountPoint: () => mountOf(fd) !== mountOf(parentFd),
-    beforeWrite: () => (type === tmpfsType ? onMemoryWrite() : undefined),
+    beforeWrite: (bytes) => (type === tmpfsType ? onMemoryWrite(bytes) : undefined),
     close: () => closeSync(fd),
   };
 }

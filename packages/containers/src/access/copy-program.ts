@@ -10,11 +10,16 @@ import type { CopyJob } from "./start-copy.ts";
 /** The report must fit into an HTTP trailer. */
 const maxListed = 5;
 const maxMessageLength = 200;
+/** Left free for the task and for this process. */
+const spareMemoryBytes = 4 * 2 ** 20;
+/** An inode, and the rest of the last page. */
+const fileOverheadBytes = 5 * 1024;
 
 const job = JSON.parse(process.env["MESOLITE_COPY"] ?? "") as CopyJob;
 const skipped: string[] = [];
 const counts = { skipped: 0, errors: 0 };
-let needsCgroup = job.hasCgroup;
+let needsCgroup = job.freeMemoryBytes !== undefined;
+let freeMemoryBytes = job.freeMemoryBytes ?? Infinity;
 let problem: string | undefined;
 try {
   await copy(job);
@@ -35,7 +40,7 @@ async function copy({ direction, path, keepsOwners, user }: CopyJob): Promise<vo
     process.setuid!(user.uid);
   }
   process.umask(0);
-  const { directory, name } = resolveIn(containerNode(3, joinCgroup), byteString(path));
+  const { directory, name } = resolveIn(containerNode(3, chargeMemory), byteString(path));
   if (direction === "in")
     return unpackTree(readTar(input()), directory, { name, keepsOwners, needsDirectory: /\/\.?$/.test(path) });
   const top = name === undefined ? directory : directory.child(name);
@@ -48,7 +53,10 @@ function onSkip(message: string, isError: boolean): void {
 }
 
 /** Files in a tmpfs count against the memory limit of their writer. The memory that this process already has is not moved. */
-function joinCgroup(): void {
+function chargeMemory(bytes: number): void {
+  freeMemoryBytes -= bytes + fileOverheadBytes;
+  if (freeMemoryBytes < spareMemoryBytes)
+    throw new Error("the destination is a tmpfs, and the file does not fit into the container's memory limit");
   if (needsCgroup) writeFileSync(4, "0");
   needsCgroup = false;
 }

@@ -3,13 +3,15 @@
  * sees neither tmpfs mounts nor containers without an image.
  */
 import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
-import { constants, type FileHandle, open, readFile } from "node:fs/promises";
+import { existsSync } from "node:fs";
+import { constants, open, rmdir } from "node:fs/promises";
 import type { Readable, Writable } from "node:stream";
 import { fileURLToPath } from "node:url";
 import { programBeside } from "@mesolite/base";
 import type { CopyReport } from "@mesolite/net";
 import { systemProgram } from "../process/system-program.ts";
 import type { ContainerEntry, Credentials } from "./container-entry.ts";
+import { openMemoryCgroup } from "./memory-cgroup.ts";
 
 interface CopyRequest {
   readonly direction: "in" | "out";
@@ -19,7 +21,8 @@ interface CopyRequest {
 }
 
 export interface CopyJob extends CopyRequest, Pick<Credentials, "user"> {
-  readonly hasCgroup: boolean;
+  /** Set for an upload to a container that has a memory cgroup. */
+  readonly freeMemoryBytes: number | undefined;
 }
 
 export interface Copy {
@@ -49,12 +52,16 @@ export async function startCopy(entry: ContainerEntry, request: CopyRequest): Pr
     const user = isRoot && credentials.user?.uid ? credentials.user : undefined;
     const prefix = isRoot && !user ? limitRoot(credentials) : [];
     const [file, ...args] = [...prefix, process.execPath, "--max-semi-space-size=1", "--no-opt", program];
-    const job: CopyJob = { ...request, user, hasCgroup: cgroup !== undefined };
+    const job: CopyJob = { ...request, user, freeMemoryBytes: cgroup?.freeBytes };
     const env = { MESOLITE_COPY: JSON.stringify(job), UV_USE_IO_URING: "0" };
-    const child = spawn(file, args, { cwd: "/", env, stdio: ["pipe", "pipe", "pipe", root.fd, cgroup?.fd ?? "ignore"] });
+    const child = spawn(file, args, { cwd: "/", env, stdio: ["pipe", "pipe", "pipe", root.fd, cgroup?.procs.fd ?? "ignore"] });
+    // If the container exits while the copy is in its cgroup, the engine fails to remove that, and does not retry.
+    child.once("exit", () => {
+      if (cgroup && !existsSync(`/proc/${entry.pid}`)) rmdir(cgroup.directory).catch(() => undefined);
+    });
     return watch(child as ChildProcessWithoutNullStreams);
   } finally {
-    for (const handle of [root, cgroup]) handle?.close().catch(() => undefined);
+    for (const handle of [root, cgroup?.procs]) handle?.close().catch(() => undefined);
   }
 }
 
@@ -64,19 +71,6 @@ function limitRoot({ user, capabilities }: Credentials): readonly string[] {
   const groups = user?.groups.length ? `--groups=${user.groups.join(",")}` : "--clear-groups";
   const bounding = ["-all", ...capabilities.map((name) => `+${name}`)].join(",");
   return [systemProgram("setpriv"), `--regid=${user?.gid ?? 0}`, groups, "--inh-caps=-all", `--bounding-set=${bounding}`, "--"];
-}
-
-async function openMemoryCgroup(entry: ContainerEntry): Promise<FileHandle | undefined> {
-  const pids = await entry.pids();
-  // The supervisor of a command may be outside the container's cgroup.
-  const member = pids.includes(entry.pid) ? entry.pid : pids[0];
-  const [its, own] = await Promise.all(
-    [member, "self"].map(async (pid) => {
-      const text = await readFile(`/proc/${pid}/cgroup`, "utf8");
-      return (/^\d+:(memory):(.*)/m.exec(text) ?? /^0::(.*)/m.exec(text))?.slice(1).join("");
-    }),
-  );
-  return its === undefined || its === own ? undefined : open(`/sys/fs/cgroup/${its}/cgroup.procs`, constants.O_WRONLY);
 }
 
 function watch(child: ChildProcessWithoutNullStreams): Copy {

@@ -14,7 +14,7 @@ export interface FileNode {
   /** A mounted file cannot be replaced, only overwritten. */
   isMountPoint?(): boolean;
   /** Called before the file or directory is written to. */
-  beforeWrite?(): void;
+  beforeWrite?(bytes: number): void;
   close(): void;
 }
 

@@ -60,7 +60,7 @@ export async function unpackTree(entries: AsyncIterable<TarEntry>, into: FileNod
 function enter(parent: FileNode, name: string, entry: TarEntry | undefined): Level {
   const existing = existingChild(parent, name);
   if (!existing) {
-    parent.beforeWrite?.();
+    parent.beforeWrite?.(0);
     fs.mkdirSync(bytesOf(`${parent.path}/${name}`), ((entry?.mode ?? 0o755) & 0o1777) | 0o700);
   }
   const node = existing ?? parent.child(name);
@@ -90,10 +90,10 @@ async function place(entry: TarEntry, directory: FileNode, name: string, keepsOw
       throw new Error(`${bytesOf(name).toString()} exists and is not a regular file`);
     const oldFile = entry.type === "file" && old?.stats.isFile() ? old : undefined;
     if (oldFile && (oldFile.isMountPoint?.() || !succeeds(() => fs.accessSync(bytesOf(directory.path), fs.constants.W_OK)))) {
-      oldFile.beforeWrite?.();
+      oldFile.beforeWrite?.(entry.size);
       return await writeContent(entry, bytesOf(oldFile.path), "w");
     }
-    directory.beforeWrite?.();
+    directory.beforeWrite?.(entry.size);
     if (entry.type === "symlink") fs.symlinkSync(bytesOf(entry.target), draft);
     else await writeContent(entry, draft, "wx");
     fs.lutimesSync(draft, entry.mtimeSec, entry.mtimeSec);
