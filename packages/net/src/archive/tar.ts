@@ -1,6 +1,9 @@
 /**
  * Reads and writes tar streams without copying file contents, so a chunk is valid only until the next one is requested. Names are
  * byte strings (latin1), because a file name need not be UTF-8.
+ *
+ * This lets a copy reuse one buffer. A library based on Node.js streams needs a new buffer for each chunk, and during an upload to a
+ * tmpfs, that garbage would count against the container's memory limit. The host's `tar` cannot resolve paths in a container's root.
  */
 export type Chunks = AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
 
