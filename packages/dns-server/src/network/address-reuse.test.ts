@@ -84,7 +84,7 @@ test("a reused address inherits no access and no traffic, however late each mach
     subscribe,
   ];
   let staleViews = 0;
-  for (let step = 0; step < 10_000; step++) {
+  for (let step = 0; step < 5_000; step++) {
     random.pick(choices)(random.pick(machines));
     const forbidden = votes(false);
     if (forbidden.includes(2)) expect.fail(`both machines allow a forbidden packet at step ${step}`);

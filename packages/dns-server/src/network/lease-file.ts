@@ -59,7 +59,11 @@ export class LeaseFile {
       for (const outcome of await Promise.allSettled(this.#paths.map((path) => replace(path, text))))
         if (outcome.status === "rejected") throw outcome.reason;
       const dir = await open(this.#dir);
-      await dir.sync().finally(() => dir.close());
+      try {
+        await dir.sync();
+      } finally {
+        await dir.close();
+      }
       return ok(undefined);
     } catch (error) {
       return err(`cannot save the leases: ${(error as Error).message}`);
