@@ -10,7 +10,7 @@ export const machineNetwork: MachineNetwork = {
   leaseSocket: "/leases",
   isolation: true,
   isReady: true,
-  machines: [0, 1].map((i) => ({ name: `host-${i}`, ip: `192.0.2.${i + 1}`, subnet: `10.32.${i}.0/24`, port: 8444 })),
+  machines: [0, 1].map((i) => ({ name: `m${i}`, ip: `192.0.2.${i + 1}`, subnet: `10.32.${i}.0/24`, port: 8444 })),
 };
 
 export function on(name: string, labels?: object): object {
@@ -50,10 +50,11 @@ export class NetworkedApps {
     const acls = parseAcls(
       JSON.stringify({
         permissive: false,
+        create_apps: [{ principals: { values: ["ann"] }, apps: { values: ["/shop/%"] } }],
         view_apps: [{ principals: { values: ["ann", "vic"] }, apps: { values: ["/shop/%"] } }],
         launch_nested_container_sessions_as_user: exec,
         launch_nested_container_sessions_under_parent_with_user: exec,
-        app_policies: [{ team: "shop", apps: ["/shop", "/shop/%"], users: ["nobody"] }],
+        app_policies: [{ team: "shop", apps: ["/shop", "/shop/%"], users: ["nobody"], default_user: "nobody" }],
       }),
     );
     if (!acls.ok) throw new Error(acls.error);

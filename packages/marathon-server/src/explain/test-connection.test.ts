@@ -74,7 +74,7 @@ test.each<[keyof typeof clusters, string, Observed, RegExp]>([
   ["plain", "postgers:5432", unresolved, /^name: .*Did you mean postgres\?/],
   ["plain", "/shop/dv:5432", unresolved, /^name: .*Did you mean \/shop\/db\?/],
   ["plain", "db:5432", unresolved, /^name: db belongs to a service, but does not resolve on host-0/],
-  ["plain", "db:5432", { ...silent, isLinkUp: false }, /^link: .*UDP port 8444 between host-0 and host-1/],
+  ["plain", "db:5432", { ...silent, isLinkUp: false }, /^link: .*UDP port 8444 between m0 \(192.0.2.1\) and m1 \(192.0.2.2\)/],
   ["plain", "db:5432", silent, /^network: .*does not get through to 10.32.1.2:5432/],
   ["plain", "db:5432", { ...silent, at: "198.18.0.9" }, /^network: .*does not get through to 198.18.0.9:5432/],
   ["plain", "db:5432", { ...refused, denyingHost: "host-1" }, /^network: the packet filter on host-1/],
@@ -131,6 +131,12 @@ test("calls agents only with the permission of exec", async () => {
   expect(await explain(apps.restrictTo("vic"), "db:5432")).toMatchObject({ summary: "unconfirmed", probes: 0 });
   expect(await explain(apps.restrictTo("ann"), "db:5432")).toMatchObject({ summary: "works" });
   expect(await explain(apps, "127.0.0.1:22", {}, "/shop/admin")).toMatchObject({ summary: "unconfirmed", probes: 0 });
+});
+
+test("a deployer's host command runs as the default user, and reaches only targets that are not isolated", async () => {
+  const apps = shop().run("/bank/open", 1, bridged).run("/bank/vault", 1).restrictTo("ann").run("/shop/script", 0, onHost);
+  expect((await explain(apps, "/bank/open:80", {}, "/shop/script")).summary).toBe("works");
+  expect((await explain(apps, "/bank/vault:80", {}, "/shop/script")).summary).toMatch(/^network: /);
 });
 
 test.each(["db", "db:0", "db:65536", "db:1/sctp", "http://db:80", "a..b:1", "1.2.3:1", "[::1]:1", `${"a".repeat(64)}:1`])(
