@@ -153,3 +153,14 @@ test("does not truncate lines if the terminal reports no width, as a serial cons
   const rows = rowsOf(cluster, {}, nowMs);
   expect(taskTable(rows, nowMs, 0)).toBe(taskTable(rows, nowMs));
 });
+
+test("shows a container's address only if it is on the cluster network", () => {
+  const at = (name: string, ip_address: string, key: string) => {
+    const network_infos = [{ ip_addresses: [{ ip_address }], labels: { labels: [{ key, value: "/shop/default" }] } }];
+    return { ...task(name, name), statuses: [{ state: "TASK_RUNNING", container_status: { network_infos } }] };
+  };
+  const tasks = tasksOf(state({ tasks: [at("a", "10.32.0.4", "mesolite.network"), at("b", "172.17.0.2", "other")] }));
+  expect(taskTable(rowsOf(tasks, {}, nowMs), nowMs)).toMatch(
+    /CONTAINER IP +LAST EXIT\n.*31001 +10\.32\.0\.4 +-\n.*31001 +- +-\n/,
+  );
+});

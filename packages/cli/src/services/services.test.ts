@@ -107,3 +107,15 @@ test("apply prints the addresses and warnings of its own services, and nothing f
 `);
   expect(await output(undefined, applied)).toBe("");
 });
+
+test("shows the networks of a service, and the addresses of its containers", async () => {
+  const networked = {
+    ...db,
+    networks: [{ id: "/shop/default", aliases: ["db", "pg"] }],
+    addresses: [{ kind: "dns", address: "db.shop.mesolite.internal", allPorts: true }],
+    endpoints: [{ ...endpoint("db", "serving", 1), ipAddress: "10.32.0.4", networks: ["/shop/default"] }],
+  };
+  expect(await output([networked], show("/shop/db"))).toMatch(
+    /all ports +its networks.*\/shop\/default +db pg.*10\.32\.0\.4 a:31000/s,
+  );
+});

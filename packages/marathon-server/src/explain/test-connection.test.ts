@@ -102,7 +102,7 @@ test.each<[keyof typeof clusters, string, Observed, RegExp]>([
   ["starting", "db:5433", refused, /^health: .*1 starting/],
   ["starting", "db:5432", {}, /^works/],
   ["many", "db:5433", { ...refused, at: "10.32.1.3" }, /^listener: .*\(1 of 9 tested instances\)/],
-  ["hostSource", "/shop/db:5432", {}, /^network: .*Run \/shop\/web from an image/],
+  ["hostSource", "/shop/db:5432", {}, /^network: .*must run from an image/],
   ["withoutNetwork", "/shop/db:80", {}, /^works/],
   ["withoutNetwork", "/shop/db:81", refused, /^network: .*only to port 80/],
   ["withoutNetwork", "/shop/db:80", silent, /^link: host-1:31\d+ does not respond/],

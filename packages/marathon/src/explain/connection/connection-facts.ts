@@ -61,7 +61,7 @@ export interface ServiceTarget extends Party {
 export type Target =
   | ServiceTarget
   /** A name or an address in the cluster, of which the caller may not learn whether it exists. */
-  | { readonly kind: "hidden" }
+  | { readonly kind: "hidden"; readonly isIsolated: boolean }
   | { readonly kind: "other"; readonly suggestions: readonly string[]; readonly sharedNetworks: readonly string[] };
 
 export interface BackendFacts extends Backend {
@@ -74,7 +74,7 @@ export interface BackendFacts extends Backend {
 
 /** Everything that is known about the connection from one instance of the source. */
 export interface ConnectionFacts {
-  readonly network: Pick<MachineNetwork, "isolation"> | undefined;
+  readonly network: Pick<MachineNetwork, "isolation" | "machines"> | undefined;
   readonly destination: Destination;
   readonly source: Source;
   readonly target: Target;

@@ -46,7 +46,7 @@ const catalogue: { readonly [Code in Finding["code"]]: (finding: Extract<Finding
     `they share no network: ${source} is on ${list(sourceNetworks) || "none"}, and ${service} is on ${list(networks)}`,
     sourceNetworks.length > 0
       ? `Add ${networks[0]} to the networks of ${source}.`
-      : `Run ${source} from an image, with networks: [{mode: container, name: ${networks[0]}}].`,
+      : `Set networks: [{mode: container, name: ${networks[0]}}] in ${source}, which must run from an image.`,
   ],
   withdrawnNetwork: ({ service, reason }) => [
     `${service} may no longer join the common network`,
@@ -80,7 +80,7 @@ const catalogue: { readonly [Code in Finding["code"]]: (finding: Extract<Finding
   linkUp: ({ from, hosts }) => [`${from} reaches ${list(hosts)}`],
   linkDown: ({ from, to, port }) => [
     `${from} cannot reach ${to} over the cluster network`,
-    `Open ${port === undefined ? "the cluster network's UDP port" : `UDP port ${port}`} between ${from} and ${to} in both directions, and check that ${to} is up.`,
+    `Open ${port === undefined ? "the cluster network's UDP port" : `UDP port ${port}`} between ${from} and ${to} in both directions, and check that both are up.`,
   ],
   noResponse: ({ address, from }) => [
     `${address} does not respond from ${from}`,

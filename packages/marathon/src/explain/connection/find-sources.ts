@@ -2,6 +2,7 @@ import { err, ok, type Result } from "@mesolite/base";
 import { allowsUser, appPolicyOf, userOf, Viewer } from "@mesolite/http-api";
 import { launchedAppOf } from "../../endpoints/endpoint-state.ts";
 import type { Instance } from "../../model/instance.ts";
+import { defaultUserOf } from "../../permissions/app-policies.ts";
 import { joinedNetworks, withdrawnNetworks } from "../../permissions/joined-networks.ts";
 import { aclIdOf, type Caller, forbidden } from "../../permissions/permissions.ts";
 import type { Refusal } from "../../refusal.ts";
@@ -86,8 +87,11 @@ export function probedTaskOf({ agent, task, condition }: Instance): ProbedTask |
   return { agentId: agent.agentId, host: agent.host, taskId: id };
 }
 
-function usersOf({ config }: MarathonState, { user, pod }: App): readonly string[] {
-  return (pod?.containers.map((container) => container.user ?? pod.user) ?? [user]).map((one) => userOf(one, config.mesosUser));
+function usersOf({ config }: MarathonState, app: App): readonly string[] {
+  const { user, pod } = app;
+  return (pod?.containers.map((container) => container.user ?? pod.user) ?? [user]).map((one) =>
+    userOf(one, defaultUserOf(app), config.mesosUser),
+  );
 }
 
 /**

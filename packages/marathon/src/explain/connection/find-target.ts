@@ -41,12 +41,13 @@ export function* findTarget(lookup: Lookup): Sliced<Target> {
   const named: Named = isForeign ? { suggestions: [] } : yield* search(lookup, name);
   const app = named.app ?? appAt(state, addresses[0]);
   if (app && canView(app.id)) return serviceTarget(lookup, app, !named.app || named.isDirect === true);
-  const sharedNetworks = app ? partyOf(state, app).definedNetworks.filter((id) => source.networks.includes(id)) : [];
+  const networks = app && partyOf(state, app).definedNetworks;
+  const sharedNetworks = networks?.filter((id) => source.networks.includes(id)) ?? [];
   const isHidden = name.endsWith(suffix)
     ? !canView(idOfName(name))
     : addresses.some((address) => contains(state.config.network?.range, address));
   return isHidden && sharedNetworks.length === 0
-    ? { kind: "hidden" }
+    ? { kind: "hidden", isIsolated: state.config.network?.isolation === true && networks?.length !== 0 }
     : { kind: "other", suggestions: named.suggestions, sharedNetworks };
 }
 
@@ -54,7 +55,7 @@ function idOfName(name: string): string {
   return `/${name.slice(0, -suffix.length).split(".").toReversed().join("/")}`;
 }
 
-function contains(range: string | undefined, address: string): boolean {
+export function contains(range: string | undefined, address: string): boolean {
   const parsed = parseRange(range ?? "");
   return parsed !== undefined && rangeContains(parsed, address);
 }

@@ -1,6 +1,6 @@
 /** Decides from the facts whether a connection works. An observation outranks what the definitions predict. */
 import { type ConnectionExplanation, connectionSteps, serviceDomain } from "@mesolite/api";
-import { type ConnectAttempt, isLoopback, must, parseIpv4 } from "@mesolite/base";
+import { type ConnectAttempt, isLoopback, must, type NetworkMachine, parseIpv4 } from "@mesolite/base";
 import {
   addressesIn,
   type BackendFacts,
@@ -11,6 +11,7 @@ import {
 } from "./connection-facts.ts";
 import { renderFinding } from "./connection-messages.ts";
 import { portText } from "./destination.ts";
+import { contains } from "./find-target.ts";
 
 /** A step without a finding was not reached. */
 type Findings = { readonly [Step in (typeof connectionSteps)[number]]?: Finding | undefined };
@@ -90,12 +91,12 @@ function nameFinding(facts: ConnectionFacts): Finding {
 
 /** For a target whose instances are unknown, the connection itself is the only evidence. */
 function otherFindings(facts: ConnectionFacts): Findings {
-  const { source, target, attempt, network } = facts;
+  const { source, target, attempt } = facts;
   const { host } = facts.destination;
   const [outcome, address, name] = [outcomeOf(facts), addressOf(facts), nameFinding(facts)];
   const shared = target.kind === "other" ? target.sharedNetworks : [];
-  const isMisleading = network?.isolation === true && source.isUnprivilegedOnHost;
-  if (target.kind === "hidden" && attempt.ok && (outcome !== "connected" || isMisleading))
+  const crossesIsolation = outcome === "connected" && !source.isUnprivilegedOnHost;
+  if (target.kind === "hidden" && attempt.ok && !(target.isIsolated ? crossesIsolation : passes(facts, outcome)))
     return { name: notApplicable, network: { status: "failed", code: "hiddenTarget", name: host, source: source.id } };
   const isOutside =
     shared.length === 0 && !isLoopback(address) && (name.status === "ok" || host.includes(".")) && !isClusterName(host);
@@ -184,9 +185,17 @@ function linkFinding(facts: ConnectionFacts): Finding | undefined {
   const remote = backends.filter(({ agentId }) => agentId !== source.task?.agentId);
   if (remote.length === 0) return { status: "ok", code: "sameMachine", from };
   if (!attempt.ok) return untested(attempt.error);
+  const own = facts.network?.machines.find(({ ip, subnet }) => ip === from || contains(subnet, source.address ?? ""));
   for (const { attempt: direct, machine, host, address = host, port } of remote) {
     if (!direct || direct.outcome === "connected") continue;
-    if (direct.isLinkUp === false) return { status: "failed", code: "linkDown", from, to: host, port: machine?.port };
+    if (direct.isLinkUp === false)
+      return {
+        status: "failed",
+        code: "linkDown",
+        from: labelOf(own) ?? from,
+        to: labelOf(machine) ?? host,
+        port: machine?.port,
+      };
     if (!machine && direct.outcome !== "refused" && !passes(facts, direct.outcome))
       return { status: "failed", code: "noResponse", address: `${address}:${port}`, from };
   }
@@ -195,6 +204,11 @@ function linkFinding(facts: ConnectionFacts): Finding | undefined {
   );
   if (unproven) return untested({ reason: "agentFailed", subject: from, error: `the link to ${unproven.host} was not tested` });
   return { status: "ok", code: "linkUp", from, hosts: [...new Set(remote.map(({ host }) => host))] };
+}
+
+/** `cluster status` shows the name, and a firewall needs the address. */
+function labelOf(machine: NetworkMachine | undefined): string | undefined {
+  return machine && `${machine.name} (${machine.ip})`;
 }
 
 function healthFinding(facts: ConnectionFacts, target: ServiceTarget): Finding {
