@@ -17,6 +17,7 @@ export function NetworkPanel({ appId }: { appId: string }): ReactNode {
   const test = useMutation({ mutationFn: () => marathon.networks.explain({ from: appId, to }) });
   if (isGone(error)) return null;
   const networks = service?.addresses.some(({ allPorts }) => allPorts) ? (service.networks ?? []) : [];
+  const command = `mesolite port-forward ${appId} ${forwardedPort(service)}`;
   return (
     <section className="card pad network" aria-label={messages.network}>
       <dl className="facts wide">
@@ -28,7 +29,7 @@ export function NetworkPanel({ appId }: { appId: string }): ReactNode {
         )}
         <div>
           <dt>{messages.fromLaptop}</dt>
-          <dd className="mono">{`mesolite port-forward ${appId} ${forwardedPort(service)}`}</dd>
+          <dd className="mono">{command}</dd>
         </div>
       </dl>
       <form
@@ -40,7 +41,7 @@ export function NetworkPanel({ appId }: { appId: string }): ReactNode {
       >
         <input
           aria-label={messages.target}
-          placeholder="db:5432"
+          placeholder={messages.example}
           required
           spellCheck={false}
           autoCapitalize="none"
