@@ -62,6 +62,8 @@ export function NetworkPanel({ appId }: { appId: string }): ReactNode {
 function forwardedPort(service: ServiceStatus | null | undefined): string {
   const index = service?.ports.findIndex(({ protocols }) => protocols.includes("tcp")) ?? -1;
   const { containerPort, hostPort } = service?.endpoints[0]?.ports[index] ?? {};
+  // A definition without ports gets this one, on which an image rarely listens.
+  if (service?.ports[index]?.name === "default" && hostPort === undefined) return "PORT";
   if (containerPort !== undefined) return containerPort < 1024 ? `${8000 + containerPort}:${containerPort}` : `${containerPort}`;
   return service?.ports[index]?.name ?? hostPort?.toString() ?? "PORT";
 }
