@@ -14,7 +14,9 @@ export async function* run({ full, words = [] }) {
     const results = await runRoundInSandbox("network/containers.mjs", full ? 5 : 3, sized(40));
     const all = (key) => results.map((result) => result[key]);
     yield compared("throughput", "Mbit/s", 0.9, all("mbits"), all("bareMbits"));
+    yield compared("throughput, against a tuned link", "Mbit/s", undefined, all("mbits"), all("tunedMbits"));
     yield compared("container starts", "ms", 1.1, all("startMs"), all("bridgeStartMs"));
+    yield compared("container starts, against a host port", "ms", undefined, all("startMs"), all("mappedStartMs"));
   }
   if (words.includes("containers")) return;
   for (const [name, perService] of [

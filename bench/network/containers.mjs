@@ -1,5 +1,6 @@
 // Measures containers on two machines. It runs in a sandbox, and prints its measurements as JSON.
 import { setTimeout as sleep } from "node:timers/promises";
+import { enlargeReceiveBuffer } from "../../packages/member-server/dist/network/receive-buffer.js";
 import { containerApp, importImage } from "../docker-engine.mjs";
 import { startDaemon, until } from "../peers/daemon.mjs";
 import { addSecondNamespace, ips, onMachine, sh, startCluster } from "../two-machines.mjs";
@@ -35,18 +36,18 @@ async function throughputMbits(prefix, host) {
   return JSON.parse(await sh(`${prefix} iperf3 --json --time 5 --client ${host}`)).end.sum_received.bits_per_second / 1e6;
 }
 
-async function deploy(id, machine, instances, fields) {
+async function deploy(id, machine, instances, { portMappings = [], ...fields }) {
   const { portDefinitions: _, container, ...app } = containerApp(image, instances);
   const constraints = [["hostname", "IS", ips[machine]]];
   const startMs = performance.now();
-  await api("/v2/apps", { ...app, id, constraints, container: { ...container, portMappings: [] }, ...fields });
+  await api("/v2/apps", { ...app, id, constraints, container: { ...container, portMappings }, ...fields });
   await until(async () => (await api(`/v2/apps${id}`)).app.tasksRunning === instances);
   return performance.now() - startMs;
 }
 
-async function startMs(network) {
+async function startMs(network, portMappings) {
   await sleep(2_000);
-  const durationMs = await deploy("/many", 0, Number(count), { networks: [network] });
+  const durationMs = await deploy("/many", 0, Number(count), { networks: [network], portMappings });
   await api("/v2/apps/many?force=true", undefined, "DELETE");
   await until(async () => (await sh("docker ps --quiet")).trim() === client && (await api("/v2/deployments")).length === 0);
   return durationMs;
@@ -68,9 +69,12 @@ for (let round = 0; round < Number(rounds); round++)
     mbits: await throughputMbits(`docker exec ${client}`, "server"),
     bareMbits: await throughputMbits("nsenter --net=/run/netns/bare1", "10.79.0.2"),
   });
+await enlargeReceiveBuffer({ run: (...words) => sh(`nsenter --net=/run/netns/bare2 '${words.join("' '")}'`) }, "51820");
+for (const result of results) result.tunedMbits = await throughputMbits("nsenter --net=/run/netns/bare1", "10.79.0.2");
 for (const result of results) {
   result.startMs = await startMs(network);
   result.bridgeStartMs = await startMs({ mode: "container/bridge" });
+  result.mappedStartMs = await startMs({ mode: "container/bridge" }, [{ containerPort: 80, hostPort: 0 }]);
 }
 console.log(JSON.stringify(results));
 process.exit(0);

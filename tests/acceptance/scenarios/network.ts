@@ -78,7 +78,7 @@ export function network(): void {
     expect(await runningIds()).toEqual(tasks);
   });
 
-  step("a capture on the link shows no plaintext", async () => {
+  step("a capture on the link shows no plaintext, and wireguard-go has a large receive buffer", async () => {
     const captures = ["eth0", "mesolite-br"].map((device) => on.b.start(`exec tcpdump -lnA --immediate-mode -i ${device}`));
     try {
       for (const capture of captures) await capture.waitForOutput("listening on", waitMs);
@@ -88,6 +88,7 @@ export function network(): void {
     } finally {
       for (const capture of captures) await capture.stop();
     }
+    expect(await on.b.run("ss -4ulpnm sport = :8444")).not.toMatch(/wireguard[^]*,rb\d{1,6},/);
     expect(captures[0]?.output()).not.toMatch(/Zookeeper version|\.2181\b/);
   });
 

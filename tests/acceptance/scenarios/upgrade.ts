@@ -96,7 +96,11 @@ export function upgrade(): void {
     await on.laptop.install();
     await poll(warnings).toBe("");
     const load = await startLoad("shop.test", "a", "b", "c");
-    await asDeployer("apply compose.yaml --timeout 150secs").finally(() => load.stop());
+    try {
+      await asDeployer("apply compose.yaml --timeout 150secs");
+    } finally {
+      await load.stop();
+    }
     expect(requestsOf(load).filter(({ outcome }) => outcome !== "200")).toEqual([]);
     await expectPrivate();
     await expectEveryRow();

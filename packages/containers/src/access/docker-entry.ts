@@ -42,7 +42,8 @@ export async function dockerEntry(
 function credentialsOf(pid: number, configuredUid: number | undefined): Credentials {
   const status = readFileSync(`/proc/${pid}/status`, "latin1");
   const lines = status.split("\n");
-  const field = (name: string): readonly string[] => lines.find((line) => line.startsWith(`${name}:`))?.match(/(?<=\s)\w+/g) ?? [];
+  const field = (name: string): readonly string[] =>
+    lines.find((line) => line.startsWith(`${name}:`))?.match(/(?<=\s)\w+/g) ?? [];
   const main = { uid: Number(field("Uid")[0]), gid: Number(field("Gid")[0]), groups: field("Groups").map(Number) };
   const uid = configuredUid === undefined ? main.uid : hostId(pid, "uid", configuredUid);
   const bounding = Number.parseInt(field("CapBnd")[0]?.slice(-2) ?? "0", 16);

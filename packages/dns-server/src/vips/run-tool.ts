@@ -13,7 +13,7 @@ export const toolEnv = { PATH: `${process.env["PATH"] ?? "/usr/bin:/bin"}:/usr/s
 const options = { env: toolEnv, timeout: 60_000, maxBuffer: 16 * 2 ** 20 };
 
 /**
- * @param input text for stdin. It is passed through `cat`, because nft cannot read from the socket that Node gives a child.
+ * @param input text for stdin. nft gets it through `cat`, because it cannot read from the socket that Node gives a child.
  * @returns stdout, or the reason for the failure
  */
 export function runTool(
@@ -22,7 +22,7 @@ export function runTool(
   input?: readonly string[],
   maxErrorChars = 300,
 ): Promise<Result<string>> {
-  const [program, words] = input ? ["/bin/sh", ["-c", 'cat | "$0" "$@"', tool, ...args]] : [tool, args];
+  const [program, words] = input && tool === "nft" ? ["/bin/sh", ["-c", 'cat | "$0" "$@"', tool, ...args]] : [tool, args];
   return new Promise((resolve) => {
     try {
       const child = execFile(program, words, options, (error, stdout, stderr) => {

@@ -6,6 +6,7 @@ import { readTextIfExists, writeFileAtomically } from "../machine/machine-files.
 import { type ConnectedPeer, networkNames } from "./network-files.ts";
 import type { NetworkHost } from "./network-host.ts";
 import { installAdvice, missingNetworkPackages, missingToolPackages, wireguardGoPath } from "./network-packages.ts";
+import { enlargeReceiveBuffer } from "./receive-buffer.ts";
 
 /** The headers that WireGuard adds to a packet, as wg-quick counts them. */
 const overheadBytes = 80;
@@ -28,6 +29,7 @@ export class WireGuardDevice {
   readonly #machine: Machine;
   readonly #host: NetworkHost;
   readonly #name: string;
+  #isTuned = false;
 
   constructor(machine: Machine, host: NetworkHost) {
     this.#machine = machine;
@@ -62,6 +64,10 @@ export class WireGuardDevice {
       await host.run("wg", "set", name, "listen-port", port).catch((error: Error) => {
         throw new Error(`Cannot listen on UDP port ${port}: ${error.message}`);
       });
+    // A new socket can appear a moment after the device, so the next check repeats this.
+    const isNewSocket = currentPort !== port;
+    if (this.implementation === "wireguard-go" && (isNewSocket || !this.#isTuned)) await enlargeReceiveBuffer(host, port);
+    this.#isTuned = !isNewSocket;
     return { key, mtu };
   }
 
