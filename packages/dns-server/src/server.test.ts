@@ -1,4 +1,4 @@
-import { readFileSync, writeFileSync } from "node:fs";
+import { copyFileSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import packet from "dns-packet";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
@@ -74,6 +74,12 @@ describe("the DNS server", () => {
     expect(await dns.resolve("web.marathon.mesos")).toEqual(["10.0.0.1", "10.0.0.2"]);
     master.send({ type: "AGENT_ADDED", agent_added: { agent: agent(1) } });
     await poll(() => dns.resolve("web.marathon.mesos")).toEqual(["10.0.0.2"]);
+  });
+
+  it("answers from a cache file that 4ebc1bbc wrote", async () => {
+    const flags = { master: (await fakeMaster(undefined)).address, work_dir: tempDir() };
+    copyFileSync(new URL("../test/cluster-4ebc1bbc.jsonl", import.meta.url), join(flags.work_dir, "cluster.jsonl"));
+    expect(await (await testServer(flags)).resolve("web.marathon.mesos")).toEqual(["10.0.0.1"]);
   });
 
   it("ignores a cache file whose contents have changed", async () => {

@@ -1,4 +1,5 @@
 /** Apps, pods and jobs on the cluster network. */
+import { readFileSync } from "node:fs";
 import { type MachineNetwork, must } from "@mesolite/base";
 import { type Acls, parseAcls } from "@mesolite/http-api";
 import { describe, expect, it } from "vitest";
@@ -307,4 +308,22 @@ describe("a job in the group of a Compose project", () => {
     deploy(c, "job", id, networks);
     expect(lastTask(c).info.container?.docker?.network).toBe(expected);
   });
+});
+
+it("opens the task and the job run of a store that 4ebc1bbc wrote", () => {
+  const c = new FakeCluster(agents(1), { network });
+  for (const line of readFileSync(new URL("store-4ebc1bbc.jsonl", import.meta.url), "utf8").trim().split("\n")) {
+    const [key, value] = JSON.parse(line) as [string, unknown];
+    c.store.set(key, Buffer.from(JSON.stringify(value)));
+  }
+  c.hasMaster = false;
+  c.start();
+  const { endpoints } = serviceOf(c);
+  expect(endpoints).toMatchObject([{ ipAddress: "172.17.0.2", ports: [{ containerPort: 80, hostPort: expect.any(Number) }] }]);
+  expect(endpoints[0]).not.toHaveProperty("networks");
+  c.hasMaster = true;
+  c.restart();
+  c.advance(6_000);
+  const run = [...c.tasks].find(([id]) => id.startsWith("shop_migrate_"))?.[1];
+  expect(run?.info.container?.docker).toMatchObject({ network: "HOST", parameters: [{ key: "label" }] });
 });
