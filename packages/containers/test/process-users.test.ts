@@ -120,3 +120,20 @@ test.each([undefined, "nobody"])("a variable that Linux cannot pass fails the la
   await expect(run("true", { user, environment: { BIG: "x".repeat(131_072) } })).rejects.toThrow(/BIG has 131076 bytes.*128 KiB/);
   expect(await run("echo ${#BIG}", { user, environment: { BIG: "x".repeat(131_000) } })).toBe("131000\n");
 });
+
+test("nothing enters a recovered container whose user no longer exists", async () => {
+  const spec = await launched(containerizer, world.command("exec sleep 3600", { user: "nobody" }));
+  const { containerId, sandboxDir } = spec;
+  await containerizer.close();
+  containerizer = await world.make();
+  await containerizer.recover([{ ...spec, user: "deleted-user" }]);
+  const inside = { command: { kind: "shell", value: "true" }, environment: {}, sandboxDir } as const;
+  const message = expect.stringContaining('no user "deleted-user"');
+  try {
+    expect(await containerizer.runProbe(containerId, { kind: "command", ...inside }, 20_000)).toEqual({ kind: "failed", message });
+    expect(await containerizer.openSession(containerId, inside)).toEqual({ ok: false, error: message });
+    await expect(containerizer.entry(containerId)).rejects.toMatchObject({ message });
+  } finally {
+    await containerizer.destroy(containerId);
+  }
+});
