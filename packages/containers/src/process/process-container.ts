@@ -21,6 +21,8 @@ export interface ProcessContainer {
   cpus: number;
   cpuLimit: number | undefined;
   user: SystemUser | undefined;
+  /** The spec of a recovered container, until its user has been found. In the meantime, `user` must not be used. */
+  awaitsUser?: ContainerSpec | undefined;
   phase: "launching" | "running" | "ended";
   /** The nested containers, including those that have exited. */
   nested: Set<ProcessContainer> | undefined;

@@ -279,6 +279,8 @@ export class ProcessContainerizer implements Containerizer {
   async runProbe(containerId: string, probe: CheckProbe, timeoutMs: number): Promise<CheckResult> {
     const container = this.#containers.get(containerId);
     if (probe.kind !== "command") return probeByNetwork(container?.plan, probe, timeoutMs);
+    const unknownUser = await this.#findUser(container);
+    if (unknownUser !== undefined) return { kind: "failed", message: unknownUser };
     if (container?.phase !== "running") return { kind: "failed", message: "the container is not running" };
     const { logs } = this.#dependencies;
     const pipes = probe.keepsOutput ? logs.pipesOf(containerId) : undefined;
@@ -289,6 +291,8 @@ export class ProcessContainerizer implements Containerizer {
 
   async openSession(containerId: string, spec: SessionSpec): Promise<Result<Session>> {
     const container = this.#containers.get(containerId);
+    const unknownUser = await this.#findUser(container);
+    if (unknownUser !== undefined && spec.user === undefined) return err(unknownUser);
     if (container?.phase !== "running") return err("the container is not running");
     const user = spec.user === undefined ? undefined : await taskUser(spec.user, this.#dependencies.switchUser);
     if (user?.ok === false) return user;
@@ -301,7 +305,10 @@ export class ProcessContainerizer implements Containerizer {
   }
 
   async entry(containerId: string): Promise<ContainerEntry | undefined> {
-    return processEntry(this.#containers.get(containerId), this.#options.cgroups);
+    const container = this.#containers.get(containerId);
+    const unknownUser = await this.#findUser(container);
+    if (unknownUser !== undefined) throw new Error(unknownUser);
+    return processEntry(container, this.#options.cgroups);
   }
 
   async openTerminal(containerId: string): Promise<Result<TerminalInput>> {
@@ -379,8 +386,8 @@ export class ProcessContainerizer implements Containerizer {
     if (launch === undefined || pid === undefined) return recovered;
     const container = newProcessContainer(spec, launch);
     container.pid = pid;
-    const user = await taskUser(spec.user, this.#dependencies.switchUser);
-    if (user.ok) container.user = user.value && withGrantedGroups(spec, user.value);
+    container.awaitsUser = spec;
+    await this.#findUser(container);
     this.#containers.add(container);
     if (recovered.kind === "running") {
       const { isolators, cgroups } = this.#options;
@@ -397,6 +404,17 @@ export class ProcessContainerizer implements Containerizer {
     if (recovered.kind !== "exited") return recovered;
     const limitation = this.#monitor.limitationOf(container);
     return limitation ? { ...recovered, limitation } : recovered;
+  }
+
+  /** Returns the error if a recovered container's user is unknown. Each call retries, because a directory service may return. */
+  async #findUser(container: ProcessContainer | undefined): Promise<string | undefined> {
+    const spec = container?.awaitsUser;
+    if (!spec) return undefined;
+    const user = await taskUser(spec.user, this.#dependencies.switchUser);
+    if (!user.ok) return user.error;
+    container.user = user.value && withGrantedGroups(spec, user.value);
+    container.awaitsUser = undefined;
+    return undefined;
   }
 
   /** Returns the supervisor's pid, or 0 if no process of its session is left. */
