@@ -1,8 +1,9 @@
 /** Containers on the cluster network, with a private Docker Engine. */
-import { execFileSync } from "node:child_process";
+import { execFileSync, spawn } from "node:child_process";
+import { once } from "node:events";
 import { readdirSync, writeFileSync } from "node:fs";
 import { type ContainerSpec, type DockerSpec, type MachineNetwork, must, networkIdOf } from "@mesolite/base";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { docker, importImage } from "../../../tests/docker/image.ts";
 import { type PrivateDockerd, startPrivateDockerd } from "../../../tests/docker/private-dockerd.ts";
 import { addNetns, type Netns } from "../../../tests/support/machines/netns.ts";
@@ -94,6 +95,28 @@ test("a pod has its leased address and a private hostname, also after an agent r
   await containerizer.close();
   expect([...server.leases.keys()]).toEqual(["foreign"]);
   await startAgent([]);
+});
+
+test("a container asks its own name server for the names that the cluster's refuses", async () => {
+  execFileSync("ip", ["-n", netns.name, "address", "add", "10.89.9.9/32", "dev", "ml0"]);
+  // The cluster's server knows only db. The other answers everything with the client's address.
+  const script = `Promise.all(["10.89.1.1", "10.89.9.9"].map((host, isOwn) => new Promise((bound) => {
+    const socket = dgram.createSocket("udp4", (query, { address, port }) => {
+      const answer = isOwn ? address.split(".") : query.includes("\\x02db") && [192, 0, 2, 1];
+      query.set([0x85, answer ? 0x80 : 0x85, 0, 1, 0, answer ? 1 : 0], 2);
+      socket.send([query, Buffer.from(answer ? [0xc0, 12, 0, 1, 0, 1, 0, 0, 0, 0, 0, 4, ...answer] : [])], port, address);
+    }).bind(53, host, bound);
+  }))).then(console.log)`;
+  const servers = spawn("ip", ["netns", "exec", netns.name, process.execPath, "-e", script]);
+  onTestFinished(() => void servers.kill());
+  await once(servers.stdout, "data");
+  const spec = on(["a"], "", { parameters: [{ key: "dns", value: "10.89.9.9" }] });
+  const pod = await launched(containerizer, { ...spec, command: { kind: "none" } });
+  onTestFinished(() => containerizer.destroy(pod.containerId));
+  const lease = server.leases.get(pod.containerId);
+  const output = await runToExit(containerizer, nestedIn(pod, on([], "getent ahostsv4 db wiki.example")));
+  expect(output.match(/\S+(?= +STREAM)/g)).toEqual(["192.0.2.1", lease?.address]);
+  expect(lease?.hasOwnNameServers).toBe(true);
 });
 
 test("a launch waits for the DNS server, and a released container does not get its address back", async () => {

@@ -140,3 +140,15 @@ test.each<[string, (number | string)[]]>([
     expected,
   );
 });
+
+test.each([
+  ["dns: 192.0.2.53", {}, ["192.0.2.53"], /^$/],
+  ["dns: 192.0.2.53", undefined, [], /cluster's DNS server/],
+  ["dns: 192.0.2.53\nnetwork_mode: host", {}, [], /cluster's DNS server/],
+  ["dns: [ns, {}, 192.0.2.53]", {}, ["192.0.2.53"], /not an IPv4 address/],
+  ["dns: 172.20.0.53\nnetworks: { default: { ipv4_address: 172.20.0.53 } }", {}, [], /does not get this address/],
+])("the name servers of %j with the network %j", (keys, network, servers, warning) => {
+  const parameters = appsOf(web(keys), { network })[0]?.container?.docker?.parameters ?? [];
+  expect(parameters).toEqual(servers.map((value) => ({ key: "dns", value })));
+  expect(converted(web(keys), { network }).problems.join()).toMatch(warning);
+});

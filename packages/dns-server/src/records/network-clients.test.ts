@@ -1,5 +1,5 @@
 import packet from "dns-packet";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import { fakeEndpoint, fakeService } from "../../../service/test/fake-service-feed.ts";
 import { queryOf } from "../../test/dns-client.ts";
 import { testCatalog } from "../../test/test-catalog.ts";
@@ -123,6 +123,16 @@ describe("short names", () => {
     const { add, ask } = cluster();
     const ports = [{ protocols: ["tcp"], vips: [{ port: 80 }] }];
     expect(add("/shop/db", { ports, endpoints: [member(9, { ports: [{ containerPort: 8080 }] })] })).toEqual(ask("db"));
+  });
+
+  it.each([true, false])("leaves outside names to a client's own name servers: %s", async (hasOwnNameServers) => {
+    const forward = vi.fn(async () => undefined);
+    const forwarding = { forwarder: { forward }, zoneResolvers: new Map(), defaultResolvers: () => [{}] };
+    const { dns, add, ask } = cluster({ hasOwnNameServers }, { forwarding });
+    const vip = add("/shop/db");
+    expect(ask("db")).toEqual(vip);
+    const response = await dns.responder.localExchange(queryOf("example.com"), client, "udp");
+    expect([packet.decode(response).rcode, forward.mock.calls.length]).toEqual(hasOwnNameServers ? ["REFUSED", 0] : ["SERVFAIL", 1]);
   });
 
   it("forwards nothing for an internal client", () => {
