@@ -49,6 +49,8 @@ export const networkLabels = {
   internal: "mesolite.internal",
   /** Further names of the service on this network, separated by commas. */
   aliases: "mesolite.aliases",
+  /** The first search domain of the container. Marathon sets it in a task. */
+  searchDomain: "mesolite.search_domain",
 } as const;
 
 export const maxNetworksPerContainer = 32;
@@ -84,6 +86,8 @@ export interface LeaseRequest {
   readonly mappedPorts: readonly { readonly port: number; readonly protocol: "tcp" | "udp" }[];
   /** The first search domain in the container's resolv.conf, such as `shop.mesolite.internal`. */
   readonly searchDomain?: string | undefined;
+  /** If true, the DNS server refuses outside names, so that the container asks its other name servers for them. */
+  readonly hasOwnNameServers?: boolean | undefined;
 }
 
 export interface AddressLease extends LeaseRequest {

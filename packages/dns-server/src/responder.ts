@@ -121,6 +121,7 @@ export class Responder {
     const { forwarding, clients, note } = this.#parts;
     // After REFUSED, musl waits for its timeout, and c-ares skips the remaining search domains.
     if (clients?.isInternal(client.address)) return this.#reject(query, rcodes.nxDomain);
+    if (client.isLocal && clients?.hasOwnNameServers(client.address)) return this.#reject(query, rcodes.refused);
     if (!forwarding || resolvers.length === 0 || (forwarding.isForTasksOnly && !client.isLocal))
       return this.#reject(query, rcodes.refused);
     if (!client.isLocal && !forwarding.allowsClient(client.address)) {

@@ -4,6 +4,7 @@ import { composeLimitedVolumesLabel } from "@mesolite/base";
 import { keepKey } from "./anonymous-volumes.ts";
 import type { ServiceSource } from "./field-positions.ts";
 import { type ComposeInput, idSegmentOf, loadProject, type Project } from "./load-project.ts";
+import { nameServersOf } from "./name-servers.ts";
 import {
   booleanOf,
   entriesOf,
@@ -150,6 +151,7 @@ function draftOf(name: string, node: Node, project: Project, volumes: ReadonlyMa
   const parameters = [
     ...(entrypoint === undefined ? [] : [["entrypoint", entrypoint, node] as const]),
     ...ofKeys,
+    ...nameServersOf(node, mode, project),
     ...(mounts?.parameters ?? []),
   ];
   const docker = {

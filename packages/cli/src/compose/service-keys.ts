@@ -65,7 +65,7 @@ const words = (text: string): ReadonlySet<string> => new Set(text.split(/\s+/));
 
 /** The keys that other modules convert. */
 const converted =
-  words(`build command configs container_name cpus depends_on deploy entrypoint env_file environment expose extends healthcheck image
+  words(`build command configs container_name cpus depends_on deploy dns entrypoint env_file environment expose extends healthcheck image
   labels links mem_limit mem_reservation network_mode networks ports privileged profiles pull_policy restart scale secrets
   stop_grace_period tty volumes`);
 
@@ -75,7 +75,6 @@ const ignored = words(`annotations attach blkio_config cgroup_parent cpu_count c
 
 const ignoredWithAdvice: ReadonlyMap<string, string> = new Map(
   Object.entries({
-    dns: "the service uses the cluster's DNS server",
     gpus: "set x-mesolite.gpus",
     logging: 'read the output with "mesolite logs"',
     pre_stop: "set x-mesolite.beforeKill",

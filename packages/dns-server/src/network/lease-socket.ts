@@ -97,7 +97,7 @@ async function readLeaseRequest(request: IncomingMessage): Promise<Outcome<Lease
   } catch {
     return invalid("The request is not valid JSON");
   }
-  const { owner, endpointId, networks, isInternal, mappedPorts, searchDomain } = body;
+  const { owner, endpointId, networks, isInternal, mappedPorts, searchDomain, hasOwnNameServers = false } = body;
   const checks: Record<keyof LeaseRequest, boolean> = {
     owner: isText(owner),
     endpointId: isText(endpointId),
@@ -105,6 +105,7 @@ async function readLeaseRequest(request: IncomingMessage): Promise<Outcome<Lease
     isInternal: typeof isInternal === "boolean",
     mappedPorts: isListOf(mappedPorts, isMappedPort),
     searchDomain: searchDomain === undefined || isText(searchDomain),
+    hasOwnNameServers: typeof hasOwnNameServers === "boolean",
   };
   const field = Object.entries(checks).find(([, isValid]) => !isValid)?.[0];
   if (field !== undefined) return invalid(`"${field}" is missing or invalid`);
@@ -115,6 +116,7 @@ async function readLeaseRequest(request: IncomingMessage): Promise<Outcome<Lease
     isInternal,
     mappedPorts: mappedPorts.map(({ port, protocol }) => ({ port, protocol })),
     ...(searchDomain === undefined ? {} : { searchDomain }),
+    ...(hasOwnNameServers && { hasOwnNameServers }),
   });
 }
 

@@ -32,6 +32,10 @@ export class NetworkClients {
     return this.#parts.network?.leaseAt(client)?.isInternal ?? false;
   }
 
+  hasOwnNameServers(client: string): boolean {
+    return this.#parts.network?.leaseAt(client)?.hasOwnNameServers ?? false;
+  }
+
   /** Returns a zone that has the answer for this name and client, or undefined if the usual zones and forwarding apply. */
   zoneFor(name: string, client: string): Zone | undefined {
     const { network, zone } = this.#parts;

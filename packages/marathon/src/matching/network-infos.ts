@@ -19,7 +19,7 @@ export function networkInfos(app: App, ports: PortsOn, config: MarathonConfig): 
       const labels = {
         ...given,
         [networkLabels.id]: id,
-        "mesolite.search_domain": searchDomainOf(app),
+        [networkLabels.searchDomain]: searchDomainOf(app),
         ...(isInternal && { [networkLabels.internal]: "true" }),
       };
       // The container has one address, so each port is mapped once.

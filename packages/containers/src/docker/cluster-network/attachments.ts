@@ -102,7 +102,7 @@ export class Attachments {
     if (networks.length === 0) return checkOutsider(this.#engine, body);
     const checked = checkParameters(docker);
     if (!checked.ok) return checked;
-    const resolver = ownResolver(body, networks);
+    const resolver = ownResolver(body, networks, readPublished(this.#options.resolverDir));
     const invalid = [...resolver.nameservers, ...resolver.search, ...resolver.options].find(
       (word) => !/^[\w.:%-]{1,253}$/.test(word),
     );
@@ -195,7 +195,7 @@ export class Attachments {
     // The launch plan may have been made before the DNS server had started.
     const published = readPublished(this.#options.resolverDir);
     const files = {
-      ...(published && applyResolver(body, resolver, published)),
+      ...(published && applyResolver(body, resolver, published, !engine.isPodman)),
       ...(hostname ? hostFiles(body, hostname, address, gateway) : {}),
     };
     const directory = this.#leases.directoryOf(containerId);
@@ -229,7 +229,7 @@ function leaseRequest(
   { taskId }: ContainerSpec,
   { HostConfig, ExposedPorts }: ContainerBody,
   networks: readonly JoinedNetwork[],
-  { search }: ResolverSettings,
+  { search, nameservers }: ResolverSettings,
 ): Omit<LeaseRequest, "owner"> {
   return {
     endpointId: taskId,
@@ -242,5 +242,6 @@ function leaseRequest(
       return protocol === "tcp" || protocol === "udp" ? [{ port: Number(port), protocol }] : [];
     }),
     searchDomain: search.find((domain) => domain !== "."),
+    ...(nameservers.length > 0 && { hasOwnNameServers: true }),
   };
 }

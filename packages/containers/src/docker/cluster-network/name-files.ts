@@ -4,30 +4,36 @@
  */
 import { chmodSync, writeFileSync } from "node:fs";
 import { posix } from "node:path";
-import type { JoinedNetwork, ResolverSettings } from "@mesolite/base";
+import { type JoinedNetwork, networkLabels, type ResolverSettings } from "@mesolite/base";
 import type { ContainerBody } from "../run-options.ts";
 
 /** The contents of files in `/etc`, by name. */
 type NameFiles = Readonly<Record<string, string>>;
 
-/** A label of a `NetworkInfo`. A pod has no Docker parameters with which to set its search domain. */
-const searchDomainLabel = "mesolite.search_domain";
+const embeddedResolver = "127.0.0.11";
 
-/** Returns the resolver settings that the task itself requests. */
-export function ownResolver(body: ContainerBody, networks: readonly JoinedNetwork[]): ResolverSettings {
-  const domain = networks.flatMap(({ labels }) => labels).find(({ key }) => key === searchDomainLabel)?.value;
+/** Returns the resolver settings that the task itself requests. Name servers that include the cluster's mean the default. */
+export function ownResolver(body: ContainerBody, networks: readonly JoinedNetwork[], cluster: ResolverSettings | undefined): ResolverSettings {
+  const domain = networks.flatMap(({ labels }) => labels).find(({ key }) => key === networkLabels.searchDomain)?.value;
   const search = [...new Set([...(domain ? [domain] : []), ...listOf(body, "DnsSearch")])];
-  return { nameservers: listOf(body, "Dns"), search, options: listOf(body, "DnsOptions") };
+  const servers = listOf(body, "Dns").filter((address) => address !== embeddedResolver);
+  const isDefault = servers.some((address) => cluster?.nameservers.includes(address));
+  return { nameservers: isDefault ? [] : servers, search, options: listOf(body, "DnsOptions") };
 }
 
-/** Points the container directly at its name servers. The embedded resolver, at 127.0.0.11, forwards to the same ones. */
-export function applyResolver({ HostConfig }: ContainerBody, own: ResolverSettings, cluster: ResolverSettings): NameFiles {
-  const chosen = (field: keyof ResolverSettings): readonly string[] => (own[field].length > 0 ? own : cluster)[field];
+/**
+ * Points the container directly at the cluster's name server. A container that also has its own uses the embedded resolver, which
+ * tries the servers in order and from the container's address. musl would ask all at once, and accept "no such name" from any.
+ */
+export function applyResolver({ HostConfig }: ContainerBody, own: ResolverSettings, cluster: ResolverSettings, hasEmbeddedResolver: boolean): NameFiles {
+  const all = [...cluster.nameservers, ...own.nameservers];
+  const chosen = (field: "search" | "options"): readonly string[] => (own[field].length > 0 ? own : cluster)[field];
   const line = (keyword: string, values: readonly string[]): string =>
     values.length > 0 ? `${keyword} ${values.join(" ")}\n` : "";
   // With a search domain and `ndots`, the embedded resolver would not forward a name such as `db`.
-  Object.assign(HostConfig, { Dns: chosen("nameservers"), DnsSearch: ["."], DnsOptions: undefined });
-  const servers = chosen("nameservers").map((address) => line("nameserver", [address]));
+  Object.assign(HostConfig, { Dns: all, DnsSearch: ["."], DnsOptions: undefined });
+  const asked = own.nameservers.length > 0 && hasEmbeddedResolver ? [embeddedResolver] : all;
+  const servers = asked.map((address) => line("nameserver", [address]));
   const search = chosen("search").filter((domain) => domain !== ".");
   return { "resolv.conf": servers.join("") + line("search", search) + line("options", chosen("options")) };
 }
