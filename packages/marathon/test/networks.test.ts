@@ -64,9 +64,9 @@ function attach(c: FakeCluster, state: FakeTask["state"], ip_address = "10.32.0.
   c.update(lastTask(c).info.task_id.value, state, { container_status: { network_infos } });
 }
 
-function aclsOf(networks?: readonly string[]): Acls {
+function aclsOf(networks?: readonly string[], more: object = {}): Acls {
   const rules = [allow("ann", "/shop", "/shop/%"), allow("tess", "/shop/test", "/shop/test/%")];
-  const policy = { team: "shop", apps: ["/shop", "/shop/%"], users: ["nobody"], default_user: "nobody", networks };
+  const policy = { team: "shop", apps: ["/shop", "/shop/%"], users: ["nobody"], default_user: "nobody", networks, ...more };
   const acls = parseAcls(
     JSON.stringify({ permissive: false, view_apps: rules, create_apps: rules, update_apps: rules, app_policies: [policy] }),
   );
@@ -292,6 +292,17 @@ describe("a job in the group of a Compose project", () => {
     expect([namesOf(c), labelsOf(c, "internal")]).toEqual([["/named", "/shop/back", "/shop/front"], []]);
   });
 
+  it("keeps the user that it has on the host network, unless it names a network", () => {
+    const labelsWith = (ofProject: object, networks: object[]) => {
+      const c = Object.assign(clusterOf({ acls: aclsOf(undefined, { container_root: true }) }), { principal: "ann" });
+      deploy(withProject(c, [ofProject]), "job", "/shop/migrate", networks);
+      return lastTask(c).info.labels;
+    };
+    const before = labelsWith({ mode: "container/bridge" }, []);
+    expect(labelsWith(on("/shop/default"), [])).toEqual(before);
+    expect(labelsWith(on("/shop/default"), [on()])).not.toEqual(before);
+  });
+
   it("gets the search domain on a cluster without the network", () => {
     const c = withProject(clusterOf({ network: undefined }), [{ mode: "container/bridge" }]);
     deploy(c, "job", "/shop/migrate", []);
@@ -326,4 +337,10 @@ it("opens the task and the job run of a store that 4ebc1bbc wrote", () => {
   c.advance(6_000);
   const run = [...c.tasks].find(([id]) => id.startsWith("shop_migrate_"))?.[1];
   expect(run?.info.container?.docker).toMatchObject({ network: "HOST", parameters: [{ key: "label" }] });
+});
+
+it("keeps the machine's search domains for an app that may be on a Docker network", () => {
+  const c = clusterOf();
+  deploy(c, "app", "/shop/web", [on("weave")]);
+  expect(lastTask(c).info.container?.docker?.parameters).toMatchObject([{ key: "label" }]);
 });

@@ -16,7 +16,7 @@ const ready = { isReady: true, isolation: false };
 const isolated = { isReady: true, isolation: true };
 
 /** Starts a mock Marathon that stores one group, and returns a function that applies a file to it. */
-async function startMarathon() {
+async function startMarathon(jobs: readonly object[] = []) {
   const dir = mkdtempSync(`${tmpdir()}/mesolite-network-`);
   vi.spyOn(process.stdout, "write").mockReturnValue(true);
   const stderr = vi.spyOn(process.stderr, "write").mockReturnValue(true);
@@ -31,6 +31,7 @@ async function startMarathon() {
     "/v2/cluster/teams": { teams: [{ name: "shop" }] },
     "/v2/services": { services: [] },
     "/v2/services::watchers": { watchers: [] },
+    "/v1/jobs": jobs,
     "/v2/apps": { apps: [] },
   };
   const withDefaults = ({ container, ...app }: AppInput) => ({
@@ -117,4 +118,18 @@ test("a project never leaves the cluster network silently", async () => {
 test("a project that is the group of a team shares no network with other top-level projects", async () => {
   const { sent } = await (await startMarathon())(`${shop}networks: { default: { name: proxy } }`, isolated);
   expect(sent.map(summary)).toEqual(["/shop/proxy 7000"]);
+});
+
+test("the move names the jobs that it affects, once", async () => {
+  const run = { docker: { image: "a" }, networks: [] };
+  const applied = await startMarathon([
+    { id: "shop.dump", run },
+    { id: "shop.script", run: { networks: [] } },
+    { id: "shop.host", run: { ...run, networks: [{ mode: "host" }] } },
+    { id: "shop.member", run: { ...run, networks: [{ mode: "container" }] } },
+    { id: "blog.dump", run },
+  ]);
+  await applied(shop);
+  expect((await applied(shop, ready)).said).toMatch(/leave the host network.*: shop.dump\. .*\n.*: shop.script, shop.host\n/);
+  expect((await applied(shop, ready)).said).toBe("");
 });
