@@ -58,11 +58,30 @@ export async function chooseNetwork(
     notes.push(`the project moves to the cluster network${effect}. Volumes keep their data`);
     if (isolation) notes.push("after the move, apps outside the project's networks can reach only its published ports");
   }
+  if (!hasMoved && apps.some(isOnClusterNetwork)) notes.push(...(await jobNotes(project.group.id, marathon)));
   if (!project.hasNetworksKey) return { network: { isolation, isFirstStep }, notes };
   if (!isolation)
     notes.push('only internal networks are isolated, until an administrator runs "mesolite config set network.isolation true"');
   const others = await othersOf(project.group.id, marathon, marathon_config["cluster_api"] === true);
   return { network: { isolation, isFirstStep, ...others }, notes };
+}
+
+/** Describes the effect of the project's first networks on the existing jobs of its group. */
+async function jobNotes(group: string, marathon: string): Promise<string[]> {
+  const [joining, outside]: [string[], string[]] = [[], []];
+  for (const { id, run, gang } of (await bestEffort(marathonAt(marathon).jobs.list())) ?? []) {
+    if (posix.dirname(`/${id.replaceAll(".", "/")}`) !== group || run.networks[0]?.mode === "container") continue;
+    const hasOwnNetwork = run.networks.length > 0 || gang || run.docker?.parameters?.some(({ key }) => /^net(work)?$/.test(key));
+    ((run.docker ?? run.ucr) && !hasOwnNetwork ? joining : outside).push(id);
+  }
+  const notes: string[] = [];
+  if (joining.length > 0)
+    notes.push(
+      `these jobs leave the host network for the project's networks: ${joining.join(", ")}. If one connects to localhost or listens on a port of its machine, set its run.networks to [{mode: host}]`,
+    );
+  if (outside.length > 0)
+    notes.push(`these jobs stay outside the project's networks, so under isolation they need published ports: ${outside.join(", ")}`);
+  return notes;
 }
 
 /** Returns whether one instance of these apps may be using another. */

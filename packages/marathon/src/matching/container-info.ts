@@ -1,7 +1,6 @@
 import { composeServiceLabel } from "@mesolite/api";
 import type { ContainerInfo, ContainerInfo_DockerInfo, Image, Secret, Volume as WireVolume } from "@mesolite/wire";
 import type { MarathonConfig } from "../config.ts";
-import { joinedNetworks } from "../permissions/joined-networks.ts";
 import type { App, Container, DockerImage, Volume } from "../runspec/app/app.ts";
 import { isHostNetworking } from "../runspec/app/normalise-networks.ts";
 import { wireLinuxInfo } from "../runspec/linux-info.ts";
@@ -30,7 +29,7 @@ export function containerInfo(app: App, place: TaskPlacement, config: MarathonCo
   const ports = (network?: string): readonly BoundPort[] => boundPorts(container, place, network);
   if (container.type === "DOCKER") {
     const network_infos = networkInfos(app, () => [], config).filter((info) => info.name !== config.mesosBridgeName);
-    const docker = dockerInfo(app, container, ports(), place.taskId, config);
+    const docker = dockerInfo(app, container, ports(), place.taskId);
     // DockerInfo has no field for the pull config.
     const mesos = container.docker?.pullConfig && { image: imageOf(container.docker, app.secrets) };
     return { type: "DOCKER", volumes, docker, mesos, linux_info, network_infos, tty_info };
@@ -58,7 +57,6 @@ function dockerInfo(
   container: Container,
   ports: readonly BoundPort[],
   taskId: string,
-  config: MarathonConfig,
 ): ContainerInfo_DockerInfo {
   const docker = container.docker;
   return {
@@ -66,14 +64,14 @@ function dockerInfo(
     network: dockerNetwork(app),
     port_mappings: ports,
     privileged: docker?.privileged ?? false,
-    parameters: [...searchDomain(app, config), ...(docker?.parameters ?? []), { key: "label", value: `MESOS_TASK_ID=${taskId}` }],
+    parameters: [...searchDomain(app), ...(docker?.parameters ?? []), { key: "label", value: `MESOS_TASK_ID=${taskId}` }],
     force_pull_image: docker?.forcePullImage ?? false,
   };
 }
 
-/** Lets a container on a network or in a Compose project resolve the other apps of its group by their bare names. */
-function searchDomain(app: App, config: MarathonConfig): readonly { readonly key: string; readonly value: string }[] {
-  const isWanted = app.isInProject ?? (composeServiceLabel in app.labels || joinedNetworks(config, app).length > 0);
+/** Lets a container in a Compose project resolve the apps of its group by their bare names, also outside the cluster network. */
+function searchDomain(app: App): readonly { readonly key: string; readonly value: string }[] {
+  const isWanted = app.isInProject ?? composeServiceLabel in app.labels;
   return isWanted ? [{ key: "dns-search", value: searchDomainOf(app) }] : [];
 }
 

@@ -9,14 +9,15 @@ export function hostAccessOf(app: App): readonly HostAccess[] {
   return app.pod ? accessOfPod(app.pod) : accessOfApp(app);
 }
 
-function accessOfApp({ user = "", executor, fetch, networks, container }: App): HostAccess[] {
+function accessOfApp({ user = "", executor, fetch, networks, hasProjectNetworks, container }: App): HostAccess[] {
   const { volumes = [], docker, linuxInfo } = container ?? {};
   const persistent = new Set(volumes.flatMap((volume) => (volume.persistent ? volume.containerPath : [])));
   return [
     { rule: "users", field: "/user", value: user, hasImage: docker !== undefined },
     ...when(executor !== "" && executor !== "//cmd", "custom_executors", "/executor", executor),
     ...accessOfFetches(fetch, "/fetch"),
-    ...accessOfNetworks(networks),
+    // The network decides the user in the container. A job's user must not change with its project, because it owns the job's files.
+    ...accessOfNetworks(hasProjectNetworks ? [{ mode: "host" }] : networks),
     ...volumes.flatMap((volume, i) => accessOfVolume(volume, `/container/volumes(${i})`, persistent)),
     ...when(docker?.privileged === true, "privileged", "/container/docker/privileged", "true"),
     ...(docker?.parameters ?? []).map(({ key, value }, i): HostAccess => ({

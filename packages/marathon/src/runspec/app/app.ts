@@ -33,6 +33,8 @@ export interface App extends Infer<typeof appFields> {
   readonly revocable?: true;
   /** Set if this app represents a run of a job in the group of a Compose project. */
   readonly isInProject?: true;
+  /** Set if the project's networks have replaced the host network of that job. */
+  readonly hasProjectNetworks?: true;
   /**
    * The policy's default user when the definition was accepted, if the definition leaves its user to the policy. It is stored but
    * not shown. A definition that predates its policy has none and keeps its user, and one that outlives it does not become root.
