@@ -344,3 +344,13 @@ it("keeps the machine's search domains for an app that may be on a Docker networ
   deploy(c, "app", "/shop/web", [on("weave")]);
   expect(lastTask(c).info.container?.docker?.parameters).toMatchObject([{ key: "label" }]);
 });
+
+it.each([
+  [true, "false", true],
+  [false, "false", false],
+  [false, "true", true],
+])("with isolation %s and internal %s, an address is isolated: %s", (isolation, internal, isolated) => {
+  const c = clusterOf({ network: { ...network, isolation } });
+  c.http("POST", "/v2/apps", { ...app("/shop/web", [on("a", { "mesolite.internal": internal })]), instances: 0 });
+  expect(serviceOf(c).addresses).toMatchObject([{ allPorts: true, isolated }]);
+});

@@ -112,10 +112,12 @@ test("shows the networks of a service, and the addresses of its containers", asy
   const networked = {
     ...db,
     networks: [{ id: "/shop/default", aliases: ["db", "pg"] }],
-    addresses: [{ kind: "dns", address: "db.shop.mesolite.internal", allPorts: true }],
+    addresses: [{ kind: "dns", address: "db.shop.mesolite.internal", allPorts: true, isolated: true }],
     endpoints: [{ ...endpoint("db", "serving", 1), ipAddress: "10.32.0.4", networks: ["/shop/default"] }],
   };
   expect(await output([networked], show("/shop/db"))).toMatch(
     /all ports +its networks.*\/shop\/default +db pg.*10\.32\.0\.4 a:31000/s,
   );
+  const open = { ...networked, addresses: [{ ...networked.addresses[0], isolated: false }] };
+  expect(await output([open], show("/shop/db"))).toMatch(/all ports +the cluster/);
 });
