@@ -15,6 +15,7 @@ export const serviceAddressSchema = object(
     address: string("The address, such as `http://shop.localhost:8000` or `db.shop.mesolite.internal:5432`."),
     portIndex: integer("The index in the service's `ports`. Absent for a DNS name without a port.").optional(),
     allPorts: boolean("True for a name at which the members of the service's networks reach every TCP and UDP port.").optional(),
+    isolated: boolean("Present with `allPorts`. If false, tasks outside the service's networks can reach it too.").optional(),
     unserved: boolean(
       "True if no connected proxy serves the address. It then lacks the proxy's port, and has `*` in place of the proxy's host.",
     ).optional(),

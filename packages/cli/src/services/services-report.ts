@@ -30,8 +30,8 @@ export function serviceDetails(service: ServiceStatus): string {
   const totalWeight = endpoints.reduce((sum, endpoint) => sum + weightOf(endpoint), 0);
   const share = (endpoint: ServiceEndpoint): string =>
     weightOf(endpoint) === 0 ? "none" : `${Number(((100 * weightOf(endpoint)) / totalWeight).toPrecision(3))}%`;
-  const networks = hasAllPorts(service) ? (service.networks ?? []) : [];
-  const inside = networks.length > 0 ? "its networks" : "the cluster";
+  const networks = addresses.some(({ allPorts }) => allPorts) ? (service.networks ?? []) : [];
+  const inside = isIsolated(addresses) ? "its networks" : "the cluster";
   const sections = [
     `${id}: ${servingText(service)} serving\n${problems.map(({ text }) => `  ${cleanText(text)}\n`).join("")}`,
     table(
@@ -68,7 +68,7 @@ export function certificateTable(certificates: readonly Certificate[], services:
 
 /** Returns what `apply` prints about a service. */
 export function appliedLines({ id, addresses, problems }: ServiceStatus): Record<"addresses" | "warnings", readonly string[]> {
-  const inside = hasAllPorts({ addresses }) ? " on its networks" : " inside the cluster";
+  const inside = isIsolated(addresses) ? " on its networks" : " inside the cluster";
   return {
     // Every service has a name, so only addresses with a port are worth a line. An unserved address gets a warning instead.
     addresses: addresses
@@ -81,8 +81,8 @@ export function appliedLines({ id, addresses, problems }: ServiceStatus): Record
   };
 }
 
-function hasAllPorts({ addresses }: Pick<ServiceStatus, "addresses">): boolean {
-  return addresses.some(({ allPorts }) => allPorts);
+function isIsolated(addresses: readonly ServiceAddress[]): boolean {
+  return addresses.some(({ isolated }) => isolated);
 }
 
 function weightOf({ state, weight }: ServiceEndpoint): number {

@@ -2,7 +2,7 @@
 import { proxyGroupRank, type ServiceDefinition, type ServiceProblem, type ServiceStatus, type WithoutText } from "@mesolite/api";
 import { endpointStateOf } from "../endpoints/endpoint-state.ts";
 import { hasLiveTask, isNew } from "../model/instance.ts";
-import { joinedNetworks, withdrawnNetworks } from "../permissions/joined-networks.ts";
+import { isInternal, joinedNetworks, withdrawnNetworks } from "../permissions/joined-networks.ts";
 import type { CanView } from "../permissions/permissions.ts";
 import { portsOf } from "../runspec/app/app-ports.ts";
 import type { App } from "../runspec/app/app.ts";
@@ -30,7 +30,7 @@ export function diagnoseTraffic(
     claim,
     ...(canView(holder) && { holder }),
   }));
-  const hasAllPorts = isOnClusterNetwork(state, app);
+  const onNetwork = isOnClusterNetwork(state, app) ? { isolated: state.config.network?.isolation === true || isInternal(state.config, app) } : undefined;
   const problems = [
     conflicts,
     withdrawnNetworks(state.config, app).map(({ id, reason }): Problem => ({ code: "withdrawnNetwork", network: id, reason })),
@@ -38,11 +38,11 @@ export function diagnoseTraffic(
     missingWatchers(service, watchers),
     missingInstances(state, app, service),
     certificateProblems(state, service),
-    hasAllPorts ? [] : unmappedPorts(app, service),
+    onNetwork ? [] : unmappedPorts(app, service),
     derivedServiceOf(app).labelIssues.map((issue): Problem => ({ code: "ignoredLabel", ...issue })),
   ];
   return {
-    addresses: addressesOf(service, watchers, state.config.frameworkName, hasAllPorts),
+    addresses: addressesOf(service, watchers, state.config.frameworkName, onNetwork),
     problems: problems.flatMap((list) => list.slice(0, maxPerCode)).map(renderServiceProblem),
   };
 }

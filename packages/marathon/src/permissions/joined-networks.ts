@@ -46,6 +46,11 @@ export function joinedNetworks(config: MarathonConfig, app: App): readonly Joine
   return [{ ...requested[0], id: `${aclIdOf(app.id)}/default`, isInternal, isAllowed: true }];
 }
 
+export function isInternal(config: MarathonConfig, app: App): boolean {
+  const networks = joinedNetworks(config, app);
+  return networks.length > 0 && networks.every((network) => network.isInternal);
+}
+
 /** Returns the networks of a stored definition that its policy no longer allows. */
 export function withdrawnNetworks(config: MarathonConfig, app: App): readonly { readonly id: string; readonly reason: string }[] {
   return requestedNetworks(config, app).flatMap(({ id, isAllowed }) => {

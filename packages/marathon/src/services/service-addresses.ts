@@ -77,7 +77,7 @@ export function addressesOf(
   { routes, listeners, ports, dnsName }: ServiceDefinition,
   watchers: Watchers,
   frameworkName: string,
-  hasAllPorts: boolean,
+  onNetwork: { readonly isolated: boolean } | undefined,
 ): ServiceAddress[] {
   const virtual = ports.flatMap(({ vips }, portIndex) =>
     vips.flatMap(({ address = dnsName, name, port }) => {
@@ -90,7 +90,7 @@ export function addressesOf(
     ...listeners.flatMap((listener) => listenerAddresses(listener, watchers.proxiesOf(listener.groups))),
     ...virtual,
   ];
-  if (hasAllPorts) all.push({ kind: "dns", address: dnsName, allPorts: true });
+  if (onNetwork) all.push({ kind: "dns", address: dnsName, allPorts: true, ...onNetwork });
   else if (virtual.length === 0 && watchers.hasDnsServer) all.push({ kind: "dns", address: dnsName });
   return [...new Map(all.map((one) => [`${one.address} ${one.portIndex}`, one])).values()];
 }

@@ -3,7 +3,7 @@ import { allowsUser, appPolicyOf, userOf, Viewer } from "@mesolite/http-api";
 import { launchedAppOf } from "../../endpoints/endpoint-state.ts";
 import type { Instance } from "../../model/instance.ts";
 import { defaultUserOf } from "../../permissions/app-policies.ts";
-import { joinedNetworks, withdrawnNetworks } from "../../permissions/joined-networks.ts";
+import { isInternal, joinedNetworks, withdrawnNetworks } from "../../permissions/joined-networks.ts";
 import { aclIdOf, type Caller, forbidden } from "../../permissions/permissions.ts";
 import type { Refusal } from "../../refusal.ts";
 import type { App } from "../../runspec/app/app.ts";
@@ -41,7 +41,7 @@ export function findSources(state: MarathonState, caller: Caller, name: string):
       task: instance && probedTaskOf(instance),
       address: networks.length > 0 ? instance?.task?.ipAddresses[0]?.ipAddress : undefined,
       networks,
-      isInternal: networks.length > 0 && isInternal(state, spec),
+      isInternal: networks.length > 0 && isInternal(state.config, spec),
       isUnprivilegedOnHost: isOnHost(spec) && users.some((user) => user !== "root"),
       mayProbe: users.every((user) => mayExec(state, caller, spec, user)),
     };
@@ -69,11 +69,6 @@ export function partyOf({ config }: MarathonState, app: App): Party {
     withdrawn: withdrawnNetworks(config, app),
     isScaledToZero: app.instances === 0 && !app.onEveryAgent,
   };
-}
-
-export function isInternal({ config }: MarathonState, app: App): boolean {
-  const networks = joinedNetworks(config, app);
-  return networks.length > 0 && networks.every((network) => network.isInternal);
 }
 
 export function isOnHost({ networks }: App): boolean {

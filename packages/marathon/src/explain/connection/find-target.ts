@@ -1,7 +1,7 @@
 /** Finds the service behind a name or an address, and the instances that a connection may lead to. */
 import { serviceDomain, type ServiceEndpoint } from "@mesolite/api";
 import { maxProbedAddresses, nearestNames, parseRange, rangeContains, type Resolution } from "@mesolite/base";
-import { joinedNetworks } from "../../permissions/joined-networks.ts";
+import { isInternal, joinedNetworks } from "../../permissions/joined-networks.ts";
 import type { CanView } from "../../permissions/permissions.ts";
 import { namedNetworksOf } from "../../runspec/app/app-networks.ts";
 import type { App } from "../../runspec/app/app.ts";
@@ -12,7 +12,7 @@ import type { Sliced } from "../../slices.ts";
 import type { MarathonState } from "../../state/marathon-state.ts";
 import { addressesIn, type Backend, type Probed, type ServiceTarget, type Source, type Target } from "./connection-facts.ts";
 import { type Destination, portText } from "./destination.ts";
-import { isInternal, isOnHost, partyOf, probedTaskOf } from "./find-sources.ts";
+import { isOnHost, partyOf, probedTaskOf } from "./find-sources.ts";
 
 interface Lookup {
   readonly state: MarathonState;
@@ -167,7 +167,7 @@ function serviceTarget({ state, destination, resolution }: Lookup, app: App, isD
     kind: "service",
     ...partyOf(state, app),
     dnsName,
-    isInternal: isInternal(state, app),
+    isInternal: isInternal(state.config, app),
     states: statesOf(endpoints),
     backends,
     onlyPorts: running.length > 0 && backends.length === 0 ? [...new Set(openPorts)].slice(0, 10) : undefined,

@@ -10,13 +10,13 @@ import { serviceQuery } from "./service.ts";
 export function Addresses({ appId }: { appId: string }): ReactNode {
   const { data: service, error } = useQuery(serviceQuery(appId));
   if (isGone(error)) return null; // The leader is an older release.
-  const isOnNetwork = service?.addresses.some(({ allPorts }) => allPorts) === true;
+  const isIsolated = service?.addresses.some(({ isolated }) => isolated) === true;
   return (
     <section className="card pad addresses" aria-label={messages.addresses}>
       <h2>{messages.addresses}</h2>
       <ul>
         {service?.addresses.map((one) => (
-          <Address key={one.address} {...one} isOnNetwork={isOnNetwork} />
+          <Address key={one.address} {...one} isIsolated={isIsolated} />
         ))}
         {service?.addresses.length === 0 && <li className="muted">{messages.noAddress}</li>}
         {error && !service && <li className="muted">{messages.notLoaded}</li>}
@@ -32,10 +32,11 @@ export function Addresses({ appId }: { appId: string }): ReactNode {
   );
 }
 
-function Address({ kind, address, unserved, allPorts, isOnNetwork }: ServiceAddress & { isOnNetwork: boolean }): ReactNode {
+function Address({ kind, address, unserved, allPorts, isIsolated }: ServiceAddress & { isIsolated: boolean }): ReactNode {
   // A browser cannot open a URL with a wildcard host.
   const isLink = kind === "url" && !unserved && /^https?:\/\/[^*/]+(\/|$)/.test(address);
-  const reach = allPorts ? messages.allPorts : messages.onNetworks;
+  const inside = isIsolated ? messages.onNetworks : messages.addressKinds.dns;
+  const reach = allPorts ? messages.allPorts(inside) : inside;
   return (
     <li>
       {isLink ? (
@@ -45,7 +46,7 @@ function Address({ kind, address, unserved, allPorts, isOnNetwork }: ServiceAddr
       ) : (
         <span className="mono">{address}</span>
       )}
-      {kind !== "url" && <span className="muted"> {kind === "dns" && isOnNetwork ? reach : messages.addressKinds[kind]}</span>}
+      {kind !== "url" && <span className="muted"> {kind === "dns" ? reach : messages.addressKinds[kind]}</span>}
       {unserved && <span className="muted"> {messages.unserved}</span>}
     </li>
   );
