@@ -53,7 +53,23 @@ export const networkLabels = {
   searchDomain: "mesolite.search_domain",
 } as const;
 
+interface Labelled {
+  readonly labels?: { readonly labels?: readonly { readonly key: string; readonly value?: string | undefined }[] | undefined } | undefined;
+}
+
+/** Returns the ID in a `NetworkInfo`, or undefined if that is not on the cluster network. */
+export function labelledNetworkId({ labels }: Labelled): string | undefined {
+  return labels?.labels?.find(({ key }) => key === networkLabels.id)?.value;
+}
+
 export const maxNetworksPerContainer = 32;
+/** The limits for one network of a service. Every DNS server keeps all aliases, and their label is part of every task. */
+export const maxAliases = 32;
+export const maxAliasesLength = 2_048;
+
+export function isValidAlias(alias: string): boolean {
+  return alias.length <= 253 && /^[\w-]{1,63}(\.[\w-]{1,63})*$/.test(alias);
+}
 
 const networkIdPattern = /^(\/[a-zA-Z\d_][\w.-]*)+$/;
 

@@ -1,4 +1,4 @@
-import { networkLabels } from "@mesolite/base";
+import { labelledNetworkId } from "@mesolite/base";
 import type { Json } from "@mesolite/client";
 import type { master, Task as MesosTask } from "@mesolite/wire";
 import { marathonId, type Task } from "./task.ts";
@@ -84,7 +84,7 @@ function gpusOf({ statuses = [] }: WireTask): number[] | undefined {
 function networksOf({ statuses = [] }: WireTask): Pick<Task, "ipAddress" | "networks"> {
   const infos =
     statuses.findLast((status) => status.container_status?.network_infos?.length)?.container_status?.network_infos ?? [];
-  const networks = infos.flatMap(({ labels }) => labels?.labels?.find(({ key }) => key === networkLabels.id)?.value ?? []);
+  const networks = infos.flatMap((info) => labelledNetworkId(info) ?? []);
   return networks.length > 0 ? { ipAddress: infos[0]?.ip_addresses?.[0]?.ip_address, networks } : {};
 }
 

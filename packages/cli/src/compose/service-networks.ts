@@ -3,7 +3,7 @@
  * invalid value is a warning.
  */
 import { serviceDomain } from "@mesolite/api";
-import { maxNetworksPerContainer, networkLabels } from "@mesolite/base";
+import { isValidAlias, maxAliases, maxAliasesLength, maxNetworksPerContainer, networkLabels } from "@mesolite/base";
 import { idSegmentOf, type Project } from "./load-project.ts";
 import { entriesOf, field, ignoredText, itemsOf, optionalField, pairsOf, textOf, warnOfOtherKeys } from "./node-values.ts";
 import type { Node } from "./parse-tree.ts";
@@ -22,9 +22,6 @@ interface Service {
 interface Membership extends ProjectNetwork {
   readonly aliases: readonly string[];
 }
-
-/** Marathon's limits for one network. */
-const [maxAliases, maxAliasesLength] = [32, 2048];
 
 /** @throws InvalidValue */
 export function networkModeOf(service: Node, { network }: Project): NetworkMode {
@@ -106,7 +103,7 @@ function aliasesOf(options: Node, problems: Problems): string[] {
 }
 
 function isHostName(name: string): boolean {
-  return name.length <= 253 && /^[\w-]{1,63}(\.[\w-]{1,63})*$/.test(name) && !`.${name}`.endsWith(`.${serviceDomain}`);
+  return isValidAlias(name) && !`.${name}`.endsWith(`.${serviceDomain}`);
 }
 
 function hostNameOf(node: Node, text = textOf(node)): string {

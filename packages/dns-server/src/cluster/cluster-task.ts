@@ -1,6 +1,6 @@
 /** Reduces a Mesos task to what its DNS records and virtual IPs need. The result is stored as JSON in the cluster cache. */
 import { isIP, isIPv4 } from "node:net";
-import { maxNetworksPerContainer, networkIdOf, networkLabels, parseIpv4 } from "@mesolite/base";
+import { labelledNetworkId, maxNetworksPerContainer, networkIdOf, parseIpv4 } from "@mesolite/base";
 import { sharedJson, sharedText } from "@mesolite/service/discovery";
 import {
   type ContainerInfo,
@@ -163,7 +163,7 @@ export function withStatus(task: ClusterTask, status: TaskStatus, state: TaskSta
 /** Only the agent can set the label that this function reads. */
 function taskNetworkOf({ container_status }: TaskStatus): TaskNetwork | undefined {
   const entries = (container_status?.network_infos ?? []).flatMap(({ labels, ip_addresses }) => {
-    const id = labels?.labels?.find(({ key }) => key === networkLabels.id)?.value;
+    const id = labelledNetworkId({ labels });
     const address = ip_addresses?.[0]?.ip_address ?? "";
     return id !== undefined && networkIdOf(id, "/") === id && parseIpv4(address) !== undefined ? { id, address } : [];
   });

@@ -1,4 +1,4 @@
-import { beforeKillFailed, networkLabels } from "@mesolite/base";
+import { beforeKillFailed, labelledNetworkId } from "@mesolite/base";
 import { encodeBase64, type NetworkInfo, type TaskStatus } from "@mesolite/wire";
 import { reportUnhealthyKill } from "../health/apply-health.ts";
 import { failureCause, publishAlive } from "../health/check-result.ts";
@@ -245,12 +245,10 @@ function unreachableTime(status: TaskStatus, nowMs: number): number {
 function addressesAfter(task: Task, status: TaskStatus): Pick<Task, "ipAddresses" | "networks"> | undefined {
   const infos = status.container_status?.network_infos;
   if (!infos?.length) return undefined;
-  const idOf = ({ labels }: NetworkInfo): string | undefined =>
-    labels?.labels?.find(({ key }) => key === networkLabels.id)?.value;
-  const [address] = ipAddresses(infos.filter(idOf));
+  const [address] = ipAddresses(infos.filter(labelledNetworkId));
   if (!address && task.networks) return undefined;
   return address
-    ? { ipAddresses: [address], networks: infos.flatMap((info) => idOf(info) ?? []) }
+    ? { ipAddresses: [address], networks: infos.flatMap((info) => labelledNetworkId(info) ?? []) }
     : { ipAddresses: ipAddresses(infos) };
 }
 

@@ -1,5 +1,5 @@
 /** The messages of `?view=brief`, which has only the fields that a list of tasks needs. Required protobuf fields are kept. */
-import { networkLabels } from "@mesolite/base";
+import { labelledNetworkId } from "@mesolite/base";
 import type { master, Task, TaskStatus } from "@mesolite/wire";
 import { type AgentRecord, isActive, type TaskRecord } from "../state/index.ts";
 
@@ -20,7 +20,7 @@ export function briefTask({ definition, state, statuses }: TaskRecord): Task {
 
 function briefStatus({ task_id, state, message, reason, timestamp, healthy, labels, container_status }: TaskStatus): TaskStatus {
   const infos = container_status?.network_infos;
-  const isOnClusterNetwork = infos?.[0]?.labels?.labels?.some(({ key }) => key === networkLabels.id);
+  const isOnClusterNetwork = infos?.some(labelledNetworkId);
   const container = container_status && {
     container_id: container_status.container_id,
     network_infos: isOnClusterNetwork ? infos : undefined,

@@ -1,5 +1,5 @@
 /** The meaning of a definition's `networks` on the cluster network. */
-import { networkIdOf, networkLabels } from "@mesolite/base";
+import { isValidAlias, maxAliases, networkIdOf, networkLabels } from "@mesolite/base";
 import { isRunSpecId, parentId } from "../path-id.ts";
 import type { App, Network } from "./app.ts";
 
@@ -31,16 +31,9 @@ export function groupOf({ id }: Pick<App, "id">): string {
   return parentId(isRunSpecId(id) ? parentId(id) : id);
 }
 
-/** The limit for one network. Every DNS server keeps all aliases. */
-export const maxAliases = 32;
-
 export function aliasesOf({ labels }: Network): readonly string[] {
   const text = labels?.[networkLabels.aliases];
   return text ? text.split(",", maxAliases + 1).map((alias) => alias.trim().toLowerCase()) : [];
-}
-
-export function isValidAlias(alias: string): boolean {
-  return alias.length <= 253 && /^[\w-]{1,63}(\.[\w-]{1,63})*$/.test(alias);
 }
 
 /** Whether an entry of `networks` has settings that a Docker network would ignore. */

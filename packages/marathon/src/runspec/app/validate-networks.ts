@@ -1,16 +1,13 @@
 import { serviceDomain } from "@mesolite/api";
-import { maxNetworksPerContainer, networkIdOf, networkLabels, oneLine } from "@mesolite/base";
+import { isValidAlias, maxAliases, maxAliasesLength, maxNetworksPerContainer, networkIdOf, networkLabels, oneLine } from "@mesolite/base";
 import { nested, violation, type Violation } from "../failure.ts";
-import { aliasesOf, groupOf, hasClusterLabels, isValidAlias, maxAliases, namedNetworksOf, usesImage } from "./app-networks.ts";
+import { aliasesOf, groupOf, hasClusterLabels, namedNetworksOf, usesImage } from "./app-networks.ts";
 import type { App, Network } from "./app.ts";
 
 export interface NetworkRules {
   readonly enableFeatures: readonly string[];
   readonly hasClusterNetwork?: boolean;
 }
-
-/** The label is part of every task. */
-const maxAliasesLength = 2_048;
 
 export function validateNetworks(app: App, rules: NetworkRules): Violation[] {
   const { hasClusterNetwork = false } = rules;
