@@ -54,7 +54,9 @@ export const networkLabels = {
 } as const;
 
 interface Labelled {
-  readonly labels?: { readonly labels?: readonly { readonly key: string; readonly value?: string | undefined }[] | undefined } | undefined;
+  readonly labels?:
+    | { readonly labels?: readonly { readonly key: string; readonly value?: string | undefined }[] | undefined }
+    | undefined;
 }
 
 /** Returns the ID in a `NetworkInfo`, or undefined if that is not on the cluster network. */

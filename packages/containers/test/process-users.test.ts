@@ -130,7 +130,10 @@ test("nothing enters a recovered container whose user no longer exists", async (
   const inside = { command: { kind: "shell", value: "true" }, environment: {}, sandboxDir } as const;
   const message = expect.stringContaining('no user "deleted-user"');
   try {
-    expect(await containerizer.runProbe(containerId, { kind: "command", ...inside }, 20_000)).toEqual({ kind: "failed", message });
+    expect(await containerizer.runProbe(containerId, { kind: "command", ...inside }, 20_000)).toEqual({
+      kind: "failed",
+      message,
+    });
     expect(await containerizer.openSession(containerId, inside)).toEqual({ ok: false, error: message });
     await expect(containerizer.entry(containerId)).rejects.toMatchObject({ message });
   } finally {

@@ -323,7 +323,9 @@ describe("a job in the group of a Compose project", () => {
 
 it("opens the task and the job run of a store that 4ebc1bbc wrote", () => {
   const c = new FakeCluster(agents(1), { network });
-  for (const line of readFileSync(new URL("store-4ebc1bbc.jsonl", import.meta.url), "utf8").trim().split("\n")) {
+  for (const line of readFileSync(new URL("store-4ebc1bbc.jsonl", import.meta.url), "utf8")
+    .trim()
+    .split("\n")) {
     const [key, value] = JSON.parse(line) as [string, unknown];
     c.store.set(key, Buffer.from(JSON.stringify(value)));
   }

@@ -80,7 +80,9 @@ async function jobNotes(group: string, marathon: string): Promise<string[]> {
       `these jobs leave the host network for the project's networks: ${joining.join(", ")}. If one connects to localhost or listens on a port of its machine, set its run.networks to [{mode: host}]`,
     );
   if (outside.length > 0)
-    notes.push(`these jobs stay outside the project's networks, so under isolation they need published ports: ${outside.join(", ")}`);
+    notes.push(
+      `these jobs stay outside the project's networks, so under isolation they need published ports: ${outside.join(", ")}`,
+    );
   return notes;
 }
 

@@ -132,7 +132,9 @@ describe("short names", () => {
     const vip = add("/shop/db");
     expect(ask("db")).toEqual(vip);
     const response = await dns.responder.localExchange(queryOf("example.com"), client, "udp");
-    expect([packet.decode(response).rcode, forward.mock.calls.length]).toEqual(hasOwnNameServers ? ["REFUSED", 0] : ["SERVFAIL", 1]);
+    expect([packet.decode(response).rcode, forward.mock.calls.length]).toEqual(
+      hasOwnNameServers ? ["REFUSED", 0] : ["SERVFAIL", 1],
+    );
   });
 
   it("forwards nothing for an internal client", () => {

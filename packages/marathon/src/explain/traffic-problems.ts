@@ -30,7 +30,9 @@ export function diagnoseTraffic(
     claim,
     ...(canView(holder) && { holder }),
   }));
-  const onNetwork = isOnClusterNetwork(state, app) ? { isolated: state.config.network?.isolation === true || isInternal(state.config, app) } : undefined;
+  const onNetwork = isOnClusterNetwork(state, app)
+    ? { isolated: state.config.network?.isolation === true || isInternal(state.config, app) }
+    : undefined;
   const problems = [
     conflicts,
     withdrawnNetworks(state.config, app).map(({ id, reason }): Problem => ({ code: "withdrawnNetwork", network: id, reason })),

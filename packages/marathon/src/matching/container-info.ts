@@ -52,12 +52,7 @@ export function secretOf(secrets: App["secrets"], key: string): Secret {
   return secretReference(secretName(secrets, key) ?? key);
 }
 
-function dockerInfo(
-  app: App,
-  container: Container,
-  ports: readonly BoundPort[],
-  taskId: string,
-): ContainerInfo_DockerInfo {
+function dockerInfo(app: App, container: Container, ports: readonly BoundPort[], taskId: string): ContainerInfo_DockerInfo {
   const docker = container.docker;
   return {
     image: docker?.image ?? "",

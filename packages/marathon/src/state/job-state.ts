@@ -107,5 +107,10 @@ export function specOfRun(
   const networks = projectNetworks?.map((name) => ({ mode: "container", name }) as const);
   const joined = networks?.length ? { ...job, run: { ...job.run, networks } } : job;
   const spec = runSpecOf(joined, runSpecId(job.id, id), withRole, timestampOf(createdAtMs));
-  return { ...spec, instances: spec.instances - finishedRanks.length, ...(projectNetworks && { isInProject: true }), ...(joined !== job && { hasProjectNetworks: true }) };
+  return {
+    ...spec,
+    instances: spec.instances - finishedRanks.length,
+    ...(projectNetworks && { isInProject: true }),
+    ...(joined !== job && { hasProjectNetworks: true }),
+  };
 }

@@ -13,7 +13,11 @@ type NameFiles = Readonly<Record<string, string>>;
 const embeddedResolver = "127.0.0.11";
 
 /** Returns the resolver settings that the task itself requests. Name servers that include the cluster's mean the default. */
-export function ownResolver(body: ContainerBody, networks: readonly JoinedNetwork[], cluster: ResolverSettings | undefined): ResolverSettings {
+export function ownResolver(
+  body: ContainerBody,
+  networks: readonly JoinedNetwork[],
+  cluster: ResolverSettings | undefined,
+): ResolverSettings {
   const domain = networks.flatMap(({ labels }) => labels).find(({ key }) => key === networkLabels.searchDomain)?.value;
   const search = [...new Set([...(domain ? [domain] : []), ...listOf(body, "DnsSearch")])];
   const servers = listOf(body, "Dns").filter((address) => address !== embeddedResolver);
@@ -25,7 +29,12 @@ export function ownResolver(body: ContainerBody, networks: readonly JoinedNetwor
  * Points the container directly at the cluster's name server. A container that also has its own uses the embedded resolver, which
  * tries the servers in order and from the container's address. musl would ask all at once, and accept "no such name" from any.
  */
-export function applyResolver({ HostConfig }: ContainerBody, own: ResolverSettings, cluster: ResolverSettings, hasEmbeddedResolver: boolean): NameFiles {
+export function applyResolver(
+  { HostConfig }: ContainerBody,
+  own: ResolverSettings,
+  cluster: ResolverSettings,
+  hasEmbeddedResolver: boolean,
+): NameFiles {
   const all = [...cluster.nameservers, ...own.nameservers];
   const chosen = (field: "search" | "options"): readonly string[] => (own[field].length > 0 ? own : cluster)[field];
   const line = (keyword: string, values: readonly string[]): string =>

@@ -1,5 +1,13 @@
 import { serviceDomain } from "@mesolite/api";
-import { isValidAlias, maxAliases, maxAliasesLength, maxNetworksPerContainer, networkIdOf, networkLabels, oneLine } from "@mesolite/base";
+import {
+  isValidAlias,
+  maxAliases,
+  maxAliasesLength,
+  maxNetworksPerContainer,
+  networkIdOf,
+  networkLabels,
+  oneLine,
+} from "@mesolite/base";
 import { nested, violation, type Violation } from "../failure.ts";
 import { aliasesOf, groupOf, hasClusterLabels, namedNetworksOf, usesImage } from "./app-networks.ts";
 import type { App, Network } from "./app.ts";
