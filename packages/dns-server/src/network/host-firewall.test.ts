@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { iptablesChanges } from "./host-firewall.ts";
 
-const devices = { bridge: "mesolite-br", link: "mesolite-wg", machines: [] };
+const devices = { bridge: "mesolite-br", link: "mesolite-wg", range: "10.32.0.0/11", machines: [] };
 const ufw = "-P INPUT DROP\n-P FORWARD DROP\n";
 const docker = "-N DOCKER-USER\n-A FORWARD -j DOCKER-USER\n";
 const changesOf = (listing: string, network = devices) => iptablesChanges(listing, network, "198.18.0.1");
@@ -23,4 +23,9 @@ test("when Docker starts, the rules move to its chain without a gap", () => {
 
 test("the rules of another cluster on the machine stay", () => {
   expect(changesOf(opened(ufw), { ...devices, bridge: "mesolite" }).filter((change) => change.startsWith("-D"))).toEqual([]);
+});
+
+test("health checks and the proxy pass a firewall that denies outgoing traffic", () => {
+  expect(changesOf("-P OUTPUT DROP\n")).toEqual([expect.stringMatching(/^-I OUTPUT -d 10.32.0.0\/11 .*-j ACCEPT$/)]);
+  expect(changesOf(opened("-P OUTPUT DROP\n"))).toEqual([]);
 });
