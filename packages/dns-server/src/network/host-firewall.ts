@@ -48,10 +48,12 @@ export function iptablesChanges(listing: string, network: MachineNetwork, resolv
     ...(link === undefined ? [] : [`-I INPUT -i ${link} -p icmp`]),
     ...(link && echo ? [`-I INPUT -d ${echo.address}/32 -i ${link} -p udp -m udp --dport ${echo.port}`] : []),
   ];
+  // This chain sees the device that a packet had before it was rerouted, so the rule matches the address.
+  const output = [`-I OUTPUT -d ${network.range}`];
   const filters = (chain: string): boolean => new RegExp(`^(-P ${chain} DROP|-A ${chain} (?!.*mesolite_))`, "m").test(listing);
-  const wanted = [...(filters("FORWARD") ? forwarding : []), ...(filters("INPUT") ? input : [])].map(
-    (rule) => `${rule} ${suffixOf(network)}`,
-  );
+  const wanted = Object.entries({ FORWARD: forwarding, INPUT: input, OUTPUT: output })
+    .flatMap(([chain, rules]) => (filters(chain) ? rules : []))
+    .map((rule) => `${rule} ${suffixOf(network)}`);
   const present = ownRules(listing, network);
   const isIn = (rules: readonly string[], rule: string): boolean => rules.map(asDeletion).includes(asDeletion(rule));
   return [...wanted.filter((rule) => !isIn(present, rule)), ...present.filter((rule) => !isIn(wanted, rule)).map(asDeletion)];
