@@ -83,6 +83,7 @@ export class ContainerChecker {
   async #probeNetwork(subnet: LocalSubnet, host: string, taskPorts: PortRange): Promise<ContainerCheck> {
     const { layout } = subnet;
     try {
+      subnet.requestFullRepair();
       await this.#parts.network.refresh();
       const lease = await subnet.lease(vipKey, {
         owner: vipKey,

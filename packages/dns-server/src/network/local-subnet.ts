@@ -12,7 +12,7 @@ import { type LeaseRefusal, LeaseTable, type Member, type SavedLeases } from "./
 import type { MemberTable } from "./member-table.ts";
 import { type NetworkLayout, networkLayout } from "./network-layout.ts";
 import { PacketFilter } from "./packet-filter.ts";
-import { configurePorts, ensureRouting, requireMarks } from "./routing.ts";
+import { configurePorts, ensureRouting, readActiveDevices, requireMarks } from "./routing.ts";
 import { sharedRuns } from "./shared-runs.ts";
 
 export interface LocalSubnetParts {
@@ -24,6 +24,9 @@ export interface LocalSubnetParts {
   readonly isTarget: (address: string) => boolean;
   readonly log: Log;
 }
+
+/** Listing the routes and the host's firewall takes four processes, which is too much for every check of an idle machine. */
+const fullRepairIntervalMs = 10_000;
 
 /** Leases the addresses of one subnet, and keeps the kernel and the lease file in line with the leases. */
 export class LocalSubnet implements LeaseService {
@@ -45,6 +48,8 @@ export class LocalSubnet implements LeaseService {
   /** The filter of a range that conflicts with the machine's routes would cut the machine off. */
   #hasRoutes = false;
   #isCheckDue = false;
+  /** Undefined if the next repair must be a full one. */
+  #lastFullRepair: { readonly layout: NetworkLayout; readonly devices: string; readonly atMs: number } | undefined;
   #isStopped = false;
 
   constructor(network: MachineNetwork, saved: SavedLeases | "lost" | undefined, parts: LocalSubnetParts) {
@@ -76,14 +81,26 @@ export class LocalSubnet implements LeaseService {
     if (this.#filterProblem === undefined) void this.#load();
   }
 
+  /** Makes the next repair include the routes and the host's firewall. */
+  requestFullRepair(): void {
+    this.#lastFullRepair = undefined;
+  }
+
   /** Applies `layout`, and restores what other programs have removed. */
   async repair(): Promise<void> {
-    await this.#route();
+    const devices = await readActiveDevices();
+    const [last, atMs] = [this.#lastFullRepair, performance.now()];
+    const isRecent = last?.layout === this.layout && last.devices === devices && atMs - last.atMs < fullRepairIntervalMs;
+    const isFull = !isRecent || this.problem !== undefined;
+    if (isFull) {
+      this.#lastFullRepair = { layout: this.layout, devices, atMs };
+      await this.#route();
+    }
     if (!this.#hasRoutes) return;
     this.#isCheckDue = true;
     const [loaded, saved] = await Promise.all([this.#load(), this.#save()]);
     if (!saved.ok) this.#warnings.write("leases", `Containers get no new addresses: ${saved.error}`);
-    if (!loaded.ok) return;
+    if (!loaded.ok || (!isFull && this.#lastFullRepair)) return;
     const opened = await openHostFirewall(this.layout.network, this.#parts.resolver);
     if (!opened.ok) this.#warnings.write("firewall", `The machine's firewall may block the cluster network: ${opened.error}`);
   }
@@ -167,8 +184,10 @@ export class LocalSubnet implements LeaseService {
     if (this.#isStopped) return stopping;
     if (this.#isCheckDue) {
       this.#isCheckDue = false;
-      if (!(await this.#filter.check()))
+      if (!(await this.#filter.check())) {
+        this.requestFullRepair();
         this.#warnings.write("filter", "Restoring the packet filter of the cluster network, which another program has changed");
+      }
     }
     const updated = await this.#filter.update(this.layout);
     this.#filterProblem = updated.ok ? undefined : updated.error;

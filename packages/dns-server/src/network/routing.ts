@@ -9,7 +9,7 @@
  *   whose translated destination is on the same bridge.
  */
 import { readFileSync } from "node:fs";
-import { writeFile } from "node:fs/promises";
+import { readFile, writeFile } from "node:fs/promises";
 import { err, ok, parseRange, rangesOverlap, type Result } from "@mesolite/base";
 import { runTool } from "../vips/run-tool.ts";
 import { filteredMark, type NetworkLayout, verifiedMark } from "./network-layout.ts";
@@ -183,6 +183,12 @@ async function runBatch(tool: "ip" | "tc", commands: readonly string[]): Promise
   if (commands.length === 0) return ok(undefined);
   const changed = await runTool(tool, ["-force", "-batch", "-"], [`${commands.join("\n")}\n`]);
   return changed.ok ? ok(undefined) : changed;
+}
+
+/** Returns the indexes of the devices that are up, without starting a process. Each is in the multicast group of all hosts. */
+export async function readActiveDevices(): Promise<string> {
+  const groups = await readFile("/proc/net/igmp", "utf8").catch(() => "");
+  return groups.match(/^\d+/gm)?.join() ?? "";
 }
 
 export async function hasPorts({ network }: NetworkLayout): Promise<boolean> {
