@@ -120,6 +120,14 @@ test.each<[readonly string[], unknown]>([
     ["--command=x", "--docker_image=nginx", "--containerizer=docker"],
     { container: { type: "DOCKER", docker: { image: "nginx" } } },
   ],
+  [
+    ["--command=x", "--docker_image=nginx", "--networks=backend,/data/bus"],
+    { container: { type: "MESOS", network_infos: [{ name: "backend" }, { name: "/data/bus" }] } },
+  ],
+  [
+    ["--command=x", "--docker_image=nginx", "--containerizer=docker", "--networks=backend"],
+    { container: { docker: { network: "USER" }, network_infos: [{ name: "backend" }] } },
+  ],
   [["--command=x", "--env=/env.json"], { command: { environment: { variables: [{ name: "FROM", value: "file" }] } } }],
 ])("%j", (argv, task) => {
   expect(parse(["--name=x", ...argv])).toMatchObject({ task });
