@@ -35,6 +35,7 @@ export const executeFlags = [
   ),
   flag("checkpoint", "bool", "false", "Enable checkpointing, so that the task survives a restart of its agent"),
   flag("docker_image", "string", undefined, "Docker image to run the task in"),
+  flag("networks", "list", undefined, "Comma-separated list of networks to join. It has no effect without --docker_image"),
   flag(
     "framework_capabilities",
     "list",
@@ -74,7 +75,6 @@ export const executeFlags = [
   ignoredFlag("effective_capabilities", "content", undefined, "Linux capabilities granted to the task, as JSON"),
   ignoredFlag("bounding_capabilities", "content", undefined, "Linux capabilities that the task may acquire, as JSON"),
   ignoredFlag("rlimits", "content", undefined, "Resource limits (rlimits) of the task's processes, as JSON"),
-  ignoredFlag("networks", "list", undefined, "Comma-separated list of CNI networks to join"),
   ignoredFlag("volumes", "content", undefined, "Volumes of the container, as JSON"),
 ] as const;
 

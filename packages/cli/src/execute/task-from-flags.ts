@@ -64,14 +64,14 @@ function environmentFrom(text: string | undefined): Result<Environment | undefin
 function containerFrom(flags: ExecuteFlags): Result<ContainerInfo | undefined> {
   const image = flags.docker_image;
   const containerizer = flags.containerizer;
+  const joined = flags.networks?.length ? { network_infos: flags.networks.map((name) => ({ name })) } : undefined;
   switch (containerizer) {
     case "mesos":
-      return ok(
-        image === undefined ? undefined : { type: "MESOS", mesos: { image: { type: "DOCKER", docker: { name: image } } } },
-      );
+      if (image === undefined) return ok(undefined);
+      return ok({ type: "MESOS", mesos: { image: { type: "DOCKER", docker: { name: image } } }, ...joined });
     case "docker":
       if (image === undefined) return err("--containerizer=docker requires --docker_image");
-      return ok({ type: "DOCKER", docker: { image } });
+      return ok({ type: "DOCKER", docker: { image, ...(joined && { network: "USER" }) }, ...joined });
     default:
       return err(`--containerizer: expected mesos or docker, got "${containerizer}"`);
   }
