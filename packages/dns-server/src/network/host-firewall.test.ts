@@ -1,5 +1,10 @@
-import { expect, test } from "vitest";
-import { iptablesChanges } from "./host-firewall.ts";
+import { execFile } from "node:child_process";
+import { existsSync } from "node:fs";
+import { expect, test, vi } from "vitest";
+import { iptablesChanges, openHostFirewall } from "./host-firewall.ts";
+
+vi.mock("node:child_process", () => ({ execFile: vi.fn() }));
+vi.mock("node:fs", { spy: true });
 
 const devices = { bridge: "mesolite-br", link: "mesolite-wg", range: "10.32.0.0/11", machines: [] };
 const ufw = "-P INPUT DROP\n-P FORWARD DROP\n";
@@ -28,4 +33,22 @@ test("the rules of another cluster on the machine stay", () => {
 test("health checks and the proxy pass a firewall that denies outgoing traffic", () => {
   expect(changesOf("-P OUTPUT DROP\n")).toEqual([expect.stringMatching(/^-I OUTPUT -d 10.32.0.0\/11 .*-j ACCEPT$/)]);
   expect(changesOf(opened("-P OUTPUT DROP\n"))).toEqual([]);
+});
+
+test.each([
+  ["with Docker's zone", "wg0", null],
+  ["without Docker's zone", "wg1", { code: 112, message: "INVALID_ZONE" }],
+])("firewalld %s is told once about the link and the bridge", async (_, link, dockerError) => {
+  const commands = [];
+  existsSync.mockReturnValue(true);
+  execFile.mockImplementation((program, args, _options, done) => {
+    if (program === "firewall-cmd") commands.push(args.join(" "));
+    done(args.includes("--zone=docker") ? dockerError : null, "", "");
+    return {};
+  });
+  for (let run = 0; run < 2; run++) expect((await openHostFirewall({ ...devices, link }, "198.18.0.1")).ok).toBe(true);
+  expect(commands.filter((command) => command.startsWith("--permanent"))).toEqual([
+    `--permanent --zone=trusted --change-interface=${link}`,
+    "--permanent --zone=docker --change-interface=mesolite-br",
+  ]);
 });
