@@ -85,20 +85,25 @@ async function changeIptables(changesOf: (listing: string) => readonly string[])
 const nextFirewalldAttemptMs = new Map<string, number>();
 const firewalldRetryMs = 60_000;
 const firewalldNotRunning = 252;
+const firewalldInvalidZone = 112;
 
-/** The bridge is left to Docker, which fails with ZONE_CONFLICT unless it can put the bridge in its own zone. */
-async function trustInFirewalld({ link }: Devices, isTrusted: boolean): Promise<Result<void>> {
+/** Docker adds the bridge to its zone only with the first container, and fails with ZONE_CONFLICT if it is in another. */
+async function trustInFirewalld({ bridge, link }: Devices, isTrusted: boolean): Promise<Result<void>> {
   if (link === undefined || !existsSync("/run/firewalld")) return ok(undefined);
   if (isTrusted && performance.now() < (nextFirewalldAttemptMs.get(link) ?? 0)) return ok(undefined);
   nextFirewalldAttemptMs.set(link, performance.now() + firewalldRetryMs);
-  const args = ["--zone=trusted", `--${isTrusted ? "change" : "remove"}-interface=${link}`];
+  const action = isTrusted ? "--change-interface" : "--remove-interface";
   try {
-    for (const scope of [["--permanent"], []])
-      await promisify(execFile)("firewall-cmd", [...scope, ...args], { env: toolEnv, timeout: 30_000 });
-    nextFirewalldAttemptMs.set(link, isTrusted ? Infinity : 0);
+    for (const [zone, device] of Object.entries({ trusted: link, docker: bridge })) {
+      const args = [`--zone=${zone}`, `${action}=${device}`];
+      for (const scope of [["--permanent"], []])
+        await promisify(execFile)("firewall-cmd", [...scope, ...args], { env: toolEnv, timeout: 30_000 });
+    }
   } catch (error) {
     const { code, message } = error as { code?: unknown; message: string };
-    if (isTrusted && code !== firewalldNotRunning && code !== "ENOENT") return err(oneLine(message, 300));
+    if (code === firewalldNotRunning || code === "ENOENT") return ok(undefined);
+    if (isTrusted && code !== firewalldInvalidZone) return err(oneLine(message, 300));
   }
+  nextFirewalldAttemptMs.set(link, isTrusted ? Infinity : 0);
   return ok(undefined);
 }
