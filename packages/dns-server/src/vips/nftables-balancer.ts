@@ -16,8 +16,10 @@ import { PendingChanges } from "./pending-changes.ts";
 import type { ReadPorts } from "./port-table.ts";
 import { TableContent, Transaction } from "./table-content.ts";
 
-/** How often the table, the routes and Docker's firewall are checked, and a failed change is retried. */
+/** How often the table is checked, and a failed change is retried. */
 const repairIntervalMs = 2000;
+/** Only every fifth check includes the routes and Docker's firewall, to save CPU on an idle machine. */
+const checksPerFullCheck = 5;
 
 /** Changes nothing in the kernel. The table is created with the first VIP. @returns an error if nftables cannot be used */
 export async function openNftablesBalancer(
@@ -54,6 +56,7 @@ class NftablesBalancer implements Balancer {
   /** Until the first flush, the table of the previous run is not changed. */
   #hasFlushed = false;
   #isRepairDue = false;
+  #checks = 0;
   #isStopped = false;
   /** The last pass that was scheduled, and the pass that has not started yet. */
   #lastPass: Promise<void> = Promise.resolve();
@@ -128,6 +131,7 @@ class NftablesBalancer implements Balancer {
       this.#table = "unknown";
       return;
     }
+    if (this.#checks++ % checksPerFullCheck !== 0) return;
     const routes = await readRoutes(); // The tools run one at a time, because starting a process blocks the event loop.
     if (routes.ok && !hasRangeRoutes(this.#range, routes.value))
       this.#warnOnError("restore the routes of the virtual IPs", await addRoutes(this.#range, "range"));
