@@ -18,6 +18,7 @@ test("lists the members that the caller may view", () => {
       {
         id: "/shop/back",
         internal: true,
+        otherGroups: ["/bank"],
         members: [{ id: "/shop/db", kind: "app", aliases: ["db", "pg"], addresses: ["10.32.1.1"] }],
       },
       { id: "/shop/jobs", internal: false, members: [{ id: "shop.report", kind: "job", aliases: [], addresses: [] }] },
@@ -42,4 +43,14 @@ test("a withdrawn network is a problem, and is listed while a container is on it
     id: "/bank/api",
     members: [{ addresses: ["10.32.0.1"] }],
   });
+});
+
+test("only the owner of a network sees the groups of hidden members, even if it has no member there", () => {
+  const { c } = new NetworkedApps()
+    .run("/shop/web", 0, { networks: [on("/bank/api")] })
+    .run("/data/eu/etl", 0, { networks: [on("/bank/api"), on("/shop/cache")] })
+    .restrictTo("vic");
+  expect(c.http("GET", "/v2/networks").json.networks.filter((network: object) => "otherGroups" in network)).toEqual([
+    { id: "/shop/cache", internal: false, members: [], otherGroups: ["/data"] },
+  ]);
 });

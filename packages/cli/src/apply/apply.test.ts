@@ -291,3 +291,18 @@ test("a change of a group's settings is shown by apply and diff", async () => {
   expect(await diff(files, { ...options, marathon: url })).toBe(1);
   expect(printed()).toContain("  /batch\n-   enforceRole: false\n+   enforceRole: true\n");
 });
+
+test.each([
+  [[], "/web runs on node-a\n"],
+  [[31_000], "/web runs at node-a:31000\n"],
+])("an app on a network with the host ports %j prints %j", async (ports, expected) => {
+  const app = { id: "/web", instances: 1, networks: [{ mode: "container" }], tasks: [{ ...task, ports }] };
+  const { url } = await marathon({
+    [put]: () => [200, { deploymentId: "d" }],
+    "GET /v2/deployments?embed=waitsFor": () => [200, []],
+    "GET /v2/apps?embed=apps.tasks": () => [200, { apps: [app] }],
+  });
+  const printed = output("stdout");
+  await apply([file(web)], { ...options, marathon: url });
+  expect(printed()).toBe(expected);
+});

@@ -27,3 +27,8 @@ test.each([
 ])("selects the networks of %s", (name, ids) => {
   expect(selectNetworks(list, name).networks.map(({ id }) => id)).toEqual(ids);
 });
+
+test("shows the groups of hidden members", () => {
+  const networks = [{ id: "/shop/cache", internal: false, members: [], otherGroups: ["/data"] }];
+  expect(networksReport({ ...list, networks })).toMatch(/\/shop\/cache +\/data \(hidden members\)/);
+});

@@ -92,3 +92,16 @@ test("a deployment of several apps is not rolled back for one of them", async ()
   await expect(rollBack("/web", options)).rejects.toThrow("also changes other apps");
   expect(requests).toEqual([]);
 });
+
+test.each([
+  ["/labels/MESOLITE_COMPOSE_CONFIGS", true],
+  ["/cmd", false],
+])("a rollback of %s warns that files are not restored: %s", async (path, warns) => {
+  const { options } = await marathon([]);
+  const plan = { deploymentId: "e", steps: [], apps: [{ id: "/web", differences: [{ path, before: "b", after: "a" }] }] };
+  const url = await serve(({ method }, response) => response.end(JSON.stringify(method === "GET" ? [deployment] : plan)));
+  const stderr = vi.spyOn(process.stderr, "write").mockReturnValue(true);
+  onTestFinished(() => stderr.mockRestore());
+  await rollBack("web", { ...options, marathon: url, wait: false });
+  expect(stderr.mock.calls.join().includes('"mesolite apply" and "mesolite restart /web"')).toBe(warns);
+});
