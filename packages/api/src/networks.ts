@@ -21,8 +21,12 @@ export const networkListSchema = object(
         id: string("The ID of the network, such as `/shop/default`."),
         internal: boolean("Whether all listed members mark it as internal. With only such networks, a container has no way out."),
         members: array(networkMember, "The members that the caller may view."),
+        otherGroups: array(
+          string(),
+          "The top-level groups of the other members, if the network is in a group that the caller may view.",
+        ).optional(),
       }),
-      "The networks that have a member that the caller may view, sorted by ID.",
+      "The networks whose group or one of whose members the caller may view, sorted by ID.",
     ),
   },
   "The networks of Marathon's apps, pods and jobs.",

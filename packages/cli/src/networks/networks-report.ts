@@ -12,17 +12,19 @@ export function selectNetworks(list: NetworkList, name: string): NetworkList {
 }
 
 export function networksReport({ range, isolation, networks }: NetworkList): string {
-  const rows = networks.flatMap(({ id, internal, members }) =>
-    members.map(({ id: member, kind, aliases, addresses }) => {
+  const rows = networks.flatMap(({ id, internal, members, otherGroups = [] }) => {
+    const network = internal ? `${id} (internal)` : id;
+    const visible = members.map(({ id: member, kind, aliases, addresses }) => {
       const more = addresses.length > maxAddresses ? ` and ${addresses.length - maxAddresses} more` : "";
       return [
-        internal ? `${id} (internal)` : id,
+        network,
         kind === "app" ? member : `${member} (${kind})`,
         aliases.join(" ") || "-",
         addresses.slice(0, maxAddresses).join(" ") + more || "-",
       ].map(cleanText);
-    }),
-  );
+    });
+    return [...visible, ...otherGroups.map((group) => [network, `${group} (hidden members)`, "-", "-"].map(cleanText))];
+  });
   const table =
     rows.length > 0 ? columns([["NETWORK", "MEMBER", "NAMES", "ADDRESSES"], ...rows]) : "No app, pod or job is on a network.\n";
   const rule = isolation

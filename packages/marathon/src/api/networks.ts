@@ -6,6 +6,7 @@ import { joinedNetworks } from "../permissions/joined-networks.ts";
 import { type CanView, viewOf } from "../permissions/permissions.ts";
 import type { App } from "../runspec/app/app.ts";
 import { jobPath } from "../runspec/job/run-spec.ts";
+import { parentId, segmentsOf } from "../runspec/path-id.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { arrayPieces } from "./json-pieces.ts";
 import type { Read } from "./request.ts";
@@ -26,28 +27,37 @@ export const listNetworks: Read = (state, _params, request) => {
 function* listPieces(state: MarathonState, canView: CanView, head: Omit<NetworkList, "networks">): Generator<string> {
   yield `${JSON.stringify(head).slice(0, -1)},"networks":`;
   const networks = new Map<string, Membership[]>();
-  for (const memberships of visibleMemberships(state, canView)) {
-    for (const [id, member] of memberships) if (!networks.get(id)?.push(member)) networks.set(id, [member]);
+  const hiddenGroups = new Map<string, Set<string>>();
+  for (const [path, memberships] of allMemberships(state)) {
+    for (const [id, member] of memberships) {
+      if (canView(path)) {
+        if (!networks.get(id)?.push(member)) networks.set(id, [member]);
+      } else if (canView(id)) {
+        // The owner of a network sees its guests, but a guest does not see the others.
+        hiddenGroups.set(id, (hiddenGroups.get(id) ?? new Set<string>()).add(`/${segmentsOf(parentId(path))[0] ?? ""}`));
+      }
+    }
     yield ""; // Lets the server pause between definitions.
   }
-  yield* arrayPieces([...networks.keys()].sort(), function* (id) {
-    const members = networks.get(id)!;
+  yield* arrayPieces([...new Set([...networks.keys(), ...hiddenGroups.keys()])].sort(), function* (id) {
+    const members = networks.get(id) ?? [];
+    const groups = hiddenGroups.get(id);
     const internal = members.some(({ isInternal }) => isInternal) && members.every(({ isInternal }) => isInternal !== false);
-    yield `${JSON.stringify({ id, internal }).slice(0, -1)},"members":`;
+    yield `${JSON.stringify({ id, internal, otherGroups: groups && [...groups].sort() }).slice(0, -1)},"members":`;
     yield* arrayPieces(members, (member) => JSON.stringify({ ...member, isInternal: undefined }));
     yield "}";
   });
   yield "}";
 }
 
-function* visibleMemberships(state: MarathonState, canView: CanView): Generator<ReadonlyMap<string, Membership>> {
+function* allMemberships(state: MarathonState): Generator<[path: string, memberships: ReadonlyMap<string, Membership>]> {
   const { apps } = state.root;
   for (const id of [...apps.keys()].sort()) {
     const app = apps.get(id)!;
-    if (canView(id)) yield membershipsOf(state, { id, kind: app.pod ? "pod" : "app" }, [app]);
+    yield [id, membershipsOf(state, { id, kind: app.pod ? "pod" : "app" }, [app])];
   }
   for (const id of [...state.jobs.jobs.keys()].sort())
-    if (canView(jobPath(id))) yield membershipsOf(state, { id, kind: "job" }, specsOfJob(state, id));
+    yield [jobPath(id), membershipsOf(state, { id, kind: "job" }, specsOfJob(state, id))];
 }
 
 /** Returns the memberships by network ID. */
