@@ -1,8 +1,8 @@
 /** Converts a project again with what only the cluster knows: its network, the deployed volumes, and the volumes of the images. */
 import { setTimeout as sleep } from "node:timers/promises";
-import type { AppInput, ImageInspection } from "@mesolite/api";
-import { ClientError } from "@mesolite/client";
-import { marathonAt, optional } from "../cluster/request.ts";
+import type { AppInput, ImageInspection, Team } from "@mesolite/api";
+import { ClientError, clusterApiPath } from "@mesolite/client";
+import { bestEffort, marathonAt, optional } from "../cluster/request.ts";
 import { CommandError } from "../report.ts";
 import { writeErr } from "../terminal/print.ts";
 import { withProgress } from "../terminal/progress.ts";
@@ -27,7 +27,8 @@ export async function fitToCluster(
   // The constraints that the first step has added must not limit the search for the images.
   const { group } = isSecondStep ? convertReporting({ ...input, cluster: undefined }, true) : project;
   const apps = new Map((await requireOwnGroup(file, project, marathon))?.apps?.map((app) => [app.id, app]));
-  const { network, notes } = await chooseNetwork(file, project, apps, marathon);
+  const { network: chosen, notes } = await chooseNetwork(file, project, apps, marathon);
+  const network = chosen && project.hasNetworksKey ? { ...chosen, granted: await grantedNetworks(group.id, marathon) } : chosen;
   const images = new Map<string, ImageInspection>();
   const untilMs = performance.now() + timeoutMs;
   const queue = (group.apps as readonly AppInput[]).values();
@@ -49,6 +50,14 @@ export async function fitToCluster(
       `${file}: the volume ${from.containerPath} of ${from.appId} becomes ${to}. Its service is stopped during the copy, and the old volume is retained\n`,
     );
   return fitted;
+}
+
+async function grantedNetworks(group: string, marathon: string): Promise<readonly string[]> {
+  const listed = await bestEffort(
+    marathonAt(marathon).connection.get<{ teams?: readonly Partial<Team>[] }>(`${clusterApiPath}/teams`),
+  );
+  const team = listed?.teams?.find(({ name }) => name === group.split("/")[1]);
+  return team?.policy?.networks?.filter((entry) => entry.startsWith("/")) ?? [];
 }
 
 async function inspect(

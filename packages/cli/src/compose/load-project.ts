@@ -28,6 +28,8 @@ export interface NetworkState {
   readonly teams?: ReadonlySet<string>;
   /** The IDs of the networks that services outside the project are on. */
   readonly usedByOthers?: ReadonlySet<string>;
+  /** The network IDs in the policy of the project's team. One may end with the wildcard `%`. */
+  readonly granted?: readonly string[];
 }
 
 interface ClusterState {

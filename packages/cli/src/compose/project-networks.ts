@@ -79,6 +79,14 @@ function externalId(name: string, node: Node, project: Project): string {
   if (found !== undefined) return found;
   const deployed = [...(cluster?.apps.values() ?? [])].flatMap(({ networks = [] }) => networks.map((one) => one.name));
   const kept = candidates.find((one) => deployed.includes(one)) ?? id;
-  problems.warn(node, `no other project is on the network ${kept} yet; "mesolite networks" lists the networks`);
+  problems.warn(node, `no other project is on the network ${kept} yet; ${externalAdvice(name, network.granted)}`);
   return kept;
+}
+
+function externalAdvice(name: string, granted: readonly string[] = []): string {
+  if (granted.length === 0) return '"mesolite networks" lists the networks';
+  const id = granted.find((entry) => posix.basename(entry) === name);
+  return id === undefined
+    ? `your team may also join ${granted.join(", ")}: set "name" to the full ID of such a network`
+    : `to join ${id}, which is shared with your team, set "name: ${id}"`;
 }

@@ -11,6 +11,7 @@ import { CommandError, report } from "../report.ts";
 import { cleanText, print } from "../terminal/print.ts";
 import { followRun, throughFailover } from "./follow-run.ts";
 import { withLocalFiles } from "./local-files.ts";
+import { emptyNetworkNotes, projectHint } from "./network-notes.ts";
 import { type JobOptions, oneOffJob } from "./one-off-job.ts";
 import { noExitStatus } from "./run-result.ts";
 
@@ -78,6 +79,7 @@ async function run(args: readonly string[], options: RunOptions, command: Comman
   // A wrong address must fail here, because later requests are repeated until a leader responds.
   await fromMarathon(options.marathon, marathonAt(options.marathon).info());
   const job = await withLocalFiles(oneOffJob(args, options.group ?? (await ownGroup(command)), options), options.marathon);
+  for (const text of await emptyNetworkNotes(job, options.marathon)) note(text);
   if (options.detach) {
     await submit(job, options);
     await print(`${job.id}\n`);
@@ -88,6 +90,8 @@ async function run(args: readonly string[], options: RunOptions, command: Comman
   const { exitStatus, problem } = await queueRequest(followRun({ jobId: job.id, addresses: options, stop }));
   if (stop.aborted) process.exit(Number(stop.reason));
   if (problem !== undefined) note(`${job.id}: ${cleanText(problem)}`);
+  const hint = exitStatus === 0 || exitStatus === noExitStatus ? undefined : await projectHint(job, options.marathon);
+  if (hint !== undefined) note(hint);
   process.exitCode = exitStatus;
 }
 

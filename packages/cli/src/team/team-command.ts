@@ -1,11 +1,12 @@
 import type { TeamStatus } from "@mesolite/api";
 import type { Command } from "commander";
-import { addAddresses } from "../cluster/addresses.ts";
+import { type Addresses, addAddresses } from "../cluster/addresses.ts";
 import { required } from "../cluster/request.ts";
 import { clusterClientOf } from "../contexts/cluster-client.ts";
 import { CommandError, report } from "../report.ts";
 import { addListingOptions, showListing } from "../terminal/listing.ts";
 import { cleanText, exitOnBrokenPipe } from "../terminal/print.ts";
+import { networkWarnings } from "./network-warnings.ts";
 import { addTeamOptions, teamChangeOf } from "./team-options.ts";
 import { teamDetails, teamTable } from "./team-text.ts";
 
@@ -58,7 +59,12 @@ function listTeams(command: Command, name: string | undefined): Promise<void> {
 async function addTeam(command: Command, name: string): Promise<void> {
   const team = await teamRequest(clusterClientOf(command).call("POST /teams", { body: { name, ...teamChangeOf(command) } }));
   const next = `Add a member with: mesolite user add NAME --role deployer --group /${name}`;
-  await printResult(command, team, `Added the team ${name}.\n${teamDetails(team)}\n${next}\n`, warningsOf(team));
+  await printResult(
+    command,
+    team,
+    `Added the team ${name}.\n${teamDetails(team)}\n${next}\n`,
+    await changeWarnings(command, team),
+  );
 }
 
 async function setTeam(command: Command, name: string): Promise<void> {
@@ -68,7 +74,7 @@ async function setTeam(command: Command, name: string): Promise<void> {
   const body =
     (given.guarantee ?? given.limit ?? given.policy?.networks) ? teamChangeOf(command, await readTeam(command, name)) : given;
   const team = await teamRequest(clusterClientOf(command).call("POST /teams/{name}", { params: { name }, body }));
-  await printResult(command, team, `Changed the team ${name}.\n${teamDetails(team)}`, warningsOf(team));
+  await printResult(command, team, `Changed the team ${name}.\n${teamDetails(team)}`, await changeWarnings(command, team));
 }
 
 async function removeTeam(command: Command, name: string): Promise<void> {
@@ -97,6 +103,11 @@ async function readTeam(command: Command, name: string): Promise<TeamStatus> {
 
 function warningsOf({ name, warnings }: TeamStatus): string[] {
   return warnings.map((warning) => `Team ${name}: ${warning}.`);
+}
+
+async function changeWarnings(command: Command, team: TeamStatus): Promise<string[]> {
+  const { network, marathon } = command.opts<Addresses & { readonly network?: readonly string[] }>();
+  return [...warningsOf(team), ...(network ? await networkWarnings(team, marathon) : [])];
 }
 
 function printResult(command: Command, json: unknown, text: string, warnings?: readonly string[]): Promise<void> {
