@@ -4,7 +4,7 @@ import type { Addresses } from "../cluster/addresses.ts";
 import { change, marathonAt, MissingRouteError, optional } from "../cluster/request.ts";
 import { columns } from "../terminal/columns.ts";
 import { type ListingOptions, showListing } from "../terminal/listing.ts";
-import { print } from "../terminal/print.ts";
+import { print, writeErr } from "../terminal/print.ts";
 import { follow, type Options, startDeployment } from "../change/deploy-change.ts";
 import { findApp, idOf } from "../change/find-app.ts";
 import { outageErrors } from "../plan/outage-errors.ts";
@@ -39,6 +39,12 @@ export async function rollBack(name: string, options: Options & { readonly to?: 
   const outages = options.force ? [] : outageErrors(planned);
   if (outages.length > 0) throw new CommandError(outages.join("\n"));
   const deploymentId = await startDeployment(id, client[kind].rollBack(id, { version: to }));
+  const differences = planned.apps.flatMap((app) => app.differences);
+  // After the rollback, the label already matches the old files, so `apply` stores them without a restart.
+  if (differences.some(({ path, after }) => path === "/labels/MESOLITE_COMPOSE_CONFIGS" && after !== undefined))
+    writeErr(
+      `${id}: warning: a rollback does not restore configs and mounted files, so new tasks get the content of the last apply. Restore the project's previous files, then run "mesolite apply" and "mesolite restart ${id}"\n`,
+    );
   const others = deployment ? affectedBy(deployment).filter((other) => other !== id) : [];
   if (others.length > 0) await print(`Not rolled back: ${others.join(", ")}\n`);
   await follow(deploymentId, { id }, options);
