@@ -15,6 +15,7 @@ import { type Definition, forCluster, readDefinitions } from "./read-definitions
 import { send } from "./send.ts";
 import { waitForApps } from "./wait-for-apps.ts";
 import type { WaitOptions } from "./wait-options.ts";
+import { withoutNewSecrets } from "./without-new-secrets.ts";
 import { dryRunAll, type PlannedRequest } from "../plan/dry-run-all.ts";
 import { failureOf } from "./deployments.ts";
 
@@ -154,7 +155,8 @@ async function printPlans(
     const changed = [...forecast.apps, ...(forecast.groups ?? [])];
     const unchanged = parts.filter(({ route }) => !changed.some(({ id }) => parts.length === 1 || route?.isOurs(id)));
     for (const { file } of unchanged) await print(`${file}: nothing to change\n`);
-    if (changed.length > 0) await print(`${planReport({ ...forecast, deployments: [] })}\n`);
+    const apps = forecast.apps.map((app) => withoutNewSecrets(app, newSecrets));
+    if (changed.length > 0) await print(`${planReport({ ...forecast, apps, deployments: [] })}\n`);
   }
   if (outages.length > 0) throw new CommandError([...errors, ...outages].join("\n"));
   return requests;

@@ -16,6 +16,7 @@ import { affectedBy, listDeployments, unfinishedIn } from "./deployments.ts";
  */
 interface App extends Pick<api.App, "id" | "instances" | "onEveryAgent" | "autoscale"> {
   readonly isPod?: true;
+  readonly networks?: readonly { readonly mode?: string | undefined }[] | undefined;
   readonly version?: string | undefined;
   readonly tasks?: readonly Pick<api.Task, "version" | "state" | "host" | "ports">[] | undefined;
 }
@@ -149,7 +150,7 @@ function asApp({ id, spec, instances }: api.PodStatus): App {
     host: agentHostname,
     ports: containers.flatMap(({ endpoints }) => endpoints.flatMap(({ allocatedHostPort }) => allocatedHostPort ?? [])),
   }));
-  return { id, isPod: true, instances: spec.scaling?.instances ?? 1, autoscale: spec.autoscale, tasks };
+  return { id, isPod: true, instances: spec.scaling?.instances ?? 1, autoscale: spec.autoscale, networks: spec.networks, tasks };
 }
 
 function runningOf({ tasks = [] }: App): NonNullable<App["tasks"]> {
@@ -161,6 +162,9 @@ function placesOf(app: App): string {
   if (running.length === 0 && app.instances === 0)
     return `${app.id}: ${app.onEveryAgent ? "no agent meets the app's requirements yet; the app will start on any agent that does" : "scaled to 0 instances"}`;
   if (running.length === 0) return `${app.id}: no instances are running`;
+  // Without a host port, a container with its own network is not reachable at the address of its machine.
+  if (app.networks?.[0]?.mode?.startsWith("container") && !running.some(({ ports }) => ports?.length))
+    return `${app.id} runs on ${running.map(({ host }) => host).join(" ")}`;
   // oxlint-disable-next-line typescript/no-useless-default-assignment -- Apache Marathon may omit the field.
   return `${app.id} runs at ${running.map(({ host, ports = [] }) => [host, ports.join()].filter((part) => part !== "").join(":")).join(" ")}`;
 }
