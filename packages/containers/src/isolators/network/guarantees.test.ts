@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { bytesPerMbit, guarantees, type Sharer } from "./guarantees.ts";
+import { bytesPerMbit, guarantees, hostGuarantee, type Sharer } from "./guarantees.ts";
 
 const link = 100 * bytesPerMbit;
 
@@ -45,4 +45,12 @@ test("the guarantees never add up to more than the link's capacity", () => {
       for (const [i, one] of drawn.entries()) if (one.mbits !== 0) expect(promised.get(String(i))).toBeGreaterThan(0);
     }),
   );
+});
+
+test("the host's class, which carries WireGuard, gets half the share of each container on the cluster network", () => {
+  const sharers = [
+    { id: "web", cpus: 1, isOnClusterNetwork: true },
+    { id: "batch", cpus: 1 },
+  ];
+  expect(hostGuarantee(1000, sharers, guarantees(1000, sharers))).toBe(20 + 245);
 });

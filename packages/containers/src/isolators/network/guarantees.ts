@@ -8,6 +8,7 @@ export interface Sharer {
    * cpus.
    */
   readonly mbits?: number | undefined;
+  readonly isOnClusterNetwork?: boolean | undefined;
 }
 
 /**
@@ -45,6 +46,18 @@ export function guarantees(speed: number, sharers: readonly Sharer[]): ReadonlyM
     ...taken.map((one) => [one.id, bytesOf(one) * scale] as const),
     ...others.map((one) => [one.id, (left * cpusOf(one)) / cpus] as const),
   ]);
+}
+
+/**
+ * Returns the part of a container's outbound guarantee that goes to the host's class. WireGuard's packets do not show their
+ * container, so they count as host traffic.
+ */
+export function encryptedShare({ id, isOnClusterNetwork }: Sharer, guaranteed: ReadonlyMap<string, number>): number {
+  return isOnClusterNetwork ? (guaranteed.get(id) ?? 0) / 2 : 0;
+}
+
+export function hostGuarantee(speed: number, sharers: readonly Sharer[], guaranteed: ReadonlyMap<string, number>): number {
+  return speed * hostFraction + sum(sharers, (one) => encryptedShare(one, guaranteed));
 }
 
 function bytesOf({ mbits = 0 }: Sharer): number {

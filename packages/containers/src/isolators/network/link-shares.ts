@@ -4,7 +4,7 @@
  */
 import { existsSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import { bytesPerMbit, guarantees, type Sharer } from "./guarantees.ts";
+import { bytesPerMbit, encryptedShare, guarantees, hostGuarantee, type Sharer } from "./guarantees.ts";
 import { ClassNumbers } from "./class-numbers.ts";
 import { type Count, type Counters, readCounters } from "./counters.ts";
 import { interfacesIn, readKernelFile, type Traffic } from "./interfaces.ts";
@@ -224,7 +224,7 @@ export class LinkShares {
 
   #sendingOf(member: Member, guaranteed: ReadonlyMap<string, number>): { readonly promised: number; readonly ceiling: number } {
     const { limit, ceiling } = this.#rateLimitsOf(this.#rules.egress, member);
-    return { promised: Math.min(limit, guaranteed.get(member.id) ?? 0), ceiling };
+    return { promised: Math.min(limit, (guaranteed.get(member.id) ?? 0) - encryptedShare(member, guaranteed)), ceiling };
   }
 
   #scheduleApply(): void {
@@ -288,7 +288,8 @@ export class LinkShares {
       if (this.#classes.get(member.minor) !== one) text += one;
       this.#classes.set(member.minor, one);
     }
-    return text;
+    const ofHost = hostGuarantee(link.speed, [...this.#members.values()], guaranteed);
+    return text && text + classText(link, "machine", ofHost, link.speed);
   }
 
   /**

@@ -77,11 +77,16 @@ export function dockerNetworkIsolator(shares: LinkShares): Isolator {
   const members = new Set<string>();
   /** The net_cls cgroup for a container that Docker has not put into one. */
   const ownGroup = (id: string): string => `${hierarchy}/net_cls/${root}/${id}`;
-  const add = ({ containerId: id, cpus, networkMbits: mbits }: ContainerSpec, pid: number | undefined, isOld: boolean): void => {
+  const add = (
+    { containerId: id, cpus, networkMbits: mbits, docker }: ContainerSpec,
+    pid: number | undefined,
+    isOld: boolean,
+  ): void => {
     if (pid === undefined) return;
     const location = { hierarchy, version: shares.cgroupVersion, own: ownGroup(id) };
     members.add(id);
-    shares.add({ id, cpus, mbits }, marksOfProcess(pid, shares.minorOf(id), location), isOld);
+    const isOnClusterNetwork = docker?.networks?.some(({ name }) => name.startsWith("/"));
+    shares.add({ id, cpus, mbits, isOnClusterNetwork }, marksOfProcess(pid, shares.minorOf(id), location), isOld);
   };
   return {
     started: (spec, { pid }) => add(spec, pid, false),
