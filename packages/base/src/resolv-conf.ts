@@ -21,3 +21,8 @@ export function parseResolvConf(text: string): ResolverSettings {
   }
   return { nameservers, search, options };
 }
+
+/** A container's own search domains replace the machine's. The domain of its group, which Marathon adds, only precedes them. */
+export function searchDomainsOf(own: readonly string[], machine: readonly string[]): readonly string[] {
+  return own.every((domain) => /(^|\.)mesolite\.internal$/.test(domain)) ? [...own, ...machine] : own;
+}

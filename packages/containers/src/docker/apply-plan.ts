@@ -3,7 +3,7 @@
  * limits.
  */
 import { existsSync } from "node:fs";
-import { err, ok, type ResolverSettings, type Result } from "@mesolite/base";
+import { err, ok, type ResolverSettings, type Result, searchDomainsOf } from "@mesolite/base";
 import { cfsPeriodUs, cpuQuotaUs, cpuShares, memoryBytes } from "../cgroup/cgroup-limits.ts";
 import type { LaunchPlan, Limits } from "../launch-plan.ts";
 import type { ContainerBody } from "./run-options.ts";
@@ -50,8 +50,10 @@ function applyDns({ HostConfig }: ContainerBody, { nameservers, search, options 
   if (HostConfig["Dns"] !== undefined || HostConfig.NetworkMode.startsWith("container:")) return;
   // A container with its own network cannot reach the host's loopback and link-local addresses.
   const unreachable = HostConfig.NetworkMode === "host" ? /%/ : /^127\.|^::1$|%/;
-  const fields = { Dns: nameservers.filter((address) => !unreachable.test(address)), DnsSearch: search, DnsOptions: options };
+  const fields = { Dns: nameservers.filter((address) => !unreachable.test(address)), DnsOptions: options };
   for (const [field, values] of Object.entries(fields)) if (values.length > 0) HostConfig[field] ??= values;
+  if (search.length > 0)
+    HostConfig["DnsSearch"] = searchDomainsOf((HostConfig["DnsSearch"] as string[] | undefined) ?? [], search);
 }
 
 function unsupportedPart({ mounts, devices, namespaces }: LaunchPlan): string | undefined {

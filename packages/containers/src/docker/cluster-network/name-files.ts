@@ -4,7 +4,7 @@
  */
 import { chmodSync, writeFileSync } from "node:fs";
 import { posix } from "node:path";
-import { type JoinedNetwork, networkLabels, type ResolverSettings } from "@mesolite/base";
+import { type JoinedNetwork, networkLabels, type ResolverSettings, searchDomainsOf } from "@mesolite/base";
 import type { ContainerBody } from "../run-options.ts";
 
 /** The contents of files in `/etc`, by name. */
@@ -36,15 +36,15 @@ export function applyResolver(
   hasEmbeddedResolver: boolean,
 ): NameFiles {
   const all = [...cluster.nameservers, ...own.nameservers];
-  const chosen = (field: "search" | "options"): readonly string[] => (own[field].length > 0 ? own : cluster)[field];
+  const { options } = own.options.length > 0 ? own : cluster;
   const line = (keyword: string, values: readonly string[]): string =>
     values.length > 0 ? `${keyword} ${values.join(" ")}\n` : "";
   // With a search domain and `ndots`, the embedded resolver would not forward a name such as `db`.
   Object.assign(HostConfig, { Dns: all, DnsSearch: ["."], DnsOptions: undefined });
   const asked = own.nameservers.length > 0 && hasEmbeddedResolver ? [embeddedResolver] : all;
   const servers = asked.map((address) => line("nameserver", [address]));
-  const search = chosen("search").filter((domain) => domain !== ".");
-  return { "resolv.conf": servers.join("") + line("search", search) + line("options", chosen("options")) };
+  const search = searchDomainsOf(own.search, cluster.search).filter((domain) => domain !== ".");
+  return { "resolv.conf": servers.join("") + line("search", search) + line("options", options) };
 }
 
 /**
