@@ -42,3 +42,12 @@ export function rangesOverlap(a: Ipv4Range, b: Ipv4Range): boolean {
 export function isLoopback(address: string): boolean {
   return address.startsWith("127.");
 }
+
+/** The blocks of RFC 1918 and RFC 6598. */
+export const privateSpaces: readonly Ipv4Range[] = ["10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "100.64.0.0/10"].flatMap(
+  (text) => parseRange(text) ?? [],
+);
+
+export function isPrivateRange(range: Ipv4Range): boolean {
+  return privateSpaces.some((block) => rangesOverlap(block, range) && range.size <= block.size);
+}

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { parseRange } from "@mesolite/base";
+import { isPrivateRange, parseRange } from "@mesolite/base";
 import { services } from "@mesolite/cluster/services";
 import { defaultUpOptions, maxUpAgents, portOptionOf, startAllInOne, type UpOptions, type UpPorts } from "@mesolite/cluster/up";
 import { InvalidArgumentError, Option, type Command } from "commander";
@@ -99,8 +99,8 @@ function wholeNumber(min: number, max: number): (text: string) => number {
 }
 
 function subnet(text: string): string {
-  const size = parseRange(text)?.size ?? 0;
-  if (size < 256 || size > 1024 || /^(0|127|169\.254|198\.1[89]|22[4-9]|23\d|255)\./.test(text))
+  const range = parseRange(text);
+  if (!range || range.size < 256 || range.size > 1024 || !isPrivateRange(range))
     throw new InvalidArgumentError("Expected a private IPv4 range from /22 to /24, such as 10.50.0.0/22.");
   return text;
 }

@@ -1,12 +1,11 @@
 /** Chooses the range of the cluster network, and divides it into subnets. */
 import { maxUsedRanges } from "@mesolite/api";
-import { assert, formatIpv4, type Ipv4Range, parseRange, rangesOverlap } from "@mesolite/base";
+import { assert, formatIpv4, type Ipv4Range, isPrivateRange, parseRange, privateSpaces, rangesOverlap } from "@mesolite/base";
 import { machineLimits } from "../machines.ts";
 
 /** Enough for the machines of a cluster, and for a pause before the subnet of a removed one is reused. */
 const maxSlots = 2_048;
 const sharedSpace = rangeOf("100.64.0.0/10");
-const privateSpaces = [...["10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16"].map(rangeOf), sharedSpace];
 
 /**
  * A machine has no route for what it reaches through its gateway, so the blocks with common defaults come last: 10.88 of Podman,
@@ -21,8 +20,7 @@ export const expectedNetworkRange = "a private IPv4 range from /8 to /22, such a
 
 export function parseNetworkRange(text: string): Ipv4Range | undefined {
   const range = parseRange(text);
-  const isPrivate = range && privateSpaces.some((space) => rangesOverlap(space, range) && range.size <= space.size);
-  return isPrivate && range.size >= 1_024 ? range : undefined;
+  return range && isPrivateRange(range) && range.size >= 1_024 ? range : undefined;
 }
 
 /** Returns the largest free range from /11 to /16 that has a subnet for each machine. */
