@@ -15,3 +15,6 @@ export const composeDefaultVolumeMiB = 1024;
 
 /** Lists the volumes for which the user chose exactly the default size. The separator is "/", which no volume name contains. */
 export const composeLimitedVolumesLabel = "MESOLITE_COMPOSE_LIMITED_VOLUMES";
+
+/** Changes with the content of an app's configs, so that `apply` restarts the app when one of them has changed. */
+export const composeConfigsLabel = "MESOLITE_COMPOSE_CONFIGS";

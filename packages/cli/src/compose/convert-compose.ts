@@ -1,6 +1,6 @@
 /** Converts a Compose project to the definition of a group. The result depends only on the input, which includes the file reader. */
 import { composeServiceLabel } from "@mesolite/api";
-import { composeLimitedVolumesLabel } from "@mesolite/base";
+import { composeConfigsLabel, composeLimitedVolumesLabel } from "@mesolite/base";
 import { keepKey } from "./anonymous-volumes.ts";
 import type { ServiceSource } from "./field-positions.ts";
 import { type ComposeInput, idSegmentOf, loadProject, type Project } from "./load-project.ts";
@@ -67,9 +67,6 @@ interface Draft {
   readonly dependencies: readonly string[];
   readonly hosts: ReadonlyMap<string, readonly number[]>;
 }
-
-/** Changes with the content of an app's configs, so that `apply` restarts the app when one of them has changed. */
-const configsLabel = "MESOLITE_COMPOSE_CONFIGS";
 
 /** Marks the constraint that keeps an app on the agents that have its image. The value is the pattern of their host names. */
 export const imageHostsLabel = "MESOLITE_COMPOSE_IMAGE_HOSTS";
@@ -175,7 +172,7 @@ function draftOf(name: string, node: Node, project: Project, volumes: ReadonlyMa
     labels: {
       ...read(labelsOf),
       [composeServiceLabel]: name,
-      [configsLabel]: mounts?.configDigest,
+      [composeConfigsLabel]: mounts?.configDigest,
       [composeLimitedVolumesLabel]: mounts?.limitedVolumes,
     },
   };

@@ -1,4 +1,5 @@
 import type { Deployment, VersionRecord } from "@mesolite/api";
+import { composeConfigsLabel } from "@mesolite/base";
 import { affectedBy, listDeployments } from "../apply/deployments.ts";
 import type { Addresses } from "../cluster/addresses.ts";
 import { change, marathonAt, MissingRouteError, optional } from "../cluster/request.ts";
@@ -41,7 +42,7 @@ export async function rollBack(name: string, options: Options & { readonly to?: 
   const deploymentId = await startDeployment(id, client[kind].rollBack(id, { version: to }));
   const differences = planned.apps.flatMap((app) => app.differences);
   // After the rollback, the label already matches the old files, so `apply` stores them without a restart.
-  if (differences.some(({ path, after }) => path === "/labels/MESOLITE_COMPOSE_CONFIGS" && after !== undefined))
+  if (differences.some(({ path, after }) => path === `/labels/${composeConfigsLabel}` && after !== undefined))
     writeErr(
       `${id}: warning: a rollback does not restore configs and mounted files, so new tasks get the content of the last apply. Restore the project's previous files, then run "mesolite apply" and "mesolite restart ${id}"\n`,
     );
