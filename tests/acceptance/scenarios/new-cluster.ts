@@ -30,4 +30,9 @@ export function newCluster(): void {
     );
     await poll(warnings).toBe("");
   });
+
+  step("leave removes the network from the machine and from Docker", async () => {
+    await on.solo.run("mesolite leave --force --yes");
+    expect(await on.solo.run("ip link; nft list tables; iptables -S; docker network ls")).not.toContain("mesolite");
+  });
 }
