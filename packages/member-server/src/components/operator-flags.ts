@@ -9,3 +9,7 @@ export function operatorFlag(
   const prefix = `--${name}=`;
   return flags[daemon]?.findLast((word) => word.toLowerCase().startsWith(prefix))?.slice(prefix.length);
 }
+
+export function dockerSocketOf(flags: MachineConfig["flags"]): string {
+  return operatorFlag(flags, "agent", "docker_socket")?.replace(/^unix:\/\//, "") ?? "/var/run/docker.sock";
+}

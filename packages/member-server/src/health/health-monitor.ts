@@ -5,7 +5,7 @@ import { createSecureContext } from "node:tls";
 import type { ClusterWarning, ComponentName, ComponentStatus, MachineReport } from "@mesolite/api";
 import { parseJsonText, spanText } from "@mesolite/base";
 import type { Log } from "@mesolite/runtime";
-import { operatorFlag } from "../components/operator-flags.ts";
+import { dockerSocketOf, operatorFlag } from "../components/operator-flags.ts";
 import { stopOrder } from "../components/runner.ts";
 import type { Identity } from "../machine/identity.ts";
 import { listenersOf } from "../setup/ports.ts";
@@ -104,7 +104,7 @@ export class HealthMonitor {
   get #dockerSocket(): string | undefined {
     const { flags, hasDocker } = this.#machine.config;
     if (!(operatorFlag(flags, "agent", "containerizers")?.includes("docker") ?? hasDocker)) return undefined;
-    return operatorFlag(flags, "agent", "docker_socket")?.replace(/^unix:\/\//, "") ?? "/var/run/docker.sock";
+    return dockerSocketOf(flags);
   }
 
   #historyOf({ name, restarts }: ComponentStatus): DaemonHistory {

@@ -7,7 +7,7 @@ import { delimiter } from "node:path";
 import { pingEngine } from "@mesolite/containers/ping-engine";
 import { listenFault } from "@mesolite/net";
 import { buildInfo, portHolderText } from "@mesolite/service";
-import { operatorFlag } from "../components/operator-flags.ts";
+import { dockerSocketOf } from "../components/operator-flags.ts";
 import { memberUnit, type Systemd } from "../components/systemd.ts";
 import type { MachineConfig } from "../machine/machine-config.ts";
 import { findJava, findPrograms, findZooKeeper } from "../zookeeper/find-zookeeper.ts";
@@ -33,7 +33,7 @@ export interface Findings {
 }
 
 export async function preflight(options: PreflightOptions): Promise<Findings> {
-  const socket = operatorFlag(options.flags, "agent", "docker_socket")?.replace(/^unix:\/\//, "") ?? "/var/run/docker.sock";
+  const socket = dockerSocketOf(options.flags);
   const [units, ports, missingZooKeeper, hasDocker] = await Promise.all([
     options.supervisor === "systemd" ? checkSystemd(options) : [],
     options.isRunning ? [] : checkPorts(listenersOf(options)),

@@ -5,6 +5,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { makeDirectory, silentLog } from "@mesolite/runtime";
 import { stopLeftoverChildren } from "../components/child-runner.ts";
 import { cgroupsRootOf, componentSpecs } from "../components/component-specs.ts";
+import { dockerSocketOf } from "../components/operator-flags.ts";
 import { runningPid, stopRecorded } from "../components/pid-file.ts";
 import { stopOrder } from "../components/runner.ts";
 import type { Systemd } from "../components/systemd.ts";
@@ -12,6 +13,7 @@ import type { Layout } from "../machine/layout.ts";
 import type { MachineConfig } from "../machine/machine-config.ts";
 import { moveAside } from "../machine/move-aside.ts";
 import { runCleanup } from "../machine/run-cleanup.ts";
+import { networkNames } from "../network/network-files.ts";
 import { networkHost } from "../network/network-host.ts";
 import { WireGuardDevice } from "../network/wireguard-device.ts";
 import { removeUnits, runsOtherMachine } from "./member-unit.ts";
@@ -51,11 +53,15 @@ export async function tearDown({
   await new WireGuardDevice({ layout, config }, networkHost(config.ip)).remove().catch(warn("remove the WireGuard device"));
   // The member daemon writes the files that the daemons need before it starts them, and they are deleted after this step.
   if (existsSync(layout.credential) && existsSync(layout.view)) {
-    const { agent, dns } = componentSpecs({ layout, config: await runningConfig(layout, config) });
+    const running = await runningConfig(layout, config);
+    const { agent, dns } = componentSpecs({ layout, config: running });
     await runCleanup(agent, "--recover=cleanup")
       // The machine may be leaving because it has lost its address.
       .catch(() => runCleanup(agent, "--recover=cleanup", { MESOS_IP: "127.0.0.1", MESOS_PORT: "0" }))
       .catch(warn("stop the remaining tasks"));
+    const { removeEngineNetwork } = await import("@mesolite/containers");
+    const removed = await removeEngineNetwork(dockerSocketOf(running.flags), networkNames(layout).bridge);
+    if (!removed.ok) report(`Warning: ${removed.error}`);
     // The packet filter stays until the containers have stopped.
     if (process.getuid?.() === 0) await runCleanup(dns, "--cleanup").catch(warn("remove the virtual IPs and the bridge"));
   }
