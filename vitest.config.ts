@@ -53,6 +53,9 @@ const smokeTests = ["packages/sim/test/few-seeds.test.ts", "tests/install/ordina
 
 const longUnitTests = readFileSync("tests/long-unit-tests.txt", "utf8").match(/^[^#\s].*/gm) ?? [];
 
+/** `vi.mock` would leak through the module cache that the unit tests share, so these run with the smoke tests. */
+const mockingTests = ["packages/dns-server/src/network/{host-firewall,local-subnet}.test.ts"];
+
 const unit = {
   tags,
   // Test files share one process per core and its module cache, because loading the modules takes longer than most tests.
@@ -97,11 +100,16 @@ export default defineConfig({
             "packages/*/test/**/*.test.ts",
             "tests/{chaos,docs,scripts,stored,support}/*.test.ts",
           ],
-          exclude: [`**/*.${suffixes}.test.ts`, ...simulations, ...longUnitTests],
+          exclude: [`**/*.${suffixes}.test.ts`, ...simulations, ...longUnitTests, ...mockingTests],
         },
       },
       { resolve, ssr, plugins, test: { ...unit, name: "unit-long", include: longUnitTests } },
-      { resolve, ssr, plugins, test: { name: "smoke", tags, include: smokeTests, maxWorkers: availableParallelism() } },
+      {
+        resolve,
+        ssr,
+        plugins,
+        test: { name: "smoke", tags, include: [...smokeTests, ...mockingTests], maxWorkers: availableParallelism() },
+      },
       {
         resolve,
         ssr,

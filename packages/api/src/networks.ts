@@ -106,7 +106,10 @@ const connectionStep = union(
     finding("withdrawnNetwork", "A policy keeps one side off the common network.", { service, reason: string("The denial.") }),
     finding("notJoined", "An instance is not on the network of its definition.", { service, networks }),
     finding("internal", "The source is only on internal networks.", { source, networks }),
-    finding("hiddenTarget", "The target does not exist, or it is isolated and the caller may not view it.", { name, source }),
+    finding("unavailableTarget", "The target does not exist, or it is isolated and the caller may not view it.", {
+      name,
+      source,
+    }),
     finding("portNotForwarded", "The target is reachable only on other ports.", {
       service,
       port,

@@ -60,7 +60,7 @@ const catalogue: { readonly [Code in Finding["code"]]: (finding: Extract<Finding
     `${source} is only on internal networks (${list(networks)}), so it reaches only their members`,
     `Add a network that is not internal to ${source}.`,
   ],
-  hiddenTarget: ({ name, source }) => [
+  unavailableTarget: ({ name, source }) => [
     `${name} is not reachable, and is not an app or pod on a network of ${source}`,
     "Check the target. If it belongs to another team, both sides must join one network, which an administrator has to allow.",
   ],

@@ -97,7 +97,7 @@ function otherFindings(facts: ConnectionFacts): Findings {
   const shared = target.kind === "other" ? target.sharedNetworks : [];
   const crossesIsolation = outcome === "connected" && !source.isUnprivilegedOnHost;
   if (target.kind === "hidden" && attempt.ok && !(target.isIsolated ? crossesIsolation : passes(facts, outcome)))
-    return { name: notApplicable, network: { status: "failed", code: "hiddenTarget", name: host, source: source.id } };
+    return { name: notApplicable, network: { status: "failed", code: "unavailableTarget", name: host, source: source.id } };
   const isOutside =
     shared.length === 0 && !isLoopback(address) && (name.status === "ok" || host.includes(".")) && !isClusterName(host);
   if (source.isInternal && isOutside && outcome !== "connected")

@@ -51,7 +51,7 @@ export const stepInChinese = renderer<ConnectionStep, "code">("code", {
   withdrawnNetwork: ({ service, reason }) => `策略已不允许 ${service} 加入共同的网络。详情：${reason}`,
   notJoined: ({ service, networks }) => `${service} 有实例启动时未加入 ${list(networks)}。请等待部署完成，或重启它`,
   internal: ({ source, networks }) => `${source} 只在内部网络（${list(networks)}）中，只能访问其成员。请为它添加一个非内部网络`,
-  hiddenTarget: ({ name, source }) =>
+  unavailableTarget: ({ name, source }) =>
     `${name} 无法连接，也不是 ${source} 所在网络中的应用或 Pod。请检查目标；如果它属于其他团队，双方须经管理员允许加入同一网络`,
   portNotForwarded: ({ service, port, ports }) =>
     `${service} 不在集群网络中，其名称${ports.length > 0 ? `只通向端口 ${list(ports)}` : "不通向任何端口"}。请为端口 ${port} 声明 clusterPort 和主机端口，或写入 Compose 文件的 expose`,
