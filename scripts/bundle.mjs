@@ -31,7 +31,10 @@ const { output } = await build.write({
   // Every program loads these small modules. One file for all of them shortens each start.
   codeSplitting: {
     groups: [
-      { name: "base", test: /packages\/base\/src\/(flags\/|(assert|bytes|duration|one-line|result|span-text)\.ts)/ },
+      {
+        name: "base",
+        test: /packages\/base\/src\/(flags\/|(assert|bytes|cluster-network|duration|ipv4-range|one-line|result|span-text)\.ts)/,
+      },
       // The group also takes the modules that these import: the contexts file, output and error reporting.
       { name: "cli-base", test: /cli\/src\/contexts\/(select|machine)-context\.ts|member-server\/src\/machine\/layout\.ts/ },
       // Every command that contacts a cluster loads these clients together.
