@@ -12,7 +12,8 @@ import { freePorts } from "../support/scratch.ts";
 
 const image = `mesolite-test-access:${process.pid}`;
 /** Listens only on loopback, speaks first, and echoes the input after it has ended. */
-const server = `socket(S, 2, 1, 0); bind(S, pack("SnC4x8", 2, $ARGV[0], 127, 0, 0, 1)) or die; listen(S, 99); $SIG{TERM} = sub { exit };
+const server = `socket(S, 2, 1, 0); setsockopt(S, 1, 2, 1);
+bind(S, pack("SnC4x8", 2, $ARGV[0], 127, 0, 0, 1)) or die; listen(S, 99); $SIG{TERM} = sub { exit };
 while (accept(C, S)) { syswrite(C, "hello "); print C <C>; close C }`;
 
 let cluster: TestCluster;
