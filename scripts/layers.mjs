@@ -17,7 +17,7 @@ const layers = [
   ["base", "api", "wire", "resources", "http-api", "allocator"],
   ["master", "agent", "marathon", "membership"],
   ["runtime", "net", "coordination", "zookeeper", "containers"],
-  ["client", "service"],
+  ["client", "service", "compose"],
   packages.filter((name) => name.endsWith("-server")),
   ["cluster", "sim"],
   ["sdk"],

@@ -37,3 +37,4 @@ export * from "./uuid.ts";
 export { gangLabel, jobPriorityLabel } from "./preemption-labels.ts";
 export { signalNames } from "./signal-names.ts";
 export type * from "./volume-transfer.ts";
+export * from "./blobs.ts";

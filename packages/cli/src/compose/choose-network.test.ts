@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { text } from "node:stream/consumers";
 import type { AppInput } from "@mesolite/api";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { converted } from "../../test/compose.ts";
+import { converted } from "../../../compose/test/compose.ts";
 import { serve } from "../../test/serve.ts";
 import { apply } from "../apply/apply.ts";
 

@@ -3,11 +3,10 @@ import { posix } from "node:path";
 import { type AppInput, composeServiceLabel } from "@mesolite/api";
 import { networkLabels } from "@mesolite/base";
 import { clusterApiPath } from "@mesolite/client";
+import type { ConvertedProject, DeployedApp, NetworkState } from "@mesolite/compose";
 import { bestEffort, fromMarathon, marathonAt, optional } from "../cluster/request.ts";
 import { CommandError } from "../report.ts";
 import { writeErr } from "../terminal/print.ts";
-import type { ConvertedProject } from "./convert-compose.ts";
-import type { DeployedApp, NetworkState } from "./load-project.ts";
 
 interface NetworkChoice {
   readonly network: NetworkState | undefined;

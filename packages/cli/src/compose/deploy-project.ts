@@ -1,11 +1,9 @@
 /** The steps that `apply` and `plan` take for a Compose project, in addition to those for its group. */
 import { composeServiceLabel, type Group } from "@mesolite/api";
+import { type ConvertedProject, positionOfField, problemLine } from "@mesolite/compose";
 import { attempt, change, marathonAt } from "../cluster/request.ts";
 import { CommandError } from "../report.ts";
 import { print } from "../terminal/print.ts";
-import type { ConvertedProject } from "./convert-compose.ts";
-import { positionOfField } from "./field-positions.ts";
-import { problemLine } from "./problems.ts";
 
 /**
  * Rejects a project that would replace other apps, pods or subgroups. The name of a project often comes from its directory,

@@ -2,12 +2,12 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { AppInput, ImageInspection, Team } from "@mesolite/api";
 import { ClientError, clusterApiPath } from "@mesolite/client";
+import { type ConvertedProject, imageHostsLabel } from "@mesolite/compose";
 import { bestEffort, marathonAt, optional } from "../cluster/request.ts";
 import { CommandError } from "../report.ts";
 import { writeErr } from "../terminal/print.ts";
 import { withProgress } from "../terminal/progress.ts";
 import { chooseNetwork } from "./choose-network.ts";
-import { type ConvertedProject, imageHostsLabel } from "./convert-compose.ts";
 import { requireOwnGroup } from "./deploy-project.ts";
 import { convertReporting } from "./read-compose.ts";
 

@@ -1,12 +1,11 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import type { ConvertedProject, Handover } from "@mesolite/compose";
 import { waitForApps } from "../apply/wait-for-apps.ts";
 import type { WaitOptions } from "../apply/wait-options.ts";
 import { bestEffort, change, marathonAt } from "../cluster/request.ts";
 import { CommandError } from "../report.ts";
 import { print } from "../terminal/print.ts";
 import { withProgress } from "../terminal/progress.ts";
-import type { ConvertedProject } from "./convert-compose.ts";
-import type { Handover } from "./project-volumes.ts";
 
 const pollMs = 500;
 

@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test, vi } from "vitest";
-import { converted } from "../../test/compose.ts";
+import { converted } from "../../../compose/test/compose.ts";
 import { serve } from "../../test/serve.ts";
 import { fitToCluster } from "./fit-to-cluster.ts";
 

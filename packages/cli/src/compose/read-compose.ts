@@ -2,11 +2,9 @@
 import { readFileSync, statSync } from "node:fs";
 import { basename, dirname, resolve } from "node:path";
 import { err, ok, type Result } from "@mesolite/base";
+import { convertCompose, type ConvertedProject, type ComposeFile, type ComposeInput, problemLine } from "@mesolite/compose";
 import { CommandError } from "../report.ts";
 import { writeErr } from "../terminal/print.ts";
-import { convertCompose, type ConvertedProject } from "./convert-compose.ts";
-import type { ComposeFile, ComposeInput } from "./load-project.ts";
-import { problemLine } from "./problems.ts";
 
 /** The largest env file, secret or extended file that is read. */
 const maxFileBytes = 4 * 2 ** 20;

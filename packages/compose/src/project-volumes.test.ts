@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import type { App, ImageInspection, Volume } from "@mesolite/api";
-import { converted } from "../../test/compose.ts";
+import { converted } from "../test/compose.ts";
 
-const fixture = (name: string): string => readFileSync(new URL(`../../test/compose-4ebc1bbc/${name}`, import.meta.url), "utf8");
+const fixture = (name: string): string => readFileSync(new URL(`../test/compose-4ebc1bbc/${name}`, import.meta.url), "utf8");
 
 interface Cluster {
   readonly apps?: readonly App[];

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { converted, type Surroundings } from "../../test/compose.ts";
+import { converted, type Surroundings } from "../test/compose.ts";
 
 /** A file with the service `web`, whose further keys start in line 4. */
 const web = (keys: string, rest = ""): string => `services:\n  web:\n    image: app\n${keys.replace(/^/gm, "    ")}\n${rest}`;

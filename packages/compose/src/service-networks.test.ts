@@ -1,6 +1,6 @@
 import type { AppInput } from "@mesolite/api";
 import { describe, expect, test } from "vitest";
-import { converted, type Surroundings } from "../../test/compose.ts";
+import { converted, type Surroundings } from "../test/compose.ts";
 import type { NetworkState } from "./load-project.ts";
 
 /** A file with the service `web`, whose further keys start in line 4. */

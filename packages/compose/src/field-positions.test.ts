@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { converted } from "../../test/compose.ts";
+import { converted } from "../test/compose.ts";
 import { inProjectTerms } from "./deploy-project.ts";
 
 const { project } = converted(`services:

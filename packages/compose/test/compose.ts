@@ -1,7 +1,7 @@
 import { ok } from "@mesolite/base";
-import { convertCompose, type ConvertedProject } from "../src/compose/convert-compose.ts";
-import type { ComposeInput } from "../src/compose/load-project.ts";
-import { problemLine } from "../src/compose/problems.ts";
+import { convertCompose, type ConvertedProject } from "../src/convert-compose.ts";
+import type { ComposeInput } from "../src/load-project.ts";
+import { problemLine } from "../src/problems.ts";
 
 export interface Surroundings {
   /** The content of other files, by path. */
