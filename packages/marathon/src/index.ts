@@ -59,3 +59,4 @@ export { endpointsOf } from "./services/endpoints-of.ts";
 export { type ArtifactAction, forbiddenArtifact, forbiddenArtifactFetch } from "./permissions/artifact-access.ts";
 export type { VolumesMeasuredEvent } from "./model/volume-report.ts";
 export { agentsWithVolumes, unmarkedOldCopies } from "./scheduler/volumes-measured.ts";
+export { keptSpecs } from "./state/kept-specs.ts";
