@@ -2,6 +2,8 @@
 import { timestamp } from "./definition-parts.ts";
 import { array, type Infer, integer, object, string } from "./schema.ts";
 
+export * from "./stored-images.ts";
+
 const storedArtifactSchema = object(
   {
     path: string("The path in the store, with a leading slash."),

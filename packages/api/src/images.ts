@@ -18,11 +18,16 @@ export const imageInspectionSchema = object(
     image: object(
       {
         id: string("The ID of the image."),
+        digest: string("The digest that pins the image, if it is from a registry or from the artifact store.").optional(),
         volumes: array(string(), "The paths of its `VOLUME` instructions."),
         ports: array(string(), "The ports of its `EXPOSE` instructions, such as `5432/tcp`."),
         healthCheck: healthCheck.optional(),
       },
-      "What the image declares.",
+      "The declarations of the image.",
+    ).optional(),
+    copies: array(
+      object({ host: string("The agent's host."), id: string("The ID of its image.") }),
+      "The agents that already had an image of this name.",
     ).optional(),
     onlyOn: array(string(), "With `locate`: the hosts that have the image, if another agent failed to pull it.").optional(),
   },

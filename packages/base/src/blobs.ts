@@ -7,3 +7,14 @@
 export function blobPath(owner: string, sha256: string): string {
   return `/${owner.split("/")[1]}/_blobs/${sha256}`;
 }
+
+/** A layer is stored with gzip, but named by the hash of the uncompressed archive, because the output of gzip varies. */
+export function layerPath(owner: string, diffId: string): string {
+  return `${blobPath(owner, diffId)}.gz`;
+}
+
+/** Returns undefined for the path of an ordinary artifact. */
+export function parseBlobPath(path: string): { readonly sha256: string; readonly isLayer: boolean } | undefined {
+  const [, sha256, suffix] = /^\/[^/]+\/_blobs\/([0-9a-f]{64})(\.gz)?$/.exec(path) ?? [];
+  return sha256 === undefined ? undefined : { sha256, isLayer: suffix !== undefined };
+}

@@ -152,6 +152,12 @@ export interface ContainerVolume {
 
 export interface DockerSpec {
   readonly image: string;
+  /** The IDs in the task's `imageIdLabel`. */
+  readonly imageIds?: readonly string[];
+  /** Set for a stored image. */
+  readonly owner?: FetchOwner;
+  /** Set for a team's task, which must not use an image that another task's password has pulled. */
+  readonly isConfined?: true;
   readonly network: "HOST" | "BRIDGE" | "NONE" | "USER";
   readonly userNetwork?: string;
   /** Set for the USER network of a task or executor that is not nested. Without it, `userNetwork` is a Docker network. */
@@ -416,10 +422,18 @@ export const publishedPortsFileName = "published-ports";
  */
 export const copyImageLabel = "MESOLITE_COPY_IMAGE";
 
+/**
+ * The name of a task label that pins an image which exists only in the agents' engines. Its value lists image IDs, as `sha256:A` or
+ * `host1=sha256:A,host2=sha256:B`.
+ */
+export const imageIdLabel = "MESOLITE_IMAGE_ID";
+
 /** The body of an agent's `POST /images/inspect`. */
 export interface ImageQuery {
   readonly image: string;
   readonly pull: "never" | "missing" | "always";
+  /** As in `DockerSpec`. */
+  readonly isConfined?: boolean | undefined;
   /** A Docker config with credentials for the registry. */
   readonly pullConfig?: string | undefined;
 }
@@ -427,6 +441,8 @@ export interface ImageQuery {
 /** The configuration of an image. Its environment is left out, because it may contain credentials. */
 export interface ImageDetails {
   readonly id: string;
+  /** `sha256:…`. Absent for an image that was built or loaded on the agent. */
+  readonly digest?: string | undefined;
   readonly volumes: readonly string[];
   /** Such as `5432/tcp`. */
   readonly ports: readonly string[];

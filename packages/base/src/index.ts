@@ -38,3 +38,5 @@ export { gangLabel, jobPriorityLabel } from "./preemption-labels.ts";
 export { signalNames } from "./signal-names.ts";
 export type * from "./volume-transfer.ts";
 export * from "./blobs.ts";
+export * from "./image-details.ts";
+export * from "./stored-image.ts";
