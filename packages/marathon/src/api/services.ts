@@ -55,3 +55,8 @@ function* servicePieces(state: MarathonState, app: App, canView: CanView, watche
   }
   yield "]}";
 }
+
+export const serviceHandlers = {
+  listServices: { read: listServices },
+  listServiceWatchers: { read: listServiceWatchers },
+};
