@@ -1,0 +1,20 @@
+import { path } from "./definition-parts.ts";
+import { array, boolean, object, string } from "./schema.ts";
+
+export const uploadedFiles = object(
+  {
+    source: path("The local file or directory. `mesolite apply` uploads it if `sha256` is absent.").optional(),
+    sha256: string("The hash of the upload, which belongs to the definition's top-level group.", { pattern: /^[0-9a-f]{64}$/ }),
+  },
+  "Uploaded files for a container with an image. Each container gets its own copy. Together with `named`, they are placed in that volume instead, and are replaced there until a task changes one of them. Mesolite only.",
+).named("UploadedFiles");
+
+export const explainedFiles = array(
+  object({
+    source: string("The local path, or else the path in the container."),
+    volume: string("The full name of the volume."),
+    isData: boolean("Whether a task has changed the files, so that updates and rollbacks no longer replace them."),
+    text: string("The same in English."),
+  }),
+  "The uploaded files that are in named volumes. Absent if there are none.",
+);

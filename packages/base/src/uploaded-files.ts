@@ -1,0 +1,124 @@
+/**
+ * Uploaded files are one blob: a header line, one line of JSON for each entry, an empty line, and the contents of the files in the
+ * same order. It has no times and no compression, so the same files give the same hash on every computer, and a reader can list
+ * them from its beginning.
+ */
+import type { FetchOwner } from "./container.ts";
+
+export interface UploadEntry {
+  /** The first entry is the file or directory itself, with the path "". A directory precedes its content. */
+  readonly path: string;
+  readonly type: "file" | "directory" | "link";
+  readonly mode: number;
+  /** Absent if the entry belongs to the container's user. */
+  readonly uid?: number | undefined;
+  readonly gid?: number | undefined;
+  readonly size?: number | undefined;
+  readonly sha256?: string | undefined;
+  readonly target?: string | undefined;
+}
+
+/** The uploaded files of one mount of a task. */
+export interface UploadSource {
+  /** The blob's URI, which ends with its hash. */
+  readonly uri: string;
+  /** The hashes of earlier uploads to the same volume, by which an agent recognizes a moved or restored copy. */
+  readonly earlier?: readonly string[] | undefined;
+  readonly owner: FetchOwner;
+}
+
+/** An agent's report on a volume. `path` is a file that a task has changed, removed or added. */
+export interface UploadStatus {
+  readonly state: "empty" | "uploaded" | "written";
+  readonly path?: string | undefined;
+}
+
+/** A task label. Its JSON value maps a container path to `uri`, `earlier` and, in a persistent volume, the sandbox `path` to mount. */
+export const uploadsLabel = "MESOLITE_FILES";
+/** The sandbox path of such a mount in the task's volumes. An agent that ignores the label rejects the task, and quotes this path. */
+export const uploadPlaceholder = "(uploaded files, which need a newer Mesolite agent)";
+
+/** An agent holds the index in memory, and creates every entry before a container starts. */
+export const maxUploadEntries = 100_000;
+const maxIndexBytes = 32 * 2 ** 20;
+const maxLineLength = 32_768;
+const maxDepth = 100;
+const header = "mesolite-files 1";
+
+/** The lines are ASCII, so their length is also their size. */
+export function* uploadIndexLines(entries: readonly UploadEntry[]): Generator<string> {
+  yield `${header}\n`;
+  for (const { path, type, mode, uid, gid, size, sha256, target } of entries) {
+    const line = JSON.stringify({ path, type, mode, uid, gid, size, sha256, target });
+    yield `${line.replace(/[^ -~]/g, (one) => `\\u${one.charCodeAt(0).toString(16).padStart(4, "0")}`)}\n`;
+  }
+  yield "\n";
+}
+
+export interface UploadIndex {
+  /** By path. */
+  readonly entries: ReadonlyMap<string, UploadEntry>;
+  /** The position of the first file's content. */
+  readonly offset: number;
+}
+
+/**
+ * Reads and validates an index. No entry of the result lies outside the root or below a link, or has a set-ID bit.
+ * @param chunks the blob, decoded as Latin-1
+ * @throws an error with a user-facing message
+ */
+export async function readUploadIndex(chunks: AsyncIterable<string> | Iterable<string>): Promise<UploadIndex> {
+  const entries = new Map<string, UploadEntry>();
+  let [rest, offset] = ["", 0];
+  for await (const chunk of chunks) {
+    const lines = (rest + chunk).split("\n");
+    rest = lines.pop() ?? "";
+    for (const line of lines) {
+      const isFirst = offset === 0;
+      offset += line.length + 1;
+      if (isFirst && line !== header) throw new Error("the blob is not an archive of uploaded files");
+      if (isFirst) continue;
+      if (line === "" && entries.size > 0) return { entries, offset };
+      const entry = entryOf(line, entries);
+      if (!entry) throw new Error(`entry ${entries.size + 1} of the archive is invalid`);
+      if (entries.size === maxUploadEntries || offset > maxIndexBytes) throw new Error("the archive has too many files");
+      entries.set(entry.path, entry);
+    }
+    if (rest.length > maxLineLength) break;
+  }
+  throw new Error("the archive has no complete index");
+}
+
+function entryOf(line: string, earlier: ReadonlyMap<string, UploadEntry>): UploadEntry | undefined {
+  try {
+    const { path, type, mode, uid, gid, size, sha256, target } = JSON.parse(line) as UploadEntry;
+    const names = path.split("/");
+    // All unpaired surrogates become the same character in a file name.
+    const isPlain = names.length <= maxDepth && names.every((name) => !/^\.{0,2}$|\p{Cs}/u.test(name) && !name.includes("\0"));
+    const isPlaced =
+      earlier.size === 0
+        ? path === "" && type !== "link"
+        : isPlain && !earlier.has(path) && earlier.get(names.slice(0, -1).join("/"))?.type === "directory";
+    if (!isPlaced || !isUpTo(mode, 0o1777) || ![uid, gid].every((id) => id === undefined || isUpTo(id, 2 ** 32 - 2)))
+      return undefined;
+    const common = { path, type, mode, uid, gid };
+    if (type === "directory") return common;
+    if (type === "link") return typeof target === "string" ? { ...common, target } : undefined;
+    return type === "file" && isUpTo(size, 2 ** 50) && typeof sha256 === "string" ? { ...common, size, sha256 } : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+function isUpTo(value: unknown, max: number): boolean {
+  return typeof value === "number" && Number.isInteger(value) && value >= 0 && value <= max;
+}
+
+/** Returns false for directories, and for the files that only keep an empty directory in Git. */
+export function isUploadContent({ path, type }: Pick<UploadEntry, "path" | "type">): boolean {
+  return type !== "directory" && !/(^|\/)\.(gitkeep|keep|gitignore|placeholder|empty)$/.test(path);
+}
+
+export function isSameUploadEntry(a: UploadEntry | undefined, b: UploadEntry | undefined): boolean {
+  return (["type", "mode", "uid", "gid", "sha256", "target"] as const).every((key) => a?.[key] === b?.[key]);
+}
