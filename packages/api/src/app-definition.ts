@@ -1,5 +1,6 @@
 /** Every field of an app, in the order in which Marathon returns them. No default is applied at parse time, because updates may be partial. */
 import { maxBeforeKillSeconds } from "@mesolite/base";
+import { appSchedule } from "./app-schedule.ts";
 import { autoscaleSchema } from "./autoscale.ts";
 import {
   acceptedRolesDescription,
@@ -50,6 +51,7 @@ import {
   string,
   withoutDefaults,
 } from "./schema.ts";
+import { sidecar } from "./sidecar.ts";
 
 const protocol = enumOf(["tcp", "udp", "udp,tcp"], "The transport protocol.", { ...anyCase, aliases: { "tcp,udp": "udp,tcp" } });
 const portName = string(
@@ -283,6 +285,8 @@ export const appFields = object(
       "Runs one instance on every agent that matches `constraints`, including agents that join later. Mesolite only.",
     ).optional("`false`"),
     autoscale: autoscaleSchema.optional(),
+    schedule: appSchedule.optional(),
+    sidecar: sidecar.optional(),
     cpus: number("CPUs per instance. Fractions are allowed.").min(0.001).lateDefault(1),
     mem: number("Memory per instance, in MiB.").min(0).lateDefault(128),
     disk: number("Sandbox disk space per instance, in MiB.").min(0).lateDefault(0),

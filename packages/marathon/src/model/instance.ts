@@ -41,6 +41,8 @@ export interface Instance {
    * The resources and volumes that `agent` holds for the instance, even between tasks. Set only for apps with persistent volumes.
    */
   readonly reservation?: Reservation;
+  /** For a sidecar, the task whose namespaces `task` has joined. */
+  readonly ownerTaskId?: string | undefined;
 }
 
 export interface AgentInfo {

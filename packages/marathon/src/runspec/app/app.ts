@@ -31,6 +31,8 @@ export interface App extends Infer<typeof appFields> {
   readonly pod?: Pod;
   /** Set if this app represents a run of a job that may use revocable CPUs. */
   readonly revocable?: true;
+  /** Set if this app represents a run of a job with `run.app`: the ID of that app. */
+  readonly runOf?: string;
   /** Set if this app represents a run of a job in the group of a Compose project. */
   readonly isInProject?: true;
   /** Set if the project's networks have replaced the host network of that job. */
