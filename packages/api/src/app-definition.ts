@@ -179,6 +179,14 @@ export const healthCheck = object(
     timeoutSeconds: natural(checkDescriptions.timeoutSeconds).lateDefault(20),
     delaySeconds: natural(checkDescriptions.delaySeconds).lateDefault(15),
     maxConsecutiveFailures: natural(checkDescriptions.maxConsecutiveFailures).lateDefault(3),
+    keepUntilHealthy: boolean(
+      "Never kills a task that has not passed this check yet. After the grace period, such a task is only reported as unhealthy. Mesolite only.",
+    ).optional("`false`"),
+    startIntervalSeconds: number(
+      "The time between checks until the first success. It grows to a tenth of the task's age, up to `intervalSeconds`. Mesolite only.",
+    )
+      .min(0.1)
+      .optional("`intervalSeconds`, but at most 5 for the checks that Marathon runs"),
     ignoreHttp1xx: boolean("Whether `HTTP` and `HTTPS` checks ignore responses with a 1xx status.").optional("`false`"),
   },
   "A periodic health check. Marathon replaces tasks that fail this check repeatedly.",
@@ -264,6 +272,20 @@ const residency = object(
   "What Marathon does when the agent that holds an instance's persistent volumes is unreachable. Ignored for apps without persistent volumes.",
 ).named("Residency");
 
+const dependencyOptions = object(
+  {
+    condition: enumOf(
+      ["deployed", "started"],
+      "Whether a deployment waits until the dependency is healthy or complete, or only until its first new task has started.",
+    ).optional("`deployed`"),
+    required: boolean("If false, the app also starts when the dependency is unhealthy or has failed.").optional("`true`"),
+    restart: boolean("Whether an update or restart of the dependency also restarts the app. Both must be in one group.").optional(
+      "`false`",
+    ),
+  },
+  "How an app depends on another app.",
+).named("DependencyOptions");
+
 const versionInfo = object(
   {
     lastScalingAt: timestamp("The time of the last change, including scaling."),
@@ -284,6 +306,13 @@ export const appFields = object(
     onEveryAgent: boolean(
       "Runs one instance on every agent that matches `constraints`, including agents that join later. Mesolite only.",
     ).optional("`false`"),
+    lifecycle: enumOf(
+      ["service", "untilDone", "once"],
+      "A `service` is restarted whenever it exits. With `untilDone`, an instance that exits with status 0 is complete. With `once`, the app is a migration: it runs when it or an app that depends on it changes, and the deployment fails unless it succeeds. Mesolite only.",
+    ).optional("`service`"),
+    maxRetries: natural(
+      "How often a failed task is started again, if `lifecycle` is `untilDone` or `once`. Mesolite only.",
+    ).optional("0 for `once`, and no limit for `untilDone`"),
     autoscale: autoscaleSchema.optional(),
     schedule: appSchedule.optional(),
     sidecar: sidecar.optional(),
@@ -343,6 +372,7 @@ export const appFields = object(
       text(),
       "The IDs of the apps and groups that this app depends on. If a deployment changes both this app and a dependency, the dependency is deployed first.",
     ).lateDefault([]),
+    dependencyOptions: record(dependencyOptions, "Options for the apps in `dependencies`, by app ID. Mesolite only.").optional(),
     upgradeStrategy: upgradeStrategy.computedDefault("each field has its own default"),
     labels: labels("Metadata for tools such as load balancers. To filter apps by label, use `GET /v2/apps?label=`.").lateDefault(
       {},

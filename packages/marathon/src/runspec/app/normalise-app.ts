@@ -40,6 +40,7 @@ export function normaliseApp(raw: RawApp, base: string, defaults: AppDefaults, v
   const id = absoluteId(raw.id ?? "/", base);
   return definitionOf(appFields, raw, {
     id,
+    lifecycle: raw.lifecycle === "service" ? undefined : raw.lifecycle,
     executorResources: executorResources(raw),
     constraints: uniqueBy((raw.constraints ?? []).map(withoutEmptyValue), (constraint) => constraint.join("\u0000")),
     fetch: raw.fetch?.length
@@ -53,6 +54,9 @@ export function normaliseApp(raw: RawApp, base: string, defaults: AppDefaults, v
     check: raw.check && normaliseCheck(raw.check),
     readinessChecks: (raw.readinessChecks ?? []).map(normaliseReadinessCheck),
     dependencies: [...new Set((raw.dependencies ?? []).map((dependency) => absoluteId(dependency, base)))],
+    dependencyOptions:
+      raw.dependencyOptions &&
+      Object.fromEntries(Object.entries(raw.dependencyOptions).map(([other, options]) => [absoluteId(other, base), options])),
     upgradeStrategy: { ...defaultUpgradeStrategy(raw.labels ?? {}, container), ...raw.upgradeStrategy },
     acceptedResourceRoles: acceptedResourceRoles(raw, defaults),
     networks,
@@ -121,6 +125,7 @@ const everyAgentExpungeSeconds = 3600;
 
 /** By default, an instance that writes to volumes is not replaced while its agent is unreachable. */
 function unreachableStrategy(raw: RawApp): App["unreachableStrategy"] {
+  if (raw.lifecycle === "once") return "disabled"; // An unreachable migration may still be running.
   if (
     raw.unreachableStrategy === "disabled" ||
     (raw.unreachableStrategy === undefined && (isResident(raw) || writesNamedVolume(raw)))

@@ -20,6 +20,8 @@ function toHealthCheck(raw: RawHealthCheck, hasPorts: boolean): HealthCheck {
     timeoutSeconds: raw.timeoutSeconds ?? 20,
     delaySeconds: raw.delaySeconds ?? 15,
     maxConsecutiveFailures: raw.maxConsecutiveFailures ?? 3,
+    keepUntilHealthy: raw.keepUntilHealthy || undefined,
+    startIntervalSeconds: raw.startIntervalSeconds,
     ignoreHttp1xx: protocol === "HTTP" || protocol === "HTTPS" ? (raw.ignoreHttp1xx ?? false) : undefined,
   };
 }

@@ -8,6 +8,7 @@ import { validateService } from "../service/validate-service.ts";
 import { validateChecks } from "./validate-checks.ts";
 import { validateContainer } from "./validate-container.ts";
 import { validateConstraints } from "../validate-constraints.ts";
+import { validateLifecycle } from "./validate-lifecycle.ts";
 import { validateNamedUser } from "./validate-named.ts";
 import { type NetworkRules, validateNetworks } from "./validate-networks.ts";
 import { validatePorts } from "./validate-ports.ts";
@@ -41,6 +42,7 @@ export function validateApp(app: App, rules: ValidationRules): readonly Violatio
     ...validateLimits(app, rules),
     ...validateAppSecrets(app),
     ...validateEveryAgent(app),
+    ...validateLifecycle(app),
     ...validateAutoscale(app),
     ...validateService(app),
   ];
