@@ -3,7 +3,6 @@
  * same order. It has no times and no compression, so the same files give the same hash on every computer, and a reader can list
  * them from its beginning.
  */
-import type { FetchOwner } from "./container.ts";
 
 export interface UploadEntry {
   /** The first entry is the file or directory itself, with the path "". A directory precedes its content. */
@@ -16,15 +15,6 @@ export interface UploadEntry {
   readonly size?: number | undefined;
   readonly sha256?: string | undefined;
   readonly target?: string | undefined;
-}
-
-/** The uploaded files of one mount of a task. */
-export interface UploadSource {
-  /** The blob's URI, which ends with its hash. */
-  readonly uri: string;
-  /** The hashes of earlier uploads to the same volume, by which an agent recognizes a moved or restored copy. */
-  readonly earlier?: readonly string[] | undefined;
-  readonly owner: FetchOwner;
 }
 
 /** An agent's report on a volume. `path` is a file that a task has changed, removed or added. */
