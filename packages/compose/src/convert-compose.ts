@@ -22,6 +22,7 @@ import { type Problem, Problems } from "./problems.ts";
 import type { Handover, ProjectVolume } from "./project-volumes.ts";
 import { mentionedHosts, type References } from "./references.ts";
 import {
+  beforeKillOf,
   checkRestart,
   commandOf,
   dependenciesOf,
@@ -45,6 +46,10 @@ export interface ConvertedProject {
   /** By app ID. */
   readonly sources: ReadonlyMap<string, ServiceSource>;
   readonly handovers: readonly Handover[];
+  /** The IDs of the deployed services whose profile is not active. The group has them as they are deployed. */
+  readonly inactive: readonly string[];
+  /** Whether the file sets `x-mesolite.id`. */
+  readonly hasExplicitId: boolean;
   readonly hasNetworksKey: boolean;
   readonly input: ComposeInput;
 }
@@ -73,7 +78,7 @@ export const imageHostsLabel = "MESOLITE_COMPOSE_IMAGE_HOSTS";
 
 export function convertCompose(input: ComposeInput): Conversion {
   const problems = new Problems();
-  const project = problems.attempt(() => {
+  const project = problems.conclude(() => {
     const loaded = loadProject(input, problems);
     return loaded && { ...convertProject({ ...loaded, cluster: input.cluster, network: input.network }), input };
   });
@@ -89,10 +94,12 @@ function convertProject(project: Project): Omit<ConvertedProject, "input"> {
   checkNames(drafts, problems);
   if (!project.network) checkWithoutNetwork(drafts, project);
   const networks = project.network && serviceNetworksOf(drafts, project);
-  const apps = drafts.map(
-    (draft) =>
-      problems.attempt(() => withImageHosts(appOf(draft, drafts, networks?.get(draft.name), project), draft, project)) ?? {},
-  );
+  const apps = drafts.map((draft) => {
+    const app = problems.attempt(() => withImageHosts(appOf(draft, drafts, networks?.get(draft.name), project), draft, project));
+    problems.budget.spendOnJson(draft.node, app);
+    return app ?? {};
+  });
+  const inactive = inactiveAppsOf(project);
   const secrets = new Map<string, ProjectSecret>();
   for (const { node, mounts } of drafts) {
     for (const secret of mounts?.stored ?? []) {
@@ -101,7 +108,7 @@ function convertProject(project: Project): Omit<ConvertedProject, "input"> {
       secrets.set(secret.name, secret);
     }
   }
-  const group = { ...extensionOf(root, ["apps", "pods", "groups"], problems), id, apps };
+  const group = { ...extensionOf(root, ["apps", "pods", "groups"], problems), id, apps: [...apps, ...inactive] };
   const sources = new Map(drafts.map(({ app, source }) => [String(app["id"]), source]));
   // The round trip removes the fields that are undefined.
   return {
@@ -109,25 +116,33 @@ function convertProject(project: Project): Omit<ConvertedProject, "input"> {
     secrets: [...secrets.values()],
     sources,
     handovers,
+    inactive: inactive.map((app) => String(app["id"])),
+    hasExplicitId: field(field(root, "x-mesolite"), "id") !== undefined,
     hasNetworksKey: field(root, "networks") !== undefined,
   };
 }
 
+/** An update of a group removes the apps that it omits, whereas Compose leaves the services of other profiles running. */
+function inactiveAppsOf({ id, root, services, cluster }: Project): Fields[] {
+  const idOf = (name: string): string => `${id}/${idSegmentOf(name)}`;
+  const active = new Set([...services.keys()].map(idOf));
+  const defined = new Set(entriesOf(field(root, "services")).map(([name]) => idOf(name)));
+  return [...(cluster?.apps.values() ?? [])]
+    .filter((app) => defined.has(app.id) && !active.has(app.id))
+    .map((app) => ({ ...app, version: undefined, versionInfo: undefined }));
+}
+
 function checkTopLevel({ root, services, problems }: Project): void {
-  if (!field(root, "services") && !field(root, "include"))
+  if (!field(root, "services"))
     return problems.error(root, '"services" is missing. In a file of the Compose format 1, indent the services under that key');
   for (const [key, node] of entriesOf(root)) {
     if (key === "models") problems.warn(node, ignoredText);
-    else if (key === "include") problems.error(node, "not supported; copy the services of the included files into this file");
-    else if (!["version", "name", "services", "networks", "volumes", "secrets", "configs", "x-mesolite"].includes(key))
+    else if (!["version", "name", "include", "services", "networks", "volumes", "secrets", "configs", "x-mesolite"].includes(key))
       problems.error(node, "not a top-level key of a Compose file; check its spelling and indentation");
   }
   // An empty group would remove all apps of the project.
-  if (services.size === 0 && !field(root, "include"))
-    problems.error(
-      field(root, "services") ?? root,
-      "no service is active; define one, or select a profile with COMPOSE_PROFILES",
-    );
+  if (services.size === 0)
+    problems.error(field(root, "services") ?? root, "no service is active; define one, or select a profile with --profile");
 }
 
 function draftOf(name: string, node: Node, project: Project, volumes: ReadonlyMap<string, ProjectVolume>): Draft {
@@ -145,9 +160,14 @@ function draftOf(name: string, node: Node, project: Project, volumes: ReadonlyMa
   const dependencies = read(() => dependenciesOf(node, project)) ?? [];
   const check = read(healthCheckOf);
   const mode = read(() => networkModeOf(node, project)) ?? (project.network ? "cluster" : "bridge");
+  const labels = read(() => labelsOf(node, project)) ?? {};
   const parameters = [
     ...(entrypoint === undefined ? [] : [["entrypoint", entrypoint, node] as const]),
     ...ofKeys,
+    // Programs that watch the Docker socket read the labels of containers. The agent reserves its own prefix.
+    ...Object.entries(labels)
+      .filter(([key]) => !key.startsWith("mesolite."))
+      .map(([key, value]) => ["label", `${key}=${value}`, node] as const),
     ...nameServersOf(node, mode, project),
     ...(mounts?.parameters ?? []),
   ];
@@ -168,14 +188,16 @@ function draftOf(name: string, node: Node, project: Project, volumes: ReadonlyMa
     healthChecks: check && [check],
     dependencies: unlessEmpty(dependencies.map((other) => `${project.id}/${idSegmentOf(other)}`)),
     taskKillGracePeriodSeconds: read(() => optionalField(node, "stop_grace_period", secondsOf)) ?? 10,
+    beforeKill: read(beforeKillOf),
     tty: flag("tty"),
     labels: {
-      ...read(labelsOf),
+      ...labels,
       [composeServiceLabel]: name,
       [composeConfigsLabel]: mounts?.configDigest,
       [composeLimitedVolumesLabel]: mounts?.limitedVolumes,
     },
   };
+  problems.budget.spendOnJson(node, [app, mounts?.configTexts]);
   const hosts = new Map(mentionedHosts({ env, texts: [...args, check?.command.value ?? "", ...(mounts?.configTexts ?? [])] }));
   // A health check that connects to its own container reveals a port of the service.
   const checked = mentionedHosts({ env: new Map(), texts: [check?.command.value ?? ""] });

@@ -7,6 +7,7 @@ const escapes: Readonly<Record<string, string>> = { n: "\n", r: "\r", t: "\t", "
 /**
  * @param outer the variables that values can refer to. They take precedence over earlier lines of the file.
  * @param isRaw whether quotes, comments after a value and dollar signs are part of the value
+ * @param values the variables of earlier files, to which this file is added
  * @throws InvalidValue
  */
 export function parseEnvFile(
@@ -15,10 +16,11 @@ export function parseEnvFile(
   outer: Variables,
   problems: Problems,
   isRaw = false,
+  values = new Map<string, string>(),
 ): Map<string, string> {
-  const values = new Map<string, string>();
   const variables: Variables = (name) => outer(name) ?? values.get(name);
   const lines = text.split(/\r\n?|\n/);
+  problems.budget.spend({ file, line: 1, path: "" }, 0, lines.length);
   for (let index = 0; index < lines.length; index++) {
     const position = { file, line: index + 1, path: "" };
     const line = lines[index]?.trimStart() ?? "";

@@ -7,6 +7,7 @@ const services = (keys: string): string => `services:\n${lines(60, (i) => `  s${
 const dotEnv = `V0=${"0".repeat(90)}\n${lines(4, (i) => `V${i + 1}=${`$V${i}`.repeat(10)}`)}`;
 
 test.each<[string, string, Record<string, string>?]>([
+  ["nested aliases", `x-0: &a0 ${"x".repeat(5000)}\n${lines(9, (i) => `x-${i + 1}: &a${i + 1} [${`*a${i},`.repeat(10)}]`)}`],
   ["variables", services("user: a$V4")],
   ["variables without a value", services("environment: [V4]")],
   ["variables in .env", services(""), { ".env": `${dotEnv}\n${lines(60, (i) => `W${i}=$V4`)}` }],

@@ -9,6 +9,7 @@ const keysOfField: Readonly<Record<string, readonly string[]>> = {
   expose: ["ports"],
   labels: ["labels"],
   cpus: ["deploy", "cpus"],
+  gpus: ["gpus", "deploy"],
   mem: ["deploy", "mem_reservation", "mem_limit"],
 };
 

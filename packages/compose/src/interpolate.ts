@@ -1,5 +1,5 @@
 /** Replaces `$NAME` and `${NAME}` with the values of variables, as the Compose specification defines it. */
-import type { Node } from "./parse-tree.ts";
+import type { Node, Scope } from "./parse-tree.ts";
 import { InvalidValue, type Position, type Problems } from "./problems.ts";
 
 export type Variables = (name: string) => string | undefined;
@@ -11,6 +11,7 @@ const maxNesting = 50;
 /** @throws InvalidValue for invalid syntax, and for a required variable that has no value */
 export function interpolate(text: string, variables: Variables, position: Position, problems: Problems): string {
   const reference = /\$(?:\$|([a-z_]\w*)|\{(?:([a-z_]\w*)(\}|:?[-?+]))?)/iy;
+  const literal = /[^${}]+|./sy;
   const invalid = (message: string): InvalidValue => new InvalidValue(position, message);
   let offset = 0;
 
@@ -20,13 +21,15 @@ export function interpolate(text: string, variables: Variables, position: Positi
     let result = "";
     let openBraces = 0;
     while (offset < text.length) {
-      reference.lastIndex = offset;
+      reference.lastIndex = literal.lastIndex = offset;
       const match = reference.exec(text);
-      const piece = match?.[0] ?? text.charAt(offset);
+      const piece = match?.[0] ?? literal.exec(text)?.[0] ?? "";
       offset += piece.length;
       if (piece === "{") openBraces++;
       if (piece === "}" && depth > 0 && openBraces-- === 0) return result;
-      result += match ? substitute(match, depth, isUsed) : piece;
+      const replacement = match ? substitute(match, depth, isUsed) : piece;
+      problems.budget.spend(position, match ? replacement.length : 0);
+      result += replacement;
       if (result.length > maxLength) throw invalid(`the value expands to more than ${maxLength} characters`);
     }
     if (depth > 0) throw invalid('"${" is not closed; write $$ for a literal dollar sign');
@@ -59,11 +62,12 @@ export function interpolate(text: string, variables: Variables, position: Positi
 }
 
 /** Interpolates all values of a tree, but not its keys. Extensions other than `x-mesolite` are used only through aliases. */
-export function interpolateTree<T extends Node>(node: T, variables: Variables, problems: Problems): T {
+export function interpolateTree(parsed: Node, scope: Scope, problems: Problems): Node {
+  const node = { ...parsed, scope };
   if (node.kind === "scalar")
-    return { ...node, text: problems.attempt(() => interpolate(node.text, variables, node, problems)) ?? "" };
-  if (node.kind === "list") return { ...node, items: node.items.map((item) => interpolateTree(item, variables, problems)) };
+    return { ...node, text: problems.attempt(() => interpolate(node.text, scope.variables, node, problems)) ?? "" };
+  if (node.kind === "list") return { ...node, items: node.items.map((item) => interpolateTree(item, scope, problems)) };
   if (node.kind === "null") return node;
   const used = [...node.entries].filter(([key]) => node.path !== "" || !key.startsWith("x-") || key === "x-mesolite");
-  return { ...node, entries: new Map(used.map(([key, value]) => [key, interpolateTree(value, variables, problems)])) };
+  return { ...node, entries: new Map(used.map(([key, value]) => [key, interpolateTree(value, scope, problems)])) };
 }

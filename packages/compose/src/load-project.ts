@@ -1,13 +1,15 @@
-/** Turns Compose files into one project: interpolation, `extends`, override files, profiles and the project name. */
-import { basename, dirname, isAbsolute, join, resolve } from "node:path";
+/** Turns Compose files into one project: its variables, its name and the services of its profiles. */
+import { basename, dirname, posix, resolve } from "node:path";
 import type { App, ImageInspection, Volume } from "@mesolite/api";
-import { decodeText, type Result } from "@mesolite/base";
-import { parseEnvFile } from "./env-file.ts";
-import { interpolate, interpolateTree, type Variables } from "./interpolate.ts";
-import { mergeNodes } from "./merge-nodes.ts";
-import { entriesOf, field, itemsOf, optionalField, requiredField, textOf } from "./node-values.ts";
-import { type MapNode, type Node, parseTree } from "./parse-tree.ts";
+import { combineDocuments } from "./combine-documents.ts";
+import { interpolate, type Variables } from "./interpolate.ts";
+import { entriesOf, field, itemsOf, optionalField, textOf } from "./node-values.ts";
+import { type Node, parseDocuments } from "./parse-tree.ts";
 import { InvalidValue, type Position, type Problems } from "./problems.ts";
+import { projectVariables, type VariableSources } from "./project-variables.ts";
+import type { ReadFile } from "./read-file.ts";
+
+export { pathOf, readBytes, readText } from "./read-file.ts";
 
 export interface ComposeFile {
   /** The path, or `-` for standard input. */
@@ -43,14 +45,21 @@ interface ClusterState {
 }
 
 /** Everything that a conversion depends on. */
-export interface ComposeInput {
+export interface ComposeInput extends VariableSources {
   /** Each file overrides the previous ones. */
   readonly files: readonly [ComposeFile, ...ComposeFile[]];
   /** The absolute path that relative file names start from. */
   readonly workingDirectory: string;
-  readonly environment: Readonly<Record<string, string | undefined>>;
-  /** Returns undefined if the file does not exist. */
-  readonly readFile: (path: string) => Result<Uint8Array> | undefined;
+  /** The default is the directory of the first file. */
+  readonly projectDirectory?: string | undefined;
+  /** The directory where the search for the files began. Its `.env` overrides that of the project. */
+  readonly searchDirectory?: string | undefined;
+  /** Overrides `COMPOSE_PROJECT_NAME`, `name`, and the last segment of `x-mesolite.id`. */
+  readonly projectName?: string | undefined;
+  /** The group that contains the project's group. It overrides the other segments of `x-mesolite.id`. */
+  readonly parentGroup?: string | undefined;
+  /** Overrides `COMPOSE_PROFILES`. */
+  readonly profiles?: readonly string[] | undefined;
   /** Without it, the result is that for a new project whose images have no volumes. */
   readonly cluster?: ClusterState | undefined;
   /** Without it, the services use Docker's bridge and host ports. */
@@ -62,6 +71,9 @@ export interface Project {
   readonly id: string;
   /** The prefix of the container names in Compose. */
   readonly name: string;
+  /** The absolute path of the project directory. */
+  readonly directory: string;
+  readonly workingDirectory: string;
   readonly root: Node;
   /** The services of the active profiles. */
   readonly services: ReadonlyMap<string, Node>;
@@ -72,63 +84,61 @@ export interface Project {
   readonly problems: Problems;
 }
 
-/** Real files use two or three levels. The limit also ends a cycle. */
-const maxExtendsDepth = 20;
+/** Several steps compare each service with all others. The largest known projects have under 100. */
+const maxServices = 2000;
+/** Opening a file takes as long as copying this many values. */
+const valuesPerFile = 20;
 
 /** Returns undefined if interpolation has failed, because the values would then cause further errors. @throws InvalidValue */
-export function loadProject(
-  { files, workingDirectory, environment, readFile }: ComposeInput,
-  problems: Problems,
-): Project | undefined {
-  const trees = files.map(({ file, text }) => parseTree(file, text));
+export function loadProject(input: ComposeInput, problems: Problems): Project | undefined {
+  const { files, workingDirectory, projectDirectory = dirname(files[0].file), searchDirectory = projectDirectory } = input;
   const start: Position = { file: files[0].file, line: 1, path: "" };
-  const ofProcess: Variables = (name) => (Object.hasOwn(environment, name) ? environment[name] : undefined);
-  const dotEnvPath = join(dirname(start.file), ".env");
-  const dotEnv = parseEnvFile(dotEnvPath, readText(readFile, dotEnvPath, start, false), ofProcess, problems);
-  const given: Variables = (name) => ofProcess(name) ?? dotEnv.get(name);
-  const nameNode = trees.map((tree) => field(tree, "name")).findLast((node) => node !== undefined);
+  const readFile: ReadFile = (path) => {
+    const bytes = input.readFile(path);
+    problems.budget.spend(start, bytes?.ok ? bytes.value.length : 0, valuesPerFile);
+    return bytes;
+  };
+  const documents = files.flatMap(({ file, text }) => parseDocuments(file, text, problems.budget));
+  const given = projectVariables({ ...input, readFile }, [searchDirectory, projectDirectory], problems);
+  const directory = resolve(workingDirectory, projectDirectory);
+  const nameNode = documents.map((tree) => field(tree, "name")).findLast((node) => node !== undefined);
   const name =
+    input.projectName ||
     given("COMPOSE_PROJECT_NAME") ||
     (nameNode && interpolate(textOf(nameNode), given, nameNode, problems)) ||
-    basename(resolve(workingDirectory, dirname(start.file)));
+    basename(directory);
   const variables: Variables = (variable) => (variable === "COMPOSE_PROJECT_NAME" ? name : given(variable));
-
-  const extendedFiles = new Map<string, MapNode>();
-  function extended(service: Node, tree: MapNode, depth: number): Node {
-    const reference = field(service, "extends");
-    if (!reference) return service;
-    if (depth === maxExtendsDepth) throw new InvalidValue(reference, `forms a cycle, or has more than ${maxExtendsDepth} levels`);
-    const path = reference.kind === "map" ? optionalField(reference, "file", pathOf) : undefined;
-    if (path !== undefined && !extendedFiles.has(path))
-      extendedFiles.set(path, interpolateTree(parseTree(path, readText(readFile, path, reference)), variables, problems));
-    const baseTree = extendedFiles.get(path ?? "") ?? tree;
-    const baseName = textOf(reference.kind === "map" ? requiredField(reference, "service") : reference);
-    const base = field(field(baseTree, "services"), baseName);
-    if (!base) throw new InvalidValue(reference, `${baseTree.file} has no service "${baseName}"`);
-    const { file, line, path: keys } = service;
-    return { ...mergeNodes(extended(base, baseTree, depth + 1), service, []), file, line, path: keys };
-  }
-  function withExtends(tree: MapNode): Node {
-    const services = field(tree, "services");
-    if (services?.kind !== "map") return tree;
-    const entries = new Map([...services.entries].map(([key, service]) => [key, extended(service, tree, 0)]));
-    return { ...tree, entries: new Map(tree.entries).set("services", { ...services, entries }) };
-  }
-
-  const root = trees
-    .map((tree) => withExtends(interpolateTree(tree, variables, problems)))
-    .reduce((base, next) => mergeNodes(base, next));
+  const root = combineDocuments(documents, { directory: projectDirectory, variables }, readFile, problems);
   if (problems.hasErrors) return undefined;
-  const id = optionalField(field(root, "x-mesolite"), "id", textOf)?.replace(/^\/*|\/+$/g, "") ?? idSegmentOf(name);
-  if (id === "") throw new InvalidValue(nameNode ?? start, 'the project needs a name with a Latin letter or a digit; set "name"');
-  const profiles = (variables("COMPOSE_PROFILES") ?? "").split(",").map((profile) => profile.trim());
-  const services = entriesOf(field(root, "services")).filter(([, service]) => {
-    const own = itemsOf(field(service, "profiles")).map(textOf);
-    return own.length === 0 || profiles.includes("*") || own.some((profile) => profiles.includes(profile));
-  });
+
+  const explicitId = optionalField(field(root, "x-mesolite"), "id", textOf);
+  const segment = explicitId === undefined || input.projectName ? idSegmentOf(name) : posix.basename(explicitId);
+  if (/^\.*$/.test(segment))
+    throw new InvalidValue(nameNode ?? start, 'the project needs a name with a Latin letter or a digit; set "name"');
+  const id = posix.join("/", input.parentGroup ?? posix.dirname(explicitId ?? "/"), segment);
+  const profiles = new Set(input.profiles ?? (variables("COMPOSE_PROFILES") ?? "").split(",").map((profile) => profile.trim()));
+  const services = new Map(
+    entriesOf(field(root, "services")).filter(([, service]) => {
+      const own = itemsOf(field(service, "profiles")).map(textOf);
+      return own.length === 0 || profiles.has("*") || own.some((profile) => profiles.has(profile));
+    }),
+  );
+  if (services.size > maxServices)
+    throw new InvalidValue(start, `the project has ${services.size} services, but the limit is ${maxServices}; split it`);
+  // The name becomes part of each service's ID and of each reference to a service.
+  problems.budget.spend(nameNode ?? start, (id.length + name.length) * services.size);
   // The definition of a project with an explicit ID must not depend on the name of its directory.
-  const stableName = nameNode || !field(field(root, "x-mesolite"), "id") ? name : basename(id);
-  return { id: `/${id}`, name: stableName, root, services: new Map(services), variables, readFile, problems };
+  const stableName = nameNode || explicitId === undefined ? name : segment;
+  return { id, name: stableName, directory, workingDirectory, root, services, variables, readFile, problems };
+}
+
+/** Returns the variables that a node can refer to. An included file adds its own. */
+export function variablesAt(node: Node, { variables, problems }: Project): Variables {
+  return (name) => {
+    const value = (node.scope?.variables ?? variables)(name);
+    problems.budget.spend(node, value?.length ?? 0);
+    return value;
+  };
 }
 
 /** Converts a Compose name to a segment of an app ID. */
@@ -138,24 +148,4 @@ export function idSegmentOf(name: string): string {
     .replace(/[^a-z0-9.-]/g, "-")
     .split(".");
   return labels.flatMap((label) => /[^-](.*[^-])?/.exec(label)?.[0] ?? []).join(".");
-}
-
-/** Returns a path that is relative to the file that contains it as a path from the working directory. */
-export function pathOf(node: Node): string {
-  return isAbsolute(textOf(node)) ? textOf(node) : join(dirname(node.file), textOf(node));
-}
-
-/** A missing file that is not required counts as empty. @throws InvalidValue */
-export function readBytes(readFile: Project["readFile"], path: string, position: Position, isRequired = true): Uint8Array {
-  const bytes = readFile(path);
-  if (!bytes && isRequired) throw new InvalidValue(position, `${path} does not exist`);
-  if (bytes && !bytes.ok) throw new InvalidValue(position, `cannot read ${path}: ${bytes.error}`);
-  return bytes?.value ?? new Uint8Array();
-}
-
-/** A missing file that is not required counts as empty. @throws InvalidValue */
-export function readText(readFile: Project["readFile"], path: string, position: Position, isRequired = true): string {
-  const text = decodeText(readBytes(readFile, path, position, isRequired), undefined, { isSecret: true });
-  if (!text.ok) throw new InvalidValue(position, `cannot read ${path}: ${text.error}`);
-  return text.value;
 }

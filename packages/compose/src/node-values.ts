@@ -50,6 +50,14 @@ export function itemsOf(node: Node | undefined): readonly Node[] {
   return node?.kind === "list" ? node.items : node?.kind === "scalar" ? [node] : [];
 }
 
+/** Converts a mapping of host names to one or more addresses to the equivalent list of `NAME=ADDRESS`. */
+export function hostItemsOf(node: Node): readonly Node[] {
+  if (node.kind !== "map") return itemsOf(node);
+  return entriesOf(node).flatMap(([name, addresses]) =>
+    itemsOf(addresses).map((item): Node => ({ ...item, kind: "scalar", text: `${name}=${textOf(item)}`, isPlain: false })),
+  );
+}
+
 export function textOf(node: Node): string {
   if (node.kind !== "scalar")
     throw new InvalidValue(node, `expected a string, got ${node.kind === "null" ? "nothing" : `a ${node.kind}`}`);
@@ -89,8 +97,8 @@ export function secondsOf(node: Node): number {
   return Math.ceil(parts.reduce((sum, [, amount, unit = ""]) => sum + Number(amount) * (microsecondsPer[unit] ?? 0), 0) / 1e6);
 }
 
-/** Returns the arguments of a command. A string is split with the quoting rules of a shell, but no shell runs it. */
-export function wordsOf(node: Node): readonly string[] {
+/** Returns the arguments of a command. A string is split as in Compose: no shell runs it, and it ends at a shell operator. */
+export function wordsOf(node: Node, problems?: Problems): readonly string[] {
   if (node.kind === "list") return node.items.map(textOf);
   const text = textOf(node);
   const words: string[] = [];
@@ -98,8 +106,13 @@ export function wordsOf(node: Node): readonly string[] {
   let quote: string | undefined;
   for (let i = 0; i < text.length; i++) {
     const [character, next] = [text.charAt(i), text.charAt(i + 1)];
-    if (character === "\\" && next !== "" && (quote === undefined || (quote === '"' && '"\\$`\n'.includes(next)))) {
-      if (next !== "\n") word = (word ?? "") + next;
+    if (quote === undefined && ";&|<>".includes(character)) {
+      problems?.warn(node, `as in Compose, the command ends before "${character}", because no shell runs it; use sh -c '…'`);
+      if (character === ">" && /^\d+$/.test(word ?? "")) word = undefined;
+      break;
+    }
+    if (character === "\\" && next !== "" && quote !== "'") {
+      if (next !== "\n") word = (word ?? "") + (next === "n" ? "\n" : next === "t" ? "\t" : next);
       i++;
     } else if (character === quote) quote = undefined;
     else if (quote === undefined && (character === '"' || character === "'")) [quote, word] = [character, word ?? ""];
@@ -128,4 +141,8 @@ export const needsNetworkText = "ignored without the cluster network";
 export function warnOfOtherKeys(node: Node | undefined, supported: readonly string[], problems: Problems): void {
   for (const [key, value] of entriesOf(node))
     if (!supported.includes(key) && (!key.startsWith("x-") || key === "x-mesolite")) problems.warn(value, ignoredText);
+}
+
+export function shellQuoted(word: string): string {
+  return /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
 }

@@ -2,10 +2,31 @@
  * Parses a Compose file into a tree in which every value has its line. Definitions use `read-yaml.ts` instead, which returns plain
  * values and rejects YAML that is common in Compose files, such as `mode: 0440` and the tag `!reset`.
  */
-import { type Alias, isAlias, isMap, isScalar, LineCounter, parseAllDocuments, type ParsedNode, visit, type YAMLMap } from "yaml";
+import {
+  type Alias,
+  type Document,
+  isAlias,
+  isMap,
+  isScalar,
+  LineCounter,
+  parseAllDocuments,
+  type ParsedNode,
+  visit,
+  type YAMLMap,
+} from "yaml";
+import type { ExpansionBudget } from "./expansion-budget.ts";
 import { InvalidValue, type Position } from "./problems.ts";
 
+/** The surroundings of a value. They differ from those of the project in an included or extended file. */
+export interface Scope {
+  /** The directory that relative paths start from. */
+  readonly directory: string;
+  readonly variables: (name: string) => string | undefined;
+}
+
 interface Located extends Position {
+  /** Set by interpolation. */
+  readonly scope?: Scope;
   /** How the value is merged with that of an earlier file. Both replace it, and a reset value counts as absent. */
   readonly tag?: "!reset" | "!override" | undefined;
 }
@@ -29,22 +50,27 @@ export type Node =
   | (Located & { readonly kind: "null" })
   | (Located & { readonly kind: "list"; readonly items: readonly Node[] });
 
-/** Limits on a file with its aliases expanded. A few nested aliases could otherwise exhaust the memory or the stack. */
-const [maxNodes, maxCharacters, maxDepth] = [200_000, 16_000_000, 100];
+/** An alias inside its own anchor would otherwise exhaust the stack. */
+const maxDepth = 100;
 
 const standardTag = /^(!|tag:yaml\.org,2002:(str|int|float|bool|null|map|seq))$/;
 
-/** @throws InvalidValue */
-export function parseTree(file: string, text: string): MapNode {
+/** Returns at least one document. Each overrides the previous ones. @throws InvalidValue */
+export function parseDocuments(file: string, text: string, budget: ExpansionBudget): readonly MapNode[] {
+  // The parser needs far more memory for a token than for a character, so its cost is estimated beforehand.
+  budget.spend({ file, line: 1, path: "" }, 0, text.length - text.replace(/[\n,:[{]/g, "").length);
   const lineCounter = new LineCounter();
   const at = (offset: number, path = ""): Position => ({ file, line: Math.max(lineCounter.linePos(offset).line, 1), path });
   const documents = parseAllDocuments(text, { prettyErrors: false, uniqueKeys: false, lineCounter });
   const [error] = documents.flatMap(({ errors }) => errors);
   if (error) throw new InvalidValue(at(error.pos[0]), `invalid YAML: ${error.message}`);
-  const [document, second] = documents.filter(({ contents }) => contents && !(isScalar(contents) && contents.value === null));
-  if (second) throw new InvalidValue(at(second.range[0]), "a Compose file must have one YAML document; move this one to a file");
-  if (!document || !isMap(document.contents)) throw new InvalidValue(at(0), 'expected a mapping with the key "services"');
+  const used = documents.filter(({ contents }) => contents && !(isScalar(contents) && contents.value === null));
+  if (used.length === 0) return [{ ...at(0), kind: "map", entries: new Map() }];
+  return used.map((document) => treeOf(document, at, budget));
+}
 
+function treeOf(document: Document.Parsed, at: (offset: number, path?: string) => Position, budget: ExpansionBudget): MapNode {
+  if (!isMap(document.contents)) throw new InvalidValue(at(document.range[0]), 'expected a mapping with the key "services"');
   const anchors = new Map<string, ParsedNode>();
   const targets = new Map<Alias, ParsedNode | undefined>();
   visit(document, {
@@ -53,14 +79,11 @@ export function parseTree(file: string, text: string): MapNode {
       else if (node.anchor !== undefined) anchors.set(node.anchor, node as ParsedNode);
     },
   });
-  let [nodes, characters] = [0, 0];
 
   function convert(node: ParsedNode | null, position: Position, depth: number): Node {
-    if (++nodes > maxNodes || characters > maxCharacters || depth > maxDepth)
-      throw new InvalidValue(
-        { ...position, path: "" },
-        "the file is too large or too deeply nested when its aliases are expanded",
-      );
+    budget.spend(position, position.path.length + (isScalar(node) ? node.source.length : 0), 2);
+    if (depth > maxDepth)
+      throw new InvalidValue({ ...position, path: "" }, "the file is too deeply nested when its aliases are expanded");
     if (node === null) return { ...position, kind: "null" };
     if (isAlias(node)) {
       const target = targets.get(node);
@@ -79,11 +102,10 @@ export function parseTree(file: string, text: string): MapNode {
         items: node.items.map((item) => convert(item, at(item.range[0], position.path), depth + 1)),
       };
     if (node.value === null) return { ...located, kind: "null" };
-    characters += node.source.length;
     return {
       ...located,
       kind: "scalar",
-      text: node.source,
+      text: typeof node.value === "boolean" ? String(node.value) : node.source,
       isPlain: node.type === "PLAIN" && node.tag?.endsWith("str") !== true,
     };
   }
@@ -98,6 +120,7 @@ export function parseTree(file: string, text: string): MapNode {
         const sources = convert(value, position, depth);
         for (const source of sources.kind === "list" ? sources.items : [sources]) {
           if (source.kind !== "map") throw new InvalidValue(position, "<< needs a mapping or a list of mappings");
+          budget.spend(position, source.entries.size * 10);
           for (const [mergedName, node] of source.entries) if (!merged.has(mergedName)) merged.set(mergedName, node);
         }
       } else if (own.has(name)) throw new InvalidValue(position, `duplicate key ${JSON.stringify(name)}; remove one of them`);

@@ -1,4 +1,5 @@
 /** The errors and warnings of a conversion. They are collected, so that one run reports everything that must be changed. */
+import { BudgetExceeded, ExpansionBudget } from "./expansion-budget.ts";
 
 /** The position of a value in a Compose file or an env file. */
 export interface Position {
@@ -23,7 +24,12 @@ export class InvalidValue extends Error {
   }
 }
 
+/** A message can quote a value of any length. */
+const maxMessageLength = 1000;
+
 export class Problems {
+  /** It is here because every step of a conversion has this object. */
+  readonly budget: ExpansionBudget = new ExpansionBudget();
   /** The key omits the path, so a value that several services share through an anchor or `extends` is reported once. */
   readonly #found = new Map<string, Problem>();
 
@@ -38,6 +44,18 @@ export class Problems {
   /** Returns the result of `convert`, or records its error and returns undefined. */
   attempt<T>(convert: () => T): T | undefined {
     return this.#catching(convert, ({ position, message }) => this.error(position, message));
+  }
+
+  /** Like `attempt`, for a whole conversion. If that exceeds its budget, no other problem is reported. */
+  conclude<T>(convert: () => T): T | undefined {
+    try {
+      return this.attempt(convert);
+    } catch (error) {
+      if (!(error instanceof BudgetExceeded)) throw error;
+      this.#found.clear();
+      this.#found.set("", { ...error.position, severity: "error", message: error.message });
+      return undefined;
+    }
   }
 
   /** Like `attempt`, but records a warning. */
@@ -63,7 +81,9 @@ export class Problems {
     return [...this.#found.values()].toSorted((a, b) => (a.file === b.file ? a.line - b.line : a.file < b.file ? -1 : 1));
   }
 
-  #add(severity: Problem["severity"], { file, line, path }: Position, message: string): void {
+  #add(severity: Problem["severity"], { file, line, path }: Position, text: string): void {
+    this.budget.spend({ file, line, path }, path.length + text.length);
+    const message = text.length > maxMessageLength ? `${text.slice(0, maxMessageLength)}…` : text;
     const key = JSON.stringify([file, line, path.split(".").at(-1), message]);
     if (!this.#found.has(key)) this.#found.set(key, { severity, file, line, path, message });
   }

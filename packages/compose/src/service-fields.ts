@@ -1,6 +1,6 @@
 /** Converts the keys of a service that need no other service. Each function throws `InvalidValue`. */
 import { parseEnvFile } from "./env-file.ts";
-import { pathOf, type Project, readText } from "./load-project.ts";
+import { pathOf, type Project, readText, variablesAt } from "./load-project.ts";
 import {
   booleanOf,
   countOf,
@@ -15,6 +15,7 @@ import {
   pairsOf,
   requiredField,
   secondsOf,
+  shellQuoted,
   textOf,
   warnOfOtherKeys,
   wordsOf,
@@ -40,19 +41,20 @@ export interface ServiceCommand {
   readonly args: readonly string[];
 }
 
-export function commandOf(service: Node): ServiceCommand {
-  const entrypoint = optionalField(service, "entrypoint", wordsOf);
-  const command = field(service, "command");
-  const args = command ? wordsOf(command) : [];
-  if (command && args.length === 0 && !entrypoint)
-    throw new InvalidValue(
-      command,
-      'an empty command needs "entrypoint"; set it to the entrypoint of the image, or remove "command"',
-    );
+export function commandOf(service: Node, problems: Problems): ServiceCommand {
+  const [entrypoint, args = []] = ["entrypoint", "command"].map((key) =>
+    optionalField(service, key, (node) => wordsOf(node, problems)),
+  );
   return { entrypoint: entrypoint && (entrypoint[0] ?? ""), args: [...(entrypoint?.slice(1) ?? []), ...args] };
 }
 
-export function environmentOf(service: Node, { variables, readFile, problems }: Project): Map<string, string> {
+export function environmentOf(service: Node, project: Project): Map<string, string> {
+  const { readFile, problems } = project;
+  const own = new Map<string, string | undefined>();
+  for (const [name, node] of entriesOf(optionalField(service, "environment", pairsOf))) {
+    if (name === "") throw new InvalidValue(node, "a variable has no name");
+    own.set(name, node.kind === "null" ? variablesAt(node, project)(name) : textOf(node));
+  }
   const env = new Map<string, string>();
   for (const item of itemsOf(field(service, "env_file"))) {
     const options = item.kind === "map" ? item : undefined;
@@ -60,21 +62,40 @@ export function environmentOf(service: Node, { variables, readFile, problems }: 
     const path = pathOf(options ? requiredField(options, "path") : item);
     const text = readText(readFile, path, item, optionalField(options, "required", booleanOf));
     const isRaw = optionalField(options, "format", textOf) === "raw";
-    const values = parseEnvFile(path, text, (name) => variables(name) ?? env.get(name), problems, isRaw);
-    for (const [name, value] of values) env.set(name, value);
+    const variables = variablesAt(item, project);
+    parseEnvFile(path, text, (name) => variables(name) ?? own.get(name), problems, isRaw, env);
   }
-  for (const [name, node] of entriesOf(optionalField(service, "environment", pairsOf))) {
-    if (name === "") throw new InvalidValue(node, "a variable has no name");
-    const value = node.kind === "null" ? variables(name) : textOf(node);
+  for (const [name, value] of own) {
     if (value === undefined) env.delete(name);
     else env.set(name, value);
   }
   return env;
 }
 
-export function labelsOf(service: Node): Record<string, string> {
+export function labelsOf(service: Node, project: Project): Record<string, string> {
+  const labels = new Map<string, string>();
+  for (const item of itemsOf(field(service, "label_file"))) {
+    const text = readText(project.readFile, pathOf(item), item);
+    parseEnvFile(pathOf(item), text, variablesAt(item, project), project.problems, false, labels);
+  }
   const entries = [service, field(service, "deploy")].flatMap((node) => entriesOf(optionalField(node, "labels", pairsOf)));
-  return Object.fromEntries(entries.map(([name, node]) => [name, node.kind === "null" ? "" : textOf(node)]));
+  for (const [name, node] of entries) labels.set(name, node.kind === "null" ? "" : textOf(node));
+  return Object.fromEntries(labels);
+}
+
+/** Converts `pre_stop`. */
+export function beforeKillOf(service: Node, problems: Problems): object | undefined {
+  const commands = itemsOf(field(service, "pre_stop")).map((hook) => {
+    warnOfOtherKeys(hook, ["command", "working_dir", "environment"], problems);
+    const variables = entriesOf(optionalField(hook, "environment", pairsOf)).flatMap(([name, value]) =>
+      value.kind === "null" ? [] : `${name}=${textOf(value)}`,
+    );
+    const words = [...(variables.length > 0 ? ["env", ...variables] : []), ...wordsOf(requiredField(hook, "command"), problems)];
+    const directory = optionalField(hook, "working_dir", textOf);
+    return `${directory === undefined ? "" : `cd ${shellQuoted(directory)} && `}exec ${words.map(shellQuoted).join(" ")}`;
+  });
+  if (commands.length === 0) return undefined;
+  return { cmd: commands.length === 1 ? commands[0] : commands.map((command) => `(${command})`).join(" && ") };
 }
 
 export interface CommandCheck {
@@ -110,8 +131,33 @@ export function healthCheckOf(service: Node, problems: Problems): CommandCheck |
   };
 }
 
-function shellQuoted(word: string): string {
-  return /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
+/** Returns the CPUs that `cpu_quota` allows. */
+function quotaOf(service: Node): number | undefined {
+  const microseconds = (key: string): number => {
+    const text = optionalField(service, key, textOf) ?? "";
+    return Number.parseFloat(text) * (text.endsWith("ms") ? 1e3 : /\ds$/.test(text) ? 1e6 : 1);
+  };
+  return microseconds("cpu_quota") > 0 ? microseconds("cpu_quota") / (microseconds("cpu_period") || 100_000) : undefined;
+}
+
+function gpusOf(requests: readonly Node[], problems: Problems): number {
+  let total = 0;
+  for (const request of requests) {
+    const options = request.kind === "map" ? request : undefined;
+    const [count, ids] = [field(options, "count"), itemsOf(field(options, "device_ids"))];
+    const capabilities = itemsOf(field(options, "capabilities")).map(textOf);
+    if (capabilities.length > 0 && !capabilities.includes("gpu") && optionalField(options, "driver", textOf) !== "nvidia")
+      problems.warn(request, "ignored, because only GPUs can be reserved");
+    else if (count && !["all", "-1"].includes(textOf(count))) total += countOf(count);
+    else {
+      total += ids.length || 1;
+      problems.warn(
+        request,
+        `the cluster chooses the GPUs, and each instance gets ${ids.length || 1}; to change that, set "count"`,
+      );
+    }
+  }
+  return total;
 }
 
 /** The request of a service without reservations. */
@@ -122,13 +168,18 @@ export function scaleOf(service: Node, problems: Problems): object {
   const deploy = field(service, "deploy");
   const resources = field(deploy, "resources");
   const [limits, reservations] = [field(resources, "limits"), field(resources, "reservations")];
-  warnOfOtherKeys(deploy, ["mode", "replicas", "resources", "labels"], problems);
+  // Only Swarm uses these keys, so ignoring them is no difference from Compose.
+  const ofSwarm = ["endpoint_mode", "rollback_config", "update_config"];
+  warnOfOtherKeys(deploy, ["mode", "replicas", "resources", "labels", "restart_policy", "placement", ...ofSwarm], problems);
+  const placement = field(deploy, "placement");
+  if (placement && entriesOf(placement).length > 0) problems.warn(placement, `${ignoredText}; set x-mesolite.constraints`);
   warnOfOtherKeys(resources, ["limits", "reservations"], problems);
-  for (const node of [limits, reservations]) warnOfOtherKeys(node, ["cpus", "memory"], problems);
+  warnOfOtherKeys(limits, ["cpus", "memory", "pids"], problems);
+  warnOfOtherKeys(reservations, ["cpus", "memory", "devices"], problems);
   const mode = field(deploy, "mode");
   if (mode && !["replicated", "global"].includes(textOf(mode)))
     throw new InvalidValue(mode, "must be replicated or global; define a service that runs to completion as a job");
-  const maxCpus = optionalField(limits, "cpus", numberOf) || optionalField(service, "cpus", numberOf) || undefined;
+  const maxCpus = optionalField(limits, "cpus", numberOf) || optionalField(service, "cpus", numberOf) || quotaOf(service);
   const maxMem = optionalField(limits, "memory", mibOf) || optionalField(service, "mem_limit", mibOf) || undefined;
   const mem = optionalField(reservations, "memory", mibOf) || optionalField(service, "mem_reservation", mibOf);
   const instances = optionalField(deploy, "replicas", countOf) ?? optionalField(service, "scale", countOf);
@@ -136,6 +187,7 @@ export function scaleOf(service: Node, problems: Problems): object {
     ...(mode && textOf(mode) === "global" ? { onEveryAgent: true } : { instances }),
     cpus: optionalField(reservations, "cpus", numberOf) || Math.min(defaultCpus, maxCpus ?? Infinity),
     mem: mem || Math.min(defaultMemMiB, maxMem ?? Infinity),
+    gpus: gpusOf([...itemsOf(field(service, "gpus")), ...itemsOf(field(reservations, "devices"))], problems) || undefined,
     resourceLimits: { cpus: maxCpus ?? "unlimited", mem: maxMem ?? "unlimited" },
   };
 }

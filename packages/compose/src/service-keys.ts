@@ -1,18 +1,51 @@
 /** The handling of each key of a service. Most keys that only configure the container become Docker parameters. */
-import { booleanOf, entriesOf, field, ignoredText, itemsOf, pairsOf, requiredField, textOf } from "./node-values.ts";
+import {
+  booleanOf,
+  entriesOf,
+  field,
+  hostItemsOf,
+  ignoredText,
+  itemsOf,
+  optionalField,
+  pairsOf,
+  requiredField,
+  textOf,
+} from "./node-values.ts";
 import type { Node } from "./parse-tree.ts";
 import { InvalidValue, type Problems } from "./problems.ts";
 
 /** A Docker parameter, and the node that it came from. */
 export type Parameter = readonly [key: string, value: string, node: Node];
 
-type Values = (node: Node) => readonly string[];
+type Values = (node: Node, problems: Problems) => readonly string[];
 
 const one: Values = (node) => [textOf(node)];
 const list: Values = (node) => itemsOf(node).map(textOf);
 const flag: Values = (node) => (booleanOf(node) ? ["true"] : []);
 const pairs: Values = (node) => entriesOf(pairsOf(node)).map(([key, value]) => `${key}=${textOf(value)}`);
-const hosts: Values = (node) => (node.kind === "map" ? pairs(node) : list(node));
+
+const hosts: Values = (node, problems) =>
+  hostItemsOf(node).map((item) => {
+    if (textOf(item).endsWith("host-gateway"))
+      problems.warn(item, "host-gateway is the machine that runs the service, not this computer");
+    return textOf(item);
+  });
+
+const devices: Values = (node) =>
+  itemsOf(node).map((item) =>
+    item.kind === "map"
+      ? [requiredField(item, "source"), field(item, "target"), field(item, "permissions")]
+          .flatMap((part) => (part ? textOf(part) : []))
+          .join(":")
+      : textOf(item),
+  );
+
+const securityOptions: Values = (node) =>
+  itemsOf(node).map((item) => {
+    if (/^seccomp[=:](?!\/|unconfined$|builtin$)/.test(textOf(item)))
+      throw new InvalidValue(item, "a seccomp profile is read on the agent; copy it to the agents, and use its absolute path");
+    return textOf(item);
+  });
 
 const ulimits: Values = (node) =>
   entriesOf(node).map(([name, limit]) => {
@@ -20,10 +53,10 @@ const ulimits: Values = (node) =>
     return `${name}=${values.map(textOf).join(":")}`;
   });
 
-const namespace: Values = (node) => {
+const namespace: Values = (node, problems) => {
   if (/^(service|container):/.test(textOf(node)))
     throw new InvalidValue(node, "services cannot share a namespace; define them as a pod");
-  return one(node);
+  return one(node, problems);
 };
 
 /** The Docker parameter for each key, and the function that returns its values. */
@@ -34,7 +67,7 @@ const parameters: ReadonlyMap<string, readonly [string, Values]> = new Map(
     cgroup: ["cgroupns", one],
     cpuset: ["cpuset-cpus", one],
     device_cgroup_rules: ["device-cgroup-rule", list],
-    devices: ["device", list],
+    devices: ["device", devices],
     dns_opt: ["dns-option", list],
     dns_search: ["dns-search", list],
     domainname: ["domainname", one],
@@ -48,8 +81,9 @@ const parameters: ReadonlyMap<string, readonly [string, Values]> = new Map(
     pids_limit: ["pids-limit", one],
     read_only: ["read-only", flag],
     runtime: ["runtime", one],
-    security_opt: ["security-opt", list],
+    security_opt: ["security-opt", securityOptions],
     shm_size: ["shm-size", one],
+    stdin_open: ["interactive", flag],
     stop_signal: ["stop-signal", one],
     sysctls: ["sysctl", pairs],
     tmpfs: ["tmpfs", list],
@@ -67,17 +101,20 @@ const words = (text: string): ReadonlySet<string> => new Set(text.split(/\s+/));
 const converted =
   words(`build command configs container_name cpus depends_on deploy dns entrypoint env_file environment expose extends healthcheck image
   labels links mem_limit mem_reservation network_mode networks ports privileged profiles pull_policy restart scale secrets
-  stop_grace_period tty volumes`);
+  stop_grace_period tty volumes cpu_period cpu_quota gpus label_file pre_stop`);
 
-const ignored = words(`annotations attach blkio_config cgroup_parent cpu_count cpu_percent cpu_period cpu_quota cpu_rt_period
-  cpu_rt_runtime cpu_shares credential_spec develop external_links isolation label_file mac_address mem_swappiness memswap_limit
-  oom_kill_disable platform post_start pull_refresh_after stdin_open storage_opt`);
+/** The keys that have no effect in `docker compose up --detach` on Linux either. */
+const withoutEffect = words("attach cpu_count cpu_percent credential_spec develop isolation");
+
+const ignored =
+  words(`annotations blkio_config cgroup_parent cpu_rt_period cpu_rt_runtime mac_address mem_swappiness memswap_limit
+  oom_kill_disable platform pull_refresh_after storage_opt`);
 
 const ignoredWithAdvice: ReadonlyMap<string, string> = new Map(
   Object.entries({
-    gpus: "set x-mesolite.gpus",
-    logging: 'read the output with "mesolite logs"',
-    pre_stop: "set x-mesolite.beforeKill",
+    cpu_shares: "the share of a service follows deploy.resources.reservations.cpus",
+    external_links: "share a network with the other project, and use the name of its service",
+    post_start: "run these commands in the entrypoint, or in a service that depends on this one",
   }),
 );
 
@@ -98,13 +135,31 @@ export function parametersOfKeys(service: Node, problems: Problems): Parameter[]
     const [name, values] = parameters.get(key) ?? [];
     if (name !== undefined && values)
       return field(service, key)
-        ? (problems.attempt(() => [...new Set(values(node))].map((value) => [name, value, node] as const)) ?? [])
+        ? (problems.attempt(() => [...new Set(values(node, problems))].map((value) => [name, value, node] as const)) ?? [])
         : [];
-    if (ignored.has(key)) problems.warn(node, ignoredText);
+    if (key === "deploy") return problems.attempt(() => processLimitOf(service, problems)) ?? [];
+    if (key === "logging") problems.tolerate(() => checkLogging(node));
+    else if (ignored.has(key)) problems.warn(node, ignoredText);
     else if (ignoredWithAdvice.has(key)) problems.warn(node, `${ignoredText}; ${ignoredWithAdvice.get(key)}`);
     else if (rejected.has(key)) problems.error(node, `not supported; ${rejected.get(key)}`);
-    else if (!converted.has(key) && !key.startsWith("x-"))
+    else if (!converted.has(key) && !withoutEffect.has(key) && !key.startsWith("x-"))
       problems.error(node, "not a key of a Compose service; check its spelling and indentation. App fields belong in x-mesolite");
     return [];
   });
+}
+
+/** The agent stores and rotates the output itself, which replaces the drivers that keep it on the machine. */
+function checkLogging(logging: Node): void {
+  const driver = optionalField(logging, "driver", textOf) ?? "";
+  if (!["", "json-file", "local", "none"].includes(driver))
+    throw new InvalidValue(logging, `the output is not sent to ${driver}; read it with "mesolite logs"`);
+}
+
+function processLimitOf(service: Node, problems: Problems): Parameter[] {
+  const node = field(field(field(field(service, "deploy"), "resources"), "limits"), "pids");
+  if (!node || field(service, "pids_limit")) return [];
+  // Every team may set a limit in this range.
+  if (/^([1-9]\d{0,3}|10000)$/.test(textOf(node))) return [["pids-limit", textOf(node), node]];
+  problems.warn(node, "ignored, because it is not between 1 and 10000; to replace the agent's limit, set pids_limit");
+  return [];
 }

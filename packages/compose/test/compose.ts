@@ -8,6 +8,7 @@ export interface Surroundings {
   readonly files?: Readonly<Record<string, string>>;
   readonly environment?: Readonly<Record<string, string>>;
   readonly override?: string;
+  readonly options?: Partial<ComposeInput>;
   readonly cluster?: ComposeInput["cluster"];
   readonly network?: ComposeInput["network"];
 }
@@ -15,7 +16,7 @@ export interface Surroundings {
 /** Converts the file /home/shop/compose.yaml. */
 export function converted(
   text: string,
-  { files = {}, environment = {}, override, cluster, network }: Surroundings = {},
+  { files = {}, environment = {}, override, options, cluster, network }: Surroundings = {},
 ): { project: ConvertedProject | undefined; problems: string[] } {
   const { project, problems } = convertCompose({
     files: [{ file: "compose.yaml", text }, ...(override === undefined ? [] : [{ file: "prod.yaml", text: override }])],
@@ -24,6 +25,7 @@ export function converted(
     cluster,
     network,
     readFile: (path) => (files[path] === undefined ? undefined : ok(Buffer.from(files[path]))),
+    ...options,
   });
   return { project, problems: problems.map(problemLine) };
 }

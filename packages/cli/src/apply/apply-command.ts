@@ -1,5 +1,6 @@
 import type { Command } from "commander";
 import { type Addresses, addAddresses } from "../cluster/addresses.ts";
+import { addProjectOptions } from "../compose/project-options.ts";
 import { exitOnBrokenPipe } from "../terminal/print.ts";
 import { filesHelp } from "./read-definitions.ts";
 import { report } from "../report.ts";
@@ -13,7 +14,7 @@ export function addApplyCommand(program: Command): void {
     .description("Create or update Marathon apps, and wait until they are running")
     .option("-f, --file <file...>", "same as the positional argument")
     .option("--force", "cancel any deployment in progress for these apps, and stop instances even if the new version cannot run");
-  addAddresses(addWaitOptions(command))
+  addAddresses(addWaitOptions(addProjectOptions(command)))
     .addHelpText(
       "after",
       `

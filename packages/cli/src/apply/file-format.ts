@@ -2,12 +2,17 @@
 import { basename } from "node:path";
 import { type FileFormat, formatOfJson, formatOfKeys, formatOfText } from "@mesolite/api";
 
-/** @param json the parsed text, or undefined if the text is not JSON */
-export async function formatOf(file: string, text: string, json: unknown): Promise<FileFormat> {
+/**
+ * @param json the parsed text, or undefined if the text is not JSON
+ * @param mayBeOverride whether the file follows a Compose file
+ */
+export async function formatOf(file: string, text: string, json: unknown, mayBeOverride = false): Promise<FileFormat> {
   if (json !== undefined) return formatOfJson(json) ?? formatOfName(file, Array.isArray(json) ? [] : Object.keys(json ?? {}));
   const format = formatOfText(text) ?? (/\.nomad(\.hcl)?$/i.test(file) ? "nomad" : undefined);
   if (format) return format;
   const keys = await topLevelKeys(text);
+  if (mayBeOverride && keys.length > 0 && keys.every((key) => /^(name|version|networks|volumes|secrets|configs|x-.*)$/.test(key)))
+    return "compose";
   return formatOfKeys(keys) ?? formatOfName(file, keys);
 }
 

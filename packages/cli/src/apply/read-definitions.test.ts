@@ -42,7 +42,7 @@ test("routes YAML like the equivalent JSON, including files with several documen
 const laughs = Array.from({ length: 9 }, (_, i) => `a${i + 1}: &a${i + 1} [${Array(10).fill(`*a${i}`).join(",")}]`).join("\n");
 
 test.each([
-  ["no file", undefined, /^Specify a file or directory/],
+  ["no file", undefined, /^There is no Compose file .* Specify a file or directory/],
   ["an empty directory", {}, /contains no \.json, \.yaml or \.yml files$/],
   ["invalid YAML", { "x.yaml": "id: web\n cmd: x" }, /x\.yaml, line 1: invalid YAML: /],
   ["plain text", { "x.yaml": "start the web" }, /x\.yaml: expected a definition, got "start the web"$/],

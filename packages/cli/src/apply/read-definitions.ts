@@ -1,12 +1,11 @@
 /** Reads the JSON or YAML input of `apply`, `plan` and `diff` from files, directories and standard input. */
-import { readdirSync, statSync } from "node:fs";
-import { join } from "node:path";
 import { composeServiceLabel, foreignFormatLines } from "@mesolite/api";
-import { readTextFile } from "@mesolite/runtime";
 import type { ConvertedProject, ComposeFile } from "@mesolite/compose";
-import type { NetworkTarget } from "../compose/read-compose.ts";
+import { projectFlagIn, type ProjectOptions } from "../compose/project-options.ts";
+import type { NetworkTarget, ProjectFiles } from "../compose/read-compose.ts";
 import { CommandError } from "../report.ts";
 import { checkJson } from "./check-json.ts";
+import { isDirectoryPath, textOf } from "./definition-files.ts";
 import { formatOf } from "./file-format.ts";
 import { kindOf, type Route, routeOf } from "./route-of.ts";
 
@@ -24,31 +23,41 @@ export interface Definition {
 
 /** Help text for the file argument of commands that take definitions. */
 export const filesHelp =
-  "JSON or YAML files that define apps, pods, groups or jobs, Compose files, or directories of such files; - reads standard input";
+  "JSON or YAML files that define apps, pods, groups or jobs, Compose files, or directories of such files; - reads standard input. The default is the Compose project of the current directory";
 
 /** @throws CommandError if there are no definitions or one cannot be read. Nothing has been sent at that point. */
 export async function readDefinitions(
   names: readonly string[],
+  options: ProjectOptions = {},
   target: NetworkTarget = "undecided",
 ): Promise<readonly Definition[]> {
-  if (names.length === 0)
-    throw new CommandError("Specify a file or directory that defines apps, pods, groups or jobs, or - to read standard input.");
   const definitions: Definition[] = [];
   const composeFiles: ComposeFile[] = [];
-  for (const file of names.flatMap(filesOf)) {
+  const projects: ProjectFiles[] = [];
+  const files: string[] = [];
+  if (names.length === 0) projects.push((await import("../compose/find-files.ts")).currentProject(options));
+  for (const name of names) {
+    const found = isDirectoryPath(name) ? (await import("../compose/find-files.ts")).contentsOf(name, options) : undefined;
+    projects.push(...(found?.projects ?? []));
+    files.push(...(found?.files ?? [name]));
+  }
+  for (const file of files) {
     const text = textOf(file);
     if (text.trim() === "") throw new CommandError(`${file} is empty`);
     const json = /^\s*[[{]/.test(text) ? parsed(text) : undefined;
-    const format = await formatOf(file, text, json);
+    const format = await formatOf(file, text, json, composeFiles.length > 0);
     if (format === "definition") definitions.push(...(await definitionsIn(file, text, json)));
     else if (format === "compose") composeFiles.push({ file, text });
     else throw new CommandError(foreignFormatLines(file, format).join("\n"));
   }
-  if (composeFiles.length > 0) {
-    const { readCompose } = await import("../compose/read-compose.ts");
-    for (const { file, project } of readCompose(composeFiles, names, target))
-      definitions.push({ ...definitionOf(file, project.group), project });
+  if (composeFiles.length + projects.length === 0) {
+    const flag = projectFlagIn(options);
+    if (flag) throw new CommandError(`${flag} applies only to Compose projects, but none of the files is a Compose file`);
+    return definitions;
   }
+  const { groupedByProject, readCompose } = await import("../compose/read-compose.ts");
+  for (const { file, project } of readCompose(groupedByProject(projects, composeFiles, names, options), options, target))
+    definitions.push({ ...definitionOf(file, project.group), project });
   return definitions;
 }
 
@@ -64,33 +73,11 @@ export async function forCluster(
       await (await import("../compose/choose-network.ts")).warnOfFallback(file, text, marathon);
     if (!read) continue;
     const { fitToCluster } = await import("../compose/fit-to-cluster.ts");
-    const project = await fitToCluster(file, read, marathon, timeoutMs);
+    const { inTeamGroup } = await import("../compose/in-team-group.ts");
+    const project = await fitToCluster(file, await inTeamGroup(file, read, marathon), marathon, timeoutMs);
     completed[i] = { ...definitionOf(file, project.group), project };
   }
   return completed;
-}
-
-const extensions = /\.(json|ya?ml)$/i;
-
-/** Expands a directory to the definition files in it, recursively and sorted by name. Hidden entries are skipped. */
-function filesOf(name: string): readonly string[] {
-  if (name === "-" || !isDirectoryPath(name)) return [name];
-  const found = (directory: string): string[] =>
-    readdirSync(directory, { withFileTypes: true })
-      .filter((entry) => !entry.name.startsWith("."))
-      .toSorted((a, b) => (a.name < b.name ? -1 : 1))
-      .flatMap((entry) => {
-        const path = join(directory, entry.name);
-        if (entry.isDirectory()) return found(path);
-        return extensions.test(entry.name) && !isDirectoryPath(path) ? [path] : [];
-      });
-  const files = found(name);
-  if (files.length === 0) throw new CommandError(`${name} contains no .json, .yaml or .yml files`);
-  return files;
-}
-
-function isDirectoryPath(path: string): boolean {
-  return statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
 }
 
 /** @param value the parsed text, or undefined if the text is not JSON */
@@ -137,14 +124,6 @@ function definitionOf(file: string, value: object, text = JSON.stringify(value))
 
 function dotted(id: string): string {
   return id.replace(/^\/+|\/+$/g, "").replaceAll("/", ".");
-}
-
-function textOf(file: string): string {
-  try {
-    return readTextFile(file === "-" ? 0 : file);
-  } catch (error) {
-    throw new CommandError(`Cannot read ${file}: ${(error as Error).message}`);
-  }
 }
 
 /** Returns undefined for invalid JSON. Marathon then reports the line of the error. */

@@ -1,13 +1,22 @@
 /** Converts the Compose files among the arguments of a command, with the files and variables that they refer to. */
-import { readFileSync, statSync } from "node:fs";
 import { basename, dirname, resolve } from "node:path";
-import { err, ok, type Result } from "@mesolite/base";
-import { convertCompose, type ConvertedProject, type ComposeFile, type ComposeInput, problemLine } from "@mesolite/compose";
+import {
+  convertCompose,
+  type ConvertedProject,
+  type ComposeFile,
+  type ComposeInput,
+  defaultFilesIn,
+  problemLine,
+} from "@mesolite/compose";
 import { CommandError } from "../report.ts";
 import { writeErr } from "../terminal/print.ts";
+import type { ProjectOptions } from "./project-options.ts";
+import { readFile, variableSourcesOf } from "./variable-sources.ts";
 
-/** The largest env file, secret or extended file that is read. */
-const maxFileBytes = 4 * 2 ** 20;
+/** The most errors, and the most warnings, that are printed. */
+const maxProblems = 200;
+
+export type ProjectFiles = Pick<ComposeInput, "files" | "searchDirectory">;
 
 /** With `undecided`, `fitToCluster` converts the project again and prints the warnings, which depend on the network. */
 export type NetworkTarget = "cluster" | "bridge" | "undecided";
@@ -18,19 +27,15 @@ interface NamedProject {
   readonly project: ConvertedProject;
 }
 
-/**
- * Converts the files of each directory to one project.
- * @param names the arguments of the command. A file that is not among them was found in a directory.
- * @throws CommandError
- */
+/** @throws CommandError */
 export function readCompose(
-  files: readonly ComposeFile[],
-  names: readonly string[],
+  all: readonly ProjectFiles[],
+  options: ProjectOptions,
   target: NetworkTarget,
 ): readonly NamedProject[] {
   const projects: NamedProject[] = [];
-  for (const ofProject of byDirectory(files, names)) {
-    const [file, project] = [ofProject.map((one) => one.file).join(" + "), convert(ofProject, target)];
+  for (const found of all) {
+    const [file, project] = [found.files.map((one) => one.file).join(" + "), convert(found, options, target)];
     const other = projects.find((one) => one.project.group.id === project.group.id);
     if (other)
       throw new CommandError(
@@ -41,51 +46,68 @@ export function readCompose(
   return projects;
 }
 
-function byDirectory(files: readonly ComposeFile[], names: readonly string[]): Iterable<ComposeInput["files"]> {
-  const directories = new Map<string, ComposeInput["files"]>();
+/**
+ * Decides which files are overrides, and which start a project.
+ * @param found the projects that were found in directories
+ * @param names the arguments of the command. A file that is not among them was found in a directory.
+ * @throws CommandError
+ */
+export function groupedByProject(
+  found: readonly ProjectFiles[],
+  files: readonly ComposeFile[],
+  names: readonly string[],
+  { projectName, projectDirectory }: ProjectOptions,
+): readonly ProjectFiles[] {
+  const projects = [...found];
+  const directoryOf = ({ file }: ComposeFile): string => resolve(dirname(file));
   for (const next of files) {
-    const { file } = next;
-    const directory = resolve(dirname(file));
-    const earlier = directories.get(directory);
-    const isNamed = names.includes(file);
-    if (earlier && !isNamed)
+    const isNamed = names.includes(next.file);
+    const beside = projects.find((project) => directoryOf(project.files[0]) === directoryOf(next));
+    if (beside && !isNamed)
       throw new CommandError(
-        `${earlier[0].file} and ${file} are both Compose files. Name the files to use, with the base file first`,
+        `${beside.files[0].file} and ${next.file} are both Compose files. Name the files to use, with the base file first`,
       );
-    // Such a file is probably meant as an override, and must not be deployed as a second project.
-    if (!earlier && isNamed && directories.size > 0 && !/^(docker-)?compose\.ya?ml$/.test(basename(file)))
-      throw new CommandError(
-        `${file}: An override file must be in the directory of its base file. If this is a separate project, use a separate command for it`,
-      );
-    directories.set(directory, earlier ? [...earlier, next] : [next]);
+    // The files of */compose.yaml are separate projects, unless an option shows that the command is about one project.
+    const isBase = /^(docker-)?compose\.ya?ml$/.test(basename(next.file)) && (projectName ?? projectDirectory) === undefined;
+    const base = beside ?? (isNamed && !isBase ? projects.at(-1) : undefined);
+    if (base) projects[projects.indexOf(base)] = { ...base, files: [...base.files, next] };
+    else projects.push({ files: [next] });
   }
-  return directories.values();
+  for (const project of projects.slice(found.length)) reportUnreadOverride(project.files);
+  return projects;
 }
 
-function convert(files: ComposeInput["files"], target: NetworkTarget): ConvertedProject {
-  // Every file that is valid without the cluster network is also valid with it.
-  const network = target === "bridge" ? undefined : {};
-  const input = { files, workingDirectory: process.cwd(), environment: process.env, readFile, network };
+function reportUnreadOverride(files: ComposeInput["files"]): void {
+  const [base, override] = defaultFilesIn(dirname(files[0].file), readFile).files;
+  const isRead = (path: string): boolean => files.some(({ file }) => resolve(file) === resolve(path));
+  if (base !== undefined && override !== undefined && isRead(base) && !isRead(override))
+    writeErr(`${override} is not read, because the command names its files. To use it, name it too, or name no file\n`);
+}
+
+function convert(found: ProjectFiles, options: ProjectOptions, target: NetworkTarget): ConvertedProject {
+  const input: ComposeInput = {
+    ...found,
+    ...variableSourcesOf(options),
+    workingDirectory: process.cwd(),
+    projectDirectory: options.projectDirectory,
+    projectName: options.projectName,
+    parentGroup: options.group,
+    profiles: options.profile,
+    // Every file that is valid without the cluster network is also valid with it.
+    network: target === "bridge" ? undefined : {},
+  };
   return convertReporting(input, target === "undecided");
 }
 
 /** @param isQuiet print the warnings only if there is also an error @throws CommandError */
 export function convertReporting(input: ComposeInput, isQuiet: boolean): ConvertedProject {
   const { project, problems } = convertCompose(input);
-  if (!project || !isQuiet)
-    for (const problem of problems) if (problem.severity === "warning") writeErr(`${problemLine(problem)}\n`);
+  const linesOf = (severity: "error" | "warning"): string[] => {
+    const all = problems.filter((problem) => problem.severity === severity);
+    const rest = all.length > maxProblems ? [`${all.length - maxProblems} more ${severity}s are not shown`] : [];
+    return [...all.slice(0, maxProblems).map(problemLine), ...rest];
+  };
+  if (!project || !isQuiet) for (const line of linesOf("warning")) writeErr(`${line}\n`);
   if (project) return project;
-  throw new CommandError(problems.flatMap((problem) => (problem.severity === "error" ? problemLine(problem) : [])).join("\n"));
-}
-
-function readFile(path: string): Result<Uint8Array> | undefined {
-  try {
-    const stats = statSync(path, { throwIfNoEntry: false });
-    // A directory named .env is usually a Python virtual environment.
-    if (!stats || (stats.isDirectory() && basename(path) === ".env")) return undefined;
-    if (!stats.isFile()) return err("it is not a regular file");
-    return stats.size > maxFileBytes ? err(`it is larger than ${maxFileBytes / 2 ** 20} MiB`) : ok(readFileSync(path));
-  } catch (error) {
-    return err((error as Error).message);
-  }
+  throw new CommandError(linesOf("error").join("\n"));
 }

@@ -1,23 +1,28 @@
 import type { Command } from "commander";
 import { stringify } from "yaml";
 import { readDefinitions } from "../apply/read-definitions.ts";
+import { addProjectOptions, type ProjectOptions } from "../compose/project-options.ts";
 import { CommandError, report } from "../report.ts";
 import { exitOnBrokenPipe, print, writeErr } from "../terminal/print.ts";
 
-interface ConvertOptions {
+interface ConvertOptions extends ProjectOptions {
   readonly file?: readonly string[];
   readonly json?: true;
   readonly clusterNetwork?: true;
 }
 
 export function addConvertCommand(program: Command): void {
-  program
+  const command = program
     .command("convert")
-    .argument("[file...]", "a Compose file, followed by its override files; - reads standard input")
+    .argument(
+      "[file...]",
+      "a Compose file, followed by its override files; - reads standard input. The default is the project of the current directory",
+    )
     .description("Print the definitions that apply creates from a Compose file")
     .option("-f, --file <file...>", "same as the positional argument")
     .option("--json", "print JSON instead of YAML")
-    .option("--cluster-network", "use the cluster network, as apply does on a cluster that has one")
+    .option("--cluster-network", "use the cluster network, as apply does on a cluster that has one");
+  addProjectOptions(command)
     .addHelpText(
       "after",
       `
@@ -26,7 +31,7 @@ Without --cluster-network, the output runs on any cluster, but uses host ports a
 Each unsupported key is reported with its line on standard error.
 
 Examples
-  mesolite convert compose.yaml
+  mesolite convert
   mesolite convert --cluster-network compose.yaml compose.prod.yaml > shop.yaml`,
     )
     .action((files: readonly string[], options: ConvertOptions) => {
@@ -35,9 +40,9 @@ Examples
     });
 }
 
-async function convert(files: readonly string[], { json, clusterNetwork }: ConvertOptions): Promise<void> {
-  if (files.length === 0) throw new CommandError('Specify a Compose file, as in "mesolite convert compose.yaml".');
-  const projects = (await readDefinitions(files, clusterNetwork ? "cluster" : "bridge")).map(({ file, project }) => {
+async function convert(files: readonly string[], options: ConvertOptions): Promise<void> {
+  const { json, clusterNetwork } = options;
+  const projects = (await readDefinitions(files, options, clusterNetwork ? "cluster" : "bridge")).map(({ file, project }) => {
     if (!project) throw new CommandError(`${file} is not a Compose file: it has no top-level key "services"`);
     return project;
   });

@@ -321,7 +321,7 @@ const setters: Readonly<Record<string, Setter>> = {
   "health-timeout": setHealthTime("Timeout"),
   hostname: setConfig("Hostname"),
   init: hostFlag("Init"),
-  interactive: setFlag(() => undefined), // Ignored, because nothing would write to stdin.
+  interactive: setFlag((body, value) => void (value && (body["OpenStdin"] = true))),
   ip: (body, value) => void ((endpoint(body).IPAMConfig ??= {}).IPv4Address = value),
   ip6: (body, value) => void ((endpoint(body).IPAMConfig ??= {}).IPv6Address = value),
   ipc: setHost("IpcMode"),

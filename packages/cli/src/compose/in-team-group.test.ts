@@ -1,0 +1,30 @@
+import { expect, test } from "vitest";
+import { serve } from "../../test/serve.ts";
+import { inTeamGroup } from "./in-team-group.ts";
+import { readCompose } from "./read-compose.ts";
+
+test.each<[string[], string[], string, string]>([
+  [[], [], "", "/shop"],
+  [["/data"], [], "", "/data/shop"],
+  [["/data"], [], "x-mesolite: { id: /shop }", "/shop"],
+  [["/data", "/web"], [], "", "-: you belong to several groups. Select one with --group /data or /web"],
+  [["/data", "/web"], ["/web/shop"], "", "/web/shop"],
+  [["/data", "/shop"], ["/shop"], "", "/shop"],
+  [["/shop"], [], "", "/shop"],
+  [["/shop"], ["/shop/shop"], "", "/shop/shop"],
+])("a member of %j, with %j deployed and the line %j, gets %s", async (groups, deployed, line, expected) => {
+  const marathon = await serve(({ url = "" }, response) => {
+    if (url.endsWith("/whoami")) response.end(JSON.stringify({ role: groups.length > 0 ? "deployer" : "admin", groups }));
+    else if (deployed.includes(url.replace("/v2/groups", "")))
+      response.end('{"apps":[{"labels":{"MESOLITE_COMPOSE_SERVICE":"web"}}]}');
+    else response.writeHead(404).end("{}");
+  });
+  const text = `name: shop\nservices: { web: { image: app } }\n${line}`;
+  const results = readCompose([{ files: [{ file: "-", text }] }], {}, "undecided").map(({ file, project }) =>
+    inTeamGroup(file, project, marathon).then(
+      ({ group }) => group.id,
+      ({ message }: Error) => message,
+    ),
+  );
+  expect(await Promise.all(results)).toEqual([expected]);
+});

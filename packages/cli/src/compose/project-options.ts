@@ -1,0 +1,32 @@
+/** The options that select a Compose project. All but `--group` have the same meaning as in Docker Compose. */
+import type { Command } from "commander";
+
+export interface ProjectOptions {
+  readonly envFile?: readonly string[];
+  readonly profile?: readonly string[];
+  readonly projectName?: string;
+  readonly projectDirectory?: string;
+  readonly group?: string;
+}
+
+export function addProjectOptions(command: Command): Command {
+  const repeated = (value: string, earlier: readonly string[] = []): readonly string[] => [...earlier, value];
+  return command
+    .option("--env-file <file>", "read the variables of a Compose project from this file instead of .env; repeatable", repeated)
+    .option("--profile <name>", "include the services of this Compose profile; repeatable", repeated)
+    .option("-p, --project-name <name>", "name of the Compose project")
+    .option("--project-directory <path>", "directory that the relative paths of a Compose project start from")
+    .option("--group <id>", "group that contains the Compose project; on a cluster, the default is your team's group");
+}
+
+/** Returns one of the flags that are set. */
+export function projectFlagIn({ envFile, profile, projectName, projectDirectory, group }: ProjectOptions): string | undefined {
+  const flags = {
+    "--env-file": envFile,
+    "--profile": profile,
+    "--project-name": projectName,
+    "--project-directory": projectDirectory,
+    "--group": group,
+  };
+  return Object.entries(flags).find(([, value]) => value !== undefined)?.[0];
+}

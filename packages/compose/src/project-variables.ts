@@ -1,0 +1,43 @@
+/** The variables of a project: those of the command, and then those of its env files. */
+import { join } from "node:path";
+import { parseEnvFile } from "./env-file.ts";
+import type { Variables } from "./interpolate.ts";
+import type { Position, Problems } from "./problems.ts";
+import { type ReadFile, readText } from "./read-file.ts";
+
+export interface VariableSources {
+  readonly environment: Readonly<Record<string, string | undefined>>;
+  readonly readFile: ReadFile;
+  /** These files replace `.env`, and each overrides the previous ones. */
+  readonly envFiles?: readonly string[] | undefined;
+}
+
+/** @param directories those whose `.env` is read, in order of precedence @throws InvalidValue */
+export function projectVariables(sources: VariableSources, directories: readonly string[], problems: Problems): Variables {
+  const { environment, readFile, envFiles = [] } = sources;
+  let variables: Variables = (name) => (Object.hasOwn(environment, name) ? environment[name] : undefined);
+  if (envFiles.length > 0 || /^(1|t|true)$/i.test(variables("COMPOSE_DISABLE_ENV_FILE") ?? ""))
+    return withEnvFiles(variables, envFiles, { readFile, problems });
+  for (const directory of new Set(directories))
+    variables = withEnvFiles(variables, [join(directory, ".env")], { readFile, problems, isRequired: false });
+  return variables;
+}
+
+interface Reading {
+  readonly readFile: ReadFile;
+  readonly problems: Problems;
+  /** The place that names the files. */
+  readonly position?: Position;
+  readonly isRequired?: boolean;
+}
+
+/** Adds the variables that `outer` does not set. @throws InvalidValue */
+export function withEnvFiles(outer: Variables, files: readonly string[], reading: Reading): Variables {
+  const { readFile, problems, position, isRequired } = reading;
+  const values = new Map<string, string>();
+  for (const file of files) {
+    const text = readText(readFile, file, position ?? { file, line: 1, path: "" }, isRequired);
+    parseEnvFile(file, text, outer, problems, false, values);
+  }
+  return (name) => outer(name) ?? values.get(name);
+}
