@@ -49,6 +49,8 @@ export interface UpdateOptions {
   readonly returnsBecause?: CancelReason | undefined;
   /** If set, a conflicting deployment is not cancelled. Only the apps of this update are removed from that deployment. */
   readonly detaches?: true;
+  /** Changes the order of the steps of a rollback. */
+  readonly reorder?: (steps: DeploymentPlan["steps"]) => DeploymentPlan["steps"];
   /** Divides the changed apps into sets that each get their own deployment. */
   readonly partition?: (after: Root, appIds: readonly string[]) => readonly ReadonlySet<string>[];
 }
@@ -174,7 +176,7 @@ function* prepare(now: ReadContext, edit: Edit, options: UpdateOptions): Sliced<
   const plan: DeploymentPlan =
     options.returnsBecause === undefined
       ? { ...forward, ...inheritedRollouts(state, conflicting, change) }
-      : { ...forward, isReturn: true };
+      : { ...forward, steps: options.reorder?.(forward.steps) ?? forward.steps, isReturn: true };
   const affected = affectedApps(plan).length / appsPerWorkUnit;
   yield affected;
   const deployment = beginDeployment(plan);
