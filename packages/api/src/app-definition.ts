@@ -52,6 +52,7 @@ import {
   withoutDefaults,
 } from "./schema.ts";
 import { sidecar } from "./sidecar.ts";
+import { uploadedFiles } from "./uploaded-files.ts";
 
 const protocol = enumOf(["tcp", "udp", "udp,tcp"], "The transport protocol.", { ...anyCase, aliases: { "tcp,udp": "udp,tcp" } });
 const portName = string(
@@ -98,6 +99,7 @@ const volume = object(
     mode: enumOf(["RO", "RW"], "Read-only or read-write. A persistent volume must be `RW`.", anyCase).optional("`RW`"),
     persistent: persistentVolume.optional(),
     named: namedVolume.optional(),
+    files: uploadedFiles.optional(),
     external: object(
       {
         name: string(
@@ -114,7 +116,7 @@ const volume = object(
     ).optional(),
     secret: text(`${secretKey} The value of that secret is mounted as a file at \`containerPath\`.`).optional(),
   },
-  "A volume. Set exactly one of `hostPath`, `persistent`, `named`, `external` and `secret`.",
+  "A volume. Set exactly one of `hostPath`, `persistent`, `named`, `external`, `secret` and `files`, or `named` with `files`.",
 ).named("AppVolume");
 
 const docker = object(
@@ -143,7 +145,7 @@ const container = object(
     linuxInfo: linuxInfo.optional(),
     volumes: array(
       volume,
-      "The volumes. Each has exactly one of `hostPath`, `persistent`, `named`, `external` and `secret`.",
+      "The volumes. Each has exactly one of `hostPath`, `persistent`, `named`, `external`, `secret` and `files`, or `named` with `files`.",
     ).lateDefault([]),
     portMappings: array(portMapping, "The ports of a container that does not use the host network.").optional(
       "one port named `default`, unless the app uses the host network",

@@ -60,6 +60,13 @@ export const appStatusSchema = object({
   ).optional(),
   restarts: restartsSchema.optional(),
   rollout: rolloutSchema.optional(),
+  ended: object(
+    {
+      complete: integer("The number of instances that are complete."),
+      failed: integer("The number of instances that have failed with no retry left."),
+    },
+    "The instances of an app with a `lifecycle` that are not restarted. Returned only with `embed=restarts`. Mesolite only.",
+  ).optional(),
   deployments: deploymentRefs.optional(),
   readinessCheckResults: readinessCheckResults.optional(),
   lastTaskFailure: taskFailureSchema.optional(),

@@ -13,6 +13,7 @@ import { serviceAddressSchema, serviceProblemSchema } from "./service-status.ts"
 import { drainWaitFields } from "./services.ts";
 import { roleSharingSchema } from "./sharing.ts";
 import { taskFailureSchema } from "./tasks.ts";
+import { explainedFiles } from "./uploaded-files.ts";
 import { volumeOperationSchema } from "./volume-operations.ts";
 
 /** The code and parameters of a diagnosis, before it is rendered. */
@@ -831,6 +832,7 @@ export const appExplanationSchema = object(
       "The results of the offer checks. Only the latest offer of each agent is counted.",
     ).optional(),
     addresses: array(serviceAddressSchema, "The addresses of the app. Absent if there are none.").optional(),
+    files: explainedFiles.optional(),
     hostData: object({ ...hostData, text }, "Present if host data keeps the app on its machines.").optional(),
     trafficProblems: array(serviceProblemSchema, "Why the app receives no traffic. Absent if there is no problem.").optional(),
     autoscale: autoscaleStatusSchema
