@@ -114,7 +114,17 @@ export interface DockerPortMapping {
   readonly protocol: "tcp" | "udp";
 }
 
+export interface UploadSource {
+  /** The blob's URI, which ends with its hash. */
+  readonly uri: string;
+  /** Earlier uploads to the same volume, by which an agent recognizes a moved or restored copy. */
+  readonly earlier?: readonly string[] | undefined;
+  readonly owner: FetchOwner;
+}
+
 export interface ContainerVolume {
+  /** Uploaded files. They are placed in `persistentRoot` if that is set, and otherwise in a copy for this container. */
+  readonly files?: UploadSource;
   readonly hostPath?: string;
   /** The host path is a directory that several containers share. The first container creates it. */
   readonly isShared?: boolean;
@@ -276,7 +286,8 @@ export interface CalledContainer {
 
 /** How a container's main process terminated. */
 export type Exit =
-  | { readonly kind: "exited"; readonly code: number }
+  /** `isInterrupted`: the container engine stopped the process, so the code says nothing about its work. */
+  | { readonly kind: "exited"; readonly code: number; readonly isInterrupted?: true }
   | { readonly kind: "signaled"; readonly signal: number }
   /**
    * The process is gone and its exit status was not recorded, for example after a reboot or the loss of the runtime directory.

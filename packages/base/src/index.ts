@@ -40,3 +40,4 @@ export type * from "./volume-transfer.ts";
 export * from "./blobs.ts";
 export * from "./image-details.ts";
 export * from "./stored-image.ts";
+export * from "./uploaded-files.ts";
