@@ -26,6 +26,7 @@ test("a minimal file becomes a group that is named after the directory", () => {
     resourceLimits: { cpus: "unlimited", mem: "unlimited" },
     networks: [{ mode: "container/bridge" }],
     container: { type: "DOCKER", docker: { image: "app" }, portMappings: [] },
+    lifecycle: "untilDone",
     taskKillGracePeriodSeconds: 10,
     labels: { MESOLITE_COMPOSE_SERVICE: "My_Web" },
   };
@@ -93,23 +94,6 @@ describe("the keys of a service", () => {
       parameters(["user", "app"], ["init", "true"], ["ulimit", "nofile=1:2"], ["sysctl", "a=1"], ["tmpfs", "/run"]),
     ],
     ["network_mode: host", { networks: [{ mode: "host" }], portDefinitions: [], constraints: [["hostname", "UNIQUE"]] }],
-    [
-      `healthcheck: { test: [CMD, test, "it's", -n], interval: 1500ms, timeout: 1m, retries: 5, start_period: 40s }`,
-      {
-        healthChecks: [
-          {
-            protocol: "COMMAND",
-            command: { value: `exec test 'it'\\''s' -n` },
-            delaySeconds: 2,
-            intervalSeconds: 2,
-            timeoutSeconds: 60,
-            gracePeriodSeconds: 40,
-            maxConsecutiveFailures: 5,
-          },
-        ],
-      },
-    ],
-    ["healthcheck: { test: a || b }", { healthChecks: [{ command: { value: "a || b" }, intervalSeconds: 30 }] }],
     ["ports: [80:3000, 7000:3000]", { ...mappings(3000), expose: [{ host: "*" }, { listenPort: 7000, port: "port-3000" }] }],
     [
       "ports: [7000-7001:81-82]\nexpose: [82, 83]",
@@ -265,7 +249,6 @@ describe("problems", () => {
       "line 7: warning: services.web.deploy.resources.limits.pids: ignored",
     ],
     [web("build: ."), "line 4: warning: services.web.build: Mesolite does not build images. Build and push app first"],
-    [web("restart: 'no'"), "line 4: warning: services.web.restart: ignored"],
     [web("command: [$NONE]"), "line 4: warning: services.web.command: the variable NONE is not set"],
     [web("ports:\n  - 81\n  - 127.0.0.1:82:82"), "line 6: warning: services.web.ports: not published"],
     [web("ports: [8080:80]"), "line 4: warning: services.web.ports: 8080 is the default port of Marathon"],
@@ -302,10 +285,6 @@ describe("problems", () => {
     [web("command: echo 'a"), "line 4: error: services.web.command: the quote ' is not closed"],
     [web("command: a && b"), 'warning: services.web.command: as in Compose, the command ends before "&"'],
     [web("depends_on: [db]"), 'line 4: error: services.web.depends_on: there is no service "db"'],
-    [
-      web("depends_on: { b: { condition: service_completed_successfully } }", "  b: { image: redis }"),
-      "runs to completion as a job",
-    ],
     [web("extends: web"), "line 4: error: services.web.extends: forms a cycle"],
     [web("x-mesolite: { id: /other }"), "line 4: error: services.web.x-mesolite.id: cannot be set here"],
     [web("", "  web_: { image: b }"), 'line 5: error: services.web_: has the same app ID as "web"'],

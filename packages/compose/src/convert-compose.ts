@@ -23,17 +23,15 @@ import type { Handover, ProjectVolume } from "./project-volumes.ts";
 import { mentionedHosts, type References } from "./references.ts";
 import {
   beforeKillOf,
-  checkRestart,
   commandOf,
-  dependenciesOf,
   environmentOf,
   forcesPull,
-  healthCheckOf,
   imageOf,
   labelsOf,
   scaleOf,
 } from "./service-fields.ts";
 import { parametersOfKeys } from "./service-keys.ts";
+import { lifecycleOf } from "./service-lifecycle.ts";
 import { localVolumesOf, type ProjectSecret, type ServiceMounts, serviceMountsOf } from "./service-mounts.ts";
 import { type NetworkMode, networkModeOf, serviceNetworksOf } from "./service-networks.ts";
 import { servicePortsOf } from "./service-ports.ts";
@@ -152,13 +150,12 @@ function draftOf(name: string, node: Node, project: Project, volumes: ReadonlyMa
   const read = <T>(convert: (service: Node, problems: Problems) => T): T | undefined =>
     problems.attempt(() => convert(node, problems));
   const flag = (key: string): true | undefined => read(() => optionalField(node, key, booleanOf)) || undefined;
-  read(checkRestart);
   const image = read(imageOf) ?? "";
   const { entrypoint, args = [] } = read(commandOf) ?? {};
   const env = read(() => environmentOf(node, project)) ?? new Map<string, string>();
   const mounts = read(() => serviceMountsOf(node, id, project, volumes));
-  const dependencies = read(() => dependenciesOf(node, project)) ?? [];
-  const check = read(healthCheckOf);
+  const lifecycle = lifecycleOf(name, node, project);
+  const { check, dependencies } = lifecycle;
   const mode = read(() => networkModeOf(node, project)) ?? (project.network ? "cluster" : "bridge");
   const labels = read(() => labelsOf(node, project)) ?? {};
   const parameters = [
@@ -168,6 +165,7 @@ function draftOf(name: string, node: Node, project: Project, volumes: ReadonlyMa
     ...Object.entries(labels)
       .filter(([key]) => !key.startsWith("mesolite."))
       .map(([key, value]) => ["label", `${key}=${value}`, node] as const),
+    ...lifecycle.parameters,
     ...nameServersOf(node, mode, project),
     ...(mounts?.parameters ?? []),
   ];
@@ -185,8 +183,7 @@ function draftOf(name: string, node: Node, project: Project, volumes: ReadonlyMa
     secrets: unlessEmpty(mounts?.secrets ?? {}),
     networks: [{ mode: mode === "host" ? "host" : "container/bridge" }],
     container: { type: "DOCKER", docker, volumes: unlessEmpty(mounts?.volumes ?? []) },
-    healthChecks: check && [check],
-    dependencies: unlessEmpty(dependencies.map((other) => `${project.id}/${idSegmentOf(other)}`)),
+    ...lifecycle.fields,
     taskKillGracePeriodSeconds: read(() => optionalField(node, "stop_grace_period", secondsOf)) ?? 10,
     beforeKill: read(beforeKillOf),
     tty: flag("tty"),

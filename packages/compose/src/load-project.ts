@@ -149,3 +149,9 @@ export function idSegmentOf(name: string): string {
     .split(".");
   return labels.flatMap((label) => /[^-](.*[^-])?/.exec(label)?.[0] ?? []).join(".");
 }
+
+/** Returns the last segment of a service's app ID. Marathon's routes reserve some names. */
+export function appSegmentOf(service: string): string {
+  const segment = idSegmentOf(service);
+  return ["restart", "tasks", "versions"].includes(segment) ? `${segment}-service` : segment;
+}

@@ -9,12 +9,10 @@ import {
   ignoredText,
   itemsOf,
   mibOf,
-  needsNetworkText,
   numberOf,
   optionalField,
   pairsOf,
   requiredField,
-  secondsOf,
   shellQuoted,
   textOf,
   warnOfOtherKeys,
@@ -98,39 +96,6 @@ export function beforeKillOf(service: Node, problems: Problems): object | undefi
   return { cmd: commands.length === 1 ? commands[0] : commands.map((command) => `(${command})`).join(" && ") };
 }
 
-export interface CommandCheck {
-  readonly protocol: "COMMAND";
-  readonly command: { readonly value: string };
-  readonly [timing: string]: unknown;
-}
-
-export function healthCheckOf(service: Node, problems: Problems): CommandCheck | undefined {
-  const check = field(service, "healthcheck");
-  if (!check || optionalField(check, "disable", booleanOf)) return undefined;
-  warnOfOtherKeys(check, ["test", "interval", "timeout", "retries", "start_period", "start_interval", "disable"], problems);
-  const test = field(check, "test");
-  if (!test) return void problems.warn(check, 'ignored, because the HEALTHCHECK of an image is not used; add "test"');
-  const [kind, ...words] = test.kind === "list" ? test.items.map(textOf) : ["CMD-SHELL", textOf(test)];
-  if (kind === "NONE") return undefined;
-  if ((kind !== "CMD" && kind !== "CMD-SHELL") || words.length === 0)
-    throw new InvalidValue(test, "expected a string, [NONE], or a list of CMD or CMD-SHELL and a command");
-  // As in Docker, 0 selects the default.
-  const seconds = (key: string): number | undefined => optionalField(check, key, secondsOf) || undefined;
-  const intervalSeconds = seconds("interval") ?? 30;
-  return {
-    protocol: "COMMAND",
-    // Marathon runs `exec` with quoted words without a shell, which some images lack.
-    command: { value: (kind === "CMD" ? ["exec", ...words.map(shellQuoted)] : words).join(" ") },
-    delaySeconds: Math.min(seconds("start_interval") ?? 5, intervalSeconds),
-    intervalSeconds,
-    timeoutSeconds: seconds("timeout") ?? 30,
-    // Marathon kills an unhealthy task, and Compose does not. Without a start period, Marathon's default of five minutes therefore
-    // protects a database that is still initializing its files.
-    gracePeriodSeconds: seconds("start_period"),
-    maxConsecutiveFailures: optionalField(check, "retries", countOf) || 3,
-  };
-}
-
 /** Returns the CPUs that `cpu_quota` allows. */
 function quotaOf(service: Node): number | undefined {
   const microseconds = (key: string): number => {
@@ -177,8 +142,8 @@ export function scaleOf(service: Node, problems: Problems): object {
   warnOfOtherKeys(limits, ["cpus", "memory", "pids"], problems);
   warnOfOtherKeys(reservations, ["cpus", "memory", "devices"], problems);
   const mode = field(deploy, "mode");
-  if (mode && !["replicated", "global"].includes(textOf(mode)))
-    throw new InvalidValue(mode, "must be replicated or global; define a service that runs to completion as a job");
+  if (mode && !["replicated", "replicated-job", "global"].includes(textOf(mode)))
+    throw new InvalidValue(mode, "must be replicated, replicated-job or global");
   const maxCpus = optionalField(limits, "cpus", numberOf) || optionalField(service, "cpus", numberOf) || quotaOf(service);
   const maxMem = optionalField(limits, "memory", mibOf) || optionalField(service, "mem_limit", mibOf) || undefined;
   const mem = optionalField(reservations, "memory", mibOf) || optionalField(service, "mem_reservation", mibOf);
@@ -197,40 +162,4 @@ export function forcesPull(service: Node, problems: Problems): boolean {
   if (policy && !["always", "missing", "if_not_present"].includes(textOf(policy)))
     problems.warn(policy, `${ignoredText}; an agent pulls the image if it is missing`);
   return policy !== undefined && textOf(policy) === "always";
-}
-
-export function checkRestart(service: Node, problems: Problems): void {
-  const restart = field(service, "restart");
-  if (restart && !["always", "unless-stopped"].includes(textOf(restart)))
-    problems.warn(
-      restart,
-      "ignored; a service is restarted whenever it exits. Define a service that runs to completion as a job",
-    );
-}
-
-/** Returns the names of the services in `depends_on` and `links`. */
-export function dependenciesOf(service: Node, { services, root, network, problems }: Project): string[] {
-  const links = itemsOf(field(service, "links")).map((node) => [textOf(node).split(":")[0] ?? "", node] as const);
-  const names = [...entriesOf(optionalField(service, "depends_on", pairsOf)), ...links].flatMap(([name, node]) => {
-    const options = node.kind === "map" ? node : undefined;
-    warnOfOtherKeys(options, ["condition", "required"], problems);
-    const condition = field(options, "condition");
-    if (condition && !["service_started", "service_healthy"].includes(textOf(condition)))
-      problems.error(
-        condition,
-        "only service_started and service_healthy are supported; define a service that runs to completion as a job",
-      );
-    if (services.has(name)) return [name];
-    if (optionalField(options, "required", booleanOf) === false) return [];
-    const isDefined = field(field(root, "services"), name) !== undefined;
-    problems.error(
-      node,
-      isDefined ? `the profile of "${name}" is not active; add it to COMPOSE_PROFILES` : `there is no service "${name}"`,
-    );
-    return [];
-  });
-  for (const [name, node] of links)
-    if (!network && ![name, `${name}:${name}`].includes(textOf(node)))
-      problems.warn(node, `the alias is ${needsNetworkText}; use the name "${name}"`);
-  return [...new Set(names)];
 }

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { converted } from "../test/compose.ts";
+import { convertReporting } from "./read-compose.ts";
 import { inProjectTerms } from "./deploy-project.ts";
 
-const { project } = converted(`services:
+const text = `services:
   web:
     image: app
     entrypoint: [run]
@@ -16,7 +16,9 @@ const { project } = converted(`services:
     x-mesolite:
       expose: { host: shop.test }
 volumes: { data: {} }
-`);
+name: shop
+`;
+const project = convertReporting({ files: [{ file: "compose.yaml", text }], workingDirectory: "/", environment: {}, readFile: () => undefined }, true);
 
 test.each([
   ["/container/docker/parameters(2)", 6, "pid"],
@@ -25,7 +27,7 @@ test.each([
   ["/container/volumes(1)/hostPath", 11, "volumes"],
   ["/expose/host", 13, "x-mesolite.expose"],
 ])("a policy error about %s names line %i", (field, line, key) => {
-  expect(inProjectTerms(`compose.yaml: '/shop/web' is not allowed: ${field} is "x", but no`, project!)).toBe(
+  expect(inProjectTerms(`compose.yaml: '/shop/web' is not allowed: ${field} is "x", but no`, project)).toBe(
     `compose.yaml, line ${line}: error: services.web.${key}: this setting is "x", but no`,
   );
 });
