@@ -47,6 +47,7 @@ export * from "./plan.ts";
 export * from "./pods.ts";
 export * from "./queue.ts";
 export * from "./rebalance.ts";
+export * from "./releases.ts";
 export * from "./resource-usage.ts";
 export * from "./secrets.ts";
 export * from "./server-info.ts";

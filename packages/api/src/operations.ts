@@ -5,6 +5,7 @@ import { clusterOperations } from "./routes/cluster.ts";
 import { groupOperations } from "./routes/groups.ts";
 import { jobOperations } from "./routes/jobs.ts";
 import { podOperations } from "./routes/pods.ts";
+import { releaseOperations } from "./routes/releases.ts";
 import { serverHandledOperations } from "./routes/server.ts";
 import { systemOperations } from "./routes/system.ts";
 import { volumeContentRoutes, volumeRoutes } from "./routes/volumes.ts";
@@ -14,6 +15,7 @@ const core = {
   ...appOperations,
   ...podOperations,
   ...groupOperations,
+  ...releaseOperations,
   ...clusterOperations,
   ...volumeRoutes,
   ...jobOperations,

@@ -12,6 +12,7 @@ const differenceSchema = object(
     path: string("The path of the field, in the same format as in validation errors, such as /healthChecks(0)/path."),
     before: unknown("The current value. Absent if the field is added.").optional(),
     after: unknown("The new value. Absent if the field is removed.").optional(),
+    containerPath: string("For a change of uploaded files, the path at which they are mounted.").optional(),
   },
   "A field that changes.",
 ).named("Difference");
@@ -117,6 +118,7 @@ const appPlanSchema = object(
     warnings: array(string(), "The warnings in English.").optional(),
     warningDetails: array(planWarningSchema, "The same warnings as in `warnings`, with codes and parameters.").optional(),
     stopsFirst: boolean("True if the update stops old instances before their replacements are ready.").optional(),
+    runsOnce: boolean("Present for a migration: whether the deployment runs it.").optional(),
     start: integer("The number of instances that would start."),
     stop: integer("The number of instances that would stop."),
     keep: integer("The number of instances that would keep running."),
@@ -151,6 +153,22 @@ const appPlanSchema = object(
 ).named("AppPlan");
 export type AppPlan = Infer<typeof appPlanSchema>;
 
+const secretPlanSchema = object(
+  {
+    name: string("The name of the secret."),
+    change: enumOf(
+      ["create", "update", "keep", "refresh"],
+      "`keep`: the request has a value that was rotated out, so the stored value stays. `refresh`: the value stays, but some instances have an older one.",
+    ),
+    changedAt: string("The time at which the stored value was set.").optional(),
+    changedBy: string("The principal that set the stored value.").optional(),
+    apps: array(string(), "The apps and pods that start or restart with the value."),
+    otherApps: array(string(), "The apps and pods outside the request, whose instances keep the old value."),
+  },
+  "The effect of a release on a secret. Nothing in it is derived from the value.",
+).named("SecretPlan");
+export type SecretPlan = Infer<typeof secretPlanSchema>;
+
 const actionSchema = object(
   { action: string("The action."), app: string("The app ID.").optional(), pod: string("The pod ID.").optional() },
   "A deployment action.",
@@ -165,6 +183,7 @@ export const planSchema = object(
     ),
     apps: array(appPlanSchema, "The affected apps, pods and jobs."),
     groups: array(groupPlanSchema, "The affected groups.").optional(),
+    secrets: array(secretPlanSchema, "The affected secrets, for `POST /v2/releases`.").optional(),
     excluded: array(reasonCountSchema, "The agents that the master does not offer to Marathon.").optional(),
     problem: string("An English explanation of why the placement is unknown or incomplete.").optional(),
     problemDetail: masterProblemSchema.optional(),

@@ -43,6 +43,13 @@ export interface RollbackOptions extends ChangeOptions {
   readonly version?: string | undefined;
 }
 
+interface ReleaseRollbackOptions extends CallOptions {
+  /** The number of the release. Default: the previous one that succeeded. */
+  readonly to?: number | undefined;
+  /** Allows a release that did not succeed, and stops the removed apps first. */
+  readonly force?: boolean | undefined;
+}
+
 export interface EventOptions<Type extends api.EventType> extends StreamOptions {
   /** Default: all types except those of jobs, which Marathon sends only on request. */
   readonly types?: readonly Type[] | undefined;
@@ -168,6 +175,16 @@ export class MarathonClient {
     put: (id: string, group: api.GroupInput, options?: ChangeOptions): Promise<WriteResult<api.DeploymentResult>> =>
       this.write("PUT", groupPath(id), { ...options, body: group }),
     remove: (id: string, options?: ChangeOptions): Promise<WriteResult> => this.write("DELETE", groupPath(id), options),
+  };
+
+  /** The updates of a whole group, such as a Compose project. */
+  readonly releases = {
+    list: (groupId: string, options?: CallOptions): Promise<api.ReleaseList> => this.#get(releasesPath(groupId), options),
+    /** Returns the group to an earlier release. Data and secrets are not reverted. */
+    rollBack: (groupId: string, { to, ...options }: ReleaseRollbackOptions = {}): Promise<WriteResult<api.DeploymentResult>> =>
+      this.write("POST", `${releasesPath(groupId)}/rollback`, { ...options, query: { to }, body: {} }),
+    planRollBack: (groupId: string, { to, ...options }: ReleaseRollbackOptions = {}): Promise<api.Plan> =>
+      this.#dryRun("POST", `${releasesPath(groupId)}/rollback`, { ...options, query: { to }, body: {} }),
   };
 
   readonly deployments = {
@@ -504,6 +521,7 @@ function encodeVersion(version: string): string {
 const appPath = (id: string): string => `/v2/apps${encodeId(id)}`;
 const podPath = (id: string): string => `/v2/pods${encodeId(id)}`;
 const groupPath = (id: string): string => `/v2/groups${encodeId(id)}`;
+const releasesPath = (groupId: string): string => `/v2/releases${encodeId(groupId)}`;
 const secretPath = (name: string): string => `/v2/secrets${encodeId(name)}`;
 const jobPath = (id: string): string => `/v1/jobs/${encodeSegment(id)}`;
 const deploymentPath = (id: string): string => `/v2/deployments/${encodeSegment(id)}`;

@@ -16,6 +16,7 @@ import { AppHistories } from "./state/app-histories.ts";
 import { newAutoscaleState } from "./state/autoscale-state.ts";
 import { newBackupState, type VolumeRecovery } from "./state/backup-state.ts";
 import { newCertificateState } from "./state/certificate-state.ts";
+import type { Completion } from "./state/completions.ts";
 import { DeploymentIndex } from "./state/deployment-index.ts";
 import { activeEvacuations } from "./state/evacuation-state.ts";
 import { newHealthState } from "./state/health-state.ts";
@@ -27,6 +28,7 @@ import type { HealthyVersions, MarathonState, RootVersion, TaskFailure, UnknownF
 import { MatchProgress } from "./state/match-progress.ts";
 import { newCounters } from "./state/metrics.ts";
 import { newMoveState } from "./state/move-state.ts";
+import { type ReleaseContent, type ReleaseRecord, Releases } from "./state/release-state.ts";
 import { newRequestState } from "./state/request-state.ts";
 import { newReviveState } from "./state/revive-state.ts";
 import { newServiceState } from "./state/service-state.ts";
@@ -71,6 +73,12 @@ export function recoverState(
     healthyVersions: new Map(all<HealthyVersions>("healthy-versions/").map((record) => [record.appId, record])),
     healthRecordedAfter: (read(storeKeys.healthRecordedAfter) as string | undefined) ?? version,
     rootVersions,
+    releases: new Releases(
+      all<ReleaseRecord>("group-releases/").flatMap((record) => {
+        const content = read(storeKeys.releaseContent(record)) as ReleaseContent | undefined;
+        return content ? { ...record, content: { ...content, apps: content.apps.map(upgradeApp) } } : [];
+      }),
+    ),
     authors: new VersionAuthors(
       all(storeKeys.author("")),
       [...versions, ...rootVersions].map((one) => one.version),
@@ -96,6 +104,7 @@ export function recoverState(
     hostPins: newHostPins(all(storeKeys.hostPin("/"))),
     queue: new Map(),
     coverage: new Map(),
+    completions: new Map(all<Completion>(storeKeys.completion("/")).map((record) => [record.appId, record])),
     history: new AppHistories(all(storeKeys.historyEntry("")), all(storeKeys.restarts("/")), (id) =>
       store.has(storeKeys.app(id)),
     ),

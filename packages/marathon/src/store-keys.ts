@@ -1,3 +1,8 @@
+interface ReleaseId {
+  readonly groupId: string;
+  readonly number: number;
+}
+
 /**
  * The keys of Marathon's store, one per entity. The key `versions<app id>/<version>` is unambiguous: app and group IDs start with
  * a slash and contain no uppercase letters, whereas versions contain uppercase letters.
@@ -20,6 +25,8 @@ export const storeKeys = {
   healthRecordedAfter: "health-recorded-after",
   group: (id: string): string => `groups${id}`,
   rootVersion: (version: string): string => `root-versions/${version}`,
+  release: ({ groupId, number }: ReleaseId): string => `group-releases${groupId}/R${number}`,
+  releaseContent: ({ groupId, number }: ReleaseId): string => `release-contents${groupId}/R${number}`,
   author: (version: string): string => `authors/${version}`,
   instance: (id: string): string => `instances/${id}`,
   endpoint: (instanceId: string): string => `endpoints/${instanceId}`,
@@ -41,6 +48,7 @@ export const storeKeys = {
   lastAutoscaling: (appId: string): string => `last-autoscaling${appId}`,
   move: (instanceId: string): string => `moves/${instanceId}`,
   hostPin: (appId: string): string => `host-pins${appId}`,
+  completion: (appId: string): string => `completions${appId}`,
   failure: (appId: string): string => `failures${appId}`,
   historyEntry: (id: number | ""): string => `history/${id}`,
   restarts: (appId: string): string => `restarts${appId}`,
@@ -52,6 +60,10 @@ export const storeKeys = {
   /** The server writes the records of the artifact store. The core does not read them. */
   artifact: (id: string): string => `artifacts/${id}`,
   artifactRelease: (id: string): string => `artifact-releases/${id}`,
+  storedImage: (id: string): string => `stored-images/${id}`,
+  embeddedBlob: (id: string): string => `embedded-blobs/${id}`,
+  /** The time of the last restore, which protects the older blobs from removal. */
+  artifactsRestoredAt: "artifacts-restored-at",
   acmeAccount: "acme-account",
   acmeHost: (host: string): string => `acme-hosts/${host}`,
   unknownFields: (appId: string): string => `unknown-fields${appId}`,

@@ -137,6 +137,9 @@ it("every route of the core returns a success that matches the document", () => 
   send("DELETE", "/v1/jobs/j/schedules/s");
   send("DELETE", "/v1/jobs/j");
   change("DELETE", "/v2/groups");
+  send("POST", "/v2/releases", { definitions: [{ id: "/released", apps: [{ id: "a", cmd: "a", instances: 0 }] }] });
+  send("GET", "/v2/releases/released");
+  send("POST", "/v2/releases/released/rollback?to=1");
   send("DELETE", "/v2/leader");
 
   expect(Object.keys(coreOperations).filter((id) => !succeeded.has(id))).toEqual([]);

@@ -1,3 +1,4 @@
+import { timingSafeEqual } from "node:crypto";
 import {
   type Caller,
   forbidden,
@@ -49,13 +50,17 @@ function denialOf({ state, options }: CertificateRouteParts, caller: Caller, gro
 }
 
 /**
- * Returns the encryption for a caller's `PUT /v2/secrets/NAME`, which also validates certificates. The validation is skipped if the
+ * Returns the encryption for the secrets in a caller's request, which also validates certificates. The validation is skipped if the
  * core is going to deny the request, because its error message names hosts.
  */
 export function sealFor({ state, certificates }: CertificateRouteParts, box: SecretBox, caller: Caller): SecretSeal {
   return {
     keyId: box.keyId,
     encrypt: (value, name) => box.encrypt(value, name),
+    matches: (sealed, value, name) => {
+      const stored = box.decrypt(Buffer.from(sealed, "base64"), name);
+      return stored?.length === value.length && timingSafeEqual(stored, value);
+    },
     certificateProblem: (value, name) =>
       forbidden(state(), caller, state().secrets.has(name) ? "update_apps" : "create_apps", secretPath(name))
         ? undefined

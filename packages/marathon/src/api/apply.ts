@@ -4,10 +4,11 @@
  */
 import type { ApplyResult } from "@mesolite/api";
 import { err, ok, type Result } from "@mesolite/base";
-import { type Edit, updateRoot } from "../deployments/update-root.ts";
+import type { Edit } from "../deployments/update-root.ts";
 import type { ApiRequestEvent } from "../messages.ts";
 import { invalid, type Refusal } from "../refusal.ts";
 import { forbiddenIfHidden } from "../permissions/conceal.ts";
+import { type ReleaseOptions, updateWithReleases } from "../releases/record-releases.ts";
 import { readRawApp } from "../runspec/app/read-app.ts";
 import { linkedApps } from "../runspec/dependency-graph.ts";
 import { definitionKind } from "../runspec/definition-kind.ts";
@@ -20,7 +21,8 @@ import type { ReadContext, Turn } from "../turn.ts";
 import { flag, json } from "./responses.ts";
 import { announceApp, idIsTaken, resolveApp } from "./apps-write.ts";
 import { prepareWithResponse, refused } from "./change-responses.ts";
-import { groupEdit, type NamedGroup, readNamedGroup } from "./groups-write.ts";
+import type { PreparedChange } from "./change-state.ts";
+import { definedGroups, groupEdit, type NamedGroup, readNamedGroup } from "./groups-write.ts";
 import { announcePod, podIn } from "./pods-write.ts";
 import type { Change } from "./request.ts";
 import { findUnknownFields } from "./unknown-fields.ts";
@@ -32,8 +34,18 @@ interface Applied {
   readonly apps: Map<string, { readonly index: number; readonly body: unknown }>;
 }
 
-export const applyDefinitions: Change = function* (now, _params, request) {
-  const { body } = request;
+export const applyDefinitions: Change = (now, _params, request) => prepareApply(now, request, request.body);
+
+interface ApplyOptions extends Pick<ReleaseOptions, "secretsOf"> {
+  readonly afterEdit?: (draft: RootDraft) => Sliced<void>;
+}
+
+export function* prepareApply(
+  now: ReadContext,
+  request: ApiRequestEvent,
+  body: unknown,
+  { afterEdit, secretsOf }: ApplyOptions = {},
+): Sliced<PreparedChange> {
   if (!Array.isArray(body)) return refused(invalid([violation("/", "must be a list of apps, pods, groups or lists of apps")]));
   const definitions: readonly unknown[] = body;
   for (const definition of definitions.flat()) {
@@ -45,7 +57,15 @@ export const applyDefinitions: Change = function* (now, _params, request) {
   const applied: Applied = { groups: [], apps: new Map() };
   const indexOf = (id: string): number | undefined =>
     applied.apps.get(id)?.index ?? applied.groups.findLast((group) => isWithin(id, group.id))?.index;
-  const update = updateRoot(now, applyEdit(now, definitions, applied), {
+  const edit: Edit = function* (draft) {
+    const edited = yield* applyEdit(now, definitions, applied)(draft);
+    if (edited.ok && afterEdit) yield* afterEdit(draft);
+    return edited;
+  };
+  const update = updateWithReleases(now, edit, {
+    groupIds: () => definedGroups(applied.groups),
+    secretsOf,
+    continues: flag(request.query, "continues"),
     by: request,
     force: flag(request.query, "force"),
     // Give unrelated definitions separate deployments. In a shared deployment, the deadline or the canaries of one app would also
@@ -64,7 +84,7 @@ export const applyDefinitions: Change = function* (now, _params, request) {
     }
     return json<ApplyResult>({ version: plan.version, deploymentIds });
   });
-};
+}
 
 function idOf(definition: unknown): string | undefined {
   const id = (definition as { readonly id?: unknown } | null)?.id;

@@ -1,6 +1,8 @@
+import type { Plan } from "@mesolite/api";
 import type { Result } from "@mesolite/base";
 import type { PreparedUpdate } from "../deployments/update-root.ts";
 import type { ApiResponse, ApiRequestEvent } from "../messages.ts";
+import type { StoredSecret } from "../model/stored-secret.ts";
 import type { Refusal } from "../refusal.ts";
 import type { Sliced } from "../slices.ts";
 import type { Turn } from "../turn.ts";
@@ -9,6 +11,8 @@ import type { Turn } from "../turn.ts";
 export interface PreparedChange {
   /** The update of the definitions. Absent if the change only kills tasks or cancels a deployment. */
   readonly update?: Result<PreparedUpdate, Refusal>;
+  /** For a dry run: the secrets that the change would store, and its additions to the plan. */
+  readonly preview?: { readonly secrets: readonly StoredSecret[]; readonly plan: Pick<Plan, "secrets"> };
   /** Applies the change and returns the response. */
   readonly make: (turn: Turn) => ApiResponse;
 }

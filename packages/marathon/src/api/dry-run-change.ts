@@ -1,4 +1,4 @@
-import type { AppPlan, MasterProblem, Plan } from "@mesolite/api";
+import type { AppPlan, Difference, MasterProblem, Plan } from "@mesolite/api";
 import type { PreparedUpdate } from "../deployments/update-root.ts";
 import { capacityOf } from "../dry-run/agent-sizes.ts";
 import type { AvailableCapacity } from "../dry-run/available-capacity.ts";
@@ -15,6 +15,7 @@ import { renderMasterProblem, type WithoutProblem } from "../explain/messages.ts
 import type { ApiRequestEvent } from "../messages.ts";
 import { stepJson } from "../model/deployment.ts";
 import { type CanView, viewOf } from "../permissions/permissions.ts";
+import type { App } from "../runspec/app/app.ts";
 import type { Sliced } from "../slices.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import type { ReadContext } from "../turn.ts";
@@ -37,14 +38,17 @@ export function* dryRunChange(
   // Use a shallow copy of the state, so that the root group stays the same throughout the dry run. The copy has its own random
   // generator, so that the dry run does not affect the IDs and ports that the core generates.
   const now: ReadContext = { state: { ...state, random: state.random.copy() }, nowMs, isDryRun: true };
-  const { update } = yield* change(now, params, request);
+  const { update, preview } = yield* change(now, params, request);
   if (update === undefined) return withFixedResponse(errorResponse(400, "badRequest", unsupportedMessage));
   if (!update.ok) return withFixedResponse(refusalResponse(update.error));
   const { plan } = update.value.deployment;
   const launched = Object.values(plan.change.apps).flatMap(({ after }) => (after && after.instances > 0 ? after.role : []));
+  const secrets = preview && new Map([...state.secrets, ...preview.secrets.map((secret) => [secret.name, secret] as const)]);
+  const then = secrets ? { ...now, state: { ...now.state, secrets } } : now;
   return {
     roles: [...new Set(launched)],
-    respond: (capacities, preemptions) => planResponse(now, update.value, capacities, preemptions, viewOf(state, request)),
+    respond: (capacities, preemptions) =>
+      planResponse(then, update.value, capacities, preemptions, viewOf(state, request), preview?.plan),
   };
 }
 
@@ -57,12 +61,13 @@ function* planResponse(
   capacities: readonly AvailableCapacity[] | WithoutProblem<MasterProblem>,
   preemptions: Preemptions | undefined,
   canView: CanView,
+  additions: Pick<Plan, "secrets"> | undefined,
 ): Sliced<DryRunResponse> {
   const { steps, lockedBy, apps, groups } = yield* summarizeChange(now, update);
   const isKnown = !("code" in capacities);
   const prediction = new Map(preemptions?.appIds.map((id, i) => [id, preemptions.requests[i] ?? []]));
   const simulation = isKnown ? yield* simulateDeployment(now, update.deployment.plan, capacities, prediction) : undefined;
-  // `apply` stores the secrets of a Compose project after its dry run, so a missing secret must not hide another obstacle.
+  // An older `apply` stores the secrets of a project after its dry run, so a missing secret must not hide another obstacle.
   const lacksSecrets = [...(simulation?.outcomes.values() ?? [])].some(
     ({ lack, stopped }) => lack?.kind === "waitsForSecrets" && stopped.length > 0,
   );
@@ -88,7 +93,8 @@ function* planResponse(
     const start = outcome?.app.onEveryAgent ? { start: outcome.placement.size + outcome.waiting } : {};
     const victims = shown && outcome ? plannedPreemptions(now.state, shown.stage, outcome.preempting, canView) : [];
     const preempts = victims.length > 0 ? victims : undefined;
-    texts.push(JSON.stringify({ ...app, ...start, ...found, outage, preempts } satisfies AppPlan));
+    const differences = app.differences.map((one) => withMountPath(one, update.after.apps.get(app.id)));
+    texts.push(JSON.stringify({ ...app, differences, ...start, ...found, outage, preempts } satisfies AppPlan));
     yield 0.1;
   }
   const visibleGroups = groups.filter(({ id }) => canView(id));
@@ -96,12 +102,18 @@ function* planResponse(
     steps: steps.map(({ actions }) => stepJson({ actions: actions.filter(({ app }) => canView(app)) })),
     deployments: lockedBy.map((id) => ({ id })),
     groups: visibleGroups.length > 0 ? visibleGroups : undefined,
+    ...additions,
     excluded,
     problem: problemDetail?.problem,
     problemDetail,
   } satisfies Omit<Plan, "apps">);
   const body = [`${head.slice(0, -1)},"apps":`, ...arrayPieces(texts, (text) => text), "}"];
   return { status: 200, body, waiting, lookup };
+}
+
+function withMountPath(difference: Difference, app: App | undefined): Difference {
+  const index = /^\/container\/volumes\((\d+)\)\/files/.exec(difference.path)?.[1];
+  return index ? { ...difference, containerPath: app?.container?.volumes[Number(index)]?.containerPath } : difference;
 }
 
 function outageOf(state: MarathonState, outcome: PlacementResult | undefined): AppPlan["outage"] {

@@ -10,7 +10,9 @@ import { readVersion } from "../runspec/timestamp.ts";
 import { type ReadApp, updateGroup } from "../runspec/update-group.ts";
 import { validateRawGroup } from "../runspec/validate-raw-group.ts";
 import { rootAt } from "../deployments/old-root.ts";
-import { type Edit, synchronousEdit, updateRoot } from "../deployments/update-root.ts";
+import { type Edit, type RootUpdate, synchronousEdit, updateRoot } from "../deployments/update-root.ts";
+import type { ApiRequestEvent } from "../messages.ts";
+import { updateWithReleases } from "../releases/record-releases.ts";
 import { invalid, type Refusal } from "../refusal.ts";
 import type { Sliced } from "../slices.ts";
 import type { ReadContext } from "../turn.ts";
@@ -27,7 +29,7 @@ export const createGroup: Change = function* (now, [parent = "/"], request) {
   const { id, group } = raw.value;
   const bad = checkNewGroup(now.state.root, id);
   if (bad) return refused(withFormatHint(bad, request.body));
-  const update = updateRoot(now, groupEdit(now, id, group), { by: request, force: flag(request.query, "force") });
+  const update = groupUpdate(now, { id, group }, request);
   return yield* prepareWithResponse(update, (plan) => deploymentStarted(plan, 201, { Location: `/v2/groups/${id}` }));
 };
 
@@ -65,11 +67,21 @@ export const putGroup: Change = function* (now, [path = "/"], request) {
   if (!raw.ok) return refused(raw.error);
   const { id, group } = raw.value;
   const isNew = group.scaleBy === undefined && !now.state.root.groups.has(id);
-  const update = updateRoot(now, groupEdit(now, id, group), { by: request, force: flag(request.query, "force") });
+  const update = groupUpdate(now, { id, group }, request);
   return yield* prepareWithResponse(update, (plan) =>
     isNew ? deploymentStarted(plan, 201, { Location: `/v2/groups/${id}` }) : deploymentStarted(plan),
   );
 };
+
+function groupUpdate(now: ReadContext, named: NamedGroup, request: ApiRequestEvent): Sliced<RootUpdate> {
+  const options = { by: request, force: flag(request.query, "force"), groupIds: () => definedGroups([named]) };
+  return updateWithReleases(now, groupEdit(now, named.id, named.group), options);
+}
+
+/** Returns the IDs of the groups that get new definitions, as opposed to being scaled or restored. */
+export function definedGroups(groups: readonly NamedGroup[]): readonly string[] {
+  return groups.flatMap(({ id, group }) => (group.scaleBy === undefined && group.version === undefined ? id : []));
+}
 
 export function groupEdit(now: ReadContext, id: string, raw: RawGroup): Edit {
   const { version, scaleBy } = raw;
@@ -103,6 +115,7 @@ function* restore({ state }: ReadContext, draft: RootDraft, id: string, text: st
 function* scaleGroup(draft: RootDraft, id: string, factor: number): Sliced<Result<void, Refusal>> {
   for (const app of appsWithin(rootOf(draft), id)) {
     if (app.onEveryAgent) continue; // The app's instance count depends on the agents, so it cannot be scaled.
+    if (app.lifecycle === "once") continue;
     const instances = Math.ceil(app.instances * factor);
     putScaled(draft, app, app.autoscale && instances > 0 ? withinLimits(app.autoscale, instances) : instances);
     yield 0.1;

@@ -42,10 +42,11 @@ import { createPod, deletePod, deletePodInstance, deletePodInstances, putPod } f
 import { listQueue, resetQueueDelay } from "./queue.ts";
 import { planRebalance } from "./rebalance-plan.ts";
 import { cancelMoves, listMoves, startMoves } from "./rebalance.ts";
+import { createRelease, listReleases, rollBackRelease, sealRelease } from "./releases.ts";
 import type { Change, Explain, Params, Preview, Read, Simulate, Write } from "./request.ts";
 import { getRunQueue } from "./run-queue.ts";
-import { deleteSecret, listSecrets, putSecret, sealBody } from "./secrets.ts";
-import { getService, listServices, listServiceWatchers } from "./services.ts";
+import { deleteSecret, listSecrets, putSecret, type SealBody, sealBody } from "./secrets.ts";
+import { getService, serviceHandlers } from "./services.ts";
 import { deleteAppTask, deleteAppTasks, deleteTasks, listTasks } from "./tasks.ts";
 import { rollBackOneApp, rollBackOnePod } from "./versions.ts";
 import { listVolumeBackups } from "./volume-backups.ts";
@@ -60,9 +61,9 @@ type Handler =
       readonly needsAgentList?: (state: MarathonState, params: Params, request: ApiRequestEvent) => boolean;
       readonly write: Write;
       readonly preview?: Preview;
-      readonly sealBody?: typeof sealBody;
+      readonly sealBody?: SealBody;
     }
-  | { readonly change: Change };
+  | { readonly change: Change; readonly sealBody?: SealBody };
 
 export type Route = Handler & { readonly method: string; readonly pattern: RegExp };
 
@@ -178,6 +179,9 @@ const handlers: Readonly<Record<CoreOperationId, Handler>> = {
   patchGroup: { change: patchGroup },
   deleteGroup: { change: deleteGroup },
   apply: { change: applyDefinitions },
+  createRelease: { change: createRelease, sealBody: sealRelease },
+  listReleases: { read: listReleases },
+  rollBackRelease: { change: rollBackRelease },
   listDeployments: { read: listDeployments },
   deleteDeployment: { change: deleteDeployment },
   promoteDeployment: { write: promoteDeployment },
@@ -187,9 +191,8 @@ const handlers: Readonly<Record<CoreOperationId, Handler>> = {
   listCertificates: { read: listCertificates },
   resetCertificateDelay: { write: resetCertificateDelay },
   listNetworks: { read: listNetworks },
-  listServices: { read: listServices },
+  ...serviceHandlers,
   getService: readApp(getService),
-  listServiceWatchers: { read: listServiceWatchers },
   getHistory: { read: getHistory },
   listVolumes: { read: listVolumes },
   deleteVolume,

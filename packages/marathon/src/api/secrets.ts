@@ -3,11 +3,11 @@
  * secrets to plugins.
  */
 import { type JobDefinition, type Secret, type SecretList, secretValueSchema } from "@mesolite/api";
-import { err, ok, type Result } from "@mesolite/base";
+import { composeServiceLabel, err, ok, type Result } from "@mesolite/base";
 import { decodeBase64, encodeBase64, encodeUtf8 } from "@mesolite/wire";
 import { deadlineSeconds } from "../deployments/deployment-timers.ts";
 import type { ApiResponse } from "../messages.ts";
-import { canDecrypt, type SecretSeal, type StoredSecret } from "../model/stored-secret.ts";
+import { canDecrypt, type SealedValue, type SecretSeal, type StoredSecret } from "../model/stored-secret.ts";
 import { invalid, type Refusal } from "../refusal.ts";
 import { forbidden, secretPath, viewOf, type Caller } from "../permissions/permissions.ts";
 import type { App } from "../runspec/app/app.ts";
@@ -24,25 +24,47 @@ import { lastHealthy } from "../versions/version-health.ts";
 import { flag, json, refusalResponse } from "./responses.ts";
 import type { Params, Read, Write } from "./request.ts";
 
-/** The encrypted form of a request body. The core never sees the plaintext. */
-type SealedBody = Pick<StoredSecret, "sealed" | "keyId">;
-
 /**
  * The maximum size of a secret. It is small because Linux limits an environment variable to 128 KiB, and because every launch
  * sends the task's secrets to the agent.
  */
 const maxBytes = 64 * 1024;
 
-/** Returns the body of a PUT request with the value encrypted. */
-export function sealBody([name = ""]: Params, body: unknown, seal: SecretSeal | undefined): Result<SealedBody, ApiResponse> {
+/** The number of rotated values that a secret remembers: the first, which a release has usually stored, and the latest. */
+const maxRotatedOut = 4;
+
+/** Encrypts the secrets in the body of a write, before it reaches the core. */
+export type SealBody = (
+  params: Params,
+  body: unknown,
+  seal: SecretSeal | undefined,
+  state?: MarathonState,
+) => Result<unknown, ApiResponse>;
+
+export const sealBody: SealBody = ([name = ""], body, seal, state) => {
+  const sealed = sealValue(state, name, body, seal);
+  return sealed.ok ? sealed : err(refusalResponse(sealed.error));
+};
+
+/** Encrypts a value and compares it with the stored ones. This runs outside the core, which never sees the plaintext. */
+export function sealValue(
+  state: MarathonState | undefined,
+  name: string,
+  body: unknown,
+  seal: SecretSeal | undefined,
+): Result<SealedValue, Refusal> {
   const problem = secretNameProblem(name);
-  if (problem !== undefined) return err(refusalResponse({ kind: "unprocessable", message: problem }));
+  if (problem !== undefined) return err({ kind: "unprocessable", message: problem });
   const value = readValue(body);
-  if (!value.ok) return err(refusalResponse(value.error));
-  if (!seal) return err(refusalResponse({ kind: "conflict", code: "featureDisabled", message: noKey }));
+  if (!value.ok) return value;
+  if (!seal) return err({ kind: "conflict", code: "featureDisabled", message: noKey });
   const unusable = seal.certificateProblem?.(value.value, name);
-  if (unusable !== undefined) return err(refusalResponse(invalid([violation("/", unusable)])));
-  return ok({ sealed: encodeBase64(seal.encrypt(value.value, name)), keyId: seal.keyId });
+  if (unusable !== undefined) return err(invalid([violation("/", unusable)]));
+  const sealed = encodeBase64(seal.encrypt(value.value, name));
+  const stored = state?.secrets.get(name);
+  const known = stored?.keyId === seal.keyId ? [stored.sealed, ...(stored.rotatedOut ?? [])] : [];
+  const sameAs = known.find((one) => one.length === sealed.length && (one === sealed || seal.matches?.(one, value.value, name)));
+  return ok({ sealed, keyId: seal.keyId, sameAs });
 }
 
 const noKey =
@@ -74,13 +96,28 @@ export const putSecret: Write = (turn, [name = ""], request) => {
   const isNew = !state.secrets.has(name);
   const refusal = forbidden(state, request, isNew ? "create_apps" : "update_apps", secretPath(name));
   if (refusal) return refusalResponse(refusal);
-  const secret: StoredSecret = { name, ...(request.body as SealedBody), changedAt: turn.timestamp };
-  state.secrets.set(name, secret);
-  state.certificates.revision++;
-  turn.persist(storeKeys.secret(name), secret);
-  wakeUsers(turn, name);
+  const secret = withValue(turn, name, request.body as SealedValue);
+  saveSecrets(turn, [secret]);
   return json(secretJson(state, secret, usersBySecret(state, request, name).get(name)), isNew ? 201 : 200);
 };
+
+function withValue({ state, timestamp, principal }: Turn, name: string, { sealed, keyId, sameAs }: SealedValue): StoredSecret {
+  const old = state.secrets.get(name);
+  if (old && old.sealed === sameAs) return { ...old, changedAt: timestamp, valueSince: old.valueSince ?? old.changedAt };
+  const isInProject = (app: App): boolean => composeServiceLabel in app.labels && namedSecrets(app).includes(name);
+  const replaced = old && [...state.root.apps.values()].some(isInProject) ? [...(old.rotatedOut ?? []), old.sealed] : undefined;
+  const rotatedOut = replaced?.toSpliced(1, replaced.length - maxRotatedOut);
+  return { name, sealed, keyId, changedAt: timestamp, changedBy: principal, rotatedOut };
+}
+
+export function saveSecrets(turn: Turn, secrets: readonly StoredSecret[]): void {
+  for (const secret of secrets) {
+    turn.state.secrets.set(secret.name, secret);
+    turn.persist(storeKeys.secret(secret.name), secret);
+  }
+  turn.state.certificates.revision++;
+  wakeUsers(turn, new Set(secrets.map(({ name }) => name)));
+}
 
 export const deleteSecret: Write = (turn, [name = ""], request) => {
   const { state } = turn;
@@ -187,12 +224,12 @@ function rollbackTargets(state: MarathonState): readonly App[] {
 }
 
 /**
- * Unblocks the launches of apps and jobs that were waiting for this secret. Running tasks keep the value that they started with.
+ * Unblocks the launches of apps and jobs that were waiting for the secrets. Running tasks keep the value that they started with.
  */
-function wakeUsers(turn: Turn, name: string): void {
+function wakeUsers(turn: Turn, names: ReadonlySet<string>): void {
   const specs = [...definitionsInUse(turn.state), ...[...turn.state.jobs.runs.all()].map(({ spec }) => spec)];
   for (const app of specs) {
-    if (!namedSecrets(app).includes(name)) continue;
+    if (!namedSecrets(app).some((name) => names.has(name))) continue;
     wantRevive(turn, app.role);
     turn.touchedApps.add(app.id);
   }

@@ -98,6 +98,7 @@ const maxReported = 5;
  * @param path a path that `normalizePath` has normalized
  */
 export function findUnknownFields(method: string, path: string, body: unknown): readonly string[] {
+  if (path === "/v2/releases") return findUnknownFields(method, "/v2/apply", (body as { definitions?: unknown }).definitions);
   if (path === "/v2/apply" && Array.isArray(body)) return [...firstOf(unknownInDefinitions(body), maxReported)];
   const known = documentAt(method, path);
   return known ? [...firstOf(unknownFields(known, body, "", path.startsWith("/v2/") ? app : known), maxReported)] : [];

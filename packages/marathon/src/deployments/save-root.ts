@@ -24,7 +24,10 @@ export function saveRoot(turn: Turn, after: Root, change: RootChange, encoded: E
   }
   // A changed app may have claimed a route of a deleted app that is still draining.
   for (const id of state.services.deletedApps) markServiceChanged(state.services, id);
-  for (const [id, { after: group }] of Object.entries(change.groups)) turn.persist(storeKeys.group(id), group ?? undefined);
+  for (const [id, { after: group }] of Object.entries(change.groups)) {
+    turn.persist(storeKeys.group(id), group ?? undefined);
+    if (!group) state.releases.deleteGroup(turn, id);
+  }
   keepRootVersion(turn, after.version, change, encoded.rootVersion);
   turn.publish("group_change_success", { groupId: "/", version: after.version });
 }

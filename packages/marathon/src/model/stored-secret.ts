@@ -12,6 +12,20 @@ export interface StoredSecret {
   readonly keyId: string;
   /** A Marathon timestamp. */
   readonly changedAt: string;
+  /** When the value last changed, if the same value has been set again since. */
+  readonly valueSince?: string | undefined;
+  readonly changedBy?: string | undefined;
+  /**
+   * The ciphertexts that were replaced outside a release, oldest first. A release with one of these values comes from an outdated
+   * file, and must not undo the rotation.
+   */
+  readonly rotatedOut?: readonly string[] | undefined;
+}
+
+/** A value in a request, as the core receives it. */
+export interface SealedValue extends Pick<StoredSecret, "sealed" | "keyId"> {
+  /** The stored ciphertext that has the same value. */
+  readonly sameAs?: string | undefined;
 }
 
 /** Encrypts secret values. The server process implements this, because the core has no key. */
@@ -19,6 +33,8 @@ export interface SecretSeal {
   readonly keyId: string;
   /** @param name the name of the secret. The ciphertext can be decrypted only with the same name. */
   readonly encrypt: (value: Uint8Array, name: string) => Uint8Array;
+  /** Whether a ciphertext has this value. Not needed if equal values have equal ciphertexts. */
+  readonly matches?: ((sealed: string, value: Uint8Array, name: string) => boolean) | undefined;
   /** Returns an error message if routes use the secret as a certificate and the value cannot serve them. */
   readonly certificateProblem?: ((value: Uint8Array, name: string) => string | undefined) | undefined;
 }

@@ -13,10 +13,19 @@ type Secrets = App["secrets"];
 
 /** Returns the names of the stored secrets that the tasks of an app or pod use. */
 export function namedSecrets(app: App): readonly string[] {
+  return secretsOf(app, () => true);
+}
+
+/** Like `namedSecrets`, but without the credentials for pulling images, which a running task does not have. */
+export function receivedSecrets(app: App): readonly string[] {
+  return secretsOf(app, ({ path }) => !path.endsWith("/pullConfig/secret"));
+}
+
+function secretsOf(app: App, isSelected: (use: SecretUse) => boolean): readonly string[] {
   const secrets = app.pod?.secrets ?? app.secrets;
   if (Object.keys(secrets).length === 0) return none;
   const uses = app.pod ? usesOfPod(app.pod) : usesOfApp(app);
-  return [...new Set(uses.flatMap(({ key }) => secretName(secrets, key) ?? []))];
+  return [...new Set(uses.filter(isSelected).flatMap(({ key }) => secretName(secrets, key) ?? []))];
 }
 
 /** Returns the names of the stored secrets that the proxies use for an app or pod. Its tasks start without them. */

@@ -17,6 +17,7 @@ export function* keptSpecs(state: MarathonState): Generator<App> {
     yield* specsIn(plan.change);
     yield* Object.values(plan.proven ?? {});
   }
+  for (const { content } of state.releases.all()) yield* content.apps;
   for (const job of jobs.jobs.values()) yield runSpecOf(job, jobPath(job.id), config, root.version);
   for (const { spec } of jobs.runs.all()) yield spec;
 }

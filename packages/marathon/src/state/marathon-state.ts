@@ -10,6 +10,7 @@ import type { AppHistories } from "./app-histories.ts";
 import type { AutoscaleState } from "./autoscale-state.ts";
 import type { BackupState } from "./backup-state.ts";
 import type { CertificateState } from "./certificate-state.ts";
+import type { Completion } from "./completions.ts";
 import type { Coverage } from "./coverage.ts";
 import type { DeploymentIndex } from "./deployment-index.ts";
 import type { Evacuations } from "./evacuation-state.ts";
@@ -24,6 +25,7 @@ import type { Counters } from "./metrics.ts";
 import type { MissingAgents } from "./missing-agents.ts";
 import type { MoveState } from "./move-state.ts";
 import type { QueueEntry } from "./queue-entry.ts";
+import type { Releases } from "./release-state.ts";
 import type { RequestState } from "./request-state.ts";
 import type { ReviveState } from "./revive-state.ts";
 import type { ServiceState } from "./service-state.ts";
@@ -52,6 +54,7 @@ export interface MarathonState {
   readonly healthRecordedAfter: string;
   /** The changes of the most recent root versions, oldest first. */
   readonly rootVersions: RootVersion[];
+  readonly releases: Releases;
   readonly authors: VersionAuthors;
   readonly instances: InstanceIndex;
   readonly volumes: VolumeState;
@@ -69,6 +72,8 @@ export interface MarathonState {
   readonly queue: Map<string, QueueEntry>;
   /** One entry for each app with `onEveryAgent`. */
   readonly coverage: Map<string, Coverage>;
+  /** Keyed by app ID. */
+  readonly completions: Map<string, Completion>;
   readonly history: AppHistories;
   readonly autoscale: AutoscaleState;
   readonly failures: Map<string, TaskFailure>;

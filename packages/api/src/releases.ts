@@ -1,0 +1,55 @@
+/** The releases of a group. Apache Marathon has none. */
+import { timestamp } from "./definition-parts.ts";
+import { definitionsSchema } from "./groups.ts";
+import { array, enumOf, type Infer, integer, object, record, string } from "./schema.ts";
+import { secretValueSchema } from "./secrets.ts";
+
+export const releaseRequestSchema = object(
+  {
+    definitions: definitionsSchema,
+    secrets: record(
+      secretValueSchema,
+      "The secrets by name. An empty object keeps the stored value. The apps in `definitions` are restarted if their instances have an older value of one of these secrets.",
+    ).optional(),
+  },
+  "Definitions and secrets, which are stored together or not at all.",
+).named("ReleaseRequest");
+
+const releaseSchema = object(
+  {
+    number: integer("The number of the release in its group, from 1."),
+    version: timestamp("The time of the release, which is also its version of the root group."),
+    principal: string("The principal that made the release.").optional(),
+    kind: enumOf(
+      ["update", "rollback", "snapshot"],
+      "`snapshot`: the definitions that ran before the next release, if no release had deployed them.",
+    ),
+    restores: integer("For a rollback, the release that it returns to.").optional(),
+    outcome: enumOf(["deploying", "succeeded", "failed", "cancelled"], "The result of the deployment."),
+    reason: string("Why the release failed or was cancelled, in English.").optional(),
+    changes: array(
+      object(
+        {
+          id: string("The ID of the app or pod."),
+          change: enumOf(["create", "update", "remove"], "The kind of change."),
+          fields: array(string(), "The parts that an update changed: `image`, `files`, `volumes`, or a top-level field."),
+        },
+        "A changed app or pod.",
+      ),
+      "The apps and pods that the release changed or restarted.",
+    ),
+    secrets: array(string(), "The secrets whose new values the release deployed."),
+  },
+  "An update of a whole group.",
+).named("Release");
+
+export const releaseListSchema = object(
+  {
+    releases: array(releaseSchema, "The kept releases, newest first."),
+    rollbackTarget: integer("The release that a rollback returns to by default.").optional(),
+  },
+  "The releases of a group.",
+).named("ReleaseList");
+
+export type Release = Infer<typeof releaseSchema>;
+export type ReleaseList = Infer<typeof releaseListSchema>;

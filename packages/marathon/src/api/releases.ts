@@ -1,0 +1,146 @@
+/** The routes that create, list and roll back releases. Apache Marathon has none of them. */
+import type { Release, ReleaseList, SecretPlan } from "@mesolite/api";
+import { err, ok, type Result } from "@mesolite/base";
+import { resetDelay } from "../launch-queue/delay-launches.ts";
+import type { ApiRequestEvent } from "../messages.ts";
+import { type Caller, type CanView, forbidden, secretPath, viewOf } from "../permissions/permissions.ts";
+import { invalid, type Refusal } from "../refusal.ts";
+import { releaseLimits } from "../releases/record-releases.ts";
+import { releasesOf, rollbackTargetOf } from "../releases/release-history.ts";
+import { isWritten, restartUsers, secretChangeOf, type SentSecret } from "../releases/release-secrets.ts";
+import { rollBackGroup } from "../releases/roll-back-group.ts";
+import { violation } from "../runspec/failure.ts";
+import { absoluteId } from "../runspec/path-id.ts";
+import { appsWithin } from "../runspec/root.ts";
+import { timestampOf } from "../runspec/timestamp.ts";
+import type { MarathonState } from "../state/marathon-state.ts";
+import type { KeptRelease } from "../state/release-state.ts";
+import { prepareApply } from "./apply.ts";
+import { prepareWithResponse, refused } from "./change-responses.ts";
+import type { Change, Read } from "./request.ts";
+import { deploymentStarted, flag, json, refusalResponse } from "./responses.ts";
+import { saveSecrets, type SealBody, sealValue } from "./secrets.ts";
+
+/** The body of `POST /v2/releases` as the core receives it. */
+interface SealedRelease {
+  readonly definitions: unknown;
+  readonly secrets: readonly SentSecret[];
+}
+
+/** The secrets of a request are encrypted without a pause, and this many take about 10 ms. */
+const [maxSecrets, maxSealedLength] = [500, 2 * 2 ** 20];
+
+export const sealRelease: SealBody = (_params, body, seal, state) => {
+  const rejected = (path: string, message: string): ReturnType<SealBody> =>
+    err(refusalResponse(invalid([violation(path, message)])));
+  const { definitions, secrets = {}, ...unknown } = isObject(body) ? body : ({} as Record<string, unknown>);
+  if (!Array.isArray(definitions) || !isObject(secrets) || Object.keys(unknown).length > 0)
+    return rejected("/", 'must be {"definitions": [...], "secrets": {"NAME": {"value": "TEXT"}}}');
+  const sent: SentSecret[] = [];
+  let length = 0;
+  for (const [name, given] of Object.entries(secrets)) {
+    const value = isObject(given) && Object.keys(given).length === 0 ? ok(undefined) : sealValue(state, name, given, seal);
+    if (!value.ok) {
+      const { error } = value;
+      if (error.kind === "unprocessable") return rejected(`/secrets/${name.slice(0, 200)}`, error.message);
+      if (error.kind !== "invalid") return err(refusalResponse(error));
+      return rejected(`/secrets/${name}`, error.violations.flatMap(({ errors }) => errors).join("; "));
+    }
+    length += value.value?.sealed.length ?? 0;
+    if (sent.push({ name, value: value.value }) > maxSecrets || length > maxSealedLength)
+      return rejected("/secrets", `a release can have ${maxSecrets} secrets with 1.5 MiB in total; set the others separately`);
+  }
+  return ok({ definitions, secrets: sent } satisfies SealedRelease);
+};
+
+function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
+  return typeof value === "object" && value !== null && !Array.isArray(value);
+}
+
+export const createRelease: Change = function* (now, _params, request) {
+  const { state } = now;
+  const { definitions, secrets: sent } = request.body as SealedRelease;
+  // An unchanged value needs the permission too, because the response would confirm a guess.
+  for (const { name, value } of sent) {
+    const refusal = value && forbidden(state, request, state.secrets.has(name) ? "update_apps" : "create_apps", secretPath(name));
+    if (refusal) return refused(refusal);
+  }
+  const canView = viewOf(state, request);
+  const visible = sent.filter(({ name, value }) => value ?? canView(secretPath(name)));
+  let plans: readonly SecretPlan[] = [];
+  const { update, make } = yield* prepareApply(now, request, definitions, {
+    *afterEdit(draft) {
+      plans = yield* restartUsers(state, draft, visible, canView);
+    },
+    secretsOf: (appId) => plans.flatMap(({ name, apps }) => (apps.includes(appId) ? name : [])),
+  });
+  const written = sent.flatMap(({ name, value }) =>
+    value && isWritten({ change: secretChangeOf(state, { name, value }) })
+      ? { name, sealed: value.sealed, keyId: value.keyId, changedAt: timestampOf(now.nowMs), changedBy: request.principal }
+      : [],
+  );
+  return {
+    update,
+    preview: { secrets: written, plan: { secrets: plans } },
+    make: (turn) => {
+      const response = make(turn);
+      // A task that was launched while the change was prepared has the old value.
+      const stamped = written.map((secret) => ({ ...secret, changedAt: turn.timestamp }));
+      if (response.status === 200 && stamped.length > 0) saveSecrets(turn, stamped);
+      return response;
+    },
+  };
+};
+
+export const listReleases: Read = (state, [path = ""], request) => {
+  const releases = visibleReleases(state, absoluteId(path), request);
+  if (!releases.ok) return refusalResponse(releases.error);
+  const canView = viewOf(state, request);
+  return json<ReleaseList>({
+    releases: releases.value.map((release) => releaseJson(release, canView)).reverse(),
+    rollbackTarget: rollbackTargetOf(releases.value)?.number,
+  });
+};
+
+function visibleReleases(state: MarathonState, id: string, caller: Caller): Result<readonly KeptRelease[], Refusal> {
+  const [refusal, canView] = [forbidden(state, caller, "view_apps", id), viewOf(state, caller)];
+  if (refusal && !appsWithin(state.root, id).some((app) => canView(app.id))) return err(refusal);
+  return state.root.groups.has(id) ? ok(releasesOf(state, id)) : err({ kind: "groupNotFound", id });
+}
+
+function releaseJson(release: KeptRelease, canView: CanView): Release {
+  const { number, version, principal, kind, restores, outcome } = release;
+  const changes = release.changes.filter(({ id }) => canView(id));
+  const secrets = release.secrets.filter((name) => canView(secretPath(name)));
+  const reason = release.reason && release.content.apps.every(({ id }) => canView(id)) ? release.reason : undefined;
+  return { number, version, principal, kind, restores, outcome, reason, changes, secrets };
+}
+
+export const rollBackRelease: Change = function* (now, [path = ""], request) {
+  const id = absoluteId(path);
+  const releases = visibleReleases(now.state, id, request);
+  const target = releases.ok ? targetOf(id, releases.value, request) : releases;
+  if (!target.ok) return refused(target.error);
+  const update = rollBackGroup(now, target.value, request, flag(request.query, "force"));
+  return yield* prepareWithResponse(update, (plan, turn) => {
+    for (const appId of Object.keys(plan.change.apps)) resetDelay(turn, appId);
+    return deploymentStarted(plan);
+  });
+};
+
+function targetOf(id: string, releases: readonly KeptRelease[], { query }: ApiRequestEvent): Result<KeptRelease, Refusal> {
+  const conflict = (message: string): Result<never, Refusal> => err({ kind: "conflict", message });
+  if (releases.length === 0)
+    return conflict(
+      `The group has no releases. An update of the whole group records one, for up to ${releaseLimits.apps} apps and ${releaseLimits.bytes / 2 ** 20} MiB of definitions. Roll back its apps one by one`,
+    );
+  const choose = `To choose one, run "mesolite versions ${id}" and "mesolite rollback ${id} --to RELEASE"`;
+  const to = query["to"]?.[0];
+  const target = to === undefined ? rollbackTargetOf(releases) : releases.find(({ number }) => String(number) === to);
+  if (!target && to === undefined) return conflict(`No earlier release has succeeded. ${choose}`);
+  if (!target) return err({ kind: "notFound", message: `The group has no such release. ${choose}` });
+  if (target.outcome === "succeeded" || flag(query, "force")) return ok(target);
+  return conflict(
+    `Release ${target.number} has not succeeded, and a rollback runs no migrations. Apply its files again, or force the rollback`,
+  );
+}

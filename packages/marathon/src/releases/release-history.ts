@@ -1,0 +1,45 @@
+/** Decides which releases have worked, and which one a rollback returns to. */
+import type { App } from "../runspec/app/app.ts";
+import type { MarathonState } from "../state/marathon-state.ts";
+import type { KeptRelease } from "../state/release-state.ts";
+import { healthOf } from "../versions/version-health.ts";
+
+/** Returns the releases of a group, oldest first. The outcome of the newest can still change after its deployment. */
+export function releasesOf(state: MarathonState, groupId: string): readonly KeptRelease[] {
+  return state.releases.of(groupId).map((stored, i, all) => {
+    // An older Marathon does not record the end of a deployment.
+    const isAbandoned = stored.outcome === "deploying" && !stored.awaits.some((id) => state.deployments.get(id));
+    const release: KeptRelease = isAbandoned ? { ...stored, outcome: "cancelled", awaits: [] } : stored;
+    return i === all.length - 1 ? withCurrentOutcome(state, release) : release;
+  });
+}
+
+function withCurrentOutcome(state: MarathonState, release: KeptRelease): KeptRelease {
+  const { apps } = release.content;
+  const isCurrent = ({ id, versionInfo }: App): boolean =>
+    state.root.apps.get(id)?.versionInfo.lastConfigChangeAt === versionInfo.lastConfigChangeAt;
+  // A forced change, such as scaling, cancels the deployment but completes its work.
+  if (release.outcome === "cancelled" && apps.every(isCurrent) && haveWorked(state, apps))
+    return { ...release, outcome: "succeeded", reason: undefined };
+  // Without a health check, a deployment can finish before its tasks crash.
+  const hasCrashed = (app: App): boolean =>
+    isCurrent(app) && state.failures.get(app.id)?.version === app.version && !haveWorked(state, [app]);
+  const crashed = release.outcome === "succeeded" ? apps.find(hasCrashed) : undefined;
+  return crashed ? { ...release, outcome: "failed", reason: `${crashed.id} did not keep running` } : release;
+}
+
+export function haveWorked(state: MarathonState, apps: readonly App[]): boolean {
+  return apps.every((app) => healthOf(state, app) !== "never");
+}
+
+/** Returns the last release that succeeded before the newest one, without those that a rollback has left. */
+export function rollbackTargetOf(releases: readonly KeptRelease[]): KeptRelease | undefined {
+  const numbered = (number: number | undefined): KeptRelease | undefined => releases.find((one) => one.number === number);
+  for (let later = releases.at(-1); later;) {
+    // An unfinished rollback has not reached its target yet.
+    const isUnfinished = later.outcome === "deploying" || later.outcome === "cancelled";
+    later = (isUnfinished ? numbered(later.restores) : undefined) ?? numbered(later.previous);
+    if (later?.outcome === "succeeded") return later;
+  }
+  return undefined;
+}

@@ -1,0 +1,98 @@
+/** Adapts a definition of an earlier release to what has happened to its volumes since. */
+import type { NamedVolume, PodVolume } from "@mesolite/api";
+import { composeLimitedVolumesLabel } from "@mesolite/base";
+import { unlimitedVolumeMiB } from "@mesolite/resources";
+import type { App, Volume } from "../runspec/app/app.ts";
+import { fullVolumeName, namedMountsOf, volumeNamesOf } from "../runspec/app/named-mounts.ts";
+import { isResident, localVolumesOf } from "../runspec/app/resident.ts";
+import { podAsApp } from "../runspec/pod/pod-as-app.ts";
+import { inRole } from "../runspec/team-role.ts";
+import type { MarathonState } from "../state/marathon-state.ts";
+import { isOldCopy, type NamedVolumeRecord } from "../state/volume-state.ts";
+import { healthOf } from "../versions/version-health.ts";
+
+/** @param usedThen the named volumes of the app's release */
+export function withCurrentData(state: MarathonState, released: App, usedThen: ReadonlySet<string>): App {
+  const app = withHandOvers(state, released, usedThen);
+  const { id, pod, container } = app;
+  const names = volumeNamesOf(app);
+  if (!container || (names.length === 0 && !isResident(app))) return app;
+  const current = state.root.apps.get(id);
+  const sharesLocal = current !== undefined && isResident(app) && isResident(current);
+  // The volumes decide where the app runs. Earlier constraints may exclude the agent that they have moved to.
+  const isPlaced =
+    current !== undefined &&
+    (sharesLocal || volumeNamesOf(current).some((name) => names.includes(name))) &&
+    healthOf(state, current) !== "never";
+  const placed = isPlaced ? current : app;
+  if (pod) {
+    const volumes = pod.volumes.map((one) => withCurrentSize(state, id, one, one.name));
+    const { placement } = (placed.pod ?? pod).scheduling;
+    return podAsApp({ ...pod, volumes, scheduling: { ...pod.scheduling, placement } }, app.versionInfo);
+  }
+  const { [composeLimitedVolumesLabel]: _, ...labels } = app.labels;
+  const limited = (sharesLocal ? current : app).labels[composeLimitedVolumesLabel];
+  return {
+    ...app,
+    constraints: placed.constraints,
+    labels: limited === undefined ? labels : { ...labels, [composeLimitedVolumesLabel]: limited },
+    container: { ...container, volumes: container.volumes.map((one) => withCurrentSize(state, id, one, one.containerPath)) },
+  };
+}
+
+function withCurrentSize<Entry extends Pick<PodVolume, "named" | "persistent">>(
+  { root, volumes }: MarathonState,
+  id: string,
+  entry: Entry,
+  path: string,
+): Entry {
+  const { named, persistent } = entry;
+  const current = root.apps.get(id) ?? { id };
+  if (named) {
+    const name = fullVolumeName(named.name, id);
+    const stored = volumes.named.get(name)?.volumes[0];
+    const mount = namedMountsOf(current).find((one) => one.name === name);
+    return stored ? { ...entry, named: { ...named, size: mount ? mount.size : sizeOf(stored.sizeMiB, named) } } : entry;
+  }
+  if (!persistent) return entry;
+  const defined = localVolumesOf(root.apps.get(id) ?? {}).find(({ containerPath }) => containerPath === path);
+  const retained = volumes.retained
+    .ofApp(id)
+    .flatMap((kept) => (isOldCopy(kept) ? [] : kept.volumes))
+    .find(({ containerPath }) => containerPath === path);
+  const size = defined ? defined.persistent.size : sizeOf(retained?.sizeMiB, persistent);
+  return { ...entry, persistent: { ...persistent, size } };
+}
+
+/** A mount volume has its whole disk, whatever size it requested. */
+function sizeOf(reservedMiB: number | undefined, { type, size }: Pick<NamedVolume, "type" | "size">): number | undefined {
+  if (reservedMiB === undefined || type === "mount") return size;
+  return reservedMiB === unlimitedVolumeMiB ? undefined : reservedMiB;
+}
+
+/** Replaces the per-instance volumes whose data has become a named volume. The retained originals are out of date. */
+function withHandOvers({ root, volumes: { named } }: MarathonState, app: App, usedThen: ReadonlySet<string>): App {
+  const { id, container } = app;
+  if (!container || app.pod) return app;
+  const current = root.apps.get(id);
+  const successors = new Map<string, NamedVolumeRecord>();
+  for (const { containerPath: key } of localVolumesOf(app)) {
+    if (localVolumesOf(current ?? {}).some(({ containerPath }) => containerPath === key)) continue;
+    const paths = [key, ...container.volumes.flatMap(({ hostPath, containerPath }) => (hostPath === key ? containerPath : []))];
+    const atSamePath = current && namedMountsOf(current).find(({ containerPath }) => paths.includes(containerPath));
+    const record = named.get(fullVolumeName(key, id)) ?? (atSamePath && named.get(atSamePath.name));
+    if (record && !usedThen.has(record.appId)) successors.set(key, record);
+  }
+  const [first] = successors.values();
+  if (!first) return app;
+  const volumes = container.volumes.flatMap(({ hostPath, persistent, ...volume }, i): Volume | readonly Volume[] => {
+    const [key = "", ...below] = (persistent ? volume.containerPath : (hostPath ?? "")).split("/");
+    const name = successors.get(key)?.appId;
+    if (name === undefined) return container.volumes[i]!;
+    if (persistent && container.volumes.some((other) => other.hostPath?.split("/")[0] === key)) return [];
+    return { ...volume, named: { name, subPath: below.join("/") || undefined } };
+  });
+  // Only a single instance hands over its volume, and it is scaled to 0 for the copy.
+  const moved = { ...app, instances: 1, container: { ...container, volumes } };
+  return isResident(moved) ? moved : inRole({ ...moved, residency: undefined }, first.role);
+}
