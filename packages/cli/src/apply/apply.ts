@@ -4,6 +4,7 @@ import type { Addresses } from "../cluster/addresses.ts";
 import { lockedText } from "../cluster/request.ts";
 import { storeSecrets } from "../compose/deploy-project.ts";
 import { handOverVolumes } from "../compose/hand-over-volumes.ts";
+import type { ProjectOptions } from "../compose/project-options.ts";
 import { print, writeErr } from "../terminal/print.ts";
 import { supportsDryRuns, dryRunOf } from "../plan/dry-run.ts";
 import { outageErrors } from "../plan/outage-errors.ts";
@@ -12,11 +13,11 @@ import { CommandError } from "../report.ts";
 import { printAppliedServices } from "../services/services.ts";
 import { jobsInOrder } from "./jobs-in-order.ts";
 import { type Definition, forCluster, readDefinitions } from "./read-definitions.ts";
+import { releaseResult } from "./release-result.ts";
 import { send } from "./send.ts";
 import { waitForApps } from "./wait-for-apps.ts";
 import type { WaitOptions } from "./wait-options.ts";
-import { withoutNewSecrets } from "./without-new-secrets.ts";
-import { dryRunAll, type PlannedRequest } from "../plan/dry-run-all.ts";
+import { dryRunAll, type PlannedRequest, type PlannedRequests } from "../plan/dry-run-all.ts";
 import { failureOf } from "./deployments.ts";
 
 /** A definition that Marathon has accepted. */
@@ -26,6 +27,8 @@ interface Started {
   readonly deploymentId: string | undefined;
 }
 
+type Request = Omit<PlannedRequest, "forecast">;
+type ApplyOptions = WaitOptions & Addresses & ProjectOptions;
 type Accepted = DeploymentResult | ApplyResult | Job;
 
 /**
@@ -34,9 +37,9 @@ type Accepted = DeploymentResult | ApplyResult | Job;
  * Marathon, which does not support dry runs.
  * @throws CommandError if a definition is rejected, or if an app is not running after its deployment
  */
-export async function apply(files: readonly string[], options: WaitOptions & Addresses): Promise<void> {
+export async function apply(files: readonly string[], options: ApplyOptions): Promise<void> {
   const { wait, marathon, timeout } = options;
-  const read = jobsInOrder(await readDefinitions(files));
+  const read = jobsInOrder(await readDefinitions(files, options));
   const isPlanned = await supportsDryRuns(marathon);
   const compose = read.find(({ project }) => project);
   if (compose && !isPlanned)
@@ -48,42 +51,51 @@ export async function apply(files: readonly string[], options: WaitOptions & Add
       writeErr(`${file}: the project is not isolated yet. Apply the file again to complete its move\n`);
   };
   try {
-    await deploy(definitions, isPlanned, options);
+    await deploy(definitions, { isPlanned, continues: false }, options);
     if (!wait || moving.length === 0) return remind();
     for (const { file } of moving)
       await print(`${file}: all services are on the cluster network. The second step isolates them\n`);
-    await deploy(await forCluster(moving, marathon, timeout), isPlanned, options);
+    await deploy(await forCluster(moving, marathon, timeout), { isPlanned, continues: true }, options);
   } catch (error) {
     remind();
     throw error;
   }
 }
 
-async function deploy(definitions: readonly Definition[], isPlanned: boolean, options: WaitOptions & Addresses): Promise<void> {
+interface Step {
+  readonly isPlanned: boolean;
+  /** Whether this is the second step of a move to the cluster network. */
+  readonly continues: boolean;
+}
+
+async function deploy(definitions: readonly Definition[], { isPlanned, continues }: Step, options: ApplyOptions): Promise<void> {
   const { wait, force, marathon } = options;
-  const requests: readonly Omit<PlannedRequest, "forecast">[] = isPlanned
-    ? await printPlans(definitions, marathon, force === true)
+  const requests: readonly Request[] = isPlanned
+    ? await printPlans(definitions, await dryRunAll(definitions, marathon, continues), force === true)
     : definitions.map((definition) => ({ definition }));
-  for (const { file, project } of definitions) if (project) await storeSecrets(file, project, marathon);
-  for (const { project } of definitions) if (project) await handOverVolumes(project, marathon, options);
-  const started = new Map<Definition, readonly Started[]>();
-  for (const { definition, parts = [definition] } of requests) {
-    const response = (await send(definition, marathon, { force, isPlanned })) as Accepted;
-    const ids =
-      "deploymentIds" in response ? response.deploymentIds : "deploymentId" in response ? [response.deploymentId] : undefined;
-    if (ids)
-      started.set(
-        definition,
-        parts.map((part, i) => ({ definition: part, deploymentId: ids[i] ?? undefined })),
-      );
-    else await print(`${savedText(response as Job)}\n`);
+  const projects = definitions.flatMap(({ project }) => project ?? []);
+  for (const { definition, parts = [definition], release } of requests)
+    for (const { file, project } of parts) if (project && !release) await storeSecrets(file, project, marathon);
+  for (const project of projects) await handOverVolumes(project, marathon, options);
+  const started: { readonly request: Definition; readonly version: string; readonly parts: readonly Started[] }[] = [];
+  for (const { definition, parts = [definition], release } of requests) {
+    const response = (await send(release ?? definition, marathon, { force, isPlanned })) as Accepted;
+    if ("deploymentIds" in response || "deploymentId" in response) {
+      const ids = "deploymentIds" in response ? response.deploymentIds : [response.deploymentId];
+      const accepted = parts.map((part, i) => ({ definition: part, deploymentId: ids[i] ?? undefined }));
+      started.push({ request: definition, version: response.version, parts: accepted });
+    } else await print(`${savedText(response)}\n`);
   }
-  const missing: string[] = [];
-  for (const [request, parts] of started) {
+  const [missing, results]: [string[], string[]] = [[], []];
+  for (const { request, version, parts } of started) {
     missing.push(...(await follow(parts, options)));
-    if (wait && isPlanned) await requireNotReverted(request, parts, marathon);
+    const lines = await Promise.all(
+      parts.map(async ({ definition: { project } }) => project && releaseResult(marathon, project.group.id, version)),
+    );
+    results.push(...lines.flatMap((line) => line ?? []));
+    if (wait && isPlanned && lines.includes(undefined)) await requireNotReverted(request, parts, marathon);
   }
-  if (wait && isPlanned && started.size > 0)
+  if (wait && isPlanned && started.length > 0)
     await printAppliedServices(marathon, (id) => definitions.some(({ route }) => route?.isOurs(id)));
   if (missing.length > 0) {
     const apps = missing.length === 1 ? missing[0] : `${missing.length} apps`;
@@ -91,6 +103,7 @@ async function deploy(definitions: readonly Definition[], isPlanned: boolean, op
       `${apps} ${missing.length === 1 ? "is" : "are"} not running as defined. Run "mesolite explain ${missing[0]}" to see why.`,
     );
   }
+  for (const result of results) await print(`${result}\n`);
 }
 
 /**
@@ -140,10 +153,9 @@ async function requireNotReverted(request: Definition, parts: readonly Started[]
 /** @throws CommandError with all rejected definitions, or if the change would cause an outage */
 async function printPlans(
   definitions: readonly Definition[],
-  marathon: string,
+  { requests, refusals }: PlannedRequests,
   isForced: boolean,
 ): Promise<readonly PlannedRequest[]> {
-  const { requests, refusals } = await dryRunAll(definitions, marathon);
   const locked = requests.filter(({ forecast }) => forecast.deployments.length > 0 && !isForced);
   const errors = [...refusals, ...locked.map(({ definition }) => lockedText(definition.file))];
   const rest = definitions.length > 1 ? ["None of the files were applied."] : [];
@@ -151,12 +163,18 @@ async function printPlans(
   const outages = isForced ? [] : outageErrors({ apps: requests.flatMap(({ forecast }) => forecast.apps) }, newSecrets);
   // A lock is reported together with an outage, because --force overrides both.
   if (refusals.length > 0 || (errors.length > 0 && outages.length === 0)) throw new CommandError([...errors, ...rest].join("\n"));
-  for (const { definition, parts = [definition], forecast } of requests) {
+  for (const { definition, parts = [definition], release, forecast } of requests) {
     const changed = [...forecast.apps, ...(forecast.groups ?? [])];
-    const unchanged = parts.filter(({ route }) => !changed.some(({ id }) => parts.length === 1 || route?.isOurs(id)));
+    const secrets = forecast.secrets ?? [];
+    const unchanged = parts.filter(
+      ({ route, project }) =>
+        !changed.some(({ id }) => parts.length === 1 || route?.isOurs(id)) &&
+        // An older Marathon cannot tell whether a secret changes.
+        !project?.secrets.some(({ name }) => !release || secrets.some((secret) => secret.name === name)),
+    );
     for (const { file } of unchanged) await print(`${file}: nothing to change\n`);
-    const apps = forecast.apps.map((app) => withoutNewSecrets(app, newSecrets));
-    if (changed.length > 0) await print(`${planReport({ ...forecast, apps, deployments: [] })}\n`);
+    const isBrief = parts.some(({ project }) => project);
+    if (changed.length + secrets.length > 0) await print(`${planReport({ ...forecast, deployments: [] }, { isBrief })}\n`);
   }
   if (outages.length > 0) throw new CommandError([...errors, ...outages].join("\n"));
   return requests;

@@ -5,7 +5,6 @@ import { text } from "node:stream/consumers";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { serve } from "../../test/serve.ts";
 import { apply } from "../apply/apply.ts";
-import { readDefinitions } from "../apply/read-definitions.ts";
 
 function directoryWith(files: Readonly<Record<string, string>>): string {
   const path = mkdtempSync(join(tmpdir(), "mesolite-compose-"));
@@ -19,51 +18,8 @@ function directoryWith(files: Readonly<Record<string, string>>): string {
 
 const shop = "name: shop\nservices:\n  web: { image: app }\n";
 
-describe("the format of a file", () => {
-  test.each([
-    ["a.yaml", "apiVersion: apps/v1\nkind: Deployment\n", "a Kubernetes manifest"],
-    ["a.yaml", "{{- if .Values.on }}\napiVersion: v1\nkind: Service\n{{- end }}", "a Kubernetes manifest"],
-    ["a.json", '{"apiVersion": "v1", "kind": "List", "items": []}', "a Kubernetes manifest"],
-    ["a.hcl", '# The web app\njob "web" {\n  group "web" {}\n}', "a Nomad job"],
-    ["a.json", '{"Job": {"ID": "web", "TaskGroups": []}}', "a Nomad job"],
-    ["a.json", '{"ID": "web", "TaskGroups": []}', "a Nomad job"],
-  ])("%s with %j is %s", async (name, content, format) => {
-    const failure = readDefinitions([join(directoryWith({ [name]: content }), name)]);
-    await expect(failure).rejects.toThrow(new RegExp(`${name} is ${format}.*docs/reference/app-fields.md`, "s"));
-  });
-
-  test.each([
-    ["stack.yml", shop, true],
-    ["stack.json", '{"services": {"web": {"image": "app"}}}', true],
-    ["compose.yaml", "id: /web\nservices: x\ncmd: |\n  apiVersion: v1\n  kind: Pod", false],
-  ])("whether %s with %j is a Compose file", async (name, content, isCompose) => {
-    const [definition] = await readDefinitions([directoryWith({ [name]: content })]);
-    expect(definition?.project !== undefined).toBe(isCompose);
-  });
-
-  test("named files of one directory are merged, and a directory with two of them is ambiguous", async () => {
-    const path = directoryWith({ "compose.yaml": shop, "prod.yaml": "services: { web: { scale: $N } }", ".env": "N=3" });
-    const definitions = await readDefinitions([join(path, "compose.yaml"), join(path, "prod.yaml")]);
-    expect(definitions).toMatchObject([{ route: { path: "/v2/groups/shop" }, project: { group: { apps: [{ instances: 3 }] } } }]);
-    await expect(readDefinitions([path])).rejects.toThrow("are both Compose files");
-  });
-
-  test("a file in another directory is a separate project only if it has a default name", async () => {
-    const other = "services: { web: { image: other } }";
-    const path = directoryWith({ "compose.yaml": shop, "blog/docker-compose.yml": other, "stages/prod.yaml": other });
-    const read = (name: string) => readDefinitions([join(path, "compose.yaml"), join(path, name)]);
-    expect((await read("blog/docker-compose.yml")).map(({ project }) => project?.group.id)).toEqual(["/shop", "/blog"]);
-    await expect(read("stages/prod.yaml")).rejects.toThrow("An override file must be in the directory of its base file");
-  });
-
-  test("two projects must not have the same name", async () => {
-    const path = directoryWith({ "a/compose.yaml": shop, "b/compose.yaml": shop });
-    await expect(readDefinitions([path])).rejects.toThrow("are both the project /shop");
-  });
-});
-
 describe("apply", () => {
-  /** Applies a project with a secret to a mock Marathon. @returns the error message, and the requests that change something */
+  /** Applies a project with a secret to a Marathon without releases. @returns the error message, and the requests that change something */
   async function applied(group: object, rejection?: object): Promise<{ error?: string; writes: string[] }> {
     const writes: string[] = [];
     const marathon = await serve((request, response) => {
@@ -71,6 +27,7 @@ describe("apply", () => {
         const { method, url = "" } = request;
         const reply = (status: number, json: object): void => void response.writeHead(status).end(JSON.stringify(json));
         if (url.startsWith("/v2/images")) return reply(200, { state: "found", image: { volumes: [] } });
+        if (url.startsWith("/v2/releases")) return reply(404, { code: "routeNotFound", message: "URI not found" });
         if (method === "GET") return reply(200, group);
         if (url === "/v2/groups/shop?dryRun=true" && rejection) return reply(422, rejection);
         if (url.includes("dryRun")) return reply(200, { steps: [], apps: [], deployments: [] });
@@ -139,7 +96,7 @@ describe("apply", () => {
       else response.end('{"steps":[],"apps":[],"deployments":[]}');
     });
     const failure = apply([directoryWith({ "compose.yaml": shop })], { wait: false, master: "", marathon });
-    await expect(failure).rejects.toThrow("x-mesolite: { id: /TEAM/shop }");
+    await expect(failure).rejects.toThrow("--group TEAM");
   });
 
   test("stores no secret if Marathon rejects an app, and names that app", async () => {

@@ -15,8 +15,7 @@ export async function requireOwnGroup(file: string, { group }: ConvertedProject,
   const outcome = await attempt(marathonAt(marathon).groups.get(group.id));
   if (outcome.kind === "notFound") return undefined;
   if (outcome.kind === "failed") {
-    const id = `/TEAM/${group.id.split("/").at(-1)}`;
-    const advice = `. To deploy the project in your team's group, add this line to ${file}: x-mesolite: { id: ${id} }`;
+    const advice = ". To deploy the project in your team's group, add --group TEAM";
     throw new CommandError(outcome.message + (outcome.isForbidden ? advice : ""));
   }
   const existing = outcome.value;
@@ -33,7 +32,7 @@ function memberIds({ apps = [], pods = [], groups = [] }: Group): string[] {
   return [...[...apps, ...pods].map(({ id }) => id), ...groups.flatMap(memberIds)];
 }
 
-/** Stores the secrets and configs that come from files and variables. @throws CommandError */
+/** Stores the secrets of a project in a Marathon that cannot take them with the release. @throws CommandError */
 export async function storeSecrets(file: string, { secrets }: ConvertedProject, marathon: string): Promise<void> {
   for (const { name, value } of secrets) {
     const request = marathonAt(marathon).secrets.set(name, { base64: Buffer.from(value).toString("base64") });

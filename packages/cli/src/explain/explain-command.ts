@@ -4,6 +4,7 @@ import { exitOnBrokenPipe, print } from "../terminal/print.ts";
 import { CommandError, report } from "../report.ts";
 import { appReport } from "./app-report.ts";
 import { connectionReport, explainConnection } from "./explain-connection.ts";
+import { groupHasProblem, groupReport } from "./explain-group.ts";
 import { hasProblem } from "./has-problem.ts";
 import { findExplanation } from "./find-explanation.ts";
 import { frameworksReport } from "./role-report.ts";
@@ -20,7 +21,7 @@ const problemExitStatus = 2;
 export function addExplainCommand(program: Command): void {
   const command = program
     .command("explain")
-    .argument("<name>", "app ID (such as /web), job ID, framework ID or name, role, or ID of a preempted task")
+    .argument("<name>", "app or group ID (such as /web), job ID, framework ID or name, role, or ID of a preempted task")
     .description(
       "Diagnose why an app or job is not running, a connection fails or a framework receives no offers, and suggest fixes",
     );
@@ -29,7 +30,7 @@ export function addExplainCommand(program: Command): void {
     .option("--json", "print the full explanation as JSON")
     .option(
       "--exit-code",
-      "exit with status 2 if the app, pod, job or connection has a problem, and with 0 if it has none; 1 means an error",
+      "exit with status 2 if the app, pod, group, job or connection has a problem, and with 0 if it has none; 1 means an error",
     )
     .action((name: string, options: Options) => {
       exitOnBrokenPipe();
@@ -39,9 +40,10 @@ export function addExplainCommand(program: Command): void {
 
 async function explain(name: string, { json, exitCode, ...addresses }: Options): Promise<void> {
   const found = await findExplanation(name, addresses);
-  if (exitCode && found.kind !== "app")
+  if (exitCode && found.kind === "frameworks")
     throw new CommandError(`--exit-code applies only to apps, pods and jobs, and ${name} is a framework, a role or a task`);
   if (exitCode && found.kind === "app" && hasProblem(found.explanation)) process.exitCode = problemExitStatus;
+  if (exitCode && found.kind === "group" && groupHasProblem(found.explanation)) process.exitCode = problemExitStatus;
   await print(json === true ? `${JSON.stringify(found.explanation, null, 2)}\n` : textOf(found));
 }
 
@@ -52,5 +54,6 @@ async function testConnection(from: string, to: string, { json, exitCode, marath
 }
 
 function textOf(found: Awaited<ReturnType<typeof findExplanation>>): string {
+  if (found.kind === "group") return groupReport(found.explanation, Date.now());
   return found.kind === "app" ? appReport(found.explanation, Date.now()) : frameworksReport(found.explanation);
 }

@@ -4,13 +4,15 @@ import type { Addresses } from "../cluster/addresses.ts";
 import { standaloneContainers } from "../cluster/standalone-containers.ts";
 import { attempt, marathonAt, masterAt, optional } from "../cluster/request.ts";
 import { CommandError } from "../report.ts";
+import { explainGroup, type GroupExplanation } from "./explain-group.ts";
 
 export type Found =
+  | { readonly kind: "group"; readonly explanation: GroupExplanation }
   | { readonly kind: "app"; readonly explanation: Explanation }
   | { readonly kind: "frameworks"; readonly explanation: OfferExplanation };
 
 /**
- * Looks up the name as an app or job ID, then as a framework ID or name, then as a role, then as a preempted task.
+ * Looks up the name as an app, job or group ID, then as a framework ID or name, then as a role, then as a preempted task.
  * @throws CommandError
  */
 export async function findExplanation(name: string, { marathon, master }: Addresses): Promise<Found> {
@@ -19,6 +21,8 @@ export async function findExplanation(name: string, { marathon, master }: Addres
   const job = await attempt(marathonAt(marathon).jobs.explain(name));
   if (job.kind === "found") return { kind: "app", explanation: job.value };
   if (name.startsWith("/")) {
+    const group = app.kind === "notFound" || app.isForbidden ? await explainGroup(name, marathon) : undefined;
+    if (group) return { kind: "group", explanation: group };
     if (app.kind === "failed") throw new CommandError(app.message);
     throw new CommandError(`Marathon at ${shown(marathon)} has no app ${name}. Run "mesolite apps" to list the apps`);
   }

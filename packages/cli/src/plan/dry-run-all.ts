@@ -1,9 +1,12 @@
 import type { Plan } from "@mesolite/api";
 import { jobProblems } from "../apply/jobs-in-order.ts";
 import type { Definition } from "../apply/read-definitions.ts";
+import { releaseRequestOf } from "../apply/release-request.ts";
+import { withoutNewSecrets } from "../apply/without-new-secrets.ts";
 import { MissingRouteError } from "../cluster/request.ts";
 import { inProjectTerms } from "../compose/deploy-project.ts";
 import { CommandError } from "../report.ts";
+import { writeErr } from "../terminal/print.ts";
 import { dryRunOf } from "./dry-run.ts";
 
 /** A request to Marathon and the result of its dry run. */
@@ -11,8 +14,12 @@ export interface PlannedRequest {
   readonly definition: Definition;
   /** The definitions that the request consists of, if there are several. */
   readonly parts?: readonly Definition[];
+  /** The request to send instead of `definition`, if it carries secrets too. */
+  readonly release?: Definition;
   readonly forecast: Plan;
 }
+
+type DryRunResult = Pick<PlannedRequest, "release" | "forecast"> | CommandError;
 
 export interface PlannedRequests {
   readonly requests: readonly PlannedRequest[];
@@ -23,14 +30,19 @@ export interface PlannedRequests {
 /**
  * Validates all definitions without changing anything. Several apps, pods and groups become one request, because definitions that
  * are valid individually may conflict with or depend on each other. Each job is a separate request.
+ * @param continues whether this is the second step of the projects' newest releases
  */
-export async function dryRunAll(definitions: readonly Definition[], marathon: string): Promise<PlannedRequests> {
-  const results = new Map<Definition, Plan | CommandError>();
+export async function dryRunAll(
+  definitions: readonly Definition[],
+  marathon: string,
+  continues = false,
+): Promise<PlannedRequests> {
+  const results = new Map<Definition, DryRunResult>();
   // Send a separate dry run for each definition, so that errors and warnings can be reported with its file name.
-  for (const definition of definitions) results.set(definition, await attempt(dryRunOf(definition, marathon)));
+  for (const definition of definitions) results.set(definition, await dryRunRequest({ definition }, marathon, continues));
   const parts = definitions.filter(({ route }) => route && !route.isJob);
   const combined = parts.length > 1 ? combine(parts) : undefined;
-  const together = combined && (await attempt(dryRunOf(combined, marathon, { isQuiet: true })));
+  const together = combined && (await dryRunRequest({ definition: combined, parts }, marathon, continues));
   const isRejectedAlone = parts.some((part) => results.get(part) instanceof CommandError);
   if (
     combined &&
@@ -47,10 +59,34 @@ export async function dryRunAll(definitions: readonly Definition[], marathon: st
     if (result instanceof CommandError)
       refusals.push(definition.project ? inProjectTerms(result.message, definition.project) : result.message);
     // Send the combined request before any jobs, so that no job has been saved yet if that request is rejected.
-    else if (definition === combined) requests.unshift({ definition, parts, forecast: result });
-    else requests.push({ definition, forecast: result });
+    else if (definition === combined) requests.unshift({ definition, parts, ...result });
+    else requests.push({ definition, ...result });
   }
   return { requests, refusals };
+}
+
+async function dryRunRequest(
+  { definition, parts }: Pick<PlannedRequest, "definition" | "parts">,
+  marathon: string,
+  continues: boolean,
+): Promise<DryRunResult> {
+  const [all, isQuiet] = [parts ?? [definition], parts !== undefined];
+  const release = releaseRequestOf(definition.file, all, continues);
+  if (release) {
+    const forecast = await attempt(dryRunOf(release, marathon, { isQuiet }));
+    if (!(forecast instanceof CommandError)) return { release, forecast };
+    if (!(forecast instanceof MissingRouteError))
+      return parts ? forecast : new CommandError(forecast.message.replace(/^( *)\/\(0\)/gm, "$1"));
+  }
+  const forecast = await attempt(dryRunOf(definition, marathon, { isQuiet }));
+  if (forecast instanceof CommandError) return forecast;
+  const own = new Set(all.flatMap(({ project }) => project?.secrets.map(({ name }) => name) ?? []));
+  if (own.size === 0) return { forecast };
+  if (!isQuiet)
+    writeErr(
+      `${definition.file}: this Marathon is too old to compare secrets. "apply" stores them again, and running instances keep their values until "mesolite restart"\n`,
+    );
+  return { forecast: { ...forecast, apps: forecast.apps.map((app) => withoutNewSecrets(app, own)) } };
 }
 
 function attempt(forecast: Promise<Plan>): Promise<Plan | CommandError> {

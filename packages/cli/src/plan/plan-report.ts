@@ -1,12 +1,19 @@
 import type { AppPlan, GroupPlan, Plan, VolumeChange } from "@mesolite/api";
 import { joined } from "../explain/layout.ts";
 import { volumeText } from "../volumes/volume.ts";
+import { readableDifferences } from "./readable-differences.ts";
+import { secretLines, secretReasons } from "./secret-lines.ts";
 
-/** Formats the result of a dry run. */
-export function planReport({ apps, groups = [], steps, deployments, excluded = [] }: Plan): string {
-  if (apps.length + groups.length === 0) return "Nothing would change.\n";
-  const lines = [...groups.map(groupLines), ...apps.map(appLines)].flatMap((one) => [...one, ""]);
-  if (steps.length > 1 && apps.length > 1)
+/** Formats the result of a dry run. With `isBrief`, it omits the placement and the steps, which the deployment is about to show. */
+export function planReport(plan: Plan, { isBrief = false } = {}): string {
+  const { apps, groups = [], secrets = [], steps, deployments, excluded = [] } = plan;
+  if (apps.length + groups.length + secrets.length === 0) return "Nothing would change.\n";
+  const lines = [
+    ...secrets.map(secretLines),
+    ...groups.map(groupLines),
+    ...apps.map((app) => appLines(isBrief ? { ...app, placement: [] } : app, secretReasons(secrets, app.id))),
+  ].flatMap((one) => (isBrief ? one : [...one, ""]));
+  if (steps.length > 1 && apps.length > 1 && !isBrief)
     lines.push("Steps, in order", ...steps.map((step, i) => `  ${i + 1}. ${stepText(step)}`), "");
   if (apps.some(({ waiting = 0 }) => waiting > 0) && excluded.length > 0)
     lines.push("Agents that are not offered", ...excluded.map(({ agents, text }) => `  - ${agents}: ${text}`), "");
@@ -21,16 +28,19 @@ function groupLines({ id, change, differences }: GroupPlan): string[] {
 }
 
 function differenceLines(differences: AppPlan["differences"]): string[] {
-  return differences.map(({ path, before, after }) => `  ${path.slice(1)}: ${valueText(before)} -> ${valueText(after)}`);
+  return readableDifferences(differences).map((one) =>
+    typeof one === "string" ? `  ${one}` : `  ${one.path.slice(1)}: ${valueText(one.before)} -> ${valueText(one.after)}`,
+  );
 }
 
-function appLines(app: AppPlan): string[] {
+function appLines(app: AppPlan, secrets: readonly string[]): string[] {
   const { id, differences, placement = [], waiting = 0, causes = [], agents = [], help = [] } = app;
   const places = placement.map(({ host, instances }) => (instances === 1 ? host : `${host} (${instances})`));
   const hasNamedThem = causes.some(({ kind }) => kind === "agentsWithoutInstance");
   return [
     `${id}: ${whatHappens(app)}`,
     ...differenceLines(differences),
+    ...(app.change === "update" ? secrets.map((text) => `  ${text}`) : []),
     ...canaryLines(app),
     ...volumeLines(app.volumes ?? []),
     ...(app.addedVolumes ?? []).map((path) => `  creates the volume ${JSON.stringify(path)}`),
@@ -87,9 +97,10 @@ function shortened(places: readonly string[]): readonly string[] {
   return places.length <= maxPlaces ? places : [...places.slice(0, maxPlaces), `${places.length - maxPlaces} more agents`];
 }
 
-function whatHappens({ change, restarts, start, stop, keep, isJob }: AppPlan): string {
+function whatHappens({ change, restarts, start, stop, keep, isJob, runsOnce }: AppPlan): string {
   if (isJob) return change === "create" ? "a new job" : "a changed job; active runs are not affected";
   if (change === "remove") return `removed, with ${count(stop)}`;
+  if (runsOnce !== undefined) return runsOnce ? "runs once, before the apps that depend on it" : "does not run";
   if (restarts && stop === 0) return `${count(start)} to start`;
   if (restarts) return `${count(stop)} replaced by ${start} new${keep > 0 ? `, ${keep} unchanged` : ""}`;
   const parts = [

@@ -1,5 +1,6 @@
 import { type Definition, forCluster, readDefinitions } from "../apply/read-definitions.ts";
 import type { Addresses } from "../cluster/addresses.ts";
+import type { ProjectOptions } from "../compose/project-options.ts";
 import { print } from "../terminal/print.ts";
 import { CommandError } from "../report.ts";
 import { dryRunAll, type PlannedRequest } from "./dry-run-all.ts";
@@ -17,8 +18,9 @@ export interface PlanOptions {
  * Prints what `apply` would do with the definitions. @returns the exit status: 0 when everything fits
  * @throws CommandError if a definition is rejected, or if the free capacity is unknown
  */
-export async function plan(files: readonly string[], { json, marathon }: PlanOptions & Addresses): Promise<number> {
-  const read = await readDefinitions(files);
+export async function plan(files: readonly string[], options: PlanOptions & Addresses & ProjectOptions): Promise<number> {
+  const { json, marathon } = options;
+  const read = await readDefinitions(files, options);
   await requireDryRuns(marathon);
   const definitions = await forCluster(read, marathon);
   const { requests, refusals } = await dryRunAll(definitions, marathon);

@@ -7,11 +7,12 @@ import { columns } from "../terminal/columns.ts";
 import { type ListingOptions, showListing } from "../terminal/listing.ts";
 import { print, writeErr } from "../terminal/print.ts";
 import { follow, type Options, startDeployment } from "../change/deploy-change.ts";
-import { findApp, idOf } from "../change/find-app.ts";
+import { find, findApp, idOf } from "../change/find-app.ts";
 import { outageErrors } from "../plan/outage-errors.ts";
 import { planReport } from "../plan/plan-report.ts";
 import { CommandError } from "../report.ts";
 import { legacyRollBack } from "./legacy-rollback.ts";
+import { releaseListing, rollBackGroup } from "./releases.ts";
 
 /** Promotes the canaries of one app or pod. */
 export async function promote(name: string, options: Options): Promise<void> {
@@ -24,13 +25,14 @@ export async function promote(name: string, options: Options): Promise<void> {
   await follow(deployment.id, { id }, options);
 }
 
-/** Rolls back one app or pod to its last healthy version, or to the version `to`. */
+/** Rolls back a group, or one app or pod to its last healthy version or to the version `to`. */
 export async function rollBack(name: string, options: Options & { readonly to?: string }): Promise<void> {
   const id = idOf(name);
   const { marathon, to } = options;
   const deployment = await deploymentOf(marathon, id);
   // Prefer the deployment, because an app that is being removed is no longer listed anywhere else.
-  const kind = deployment ? (deployment.affectedPods?.includes(id) ? "pods" : "apps") : (await findApp(id, marathon)).kind;
+  const kind = deployment ? (deployment.affectedPods?.includes(id) ? "pods" : "apps") : await kindOf(id, marathon);
+  if (kind === "groups") return rollBackGroup(id, options);
   const client = marathonAt(marathon);
   const planned = await change(id, client.plans.rollBack(kind, id, { version: to })).catch((error: unknown) => {
     if (!(error instanceof MissingRouteError)) throw error;
@@ -42,7 +44,11 @@ export async function rollBack(name: string, options: Options & { readonly to?: 
   const deploymentId = await startDeployment(id, client[kind].rollBack(id, { version: to }));
   const differences = planned.apps.flatMap((app) => app.differences);
   // After the rollback, the label already matches the old files, so `apply` stores them without a restart.
-  if (differences.some(({ path, after }) => path === `/labels/${composeConfigsLabel}` && after !== undefined))
+  if (
+    differences.some(
+      ({ path, before, after }) => path === `/labels/${composeConfigsLabel}` && before !== undefined && after !== undefined,
+    )
+  )
     writeErr(
       `${id}: warning: a rollback does not restore configs and mounted files, so new tasks get the content of the last apply. Restore the project's previous files, then run "mesolite apply" and "mesolite restart ${id}"\n`,
     );
@@ -53,9 +59,11 @@ export async function rollBack(name: string, options: Options & { readonly to?: 
 
 const healthTexts: Readonly<Record<VersionRecord["health"], string>> = { healthy: "yes", never: "never", unknown: "unknown" };
 
-/** Prints the stored versions of an app or pod, newest first. */
+/** Prints the releases of a group, or the stored versions of an app or pod, newest first. */
 export async function listVersions(name: string, options: Addresses & ListingOptions): Promise<void> {
-  const { kind, id } = await findApp(name, options.marathon);
+  const id = idOf(name);
+  const kind = await kindOf(id, options.marathon);
+  if (kind === "groups") return showListing(options, () => releaseListing(id, options.marathon));
   await showListing(options, async () => {
     const list = await optional(marathonAt(options.marathon)[kind].versions(id, { embed: ["history"] }));
     const history = list?.history;
@@ -79,6 +87,10 @@ function versionTable(history: readonly VersionRecord[]): string {
       .join("; "),
   ]);
   return columns([["VERSION", "WAS HEALTHY", "INSTANCES", ...(hasPrincipals ? ["CHANGED BY"] : []), "NOTE"], ...rows]);
+}
+
+async function kindOf(id: string, marathon: string): Promise<"apps" | "pods" | "groups"> {
+  return ((await find(id, marathon)) ?? (await findApp(id, marathon))).kind;
 }
 
 async function deploymentOf(marathon: string, id: string): Promise<Deployment | undefined> {

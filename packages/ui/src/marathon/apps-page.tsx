@@ -12,6 +12,7 @@ import { type AppRow, appRows, hostsByApp, searchRows, treeRows, withUsage } fro
 import { AppsLayout, type AppsSearch, FirstApp } from "./apps-layout.tsx";
 import { marathon } from "./client.ts";
 import { messages } from "./messages.ts";
+import { ReleasesLink } from "./releases/releases-link.tsx";
 
 const route = getRouteApi("/");
 /** Marathon reads the usage of every task from the agents, which is too much work to repeat for a larger cluster. */
@@ -45,6 +46,7 @@ export function AppsPage(): ReactNode {
       atMs={dataUpdatedAt}
     >
       <AppTable rows={chosen} isTree={search.view === "tree"} isEmpty={rows.length === 0} />
+      {typed.endsWith("/") && found[0]?.id.startsWith(typed) && <ReleasesLink groupId={typed.slice(0, -1)} />}
       {usageNote}
     </AppsLayout>
   );

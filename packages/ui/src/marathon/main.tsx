@@ -49,6 +49,11 @@ const create = createRoute({
   validateSearch: (search: Search): { tab?: string } => text(search, "tab"),
   component: lazyRouteComponent(() => import("./create-page.tsx"), "CreatePage"),
 });
+const releases = createRoute({
+  getParentRoute: () => root,
+  path: "/releases/$groupId",
+  component: lazyRouteComponent(() => import("./releases/releases-page.tsx"), "ReleasesPage"),
+});
 const plan = createRoute({
   getParentRoute: () => root,
   path: "/plan",
@@ -152,7 +157,7 @@ const teams = createRoute({
 const jobRoutes = [jobs, createJob, job, jobTask];
 const router = createRouter({
   routeTree: root.addChildren([
-    ...[home, legacyApps, group, create, plan, app, legacyView, instance],
+    ...[home, legacyApps, group, releases, create, plan, app, legacyView, instance],
     ...[deploymentsRoute, events, ...jobRoutes, secrets, artifacts, volumes, evacuation, cluster, teams, settings],
   ]),
   history: createHashHistory(),

@@ -10,6 +10,7 @@ import { appRollback } from "./change.ts";
 import { Diff } from "./diff.tsx";
 import { differencesOf } from "./differences.ts";
 import { saveDraft } from "./draft.ts";
+import { ReleasesLink } from "./releases/releases-link.tsx";
 import { defaultVersion } from "./rollouts/default-version.ts";
 import { rolloutMessages } from "./rollouts/messages.ts";
 import { messages } from "./messages.ts";
@@ -52,7 +53,10 @@ export function Versions({ app }: { app: App }): ReactNode {
           ))}
         </ul>
       </div>
-      <div>{shown === undefined ? <p className="muted">{messages.oneVersion}</p> : <Comparison app={app} target={shown} />}</div>
+      <div>
+        {shown === undefined ? <p className="muted">{messages.oneVersion}</p> : <Comparison app={app} target={shown} />}
+        <ReleasesLink groupId={app.id.slice(0, app.id.lastIndexOf("/"))} />
+      </div>
     </div>
   );
 }

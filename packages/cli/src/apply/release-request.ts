@@ -1,0 +1,31 @@
+import type { AppInput, SecretInput } from "@mesolite/api";
+import type { ConvertedProject } from "@mesolite/compose";
+import type { Definition } from "./read-definitions.ts";
+
+/**
+ * Returns a request that also carries the secrets of the Compose projects, so that Marathon stores everything or nothing. Returns
+ * undefined if the definitions need no more than their own route.
+ */
+export function releaseRequestOf(file: string, parts: readonly Definition[], continues: boolean): Definition | undefined {
+  const projects = parts.flatMap(({ project }) => project ?? []);
+  const secrets = new Map<string, SecretInput>(projects.flatMap(usedSecrets).map((name) => [name, {}]));
+  for (const { name, value } of projects.flatMap((project) => project.secrets))
+    secrets.set(name, { base64: Buffer.from(value).toString("base64") });
+  if (secrets.size === 0 && !continues) return undefined;
+  return {
+    file,
+    text: `{"definitions":[${parts.map(({ text }) => text).join(",")}],"secrets":${JSON.stringify(Object.fromEntries(secrets))}}`,
+    route: {
+      path: continues ? "/v2/releases?continues=true" : "/v2/releases",
+      method: "POST",
+      isOurs: (id) => parts.some(({ route }) => route?.isOurs(id)),
+    },
+  };
+}
+
+/** Includes the external secrets. `x-mesolite` can add any value, and Marathon reports the invalid ones. */
+function usedSecrets({ group, sources }: ConvertedProject): readonly string[] {
+  return (group.apps as readonly AppInput[])
+    .flatMap(({ id, secrets }) => (sources.has(String(id)) ? Object.values(secrets ?? {}) : []))
+    .flatMap((secret) => (typeof secret?.source === "string" ? secret.source.replace(/^\/+/, "") : []));
+}

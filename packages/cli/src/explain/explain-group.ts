@@ -1,0 +1,44 @@
+import type { AppSummary, Explanation, ReleaseList } from "@mesolite/api";
+import { scopeOf } from "../change/find-app.ts";
+import { bestEffort, marathonAt, optional } from "../cluster/request.ts";
+import { releaseTable } from "../rollout/releases.ts";
+import { sections, table } from "../terminal/listing.ts";
+import { appReport } from "./app-report.ts";
+import { hasProblem } from "./has-problem.ts";
+
+export interface GroupExplanation extends ReleaseList {
+  readonly groupId: string;
+  readonly apps: readonly AppSummary[];
+  /** The explanations of the apps that have a problem. */
+  readonly problems: readonly Explanation[];
+}
+
+/** Each explanation is a request that queries the master and the agents. */
+const maxExplained = 20;
+const maxReleases = 3;
+
+/** Returns undefined if there is no such group, or if Marathon keeps no releases. */
+export async function explainGroup(name: string, marathon: string): Promise<GroupExplanation | undefined> {
+  const client = marathonAt(marathon);
+  const { id: groupId } = scopeOf(name);
+  const list = await bestEffort(client.releases.list(groupId));
+  if (!list?.releases) return undefined;
+  const apps = (await optional(client.apps.summaries({ app: groupId }))) ?? [];
+  const suspects = apps.toSorted((a, b) => Number(!a.reason) - Number(!b.reason)).slice(0, maxExplained);
+  const explained = await Promise.all(suspects.map(({ id }) => optional(client.apps.explain(id))));
+  return { groupId, ...list, apps, problems: explained.flatMap((one) => (one && hasProblem(one) ? one : [])) };
+}
+
+export function groupHasProblem({ releases: [newest], problems }: GroupExplanation): boolean {
+  return problems.length > 0 || (newest !== undefined && newest.outcome !== "succeeded");
+}
+
+export function groupReport({ groupId, releases, rollbackTarget, apps, problems }: GroupExplanation, nowMs: number): string {
+  const rows = apps.map(({ id, state, running, instances }) => [id, state, `${running}/${instances}`]);
+  return sections(
+    releaseTable(groupId, releases.slice(0, maxReleases)),
+    table(["APP", "STATE", "RUNNING"], rows) || `${groupId} has no apps.\n`,
+    ...problems.map((problem) => appReport(problem, nowMs)),
+    rollbackTarget === undefined ? "" : `To return to release ${rollbackTarget}, run "mesolite rollback ${groupId}".\n`,
+  );
+}

@@ -1,0 +1,40 @@
+import type { AppVolume, Difference } from "@mesolite/api";
+import { isSameJson } from "@mesolite/base";
+
+/** A difference, or a sentence in place of one whose values would mean nothing to the user. */
+type Readable = Difference | string;
+
+/** Replaces content hashes with what they stand for, and omits the labels that `apply` derives from a Compose file. */
+export function readableDifferences(differences: readonly Difference[]): readonly Readable[] {
+  const shown = [...new Set(differences.flatMap(readable))];
+  return shown.length === 0 && differences.length > 0 ? ["settings that Mesolite derives from the Compose file"] : shown;
+}
+
+const newImage = "image: the same name has different content";
+
+function readable(difference: Difference): Readable | readonly Readable[] {
+  const { path, before, after, containerPath } = difference;
+  if (path === "/labels/MESOLITE_IMAGE_ID") return before === undefined ? "image: pinned to its current content" : newImage;
+  if (path === "/labels/MESOLITE_COMPOSE_CONFIGS" && before && after) return "configs: different content";
+  if (path.startsWith("/labels/MESOLITE_COMPOSE_")) return [];
+  if (containerPath !== undefined)
+    return `files at ${containerPath}: ${before && after ? "changed" : after ? "added" : "removed"}`;
+  if (path === "/container/docker/image" && typeof before === "string" && typeof after === "string") {
+    const [old, next] = [before, after].map((image) => image.replace(/@sha256:\w+$/, ""));
+    if (old !== next) return { path, before: old, after: next };
+    if (after === next) return `image ${next}: no longer pinned`;
+    return `image ${next}: ${before === old ? "pinned to its current content" : "different content"}`;
+  }
+  if (path === "/container/volumes") {
+    const [old = [], next = []] = [before, after] as (readonly AppVolume[] | undefined)[];
+    if ([...old, ...next].some((volume) => "files" in volume)) return mountChanges(old, next);
+  }
+  return difference;
+}
+
+function mountChanges(before: readonly AppVolume[], after: readonly AppVolume[]): readonly string[] {
+  return [...before, ...after].flatMap(({ containerPath }) => {
+    const [old, next] = [before, after].map((volumes) => volumes.find((one) => one.containerPath === containerPath));
+    return isSameJson(old, next) ? [] : `mount at ${containerPath}: ${old && next ? "changed" : next ? "added" : "removed"}`;
+  });
+}

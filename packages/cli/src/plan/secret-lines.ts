@@ -1,0 +1,23 @@
+import type { SecretPlan } from "@mesolite/api";
+
+/** Describes what a release does with a secret. */
+export function secretLines(secret: SecretPlan): readonly string[] {
+  const { name, change, changedAt = "", changedBy, otherApps } = secret;
+  const set = `${changedBy ?? "was"} set on ${changedAt.slice(0, 16).replace("T", " at ")} UTC`;
+  const texts: Readonly<Record<SecretPlan["change"], string>> = {
+    create: "new",
+    update: `a new value replaces the one that ${set}`,
+    keep: `your copy is OUT OF DATE and is not used. The cluster keeps the value that ${set}`,
+    refresh: `some instances do not have the value that ${set}`,
+  };
+  return [
+    `Secret ${name}: ${texts[change]}`,
+    ...(change === "keep" ? [`  Update your copy, or return to its value with "mesolite secret set ${name}"`] : []),
+    ...(change === "update" ? otherApps : []).map((id) => `  ${id} also uses it, and keeps the old value until it is restarted`),
+  ];
+}
+
+/** Returns a line for each secret that restarts an app. */
+export function secretReasons(secrets: readonly SecretPlan[], appId: string): readonly string[] {
+  return secrets.flatMap(({ name, apps }) => (apps.includes(appId) ? `secret ${name}: gets the new value` : []));
+}
