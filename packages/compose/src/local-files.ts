@@ -1,0 +1,51 @@
+/** The reader's access to the files that services mount. */
+import type { UploadEntry } from "@mesolite/base";
+
+export interface LocalEntry extends UploadEntry {
+  /** For a file, its absolute path or its bytes. */
+  readonly content?: string | Uint8Array | undefined;
+}
+
+export interface Listing {
+  /** In the order of an archive, without hashes. Only an entry of another user has an owner. */
+  readonly entries: readonly LocalEntry[];
+  /** The first path that is left out because it cannot be read. */
+  readonly unreadable?: string | undefined;
+  /** The limit at which the listing has stopped, such as "more than 2 GiB". */
+  readonly excess?: string | undefined;
+}
+
+export interface Upload {
+  readonly sha256: string;
+  readonly sizeBytes: number;
+  readonly entries: readonly LocalEntry[];
+}
+
+/** Paths are absolute. */
+export interface LocalFiles {
+  /** Returns undefined if nothing exists at the path. */
+  typeOf(path: string): "file" | "directory" | undefined;
+  /** @param excluded relative to `path` */
+  list(path: string, projectDirectory: string, excluded: readonly string[]): Listing;
+  pack(entries: readonly LocalEntry[]): Upload;
+  /** Returns the texts of some small files, which may mention the ports of services. */
+  textsOf(upload: Upload): readonly string[];
+}
+
+export interface MountInput {
+  /** Absent if the cluster cannot store uploads. With `deferred`, mounts of local paths are left to a later conversion. */
+  readonly localFiles?: LocalFiles | "deferred" | undefined;
+  /** The Docker volumes that the policy of the project's team allows. Absent outside a team. */
+  readonly externalVolumes?: readonly string[] | undefined;
+}
+
+/** The result for one local path or config. */
+export interface ProjectPath {
+  readonly source: string;
+  /** Says whether it is configuration or data. */
+  readonly description: string;
+  /** The full name of its volume. */
+  readonly volume?: string | undefined;
+  readonly upload?: Upload | undefined;
+  readonly deployedSha256?: string | undefined;
+}
