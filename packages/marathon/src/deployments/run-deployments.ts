@@ -76,6 +76,7 @@ export function cancelDeployment(turn: Turn, deployment: Deployment, reason: Can
     `Deployment ${deployment.plan.id} of ${namesOf(deployment.plan)} stopped before completion: ${reason.message}`,
   );
   noteStopped(turn, deployment.plan, reason.code);
+  turn.state.releases.endDeployment(turn, deployment.plan.id, reason);
   publishFailed(turn, deployment.plan, reason);
 }
 
@@ -88,6 +89,7 @@ export function detachApps(turn: Turn, deployment: Deployment, reason: CancelRea
   if (others.size === 0) return cancelDeployment(turn, deployment, reason, successor);
   const detached = affectedApps(deployment.plan).filter((id) => !others.has(id));
   noteStopped(turn, deployment.plan, reason.code, detached);
+  turn.state.releases.endDeployment(turn, deployment.plan.id, reason);
   const rest = deploymentOfApps(deployment, others);
   const { deployments } = turn.state;
   deployments.delete(rest.plan.id);
@@ -175,6 +177,7 @@ function finish(turn: Turn, deployment: Deployment): void {
   remove(turn, deployment);
   turn.state.counters["deployments.finished"]++;
   logChange(turn, plan, "finished");
+  turn.state.releases.endDeployment(turn, plan.id);
   publishSucceeded(turn, plan);
 }
 
