@@ -3,6 +3,7 @@ import { restartsOf } from "../history/restarts.ts";
 import { isBusyWith } from "../model/deployment.ts";
 import { appFieldToJson, appToJson } from "../runspec/app/app-json.ts";
 import type { App } from "../runspec/app/app.ts";
+import { completionOf, endedOf } from "../state/completions.ts";
 import { shownApp } from "../state/coverage.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { tasksOf } from "./task-json.ts";
@@ -111,6 +112,8 @@ export function embedded(state: MarathonState, app: App, embed: ReadonlySet<AppE
     fields.tasksUnconfirmed = state.instances.unconfirmedCountOf(app.id);
   }
   if (embed.has("restarts")) fields.restarts = restartsOf(state, app, nowMs);
+  const completion = embed.has("restarts") && endedOf(state, app) > 0 ? completionOf(state, app) : undefined;
+  if (completion) fields.ended = { complete: completion.complete, failed: completion.failed };
   if (embed.has("rollout")) fields.rollout = rolloutOf(state, app.id);
   if (embed.has("deployments")) fields.deployments = deploymentsOf(state, app.id);
   if (embed.has("readiness")) fields.readinessCheckResults = readinessResults(state, app.id);

@@ -26,7 +26,7 @@ export const phases: Readonly<Record<Method, number>> = {
 };
 
 export function methodOf(state: MarathonState, { unmovableApps, leaveData }: ActiveEvacuation, app: App): Method {
-  if (state.jobs.runs.get(app.id)) return "job";
+  if (state.jobs.runs.get(app.id) || app.lifecycle === "once") return "job";
   const { method } = mobilityOf(app, leaveData);
   return method === "hostData" || (isReplaced(method) && unmovableApps.includes(app.id)) ? "noOtherAgent" : method;
 }

@@ -5,6 +5,7 @@
  */
 import type { Mismatch } from "../model/mismatch.ts";
 import type { App } from "../runspec/app/app.ts";
+import { type CompletionView, withoutEnded } from "./completions.ts";
 import type { InstanceIndex } from "./instance-index.ts";
 
 export interface Coverage {
@@ -63,8 +64,8 @@ export function shownApp(state: View, app: App): App {
  * Returns the definition that a deployment works with. For an `onEveryAgent` app, `instances` is set to the number of instances
  * that can run now. Agents that are full or send no offers are not counted, so that they do not block the deployment.
  */
-export function sized(state: View, app: App): App {
-  if (!app.onEveryAgent) return app;
+export function sized(state: View & CompletionView, app: App): App {
+  if (!app.onEveryAgent) return withoutEnded(state, app);
   const vacancies = [...(state.coverage.get(app.id)?.open.values() ?? [])];
   return { ...app, instances: present(state, app) + vacancies.filter(({ isSilent }) => !isSilent).length };
 }
