@@ -7,7 +7,8 @@ export const diagnosisPanelMessages = catalogue({
     canaryWaits: "Canary is waiting for promotion",
     whyMissing: (n: number) => `Why ${plural(n, "instance")} ${n === 1 ? "is" : "are"} not running`,
     noneLeft: (n: number, rule: string) =>
-      `${plural(n, "agent")} offered resources. ${n === 1 ? "It does not have" : "None has"} ${{ InsufficientCpus: "enough CPUs left", InsufficientMemory: "enough memory left", InsufficientDisk: "enough disk left", InsufficientGpus: "enough GPUs left", InsufficientPorts: "the required ports", UnfulfilledConstraint: "the attributes that the constraints require", docker: "Docker", network: "Docker on the cluster network" }[rule] ?? "the required resources"}.`,
+      `${plural(n, "agent")} offered resources. ${n === 1 ? "It does not have" : "None has"} ${{ InsufficientCpus: "enough CPUs left", InsufficientMemory: "enough memory left", InsufficientDisk: "enough disk left", InsufficientGpus: "enough GPUs left", InsufficientPorts: "the required ports", UnfulfilledConstraint: "the attributes that the constraints require", docker: "Docker", platform: "the current release and the platform of the image", network: "Docker on the cluster network" }[rule] ?? "the required resources"}.`,
+    platformRule: "Image platform",
     networkRule: "Cluster network",
     agentCount: (n: number) => plural(n, "agent"),
     rules: {
@@ -44,7 +45,8 @@ export const diagnosisPanelMessages = catalogue({
     canaryWaits: "金丝雀实例正在等待确认继续更新",
     whyMissing: (n) => `为什么 ${n} 个实例没有运行`,
     noneLeft: (n, rule) =>
-      `${n} 个代理节点提供了资源，但都没有${{ InsufficientCpus: "足够的 CPU", InsufficientMemory: "足够的内存", InsufficientDisk: "足够的磁盘", InsufficientGpus: "足够的 GPU", InsufficientPorts: "所需的端口", UnfulfilledConstraint: "约束所要求的属性", docker: "启用 Docker", network: "接入集群网络的 Docker" }[rule] ?? "所需的资源"}。`,
+      `${n} 个代理节点提供了资源，但都没有${{ InsufficientCpus: "足够的 CPU", InsufficientMemory: "足够的内存", InsufficientDisk: "足够的磁盘", InsufficientGpus: "足够的 GPU", InsufficientPorts: "所需的端口", UnfulfilledConstraint: "约束所要求的属性", docker: "启用 Docker", platform: "当前版本和镜像所需的平台", network: "接入集群网络的 Docker" }[rule] ?? "所需的资源"}。`,
+    platformRule: "镜像平台",
     networkRule: "集群网络",
     agentCount: (n) => `${n} 个节点`,
     rules: {
