@@ -41,3 +41,4 @@ export * from "./blobs.ts";
 export * from "./image-details.ts";
 export * from "./stored-image.ts";
 export * from "./uploaded-files.ts";
+export * from "./image-reference.ts";

@@ -61,7 +61,7 @@ function serve(state: MarathonState, route: Route, params: Params, request: ApiR
     const details = "the request has no body; if you use curl -d @FILE, check that the file exists and is readable";
     return immediate(state, errorResponse(400, "invalidJson", "Please specify data in JSON format", details));
   }
-  const sealed = "write" in route ? route.sealBody?.(params, body.value, request.seal) : undefined;
+  const sealed = route.sealBody?.(params, body.value, request.seal, state);
   if (sealed?.ok === false) return immediate(state, sealed.error);
   const event: ApiRequestEvent = {
     kind: "apiRequest",

@@ -14,7 +14,11 @@ export function Funnel({ app, why }: { app: App; why: Explanation }): ReactNode 
   const last = rows.at(-1);
   // Marathon reports the need for Docker or the cluster network as a constraint, but the app does not define it.
   const needs = (field: string): boolean => why.agents.some(({ mismatches }) => mismatches.some((mismatch) => field in mismatch));
-  const implicit = [...(needs("needsDocker") ? ["Docker"] : []), ...(needs("needsNetwork") ? [messages.networkRule] : []), ...(needs("needsPlatform") ? [messages.platformRule] : [])];
+  const implicit = [
+    ...(needs("needsDocker") ? ["Docker"] : []),
+    ...(needs("needsNetwork") ? [messages.networkRule] : []),
+    ...(needs("needsPlatform") ? [messages.platformRule] : []),
+  ];
   const isOnlyImplicit = implicit.length > 0 && last?.rule === "UnfulfilledConstraint" && !app.constraints?.length;
   const lacking = needs("needsPlatform") ? "platform" : needs("needsNetwork") ? "network" : "docker";
   return (
