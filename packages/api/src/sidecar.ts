@@ -5,7 +5,6 @@ export const sidecar = object(
   {
     of: text("The ID of the owner, which is another app with an image in the same group."),
     share: array(enumOf(["network", "pid", "ipc"]), "The namespaces of the owner's container that the sidecar joins.")
-      .min(1)
       .max(3)
       .optional('`["network"]`'),
   },

@@ -114,3 +114,9 @@ export interface AddressLease extends LeaseRequest {
   /** Random, and hidden from other containers. The bridge accepts `address` as a source only with it. */
   readonly macAddress: string;
 }
+
+/**
+ * The Docker parameter with which a task joins a namespace of another task, as in `network:TASK_ID`. An agent that does not know
+ * the parameter rejects the task, and no team's policy allows it in a definition.
+ */
+export const sidecarParameter = "mesolite-sidecar";

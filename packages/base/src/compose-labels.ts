@@ -18,3 +18,6 @@ export const composeLimitedVolumesLabel = "MESOLITE_COMPOSE_LIMITED_VOLUMES";
 
 /** Changes with the content of an app's configs, so that `apply` restarts the app when one of them has changed. */
 export const composeConfigsLabel = "MESOLITE_COMPOSE_CONFIGS";
+
+/** The number of an app's `args` that belong to its entrypoint. A command that replaces the app's own comes after them. */
+export const entrypointArgsLabel = "MESOLITE_ENTRYPOINT_ARGS";
