@@ -44,6 +44,8 @@ export interface MatchContext {
   readonly nowMs: number;
   /** The master's region. Agents in other regions are used only by apps with a `@region` constraint. */
   readonly homeRegion?: string;
+  /** Keeps sidecars and their owners together. */
+  readonly allows?: (app: App, offer: Offer) => boolean;
   /** Keeps an app on the machines that have its host data. */
   readonly hostData?: Parameters<typeof hostDataMismatches>[0];
   /**
@@ -72,6 +74,7 @@ export function matchOffer(
     const elsewhere = hostDataMismatches(context.hostData, app, { agentId: offer.agent_id.value, host: offer.hostname });
     if (elsewhere.length > 0) return refuse(elsewhere);
   }
+  if (context.allows?.(app, offer) === false) return refuse([{ reason: "NoCorrespondingReservationFound" }]);
   const roles = usableRoles(app, pool);
   const named = context.namedVolumes && hasNamedVolumes(app) ? context.namedVolumes(app, offer) : [];
   if (!named) return refuse([{ reason: "NoCorrespondingReservationFound" }]);
