@@ -248,15 +248,10 @@ describe("problems", () => {
       web("deploy:\n  resources:\n    limits:\n      pids: -1"),
       "line 7: warning: services.web.deploy.resources.limits.pids: ignored",
     ],
-    [web("build: ."), "line 4: warning: services.web.build: Mesolite does not build images. Build and push app first"],
     [web("command: [$NONE]"), "line 4: warning: services.web.command: the variable NONE is not set"],
     [web("ports:\n  - 81\n  - 127.0.0.1:82:82"), "line 6: warning: services.web.ports: not published"],
     [web("ports: [8080:80]"), "line 4: warning: services.web.ports: 8080 is the default port of Marathon"],
     [web("", "networks: { a: {} }"), "line 5: warning: networks: ignored without the cluster network"],
-    [
-      "services:\n  web:\n    build: .",
-      "line 3: error: services.web.build: Mesolite does not build images. Build the image, push it",
-    ],
     ["services:\n  web:", 'line 2: error: services.web: "image" is missing'],
     ["services: {}", "line 1: error: services: no service is active"],
     ["services: [web]", "line 1: error: services: expected a mapping"],
@@ -306,7 +301,7 @@ describe("problems", () => {
   });
 
   test("one run reports every problem, in the order of the lines", () => {
-    const { problems } = converted(web("ports: [a]\nstorage_opt: {}\nscale: many", "  db: { build: . }"));
+    const { problems } = converted(web("ports: [a]\nstorage_opt: {}\nscale: many", "  db: { tty: true }"));
     expect(problems.map((problem) => /line \d+: \w+/.exec(problem)?.[0])).toEqual([
       "line 4: error",
       "line 5: warning",

@@ -4,6 +4,7 @@ import { composeConfigsLabel, composeLimitedVolumesLabel } from "@mesolite/base"
 import { keepKey } from "./anonymous-volumes.ts";
 import type { ServiceSource } from "./field-positions.ts";
 import { type ComposeInput, idSegmentOf, loadProject, type Project } from "./load-project.ts";
+import type { ProjectPath } from "./local-files.ts";
 import { nameServersOf } from "./name-servers.ts";
 import {
   booleanOf,
@@ -25,11 +26,12 @@ import {
   beforeKillOf,
   commandOf,
   environmentOf,
-  forcesPull,
-  imageOf,
+ 
+ 
   labelsOf,
   scaleOf,
 } from "./service-fields.ts";
+import { type ServiceImage, serviceImageOf } from "./service-image.ts";
 import { parametersOfKeys } from "./service-keys.ts";
 import { lifecycleOf } from "./service-lifecycle.ts";
 import { localVolumesOf, type ProjectSecret, type ServiceMounts, serviceMountsOf } from "./service-mounts.ts";
@@ -43,6 +45,9 @@ export interface ConvertedProject {
   readonly secrets: readonly ProjectSecret[];
   /** By app ID. */
   readonly sources: ReadonlyMap<string, ServiceSource>;
+  /** By app ID. */
+  readonly images: ReadonlyMap<string, ServiceImage>;
+  readonly paths: readonly ProjectPath[];
   readonly handovers: readonly Handover[];
   /** The IDs of the deployed services whose profile is not active. The group has them as they are deployed. */
   readonly inactive: readonly string[];
@@ -63,6 +68,7 @@ interface Draft {
   readonly name: string;
   readonly node: Node;
   readonly image: string;
+  readonly chosenImage: ServiceImage | undefined;
   readonly mode: NetworkMode;
   readonly app: Fields;
   readonly source: ServiceSource;
@@ -78,7 +84,8 @@ export function convertCompose(input: ComposeInput): Conversion {
   const problems = new Problems();
   const project = problems.conclude(() => {
     const loaded = loadProject(input, problems);
-    return loaded && { ...convertProject({ ...loaded, cluster: input.cluster, network: input.network }), input };
+    const { cluster, network, localFiles, externalVolumes } = input;
+    return loaded && { ...convertProject({ ...loaded, cluster, network, localFiles, externalVolumes }), input };
   });
   return { project: problems.hasErrors ? undefined : project, problems: problems.sorted() };
 }
@@ -106,13 +113,15 @@ function convertProject(project: Project): Omit<ConvertedProject, "input"> {
       secrets.set(secret.name, secret);
     }
   }
-  const group = { ...extensionOf(root, ["apps", "pods", "groups"], problems), id, apps: [...apps, ...inactive] };
+  const group = { ...extensionOf(root, ["apps", "pods", "groups"], problems), paths: undefined, id, apps: [...apps, ...inactive] };
   const sources = new Map(drafts.map(({ app, source }) => [String(app["id"]), source]));
   // The round trip removes the fields that are undefined.
   return {
     group: JSON.parse(JSON.stringify(group)) as typeof group,
     secrets: [...secrets.values()],
     sources,
+    images: new Map(drafts.flatMap(({ app, chosenImage }) => (chosenImage ? [[String(app["id"]), chosenImage]] : []))),
+    paths: [],
     handovers,
     inactive: inactive.map((app) => String(app["id"])),
     hasExplicitId: field(field(root, "x-mesolite"), "id") !== undefined,
@@ -150,7 +159,8 @@ function draftOf(name: string, node: Node, project: Project, volumes: ReadonlyMa
   const read = <T>(convert: (service: Node, problems: Problems) => T): T | undefined =>
     problems.attempt(() => convert(node, problems));
   const flag = (key: string): true | undefined => read(() => optionalField(node, key, booleanOf)) || undefined;
-  const image = read(imageOf) ?? "";
+  const chosenImage = read(() => serviceImageOf(name, node, project.cluster?.pins?.get(id), project));
+  const image = chosenImage?.name ?? "";
   const { entrypoint, args = [] } = read(commandOf) ?? {};
   const env = read(() => environmentOf(node, project)) ?? new Map<string, string>();
   const mounts = read(() => serviceMountsOf(node, id, project, volumes));
@@ -170,8 +180,8 @@ function draftOf(name: string, node: Node, project: Project, volumes: ReadonlyMa
     ...(mounts?.parameters ?? []),
   ];
   const docker = {
-    image,
-    forcePullImage: read(forcesPull) || undefined,
+    image: chosenImage?.reference,
+    forcePullImage: chosenImage?.forcePull || undefined,
     privileged: flag("privileged"),
     parameters: unlessEmpty(parameters.map(([key, value]) => ({ key, value }))),
   };
@@ -189,6 +199,7 @@ function draftOf(name: string, node: Node, project: Project, volumes: ReadonlyMa
     tty: flag("tty"),
     labels: {
       ...labels,
+      ...chosenImage?.labels,
       [composeServiceLabel]: name,
       [composeConfigsLabel]: mounts?.configDigest,
       [composeLimitedVolumesLabel]: mounts?.limitedVolumes,
@@ -200,7 +211,7 @@ function draftOf(name: string, node: Node, project: Project, volumes: ReadonlyMa
   const checked = mentionedHosts({ env: new Map(), texts: [check?.command.value ?? ""] });
   const own = [hosts.get(name.toLowerCase()), checked.get("localhost"), checked.get("127.0.0.1")].flatMap((ports) => ports ?? []);
   const source = { node, parameters: parameters.map(([, , origin]) => origin), volumes: mounts?.volumeNodes ?? [] };
-  return { name, node, image, mode, app, source, mounts, dependencies, hosts: hosts.set(name.toLowerCase(), own) };
+  return { name, node, image, chosenImage, mode, app, source, mounts, dependencies, hosts: hosts.set(name.toLowerCase(), own) };
 }
 
 /** @param networks undefined unless the service is on the cluster network */

@@ -3,8 +3,10 @@ import { basename, dirname, posix, resolve } from "node:path";
 import type { App, ImageInspection, Volume } from "@mesolite/api";
 import { combineDocuments } from "./combine-documents.ts";
 import { interpolate, type Variables } from "./interpolate.ts";
+import type { MountInput } from "./local-files.ts";
 import { entriesOf, field, itemsOf, optionalField, textOf } from "./node-values.ts";
 import { type Node, parseDocuments } from "./parse-tree.ts";
+import type { ImagePin } from "./image-pin.ts";
 import { InvalidValue, type Position, type Problems } from "./problems.ts";
 import { projectVariables, type VariableSources } from "./project-variables.ts";
 import type { ReadFile } from "./read-file.ts";
@@ -40,12 +42,14 @@ interface ClusterState {
   readonly volumes: readonly Volume[];
   /** By app ID. */
   readonly images: ReadonlyMap<string, ImageInspection>;
+  /** By app ID. */
+  readonly pins?: ReadonlyMap<string, ImagePin>;
   /** Whether Marathon predates named volumes. */
   readonly isOlderRelease: boolean;
 }
 
 /** Everything that a conversion depends on. */
-export interface ComposeInput extends VariableSources {
+export interface ComposeInput extends VariableSources, MountInput {
   /** Each file overrides the previous ones. */
   readonly files: readonly [ComposeFile, ...ComposeFile[]];
   /** The absolute path that relative file names start from. */
@@ -66,7 +70,7 @@ export interface ComposeInput extends VariableSources {
   readonly network?: NetworkState | undefined;
 }
 
-export interface Project {
+export interface Project extends MountInput {
   /** The ID of the group. */
   readonly id: string;
   /** The prefix of the container names in Compose. */

@@ -21,18 +21,6 @@ import {
 import type { Node } from "./parse-tree.ts";
 import { InvalidValue, type Problems } from "./problems.ts";
 
-export function imageOf(service: Node, problems: Problems): string {
-  const [image, build] = [optionalField(service, "image", textOf), field(service, "build")];
-  if (build && !image)
-    throw new InvalidValue(
-      build,
-      'Mesolite does not build images. Build the image, push it to a registry, and set "image" to its name',
-    );
-  if (!image) throw new InvalidValue(service, '"image" is missing');
-  if (build) problems.warn(build, `Mesolite does not build images. Build and push ${image} first`);
-  return image;
-}
-
 export interface ServiceCommand {
   /** Undefined keeps the image's entrypoint, and an empty string removes it. */
   readonly entrypoint: string | undefined;
@@ -157,9 +145,3 @@ export function scaleOf(service: Node, problems: Problems): object {
   };
 }
 
-export function forcesPull(service: Node, problems: Problems): boolean {
-  const policy = field(service, "pull_policy");
-  if (policy && !["always", "missing", "if_not_present"].includes(textOf(policy)))
-    problems.warn(policy, `${ignoredText}; an agent pulls the image if it is missing`);
-  return policy !== undefined && textOf(policy) === "always";
-}

@@ -100,7 +100,8 @@ const words = (text: string): ReadonlySet<string> => new Set(text.split(/\s+/));
 /** The keys that other modules convert. */
 const converted =
   words(`build command configs container_name cpus depends_on deploy dns entrypoint env_file environment expose extends healthcheck image
-  labels links mem_limit mem_reservation network_mode networks ports privileged profiles pull_policy restart scale secrets
+  labels links mem_limit mem_reservation network_mode networks ports privileged profiles platform pull_policy
+  pull_refresh_after restart scale secrets
   stop_grace_period tty volumes cpu_period cpu_quota gpus label_file pre_stop`);
 
 /** The keys that have no effect in `docker compose up --detach` on Linux either. */
@@ -108,7 +109,7 @@ const withoutEffect = words("attach cpu_count cpu_percent credential_spec develo
 
 const ignored =
   words(`annotations blkio_config cgroup_parent cpu_rt_period cpu_rt_runtime mac_address mem_swappiness memswap_limit
-  oom_kill_disable platform pull_refresh_after storage_opt`);
+  oom_kill_disable storage_opt`);
 
 const ignoredWithAdvice: ReadonlyMap<string, string> = new Map(
   Object.entries({

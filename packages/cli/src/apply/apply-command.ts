@@ -13,6 +13,7 @@ export function addApplyCommand(program: Command): void {
     .argument("[file...]", filesHelp)
     .description("Create or update Marathon apps, and wait until they are running")
     .option("-f, --file <file...>", "same as the positional argument")
+    .option("-y, --yes", "upload large files without asking for confirmation")
     .option("--force", "cancel any deployment in progress for these apps, and stop instances even if the new version cannot run");
   addAddresses(addWaitOptions(addProjectOptions(command)))
     .addHelpText(

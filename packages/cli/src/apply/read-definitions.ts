@@ -1,6 +1,6 @@
 /** Reads the JSON or YAML input of `apply`, `plan` and `diff` from files, directories and standard input. */
 import { composeServiceLabel, foreignFormatLines } from "@mesolite/api";
-import type { ConvertedProject, ComposeFile } from "@mesolite/compose";
+import type { ConvertedProject, ComposeFile, ProjectPath } from "@mesolite/compose";
 import { projectFlagIn, type ProjectOptions } from "../compose/project-options.ts";
 import type { NetworkTarget, ProjectFiles } from "../compose/read-compose.ts";
 import { CommandError } from "../report.ts";
@@ -19,6 +19,8 @@ export interface Definition {
   readonly route: Route | undefined;
   /** Present if the definition is the group of a Compose project. */
   readonly project?: ConvertedProject;
+  /** The local paths that the definition mounts. */
+  readonly paths?: readonly ProjectPath[] | undefined;
 }
 
 /** Help text for the file argument of commands that take definitions. */
