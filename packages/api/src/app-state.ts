@@ -7,11 +7,14 @@ export const appStates = [
   "running",
   "deploying",
   "waiting",
+  "failed",
   "crashing",
   "delayed",
   "unhealthy",
   "unconfirmed",
   "unreachable",
+  "complete",
+  "scheduled",
   "suspended",
 ] as const;
 export type AppState = (typeof appStates)[number];
@@ -23,6 +26,8 @@ export const appStateEmbeds = ["unreachable", "restarts", "rollout"] as const;
 export interface AppStateFacts {
   readonly instances: number;
   readonly onEveryAgent?: boolean | undefined;
+  readonly schedule?: unknown;
+  readonly ended?: { readonly complete: number; readonly failed: number } | undefined;
   readonly tasksRunning?: number | undefined;
   readonly tasksStaged?: number | undefined;
   readonly tasksUnhealthy?: number | undefined;
@@ -52,22 +57,30 @@ const offerTimeoutMs = 10_000;
 
 /** Returns the most important state that applies to the app itself, regardless of the other apps in its deployment. */
 export function appState(app: AppStateFacts, queued: QueueFacts | undefined, nowMs: number): AppState {
-  const { instances, tasksRunning = 0, tasksStaged = 0, tasksUnhealthy = 0, tasks = [] } = app;
+  const { tasksRunning = 0, tasksStaged = 0, tasksUnhealthy = 0, tasks = [] } = app;
+  const instances = wantedInstances(app);
   const rollout = app.rollout ?? (app.deployments?.length ? "active" : "none");
   const isDeploying = rollout === "active" || rollout === "paused";
   const launched = tasksRunning + tasksStaged;
   if (app.tasksUnconfirmed ?? tasks.some(({ unconfirmedSince }) => unconfirmedSince !== undefined)) return "unconfirmed";
+  if (app.ended?.failed) return "failed";
+  if (app.ended && instances === 0 && launched === 0) return "complete";
   if (app.restarts?.isCrashing) return "crashing";
   if (queued && queued.delay.timeLeftSeconds > 0) return "delayed";
   if (tasksUnhealthy > 0) return "unhealthy";
   if (queued && queued.count > 0 && (!isDeploying || lacksOffers(queued, nowMs))) return "waiting";
   if (isDeploying) return "deploying";
-  if (instances === 0 && launched === 0) return app.onEveryAgent ? "waiting" : "suspended";
+  if (instances === 0 && launched === 0) return app.onEveryAgent ? "waiting" : app.schedule ? "scheduled" : "suspended";
   if (launched >= instances || queued) return "running";
   // Instances are missing, but none is queued for launch. They are on unreachable agents, where they may still be running, or they
   // wait for an earlier step of the deployment, or they are stopping.
   if (app.tasksUnreachable ?? tasks.some(({ state }) => state === "TASK_UNREACHABLE")) return "unreachable";
   return rollout === "blocked" ? "waiting" : "deploying";
+}
+
+/** Returns the number of instances without those that are complete. */
+export function wantedInstances({ instances, ended }: Pick<AppStateFacts, "instances" | "ended">): number {
+  return Math.max(0, instances - (ended?.complete ?? 0));
 }
 
 function lacksOffers({ since, processedOffersSummary }: QueueFacts, nowMs: number): boolean {

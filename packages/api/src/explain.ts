@@ -221,7 +221,7 @@ export type UnmatchedAgent = Infer<typeof unmatchedAgentSchema>;
 
 const stderrSchema = union(
   [
-    object({ lines: array(string(), "The last lines of the file.") }, "The end of the file."),
+    object({ lines: array(string(), "The last lines of the file."), stdout: array(string(), "The last lines of stdout, if stderr is empty.").optional() }, "The end of the file."),
     object(
       {
         code: enumOf(["agentGone", "sandboxMissing", "agentRequestFailed"], "Why the file could not be read."),
@@ -368,6 +368,31 @@ export const causeSchema = union(
         text,
       },
       "A rebalance is moving an instance, or failed to move one in the last ten minutes.",
+    ),
+    object(
+      {
+        kind: literal("complete"),
+        instances,
+        skipped: enumOf(["notRun", "optional"], "Why a migration counts as complete without a successful run.").optional(),
+        atMs: number("The time of the last exit, in milliseconds since the epoch."),
+        appId,
+        text,
+      },
+      "Instances have completed, and are not restarted.",
+    ),
+    object(
+      { kind: literal("noRetryLeft"), retries: integer("The number of retries."), appId, text },
+      "An instance has failed, and is not restarted.",
+    ),
+    object(
+      {
+        kind: literal("migrating"),
+        waitsFor: enumOf(["exit", "previousRun", "dependency"], "The event that the migration is waiting for."),
+        dependency: string("The dependency that is not running or not healthy.").optional(),
+        appId,
+        text,
+      },
+      "An app with the lifecycle `once` has not finished yet.",
     ),
     object(
       { kind: literal("outdated"), instances, appId, text },

@@ -2,6 +2,7 @@ import { assert } from "@mesolite/base";
 import { updateAutoscaler } from "./autoscale/run-autoscalers.ts";
 import { keepStableScale } from "./deployments/actions.ts";
 import { advance, deploymentBusyWith } from "./deployments/run-deployments.ts";
+import { settleMigration } from "./deployments/run-migration.ts";
 import { drainMarks, wakeEvacuatedApps } from "./evacuation/drain-marks.ts";
 import { updateCoverage, keepOnePerAgent, retireOnUnmatchedAgents } from "./every-agent/update-coverage.ts";
 import { recordNotes } from "./history/deployment-history.ts";
@@ -14,9 +15,11 @@ import { advanceMoves, moveMarks } from "./rebalance/move-queue.ts";
 import { relocate } from "./relocation/relocate.ts";
 import { decommissionAll, scaleTo } from "./scaling/scale-app.ts";
 import { publishServices } from "./services/publish-services.ts";
+import { endedOf } from "./state/completions.ts";
 import { markServiceChanged } from "./state/service-state.ts";
 import { specOf } from "./state/spec-of.ts";
 import { setTimer, type Turn } from "./turn.ts";
+import { trimCompletion } from "./versions/record-completion.ts";
 import { recordIfSteady } from "./versions/version-health.ts";
 import { advanceVolumeOperations } from "./volume-operations/run-operations.ts";
 import { settleVolumes } from "./volumes/settle-volumes.ts";
@@ -80,8 +83,10 @@ function advanceDeployments(turn: Turn, touched: readonly string[]): void {
 /** Scales an app that no deployment is changing to its desired instance count. */
 function keepScale(turn: Turn, appId: string): void {
   const app = specOf(turn.state, appId);
+  trimCompletion(turn, appId);
   if (!app) return decommissionAll(turn, appId);
-  if (!app.onEveryAgent) return scaleTo(turn, app, app.instances);
+  if (app.lifecycle === "once" && turn.state.root.apps.has(appId)) return settleMigration(turn, app);
+  if (!app.onEveryAgent) return scaleTo(turn, app, app.instances - endedOf(turn.state, app));
   keepOnePerAgent(turn, app);
   retireOnUnmatchedAgents(turn, app);
 }

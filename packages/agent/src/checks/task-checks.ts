@@ -2,7 +2,7 @@ import { type CheckResult, isGoodResult } from "@mesolite/base";
 import { generalProbe, healthProbe } from "../containers/check-probe.ts";
 import { type CheckNotes, noteCheck } from "../state/checks/check-notes.ts";
 import { newGeneralCheck, stepCheck } from "../state/checks/general-check.ts";
-import { newHealthCheck, skipHealth, stepHealth } from "../state/checks/health-check.ts";
+import { newHealthCheck, skipHealth, stepHealth, nextCheckInMs } from "../state/checks/health-check.ts";
 import { sandboxOf } from "../state/sandbox-path.ts";
 import type { TaskRun } from "../state/task-run.ts";
 import type { Turn } from "../state/turn.ts";
@@ -56,6 +56,9 @@ export function onCheckFinished(turn: Turn, run: TaskRun, checkId: string, resul
   else if (run.check?.runningCheckId === checkId) onGeneralCheckResult(turn, run, result);
 }
 
+/** With a start interval, the first checks of most tasks fail. Logging those would make every start look faulty. */
+const quietStartMs = 5_000;
+
 function onHealthCheckResult(turn: Turn, run: TaskRun, result: CheckResult): void {
   if (!run.health) return;
   const reason = failureReason(result);
@@ -63,7 +66,8 @@ function onHealthCheckResult(turn: Turn, run: TaskRun, result: CheckResult): voi
   const outcome = isInconclusive ? skipHealth(run.health) : stepHealth(run.health, reason === undefined, turn.nowMs);
   const isIgnored = reason !== undefined && outcome.report === undefined;
   const logged = isIgnored ? `${reason} (${isInconclusive ? "" : "within the grace period: "}not counted as a failure)` : reason;
-  const notes = note(turn, run, outcome.next.notes, "health check", logged);
+  const isEarly = isIgnored && run.health.startIntervalMs !== undefined && turn.nowMs < run.health.startedAtMs + quietStartMs;
+  const notes = isEarly ? outcome.next.notes : note(turn, run, outcome.next.notes, "health check", logged);
   let next: TaskRun = { ...run, health: { ...outcome.next, notes } };
   if (outcome.report === undefined) replaceRun(turn.state, next);
   else {
@@ -77,7 +81,7 @@ function onHealthCheckResult(turn: Turn, run: TaskRun, result: CheckResult): voi
     });
     if (!outcome.kill) save(turn, next);
   }
-  armCheck(turn, next, "health", outcome.next.intervalMs);
+  armCheck(turn, next, "health", nextCheckInMs(outcome.next, turn.nowMs));
   if (outcome.kill) {
     const graceMs = killGraceMs(turn.state.config, next.task.info, undefined);
     const times = outcome.next.consecutiveFailures;

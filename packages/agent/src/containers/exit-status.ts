@@ -31,6 +31,11 @@ export function terminalStatusOf(run: TaskRun, exit: Exit, limitation: Limitatio
     const fullMessage = [message, kill.reason, kill.commandProblem].filter((part) => part !== undefined).join(". ");
     return { state: "TASK_KILLED", message: fullMessage, source: "SOURCE_EXECUTOR", ...healthy };
   }
+  if (exit.kind === "exited" && exit.isInterrupted) {
+    const ending = { reason: "REASON_EXECUTOR_TERMINATED", source: "SOURCE_EXECUTOR" } as const;
+    if (exit.code !== 0) return { state: "TASK_FAILED", message, ...ending };
+    return { state: "TASK_FINISHED", message: `${message}, but the Docker Engine stopped it or was restarted`, ...ending };
+  }
   if (exit.kind === "exited" && exit.code === 0) return { state: "TASK_FINISHED", message, source: "SOURCE_EXECUTOR" };
   if (exit.kind === "unknown") {
     return { state: "TASK_FAILED", message, reason: "REASON_EXECUTOR_TERMINATED", source: "SOURCE_AGENT" };

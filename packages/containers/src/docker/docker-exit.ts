@@ -1,6 +1,6 @@
 /** Signals Docker containers, waits for them to exit, and detects OOM kills. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { formatBytes, type Limitation } from "@mesolite/base";
+import { formatBytes, type Limitation, type Exit } from "@mesolite/base";
 import { inspect } from "./docker-recovery.ts";
 import { type Engine, EngineError, type InspectResponse } from "./engine.ts";
 
@@ -37,6 +37,39 @@ export async function waitForExit(
     }
   }
   return "closing";
+}
+
+/** Far more than the 256 events that Docker keeps. */
+const maxEventBytes = 1024 * 1024;
+const eventsTimeoutMs = 5_000;
+/** SIGHUP, SIGUSR1 and SIGUSR2 ask a program to reload. */
+const reloadSignals: ReadonlySet<string | undefined> = new Set(["1", "10", "12"]);
+
+/**
+ * Returns how a container has exited. The exit code does not show that `docker stop` or a shutdown of the engine has ended it,
+ * because many servers then exit with 0. The engine's events do.
+ */
+export async function exitOf(engine: Engine, { Id, State }: InspectResponse, isKilledByAgent = false): Promise<Exit> {
+  const exit = { kind: "exited", code: State.ExitCode } as const;
+  return !isKilledByAgent && (await wasStopped(engine, Id, Date.parse(State.FinishedAt))) ? { ...exit, isInterrupted: true } : exit;
+}
+
+async function wasStopped(engine: Engine, id: string, finishedAtMs: number): Promise<boolean> {
+  if (!(finishedAtMs > 0)) return false;
+  try {
+    const filters = JSON.stringify({ container: [id], event: ["kill", "stop"] });
+    const query = { since: String(Math.floor(finishedAtMs / 1000) - 3600), until: (Date.now() / 1000).toFixed(3), filters, stream: "false" };
+    let text = "";
+    for await (const chunk of await engine.stream({ method: "GET", path: "/events", query, signal: AbortSignal.timeout(eventsTimeoutMs) }))
+      if ((text += chunk.toString()).length > maxEventBytes) break;
+    if (text.split("\n").some((line) => line.includes(id) && !reloadSignals.has(/"signal":"(\d+)"/.exec(line)?.[1]))) return true;
+    // A restart of the engine erases its events. Docker creates its default network at each start, and Podman has no daemon.
+    const bridge = await engine.call<{ Created?: string; Options?: object } | undefined>({ method: "GET", path: "/networks/bridge" });
+    return "com.docker.network.bridge.default_bridge" in (bridge?.Options ?? {}) && Date.parse(bridge?.Created ?? "") > finishedAtMs;
+  } catch (error) {
+    // An engine that is shutting down no longer responds.
+    return !(error instanceof EngineError && error.status !== undefined);
+  }
 }
 
 export function memoryLimitationOf(response: InspectResponse): Limitation | undefined {

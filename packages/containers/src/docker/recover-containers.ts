@@ -2,7 +2,7 @@
 import type { ContainerSpec, RecoveredContainer } from "@mesolite/base";
 import { sandboxUser } from "../process/system-user.ts";
 import { type DockerContainer, updateFromInspect, newDockerContainer } from "./docker-container.ts";
-import { memoryLimitationOf, signalContainer } from "./docker-exit.ts";
+import { memoryLimitationOf, signalContainer, exitOf } from "./docker-exit.ts";
 import type { DockerLaunchDependencies } from "./docker-launch.ts";
 import { classifyMissing, inspect, type KnownContainer, listMesosContainers, removeIfNotStarted } from "./docker-recovery.ts";
 import type { RemoveLater } from "./remove-later.ts";
@@ -70,7 +70,7 @@ async function recoverOne(
   container.phase = "ended";
   await parts.launching.logs.flush(spec.containerId);
   const limitation = memoryLimitationOf(inspected);
-  return { kind: "exited", exit: { kind: "exited", code: inspected.State.ExitCode }, ...(limitation && { limitation }) };
+  return { kind: "exited", exit: await exitOf(engine, inspected), ...(limitation && { limitation }) };
 }
 
 /** Makes the log writer copy the output of a container that an earlier release or Apache Mesos started. */

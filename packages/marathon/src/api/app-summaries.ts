@@ -41,10 +41,10 @@ export const listAppSummaries: Read = (state, _params, request, nowMs) => {
 const embeds: ReadonlySet<AppEmbed> = new Set(["counts", ...appStateEmbeds]);
 
 function summaryOf(state: MarathonState, app: App, nowMs: number, canView: CanView): AppSummary {
-  const { id, cpus, mem, version, onEveryAgent } = app;
+  const { id, cpus, mem, version, onEveryAgent, schedule } = app;
   const facts: AppStateFacts = isPod(app)
     ? podStateFacts(podStatus(state, app, nowMs, appStateEmbeds))
-    : Object.assign(embedded(state, app, embeds, nowMs), { instances: instancesOf(state, app), onEveryAgent });
+    : Object.assign(embedded(state, app, embeds, nowMs), { instances: instancesOf(state, app), onEveryAgent, schedule });
   const current = appState(facts, queueFacts(state, app, nowMs), nowMs);
   return {
     id,

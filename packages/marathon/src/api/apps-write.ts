@@ -107,7 +107,8 @@ function changeApp(mayCreate: boolean): Change {
     const app = resolveApp(now, { ...raw.value, id }, { mayCreate, partial });
     if (!app.ok) return refused(app.error);
     const edit = put([app.value], scalesManually(raw.value) ? [id] : []);
-    const update = updateRoot(now, edit, { by: request, force: flag(request.query, "force") });
+    const isRestore = partial && !isNew && raw.value.version !== undefined;
+    const update = updateRoot(now, edit, { by: request, force: flag(request.query, "force"), isRestore });
     return yield* prepareWithResponse(update, (plan, turn) => {
       const stored = turn.state.root.apps.get(id);
       if (stored) announceApp(turn, request, stored);

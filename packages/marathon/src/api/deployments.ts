@@ -40,11 +40,12 @@ export const listDeployments: Read = (state, _params, request) => {
 };
 
 /** Renders a deployment, omitting the apps that the caller may not view. */
-function deploymentJson(state: MarathonState, { plan, stepIndex }: Deployment, canView: CanView): DeploymentJson {
+function deploymentJson(state: MarathonState, { plan, stepIndex, open, early, lastSteps }: Deployment, canView: CanView): DeploymentJson {
   const steps = state.config.acls
     ? plan.steps.map(({ actions }) => ({ actions: actions.filter(({ app }) => canView(app)) }))
     : plan.steps;
-  const actions = steps[stepIndex]?.actions ?? [];
+  const ahead = [...early].filter((id) => canView(id) && lastSteps.get(id) !== stepIndex).flatMap((id) => open.get(id) ?? []);
+  const actions = [...(steps[stepIndex]?.actions ?? []), ...ahead];
   const pods = affectedPods(plan).filter(canView);
   return {
     id: plan.id,

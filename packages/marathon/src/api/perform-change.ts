@@ -3,7 +3,7 @@
  * changes wait in a queue.
  */
 import { extendAfterPreemption } from "../deployments/deployment-timers.ts";
-import { prepareOverdueRollback } from "../deployments/roll-back.ts";
+import { failedAppOf, prepareFailure } from "../deployments/fail-deployment.ts";
 import type { ApiResponse, ApiRequestEvent } from "../messages.ts";
 import { viewOf } from "../permissions/permissions.ts";
 import { runSlice, type Sliced } from "../slices.ts";
@@ -32,9 +32,9 @@ export function performWrite(changes: ChangeState, turn: Turn, event: ApiRequest
     );
 }
 
-/** Queues the rollback of an overdue deployment. Marathon initiates this change itself, so the queue limit does not apply. */
+/** Queues the rollback of a failed or overdue deployment. Marathon initiates this change, so the queue limit does not apply. */
 export function rollBackOverdue(changes: ChangeState, turn: Turn, deploymentId: string): void {
-  if (extendAfterPreemption(turn, deploymentId)) return;
+  if (!failedAppOf(turn.state, deploymentId) && extendAfterPreemption(turn, deploymentId)) return;
   changes.waiting.push({ kind: "deploymentOverdue", deploymentId });
   scheduleNextStep(changes, turn);
 }
@@ -120,7 +120,7 @@ function* withLabelWarnings(now: ReadContext, request: ApiRequestEvent, work: Sl
 }
 
 function* overdueWork(now: ReadContext, { deploymentId }: OverdueDeployment): Sliced<PreparedChange> {
-  const end = yield* prepareOverdueRollback(now, deploymentId);
+  const end = yield* prepareFailure(now, deploymentId);
   return {
     make(turn) {
       end(turn);

@@ -1,4 +1,6 @@
 import { encodeUtf8 } from "@mesolite/wire";
+import type { App } from "../runspec/app/app.ts";
+import type { Completion } from "../state/completions.ts";
 import type { JobMarks } from "../state/job-state.ts";
 import { storeKeys } from "../store-keys.ts";
 import { type Contents, isSameStore, isUnchanged, keysWith, read, records } from "./stored-records.ts";
@@ -30,7 +32,19 @@ export function withCurrentTasks(current: Contents, backup: Contents): Contents 
     if (value) result.set(key, value);
     else result.delete(key);
   }
+  keepCompletions(current, result);
   return result;
+}
+
+/** A restore does not undo what has run since the backup, so it must not repeat that, or resume an older migration. */
+function keepCompletions(current: Contents, result: Map<string, Uint8Array>): void {
+  for (const record of records<Completion>(current, storeKeys.completion("/"))) {
+    const { lifecycle, versionInfo } = read<Partial<App>>(result, storeKeys.app(record.appId)) ?? {};
+    const configVersion = versionInfo?.lastConfigChangeAt;
+    const put = (kept: Completion): void => void result.set(storeKeys.completion(kept.appId), encodeUtf8(JSON.stringify(kept)));
+    if (configVersion === record.configVersion) put(record);
+    else if (configVersion && lifecycle === "once") put({ ...record, configVersion, complete: 1, failed: 0, skipped: "notRun" });
+  }
 }
 
 /** The autoscaler is the only writer that changes an app without changing its version. */

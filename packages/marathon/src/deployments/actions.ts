@@ -19,12 +19,15 @@ import { isResident } from "../runspec/app/resident.ts";
 import { inKillOrder } from "../scaling/kill-selection.ts";
 import { awaitLostData, retireInstances, decommissionAll, scaleTo, scheduleInstances } from "../scaling/scale-app.ts";
 import { yieldToDeployment } from "../scaling/update-move.ts";
+import { endedOf, hasFailed } from "../state/completions.ts";
 import { isDiscoveringAgents, sized } from "../state/coverage.ts";
 import { isBeingKilled } from "../state/kill-state.ts";
+import type { MarathonState } from "../state/marathon-state.ts";
 import { replacedWriters } from "../state/volume-hand-over.ts";
 import { setTimer, type Turn } from "../turn.ts";
 import { canariesOf, heldUpdateOf } from "../versions/canaries.ts";
 import { recordDeployed, steadyMs } from "../versions/version-health.ts";
+import { runMigration, skipMigration, stopUnwanted } from "./run-migration.ts";
 
 /**
  * The result of advancing an action. `paused` means that the action has launched its canaries, and will not replace any more
@@ -37,6 +40,14 @@ export function advanceAction(turn: Turn, plan: DeploymentPlan, action: Deployme
   yieldToDeployment(turn, action.app);
   const found = turn.state.root.apps.get(action.app);
   const isPlaced = action.action === "ScaleApplication" || action.action === "RestartApplication";
+  if (found?.lifecycle === "once" && isPlaced) {
+    if ((action.action === "RestartApplication" ? runMigration : skipMigration)(turn, found)) return "done";
+    if (!failsDeployment(turn.state, plan, action)) return "inProgress";
+  }
+  if (failsDeployment(turn.state, plan, action)) {
+    setTimer(turn, `failed/${plan.id}`, turn.nowMs, { kind: "deploymentOverdue", deploymentId: plan.id });
+    return "inProgress";
+  }
   if (found && isPlaced && isDiscoveringAgents(turn.state, found, turn.nowMs)) return "inProgress";
   if (found?.onEveryAgent && isPlaced) keepOnePerAgent(turn, found);
   const app = found && sized(turn.state, found);
@@ -47,6 +58,13 @@ export function advanceAction(turn: Turn, plan: DeploymentPlan, action: Deployme
   if (!isFinished(turn, plan, action, app)) return "inProgress";
   if (found && app && isPlaced) recordDeployed(turn, found, app.instances);
   return "done";
+}
+
+/** Whether an app has failed with no retry left, and is a migration or has old instances that still serve. */
+export function failsDeployment(state: MarathonState, plan: DeploymentPlan, { action, app: id }: DeploymentAction): boolean {
+  const app = state.root.apps.get(id);
+  if (!app || plan.isReturn || action !== "RestartApplication" || !hasFailed(state, app)) return false;
+  return app.lifecycle === "once" || state.instances.countWhere(id, (one) => counts(one) && !isNew(app, one)) > 0;
 }
 
 /**
@@ -62,9 +80,9 @@ function stopBlockingWriters(turn: Turn, plan: DeploymentPlan, app: App): void {
     });
   const blocking = awaitedBy(app).filter(({ appId, goal }) => {
     const next = state.root.apps.get(appId);
-    if (!next || goal !== "Running") return false;
+    if (goal !== "Running") return false;
     const isLater = plan.change.apps[appId] && !state.deployments.get(plan.id)?.open.has(appId);
-    return isLater || awaitedBy(next).length > 0;
+    return isLater || (next !== undefined && awaitedBy(next).length > 0);
   });
   retireInstances(turn, app.id, [...new Set(blocking)]);
 }
@@ -77,6 +95,8 @@ export function keepStableScale(turn: Turn, appId: string): void {
   const app = turn.state.root.apps.get(appId);
   const held = heldUpdateOf(turn.state, appId);
   if (!app || turn.state.deployments.ofApp(appId).some(({ open }) => open.has(appId))) return;
+  // A waiting instance of a migration would be launched from the new definition, before its turn.
+  if (app.lifecycle === "once") return stopUnwanted(turn, app);
   if (app.autoscale) followAutoscaler(turn, app, held?.stable);
   if (held?.canaries !== 0) return;
   // After a failover, a deployment starts again from its first step, so the update of this app may in fact have begun already. Do
@@ -106,7 +126,7 @@ function fillWithStable(turn: Turn, app: App, stable: App, wanted: number): void
   const { instances } = turn.state;
   const old = instances.countWhere(app.id, (instance) => counts(instance) && !isNew(app, instance));
   const { counted, leaving } = instances.tallyOf(app.id);
-  scheduleInstances(turn, stable, Math.min(wanted - old, maxConcurrentInstances(app) - counted - leaving));
+  scheduleInstances(turn, stable, Math.min(wanted - old - endedOf(turn.state, stable), maxConcurrentInstances(app) - counted - leaving));
 }
 
 function isFinished(turn: Turn, plan: DeploymentPlan, { action, app: appId }: DeploymentAction, app: App | undefined): boolean {

@@ -1,6 +1,6 @@
 import { noteChange, noteStopped, recordRolledOut } from "../history/deployment-history.ts";
 import { removeLaunchRecords } from "../launch-queue/remove-from-queue.ts";
-import { affectedApps, atStep, isBusyWith, isPaused, type Deployment, type DeploymentPlan } from "../model/deployment.ts";
+import { affectedApps, atStep, isBusyWith, isPaused, type Deployment, type DeploymentPlan, isStepFinished } from "../model/deployment.ts";
 import { isNew } from "../model/instance.ts";
 import { type CancelReason, publishFailed, publishStep, publishSucceeded } from "../outbox/deployment-events.ts";
 import { awaitReadiness, forgetReadiness } from "../probes/readiness-checks.ts";
@@ -12,6 +12,7 @@ import { forgetHealthyVersions } from "../versions/version-health.ts";
 import { advanceAction } from "./actions.ts";
 import { clearDeploymentTimers, recordPause, updateDeadline, watchDeadline, watchPause } from "./deployment-timers.ts";
 import { deploymentOfApps } from "./split-plan.ts";
+import { startEarly } from "./start-early.ts";
 
 /**
  * Starts a deployment. The deployment advances once the current event has been handled, and again after every later event that
@@ -98,7 +99,7 @@ export function detachApps(turn: Turn, deployment: Deployment, reason: CancelRea
   log(turn, "info", `Deployment ${rest.plan.id} continues without ${namesOf(successor)}: ${reason.message}`);
   updateDeadline(turn, deployment, rest);
   for (const appId of rest.open.keys()) turn.touchedApps.add(appId);
-  if (rest.open.size === 0) advance(turn, rest, []);
+  if (isStepFinished(rest)) advance(turn, rest, []);
 }
 
 /**
@@ -144,7 +145,7 @@ export function advance(turn: Turn, deployment: Deployment, touched: readonly st
   const next = advanceStep(turn, deployment, touched);
   if (!next) return;
   for (const appId of next.open.keys()) turn.touchedApps.add(appId);
-  if (next.open.size === 0) advance(turn, next, []);
+  if (isStepFinished(next)) advance(turn, next, []);
 }
 
 /** @returns the deployment at its next step, or undefined if it must wait or has finished */
@@ -159,8 +160,9 @@ function advanceStep(turn: Turn, deployment: Deployment, touched: readonly strin
     if (!isBusyWith(deployment, appId)) recordRolledOut(turn, plan, appId);
     recordPause(turn, deployment, appId, progress === "paused");
   }
+  startEarly(turn, deployment);
   watchPause(turn, deployment, wasPaused);
-  if (open.size > 0) return undefined;
+  if (!isStepFinished(deployment)) return undefined;
   if (stepIndex >= plan.steps.length) {
     finish(turn, deployment);
     return undefined;

@@ -11,6 +11,7 @@ export function planOfApps(plan: DeploymentPlan, appIds: ReadonlySet<string>, id
     id,
     steps: steps.filter(({ actions }) => actions.length > 0),
     change: { apps: pick(plan.change.apps), groups: pick(plan.change.groups, [...appIds].flatMap(ancestorsOf)) },
+    needs: plan.needs && pick(plan.needs),
     toKill: pick(plan.toKill),
     proven: plan.proven && pick(plan.proven),
     promoted: plan.promoted && pick(plan.promoted),
@@ -19,9 +20,10 @@ export function planOfApps(plan: DeploymentPlan, appIds: ReadonlySet<string>, id
 
 /** Restricts a deployment to the given apps and keeps its progress. */
 export function deploymentOfApps(deployment: Deployment, appIds: ReadonlySet<string>): Deployment {
-  const { plan, stepIndex, open, paused } = deployment;
+  const { plan, stepIndex, open, paused, early } = deployment;
   const remains = plan.steps.map(({ actions }) => actions.some(({ app }) => appIds.has(app)));
-  const next = atStep(beginDeployment(planOfApps(plan, appIds)), remains.slice(0, stepIndex).filter(Boolean).length);
+  const rest = { ...beginDeployment(planOfApps(plan, appIds)), open, paused, early };
+  const next = atStep(rest, remains.slice(0, stepIndex).filter(Boolean).length);
   if (!remains[stepIndex]) return next;
   return {
     ...next,

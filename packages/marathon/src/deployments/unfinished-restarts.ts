@@ -1,4 +1,4 @@
-import { isBusyWith, type Deployment } from "../model/deployment.ts";
+import { isBusyWith, type Deployment, migrationsOf } from "../model/deployment.ts";
 import type { Root, RootChange } from "../runspec/root.ts";
 
 /**
@@ -6,12 +6,15 @@ import type { Root, RootChange } from "../runspec/root.ts";
  * these updates. In Apache Marathon, such an app keeps running two configurations indefinitely.
  */
 export function unfinishedRestarts(cancelled: readonly Deployment[], target: Root): ReadonlySet<string> {
-  const restarting = cancelled.flatMap((deployment) =>
-    deployment.plan.steps
+  const restarting = cancelled.flatMap((deployment) => {
+    // New apps must not start before a migration either.
+    const isMigrating = migrationsOf(deployment.plan).some((app) => isBusyWith(deployment, app));
+    const isHeld = (app: string): boolean => isMigrating && target.apps.get(app)?.lifecycle !== "once";
+    return deployment.plan.steps
       .flatMap((step) => step.actions)
-      .filter(({ action, app }) => action === "RestartApplication" && isBusyWith(deployment, app))
-      .map(({ app }) => app),
-  );
+      .filter(({ action, app }) => (action === "RestartApplication" || isHeld(app)) && isBusyWith(deployment, app))
+      .map(({ app }) => app);
+  });
   return new Set(restarting.filter((app) => target.apps.has(app)));
 }
 

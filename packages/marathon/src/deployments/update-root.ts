@@ -1,6 +1,6 @@
 import { err, ok, type Result } from "@mesolite/base";
 import { encodeUtf8 } from "@mesolite/wire";
-import { affectedApps, beginDeployment, type Deployment, type DeploymentPlan } from "../model/deployment.ts";
+import { affectedApps, beginDeployment, type Deployment, type DeploymentPlan, migrationsOf } from "../model/deployment.ts";
 import { type CancelReason, planText } from "../outbox/deployment-events.ts";
 import { errorResponseOf, invalid, type Refusal } from "../refusal.ts";
 import type { Requester } from "../permissions/conceal.ts";
@@ -28,6 +28,7 @@ import { validateMounts } from "../volumes/mount-conflicts.ts";
 import { releaseRemovedApps } from "../volumes/remove-volumes.ts";
 import { validateResizes } from "../volumes/validate-resizes.ts";
 import { encodeUpdate, type EncodedUpdate } from "./encode-update.ts";
+import { addImpliedRestarts } from "./implied-restarts.ts";
 import { planDeployment } from "./plan.ts";
 import { applyPolicyDefaults, keepRoles } from "./policy-defaults.ts";
 import { cancelDeployment, detachApps, startDeployment } from "./run-deployments.ts";
@@ -47,6 +48,8 @@ export interface UpdateOptions {
   readonly deletesVolumes?: true;
   /** Set when the change is a rollback. */
   readonly returnsBecause?: CancelReason | undefined;
+  /** Set when the request names an earlier version. Like a rollback, it runs no migration. */
+  readonly isRestore?: boolean;
   /** If set, a conflicting deployment is not cancelled. Only the apps of this update are removed from that deployment. */
   readonly detaches?: true;
   /** Changes the order of the steps of a rollback. */
@@ -128,6 +131,8 @@ function* prepare(now: ReadContext, edit: Edit, options: UpdateOptions): Sliced<
   const ports = yield* assignPorts(state, draft, reserved);
   yield* keepRoles(state, draft);
   yield* setVersions(before, draft);
+  const isBackward = options.returnsBecause !== undefined || options.isRestore === true;
+  const migrations = isBackward ? [] : yield* addImpliedRestarts(state, draft, named);
   yield* applyPolicyDefaults(state, draft, options.by !== "marathon");
   yield* deriveClaims(draft);
   const diff = changeOf(draft);
@@ -168,9 +173,11 @@ function* prepare(now: ReadContext, edit: Edit, options: UpdateOptions): Sliced<
   yield unfinished.size / appsPerWorkUnit;
   const change = withApps(diff, unfinished, after);
   yield unfinished.size / appsPerWorkUnit;
+  const isOldMigration = (id: string): boolean => isBackward && diff.apps[id]?.after?.lifecycle === "once";
+  const mustRestart = new Set([...unfinished, ...migrations].filter((id) => !isOldMigration(id)));
   const principal = options.by === "marathon" ? undefined : options.by.principal;
   const forward = {
-    ...planDeployment(state.random.uuid(), after, change, options.toKill ?? {}, unfinished),
+    ...planDeployment(state.random.uuid(), after, change, options.toKill ?? {}, mustRestart),
     ...(principal !== undefined && { principal }),
   };
   const plan: DeploymentPlan =
@@ -228,7 +235,8 @@ function apply(turn: Turn, prepared: PreparedUpdate, options: UpdateOptions): Re
   const refusal = checkLimits(turn, conflicting, options.force);
   if (refusal) return err(refusal);
   saveRoot(turn, after, plan.change, encoded);
-  releaseRemovedApps(turn, plan.change, prepared.deletesVolumes);
+  // Behind a migration, the deployment stops the removed apps, which also retains their volumes.
+  if (prepared.deletesVolumes || migrationsOf(plan).length === 0) releaseRemovedApps(turn, plan.change, prepared.deletesVolumes);
   const reason: CancelReason = options.returnsBecause ?? { code: "superseded", message: "cancelled by a forced change" };
   for (const other of conflicting) (options.detaches ? detachApps : cancelDeployment)(turn, other, reason, plan);
   const fitsParts = parts.length > 0 && turn.state.deployments.size + parts.length <= turn.state.config.maxRunningDeployments;

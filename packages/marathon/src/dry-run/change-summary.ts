@@ -8,6 +8,7 @@ import { ancestorsOf } from "../runspec/path-id.ts";
 import type { GroupNode, RootChange } from "../runspec/root.ts";
 import { newLabelIssuesOf } from "../runspec/service/service-definition.ts";
 import type { Sliced } from "../slices.ts";
+import { withoutEnded } from "../state/completions.ts";
 import { sized } from "../state/coverage.ts";
 import type { ReadContext } from "../turn.ts";
 import { canariesOf } from "../versions/canaries.ts";
@@ -38,7 +39,8 @@ export function* summarizeChange(
   const apps: AppPlan[] = [];
   const listed = new Set<string>();
   for (const [id, { before, after }] of Object.entries(plan.change.apps)) {
-    const restarts = restarting.has(id);
+    const runsOnce = after?.lifecycle === "once" ? restarting.has(id) : undefined;
+    const restarts = restarting.has(id) && before !== null;
     const canaries = restarts && after ? canariesOf(plan, sized(state, after)) : undefined;
     const { resized = [], unchanged = [] } = after ? sizeChanges(now, root, after, restarts) : {};
     // A named volume is listed only with its first user.
@@ -55,14 +57,15 @@ export function* summarizeChange(
       change: changeOf(before, after),
       differences: before && after ? differencesOf(before, after) : [],
       restarts,
-      stopsFirst: restarts && after && stopsFirst(sized(state, after)) ? true : undefined,
+      runsOnce,
+      stopsFirst: restarts && !runsOnce && after && stopsFirst(sized(state, after)) ? true : undefined,
       canary: canaries === undefined ? undefined : { ...after?.upgradeStrategy.canary, instances: canaries },
       volumes: volumes.length > 0 ? volumes : undefined,
       addedVolumes: added.length > 0 ? added : undefined,
       ...(warnings.length > 0 && { warnings: warnings.map(({ text }) => text), warningDetails: warnings }),
       ...movesOf(
         state.instances.ofApp(id).filter((instance) => counts(instance) && hasLiveTask(instance)),
-        after,
+        after && runsOnce !== false ? withoutEnded(state, after) : null,
         restarts,
       ),
     });

@@ -16,6 +16,7 @@ import { draftOf, rootOf } from "../runspec/root.ts";
 import { inKillOrder, selectForKill } from "../scaling/kill-selection.ts";
 import { dormantOf } from "../scaling/scale-app.ts";
 import type { Sliced } from "../slices.ts";
+import { withoutEnded } from "../state/completions.ts";
 import type { ReadContext } from "../turn.ts";
 import type { AvailableCapacity } from "./available-capacity.ts";
 import { newPlacementResult, type PlacementResult } from "./placement-result.ts";
@@ -64,7 +65,9 @@ export function* simulateDeployment(
   for (const { actions } of plan.steps) {
     const apps: SimulatedApp[] = [];
     for (const { action, app: id } of actions) {
-      const after = plan.change.apps[id]?.after;
+      const defined = plan.change.apps[id]?.after;
+      if (defined?.lifecycle === "once" && action !== "RestartApplication") continue;
+      const after = defined && withoutEnded(now.state, defined);
       const live = now.state.instances.ofApp(id).filter((instance) => counts(instance) && hasLiveTask(instance));
       if (action === "StopApplication") for (const instance of live) cluster.end(instance);
       else if (after?.onEveryAgent && action !== "StartApplication") {

@@ -18,11 +18,13 @@ import type { App } from "../runspec/app/app.ts";
 import { isResident } from "../runspec/app/resident.ts";
 import { delayLeftMs, validBackoff } from "../scaling/launch-backoff.ts";
 import { holdersOf } from "../services/watchers.ts";
+import { endedOf, hasFailed } from "../state/completions.ts";
 import { instancesOf } from "../state/coverage.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { unconfirmedSinceMs } from "../state/missing-agents.ts";
 import { dataCauses, operationCauses, delayCauses, newerCopyCauses, oldCopyCauses } from "./data-causes.ts";
 import { hostDataCauses } from "./host-data.ts";
+import { lifecycleCauses } from "./lifecycle-causes.ts";
 import { volumePlacementCauses } from "./named-causes.ts";
 import { reportsBeforeKillFailure, reportsBeforeKillRunning } from "./uncoded-text.ts";
 import { sizeCauses } from "./volume-causes.ts";
@@ -70,6 +72,7 @@ export function causesOf(state: MarathonState, app: App, nowMs: number): CauseDa
     ...data.filter(({ why }) => why === "missing"),
     ...unconfirmed(state, app),
     ...waiting,
+    ...lifecycleCauses(state, app),
     ...instanceCauses(state, app, nowMs),
     ...data.filter(({ why }) => why !== "missing"),
     ...hostData,
@@ -189,10 +192,11 @@ function goodOf(instances: readonly Instance[], app: App | undefined): Instance[
 function instanceCauses(state: MarathonState, app: App, nowMs: number): CauseData[] {
   const instances = state.instances.ofApp(app.id);
   const causes: CauseData[] = [];
-  const isShort = goodOf(instances, app).length < instancesOf(state, app);
+  const isShort = goodOf(instances, app).length < instancesOf(state, app) - endedOf(state, app);
   const mayRun = new Set(instances.filter(isUnreachable).map(({ task }) => task?.id));
   const isReported = ({ atMs, taskId }: TasksFail): boolean => !mayRun.has(taskId) && (isShort || nowMs - atMs < recentFailureMs);
-  causes.push(...failureOf(state, app, nowMs).filter(isReported));
+  const hasEnded = hasFailed(state, app) || (app.instances > 0 && endedOf(state, app) === app.instances);
+  if (!hasEnded) causes.push(...failureOf(state, app, nowMs).filter(isReported));
   // A job run reports its preemptions itself, from its stored tasks.
   const preemption = state.root.apps.has(app.id) ? state.preemptions.get(app.id) : undefined;
   if (preemption) {

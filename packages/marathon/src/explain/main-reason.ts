@@ -14,6 +14,8 @@ type Kind = CauseData["kind"];
 
 /** The causes that explain each state best, in order of preference. */
 const preferredKinds: Readonly<Partial<Record<AppState, readonly Kind[]>>> = {
+  failed: ["tasksFail"],
+  complete: ["complete"],
   crashing: ["tasksFail", "backingOff"],
   delayed: ["tasksFail", "backingOff"],
   unhealthy: ["unhealthy"],
@@ -33,7 +35,7 @@ const preferredKinds: Readonly<Partial<Record<AppState, readonly Kind[]>>> = {
     "agentsWithoutInstance",
     "waitsForDeployment",
   ],
-  deploying: ["waitsForPromotion", "healthUnknown", "notReady", "starting", "notSteady"],
+  deploying: ["waitsForPromotion", "migrating", "healthUnknown", "notReady", "starting", "notSteady"],
 };
 
 /**
@@ -47,7 +49,7 @@ export function mainReason(
   nowMs: number,
   canView: CanView,
 ): string | undefined {
-  if (current === "suspended") return undefined;
+  if (current === "suspended" || current === "scheduled") return undefined;
   const ofVolume = volumeProblemOf(state, app, nowMs);
   if (ofVolume && (current === "running" || isBlocking(ofVolume))) return oneLine(volumeProblemText(ofVolume));
   if (current === "running") return undefined;

@@ -20,6 +20,7 @@ import type {
 import { spanText, unreachable } from "@mesolite/base";
 import { moveText } from "../model/move.ts";
 import { watcherName } from "../services/watchers.ts";
+import { lifecycleText } from "./lifecycle-causes.ts";
 import { namedVolumeText } from "./named-causes.ts";
 import { fieldOf } from "./patch-for-all.ts";
 import { labelIssueText } from "./traffic-messages.ts";
@@ -68,6 +69,10 @@ function causeText(cause: WithoutText<Cause>, nowMs: number): string {
       return hostDataWaitText(cause);
     case "rebalancing":
       return `rebalancing, move of an instance from ${cause.from} to ${cause.to}: ${moveText(cause)}`;
+    case "complete":
+    case "noRetryLeft":
+    case "migrating":
+      return lifecycleText(cause, nowMs);
     case "outdated":
       return `${count(cause.instances, "instance runs", "instances run")} a version other than the current one, because a deployment was cancelled. "mesolite restart ${cause.appId}" deploys the current definition, and "mesolite rollback ${cause.appId}" returns to the previous one`;
     case "tasksFail":

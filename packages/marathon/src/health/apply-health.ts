@@ -29,6 +29,7 @@ export function applyHealth(
   }
   const healthy = combinedHealth(app, results);
   if (healthy !== instance.healthy) putInstance(turn, { ...instance, healthy });
+  if (check.keepUntilHealthy && next.firstSuccessMs === undefined) return;
   if (!next.alive && check.maxConsecutiveFailures > 0 && next.consecutiveFailures >= check.maxConsecutiveFailures)
     killUnhealthy(turn, instance, next);
 }

@@ -26,7 +26,10 @@ export function onHealthCheckDue(turn: Turn, instanceId: string, index: number):
   if (!instance || !check || instance.condition !== "Running") return;
   const isStarting = isInGrace(turn, instanceId, check, turn.state.health.results.get(instanceId)?.get(index));
   const intervalMs = Math.max(1, check.intervalSeconds) * 1000;
-  scheduleCheck(turn, instanceId, index, turn.nowMs + (isStarting ? Math.min(intervalMs, startingIntervalMs) : intervalMs));
+  const { startIntervalSeconds } = check;
+  const ageMs = turn.nowMs - instance.sinceMs;
+  const startingMs = startIntervalSeconds ? Math.ceil(Math.max(startIntervalSeconds * 1000, ageMs / 10)) : startingIntervalMs;
+  scheduleCheck(turn, instanceId, index, turn.nowMs + (isStarting ? Math.min(intervalMs, startingMs) : intervalMs));
   const address = probeTarget(turn.state, app, instance, check.port, check.portIndex);
   if (!address || !instance.task) return;
   requestProbe(turn, {

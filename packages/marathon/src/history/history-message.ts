@@ -5,6 +5,7 @@ const stopReasons: Readonly<Record<string, string>> = {
   cancelled: "Deployment was cancelled",
   deadlineExceeded: "Deployment exceeded its deadline",
   rolledBack: "Deployment was rolled back",
+  taskFailed: "Deployment failed, because a task that it needs has failed",
   superseded: "Deployment was superseded by a forced change",
 };
 
@@ -46,6 +47,8 @@ function summaryOf({ code, fields = [], from, to, count, host, state = "", reaso
       return stopReasons[reason] ?? "Deployment stopped";
     case "promoted":
       return "Canary was promoted";
+    case "completed":
+      return `Task completed${place}`;
     case "taskFailed":
       return `Task ${taskOutcomes[state] ?? "was lost"}${place}`;
     case "unhealthy":

@@ -5,6 +5,9 @@ import { portsOf } from "../runspec/app/app-ports.ts";
 import { isMesosLevel } from "../runspec/app/validate-checks.ts";
 import type { TaskPlacement } from "./environment.ts";
 
+/** Ten years. A grace period ends with the first success, on the agents of every release. */
+const endlessGraceSeconds = 315_360_000;
+
 /** Returns the health check that the task's executor runs, or undefined if the app has no Mesos-level check. */
 export function mesosHealthCheck(app: App, place: TaskPlacement): WireHealthCheck | undefined {
   const check = app.healthChecks.find(isMesosLevel);
@@ -14,7 +17,9 @@ export function mesosHealthCheck(app: App, place: TaskPlacement): WireHealthChec
     interval_seconds: check.intervalSeconds,
     timeout_seconds: check.timeoutSeconds,
     consecutive_failures: check.maxConsecutiveFailures,
-    grace_period_seconds: check.gracePeriodSeconds,
+    grace_period_seconds: check.keepUntilHealthy ? endlessGraceSeconds : check.gracePeriodSeconds,
+    ...(check.keepUntilHealthy && { unhealthy_after_seconds: check.gracePeriodSeconds }),
+    ...(check.startIntervalSeconds !== undefined && { start_interval_seconds: check.startIntervalSeconds }),
   };
   if (check.protocol === "COMMAND") {
     const value = check.command?.value ?? "";

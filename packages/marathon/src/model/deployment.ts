@@ -46,6 +46,8 @@ export interface DeploymentPlan {
   readonly principal?: string;
   readonly steps: readonly DeploymentStep[];
   readonly change: RootChange;
+  /** The apps whose last action may start before its step, with what they wait for. */
+  readonly needs?: Readonly<Record<string, readonly Need[]>> | undefined;
   /** The instances that a client asked to kill, by app ID. */
   readonly toKill: Readonly<Record<string, readonly string[]>>;
   /** Marks a rollback. A rollback has no deadline, because there is no further version to roll back to. */
@@ -61,33 +63,55 @@ export interface DeploymentPlan {
   readonly isPromoted?: true;
 }
 
+/** The action of another app in the same plan. Without `until`, the action must have finished. */
+export interface Need {
+  readonly app: string;
+  /** `checked`: a new task is known to be unhealthy, or has failed. */
+  readonly until?: "started" | "checked" | undefined;
+}
+
 /** A plan in progress. */
 export interface Deployment {
   readonly plan: DeploymentPlan;
   /** Zero-based. */
   readonly stepIndex: number;
   /**
-   * The unfinished actions of the current step, by app ID. The map is mutated in place, because a step may have thousands of
-   * actions.
+   * The unfinished actions of the current step and those in `early`, by app ID. The map is mutated in place, because a step may
+   * have thousands of actions.
    */
   readonly open: Map<string, DeploymentAction>;
   /** The apps in `open` whose canaries are waiting for promotion. Also mutated in place. */
   readonly paused: Set<string>;
   /** For each app, the index of the last step that has an action for it. */
   readonly lastSteps: ReadonlyMap<string, number>;
+  /** The apps whose last action has started before its step. Also mutated in place. */
+  readonly early: Set<string>;
 }
 
 /** Creates a deployment at the first step of its plan. */
 export function beginDeployment(plan: DeploymentPlan): Deployment {
   const lastSteps = new Map<string, number>();
   for (const [i, step] of plan.steps.entries()) for (const { app } of step.actions) lastSteps.set(app, i);
-  return atStep({ plan, lastSteps }, 0);
+  return atStep({ plan, lastSteps, open: new Map(), paused: new Set(), early: new Set() }, 0);
 }
 
-export function atStep({ plan, lastSteps }: Pick<Deployment, "plan" | "lastSteps">, stepIndex: number): Deployment {
-  const open = new Map<string, DeploymentAction>();
-  for (const action of plan.steps[stepIndex]?.actions ?? []) open.set(action.app, action);
-  return { plan, lastSteps, stepIndex, open, paused: new Set() };
+export function atStep(before: Omit<Deployment, "stepIndex">, stepIndex: number): Deployment {
+  const { plan, lastSteps, early } = before;
+  const isCarried = (appId: string): boolean => early.has(appId) && lastSteps.has(appId);
+  const open = new Map([...before.open].filter(([appId]) => isCarried(appId)));
+  for (const action of plan.steps[stepIndex]?.actions ?? []) if (!early.has(action.app)) open.set(action.app, action);
+  return { plan, lastSteps, early, stepIndex, open, paused: new Set([...before.paused].filter(isCarried)) };
+}
+
+export function isStepFinished({ open, early, lastSteps, stepIndex }: Deployment): boolean {
+  return open.size <= early.size && [...open.keys()].every((id) => early.has(id) && (lastSteps.get(id) ?? 0) > stepIndex);
+}
+
+/** Returns the apps with the lifecycle `once` that a plan runs. Any action but a restart only changes their definition. */
+export function migrationsOf({ steps, change }: Pick<DeploymentPlan, "steps" | "change">): readonly string[] {
+  const isRun = ({ action, app }: DeploymentAction): boolean =>
+    action === "RestartApplication" && change.apps[app]?.after?.lifecycle === "once";
+  return steps.flatMap(({ actions }) => actions.filter(isRun).map(({ app }) => app));
 }
 
 /** Whether all unfinished actions of the current step are waiting for promotion. */
@@ -104,6 +128,6 @@ export function affectedPods({ change }: DeploymentPlan): readonly string[] {
 }
 
 /** Whether the deployment may still change the app. The scale check skips such apps. */
-export function isBusyWith({ open, lastSteps, stepIndex }: Deployment, appId: string): boolean {
-  return open.has(appId) || (lastSteps.get(appId) ?? -1) > stepIndex;
+export function isBusyWith({ open, early, lastSteps, stepIndex }: Deployment, appId: string): boolean {
+  return open.has(appId) || ((lastSteps.get(appId) ?? -1) > stepIndex && !early.has(appId));
 }

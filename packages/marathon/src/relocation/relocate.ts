@@ -7,6 +7,7 @@ import { counts, type Instance } from "../model/instance.ts";
 import type { App } from "../runspec/app/app.ts";
 import { newInstance, retireInstances, scheduleInstances } from "../scaling/scale-app.ts";
 import { putMove } from "../scaling/update-move.ts";
+import { withoutEnded } from "../state/completions.ts";
 import { isBeingKilled } from "../state/kill-state.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { specOf } from "../state/spec-of.ts";
@@ -22,8 +23,9 @@ export function relocate(turn: Turn, appId: string, marks: readonly Mark[]): boo
   const { state } = turn;
   const due = marks.filter(({ isDue, instance }) => isDue && !isBeingKilled(state.kills, instance));
   stopMarked(turn, appId, due);
-  const app = specOf(state, appId);
-  if (!app || marks.every(({ isDue }) => isDue) || waitsForDeployment(state, appId)) return false;
+  const spec = specOf(state, appId);
+  const app = spec && withoutEnded(state, spec);
+  if (!app || app.lifecycle === "once" || marks.every(({ isDue }) => isDue) || waitsForDeployment(state, appId)) return false;
   // The marks are out of date now. The app is processed again, because its instances have changed.
   if (due.length > 0) return true;
   const { staying, start, stop, recheckAtMs } = planRelocation(turn, app, marks);

@@ -81,7 +81,7 @@ function reachable(start: readonly string[], next: ReadonlyMap<string, readonly 
 }
 
 /** Returns the IDs of the apps and groups that an app depends on. */
-function wantedBy({ groups }: Root, app: App): readonly string[] {
+export function wantedBy({ groups }: Pick<Root, "groups">, app: App): readonly string[] {
   const ofGroups = ancestorsOf(app.id).flatMap((id) => groups.get(id)?.dependencies ?? []);
   return [...app.dependencies, ...ofGroups.filter((id) => id !== app.id)];
 }

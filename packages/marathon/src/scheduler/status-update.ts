@@ -20,6 +20,7 @@ import { delayLeftMs } from "../scaling/launch-backoff.ts";
 import { forgetAgent } from "../state/coverage.ts";
 import { isKillRequested, isBeingKilled } from "../state/kill-state.ts";
 import { log, type Turn } from "../turn.ts";
+import { recordTaskEnd } from "../versions/record-completion.ts";
 import { recordCrash } from "../versions/version-health.ts";
 import { hasLostReservation, isAgentGone, isRejectedByAgent, withReservation } from "../volumes/confirm.ts";
 import { trackMounts } from "../volumes/track-named.ts";
@@ -116,10 +117,11 @@ function withContainer(turn: Turn, instance: Instance, own: Instance, moved: Ins
 /** Acts on an instance's new condition: expunges it, delays its relaunch, or only stores it. */
 function settle(turn: Turn, before: Instance, next: Instance, status: TaskStatus): void {
   if (isTerminal(next.condition)) {
-    if (next.condition === "Failed" || next.condition === "Finished") recordCrash(turn, next);
+    const hasEnded = recordTaskEnd(turn, next, status);
+    if (next.condition === "Failed" || (next.condition === "Finished" && !hasEnded)) recordCrash(turn, next);
     if (next.reservation && next.agent && isAgentGone(status)) turn.state.volumes.reports.set(next.agent.agentId, "gone");
     if (hasLostReservation(next) && isRejectedByAgent(status)) turn.state.volumes.reports.setRejected(next.id, turn.nowMs);
-    if (next.goal === "Decommissioned") return expungeInstance(turn, publishing(turn, next));
+    if (next.goal === "Decommissioned" || hasEnded) return expungeInstance(turn, publishing(turn, next));
     // Draining an agent is not a failure of the app, so its tasks are relaunched immediately, regardless of earlier failures.
     if (isDrained(status)) resetDelay(turn, next.appId);
     // A kill is intentional and does not count as a failure.
@@ -189,6 +191,7 @@ function publishing(turn: Turn, instance: Instance): Instance {
  */
 function shouldExpunge({ state, nowMs }: Turn, instance: Instance): boolean {
   if (instance.goal === "Decommissioned") return true;
+  if (state.root.apps.get(instance.appId)?.lifecycle === "once") return false; // The next run must not overlap with this one.
   if (instance.reservation) return false; // Keep the instance for its persistent volumes.
   return isBeingKilled(state.kills, instance) || isExpired(instance, nowMs);
 }

@@ -9,6 +9,7 @@ import { liveInstancesOf, specsOfVolume } from "./volume-users.ts";
 
 /** Returns the writers that a task of `spec` may be meant to replace, because their app was removed, suspended or stops writing. */
 export function replacedWriters(state: MarathonState, spec: App, record: NamedVolumeRecord): readonly Instance[] {
+  if (spec.lifecycle === "once") return []; // A migration runs beside the old version.
   const name = record.appId;
   return liveWriters(
     state,
@@ -26,7 +27,7 @@ export function hasSuccessor(state: MarathonState, spec: App, record: NamedVolum
     state.instances.countWhere(app.id, (one) => counts(one) && isNew(app, one)) > 0 ||
     liveWriters(state, record, (id) => id === app.id).length > 0;
   return specsOfVolume(state, name).some(
-    (other) => writes(other, name) && !wroteTogether(state, spec.id, other.id, name) && hasStarted(other),
+    (other) => other.lifecycle !== "once" && writes(other, name) && !wroteTogether(state, spec.id, other.id, name) && hasStarted(other),
   );
 }
 

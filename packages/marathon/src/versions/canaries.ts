@@ -35,11 +35,11 @@ export interface HeldUpdate {
 export function heldUpdateOf(state: MarathonState, appId: string): HeldUpdate | undefined {
   const deployment = state.deployments.ofApp(appId).find((one) => isBusyWith(one, appId));
   const app = deployment && state.root.apps.get(appId);
-  if (!app || deployment.plan.isReturn) return undefined;
+  if (!app || deployment.plan.isReturn || app.lifecycle === "once") return undefined;
   const { plan, open } = deployment;
   const before = plan.change.apps[appId]?.before;
   const recorded = plan.proven?.[appId] ?? before;
-  if (!recorded || !app.instances) return undefined;
+  if (!recorded || !app.instances || recorded.lifecycle === "once") return undefined;
   if (recorded.versionInfo.lastConfigChangeAt === app.versionInfo.lastConfigChangeAt) return undefined;
   const canaries = open.has(appId) ? canariesOf(plan, sized(state, app)) : 0;
   if (canaries === undefined) return undefined;

@@ -95,7 +95,7 @@ export function forgetHealthyVersions(turn: Turn, appId: string): void {
   if (turn.state.healthyVersions.delete(appId)) turn.persist(storeKeys.healthyVersions(appId), undefined);
 }
 
-function markHealthy(turn: Turn, { id: appId, version, versionInfo }: App, probationUntilMs?: number): void {
+export function markHealthy(turn: Turn, { id: appId, version, versionInfo }: App, probationUntilMs?: number): void {
   const { healthyVersions, versions } = turn.state;
   const record = healthyVersions.get(appId);
   if (record?.versions.at(-1)?.version === version) return;

@@ -16,7 +16,8 @@ export const failoverSettings = {
   marathon: {
     zk_session_timeout: 7_000,
     reconciliation_initial_delay: 2_000,
-    min_revive_offers_interval: 1_000,
+    // Each link in a chain of dependencies needs a new offer.
+    min_revive_offers_interval: 100,
     task_lost_expunge_initial_delay: 10_000,
     task_lost_expunge_interval: 5_000,
   },

@@ -458,11 +458,15 @@ export interface HealthCheck {
   readonly command?: CommandInfo | undefined;
   readonly http?: HealthCheck_HTTPCheckInfo | undefined;
   readonly tcp?: HealthCheck_TCPCheckInfo | undefined;
+  readonly start_interval_seconds?: number | undefined;
+  readonly unhealthy_after_seconds?: number | undefined;
 }
 /** The default values of optional HealthCheck fields. */
 export const HealthCheck_defaults = { delay_seconds: 15, interval_seconds: 10, timeout_seconds: 20, consecutive_failures: 3, grace_period_seconds: 10 } as const;
 
 export function writeHealthCheck(w: Writer, m: HealthCheck): void {
+  if (m.unhealthy_after_seconds !== undefined) w.double(8009, m.unhealthy_after_seconds);
+  if (m.start_interval_seconds !== undefined) w.double(8001, m.start_interval_seconds);
   if (m.tcp !== undefined) { const at = w.open(); writeHealthCheck_TCPCheckInfo(w, m.tcp); w.close(74, at); }
   if (m.type !== undefined) w.enumeration(64, HealthCheck_Type, m.type);
   if (m.command !== undefined) { const at = w.open(); writeCommandInfo(w, m.command); w.close(58, at); }
@@ -518,6 +522,12 @@ export function readHealthCheck(r: Reader, into?: HealthCheck): HealthCheck {
         r.close(outer);
         break;
       }
+      case 8001:
+        m.start_interval_seconds = r.double();
+        break;
+      case 8009:
+        m.unhealthy_after_seconds = r.double();
+        break;
       default:
         r.skip(tag);
     }
@@ -544,6 +554,12 @@ export function textHealthCheck(m: HealthCheck): string {
   if (m.tcp !== undefined) {
     text += ',"tcp":' + textHealthCheck_TCPCheckInfo(m.tcp);
   }
+  if (m.start_interval_seconds !== undefined) {
+    text += ',"start_interval_seconds":' + jsonDouble(m.start_interval_seconds);
+  }
+  if (m.unhealthy_after_seconds !== undefined) {
+    text += ',"unhealthy_after_seconds":' + jsonDouble(m.unhealthy_after_seconds);
+  }
   return `${text}}`;
 }
 
@@ -557,6 +573,8 @@ export const HealthCheck: MessageCodec<HealthCheck> = /* @__PURE__ */ messageCod
   ["command", 7, "optional", "message", () => CommandInfo],
   ["http", 1, "optional", "message", () => HealthCheck_HTTPCheckInfo],
   ["tcp", 9, "optional", "message", () => HealthCheck_TCPCheckInfo],
+  ["start_interval_seconds", 1000, "optional", "double"],
+  ["unhealthy_after_seconds", 1001, "optional", "double"],
 ]);
 
 /** Numbers of mesos.v1.HealthCheck.Type. */

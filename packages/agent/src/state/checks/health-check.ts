@@ -13,6 +13,9 @@ export interface HealthCheckState {
   readonly timeoutMs: number;
   readonly failuresToKill: number;
   readonly graceMs: number;
+  readonly startIntervalMs?: number | undefined;
+  /** When to report a task that still fails within its grace period. Absent after that report. */
+  readonly unhealthyAtMs?: number | undefined;
   readonly startedAtMs: number;
   readonly initializing: boolean;
   readonly consecutiveFailures: number;
@@ -33,8 +36,12 @@ export interface HealthOutcome {
 
 /** Uses the protocol's defaults: a 15 s delay, a 10 s interval, a 20 s timeout, 3 failures and a 10 s grace period. */
 export function newHealthCheck(check: HealthCheck, startedAtMs: number, knownHealthy: boolean | undefined): HealthCheckState {
+  const { start_interval_seconds: startInterval = 0, unhealthy_after_seconds: unhealthyAfter } = check;
+  const startIntervalMs = startInterval > 0 ? Math.min(startInterval, check.interval_seconds ?? 10) * 1000 : undefined;
   return {
-    delayMs: (check.delay_seconds ?? 15) * 1000,
+    startIntervalMs,
+    unhealthyAtMs: unhealthyAfter === undefined ? undefined : startedAtMs + unhealthyAfter * 1000,
+    delayMs: Math.max((check.delay_seconds ?? 15) * 1000, startIntervalMs ?? 0),
     intervalMs: (check.interval_seconds ?? 10) * 1000,
     timeoutMs: (check.timeout_seconds ?? 20) * 1000,
     failuresToKill: check.consecutive_failures ?? 3,
@@ -44,6 +51,12 @@ export function newHealthCheck(check: HealthCheck, startedAtMs: number, knownHea
     consecutiveFailures: 0,
     notes: noNotes,
   };
+}
+
+/** A starting task is checked more often, so that the wait for a check adds at most a tenth to its start time. */
+export function nextCheckInMs({ initializing, intervalMs, startIntervalMs, startedAtMs }: HealthCheckState, nowMs: number): number {
+  if (!initializing || startIntervalMs === undefined) return intervalMs;
+  return Math.min(intervalMs, Math.ceil(Math.max(startIntervalMs, (nowMs - startedAtMs) / 10)));
 }
 
 /** Finishes a check whose result is inconclusive. */
@@ -59,6 +72,8 @@ export function stepHealth(state: HealthCheckState, healthy: boolean, nowMs: num
     return { next: { ...idle, initializing: false, consecutiveFailures: 0 }, report: isChange ? true : undefined, kill: false };
   }
   const inGrace = state.initializing && state.graceMs > 0 && nowMs - state.startedAtMs <= state.graceMs;
+  if (inGrace && nowMs >= (state.unhealthyAtMs ?? Infinity))
+    return { next: { ...idle, unhealthyAtMs: undefined }, report: false, kill: false };
   if (inGrace) return { next: idle, kill: false };
   const consecutiveFailures = state.consecutiveFailures + 1;
   return { next: { ...idle, consecutiveFailures }, report: false, kill: consecutiveFailures >= state.failuresToKill };

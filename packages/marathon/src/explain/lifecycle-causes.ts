@@ -1,0 +1,43 @@
+/** Explains the state of apps that run to completion. */
+import type { Cause, WithoutText } from "@mesolite/api";
+import { spanText } from "@mesolite/base";
+import { awaitedDependency } from "../deployments/run-migration.ts";
+import { isNew } from "../model/instance.ts";
+import type { App } from "../runspec/app/app.ts";
+import { completionOf, endedOf } from "../state/completions.ts";
+import type { MarathonState } from "../state/marathon-state.ts";
+
+export function lifecycleCauses(state: MarathonState, app: App): WithoutText<Cause>[] {
+  const appId = app.id;
+  const record = endedOf(state, app) > 0 ? completionOf(state, app) : undefined;
+  if (record) {
+    const { complete, failed, retries, skipped, atMs, message, host = "", taskId, agentId } = record;
+    const failure = { kind: "tasksFail", state: "TASK_FAILED", message, host, taskId, agentId, atMs } as const;
+    if (failed > 0) return [failure, { kind: "noRetryLeft", retries, appId }];
+    return [{ kind: "complete", instances: complete, skipped, atMs, appId }, ...(skipped === "optional" ? [failure] : [])];
+  }
+  if (app.lifecycle !== "once" || !state.root.apps.has(appId)) return [];
+  const [instance] = state.instances.ofApp(appId);
+  if (instance && !isNew(app, instance)) return [{ kind: "migrating", waitsFor: "previousRun", appId }];
+  if (instance) return instance.condition === "Running" ? [{ kind: "migrating", waitsFor: "exit", appId }] : [];
+  const dependency = state.deployments.hasApp(appId) ? awaitedDependency(state, app) : undefined;
+  return dependency === undefined ? [] : [{ kind: "migrating", waitsFor: "dependency", dependency, appId }];
+}
+
+export function lifecycleText(
+  cause: WithoutText<Extract<Cause, { kind: "complete" | "noRetryLeft" | "migrating" }>>,
+  nowMs: number,
+): string {
+  const restart = `"mesolite restart ${cause.appId}"`;
+  if (cause.kind === "noRetryLeft")
+    return `${cause.retries > 0 ? `all retries (${cause.retries}) have failed` : "a failed task is not retried"}. Apply the definition again to start a new attempt`;
+  if (cause.kind === "migrating")
+    return {
+      exit: `the migration has not exited yet. "mesolite logs ${cause.appId}" shows its output`,
+      previousRun: "the migration waits until its previous run has stopped",
+      dependency: `the migration waits until ${cause.dependency} is running and healthy`,
+    }[cause.waitsFor];
+  if (cause.skipped === "notRun") return `not run, because rollbacks and scaling start no migration. ${restart} runs it`;
+  if (cause.skipped === "optional") return `failed, but no app requires it. ${restart} runs it again`;
+  return `${cause.instances > 1 ? `${cause.instances} instances ` : ""}completed ${spanText(nowMs - cause.atMs)} ago`;
+}
