@@ -10,6 +10,7 @@ const appSummary = object(
     state: enumOf(appStates, "The most important state that applies."),
     running: integer("The number of running instances."),
     instances: integer("The target number of instances."),
+    complete: integer("How many of those are complete. Only for an app with a `lifecycle`.").optional(),
     restarts: integer("The restart count."),
     cpus: number("CPUs per instance."),
     mem: number("Memory per instance, in MiB."),

@@ -7,6 +7,7 @@ import { withProgress } from "../terminal/progress.ts";
 import { stderrLines } from "../explain/app-report.ts";
 import { CommandError } from "../report.ts";
 import { progressText } from "../deployments/deployment-text.ts";
+import { CrashWatch } from "./crash-watch.ts";
 import type { Route } from "./route-of.ts";
 import { affectedBy, listDeployments, unfinishedIn } from "./deployments.ts";
 
@@ -14,21 +15,25 @@ import { affectedBy, listDeployments, unfinishedIn } from "./deployments.ts";
  * The fields of an app or pod that this module uses. With `onEveryAgent`, `instances` counts the matching agents, including those
  * without free capacity.
  */
-interface App extends Pick<api.App, "id" | "instances" | "onEveryAgent" | "autoscale"> {
+interface App extends Pick<api.App, "id" | "instances" | "onEveryAgent" | "autoscale" | "schedule" | "maxRetries" | "dependencies" | "healthChecks"> {
+  readonly upgradeStrategy?: { readonly deadlineSeconds?: number | undefined } | undefined;
   readonly isPod?: true;
   readonly networks?: readonly { readonly mode?: string | undefined }[] | undefined;
   readonly version?: string | undefined;
-  readonly tasks?: readonly Pick<api.Task, "version" | "state" | "host" | "ports">[] | undefined;
+  readonly tasks?: readonly (Pick<api.Task, "version" | "state" | "host" | "ports"> & Partial<Pick<api.Task, "startedAt">>)[] | undefined;
 }
 
-const pollMs = 500;
+/** Polling slows down as the wait gets longer. */
+const [minPollMs, maxPollMs] = [100, 500];
+/** A program that is missing, or rejects its configuration, exits within this time. */
+const minUptimeMs = 1_000;
 /** Interval between progress messages that explain what a deployment is waiting for. */
 const progressIntervalMs = 10_000;
 
 /**
  * Waits until a deployment finishes, and prints where its apps run.
  * @returns the apps that are not fully running as defined
- * @throws CommandError if the deployment takes longer than `limitMs`
+ * @throws CommandError if the deployment takes longer than `limitMs`, waits for a crash loop, or fails because of a migration
  */
 export async function waitForApps(
   marathon: string,
@@ -36,18 +41,94 @@ export async function waitForApps(
   { isOurs }: Pick<Route, "isOurs">,
   limitMs = Infinity,
 ): Promise<readonly string[]> {
-  const outcome = await withProgress("Deploying", (show) => waitForDeployment(marathon, deploymentId, isOurs, limitMs, show));
-  return outcome === "paused" ? [] : printApps(marathon, isOurs);
+  const wait: Wait = { marathon, deploymentId, isOurs, limitMs, startMs: performance.now(), crashes: new CrashWatch() };
+  const apps = await withProgress("Deploying", async (show) => {
+    if ((await waitForDeployment(wait, show)) === "paused") return [];
+    const [found] = await Promise.all([listApps(wait), sample(wait), requireNoFailedTask(wait)]);
+    return (await waitUntilStable(wait, found, show)) ? listApps(wait) : found;
+  });
+  return printApps(wait, apps);
 }
 
-async function waitForDeployment(
-  marathon: string,
-  deploymentId: string | undefined,
-  isOurs: Route["isOurs"],
-  limitMs: number,
-  showProgress: (text: string) => void,
-): Promise<"finished" | "paused"> {
-  const untilMs = performance.now() + limitMs;
+interface Wait extends Pick<Route, "isOurs"> {
+  readonly marathon: string;
+  readonly deploymentId: string | undefined;
+  readonly limitMs: number;
+  readonly startMs: number;
+  readonly crashes: CrashWatch;
+  /** The last sample, by app ID. Apache Marathon has no summaries. */
+  summaries?: ReadonlyMap<string, api.AppSummary> | undefined;
+  /** The version of the deployment, if it was seen in progress. */
+  version?: string | undefined;
+}
+
+async function sample(wait: Wait): Promise<void> {
+  const groups = new Set([...(wait.summaries?.keys() ?? [])].map((id) => id.split("/")[1]));
+  const scope = groups.size === 1 ? { app: `/${[...groups][0]}` } : {};
+  const ours = (await bestEffort(marathonAt(wait.marathon).apps.summaries(scope)))?.filter(({ id }) => wait.isOurs(id));
+  wait.summaries = ours && new Map(ours.map((one) => [one.id, one]));
+  wait.crashes.record(ours ?? [], performance.now());
+}
+
+/** @throws CommandError if the deployment was rolled back because a migration failed */
+async function requireNoFailedTask({ marathon, deploymentId }: Wait): Promise<void> {
+  const client = marathonAt(marathon);
+  for (const event of (await bestEffort(client.recentEvents())) ?? []) {
+    if (event.eventType !== "deployment_failed" || event.id !== deploymentId || event.reasonCode !== "taskFailed") continue;
+    const ids = new Set(event.plan.steps.flatMap(({ actions }) => actions.map(({ app }) => app)));
+    const failed = (await bestEffort(client.apps.summaries()))?.find(({ id, state }) => state === "failed" && ids.has(id));
+    const cause = failed && (await bestEffort(client.apps.explain(failed.id)))?.causes.find(({ kind }) => kind === "tasksFail");
+    const output = failed && cause ? stderrLines(cause, failed.id) : [];
+    const outcome = "The deployment has stopped, and any previous version keeps running. Fix the cause, and run the command again.";
+    throw new CommandError([event.reason, ...output, outcome].join("\n"));
+  }
+}
+
+/** @throws CommandError if the deployment waits for a crash loop that Marathon will not end with a deadline or a retry limit */
+async function requireNoCrashLoop({ marathon, crashes, summaries, isOurs }: Wait, deployment: api.Deployment): Promise<void> {
+  const unfinished = unfinishedIn(deployment);
+  const isLooping = (id: string): boolean => summaries?.get(id)?.state === "crashing" && crashes.isOverdue(id, false);
+  const looping = crashes.unstable(performance.now()).filter((id) => unfinished.includes(id) && isLooping(id));
+  if (looping.length === 0) return;
+  const apps = (await listApps({ marathon, isOurs })).filter(({ id }) => affectedBy(deployment).includes(id));
+  if (!deployment.isRollback && apps.some(({ upgradeStrategy }) => upgradeStrategy?.deadlineSeconds !== undefined)) return;
+  for (const { id, maxRetries, dependencies = [] } of apps) {
+    if (!looping.includes(id) || maxRetries !== undefined || !crashes.isOverdue(id, dependencies.length > 0)) continue;
+    if (dependencies.some((other) => unfinished.includes(other))) continue;
+    throw new CommandError(
+      `${(await reasonOf(marathon, id)).text}\n${id} keeps crashing. The deployment continues. Apply a fix with --force, or run "mesolite rollback ${id}".`,
+    );
+  }
+}
+
+/**
+ * A deployment finishes as soon as a task without health checks has started. Waits until such tasks have survived their first
+ * moments, and until the apps that have crashed either recover or run out of time.
+ * @returns whether any time has passed
+ */
+async function waitUntilStable(wait: Wait, apps: readonly App[], showProgress: (text: string) => void): Promise<boolean> {
+  const { crashes, startMs, limitMs, version } = wait;
+  if (!wait.summaries) return false;
+  // The clock of this computer may differ from Marathon's, so prefer the time since the start of the deployment.
+  const nowMs = version === undefined ? Date.now() : Date.parse(version) + performance.now() - startMs;
+  const tasks = apps.flatMap((app) => (app.healthChecks?.length ? [] : runningOf(app)));
+  const lastStartMs = tasks.reduce((last, { startedAt }) => Math.max(last, Date.parse(startedAt ?? "") || 0), 0);
+  const leftMs = Math.min(minUptimeMs, lastStartMs + minUptimeMs - nowMs);
+  const dependants = new Set(apps.flatMap(({ id, dependencies }) => (dependencies?.length ? id : [])));
+  for (let polls = 0; ; polls++) {
+    const unstable = crashes.unstable(performance.now()).find((id) => !crashes.isOverdue(id, dependants.has(id)));
+    const isTooYoung = polls === 0 && leftMs > 0;
+    if (!isTooYoung && (unstable === undefined || performance.now() > startMs + limitMs)) return polls > 0;
+    if (unstable !== undefined) showProgress(`${unstable} has crashed, and is starting again`);
+    await sleep(isTooYoung ? leftMs : maxPollMs);
+    await sample(wait);
+  }
+}
+
+async function waitForDeployment(wait: Wait, showProgress: (text: string) => void): Promise<"finished" | "paused"> {
+  const { marathon, deploymentId, isOurs, limitMs, startMs } = wait;
+  const untilMs = startMs + limitMs;
+  let sampledAtMs = -Infinity;
   const reported = new Map<string, string>();
   let reportedAtMs = performance.now();
   for (;;) {
@@ -62,6 +143,12 @@ async function waitForDeployment(
     }
     if (!own) return "finished";
     showProgress(progressText(own));
+    if (own.id === deploymentId) wait.version = own.version;
+    if (performance.now() - sampledAtMs >= maxPollMs) {
+      await sample(wait);
+      await requireNoCrashLoop(wait, own);
+      sampledAtMs = performance.now();
+    }
     const isTimedOut = performance.now() > untilMs;
     if (isTimedOut || performance.now() - reportedAtMs > progressIntervalMs) {
       for (const app of unfinishedIn(own)) {
@@ -72,23 +159,36 @@ async function waitForDeployment(
       reportedAtMs = performance.now();
     }
     if (isTimedOut) throw new CommandError(timeoutText(own, limitMs));
-    await sleep(pollMs);
+    await sleep(Math.min(maxPollMs, Math.max(minPollMs, (performance.now() - startMs) / 50)));
   }
 }
 
-/** Prints where the apps run. @returns those that are not fully running as defined */
-async function printApps(marathon: string, isOurs: Route["isOurs"]): Promise<readonly string[]> {
+async function listApps({ marathon, isOurs }: Pick<Wait, "marathon" | "isOurs">): Promise<readonly App[]> {
   const client = marathonAt(marathon);
-  const found = await optional(client.apps.list({ embed: ["apps.tasks"] }));
-  const pods = await optional(client.pods.statuses());
-  const apps = [...(found ?? []), ...(pods ?? []).map(asApp)].filter(({ id }) => isOurs(id));
+  const [apps, pods] = await Promise.all([optional(client.apps.list({ embed: ["apps.tasks"] })), optional(client.pods.statuses())]);
+  return [...(apps ?? []), ...(pods ?? []).map(asApp)].filter(({ id }) => isOurs(id));
+}
+
+/** Prints where the apps run. @returns those that are not fully running as defined */
+async function printApps(wait: Wait, apps: readonly App[]): Promise<readonly string[]> {
+  const { marathon, crashes } = wait;
+  // An instance may have completed between the last sample and the list.
+  if (wait.summaries && !apps.every(isFullyRunning)) await sample(wait);
+  const unstable = new Set(crashes.unstable(performance.now()));
   const failed: string[] = [];
-  for (const app of apps) {
+  for (const listed of apps) {
+    const { state, reason, complete = 0 } = wait.summaries?.get(listed.id) ?? {};
+    const app = { ...listed, instances: listed.instances - complete };
+    if (state === "complete") {
+      await print(`${app.id}: ${reason}\n`);
+      continue;
+    }
+    const isFailing = state === "failed" || unstable.has(app.id);
     await print(`${placesOf(app)}\n`);
     const outdated = isFullyRunning(app) ? await outdatedText(marathon, app) : undefined;
     if (outdated !== undefined) await print(`${app.id}: ${outdated}\n`);
-    if (!isFullyRunning(app)) await print(`${(await reasonOf(marathon, app.id)).text}\n`);
-    if (outdated !== undefined || (!isFullyRunning(app) && !runsEnough(app))) failed.push(app.id);
+    if (isFailing || !isFullyRunning(app)) await print(`${(await reasonOf(marathon, app.id)).text}\n`);
+    if (isFailing || outdated !== undefined || (!isFullyRunning(app) && !runsEnough(app))) failed.push(app.id);
   }
   return failed;
 }
@@ -150,7 +250,7 @@ function asApp({ id, spec, instances }: api.PodStatus): App {
     host: agentHostname,
     ports: containers.flatMap(({ endpoints }) => endpoints.flatMap(({ allocatedHostPort }) => allocatedHostPort ?? [])),
   }));
-  return { id, isPod: true, instances: spec.scaling?.instances ?? 1, autoscale: spec.autoscale, networks: spec.networks, tasks };
+  return { id, isPod: true, upgradeStrategy: spec.scheduling?.upgrade, instances: spec.scaling?.instances ?? 1, autoscale: spec.autoscale, networks: spec.networks, tasks };
 }
 
 function runningOf({ tasks = [] }: App): NonNullable<App["tasks"]> {
@@ -159,6 +259,10 @@ function runningOf({ tasks = [] }: App): NonNullable<App["tasks"]> {
 
 function placesOf(app: App): string {
   const running = runningOf(app);
+  if (app.schedule !== undefined) {
+    const cron = typeof app.schedule === "string" ? app.schedule : app.schedule.cron;
+    return `${app.id} runs on the schedule ${cron}; see "mesolite job ${app.id.slice(1).replaceAll("/", ".")}"`;
+  }
   if (running.length === 0 && app.instances === 0)
     return `${app.id}: ${app.onEveryAgent ? "no agent meets the app's requirements yet; the app will start on any agent that does" : "scaled to 0 instances"}`;
   if (running.length === 0) return `${app.id}: no instances are running`;

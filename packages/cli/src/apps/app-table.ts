@@ -14,7 +14,7 @@ export function appTable(apps: readonly AppSummary[], nowMs: number, width: numb
   const rows = apps.map((app) => [
     app.id,
     stateText(app),
-    `${app.running}/${app.instances}`,
+    `${app.running}/${app.instances - (app.complete ?? 0)}`,
     String(app.restarts),
     agoText(app.version, nowMs),
     app.reason ?? "-",

@@ -22,11 +22,11 @@ export async function readStderrTail(
   taskId: string,
   authorization?: string,
 ): Promise<WithoutProblem<Stderr>> {
-  const path = `/frameworks/${frameworkId}/${sandboxOfTask(taskId)}/stderr`;
+  const sandbox = `/frameworks/${frameworkId}/${sandboxOfTask(taskId)}`;
   try {
     const address = await agentAddress();
     if (address === undefined) return { code: "agentGone" };
-    const read = async (offset: number, length: number): Promise<{ offset: number; data: string } | undefined> => {
+    const read = async (path: string, offset: number, length: number): Promise<{ offset: number; data: string } | undefined> => {
       const query = new URLSearchParams({ path, offset: String(offset), length: String(length) });
       const response = await fetchText(`${clusterUrl(address)}/files/read?${query}`, {
         deadlineMs: timeoutMs,
@@ -37,11 +37,18 @@ export async function readStderrTail(
       if (response.status !== 200) throw new Error(`HTTP status ${response.status}`);
       return JSON.parse(response.text) as { offset: number; data: string };
     };
-    const size = (await read(-1, 0))?.offset;
-    if (size === undefined) return { code: "sandboxMissing" };
+    const tail = async (path: string): Promise<string[] | undefined> => {
+    const size = (await read(path, -1, 0))?.offset;
+    if (size === undefined) return undefined;
     const begin = Math.max(0, size - maxBytes);
-    const text = size === 0 ? "" : ((await read(begin, maxBytes))?.data ?? "");
-    return { lines: lastLines(begin > 0 ? afterFirstBreak(text) : text) };
+    const text = size === 0 ? "" : ((await read(path, begin, maxBytes))?.data ?? "");
+    return lastLines(begin > 0 ? afterFirstBreak(text) : text);
+    };
+    const lines = await tail(`${sandbox}/stderr`);
+    if (!lines) return { code: "sandboxMissing" };
+    // Many migration tools report their errors on stdout.
+    const stdout = lines.length === 0 ? await tail(`${sandbox}/stdout`) : undefined;
+    return stdout?.length ? { lines, stdout } : { lines };
   } catch (error) {
     return { code: "agentRequestFailed", error: error instanceof Error ? error.message : String(error) };
   }

@@ -52,6 +52,7 @@ function summaryOf(state: MarathonState, app: App, nowMs: number, canView: CanVi
     state: current,
     running: facts.tasksRunning ?? 0,
     instances: facts.instances,
+    complete: facts.ended?.complete,
     restarts: facts.restarts?.count ?? 0,
     cpus,
     mem,

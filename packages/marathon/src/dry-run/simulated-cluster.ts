@@ -303,9 +303,12 @@ export class SimulatedCluster {
       yield 0.1;
       if (!result.ok) break;
       const { resources, executorResources, disks, namedDisks } = result.match;
-      take(site, [...resources, ...executorResources, ...disks, ...(namedDisks?.values() ?? [])]);
+      // A migration has returned its resources when the apps that depend on it start.
+      const isLasting = app.lifecycle !== "once";
+      take(site, [...(isLasting ? [...resources, ...executorResources] : []), ...disks, ...(namedDisks?.values() ?? [])]);
       for (const name of namedDisks?.keys() ?? []) this.#volumes.planned.set(name, agentId);
       this.#spend(charged, agentId, 1);
+      if (!isLasting) this.#spend(app, agentId, -1);
       placed.push({ agent: { ...placeOfOffer(offer), agentId } });
       recordPlacement(outcome, agentId);
       launched++;

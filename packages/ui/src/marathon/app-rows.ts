@@ -1,4 +1,4 @@
-import { type AppState, appStates, sumAmounts, type UsageAmounts } from "@mesolite/api";
+import { type AppState, appStates, sumAmounts, type UsageAmounts, wantedInstances } from "@mesolite/api";
 import type { Run } from "../shared/share-needles.ts";
 import type { QueueItem } from "./api.ts";
 import type { App, Instance } from "./app.ts";
@@ -45,7 +45,7 @@ export function appRows(apps: readonly App[], queue: readonly QueueItem[], nowMs
       state,
       runs: instanceRuns(app, state),
       running: app.tasksRunning,
-      wanted: app.instances,
+      wanted: wantedInstances(app),
       cpus: app.cpus * launched,
       memMiB: app.mem * launched,
       changedMs: changedMs(app),
@@ -88,6 +88,7 @@ export function hostsByApp(instances: readonly Instance[]): Map<string, string> 
 
 /** States from most to least severe. A group shows the most severe state of its apps. */
 const statesBySeverity: readonly AppState[] = [
+  "failed",
   "crashing",
   "unhealthy",
   "unreachable",
@@ -96,6 +97,8 @@ const statesBySeverity: readonly AppState[] = [
   "waiting",
   "deploying",
   "running",
+  "scheduled",
+  "complete",
   "suspended",
 ];
 

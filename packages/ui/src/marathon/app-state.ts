@@ -1,4 +1,4 @@
-import { type AppState, appState, podStateFacts } from "@mesolite/api";
+import { type AppState, appState, podStateFacts, wantedInstances } from "@mesolite/api";
 import type { Run } from "../shared/share-needles.ts";
 import type { Tone } from "../shared/state-label.tsx";
 import type { QueueItem } from "./api.ts";
@@ -13,6 +13,9 @@ export const toneOfState: Readonly<Record<AppState, Tone>> = {
   unhealthy: "bad",
   unconfirmed: "wait",
   unreachable: "bad",
+  failed: "bad",
+  complete: "ok",
+  scheduled: "idle",
   suspended: "idle",
 };
 
@@ -26,8 +29,8 @@ export function countUnconfirmed({ tasks = [], tasksUnconfirmed }: App): number 
   return tasksUnconfirmed ?? tasks.filter(({ unconfirmedSince }) => unconfirmedSince !== undefined).length;
 }
 
-function missing({ instances, tasksRunning, tasksStaged }: App): number {
-  return Math.max(0, instances - tasksRunning - tasksStaged);
+function missing(app: App): number {
+  return Math.max(0, wantedInstances(app) - app.tasksRunning - app.tasksStaged);
 }
 
 /** Groups the app's instances by state for the `Needles` bar: running, unconfirmed, unhealthy, starting and missing. */
@@ -40,7 +43,7 @@ export function instanceRuns(app: App, state: AppState): Run[] {
     { tone: "bad", count: app.tasksUnhealthy },
     { tone: "busy", count: app.tasksStaged },
     {
-      tone: state === "unreachable" || state === "crashing" ? "bad" : state === "deploying" ? "busy" : "wait",
+      tone: state === "unreachable" || state === "crashing" || state === "failed" ? "bad" : state === "deploying" ? "busy" : "wait",
       count: missing(app),
     },
   ];

@@ -7,7 +7,7 @@ export const appsPath = "../v2/apps?embed=unreachable&embed=restarts&embed=rollo
 export interface App
   extends
     Definition,
-    Pick<api.App, "tasksUnreachable" | "tasksUnconfirmed" | "lastTaskFailure" | "restarts" | "rollout">,
+    Pick<api.App, "tasksUnreachable" | "tasksUnconfirmed" | "lastTaskFailure" | "restarts" | "rollout" | "ended">,
     Record<"tasksStaged" | "tasksRunning" | "tasksHealthy" | "tasksUnhealthy", number> {
   readonly deployments: readonly Pick<api.Deployment, "id">[];
   readonly tasks?: readonly Instance[];
@@ -31,6 +31,7 @@ type OptionalField =
   | "instanceNumbers"
   | "onEveryAgent"
   | "autoscale"
+  | "schedule"
   | "spread"
   | "upgradeStrategy"
   | "version"

@@ -17,8 +17,9 @@ export function planLines(plan: AppPlan): PlanLine[] {
   return [...instanceLines(plan), ...warningTexts(plan).map((warning) => line("wait", rolloutMessages.warning(warning)))];
 }
 
-function instanceLines({ change, restarts, stopsFirst, canary, start, stop, keep }: AppPlan): PlanLine[] {
+function instanceLines({ change, restarts, runsOnce, stopsFirst, canary, start, stop, keep }: AppPlan): PlanLine[] {
   if (change === "remove") return [line("bad", stop > 0 ? messages.planStops(stop) : messages.planRemoves)];
+  if (runsOnce) return [line("ok", messages.planRunsOnce)];
   if (canary) return canaryLines(canary, start, keep);
   const kept = keep > 0 ? [line("idle", messages.planKeeps(keep))] : [];
   if (stopsFirst && stop > 0 && start > 0)

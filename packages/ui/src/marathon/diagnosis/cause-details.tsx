@@ -6,7 +6,7 @@ import { causeText } from "./text.ts";
 
 /** Shows a cause, the last lines of the task's stderr, and links to the pages where the problem can be fixed. */
 export function CauseDetails({ appId, cause }: { appId: string; cause: Cause }): ReactNode {
-  const lines = "stderr" in cause && cause.stderr && "lines" in cause.stderr ? cause.stderr.lines : [];
+  const lines = "stderr" in cause && cause.stderr && "lines" in cause.stderr ? (cause.stderr.stdout ?? cause.stderr.lines) : [];
   return (
     <div className="cause">
       <p>{causeText(cause)}</p>

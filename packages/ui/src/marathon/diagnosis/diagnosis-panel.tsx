@@ -60,6 +60,7 @@ export function WhyPanel({ app, why, queued }: Props): ReactNode {
 }
 
 function headingOf(app: App, why: Props["why"]): string {
+  if (app.ended) return messages.outcome;
   if (app.restarts?.isCrashing) return messages.whyCrashing;
   const missing = Math.max(0, app.instances - app.tasksRunning);
   if (missing > 0) return messages.whyMissing(missing);

@@ -193,6 +193,13 @@ export const cause = renderer<Cause, "kind">("kind", {
     `重新均衡，将一个实例从 ${from} 迁移到 ${to}：${moveStatusesZh[status]}${reason ? `，${moveReasonsZh[reason].slice(0, -1)}` : ""}${quoted("任务消息", message)}`,
   agentsEvacuated: ({ agentIds }) =>
     `Marathon 不会在正在排空的节点上启动任务：${agentIds.join("、")}。可用 mesolite undrain AGENT 取消排空`,
+  complete: ({ instances, skipped, atMs }) =>
+    skipped
+      ? { notRun: "未运行：回滚和扩缩容不会启动迁移任务。重启可运行它", optional: "已失败，但没有应用必须依赖它" }[skipped]
+      : `${instances} 个实例已于 ${since(atMs)}前完成`,
+  noRetryLeft: ({ retries }) => `${retries > 0 ? `${retries} 次重试均已失败` : "失败的任务不会重试"}。再次应用定义可重新尝试`,
+  migrating: ({ waitsFor, dependency }) =>
+    ({ exit: "迁移任务尚未退出", previousRun: "迁移任务正在等待上一次运行停止", dependency: `迁移任务正在等待 ${dependency} 运行且健康` })[waitsFor],
   outdated: ({ instances }) =>
     `由于部署被取消，有 ${instances} 个实例运行的不是当前版本。重启可部署当前定义，回滚可恢复上一个版本`,
   tasksFail: ({ runId, atMs, host, state, message }) => {

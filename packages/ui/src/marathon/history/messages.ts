@@ -5,6 +5,7 @@ const stopReasons: Readonly<Record<string, string>> = {
   cancelled: "部署已取消",
   deadlineExceeded: "部署超过期限",
   rolledBack: "部署已回滚",
+  taskFailed: "部署所需的任务失败",
   superseded: "部署被强制更改取代",
 };
 
@@ -29,6 +30,7 @@ function chineseText({ code, fields = [], from, to, count, host, state = "", rea
     autoscaled: `自动伸缩，${scaling}`,
     deployed: "部署完成",
     deploymentStopped: stopReasons[reason] ?? "部署已停止",
+    completed: "任务已完成",
     promoted: "金丝雀实例已推广",
     taskFailed: taskOutcomes[state] ?? "任务丢失",
     unhealthy: "任务变为不健康",

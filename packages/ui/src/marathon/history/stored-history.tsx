@@ -36,6 +36,7 @@ const tones: Readonly<Partial<Record<HistoryCode, Tone>>> = {
   killed: "idle",
   deploymentStopped: "wait",
   preempted: "wait",
+  completed: "ok",
   taskFailed: "bad",
   unhealthy: "bad",
 };

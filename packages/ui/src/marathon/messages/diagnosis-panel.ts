@@ -3,6 +3,7 @@ import { catalogue, plural } from "../../shared/language.ts";
 export const diagnosisPanelMessages = catalogue({
   en: {
     why: "Diagnosis",
+    outcome: "Outcome",
     whyCrashing: "Why its tasks keep crashing",
     canaryWaits: "Canary is waiting for promotion",
     whyMissing: (n: number) => `Why ${plural(n, "instance")} ${n === 1 ? "is" : "are"} not running`,
@@ -41,6 +42,7 @@ export const diagnosisPanelMessages = catalogue({
   },
   zh: {
     why: "诊断",
+    outcome: "运行结果",
     whyCrashing: "为什么任务反复崩溃",
     canaryWaits: "金丝雀实例正在等待确认继续更新",
     whyMissing: (n) => `为什么 ${n} 个实例没有运行`,
