@@ -1,5 +1,6 @@
 export { type Batch, mergeBatches, rareCells, runSeeds, summarise } from "./batch.ts";
 export { runBacklog } from "./run-backlog.ts";
+export { runMigrations } from "./run-migrations.ts";
 export { runNetworks } from "./run-networks.ts";
 export { runSeed, SeedFailure, type SeedReport } from "./run-seed.ts";
 export { runTransfers } from "./run-transfers.ts";

@@ -23,6 +23,9 @@ States:
   Unhealthy     an instance fails a health check
   Unconfirmed   the agent of an instance is missing
   Unreachable   the agent of an instance is unreachable
+  Failed        it has failed, and has no retry left
+  Complete      it has run to completion
+  Scheduled     it runs only on its schedule
   Suspended     it is scaled to 0 instances`,
     )
     .action((name: string | undefined, options: Addresses & ListingOptions) =>

@@ -50,7 +50,7 @@ function outcomeOf(app: App, { condition, task }: Instance, { reason }: TaskStat
   if (app.lifecycle === "once") {
     if (condition === "Finished") return isInterrupted ? "failure" : "success";
     // A migration that was cut off may have done part of its work, so it is not repeated without consent.
-    return hasStarted || condition === "Failed" || condition === "Error" ? "failure" : undefined;
+    return hasStarted || ["Failed", "Error", "Gone"].includes(condition) ? "failure" : undefined;
   }
   if (isStopped || isInterrupted) return undefined;
   if (condition === "Finished") return "success";
