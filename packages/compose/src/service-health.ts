@@ -1,6 +1,6 @@
 import type { App, HealthCheck } from "@mesolite/api";
 import type { Project } from "./load-project.ts";
-import { booleanOf, countOf, field, optionalField, secondsOf, textOf, warnOfOtherKeys } from "./node-values.ts";
+import { booleanOf, countOf, field, optionalField, secondsOf, shellQuoted, textOf, warnOfOtherKeys } from "./node-values.ts";
 import type { Node } from "./parse-tree.ts";
 import { InvalidValue } from "./problems.ts";
 
@@ -64,6 +64,3 @@ function testOf(node: Node): readonly string[] | undefined {
   throw new InvalidValue(node, "expected a string, [NONE], or a list of CMD or CMD-SHELL and a command");
 }
 
-function shellQuoted(word: string): string {
-  return /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
-}

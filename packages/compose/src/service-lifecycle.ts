@@ -1,6 +1,6 @@
 /** Converts `restart`, `healthcheck` and `depends_on`. */
 import type { AppInput } from "@mesolite/api";
-import { idSegmentOf, type Project } from "./load-project.ts";
+import { appSegmentOf, type Project } from "./load-project.ts";
 import {
   booleanOf,
   countOf,
@@ -34,7 +34,7 @@ const completed = "service_completed_successfully";
 /** @param implied the services that it depends on through other keys, such as `volumes_from` */
 export function lifecycleOf(name: string, service: Node, project: Project, implied: readonly string[] = []): ServiceLifecycle {
   const { cluster, problems } = project;
-  const idOf = (other: string): string => `${project.id}/${idSegmentOf(other)}`;
+  const idOf = (other: string): string => `${project.id}/${appSegmentOf(other)}`;
   const restart = problems.attempt(() => restartFieldsOf(name, service, project));
   const check = restart?.lifecycle === "once" ? undefined : problems.attempt(() => healthCheckOf(service, idOf(name), project));
   const dependencies = [...(problems.attempt(() => dependenciesOf(service, project, implied)) ?? [])];

@@ -57,7 +57,7 @@ export function* prepareOverdueRollback(now: ReadContext, deploymentId: string):
 }
 
 /** @param target returns the definition to roll an app back to; null removes the app, and undefined leaves it unchanged */
-function* revert(
+export function* revert(
   now: ReadContext,
   plan: DeploymentPlan,
   target: (appId: string, version: string) => App | null | undefined,
@@ -110,7 +110,7 @@ function* releaseTakenClaims(draft: RootDraft, reverted: RootChange["apps"]): Sl
   }
 }
 
-function cancelIfActive(turn: Turn, deploymentId: string, reason: CancelReason): void {
+export function cancelIfActive(turn: Turn, deploymentId: string, reason: CancelReason): void {
   const deployment = turn.state.deployments.get(deploymentId);
   if (deployment) cancelDeployment(turn, deployment, reason);
 }
@@ -128,6 +128,8 @@ export function rollBackApp(
   const { state } = now;
   const version = nextVersion(now);
   const plan = state.deployments.ofApp(id).at(-1)?.plan;
+  // The other apps of the deployment must not continue without their migration.
+  if (plan && !plan.isReturn && state.root.apps.get(id)?.lifecycle === "once") return ok(rollBackDeployment(now, plan, by));
   const target = wanted ? ok(asVersion(wanted, version)) : defaultTarget(now, id, plan, version);
   if (!target.ok) return err({ kind: "conflict", message: target.error });
   const { value: app } = target;
