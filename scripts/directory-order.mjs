@@ -144,6 +144,7 @@ export const directoryOrder = {
     "run-seed.ts",
     "run-backlog.ts",
     "run-networks.ts",
+    "run-migrations.ts",
     "run-transfers.ts",
     "batch.ts",
     "index.ts",

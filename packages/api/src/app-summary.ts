@@ -15,7 +15,9 @@ const appSummary = object(
     cpus: number("CPUs per instance."),
     mem: number("Memory per instance, in MiB."),
     version: timestamp("The current version."),
-    reason: string("The main reason for the state, in English. Absent if the state is `running`, `scheduled` or `suspended`.").optional(),
+    reason: string(
+      "The main reason for the state, in English. Absent if the state is `running`, `scheduled` or `suspended`.",
+    ).optional(),
   },
   "The state of an app or pod.",
 ).named("AppSummary");

@@ -6,6 +6,7 @@
 import { autoscaleStatusSchema } from "./autoscale.ts";
 import { evacuationMethod, evacuationStatus } from "./evacuations.ts";
 import { amountsSchema, textSchema as text } from "./explain-fields.ts";
+import { linkedCauses } from "./linked-causes.ts";
 import { agentOffersSchema, agentSizeSchema, revocableCpusFields, roleOffersSchema } from "./offer-explanation.ts";
 import { moveReason, moveStatus } from "./rebalance.ts";
 import { array, boolean, enumOf, type Infer, integer, literal, number, object, record, string, union } from "./schema.ts";
@@ -221,7 +222,13 @@ export type UnmatchedAgent = Infer<typeof unmatchedAgentSchema>;
 
 const stderrSchema = union(
   [
-    object({ lines: array(string(), "The last lines of the file."), stdout: array(string(), "The last lines of stdout, if stderr is empty.").optional() }, "The end of the file."),
+    object(
+      {
+        lines: array(string(), "The last lines of the file."),
+        stdout: array(string(), "The last lines of stdout, if stderr is empty.").optional(),
+      },
+      "The end of the file.",
+    ),
     object(
       {
         code: enumOf(["agentGone", "sandboxMissing", "agentRequestFailed"], "Why the file could not be read."),
@@ -634,6 +641,7 @@ export const causeSchema = union(
       },
       "A dependency does not exist.",
     ),
+    ...linkedCauses,
     object({ kind: literal("stopped"), runId, agoMs, text }, "The last job run was stopped on request."),
     object({ kind: literal("timeLimit"), runId, agoMs, text }, "The last job run reached its time limit."),
     object({ kind: literal("startedTooLate"), runId, agoMs, text }, "The last job run missed its starting deadline."),

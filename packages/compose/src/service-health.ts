@@ -63,4 +63,3 @@ function testOf(node: Node): readonly string[] | undefined {
   if (kind === "NONE" || ((kind === "CMD" || kind === "CMD-SHELL") && test.length > 1)) return test;
   throw new InvalidValue(node, "expected a string, [NONE], or a list of CMD or CMD-SHELL and a command");
 }
-

@@ -22,7 +22,7 @@ import { type CommandCheck, healthCheckOf } from "./service-health.ts";
 interface ServiceLifecycle {
   readonly fields: AppInput;
   readonly check: CommandCheck | undefined;
-  /** The names of the services that it depends on. */
+  /** The names of the services that it depends on and may connect to. */
   readonly dependencies: readonly string[];
   readonly parameters: readonly (readonly [string, string, Node])[];
 }
@@ -39,7 +39,9 @@ export function lifecycleOf(name: string, service: Node, project: Project, impli
   const check = restart?.lifecycle === "once" ? undefined : problems.attempt(() => healthCheckOf(service, idOf(name), project));
   const dependencies = [...(problems.attempt(() => dependenciesOf(service, project, implied)) ?? [])];
   const isOverridden = problems.attempt(() => field(field(service, "x-mesolite"), "dependencies")) !== undefined;
-  const options = dependencies.filter(([, one]) => Object.keys(one).length > 0).map(([other, one]) => [idOf(other), one] as const);
+  const options = dependencies
+    .filter(([, one]) => Object.keys(one).length > 0)
+    .map(([other, one]) => [idOf(other), one] as const);
   const image = cluster?.images.get(idOf(name))?.image;
   const hasImageCheck = image
     ? image.healthCheck !== undefined
@@ -52,7 +54,7 @@ export function lifecycleOf(name: string, service: Node, project: Project, impli
       ...(options.length > 0 && !isOverridden && !cluster?.isOlderRelease && { dependencyOptions: Object.fromEntries(options) }),
     },
     check,
-    dependencies: dependencies.map(([other]) => other),
+    dependencies: dependencies.flatMap(([other]) => (migrationsOf(project).has(other) ? [] : other)),
     // The agent runs the check, so the engine must not run it a second time.
     parameters: hasImageCheck ? [["no-healthcheck", "true", service]] : [],
   };
@@ -97,7 +99,10 @@ function restartPolicyOf(service: Node, { problems }: Project): RestartPolicy {
   if (!node || textOf(node) === "") return { backoffSeconds };
   const match = /^(?:(no|none|false)|(always|unless-stopped|any)|on-failure(?::(\d{1,9}))?)$/.exec(textOf(node));
   if (!match)
-    throw new InvalidValue(node, `must be ${policy ? "none, on-failure or any" : "no, always, unless-stopped or on-failure[:N]"}`);
+    throw new InvalidValue(
+      node,
+      `must be ${policy ? "none, on-failure or any" : "no, always, unless-stopped or on-failure[:N]"}`,
+    );
   const [, never, always, limit] = match;
   const maxRetries = never ? 0 : optionalField(policy, "max_attempts", countOf) || Number(limit) || undefined;
   return { node, isAlways: always !== undefined, maxRetries, backoffSeconds };

@@ -27,7 +27,10 @@ class Shop extends FakeCluster {
     return this.running(`/shop/${name}`).map(({ info }) => info.task_id.value);
   }
 
-  report(name: string, ...[state, extra]: Parameters<FakeCluster["update"]> extends [string, ...infer Rest] ? Rest : never): void {
+  report(
+    name: string,
+    ...[state, extra]: Parameters<FakeCluster["update"]> extends [string, ...infer Rest] ? Rest : never
+  ): void {
     this.update(this.ids(name)[0]!, state, extra);
     this.advance(5_000);
   }
@@ -53,7 +56,9 @@ class Shop extends FakeCluster {
 
 const app = (id: string, more: Fields = {}): Fields => sleepApp(id, 1, { cmd: "v1", ...more });
 const checked = { healthChecks: [{ protocol: "COMMAND", command: { value: "true" } }] };
-const mounting = (volume: Fields): Fields => ({ container: { type: "MESOS", volumes: [{ containerPath: "data", mode: "RW", ...volume }] } });
+const mounting = (volume: Fields): Fields => ({
+  container: { type: "MESOS", volumes: [{ containerPath: "data", mode: "RW", ...volume }] },
+});
 const [shared, own] = [mounting({ named: { name: "data" } }), mounting({ persistent: { size: 10 } })];
 
 describe("untilDone", () => {
@@ -66,7 +71,8 @@ describe("untilDone", () => {
     shop.failOver();
     shop.apply([seed(more)]);
     expect([shop.stateOf("seed"), shop.launches("seed")]).toEqual(["complete", ["v1"]]);
-    const reserved = (name: string): unknown[] => shop.agents.flatMap(({ id }) => shop.reservations.of(id)).filter((one) => one.name === name);
+    const reserved = (name: string): unknown[] =>
+      shop.agents.flatMap(({ id }) => shop.reservations.of(id)).filter((one) => one.name === name);
     expect([...reserved("cpus"), ...reserved("mem")]).toEqual([]);
     const disks = reserved("disk");
     shop.send("POST", "/v2/apps/shop/seed/restart");
@@ -152,17 +158,20 @@ describe("once", () => {
     expect([shop.launches("migrate"), shop.launches("web"), shop.ids("old")]).toEqual([["v1", "v2", "v2"], ["v1", "v2"], []]);
   });
 
-  test.each([false, true])("a failed first release keeps the database and starts no dependant (forced change: %s)", (isForced) => {
-    const shop = new Shop();
-    shop.apply(release("v1"));
-    if (isForced) shop.send("PUT", "/v2/apps/shop/db?force=true", { instances: 2 });
-    shop.report("migrate", "TASK_FAILED");
-    shop.failOver();
-    expect([shop.stateOf("db"), shop.stateOf("migrate"), shop.launches("web")]).toEqual(["running", "failed", []]);
-    shop.apply(release("v1"));
-    shop.report("migrate", "TASK_FINISHED");
-    expect(shop.stateOf("web")).toBe("running");
-  });
+  test.each([false, true])(
+    "a failed first release keeps the database and starts no dependant (forced change: %s)",
+    (isForced) => {
+      const shop = new Shop();
+      shop.apply(release("v1"));
+      if (isForced) shop.send("PUT", "/v2/apps/shop/db?force=true", { instances: 2 });
+      shop.report("migrate", "TASK_FAILED");
+      shop.failOver();
+      expect([shop.stateOf("db"), shop.stateOf("migrate"), shop.launches("web")]).toEqual(["running", "failed", []]);
+      shop.apply(release("v1"));
+      shop.report("migrate", "TASK_FINISHED");
+      expect(shop.stateOf("web")).toBe("running");
+    },
+  );
 
   test("retries are counted across a failover", () => {
     const shop = new Shop();
@@ -243,7 +252,10 @@ describe("once", () => {
 });
 
 describe("dependencyOptions", () => {
-  const after = (name: string, options: Fields = {}): Fields => ({ dependencies: [name], dependencyOptions: { [name]: options } });
+  const after = (name: string, options: Fields = {}): Fields => ({
+    dependencies: [name],
+    dependencyOptions: { [name]: options },
+  });
 
   test("each app waits only for the condition of its own dependencies", () => {
     const shop = new Shop();

@@ -79,9 +79,12 @@ test.each([
     probe,
     put,
     "GET /v2/deployments?embed=waitsFor",
+    "GET /v2/apps::summary",
     "GET /v2/deployments?embed=waitsFor",
     "GET /v2/apps?embed=apps.tasks",
     "GET /v2/pods/::status",
+    "GET /v2/apps::summary",
+    "GET /v2/events/recent",
   ]);
 });
 

@@ -15,12 +15,17 @@ import { affectedBy, listDeployments, unfinishedIn } from "./deployments.ts";
  * The fields of an app or pod that this module uses. With `onEveryAgent`, `instances` counts the matching agents, including those
  * without free capacity.
  */
-interface App extends Pick<api.App, "id" | "instances" | "onEveryAgent" | "autoscale" | "schedule" | "maxRetries" | "dependencies" | "healthChecks"> {
+interface App extends Pick<
+  api.App,
+  "id" | "instances" | "onEveryAgent" | "autoscale" | "schedule" | "maxRetries" | "dependencies" | "healthChecks"
+> {
   readonly upgradeStrategy?: { readonly deadlineSeconds?: number | undefined } | undefined;
   readonly isPod?: true;
   readonly networks?: readonly { readonly mode?: string | undefined }[] | undefined;
   readonly version?: string | undefined;
-  readonly tasks?: readonly (Pick<api.Task, "version" | "state" | "host" | "ports"> & Partial<Pick<api.Task, "startedAt">>)[] | undefined;
+  readonly tasks?:
+    | readonly (Pick<api.Task, "version" | "state" | "host" | "ports"> & Partial<Pick<api.Task, "startedAt">>)[]
+    | undefined;
 }
 
 /** Polling slows down as the wait gets longer. */
@@ -44,7 +49,9 @@ export async function waitForApps(
   const wait: Wait = { marathon, deploymentId, isOurs, limitMs, startMs: performance.now(), crashes: new CrashWatch() };
   const apps = await withProgress("Deploying", async (show) => {
     if ((await waitForDeployment(wait, show)) === "paused") return [];
-    const [found] = await Promise.all([listApps(wait), sample(wait), requireNoFailedTask(wait)]);
+    const found = await listApps(wait);
+    await sample(wait);
+    await requireNoFailedTask(wait);
     return (await waitUntilStable(wait, found, show)) ? listApps(wait) : found;
   });
   return printApps(wait, apps);
@@ -79,7 +86,8 @@ async function requireNoFailedTask({ marathon, deploymentId }: Wait): Promise<vo
     const failed = (await bestEffort(client.apps.summaries()))?.find(({ id, state }) => state === "failed" && ids.has(id));
     const cause = failed && (await bestEffort(client.apps.explain(failed.id)))?.causes.find(({ kind }) => kind === "tasksFail");
     const output = failed && cause ? stderrLines(cause, failed.id) : [];
-    const outcome = "The deployment has stopped, and any previous version keeps running. Fix the cause, and run the command again.";
+    const outcome =
+      "The deployment has stopped, and any previous version keeps running. Fix the cause, and run the command again.";
     throw new CommandError([event.reason, ...output, outcome].join("\n"));
   }
 }
@@ -165,7 +173,8 @@ async function waitForDeployment(wait: Wait, showProgress: (text: string) => voi
 
 async function listApps({ marathon, isOurs }: Pick<Wait, "marathon" | "isOurs">): Promise<readonly App[]> {
   const client = marathonAt(marathon);
-  const [apps, pods] = await Promise.all([optional(client.apps.list({ embed: ["apps.tasks"] })), optional(client.pods.statuses())]);
+  const apps = await optional(client.apps.list({ embed: ["apps.tasks"] }));
+  const pods = await optional(client.pods.statuses());
   return [...(apps ?? []), ...(pods ?? []).map(asApp)].filter(({ id }) => isOurs(id));
 }
 
@@ -250,7 +259,15 @@ function asApp({ id, spec, instances }: api.PodStatus): App {
     host: agentHostname,
     ports: containers.flatMap(({ endpoints }) => endpoints.flatMap(({ allocatedHostPort }) => allocatedHostPort ?? [])),
   }));
-  return { id, isPod: true, upgradeStrategy: spec.scheduling?.upgrade, instances: spec.scaling?.instances ?? 1, autoscale: spec.autoscale, networks: spec.networks, tasks };
+  return {
+    id,
+    isPod: true,
+    upgradeStrategy: spec.scheduling?.upgrade,
+    instances: spec.scaling?.instances ?? 1,
+    autoscale: spec.autoscale,
+    networks: spec.networks,
+    tasks,
+  };
 }
 
 function runningOf({ tasks = [] }: App): NonNullable<App["tasks"]> {

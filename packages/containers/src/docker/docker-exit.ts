@@ -51,21 +51,38 @@ const reloadSignals: ReadonlySet<string | undefined> = new Set(["1", "10", "12"]
  */
 export async function exitOf(engine: Engine, { Id, State }: InspectResponse, isKilledByAgent = false): Promise<Exit> {
   const exit = { kind: "exited", code: State.ExitCode } as const;
-  return !isKilledByAgent && (await wasStopped(engine, Id, Date.parse(State.FinishedAt))) ? { ...exit, isInterrupted: true } : exit;
+  return !isKilledByAgent && (await wasStopped(engine, Id, Date.parse(State.FinishedAt)))
+    ? { ...exit, isInterrupted: true }
+    : exit;
 }
 
 async function wasStopped(engine: Engine, id: string, finishedAtMs: number): Promise<boolean> {
   if (!(finishedAtMs > 0)) return false;
   try {
     const filters = JSON.stringify({ container: [id], event: ["kill", "stop"] });
-    const query = { since: String(Math.floor(finishedAtMs / 1000) - 3600), until: (Date.now() / 1000).toFixed(3), filters, stream: "false" };
+    const query = {
+      since: String(Math.floor(finishedAtMs / 1000) - 3600),
+      until: (Date.now() / 1000).toFixed(3),
+      filters,
+      stream: "false",
+    };
     let text = "";
-    for await (const chunk of await engine.stream({ method: "GET", path: "/events", query, signal: AbortSignal.timeout(eventsTimeoutMs) }))
+    for await (const chunk of await engine.stream({
+      method: "GET",
+      path: "/events",
+      query,
+      signal: AbortSignal.timeout(eventsTimeoutMs),
+    }))
       if ((text += chunk.toString()).length > maxEventBytes) break;
     if (text.split("\n").some((line) => line.includes(id) && !reloadSignals.has(/"signal":"(\d+)"/.exec(line)?.[1]))) return true;
     // A restart of the engine erases its events. Docker creates its default network at each start, and Podman has no daemon.
-    const bridge = await engine.call<{ Created?: string; Options?: object } | undefined>({ method: "GET", path: "/networks/bridge" });
-    return "com.docker.network.bridge.default_bridge" in (bridge?.Options ?? {}) && Date.parse(bridge?.Created ?? "") > finishedAtMs;
+    const bridge = await engine.call<{ Created?: string; Options?: object } | undefined>({
+      method: "GET",
+      path: "/networks/bridge",
+    });
+    return (
+      "com.docker.network.bridge.default_bridge" in (bridge?.Options ?? {}) && Date.parse(bridge?.Created ?? "") > finishedAtMs
+    );
   } catch (error) {
     // An engine that is shutting down no longer responds.
     return !(error instanceof EngineError && error.status !== undefined);

@@ -38,11 +38,11 @@ export async function readStderrTail(
       return JSON.parse(response.text) as { offset: number; data: string };
     };
     const tail = async (path: string): Promise<string[] | undefined> => {
-    const size = (await read(path, -1, 0))?.offset;
-    if (size === undefined) return undefined;
-    const begin = Math.max(0, size - maxBytes);
-    const text = size === 0 ? "" : ((await read(path, begin, maxBytes))?.data ?? "");
-    return lastLines(begin > 0 ? afterFirstBreak(text) : text);
+      const size = (await read(path, -1, 0))?.offset;
+      if (size === undefined) return undefined;
+      const begin = Math.max(0, size - maxBytes);
+      const text = size === 0 ? "" : ((await read(path, begin, maxBytes))?.data ?? "");
+      return lastLines(begin > 0 ? afterFirstBreak(text) : text);
     };
     const lines = await tail(`${sandbox}/stderr`);
     if (!lines) return { code: "sandboxMissing" };

@@ -40,7 +40,11 @@ export const listDeployments: Read = (state, _params, request) => {
 };
 
 /** Renders a deployment, omitting the apps that the caller may not view. */
-function deploymentJson(state: MarathonState, { plan, stepIndex, open, early, lastSteps }: Deployment, canView: CanView): DeploymentJson {
+function deploymentJson(
+  state: MarathonState,
+  { plan, stepIndex, open, early, lastSteps }: Deployment,
+  canView: CanView,
+): DeploymentJson {
   const steps = state.config.acls
     ? plan.steps.map(({ actions }) => ({ actions: actions.filter(({ app }) => canView(app)) }))
     : plan.steps;

@@ -126,7 +126,11 @@ function fillWithStable(turn: Turn, app: App, stable: App, wanted: number): void
   const { instances } = turn.state;
   const old = instances.countWhere(app.id, (instance) => counts(instance) && !isNew(app, instance));
   const { counted, leaving } = instances.tallyOf(app.id);
-  scheduleInstances(turn, stable, Math.min(wanted - old - endedOf(turn.state, stable), maxConcurrentInstances(app) - counted - leaving));
+  scheduleInstances(
+    turn,
+    stable,
+    Math.min(wanted - old - endedOf(turn.state, stable), maxConcurrentInstances(app) - counted - leaving),
+  );
 }
 
 function isFinished(turn: Turn, plan: DeploymentPlan, { action, app: appId }: DeploymentAction, app: App | undefined): boolean {

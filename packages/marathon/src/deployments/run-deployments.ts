@@ -1,6 +1,14 @@
 import { noteChange, noteStopped, recordRolledOut } from "../history/deployment-history.ts";
 import { removeLaunchRecords } from "../launch-queue/remove-from-queue.ts";
-import { affectedApps, atStep, isBusyWith, isPaused, type Deployment, type DeploymentPlan, isStepFinished } from "../model/deployment.ts";
+import {
+  affectedApps,
+  atStep,
+  isBusyWith,
+  isPaused,
+  type Deployment,
+  type DeploymentPlan,
+  isStepFinished,
+} from "../model/deployment.ts";
 import { isNew } from "../model/instance.ts";
 import { type CancelReason, publishFailed, publishStep, publishSucceeded } from "../outbox/deployment-events.ts";
 import { awaitReadiness, forgetReadiness } from "../probes/readiness-checks.ts";

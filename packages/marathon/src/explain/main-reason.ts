@@ -29,6 +29,8 @@ const preferredKinds: Readonly<Partial<Record<AppState, readonly Kind[]>>> = {
     "waitsForData",
     "offersDoNotFit",
     "waitsForHostData",
+    "waitsForOwner",
+    "waitsForSidecar",
     "namedVolume",
     "noOffers",
     "noAgentMatches",

@@ -141,6 +141,16 @@ function causeText(cause: WithoutText<Cause>, nowMs: number): string {
       return `the last run, ${cause.runId}, was stopped on request ${spanText(cause.agoMs)} ago`;
     case "timeLimit":
       return `the last run, ${cause.runId}, was stopped ${spanText(cause.agoMs)} ago because it reached its time limit`;
+    case "waitsForApp":
+      return `the job ${cause.runsPrevious ? "runs the previous version" : "cannot run"} until ${cause.migration ? `the migration ${cause.migration} has succeeded` : `the app ${cause.appId} has been deployed`}`;
+    case "waitsForOwner":
+      return cause.host === undefined
+        ? `this sidecar starts when an instance of ${cause.ownerId} is ready; see "mesolite explain ${cause.ownerId}"`
+        : `this sidecar can start only on ${cause.host}, beside ${cause.ownerId}; its resources and volumes must be available there`;
+    case "waitsForSidecar":
+      return cause.host === undefined
+        ? `the sidecar ${cause.sidecarId} does not work beside every instance yet; see "mesolite explain ${cause.sidecarId}"`
+        : `it can start only on ${cause.host}, which has the data of its sidecars, such as ${cause.sidecarId}`;
     case "startedTooLate":
       return `the last run, ${cause.runId}, failed ${spanText(cause.agoMs)} ago: it could not be placed within startingDeadlineSeconds`;
     case "preempted":
@@ -349,6 +359,10 @@ export function mismatchText(mismatch: Mismatch): string {
         ? `the offered resources are ${reservedText(mismatch.held)}, but the app only accepts resources that are ${reservedText(mismatch.accepted)}`
         : `the offer is for role ${mismatch.offered}, but the app has role ${mismatch.wanted}`;
     case "UnfulfilledConstraint":
+      if (mismatch.needsPlatform)
+        return mismatch.found === undefined
+          ? "the agent cannot load stored images or project files: it or the master runs an older release, or it has no --marathon"
+          : `the image is built for ${mismatch.needsPlatform.join(" and ")}, but the agent is ${mismatch.found}`;
       if (mismatch.needsNetwork) return "the agent is not on the cluster network";
       if (mismatch.needsDocker) return "the agent cannot run images, because it was started without Docker";
       return `constraint ${mismatch.constraint.join(" ")} is not met (${mismatch.constraint[0]} is ${mismatch.found ?? "not set"})`;
@@ -400,6 +414,8 @@ export function fitText(change: WithoutText<FitChange>): string {
         ? "end the agent's maintenance"
         : `wait until the maintenance ends at ${new Date(change.endMs).toISOString()}`;
     case "upgradeAgent":
+      if (change.needsPlatform !== undefined)
+        return `use a ${change.needsPlatform} machine with the current release, or push the image for the agent's platform`;
       if (change.needsNetwork) return 'add the machine with "mesolite join", or see "mesolite cluster status" if it is a member';
       return change.needsDocker
         ? 'install Docker, and run "mesolite init", "join" or "up" again, or start the agent with --containerizers=mesos,docker'
@@ -460,7 +476,8 @@ const failureAdvice: Readonly<Record<TaskFailureKind, string>> = {
   networkUnavailable: 'repair the cluster network on that machine: "mesolite cluster status" shows its state',
   networkRejected: 'correct "networks" or the Docker parameters, or run the app on agents that have the network',
   volumeUnusable: "check the volume's directory on the agent: mount its disk, or restore the directory from a backup",
-  imageFailed: "check the image name and the registry credentials",
+  imageFailed:
+    'check the image name. For a private registry, run "mesolite registry login HOST"; for an image on your computer, run "mesolite image push NAME" and apply again',
   healthCheckFailed: "fix the health check, or the problem that it detects",
   other: "fix the cause of the task failures; check the task logs",
 };

@@ -148,7 +148,7 @@ export function scheduleInstances(turn: Turn, app: App, count: number): void {
 /**
  * Resumes a suspended instance. The instance has no live task, so it starts waiting for an offer as soon as its goal is Running.
  */
-function resume(turn: Turn, app: App, instance: Instance): void {
+export function resume(turn: Turn, app: App, instance: Instance): void {
   const { version: runSpecVersion, versionInfo, unreachableStrategy } = app;
   const isRetained = !turn.state.instances.get(instance.id);
   const number =

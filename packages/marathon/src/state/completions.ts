@@ -10,6 +10,8 @@ export interface Completion {
   /** The instances that have failed with no retry left. */
   readonly failed: number;
   readonly retries: number;
+  /** For a sidecar, the outcome beside each task of its owner. */
+  readonly byOwnerTask?: Readonly<Record<string, "complete" | "failed">> | undefined;
   /** Why a migration counts as complete although it has not succeeded. */
   readonly skipped?: "notRun" | "optional" | undefined;
   readonly atMs: number;

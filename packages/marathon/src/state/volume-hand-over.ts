@@ -27,7 +27,8 @@ export function hasSuccessor(state: MarathonState, spec: App, record: NamedVolum
     state.instances.countWhere(app.id, (one) => counts(one) && isNew(app, one)) > 0 ||
     liveWriters(state, record, (id) => id === app.id).length > 0;
   return specsOfVolume(state, name).some(
-    (other) => other.lifecycle !== "once" && writes(other, name) && !wroteTogether(state, spec.id, other.id, name) && hasStarted(other),
+    (other) =>
+      other.lifecycle !== "once" && writes(other, name) && !wroteTogether(state, spec.id, other.id, name) && hasStarted(other),
   );
 }
 

@@ -31,19 +31,30 @@ export function recordTaskEnd(turn: Turn, instance: Instance, status: TaskStatus
   const { complete = 0, failed = 0, retries = 0 } = completionOf(state, app) ?? {};
   const { taskId, agentId, host } = taskFacts(instance);
   const facts = { taskId, agentId, host, message: (status.message || status.state).slice(0, maxMessageLength) };
+  const beside = (end: "complete" | "failed"): Partial<Completion> =>
+    instance.ownerTaskId ? { byOwnerTask: { ...completionOf(state, app)?.byOwnerTask, [instance.ownerTaskId]: end } } : {};
   if (outcome === "success") {
-    putCompletion(turn, app, { ...facts, complete: complete + 1 });
+    putCompletion(turn, app, { ...facts, ...beside("complete"), complete: complete + 1 });
     recordHistory(turn, app.id, { code: "completed", ...taskFacts(instance) });
     if (isCurrent) markHealthy(turn, app);
     return true;
   }
   const isRetried = !isStopped && retries < (app.maxRetries ?? 0);
-  putCompletion(turn, app, isRetried ? { ...facts, retries: retries + 1 } : { ...facts, failed: failed + 1 });
+  putCompletion(
+    turn,
+    app,
+    isRetried ? { ...facts, retries: retries + 1 } : { ...facts, ...beside("failed"), failed: failed + 1 },
+  );
   return !isRetried;
 }
 
 /** Returns undefined if the task is simply launched again. */
-function outcomeOf(app: App, { condition, task }: Instance, { reason }: TaskStatus, isStopped: boolean): "success" | "failure" | undefined {
+function outcomeOf(
+  app: App,
+  { condition, task }: Instance,
+  { reason }: TaskStatus,
+  isStopped: boolean,
+): "success" | "failure" | undefined {
   // Many programs exit with 0 after a signal. The agent gives this reason if the signal was not its own.
   const isInterrupted = reason === "REASON_EXECUTOR_TERMINATED";
   const hasStarted = task?.startedAtMs !== undefined;
@@ -58,7 +69,14 @@ function outcomeOf(app: App, { condition, task }: Instance, { reason }: TaskStat
 }
 
 export function putCompletion(turn: Turn, app: App, change: Partial<Completion>): void {
-  const first = { appId: app.id, configVersion: app.versionInfo.lastConfigChangeAt, complete: 0, failed: 0, retries: 0, message: "" };
+  const first = {
+    appId: app.id,
+    configVersion: app.versionInfo.lastConfigChangeAt,
+    complete: 0,
+    failed: 0,
+    retries: 0,
+    message: "",
+  };
   const record = { ...(completionOf(turn.state, app) ?? first), atMs: turn.nowMs, ...change };
   turn.state.completions.set(app.id, record);
   turn.persist(storeKeys.completion(app.id), record);

@@ -43,7 +43,8 @@ export function instanceRuns(app: App, state: AppState): Run[] {
     { tone: "bad", count: app.tasksUnhealthy },
     { tone: "busy", count: app.tasksStaged },
     {
-      tone: state === "unreachable" || state === "crashing" || state === "failed" ? "bad" : state === "deploying" ? "busy" : "wait",
+      tone:
+        state === "unreachable" || state === "crashing" || state === "failed" ? "bad" : state === "deploying" ? "busy" : "wait",
       count: missing(app),
     },
   ];

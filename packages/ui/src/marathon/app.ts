@@ -31,6 +31,7 @@ type OptionalField =
   | "instanceNumbers"
   | "onEveryAgent"
   | "autoscale"
+  | "sidecar"
   | "schedule"
   | "spread"
   | "upgradeStrategy"

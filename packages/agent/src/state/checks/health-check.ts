@@ -54,7 +54,10 @@ export function newHealthCheck(check: HealthCheck, startedAtMs: number, knownHea
 }
 
 /** A starting task is checked more often, so that the wait for a check adds at most a tenth to its start time. */
-export function nextCheckInMs({ initializing, intervalMs, startIntervalMs, startedAtMs }: HealthCheckState, nowMs: number): number {
+export function nextCheckInMs(
+  { initializing, intervalMs, startIntervalMs, startedAtMs }: HealthCheckState,
+  nowMs: number,
+): number {
   if (!initializing || startIntervalMs === undefined) return intervalMs;
   return Math.min(intervalMs, Math.ceil(Math.max(startIntervalMs, (nowMs - startedAtMs) / 10)));
 }

@@ -14,6 +14,7 @@ import { agentOffers, amounts, quantity, resourceName, since } from "../../share
 import { renderer } from "../../shared/diagnosis/translate.ts";
 import { mib, span } from "../../shared/format.ts";
 import { moveReasonsZh, moveStatusesZh } from "../rebalance/zh.ts";
+import { portProblems } from "./zh-ports.ts";
 
 type CauseOf<Kind> = Extract<Cause, { kind: Kind }>;
 
@@ -199,7 +200,11 @@ export const cause = renderer<Cause, "kind">("kind", {
       : `${instances} 个实例已于 ${since(atMs)}前完成`,
   noRetryLeft: ({ retries }) => `${retries > 0 ? `${retries} 次重试均已失败` : "失败的任务不会重试"}。再次应用定义可重新尝试`,
   migrating: ({ waitsFor, dependency }) =>
-    ({ exit: "迁移任务尚未退出", previousRun: "迁移任务正在等待上一次运行停止", dependency: `迁移任务正在等待 ${dependency} 运行且健康` })[waitsFor],
+    ({
+      exit: "迁移任务尚未退出",
+      previousRun: "迁移任务正在等待上一次运行停止",
+      dependency: `迁移任务正在等待 ${dependency} 运行且健康`,
+    })[waitsFor],
   outdated: ({ instances }) =>
     `由于部署被取消，有 ${instances} 个实例运行的不是当前版本。重启可部署当前定义，回滚可恢复上一个版本`,
   tasksFail: ({ runId, atMs, host, state, message }) => {
@@ -278,6 +283,12 @@ export const cause = renderer<Cause, "kind">("kind", {
   missingDependency: ({ dependency, isBlocking }) => `依赖项 ${dependency} 不存在，${isBlocking ? "请删除此依赖" : "已被忽略"}`,
   stopped: ({ runId, agoMs }) => `最近一次运行（${runId}）于 ${span(agoMs)}前被手动停止`,
   timeLimit: ({ runId, agoMs }) => `上次运行 ${runId} 因达到时间上限，已于 ${span(agoMs)}前被停止`,
+  waitsForApp: ({ appId, migration, runsPrevious }) =>
+    `在${migration ? `迁移 ${migration} 成功` : `应用 ${appId} 部署完成`}之前，该作业${runsPrevious ? "仍运行上一版本" : "无法运行"}`,
+  waitsForOwner: ({ ownerId, host }) =>
+    host ? `此 sidecar 只能在 ${host} 上随 ${ownerId} 启动，该机器须有其资源和卷` : `此 sidecar 将在 ${ownerId} 的实例就绪后启动`,
+  waitsForSidecar: ({ sidecarId, host }) =>
+    host ? `只能在 ${host} 上启动，其 sidecar（如 ${sidecarId}）的数据在那里` : `sidecar ${sidecarId} 尚未在每个实例旁正常运行`,
   startedTooLate: ({ runId, agoMs }) =>
     `最近一次运行（${runId}）于 ${span(agoMs)}前失败：未能在 startingDeadlineSeconds 内调度到节点`,
   preempted: ({ host, message }) => `${host} 上的一个任务被抢占，已重新排队，这不算作失败${quoted("任务消息", message)}`,
@@ -322,7 +333,8 @@ export const failureAdvice: Readonly<Record<TaskFailureKind, string>> = {
   networkRejected: "请修正 networks 或 Docker 参数，或在具备该网络的节点上运行应用",
   volumeUnusable: "请检查节点上的卷目录：挂载其磁盘，或从备份恢复该目录",
   unknownUser: "请将 user 设为节点上存在的用户",
-  imageFailed: "请检查镜像名称和镜像仓库的凭据",
+  imageFailed:
+    "请检查镜像名称。私有镜像仓库请运行 mesolite registry login HOST；本机上的镜像请运行 mesolite image push NAME 后重新部署",
   healthCheckFailed: "请修正健康检查的配置，或解决它发现的问题",
   other: "请查看任务日志，排查任务失败的原因",
 };
