@@ -14,7 +14,7 @@ const exposure = object(
     ).optional(),
     path: text("The path prefix that clients request. It matches whole segments.").max(1024).optional("`/`"),
     port: union([string(), integer().min(0)], "The name or the index of the port that receives the traffic.").optional(
-      "the first TCP port",
+      "the first port with the protocol",
     ),
     tls: union(
       [
@@ -31,9 +31,14 @@ const exposure = object(
     hsts: boolean("Whether HTTPS responses have a `Strict-Transport-Security` header.").optional("`false`"),
     group: text("The group of proxies that serves this entry.").max(63).optional(`\`${defaultProxyGroup}\``),
     listenPort: port("A port that the proxies open for this entry alone.").min(1).optional(),
+    listen: text(
+      "Like `listenPort`, but also for UDP, a range or one address: `[ADDRESS:]PORT[-PORT][/udp]`. A range leads to consecutive ports of a container on the cluster network, starting at `port`.",
+    )
+      .max(64)
+      .optional(),
     mode: enumOf(["tcp", "http"], "Whether `listenPort` balances connections or HTTP requests.", anyCase).optional("`tcp`"),
   },
-  "A route through the proxies to one port. Set either `host` or `listenPort`.",
+  "A route through the proxies to one port. Set one of `host`, `listenPort` and `listen`.",
 ).named("Exposure");
 
 export const expose = union(

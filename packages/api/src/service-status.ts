@@ -4,18 +4,19 @@
  */
 import { textSchema as text } from "./explain-fields.ts";
 import { array, boolean, enumOf, type Infer, integer, literal, object, record, string, union } from "./schema.ts";
-import { appServiceSchema } from "./services.ts";
+import { appServiceSchema, portFailureReasons } from "./services.ts";
 
 export const serviceAddressSchema = object(
   {
     kind: enumOf(
-      ["url", "tcp", "dns"],
-      "`url`: an HTTP or HTTPS URL that the proxies serve. `tcp`: a TCP port of a proxy. `dns`: a name or virtual IP address inside the cluster.",
+      ["url", "tcp", "udp", "dns"],
+      "`url`: an HTTP or HTTPS URL that the proxies serve. `tcp`, `udp`: a port or range of a proxy. `dns`: a name or virtual IP address inside the cluster.",
     ),
     address: string("The address, such as `http://shop.localhost:8000` or `db.shop.mesolite.internal:5432`."),
     portIndex: integer("The index in the service's `ports`. Absent for a DNS name without a port.").optional(),
     allPorts: boolean("True for a name at which the members of the service's networks reach every TCP and UDP port.").optional(),
     isolated: boolean("Present with `allPorts`. If false, tasks outside the service's networks can reach it too.").optional(),
+    loopback: boolean("True if only programs on the proxies' machines can reach the address.").optional(),
     unserved: boolean(
       "True if no connected proxy serves the address. It then lacks the proxy's port, and has `*` in place of the proxy's host.",
     ).optional(),
@@ -83,6 +84,20 @@ export const serviceProblemSchema = union(
       "Proxies do not open a listen port, because it belongs to SSH or a daemon on their machines.",
     ),
     object(
+      {
+        code: literal("portNotOpen"),
+        listen: string("The listener, such as `7001` or `127.0.0.1:514/udp`."),
+        port: integer("The first port that is affected."),
+        reason: enumOf(
+          [...portFailureReasons, "olderProxy", "pending"],
+          "`pending`: the proxies have not reported the result yet.",
+        ),
+        hosts: array(string(), "Up to three of the proxies."),
+        text,
+      },
+      "Clients cannot reach a listen port on some or all proxies.",
+    ),
+    object(
       { code: literal("withdrawnNetwork"), network: string("The ID of the network."), reason: string("The denial."), text },
       "The policy no longer allows a network of the definition, so new tasks start without it.",
     ),
@@ -122,6 +137,36 @@ export const serviceListSchema = object(
 
 export const serviceResponseSchema = object({ service: serviceStatusSchema }, "One service.").named("ServiceResponse");
 
+const portRequest = object({
+  appId: string("The app that publishes the port. It does not have to exist.").max(1024),
+  port: string("The name of the app's port.").max(63),
+  listen: string("The wanted ports, as in `expose`. `80` asks for the route of the host `*`.").max(64),
+  anyPort: boolean("If true, Marathon chooses the number.").optional(),
+  lastChoice: integer("The ports up to this one are as good as the wanted one.").max(65_535).optional(),
+});
+
+export const portPlanRequestSchema = object(
+  {
+    group: string("The group that is being replaced. The ports of its apps count as free.").max(1024),
+    ports: array(portRequest, "The ports to publish.").max(2_000),
+  },
+  "The published ports of a project.",
+).named("PortPlanRequest");
+
+const plannedPort = object({
+  listen: string("The ports at which clients will reach the app. Absent if none is available.").optional(),
+  isRoute: boolean("True if this is the proxies' HTTP port, so that the app needs the route of the host `*`.").optional(),
+  conflict: string("Why the wanted port is not available, or not on every address, and how to change that.").optional(),
+});
+
+export const portPlanSchema = object(
+  { ports: array(plannedPort, "One entry for each requested port.") },
+  "The ports that a project can have now. Nothing is reserved.",
+).named("PortPlan");
+
+export type PortRequest = Infer<typeof portRequest>;
+export type PlannedPort = Infer<typeof plannedPort>;
+export type PortPlan = Infer<typeof portPlanSchema>;
 export type ServiceAddress = Infer<typeof serviceAddressSchema>;
 export type ServiceProblem = Infer<typeof serviceProblemSchema>;
 export type ServiceStatus = Infer<typeof serviceStatusSchema>;

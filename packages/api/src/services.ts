@@ -3,20 +3,9 @@
  * definitions and the instances. DNS servers and proxies follow them through a stream (ADR 25).
  */
 import { defaultProxyGroup } from "./expose.ts";
-import {
-  array,
-  boolean,
-  enumOf,
-  type Infer,
-  type Input,
-  integer,
-  literal,
-  number,
-  object,
-  record,
-  string,
-  union,
-} from "./schema.ts";
+import { array, boolean, enumOf, type Infer, integer, literal, number, object, record, string, union } from "./schema.ts";
+
+export * from "./listen-ports.ts";
 
 /** The DNS domain of services. The app `/shop/db` is `db.shop.mesolite.internal`. */
 export const serviceDomain = "mesolite.internal";
@@ -44,6 +33,10 @@ export const watchProtocol = {
   maxRequestRates: 2_000,
   /** The maximum number of `reservedPorts` that a proxy reports. A master machine has 13. */
   maxReservedPorts: 100,
+  /** The maximum number of port failures in a report. A report with that many confirms no port. */
+  maxPortFailures: 1_000,
+  /** The maximum number of addresses in a report. */
+  maxAddresses: 100,
 } as const;
 
 /**
@@ -106,7 +99,12 @@ const route = object(
 const listener = object(
   {
     port: integer("The port that the proxies listen on."),
-    mode: enumOf(["http", "tcp"], "Whether the proxy balances requests or connections."),
+    lastPort: integer("The last port of a range.").optional(),
+    address: string("The only address that the proxies listen on.").optional(),
+    mode: enumOf(["http", "tcp", "udp"], "Whether the proxy balances requests, connections or UDP sessions."),
+    passesTls: boolean(
+      "If the port is a proxy's HTTPS port, the service gets the connections for hosts without a route.",
+    ).optional(),
     portIndex,
     groups,
     ...httpOptions,
@@ -147,7 +145,14 @@ const serviceFields = {
   dnsName: string("The name of the service, such as `db.shop.mesolite.internal`."),
   ports: array(servicePort, "The ports, in the order of the definition."),
   routes: array(route, "The HTTP routes."),
-  listeners: array(listener, "The dedicated ports on the proxies."),
+  listeners: array(listener, "The single TCP ports on all addresses of the proxies."),
+  extendedListeners: array(
+    listener,
+    "The listeners with UDP, a range or an address. An older proxy ignores this list, and so never opens a loopback port publicly.",
+  ).optional(),
+  awaitsListening: boolean(
+    "Whether the proxies keep using a draining instance until another one listens on its ports.",
+  ).optional(),
   networks: array(
     object({
       id: string("The ID of the network, such as `/shop/default`."),
@@ -217,6 +222,9 @@ export const serviceWatcherSchema = object(
       integer(),
       "The ports of SSH and of the daemons on a proxy's machine, which it does not open.",
     ).optional(),
+    daemonAddresses: array(string(), "The `ADDRESS:PORT` of each reserved port that is reserved only there.").optional(),
+    ip: string("The address that a proxy listens on. Absent for an older proxy, which does not report its ports.").optional(),
+    minPort: integer("The lowest port that a proxy may open, if it is unprivileged.").optional(),
     adminHost: string("The address that `adminPort` is bound to, such as `127.0.0.1` or `0.0.0.0`.").optional(),
     adminPort: integer("The port of a DNS server's HTTP API, or the admin port of a proxy.").optional(),
   },
@@ -233,10 +241,25 @@ export const drainWaitFields = {
   untilMs: number("When Marathon kills the instance even if it has not been released, in milliseconds since the epoch."),
 };
 
+export const portFailureReasons = ["inUse", "notPermitted", "noSuchAddress", "limit", "firewall", "failed"] as const;
+
+const portFailure = object({
+  listen: string("The listener, in the notation of `listen`."),
+  port: integer("The first port that is affected."),
+  reason: enumOf(portFailureReasons, "Why clients cannot reach it."),
+});
+
 export const watchReportSchema = object(
   {
     revision: integer("The last update that the watcher has applied."),
     busyEndpoints: array(string(), "The IDs of `draining` endpoints that still have traffic from this watcher."),
+    ports: object(
+      {
+        addresses: array(string(), "The addresses that the proxy can listen on."),
+        failures: array(portFailure, "All other listeners up to `revision` are open, unless they are reserved."),
+      },
+      "The state of a proxy's ports. Absent if it is the same as in the previous report of the stream.",
+    ).optional(),
     requestRates: record(
       number(),
       "The recent HTTP requests per second of services with `countsRequests`, by service ID. Only proxies send this field, about every five seconds.",
@@ -254,4 +277,10 @@ export type ServiceEndpoint = Infer<typeof endpoint>;
 export type ServiceWatchEvent = Infer<typeof serviceWatchEventSchema>;
 export type ServiceWatcher = Infer<typeof serviceWatcherSchema>;
 export type ServiceWatcherList = Infer<typeof serviceWatcherListSchema>;
-export type WatchReport = Input<typeof watchReportSchema>;
+export type WatchReport = Infer<typeof watchReportSchema>;
+export type PortReport = NonNullable<Infer<typeof watchReportSchema>["ports"]>;
+export type PortFailure = Infer<typeof portFailure>;
+
+export function listenersOf({ listeners, extendedListeners }: ServiceDefinition): readonly ServiceListener[] {
+  return extendedListeners ? [...listeners, ...extendedListeners] : listeners;
+}

@@ -42,13 +42,19 @@ export const proxyFlags = [
     { meaning: portNumbers },
   ),
   flag(
+    "daemon_addresses",
+    "list",
+    undefined,
+    "ADDRESS:PORT of each of the --daemon_ports that services may use on other addresses. Set by mesolite init and join",
+  ),
+  flag(
     "trusted_proxies",
     "list",
     undefined,
     "Addresses or CIDR ranges of load balancers in front of this proxy. Only their X-Forwarded-* headers are kept",
   ),
 
-  flag("access_log", "bool", "true", "Write one JSON line for each request and each TCP connection"),
+  flag("access_log", "bool", "true", "Write one JSON line for each request, TCP connection and UDP session"),
   flag("access_log_file", "path", undefined, "File for the access log. Default: access.log in --work_dir"),
   flag("max_route_metrics", "int", "1000", "Maximum number of routes with their own Prometheus series", { meaning: notNegative }),
 
@@ -70,6 +76,14 @@ export const proxyFlags = [
     "5secs",
     "Time that a draining instance keeps running after each Traefik has fetched the routes without it",
     timeout,
+  ),
+  flag("udp_timeout", "duration", "2mins", "Time after which an idle UDP session is closed", timeout),
+  flag(
+    "max_udp_sessions",
+    "int",
+    "4000",
+    "Maximum number of UDP sessions. A new one then replaces the oldest of the busiest port",
+    count,
   ),
   flag("max_connections", "int", "10000", "Maximum number of client connections, and of requests in flight", count),
   flag(

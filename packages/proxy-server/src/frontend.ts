@@ -8,6 +8,8 @@ import { Exchange } from "./http/exchange.ts";
 import { Http1Server, type RequestHandler } from "./http/http1-server.ts";
 import { Http2Server } from "./http/http2-server.ts";
 import { TlsTerminator } from "./http/tls-terminator.ts";
+import type { Receive } from "./ports/listen.ts";
+import { UdpSessions } from "./ports/udp-sessions.ts";
 import type { ProxyContext } from "./proxy-context.ts";
 import { modeOf } from "./routing/balancer.ts";
 import { Tunnels } from "./tunnel.ts";
@@ -24,6 +26,7 @@ const idleGraceMs = 250;
 export class Frontend {
   readonly clients: Clients;
   readonly tls: TlsTerminator;
+  readonly udp: UdpSessions;
   readonly #context: ProxyContext;
   readonly #log: Log;
   readonly #tunnels: Tunnels;
@@ -36,6 +39,7 @@ export class Frontend {
     this.#context = context;
     this.#log = log;
     this.#tunnels = new Tunnels(context);
+    this.udp = new UdpSessions(context);
     this.#http1 = new Http1Server(context, handle);
     this.#http2 = new Http2Server(context.limits, handle, warn);
     this.clients = new Clients(context.limits, trusted, warn);
@@ -44,21 +48,38 @@ export class Frontend {
 
   acceptHttp(socket: Socket): void {
     const client = this.clients.admit(socket);
-    if (client)
-      this.#http1.accept(socket, { client, socket, isTls: false, localPort: socket.localPort ?? 0, isDedicated: false });
+    if (client) this.#http1.accept(socket, { client, socket, isTls: false, localPort: socket.localPort ?? 0 });
   }
 
   acceptHttps(socket: Socket): void {
     socket.allowHalfOpen = false; // Otherwise a client that leaves during the handshake is noticed only by the timeout.
-    if (this.clients.admit(socket)) this.tls.accept(socket);
+    const client = this.clients.admit(socket);
+    if (!client) return;
+    const { routes, httpsPort = 0 } = this.#context;
+    const claim = routes.atPort(String(httpsPort))?.primary;
+    if (!claim || !("passesTls" in claim.rule)) return this.tls.accept(socket);
+    this.tls.accept(socket, (name) => {
+      if (routes.terminatesTls(name, claim.service)) return false;
+      socket.allowHalfOpen = true;
+      this.#tunnels.accept(socket, client, claim.balancer, httpsPort);
+      return true;
+    });
   }
 
-  acceptDedicated(socket: Socket, localPort: number): void {
+  acceptDedicated(socket: Socket, listen: string): void {
+    const { localPort } = socket;
     const client = this.clients.admit(socket);
-    const claim = this.#context.routes.atPort(localPort)?.primary;
-    if (!client || !claim) socket.destroy();
-    else if (modeOf(claim.rule) === "tcp") this.#tunnels.accept(socket, client, claim.balancer);
-    else this.#http1.accept(socket, { client, socket, isTls: false, localPort, isDedicated: true });
+    const claim = this.#context.routes.atPort(listen)?.primary;
+    if (!client || !claim || localPort === undefined) socket.destroy();
+    else if (modeOf(claim.rule) === "tcp") this.#tunnels.accept(socket, client, claim.balancer, localPort);
+    else this.#http1.accept(socket, { client, socket, isTls: false, localPort, listen });
+  }
+
+  receiverOf(listen: string): Receive {
+    return (socket, port, datagram, client) => {
+      const balancer = this.#context.routes.atPort(listen);
+      if (balancer) this.udp.receive({ balancer, socket, port, client }, datagram);
+    };
   }
 
   /** Lets the requests in flight finish, and closes all connections. The ports must already be closed. */
@@ -66,6 +87,7 @@ export class Frontend {
     const startMs = performance.now();
     this.#http2.stop();
     this.#tunnels.stop();
+    this.udp.stop();
     while (this.clients.connections > 0 && performance.now() - startMs < stopTimeoutMs) {
       await sleep(10);
       if (performance.now() - startMs < idleGraceMs) continue;
@@ -82,7 +104,7 @@ export class Frontend {
   #onSecure(socket: TLSSocket): void {
     const client = this.clients.of(socket);
     if (!client) return void socket.destroy();
-    const connection = { client, socket, isTls: true, localPort: socket.localPort ?? 0, isDedicated: false };
+    const connection = { client, socket, isTls: true, localPort: socket.localPort ?? 0 };
     if (socket.alpnProtocol === "h2") this.#http2.accept(socket, connection);
     else this.#http1.accept(socket, connection);
   }

@@ -9,6 +9,8 @@ export interface Limits extends DialTimeouts {
   readonly keepAliveTimeoutMs: number;
   readonly stallTimeoutMs: number;
   readonly tunnelTimeoutMs: number;
+  readonly udpTimeoutMs: number;
+  readonly maxUdpSessions: number;
   readonly maxConnections: number;
   readonly maxConnectionsPerClient: number;
 }

@@ -1,7 +1,7 @@
 import type { AddressInfo, Server, Socket } from "node:net";
 import { hostname } from "node:os";
 import { join } from "node:path";
-import { watchProtocol } from "@mesolite/api";
+import { listenersOf, type ServiceListener, watchProtocol } from "@mesolite/api";
 import { listenFault } from "@mesolite/net";
 import type { Log } from "@mesolite/runtime";
 import {
@@ -15,7 +15,6 @@ import {
 } from "@mesolite/service";
 import { followServices, marathonClientFromFlags, type ServiceFollower } from "@mesolite/service/discovery";
 import { parseTrustedProxies } from "./clients.ts";
-import { DedicatedPorts, listenTcp } from "./dedicated-ports.ts";
 import type { ProxyExtension } from "./extension.ts";
 import type { ProxyFlags } from "./flags.ts";
 import { Frontend } from "./frontend.ts";
@@ -23,6 +22,9 @@ import { AccessLog } from "./monitoring/access-log.ts";
 import { adminListener } from "./monitoring/admin-server.ts";
 import { RequestRates } from "./monitoring/request-rates.ts";
 import { RouteMetrics } from "./monitoring/route-metrics.ts";
+import { DedicatedPorts } from "./ports/dedicated-ports.ts";
+import { listenTcp } from "./ports/listen.ts";
+import { lowestPermittedPort } from "./ports/machine-limits.ts";
 import type { Limits, ProxyContext } from "./proxy-context.ts";
 import { reasons } from "./reasons.ts";
 import { RouteTable } from "./routing/route-table.ts";
@@ -55,12 +57,17 @@ export function startProxy(flags: ProxyFlags, log: Log, moreExtensions: readonly
     const extensions = [...moreExtensions];
     let follower: ServiceFollower | undefined;
 
-    const dedicatedPorts: DedicatedPorts = new DedicatedPorts(
-      flags.ip,
-      (socket, port) => frontend.acceptDedicated(socket, port),
+    const listensEverywhere = ["0.0.0.0", "::"].includes(flags.ip);
+    const host = flags.hostname ?? (listensEverywhere ? hostname() : flags.ip);
+    const dedicatedPorts: DedicatedPorts = new DedicatedPorts({
+      ip: flags.ip || "::",
+      host,
       log,
-    );
-    await keepPortsReserved(dedicatedPorts, flags.daemon_ports, server);
+      reservations: () => reservations,
+      listenerOf: (listen) => routes.atPort(listen)?.primary?.rule as ServiceListener | undefined,
+      accept: (socket, listen) => frontend.acceptDedicated(socket, listen),
+      receiverOf: (listen) => frontend.receiverOf(listen),
+    });
     const routes = new RouteTable(
       flags.group,
       {
@@ -112,7 +119,7 @@ export function startProxy(flags: ProxyFlags, log: Log, moreExtensions: readonly
     server.onStop(async () => {
       context.isStopping = true;
       for (const listener of listeners) listener.close();
-      dedicatedPorts.stop();
+      await dedicatedPorts.stop();
       await frontend.stop();
       // Marathon must keep waiting for this proxy until its requests have finished.
       await follower?.stop();
@@ -128,8 +135,27 @@ export function startProxy(flags: ProxyFlags, log: Log, moreExtensions: readonly
     const httpsPort = flags.https ? await listen("https_port", (socket) => frontend.acceptHttps(socket)) : undefined;
     context.httpsPort = httpsPort;
 
-    const listensEverywhere = ["0.0.0.0", "::"].includes(flags.ip);
-    const host = flags.hostname ?? (listensEverywhere ? hostname() : flags.ip);
+    const ssh = new SshPorts();
+    let sshPorts: readonly number[] = [];
+    const reservations = {
+      ip: flags.ip || "::",
+      port,
+      httpsPort,
+      get reservedPorts(): readonly number[] {
+        return [...new Set([...sshPorts, ...flags.daemon_ports])];
+      },
+      get daemonAddresses(): readonly string[] {
+        return flags.daemon_addresses.filter((text) => !sshPorts.some((one) => text.endsWith(`:${one}`)));
+      },
+    };
+    const refresh = async (): Promise<void> => {
+      sshPorts = await ssh.read();
+      dedicatedPorts.refresh();
+    };
+    await refresh();
+    const timer = setInterval(() => void refresh(), refreshIntervalMs).unref();
+    server.onStop(() => clearInterval(timer));
+
     const awaitMarathonUntilMs = performance.now() + Math.min(maxAwaitMarathonMs, flags.instance_timeout / 2);
     follower = followServices({
       marathon,
@@ -142,8 +168,13 @@ export function startProxy(flags: ProxyFlags, log: Log, moreExtensions: readonly
         groups: [...flags.group],
         adminHost: flags.admin_ip || "0.0.0.0",
         adminPort,
+        ip: reservations.ip,
+        minPort: lowestPermittedPort(),
         get reservedPorts() {
-          return dedicatedPorts.reserved.slice(0, watchProtocol.maxReservedPorts);
+          return reservations.reservedPorts.slice(0, watchProtocol.maxReservedPorts);
+        },
+        get daemonAddresses() {
+          return reservations.daemonAddresses.slice(0, watchProtocol.maxReservedPorts);
         },
       },
       cacheFile: flags.work_dir === undefined ? undefined : join(flags.work_dir, "services.jsonl"),
@@ -151,10 +182,17 @@ export function startProxy(flags: ProxyFlags, log: Log, moreExtensions: readonly
         routes.update(id, service, endpointIds);
         requestRates.update(id, service);
         for (const extension of extensions) extension.onServiceChange?.(id);
+        // Marathon shows the address of a changed listener only after a report, which a promise requests.
+        return service && !endpointIds && listenersOf(service).length > 0
+          ? (dedicatedPorts.settled ?? Promise.resolve())
+          : undefined;
       },
+      ports: () => dedicatedPorts.report,
       takeRequestRates: () => requestRates.take(),
       isBusy: ({ id }, endpoint) =>
-        extensions.some((extension) => extension.isBusy?.(id, endpoint)) || routes.isBusy(id, endpoint),
+        extensions.some((extension) => extension.isBusy?.(id, endpoint)) ||
+        frontend.udp.isBusy(endpoint) ||
+        routes.isBusy(id, endpoint),
     });
 
     const url = `http://${host.includes(":") ? `[${host}]` : host}:${port}`;
@@ -170,15 +208,7 @@ export function startProxy(flags: ProxyFlags, log: Log, moreExtensions: readonly
 const maxAwaitMarathonMs = 2_000;
 
 /** An operator who moves SSH to a port that the proxy has opened waits this long for it. */
-const sshCheckIntervalMs = 3_000;
-
-async function keepPortsReserved(ports: DedicatedPorts, daemonPorts: readonly number[], server: ServerContext): Promise<void> {
-  const ssh = new SshPorts();
-  const update = async (): Promise<void> => ports.reserve([...new Set([...(await ssh.read()), ...daemonPorts])]);
-  await update();
-  const timer = setInterval(() => void update(), sshCheckIntervalMs).unref();
-  server.onStop(() => clearInterval(timer));
-}
+const refreshIntervalMs = 3_000;
 
 function limitsOf(flags: ProxyFlags, awaitsMarathon: () => boolean): Limits {
   return {
@@ -189,6 +219,8 @@ function limitsOf(flags: ProxyFlags, awaitsMarathon: () => boolean): Limits {
     instanceTimeoutMs: flags.instance_timeout,
     stallTimeoutMs: flags.stall_timeout,
     tunnelTimeoutMs: flags.tunnel_timeout,
+    udpTimeoutMs: flags.udp_timeout,
+    maxUdpSessions: flags.max_udp_sessions,
     maxConnections: flags.max_connections,
     maxConnectionsPerClient: flags.max_connections_per_client,
   };

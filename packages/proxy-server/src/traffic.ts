@@ -1,11 +1,11 @@
 import type { Reason } from "./reasons.ts";
 import type { Claim, Instance } from "./routing/balancer.ts";
 
-/** What the access log and the metrics record about one request or TCP connection. It is filled in as the request proceeds. */
+/** What the access log and the metrics record about one request, TCP connection or UDP session. It is filled in as the request proceeds. */
 export class Traffic {
   readonly startMs = performance.now();
   readonly client: string;
-  /** `HTTP/1.0`, `HTTP/1.1`, `HTTP/2` or `TCP`. */
+  /** `HTTP/1.0`, `HTTP/1.1`, `HTTP/2`, `TCP` or `UDP`. */
   readonly protocol: string;
   method = "";
   host = "";

@@ -29,16 +29,23 @@ export class Tunnels {
   }
 
   /** Connects the client of a TCP port to an instance. */
-  accept(socket: Socket, client: Client, balancer: Balancer): void {
+  accept(socket: Socket, client: Client, balancer: Balancer, localPort: number): void {
     const traffic = new Traffic(client.address, "TCP");
     traffic.route = balancer.primary;
-    const dialer = new Dialer(balancer, this.#context.limits, traffic, {
-      onConnected: (connection) => this.join(socket, connection.detach(), traffic),
-      onDialFailed: (reason) => {
-        traffic.reason = reason;
-        socket.destroy();
+    const dialer = new Dialer(
+      balancer,
+      this.#context.limits,
+      traffic,
+      {
+        onConnected: (connection) => this.join(socket, connection.detach(), traffic),
+        onDialFailed: (reason) => {
+          traffic.reason = reason;
+          socket.destroy();
+        },
       },
-    });
+      balancer.affinityOf(client.address),
+      balancer.offsetOf(localPort),
+    );
     this.tcpConnections++;
     socket.once("close", () => {
       this.tcpConnections--;

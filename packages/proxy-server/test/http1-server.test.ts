@@ -19,7 +19,7 @@ async function start(handle: RequestHandler) {
     server.close();
   });
   const client = { address: "127.0.0.1", isTrusted: false, connections: 1, requests: 0 };
-  server.accept(socket as Socket, { client, isTls: false, localPort: 80, isDedicated: false });
+  server.accept(socket as Socket, { client, isTls: false, localPort: 80 });
   socket.push("GET / HTTP/1.1\r\nHost: shop.test\r\n\r\n");
   await eventually(() => pending.length).toBe(1);
   return { server, socket, readResponse: () => pending.pop()!() };

@@ -8,7 +8,7 @@ import { moveListSchema, rebalancePlanSchema, rebalanceRequestSchema } from "../
 import { array, boolean, enumOf, integer, string } from "../schema.ts";
 import { secretListSchema, secretSchema, secretValueSchema } from "../secrets.ts";
 import { networkListSchema } from "../networks.ts";
-import { serviceListSchema, serviceResponseSchema } from "../service-status.ts";
+import { portPlanRequestSchema, portPlanSchema, serviceListSchema, serviceResponseSchema } from "../service-status.ts";
 import { serviceWatcherListSchema } from "../services.ts";
 import { volumeListSchema, volumeResponseSchema } from "../volumes.ts";
 import { json, returns } from "./shared-parts.ts";
@@ -72,6 +72,14 @@ export const clusterOperations = {
     summary: "Get the service of an app or pod",
     responses: { 200: returns(serviceResponseSchema) },
     errors: { 404: ["serviceNotFound"] },
+  },
+  planPorts: {
+    method: "POST",
+    path: "/v2/services::plan",
+    summary: "Check which listen ports are available, and propose alternatives; changes nothing",
+    body: json(portPlanRequestSchema),
+    responses: { 200: returns(portPlanSchema) },
+    errors: { 422: ["validationFailed", "invalidField"] },
   },
   listServiceWatchers: {
     method: "GET",

@@ -141,11 +141,12 @@ export class ServiceFeed {
     if (report.revision > this.#table.revision) return "futureRevision";
     watch.reportTimer?.refresh();
     const { lastReport } = watch;
-    const isRepeated = lastReport?.revision === report.revision && report.busyEndpoints.length === 0 && !report.requestRates;
+    const isRepeated =
+      lastReport?.revision === report.revision && report.busyEndpoints.length === 0 && !report.requestRates && !report.ports;
     if (!isRepeated && !this.#options.dispatch({ kind: "watchReported", watcherId: watch.watcher.id, report }))
       return "overloaded";
     // Only an idle report is kept. The others can be large.
-    watch.lastReport = report.busyEndpoints.length === 0 ? { ...report, requestRates: undefined } : undefined;
+    watch.lastReport = report.busyEndpoints.length === 0 ? { ...report, requestRates: undefined, ports: undefined } : undefined;
     return "accepted";
   }
 

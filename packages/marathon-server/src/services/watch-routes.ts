@@ -1,4 +1,4 @@
-import { watchProtocol, type WatchReport } from "@mesolite/api";
+import { type PortFailure, portFailureReasons, type PortReport, watchProtocol, type WatchReport } from "@mesolite/api";
 import { err, ok, type Result, unreachable } from "@mesolite/base";
 import { portNumbers } from "@mesolite/base/flags";
 import { type Caller, forbiddenToWatch, type IdentifiedWatcher, type MarathonState } from "@mesolite/marathon";
@@ -48,10 +48,14 @@ function watcherOf(query: URLSearchParams): Result<IdentifiedWatcher | undefined
   if (!hostPattern.test(host)) return err("host: expected a host name or an IP address");
   const adminHost = query.get("adminHost");
   if (adminHost !== null && !hostPattern.test(adminHost)) return err("adminHost: expected a host name or an IP address");
+  const [ip, daemonAddresses] = [query.get("ip"), query.getAll("daemonAddresses")];
+  if (ip !== null && !hostPattern.test(ip)) return err("ip: expected an IP address");
+  if (daemonAddresses.length > watchProtocol.maxReservedPorts || !daemonAddresses.every((one) => hostPattern.test(one)))
+    return err(`daemonAddresses: expected at most ${watchProtocol.maxReservedPorts} addresses with ports`);
   if (groups.length > maxGroups || groups.some((group) => !/^[\x21-\x7e]{1,63}$/.test(group)))
     return err(`groups: expected at most ${maxGroups} names of proxy groups`);
-  const ports: { port?: number; httpsPort?: number; adminPort?: number } = {};
-  for (const name of ["port", "httpsPort", "adminPort"] as const) {
+  const ports: { port?: number; httpsPort?: number; adminPort?: number; minPort?: number } = {};
+  for (const name of ["port", "httpsPort", "adminPort", "minPort"] as const) {
     const text = query.get(name);
     if (text === null) continue;
     if (!/^\d{1,5}$/.test(text) || Number(text) > 65_535) return err(`${name}: expected a port number`);
@@ -66,6 +70,8 @@ function watcherOf(query: URLSearchParams): Result<IdentifiedWatcher | undefined
     host,
     ...ports,
     ...(reservedPorts.length > 0 && { reservedPorts }),
+    ...(daemonAddresses.length > 0 && { daemonAddresses }),
+    ...(ip !== null && { ip }),
     ...(groups.length > 0 && { groups }),
     ...(adminHost !== null && { adminHost }),
   });
@@ -76,7 +82,7 @@ export async function reportWatch({ services }: WatchRouteParts, request: HttpRe
   const text = new TextDecoder().decode(await request.readBody(maxReportBytes));
   const report = reportOf(text);
   if (!report) {
-    const expected = `a whole number \`revision\` and at most ${watchProtocol.maxBusyEndpoints} strings in \`busyEndpoints\`, and optionally at most ${watchProtocol.maxRequestRates} non-negative numbers in \`requestRates\``;
+    const expected = `a whole number \`revision\` and at most ${watchProtocol.maxBusyEndpoints} strings in \`busyEndpoints\`, and optionally at most ${watchProtocol.maxRequestRates} non-negative numbers in \`requestRates\` and valid \`ports\``;
     return errorResponse(422, "invalidField", `Invalid report: expected a JSON object with ${expected}`);
   }
   const outcome = services.report(request.params["watchId"] ?? "", caller.principal, report);
@@ -97,18 +103,40 @@ export async function reportWatch({ services }: WatchRouteParts, request: HttpRe
 function reportOf(text: string): WatchReport | undefined {
   // Reject a body with millions of values before the parser allocates them. Endpoint IDs contain none of these characters.
   const separators = /[[{,]/g;
-  const maxValues = watchProtocol.maxBusyEndpoints + watchProtocol.maxRequestRates + 100;
+  const maxValues =
+    watchProtocol.maxBusyEndpoints +
+    watchProtocol.maxRequestRates +
+    4 * watchProtocol.maxPortFailures +
+    watchProtocol.maxAddresses +
+    100;
   for (let count = 0; separators.test(text); count++) if (count > maxValues) return undefined;
   try {
-    const { revision, busyEndpoints, requestRates } = JSON.parse(text) as Record<string, unknown>;
+    const { revision, busyEndpoints, requestRates, ports } = JSON.parse(text) as Record<string, unknown>;
     if (typeof revision !== "number" || !Number.isSafeInteger(revision) || revision < 0) return undefined;
     if (!Array.isArray(busyEndpoints) || busyEndpoints.length > watchProtocol.maxBusyEndpoints) return undefined;
     if (!busyEndpoints.every((id) => typeof id === "string")) return undefined;
-    if (requestRates === undefined) return { revision, busyEndpoints };
-    return areRates(requestRates) ? { revision, busyEndpoints, requestRates } : undefined;
+    if (ports !== undefined && !isPortReport(ports)) return undefined;
+    const report = { revision, busyEndpoints, ...(ports && { ports }) };
+    if (requestRates === undefined) return report;
+    return areRates(requestRates) ? { ...report, requestRates } : undefined;
   } catch {
     return undefined;
   }
+}
+
+function isPortReport(value: unknown): value is PortReport {
+  const { addresses, failures } = (value ?? {}) as Record<string, unknown>;
+  const isText = (text: unknown): boolean => typeof text === "string" && text.length <= 64;
+  const isFailure = (one: PortFailure | null): boolean =>
+    one !== null && isText(one.listen) && Number.isInteger(one.port) && portFailureReasons.includes(one.reason);
+  return (
+    Array.isArray(addresses) &&
+    addresses.length <= watchProtocol.maxAddresses &&
+    addresses.every(isText) &&
+    Array.isArray(failures) &&
+    failures.length <= watchProtocol.maxPortFailures &&
+    failures.every(isFailure)
+  );
 }
 
 function areRates(value: unknown): value is Record<string, number> {

@@ -9,11 +9,12 @@ import { publishedDefinitionOf } from "../services/published-definition.ts";
 import { type Watchers, watchersOf } from "../services/service-addresses.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { arrayPieces, objectPieces } from "./json-pieces.ts";
+import { getPortPlan } from "./port-plan.ts";
 import type { Read } from "./request.ts";
 import { refusalResponse } from "./responses.ts";
 
 /** `?app=` restricts the list to one app, pod or group. */
-export const listServices: Read = (state, _params, request) => {
+const listServices: Read = (state, _params, request) => {
   const canView = viewOf(state, request);
   const scope = absoluteId(request.query["app"]?.[0] ?? "/");
   const { apps } = state.root;
@@ -32,7 +33,7 @@ export const getService: Read = (state, [path = ""], request) => {
 };
 
 /** The list describes the whole cluster, so it needs the same permission as reading the watch stream. */
-export const listServiceWatchers: Read = (state, _params, request) => {
+const listServiceWatchers: Read = (state, _params, request) => {
   const refusal = forbiddenToWatch(state, request, undefined);
   if (refusal) return refusalResponse(refusal);
   const pieces = arrayPieces([...state.services.watchers.values()], ({ identity }) =>
@@ -58,5 +59,6 @@ function* servicePieces(state: MarathonState, app: App, canView: CanView, watche
 
 export const serviceHandlers = {
   listServices: { read: listServices },
+  planPorts: { read: getPortPlan },
   listServiceWatchers: { read: listServiceWatchers },
 };

@@ -1,5 +1,5 @@
 /** The English texts of the problems of services. */
-import type { LabelIssue, ServiceProblem, WithoutText } from "@mesolite/api";
+import { type LabelIssue, parseListen, type ServiceProblem, type WithoutText } from "@mesolite/api";
 import { unreachable } from "@mesolite/base";
 
 export function renderServiceProblem(problem: WithoutText<ServiceProblem>): ServiceProblem {
@@ -30,6 +30,8 @@ function problemText(problem: WithoutText<ServiceProblem>): string {
     }
     case "reservedPort":
       return `the listen port ${problem.port} is not served on ${problem.hosts.join(", ")}, because it is reserved for SSH or a daemon there: choose another port`;
+    case "portNotOpen":
+      return `the port ${problem.listen} is not open on ${problem.hosts.join(", ")}, because ${closedPortText(problem)}`;
     case "withdrawnNetwork":
       return `new tasks start without one of their networks, because ${problem.reason}`;
     case "ignoredLabel":
@@ -41,6 +43,21 @@ function problemText(problem: WithoutText<ServiceProblem>): string {
     default:
       return unreachable(problem);
   }
+}
+
+function closedPortText({ listen, port, reason }: WithoutText<Extract<ServiceProblem, { code: "portNotOpen" }>>): string {
+  const { lastPort, mode } = parseListen(listen) ?? {};
+  const ufwRule = `${port}${lastPort === undefined || lastPort === port ? "" : `:${lastPort}`}/${mode}`;
+  return {
+    inUse: `another program uses port ${port} there: choose another port, or stop the program that "sudo ss -tulpn sport :${port}" shows. The proxy keeps trying`,
+    notPermitted: "the proxy may not open ports below 1024: choose a higher port, or run it as root",
+    noSuchAddress: "the proxy does not listen on that address: use the address of a machine, or remove it",
+    limit: "the proxy has reached its limit of ports or open files: publish a smaller range",
+    firewall: `the machine's firewall blocks it: allow it there, for example with "sudo ufw allow ${ufwRule}"`,
+    failed: "the proxy cannot listen on it: see the log of the proxy",
+    olderProxy: "the proxy is of an older release: upgrade the machine",
+    pending: 'the proxy has not confirmed it yet: check again with "mesolite services"',
+  }[reason];
 }
 
 const certificateTexts = {

@@ -1,5 +1,14 @@
 /** Finds the reasons why a service receives no traffic, or only a part of it. */
-import { proxyGroupRank, type ServiceDefinition, type ServiceProblem, type ServiceStatus, type WithoutText } from "@mesolite/api";
+import {
+  listenersOf,
+  listenText,
+  proxyGroupRank,
+  type ServiceDefinition,
+  type ServiceProblem,
+  type ServiceStatus,
+  type WithoutText,
+} from "@mesolite/api";
+import { isSameJson } from "@mesolite/base";
 import { endpointStateOf } from "../endpoints/endpoint-state.ts";
 import { hasLiveTask, isNew } from "../model/instance.ts";
 import { isInternal, joinedNetworks, withdrawnNetworks } from "../permissions/joined-networks.ts";
@@ -7,6 +16,7 @@ import type { CanView } from "../permissions/permissions.ts";
 import { portsOf } from "../runspec/app/app-ports.ts";
 import type { App } from "../runspec/app/app.ts";
 import { claimedGroups, claimsOf, lostClaimsOf, servedDefinitionOf } from "../runspec/service/claims.ts";
+import { tlsCatchAlls } from "../runspec/service/rival-claimants.ts";
 import { derivedServiceOf } from "../runspec/service/service-definition.ts";
 import { addressesOf, type Watchers, watchersOf } from "../services/service-addresses.ts";
 import { certificateId } from "../state/certificate-state.ts";
@@ -25,6 +35,9 @@ export function diagnoseTraffic(
   watchers = watchersOf(state.services),
 ): Pick<ServiceStatus, "addresses" | "problems"> {
   const service = servedDefinitionOf(state.root, app);
+  const published = state.services.published.get(app.id);
+  const isPublished = published && isSameJson(listenersOf(published.definition), listenersOf(service));
+  const revision = isPublished ? published.listenersRevision : Infinity;
   const conflicts = [...holdersOf(state, app, watchers)].map(([claim, holder]): Problem => ({
     code: "conflict",
     claim,
@@ -36,7 +49,7 @@ export function diagnoseTraffic(
   const problems = [
     conflicts,
     withdrawnNetworks(state.config, app).map(({ id, reason }): Problem => ({ code: "withdrawnNetwork", network: id, reason })),
-    reservedPorts(service, watchers),
+    closedPorts(service, revision, watchers),
     missingWatchers(service, watchers),
     missingInstances(state, app, service),
     certificateProblems(state, service),
@@ -44,7 +57,7 @@ export function diagnoseTraffic(
     derivedServiceOf(app).labelIssues.map((issue): Problem => ({ code: "ignoredLabel", ...issue })),
   ];
   return {
-    addresses: addressesOf(service, watchers, state.config.frameworkName, onNetwork),
+    addresses: addressesOf(service, revision, watchers, state.config.frameworkName, onNetwork),
     problems: problems.flatMap((list) => list.slice(0, maxPerCode)).map(renderServiceProblem),
   };
 }
@@ -70,19 +83,26 @@ function holdersOf({ root }: MarathonState, app: App, { combinedGroups }: Watche
     }
   }
   for (const [key, byGroup] of lostClaimsOf(root, app)) for (const holder of byGroup.values()) holders.set(key, holder);
+  for (const { value } of claimsOf(app).get(":443") ?? [])
+    if ("passesTls" in value) for (const holder of tlsCatchAlls(root, value.groups)) holders.set(":443", holder);
   return holders;
 }
 
-function reservedPorts({ listeners }: ServiceDefinition, watchers: Watchers): Problem[] {
-  return listeners.flatMap(({ port, groups }): Problem[] => {
-    const hosts = watchers.proxiesOf(groups).atPort(port).reserving;
-    return hosts.length === 0 ? [] : [{ code: "reservedPort", port, hosts }];
+function closedPorts(service: ServiceDefinition, revision: number, watchers: Watchers): Problem[] {
+  return listenersOf(service).flatMap((listener) => {
+    const { failures } = watchers.proxiesOf(listener.groups).statusOf(listener, revision);
+    return failures.map(({ reason, port, hosts }): Problem =>
+      reason === "reserved"
+        ? { code: "reservedPort", port, hosts }
+        : { code: "portNotOpen", listen: listenText(listener), port, reason, hosts },
+    );
   });
 }
 
-function missingWatchers({ routes, listeners, ports }: ServiceDefinition, watchers: Watchers): Problem[] {
+function missingWatchers(service: ServiceDefinition, watchers: Watchers): Problem[] {
+  const { routes, ports } = service;
   const found = new Map<string, Problem>();
-  for (const rule of [...routes, ...listeners]) {
+  for (const rule of [...routes, ...listenersOf(service)]) {
     const { all, https } = watchers.proxiesOf(rule.groups);
     if (all.length === 0) found.set(`groups ${rule.groups.join()}`, { code: "noProxy", groups: rule.groups });
     else if ("host" in rule && rule.tls && https.length === 0) found.set(rule.host, { code: "noHttpsPort", host: rule.host });
@@ -92,9 +112,10 @@ function missingWatchers({ routes, listeners, ports }: ServiceDefinition, watche
 }
 
 /** Returns the indexes of the ports that a route, a listener or a virtual IP leads to. */
-function targetPorts({ routes, listeners, ports }: ServiceDefinition): ReadonlySet<number> {
+function targetPorts(service: ServiceDefinition): ReadonlySet<number> {
+  const { routes, ports } = service;
   const virtual = ports.flatMap(({ vips }, index) => (vips.length > 0 ? [index] : []));
-  return new Set([...[...routes, ...listeners].map(({ portIndex }) => portIndex), ...virtual]);
+  return new Set([...[...routes, ...listenersOf(service)].map(({ portIndex }) => portIndex), ...virtual]);
 }
 
 function missingInstances(state: MarathonState, app: App, service: ServiceDefinition): Problem[] {

@@ -1,10 +1,11 @@
 /** Enforces the rules of `app_policies` that limit the hosts, listen ports and virtual IPs of a group. */
-import { appPolicyOf, limitText } from "@mesolite/http-api";
+import { type ListenPorts, listenText } from "@mesolite/api";
+import { appPolicyOf, type FoundPolicy, limitText } from "@mesolite/http-api";
 import type { MarathonConfig } from "../config.ts";
 import type { Forbidden } from "../refusal.ts";
 import type { App } from "../runspec/app/app.ts";
 import { newClaimsOf } from "../runspec/service/claims.ts";
-import { claimKeyOf } from "../runspec/service/service-definition.ts";
+import { type Claim, claimKeyOf } from "../runspec/service/service-definition.ts";
 import { labelledVipsOf } from "./name-owners.ts";
 
 /**
@@ -18,22 +19,32 @@ export function forbiddenClaim(
 ): Forbidden | undefined {
   const found = after && appPolicyOf(acls, after.id);
   if (!found) return undefined;
-  const { hosts, listen_ports, virtual_ips } = found.policy;
-  const denial = (subject: string, rule: "hosts" | "listen_ports" | "virtual_ips", value: string): Forbidden => ({
+  const { virtual_ips } = found.policy;
+  const denial = (subject: string, reason: string): Forbidden => ({
     kind: "forbidden",
-    message: `'${after.id}' is not allowed: ${subject}, but ${limitText(found, rule, found.policy[rule] ?? [], value)}`,
+    message: `'${after.id}' is not allowed: ${subject}, but ${reason}`,
   });
   for (const { value, field } of newClaimsOf(before, after)) {
-    if ("host" in value) {
-      if (hosts && !hosts.some((entry) => allowsRoute(entry, value)))
-        return denial(`${field} claims ${claimKeyOf(value)}`, "hosts", value.host.replace("*", "%"));
-    } else if (listen_ports && !listen_ports.some((entry) => allowsPort(entry, value.port)))
-      return denial(`${field} claims the listen port ${value.port}`, "listen_ports", String(value.port));
+    const reason = policyDenial(found, value);
+    if (reason)
+      return denial(`${field} claims ${"host" in value ? claimKeyOf(value) : `the listen port ${listenText(value)}`}`, reason);
   }
   if (!virtual_ips) return undefined;
   const existing = new Set(before ? labelledVipsOf(before) : []);
   const denied = labelledVipsOf(after).find((vip) => !existing.has(vip) && !virtual_ips.some((entry) => allowsVip(entry, vip)));
-  return denied === undefined ? undefined : denial(`a VIP label claims ${denied}`, "virtual_ips", denied);
+  return denied === undefined
+    ? undefined
+    : denial(`a VIP label claims ${denied}`, limitText(found, "virtual_ips", virtual_ips, denied));
+}
+
+/** Says why a policy forbids a claim. Port 443 receives all hosts without a route, so it also needs the host `*`. */
+export function policyDenial(found: FoundPolicy, value: Claim["value"]): string | undefined {
+  const { hosts, listen_ports } = found.policy;
+  if ("port" in value && listen_ports && !allowsPorts(listen_ports, value))
+    return limitText(found, "listen_ports", listen_ports, listenText({ ...value, address: undefined, mode: "tcp" }));
+  const route = "host" in value ? value : value.passesTls && { host: "*", path: "/" };
+  if (!route || !hosts || hosts.some((entry) => allowsRoute(entry, route))) return undefined;
+  return limitText(found, "hosts", hosts, route.host.replace("*", "%"));
 }
 
 /** An entry is `HOST` or `HOST/PATH`. The host `%.DOMAIN` matches every name below the domain, including wildcards. */
@@ -44,9 +55,20 @@ export function allowsRoute(entry: string, { host, path }: { readonly host: stri
   return matchesHost && `${path}/`.startsWith(`${prefix}/`);
 }
 
-function allowsPort(entry: string, port: number): boolean {
-  const [first = 0, last = first] = entry.split("-").map(Number);
-  return entry === "%" || (port >= first && port <= last);
+/** Returns the entries of `listen_ports` in ascending order. */
+export function allowedPortRanges(entries: readonly string[]): readonly (readonly [first: number, last: number])[] {
+  return entries
+    .map((entry): [number, number] => {
+      const [first = 0, last = first] = entry === "%" ? [0, 65_535] : entry.split("-").map(Number);
+      return [first, last];
+    })
+    .sort(([a], [b]) => a - b);
+}
+
+function allowsPorts(entries: readonly string[], { port, lastPort = port }: ListenPorts): boolean {
+  return (
+    allowedPortRanges(entries).reduce((next, [first, last]) => (first <= next ? Math.max(next, last + 1) : next), port) > lastPort
+  );
 }
 
 function allowsVip(entry: string, vip: string): boolean {

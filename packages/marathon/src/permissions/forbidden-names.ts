@@ -40,6 +40,11 @@ export function* forbiddenNames(state: MarathonState, caller: Requester, change:
   return undefined;
 }
 
+/** Says why a team cannot have a new claim, because of the names that others use. */
+export function* takenClaim(owners: NameOwners, found: FoundPolicy, claim: Claim): Sliced<string | undefined> {
+  return yield* takenName(owners, found, { claims: [claim], certificates: [], vips: [], dnsNames: [] });
+}
+
 function newNamesOf(root: Root, before: App | null, after: App): NewNames {
   const vips = new Set(before ? labelledVipsOf(before) : []);
   const hasNewCertificate = ({ value }: Claim): boolean =>
@@ -49,7 +54,7 @@ function newNamesOf(root: Root, before: App | null, after: App): NewNames {
       (old) => "host" in old.value && isSameJson(old.value.tls, value.tls),
     );
   return {
-    claims: newClaimsOf(before, after).filter(({ value }) => "host" in value),
+    claims: newClaimsOf(before, after).filter(({ value }) => "host" in value || value.passesTls),
     certificates: [...claimsOf(after).values()].flat().filter(hasNewCertificate),
     vips: labelledVipsOf(after).filter((vip) => !vips.has(vip)),
     dnsNames: !before && mayShareDnsName(root, after.id) ? [hostnameOf(after.id)] : [],
@@ -66,6 +71,12 @@ function mayShareDnsName({ apps, groups }: Root, id: string): boolean {
 function* takenName({ hosts, vips, dnsNames }: NameOwners, found: FoundPolicy, names: NewNames): Sliced<string | undefined> {
   const { role: team = "", shared_hosts = [], virtual_ips = [] } = found.policy;
   for (const { value, field } of names.claims) {
+    const ofAllHosts =
+      "port" in value &&
+      !shared_hosts.some((entry) => allowsRoute(entry, { host: "*", path: "/" })) &&
+      soleRival(hosts.get("*"), team);
+    if (ofAllHosts)
+      return `${field} claims HTTPS for all hosts without a route, but the host * belongs to ${ownerText(ofAllHosts)}. ${grantText(found, "shared_hosts", "*")}`;
     if (!("host" in value) || shared_hosts.some((entry) => allowsRoute(entry, value))) continue;
     const rival = yield* rivalOfRoute(hosts, team, value);
     if (!rival) continue;

@@ -1,6 +1,6 @@
 /** Compares the changed services and instances with what the watchers have been sent, and emits the difference. */
 import { isSameJson } from "@mesolite/base";
-import type { ServiceDefinition, ServiceEndpoint } from "@mesolite/api";
+import { listenersOf, type ServiceDefinition, type ServiceEndpoint } from "@mesolite/api";
 import { recordHealth } from "../endpoints/endpoint-records.ts";
 import { serviceAppOf } from "../endpoints/endpoint-state.ts";
 import { rivalsOf } from "../runspec/service/claims.ts";
@@ -116,9 +116,11 @@ function compareService({ state }: Turn, draft: Draft, id: string): void {
   const [definition, weights] = [publishedDefinitionOf(state, app), weightsOf(state, app)];
   if (!isSameJson(before?.definition, definition)) {
     changeOf(draft, id).definition = definition;
-    draft.cost += definition.routes.length + definition.listeners.length;
+    draft.cost += definition.routes.length + listenersOf(definition).length;
   }
-  const next: PublishedService = { app, definition, weights, endpoints: before?.endpoints ?? new Map() };
+  const keepsListeners = before && isSameJson(listenersOf(before.definition), listenersOf(definition));
+  const listenersRevision = keepsListeners ? before.listenersRevision : services.revision + 1;
+  const next: PublishedService = { app, definition, listenersRevision, weights, endpoints: before?.endpoints ?? new Map() };
   services.published.set(id, next);
   // The ports and weights of the endpoints depend on the app's configuration, but not on its instance count.
   const isSameConfig = before?.app.versionInfo.lastConfigChangeAt === app.versionInfo.lastConfigChangeAt;

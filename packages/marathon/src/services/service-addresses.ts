@@ -1,14 +1,17 @@
 import {
+  isLoopbackAddress,
+  listenersOf,
+  listenText,
   type ServiceAddress,
   type ServiceDefinition,
   type ServiceListener,
   type ServiceRoute,
-  type ServiceWatcher,
   vipDomain,
 } from "@mesolite/api";
 import { toLabel, toLabels } from "@mesolite/base";
 import type { Address } from "../model/instance-address.ts";
-import type { ServiceState } from "../state/service-state.ts";
+import type { ServiceState, Watcher } from "../state/service-state.ts";
+import { maxPerRoute, portStatusAt, type PortStatusOf } from "./port-status.ts";
 
 /** The DNS servers and proxies that follow the services. A list of services computes this once. */
 export interface Watchers {
@@ -19,66 +22,56 @@ export interface Watchers {
   readonly combinedGroups: readonly (readonly string[])[];
 }
 
-/** A sample of proxies. Each list is limited to `maxPerRoute` entries. */
 interface Proxies {
-  readonly all: readonly ServiceWatcher[];
+  readonly all: readonly Watcher[];
   /** One proxy for each distinct HTTP port. */
   readonly http: readonly Address[];
   readonly https: readonly Address[];
-  /** Returns the hosts of the proxies that open a listen port, and of those that do not. */
-  readonly atPort: (port: number) => { readonly serving: readonly string[]; readonly reserving: readonly string[] };
+  readonly statusOf: PortStatusOf;
 }
-
-/** A proxy may run on every machine. A few examples are enough to reach a service. */
-const maxPerRoute = 3;
 
 /** Includes the watchers that are reconnecting, because they keep serving traffic. */
 export function watchersOf({ watchers }: ServiceState): Watchers {
   const identities = [...watchers.values()].map(({ identity }) => identity);
-  const proxies = identities.filter(({ kind }) => kind === "proxy").sort((a, b) => (a.host < b.host ? -1 : 1));
+  // A proxy that has restarted has a new ID, and its old entry remains for a few seconds.
+  const keyOf = ({ identity: { kind, host, port } }: Watcher): string => `${kind} ${host} ${port}`;
+  const connected = new Set([...watchers.values()].filter(({ isConnected }) => isConnected).map(keyOf));
+  const proxies = [...watchers.values()]
+    .filter((one) => one.identity.kind === "proxy" && (one.isConnected || !connected.has(keyOf(one))))
+    .sort((a, b) => (a.identity.host < b.identity.host ? -1 : 1));
   const byGroups = new Map<string, Proxies>();
   const proxiesOf = (wanted: readonly string[]): Proxies => {
     const key = wanted.join();
     const found =
-      byGroups.get(key) ?? summarize(proxies.filter(({ groups }) => groups?.some((one) => one === "*" || wanted.includes(one))));
+      byGroups.get(key) ??
+      summarize(proxies.filter(({ identity }) => identity.groups?.some((one) => one === "*" || wanted.includes(one))));
     byGroups.set(key, found);
     return found;
   };
-  const combined = proxies.flatMap(({ groups = [] }) => (groups.length > 1 || groups[0] === "*" ? [groups] : []));
+  const combined = proxies.flatMap(({ identity: { groups = [] } }) => (groups.length > 1 || groups[0] === "*" ? [groups] : []));
   const combinedGroups = [...new Map(combined.map((groups) => [groups.join(), groups])).values()];
   return { combinedGroups, hasDnsServer: identities.some(({ kind }) => kind === "dns"), proxiesOf };
 }
 
-function summarize(proxies: readonly ServiceWatcher[]): Proxies {
+function summarize(proxies: readonly Watcher[]): Proxies {
   const distinct = (name: "port" | "httpsPort"): Address[] => {
     const hostByPort = new Map<number, string>();
-    for (const { host, [name]: port } of proxies) if (port !== undefined && !hostByPort.has(port)) hostByPort.set(port, host);
+    for (const { host, [name]: port } of proxies.map(({ identity }) => identity))
+      if (port !== undefined && !hostByPort.has(port)) hostByPort.set(port, host);
     return [...hostByPort].slice(0, maxPerRoute).map(([port, host]) => ({ host, port }));
   };
-  let reserved: ReadonlySet<number | undefined> | undefined;
-  const atPort: Proxies["atPort"] = (port) => {
-    reserved ??= new Set(proxies.flatMap(unavailablePorts));
-    const candidates = reserved.has(port) ? proxies : proxies.slice(0, maxPerRoute);
-    const hosts = (isReserving: boolean): string[] =>
-      candidates
-        .filter((proxy) => unavailablePorts(proxy).includes(port) === isReserving)
-        .slice(0, maxPerRoute)
-        .map(({ host }) => host);
-    return { serving: hosts(false), reserving: hosts(true) };
-  };
-  return { atPort, all: proxies.slice(0, maxPerRoute), http: distinct("port"), https: distinct("httpsPort") };
+  return { all: proxies, statusOf: portStatusAt(proxies), http: distinct("port"), https: distinct("httpsPort") };
 }
 
-function unavailablePorts({ port, httpsPort, reservedPorts = [] }: ServiceWatcher): readonly (number | undefined)[] {
-  return [port, httpsPort, ...reservedPorts];
-}
-
+/** @param revision the update that contains the service's listeners */
 export function addressesOf(
-  { routes, listeners, ports, dnsName }: ServiceDefinition,
+  service: ServiceDefinition,
+  revision: number,
   watchers: Watchers,
   frameworkName: string,
   onNetwork: { readonly isolated: boolean } | undefined,
 ): ServiceAddress[] {
+  const { routes, ports, dnsName } = service;
   const virtual = ports.flatMap(({ vips }, portIndex) =>
     vips.flatMap(({ address = dnsName, name, port }) => {
       const labelled = name === undefined ? [] : [`${toLabels(name)}.${toLabel(frameworkName)}.${vipDomain}`];
@@ -87,7 +80,7 @@ export function addressesOf(
   );
   const all = [
     ...routes.flatMap((route) => routeAddresses(route, watchers.proxiesOf(route.groups))),
-    ...listeners.flatMap((listener) => listenerAddresses(listener, watchers.proxiesOf(listener.groups))),
+    ...listenersOf(service).flatMap((listener) => listenerAddresses(listener, revision, watchers.proxiesOf(listener.groups))),
     ...virtual,
   ];
   if (onNetwork) all.push({ kind: "dns", address: dnsName, allPorts: true, ...onNetwork });
@@ -108,13 +101,16 @@ function routeAddresses({ host, path, portIndex, tls, redirectToHttps }: Service
   );
 }
 
-function listenerAddresses({ port, mode, portIndex }: ServiceListener, proxies: Proxies): ServiceAddress[] {
-  const at = (host: string): ServiceAddress =>
-    mode === "http"
-      ? { kind: "url", address: urlOf("http", host, port, "/"), portIndex }
-      : { kind: "tcp", address: `${bracketed(host)}:${port}`, portIndex };
-  const { serving } = proxies.atPort(port);
-  return serving.length === 0 ? [{ ...at("*"), unserved: true }] : serving.map(at);
+function listenerAddresses(listener: ServiceListener, revision: number, proxies: Proxies): ServiceAddress[] {
+  const { port, mode, portIndex, address } = listener;
+  const at = (host: string): ServiceAddress => ({
+    kind: mode === "http" ? "url" : mode,
+    address: mode === "http" ? urlOf("http", host, port, "/") : listenText({ ...listener, address: host }),
+    portIndex,
+    ...(address !== undefined && isLoopbackAddress(host) && { loopback: true }),
+  });
+  const { serving } = proxies.statusOf(listener, revision);
+  return serving.length === 0 ? [{ ...at(address ?? "*"), unserved: true }] : serving.map(at);
 }
 
 const defaultPorts = { http: 80, https: 443 } as const;

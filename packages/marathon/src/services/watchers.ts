@@ -24,7 +24,7 @@ export function onWatchOpened(turn: Turn, identity: IdentifiedWatcher | undefine
   if (!identity) return;
   const { watchers } = turn.state.services;
   const known = watchers.get(identity.id);
-  watchers.set(identity.id, { identity, isConnected: true, revision: known?.revision ?? 0 });
+  watchers.set(identity.id, { ...known, identity, isConnected: true, revision: known?.revision ?? 0 });
   clearTimer(turn, `watcher/${identity.id}`);
   if (JSON.stringify(known?.identity) === JSON.stringify(identity)) return;
   turn.persist(storeKeys.watcher(identity.id), identity);
@@ -54,12 +54,12 @@ export function onWatcherExpired(turn: Turn, id: string): void {
   killReleased(turn);
 }
 
-export function onWatchReported(turn: Turn, id: string, { revision, busyEndpoints }: WatchReport): void {
+export function onWatchReported(turn: Turn, id: string, { revision, busyEndpoints, ports }: WatchReport): void {
   const { services, kills } = turn.state;
   const watcher = services.watchers.get(id);
   // A revision that Marathon has not sent yet would release endpoints that the watcher has not seen.
   if (!watcher || revision > services.revision) return;
-  services.watchers.set(id, { ...watcher, revision });
+  services.watchers.set(id, { ...watcher, revision, ...(ports && { ports }) });
   if (kills.draining.size === 0) return;
   const busy = new Set(busyEndpoints);
   for (const { endpointId, busyWatchers } of kills.draining.values()) {

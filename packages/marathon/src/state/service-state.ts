@@ -1,4 +1,4 @@
-import type { ServiceDefinition, ServiceEndpoint } from "@mesolite/api";
+import type { PortReport, ServiceDefinition, ServiceEndpoint } from "@mesolite/api";
 import type { IdentifiedWatcher } from "../messages.ts";
 import type { Instance } from "../model/instance.ts";
 import type { App } from "../runspec/app/app.ts";
@@ -33,6 +33,7 @@ export interface Watcher {
   readonly isConnected: boolean;
   /** The last revision that the watcher has reported, or 0. */
   readonly revision: number;
+  readonly ports?: PortReport | undefined;
 }
 
 /** The facts about a task that decide whether it receives traffic, and that a new leader could not otherwise know. */
@@ -50,6 +51,8 @@ export interface EndpointRecord {
 export interface PublishedService {
   readonly app: App;
   readonly definition: ServiceDefinition;
+  /** The revision that last changed the listeners. */
+  readonly listenersRevision: number;
   readonly weights: Weights;
   /** Keyed by instance ID. */
   readonly endpoints: Map<string, ServiceEndpoint>;

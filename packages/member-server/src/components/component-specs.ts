@@ -236,6 +236,7 @@ function proxySettings({ layout, config }: Machine): Settings {
     marathon: `file://${layout.marathons}`,
     marathon_credential: layout.credential,
     work_dir: layout.workDir("proxy"),
+    daemon_addresses: `file://${layout.daemonAddresses}`,
     daemon_ports: `file://${layout.daemonPorts}`,
   };
 }

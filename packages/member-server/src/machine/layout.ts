@@ -65,6 +65,7 @@ export function layoutOf(dir: string) {
     /** The same for Marathon, which places containers even if its machine has no subnet. The file then names another's. */
     networkOfMarathon: config("network-marathon.json"),
     /** The ports of this machine's daemons, separated by commas. */
+    daemonAddresses: config("daemon-addresses"),
     daemonPorts: config("daemon-ports"),
     /** Marathon's password for the master. Only on masters. */
     marathonSecret: config("marathon-secret"),

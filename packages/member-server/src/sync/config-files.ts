@@ -64,6 +64,9 @@ export async function writeConfigFiles({ layout, config, ca, keys }: Identity, r
   await writeNetworkFiles({ layout, config }, view);
   const listeners = listenersOf({ ...config, runsZooKeeper: config.role === "master" && view.externalZooKeeper === undefined });
   await writeIfChanged(layout.daemonPorts, [...new Set(listeners.map(({ port }) => port))].sort((a, b) => a - b).join(","));
+  // WireGuard uses the member daemon's port on all addresses, and the machine itself may resolve names through loopback.
+  const bound = listeners.filter(({ daemon, ip, port }) => daemon !== "member" && port !== 53 && /^[1-9][\d.]+$/.test(ip));
+  await writeIfChanged(layout.daemonAddresses, bound.map(({ ip, port }) => `${ip}:${port}`).join(","));
   // The key stays the same, because running executors have tokens that it has signed.
   if (!existsSync(layout.executorKey)) await writeIfChanged(layout.executorKey, randomBytes(32).toString("hex"));
   await writeJson(layout.context, { ...addresses, ca, ...(keys ? rootCredential(config, keys) : own) });

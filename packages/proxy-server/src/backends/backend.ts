@@ -88,6 +88,8 @@ export class Backend {
   longLived = 0;
   /** The error of the last connection attempt, if it failed. */
   lastError: string | undefined;
+  /** Whether the last connection attempt succeeded. */
+  isListening = false;
   /** The number of reads on all connections. A change shows that the backend is alive. */
   reads = 0;
   /** The value of `reads` at the start of the last connection attempt, if that attempt got no response. */
@@ -162,6 +164,7 @@ export class Backend {
       clearTimeout(timer);
       connection.user = undefined;
       this.lastError = error;
+      this.isListening = error === undefined;
       this.#readsAtSilence = silentErrors.has(error) ? reads : undefined;
       this.#avoidMs = error === undefined ? 0 : Math.min(Math.max(this.#avoidMs * 2, minAvoidMs), maxAvoidMs);
       this.#avoidUntilMs = performance.now() + this.#avoidMs;

@@ -38,13 +38,15 @@ export class Dialer {
   readonly #traffic: Traffic;
   readonly #client: DialClient;
   readonly #cookie: string | undefined;
+  readonly #portOffset: number;
   #failed: readonly Backend[] = [];
   #deadlineMs: number | undefined;
   #connecting: BackendConnection | undefined;
   #timer: NodeJS.Timeout | undefined;
 
   /** @param traffic receives the instance, the number of attempts and the last error */
-  constructor(balancer: Balancer, timeouts: DialTimeouts, traffic: Traffic, client: DialClient, cookie?: string) {
+  constructor(balancer: Balancer, timeouts: DialTimeouts, traffic: Traffic, client: DialClient, cookie?: string, portOffset = 0) {
+    this.#portOffset = portOffset;
     this.#balancer = balancer;
     this.#timeouts = timeouts;
     this.#traffic = traffic;
@@ -56,7 +58,10 @@ export class Dialer {
   dial(reuse: Reuse): void {
     const nowMs = performance.now();
     const mayTry = this.#failed.length < maxAttemptsPerRound;
-    const instance = mayTry ? this.#balancer.pick(nowMs, this.#failed, this.#cookie) : undefined;
+    const picked =
+      (mayTry ? this.#balancer.pick(nowMs, this.#failed, this.#cookie) : undefined) ??
+      (this.#portOffset === 0 ? this.#balancer.pickStandby(this.#failed) : undefined);
+    const instance = picked && this.#portOffset > 0 ? { ...picked, port: picked.port + this.#portOffset } : picked;
     if (!instance) return this.#retry(reuse, this.#failed.length > 0 ? roundPauseMs : pollIntervalMs);
     if (instance.endpoint.networks && this.#timeouts.awaitsMarathon()) return this.#retry(reuse, pollIntervalMs);
     const backend = backendOf(instance);

@@ -11,8 +11,8 @@ export interface ClientConnection {
   readonly socket: Socket;
   readonly isTls: boolean;
   readonly localPort: number;
-  /** Whether the port belongs to one service, so that the host and the path are ignored. */
-  readonly isDedicated: boolean;
+  /** The listener, if the port belongs to one service. */
+  readonly listen?: string;
   signedIn?: SignedInConnections;
 }
 

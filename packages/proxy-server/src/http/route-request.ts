@@ -32,8 +32,8 @@ export function findRoute(
   { host, path }: RequestTarget,
 ): Balancer | Reason {
   const { routes } = context;
-  if (connection.isDedicated) {
-    const balancer = routes.atPort(connection.localPort);
+  if (connection.listen !== undefined) {
+    const balancer = routes.atPort(connection.listen);
     return balancer?.primary && modeOf(balancer.primary.rule) === "http" ? balancer : "no_route";
   }
   const balancer = routes.match(host, path);
@@ -73,7 +73,7 @@ export function acmeResponse(
   { method, connection }: ClientRequest,
   { host, path }: RequestTarget,
 ): Promise<OwnResponse | undefined> | undefined {
-  const token = method === "GET" && !connection.isDedicated ? acmePath.exec(path)?.[1] : undefined;
+  const token = method === "GET" && connection.listen === undefined ? acmePath.exec(path)?.[1] : undefined;
   if (token === undefined) return undefined;
   return extensions
     .find((extension) => extension.acmeChallenge)

@@ -42,13 +42,15 @@ export class TlsTerminator {
     return this.#context.extensions.find((extension) => extension.certificates)?.certificates;
   }
 
-  accept(socket: Socket): void {
+  /** @param passOn takes over the connection for a server name by returning true. The name is empty if the client sends none. */
+  accept(socket: Socket, passOn?: (name: string) => boolean): void {
     this.#loadDefaultCertificate();
     const fallback = this.#fallback;
-    if (!fallback) return void this.#named.emit("connection", socket);
-    peekServerName(socket, this.#context.limits.headerTimeoutMs, (result) => {
+    if (!fallback && !passOn) return void this.#named.emit("connection", socket);
+    peekServerName(socket, this.#context.limits.headerTimeoutMs, (result, name) => {
       if (result === "failed") this.failedHandshakes++;
-      else (result === "named" ? this.#named : fallback.server).emit("connection", socket);
+      else if (name === undefined || !passOn?.(name))
+        (result === "named" || !fallback ? this.#named : fallback.server).emit("connection", socket);
     });
   }
 

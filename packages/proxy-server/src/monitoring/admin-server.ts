@@ -1,10 +1,11 @@
 /** The admin port: health checks, metrics and the list of routes. Every endpoint is read-only. */
 import type { IncomingMessage, RequestListener, ServerResponse } from "node:http";
+import { listenText } from "@mesolite/api";
 import { prometheusType } from "@mesolite/http-api";
 import { type HttpResponse, jsonResponse, originGuard, textResponse, writeResponse } from "@mesolite/net";
 import type { Log } from "@mesolite/runtime";
 import type { ServiceFollower } from "@mesolite/service/discovery";
-import type { DedicatedPorts } from "../dedicated-ports.ts";
+import type { DedicatedPorts } from "../ports/dedicated-ports.ts";
 import type { Frontend } from "../frontend.ts";
 import type { ProxyContext } from "../proxy-context.ts";
 import { addressOf, type Claim, findBackend } from "../routing/balancer.ts";
@@ -78,6 +79,10 @@ function* metricsText({ context, frontend, dedicatedPorts, metrics, accessLog, f
     requests_in_flight: context.requests,
     services: context.routes.services.size,
     failed_ports: dedicatedPorts.failedCount,
+    port_sockets: dedicatedPorts.sockets,
+    udp_sessions: frontend.udp.size,
+    udp_evictions_total: frontend.udp.evictions,
+    udp_dropped_datagrams_total: frontend.udp.droppedDatagrams,
     marathon_connected: follower()?.isConnected ? 1 : 0,
     rejected_connections_total: frontend.clients.rejectedConnections,
     failed_tls_handshakes_total: frontend.tls.failedHandshakes,
@@ -98,7 +103,7 @@ function* routesJson(parts: AdminParts, serviceId: string | null): Generator<str
   for (const entry of entries) {
     for (const claim of entry?.claims ?? []) {
       const { rule, service, balancer } = claim;
-      const status = "port" in rule ? parts.dedicatedPorts.statusOf(rule.port) : {};
+      const status = "port" in rule ? parts.dedicatedPorts.statusOf(listenText(rule)) : {};
       const route = JSON.stringify({ route: balancer.name, service: service.id, ...rule, ...status });
       yield `${separator}\n${route.slice(0, -1)},"backends":[`;
       yield* backendsJson(claim);

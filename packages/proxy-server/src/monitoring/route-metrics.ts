@@ -14,6 +14,7 @@ class Series {
   readonly buckets = [...bucketSeconds.map(() => 0), 0];
   readonly errors = new Map<Reason, number>();
   seconds = 0;
+  udpSessions = 0;
   retries = 0;
   bytesIn = 0;
   bytesOut = 0;
@@ -35,6 +36,7 @@ const families: readonly (readonly [name: string, type: string, samples: Samples
   ],
   ["request_duration_seconds", "histogram", histogram],
   ["tcp_connections_total", "counter", ({ labels, finished }) => (finished[0] ? [`{${labels}} ${finished[0]}`] : [])],
+  ["udp_finished_sessions_total", "counter", ({ labels, udpSessions }) => (udpSessions ? [`{${labels}} ${udpSessions}`] : [])],
   [
     "errors_total",
     "counter",
@@ -64,7 +66,8 @@ export class RouteMetrics {
 
   add(traffic: Traffic, durationMs: number): void {
     const series = this.#seriesOf(traffic.claim);
-    series.finished[Math.floor(traffic.status / 100)]!++;
+    if (traffic.protocol === "UDP") series.udpSessions++;
+    else series.finished[Math.floor(traffic.status / 100)]!++;
     series.retries += Math.max(traffic.attempts - 1, 0);
     series.bytesIn += traffic.bytesIn;
     series.bytesOut += traffic.bytesOut;

@@ -15,6 +15,8 @@ export interface ServiceEntry {
   claims: readonly Claim[];
   /** By endpoint ID, one backend for each port that has received traffic. */
   backends: Map<string, Backend[]> | undefined;
+  /** Only with `awaitsListening`: for each draining endpoint, whether it still takes the traffic that the serving ones refuse. */
+  standby?: Map<string, boolean> | undefined;
 }
 
 /** One service's part in a route or port. Several services can claim the same one, as in a blue-green deployment. */
@@ -42,6 +44,7 @@ export interface Instance extends Address {
 interface Rotation {
   readonly instances: readonly Instance[];
   readonly hasEqualWeights: boolean;
+  byEndpointId?: Map<string, Instance>;
   byCookie?: Map<string, Instance>;
 }
 
@@ -73,6 +76,45 @@ export class Balancer {
 
   get hasInstances(): boolean {
     return this.#current().instances.length > 0;
+  }
+
+  get instances(): readonly Instance[] {
+    return this.#current().instances;
+  }
+
+  get isRange(): boolean {
+    return this.primary !== undefined && "lastPort" in this.primary.rule;
+  }
+
+  /** Returns the position of a port of the proxy in the range of this listener. */
+  offsetOf(localPort: number): number {
+    return this.isRange ? localPort - (this.primary!.rule as ServiceListener).port : 0;
+  }
+
+  /** Returns a cookie for `pick` that sends a client to the same instance on all ports of a range. */
+  affinityOf(clientAddress: string): string | undefined {
+    const { instances } = this;
+    if (!this.isRange || instances.length < 2) return undefined;
+    return cookieValue(instances[parseInt(digest(clientAddress).slice(0, 8), 16) % instances.length]!.endpoint);
+  }
+
+  /** Whether an instance that was picked earlier may still receive new traffic. */
+  serves({ endpoint, port }: Instance): boolean {
+    const rotation = this.#current();
+    rotation.byEndpointId ??= new Map(rotation.instances.map((instance) => [instance.endpoint.id, instance]));
+    return rotation.byEndpointId.get(endpoint.id)?.port === port;
+  }
+
+  /** Returns a draining instance that the proxy has not released yet, for traffic that the serving ones have refused. */
+  pickStandby(excluded: readonly Backend[]): Instance | undefined {
+    const claim = this.primary;
+    if (!claim?.service.standby || !this.hasInstances) return undefined;
+    for (const [id, isHeld] of claim.service.standby) {
+      const endpoint = isHeld && claim.service.endpoints.get(id);
+      const instance = endpoint && instanceAt(claim, endpoint);
+      if (instance && isUsable(instance, Infinity, excluded)) return instance;
+    }
+    return undefined;
   }
 
   /** Each route has its own cookie, because browsers share cookies between the ports and the paths of a host. */
@@ -150,13 +192,11 @@ export class Balancer {
     for (const claim of this.#claims) {
       if (claim.rank !== this.#claims[0]!.rank || modeOf(claim.rule) !== modeOf(this.#claims[0]!.rule)) continue;
       for (const endpoint of claim.service.endpoints.values()) {
-        const address =
-          endpoint.state === "serving" &&
-          endpoint.weight > 0 &&
-          addressOf(endpoint, claim.rule.portIndex, claim.service.sourceFor);
-        if (!address) continue;
-        weightSum += endpoint.weight;
-        instances.push({ host: address.host, port: address.port, claim, endpoint, weightSum });
+        const instance =
+          endpoint.state === "serving" && endpoint.weight > 0 && instanceAt(claim, endpoint, weightSum + endpoint.weight);
+        if (!instance) continue;
+        weightSum = instance.weightSum;
+        instances.push(instance);
       }
     }
     const hasEqualWeights = instances.every(({ endpoint }) => endpoint.weight === instances[0]!.endpoint.weight);
@@ -165,7 +205,18 @@ export class Balancer {
   }
 }
 
-export function modeOf(rule: Rule): "http" | "tcp" {
+/** Returns undefined if the endpoint lacks the port. A range needs the container's own address, because the next host port is another task's. */
+export function instanceAt(claim: Claim, endpoint: ServiceEndpoint, weightSum = 0): Instance | undefined {
+  const { rule, service } = claim;
+  const address = addressOf(endpoint, rule.portIndex, service.sourceFor);
+  if (!address) return undefined;
+  const morePorts = "port" in rule ? (rule.lastPort ?? rule.port) - rule.port : 0;
+  if (morePorts > 0 && (!endpoint.networks || address.host !== endpoint.ipAddress || address.port + morePorts > 65_535))
+    return undefined;
+  return { host: address.host, port: address.port, claim, endpoint, weightSum };
+}
+
+export function modeOf(rule: Rule): ServiceListener["mode"] {
   return "mode" in rule ? rule.mode : "http";
 }
 

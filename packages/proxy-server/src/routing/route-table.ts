@@ -1,14 +1,14 @@
 /** Maps hosts, paths and dedicated ports to the services that claim them. An update touches only the routes of one service. */
-import { proxyGroupRank, type ServiceEndpoint } from "@mesolite/api";
+import { listenersOf, listenText, proxyGroupRank, type ServiceEndpoint } from "@mesolite/api";
 import type { FollowedService } from "@mesolite/service/discovery";
 import type { Backend } from "../backends/backend.ts";
-import { Balancer, type Claim, type Rule, type ServiceEntry, type SourceFor } from "./balancer.ts";
+import { backendOf, Balancer, type Claim, instanceAt, modeOf, type Rule, type ServiceEntry, type SourceFor } from "./balancer.ts";
 import { barePrefix } from "./request-target.ts";
 
 export interface RouteTableObserver {
   /** Called when the first service claims a port, and when the last one releases it. */
-  onPortClaimed(port: number): void;
-  onPortReleased(port: number): void;
+  onPortClaimed(listen: string): void;
+  onPortReleased(listen: string): void;
   onClaimRemoved(claim: Claim): void;
 }
 
@@ -19,13 +19,17 @@ interface HostRoutes {
   maxPrefixLength: number;
 }
 
+/** The interval and the timeout of the checks whether a new instance listens, and the number of instances that are checked. */
+const listeningCheckMs = 500;
+const maxCheckedInstances = 3;
+
 export class RouteTable {
   readonly #groups: readonly string[];
   readonly #observer: RouteTableObserver;
   readonly #sourceFor: SourceFor;
   readonly #services = new Map<string, ServiceEntry>();
   readonly #hosts = new Map<string, HostRoutes>();
-  readonly #ports = new Map<number, Balancer>();
+  readonly #ports = new Map<string, Balancer>();
 
   constructor(groups: readonly string[], observer: RouteTableObserver, sourceFor: SourceFor) {
     this.#sourceFor = sourceFor;
@@ -46,8 +50,18 @@ export class RouteTable {
     return (dot > 0 ? this.#matchPath(`*${host.slice(dot)}`, path) : undefined) ?? this.#matchPath("*", path);
   }
 
-  atPort(port: number): Balancer | undefined {
-    return this.#ports.get(port);
+  /** @param listen a listener in the notation of that field */
+  atPort(listen: string): Balancer | undefined {
+    return this.#ports.get(listen);
+  }
+
+  /** Whether the proxy must terminate TLS for a host, although the service `passedTo` takes the other TLS connections. */
+  terminatesTls(host: string, passedTo: ServiceEntry): boolean {
+    const claimsOf = (name: string): Claim[] =>
+      [...(this.#hosts.get(name)?.byPrefix.values() ?? [])].flatMap(({ primary }) => primary ?? []);
+    const hasTls = ({ rule }: Claim): boolean => "tls" in rule && rule.tls !== undefined;
+    const named = [host, host.replace(/^[^.]+(?=\.)/, "*")].flatMap(claimsOf);
+    return named.some((claim) => claim.service !== passedTo || hasTls(claim)) || claimsOf("*").some(hasTls);
   }
 
   /**
@@ -55,7 +69,7 @@ export class RouteTable {
    * @param endpointIds if present, only these endpoints have changed
    */
   update(id: string, service: FollowedService | undefined, endpointIds?: readonly string[]): void {
-    const rules = service ? [...service.routes, ...service.listeners].filter((rule) => this.#serves(rule)) : [];
+    const rules = service ? [...service.routes, ...listenersOf(service)].filter((rule) => this.#serves(rule)) : [];
     let entry = this.#services.get(id);
     if (!entry) {
       if (!service || rules.length === 0) return;
@@ -64,6 +78,12 @@ export class RouteTable {
     }
     entry.endpoints = service?.endpoints ?? new Map();
     this.#updateClaims(entry, rules);
+    const standby = (entry.standby = service?.awaitsListening ? (entry.standby ?? new Map<string, boolean>()) : undefined);
+    if (standby)
+      for (const one of endpointIds ?? [...standby.keys(), ...entry.endpoints.keys()]) {
+        if (entry.endpoints.get(one)?.state === "draining") standby.set(one, standby.get(one) ?? true);
+        else standby.delete(one);
+      }
     for (const endpointId of endpointIds ?? entry.backends?.keys() ?? []) {
       const state = entry.endpoints.get(endpointId)?.state;
       for (const backend of entry.backends?.get(endpointId) ?? []) backend.setPooling(state === "serving" && rules.length > 0);
@@ -78,9 +98,13 @@ export class RouteTable {
    */
   isBusy(id: string, endpoint: ServiceEndpoint): boolean {
     const entry = this.#services.get(id);
-    const backends: readonly Backend[] = entry?.backends?.get(endpoint.id) ?? [];
+    if (!entry) return false;
+    const isStandby = entry.standby?.get(endpoint.id) === true;
+    if (isStandby && entry.claims.filter((claim) => lacksSuccessor(claim, endpoint)).length > 0) return true;
+    if (isStandby) entry.standby?.set(endpoint.id, false);
+    const backends: readonly Backend[] = entry.backends?.get(endpoint.id) ?? [];
     if (backends.some((backend) => backend.requests > 0)) return true;
-    if (!entry || !backends.some((backend) => backend.longLived > 0)) return false;
+    if (!backends.some((backend) => backend.longLived > 0)) return false;
     return entry.claims.some((claim) => claim.balancer.hasInstances);
   }
 
@@ -124,10 +148,11 @@ export class RouteTable {
 
   #balancerFor(rule: Rule): Balancer {
     if ("port" in rule) {
-      let balancer = this.#ports.get(rule.port);
+      const listen = listenText(rule);
+      let balancer = this.#ports.get(listen);
       if (!balancer) {
-        this.#ports.set(rule.port, (balancer = new Balancer(`:${rule.port}`)));
-        this.#observer.onPortClaimed(rule.port);
+        this.#ports.set(listen, (balancer = new Balancer(rule.address ? listen : `:${listen}`)));
+        this.#observer.onPortClaimed(listen);
       }
       return balancer;
     }
@@ -146,11 +171,23 @@ export class RouteTable {
     this.#observer.onClaimRemoved(claim);
     if (balancer.primary) return;
     if ("port" in rule) {
-      this.#ports.delete(rule.port);
-      return this.#observer.onPortReleased(rule.port);
+      this.#ports.delete(listenText(rule));
+      return this.#observer.onPortReleased(listenText(rule));
     }
     const routes = this.#hosts.get(rule.host);
     routes?.byPrefix.delete(barePrefix(rule.path));
     if (routes?.byPrefix.size === 0) this.#hosts.delete(rule.host);
   }
+}
+
+/** Whether a draining endpoint may be the only one that listens on a TCP port. Starts the checks that find out. */
+function lacksSuccessor(claim: Claim, draining: ServiceEndpoint): boolean {
+  const { balancer, rule } = claim;
+  const old = modeOf(rule) !== "udp" && !balancer.isRange && balancer.hasInstances && instanceAt(claim, draining);
+  if (!old) return false;
+  const [previous, successors] = [backendOf(old), balancer.instances.slice(0, maxCheckedInstances).map(backendOf)];
+  // A published port that the service does not use must not delay its updates.
+  if (previous.lastError !== undefined || successors.some(({ isListening }) => isListening)) return false;
+  for (const backend of [previous, ...successors]) if (!backend.isListening) backend.probe(performance.now(), listeningCheckMs);
+  return true;
 }

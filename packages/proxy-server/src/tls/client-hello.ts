@@ -1,5 +1,5 @@
 /**
- * Finds out before a handshake whether the client sends a server name (SNI). Node.js adds the certificate from `SNICallback` to the
+ * Finds out before a handshake which server name (SNI) the client sends. Node.js adds the certificate from `SNICallback` to the
  * server's default certificate instead of replacing it. If their key types differ, OpenSSL may then choose the default certificate.
  * A server that handles SNI must therefore have no default certificate, and clients without SNI need another server.
  */
@@ -19,7 +19,7 @@ const maxChunks = 64;
 export function peekServerName(
   socket: Socket,
   timeoutMs: number,
-  onResult: (result: "named" | "unnamed" | "failed") => void,
+  onResult: (result: "named" | "unnamed" | "failed", name?: string) => void,
 ): void {
   const timer = setTimeout(() => socket.destroy(), timeoutMs);
   const onEnd = (): void => void socket.destroy();
@@ -38,24 +38,34 @@ export function peekServerName(
     if (missingBytes > 0) return;
     clearTimeout(timer);
     socket.pause().off("data", onData).off("end", onEnd).off("close", onClose).unshift(bytes);
-    onResult(lacksServerName(bytes) ? "unnamed" : "named");
+    const name = serverNameOf(bytes);
+    onResult(name === "" ? "unnamed" : "named", name);
   };
   socket.on("data", onData).on("end", onEnd).on("close", onClose).resume();
 }
 
-/** Whether the record is a complete ClientHello (RFC 8446, section 4.1.2) without a server name. */
-function lacksServerName(record: Buffer): boolean {
+/** Returns the name in a ClientHello (RFC 8446, section 4.1.2), "" if it has none, or undefined if this record does not show that. */
+function serverNameOf(bytes: Buffer): string | undefined {
   try {
+    if (bytes[0] !== handshakeRecord) return "";
+    const record = bytes.subarray(0, recordHeaderBytes + bytes.readUInt16BE(3));
     const end = recordHeaderBytes + 4 + record.readUIntBE(recordHeaderBytes + 1, 3);
-    if (record[0] !== handshakeRecord || end > recordHeaderBytes + record.readUInt16BE(3)) return false;
     let at = recordHeaderBytes + 4 + 2 + 32; // The message header, the version and the random value.
     at += 1 + record.readUInt8(at); // The session ID.
     at += 2 + record.readUInt16BE(at); // The cipher suites.
     at += 1 + record.readUInt8(at); // The compression methods.
-    for (at += 2; at < end; at += 4 + record.readUInt16BE(at + 2))
-      if (record.readUInt16BE(at) === serverNameExtension) return false;
-    return true;
+    for (at += 2; at < end; at += 4 + record.readUInt16BE(at + 2)) {
+      if (record.readUInt16BE(at) !== serverNameExtension) continue;
+      const nameEnd = at + 9 + record.readUInt16BE(at + 7);
+      return nameEnd > record.length
+        ? undefined
+        : record
+            .toString("latin1", at + 9, nameEnd)
+            .toLowerCase()
+            .replace(/\.$/, "");
+    }
+    return "";
   } catch {
-    return false; // The record is malformed, and the handshake will fail.
+    return undefined; // The message is malformed, or continues in another record.
   }
 }

@@ -1,6 +1,6 @@
 /** Translates a route or a dedicated port to the dynamic configuration of Traefik 3. */
 import { createHash } from "node:crypto";
-import type { ServiceRoute } from "@mesolite/api";
+import { isPlainPort, type ServiceRoute } from "@mesolite/api";
 import { hstsSeconds } from "../http/forwarder.ts";
 import { type Address, addressOf, type Claim, modeOf, type Rule } from "../routing/balancer.ts";
 
@@ -26,6 +26,7 @@ const maxWeight = 10_000;
 /** @param claims all claims of one route or port. The options of the first one apply */
 export function traefikItems(claims: readonly [Claim, ...Claim[]], names: TraefikNames, proxy: Address): ConfigItem[] {
   const [{ rule, balancer }] = claims;
+  if ("port" in rule && !isPlainPort(rule)) return []; // An entry point could make a loopback port public.
   const name = nameOf(balancer.name);
   const active = claims.filter((claim) => modeOf(claim.rule) === modeOf(rule));
   const isRelayed = active.some(needsRelay);

@@ -34,6 +34,8 @@ export interface FollowOptions {
   isBusy(service: FollowedService, endpoint: ServiceEndpoint): boolean;
   /** Returns the request rates for the next report. Only proxies have them. */
   readonly takeRequestRates?: () => WatchReport["requestRates"];
+  /** Returns the state of a proxy's ports. It must include the results of the promises of `onChange`. */
+  readonly ports?: () => WatchReport["ports"];
 }
 
 export interface ServiceFollower {
@@ -171,7 +173,11 @@ class Follower implements ServiceFollower {
       if (snapshot && this.#slices.isOver) await this.#slices.next();
       if (event.type === "subscribed") {
         frameworkId = event.frameworkId;
-        const progress = () => ({ revision: appliedRevision, busyEndpoints: this.#busyEndpoints() });
+        const progress = () => ({
+          revision: appliedRevision,
+          busyEndpoints: this.#busyEndpoints(),
+          ports: this.#options.ports?.(),
+        });
         reporter ??= new WatchReporter(marathon, event.watchId, connection, progress, this.#options.takeRequestRates);
         continue;
       }
@@ -205,7 +211,8 @@ class Follower implements ServiceFollower {
         this.isConnected = true;
         log.info(`Following ${this.services.size} services of Marathon`);
       }
-      const [revision, needsReport] = [receivedRevision, isFirstBatch || this.#batchHasDraining];
+      const confirmsPorts = this.#options.ports !== undefined && this.#promises.size > 0;
+      const [revision, needsReport] = [receivedRevision, isFirstBatch || this.#batchHasDraining || confirmsPorts];
       this.#cache?.markStale();
       this.#endBatch(() => {
         appliedRevision = revision;

@@ -92,7 +92,9 @@ function withSharedParts(parsed: ServiceEndpoint, id: string = parsed.id): Servi
 export function isServiceChange(value: unknown): value is ServiceChange {
   const { id, definition, endpoints, removedEndpoints } = (value ?? {}) as Partial<ServiceChange>;
   const isDefinition = (one: ServiceDefinition | null): boolean =>
-    one?.id === id && typeof one?.dnsName === "string" && [one.ports, one.routes, one.listeners].every(Array.isArray);
+    one?.id === id &&
+    typeof one?.dnsName === "string" &&
+    [one.ports, one.routes, one.listeners, one.extendedListeners ?? []].every(Array.isArray);
   const isEndpoint = (one: Partial<ServiceEndpoint> | null): boolean =>
     typeof one?.id === "string" && typeof one.agentId === "string" && typeof one.host === "string" && Array.isArray(one.ports);
   return (

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { type WatchReport, watchProtocol } from "@mesolite/api";
+import { isSameJson } from "@mesolite/base";
 import { ClientError, type MarathonClient } from "@mesolite/client";
 
 const busyPollIntervalMs = 50;
@@ -44,8 +45,9 @@ export class WatchReporter {
     const { signal } = this.#connection;
     let sentAtMs = performance.now();
     let sentBusyCount = 0;
+    let sentPorts: WatchReport["ports"];
     while (!signal.aborted) {
-      const report = this.#progress();
+      const { ports, ...report } = this.#progress();
       const busyCount = report.busyEndpoints.length;
       // Between two calls of `reportNow`, the list can only shrink, so its length shows whether it has changed.
       this.#isDue ||= busyCount !== sentBusyCount || performance.now() - sentAtMs >= watchProtocol.reportIntervalMs;
@@ -58,7 +60,8 @@ export class WatchReporter {
         // A truncated list would release busy endpoints. A report of revision 0 releases nothing.
         const progress = busyCount > watchProtocol.maxBusyEndpoints ? { revision: 0, busyEndpoints: [] } : report;
         const requestRates = this.#takeRequestRates?.();
-        await this.#send(requestRates ? { ...progress, requestRates } : progress);
+        await this.#send({ ...progress, ...(requestRates && { requestRates }), ...(!isSameJson(ports, sentPorts) && { ports }) });
+        sentPorts = ports;
         [sentAtMs, sentBusyCount] = [performance.now(), busyCount];
         if (busyCount > 0) await this.#pause(busyPollIntervalMs);
       } catch (error) {

@@ -30,8 +30,10 @@ export function withAutoscaledCount(app: App, present: App | undefined): App {
 
 /** Returns the groups of the proxies that can count requests for an app. */
 export function httpProxyGroupsOf(app: App): readonly string[] {
-  const { routes, listeners } = serviceDefinitionOf(app);
-  return [...routes, ...listeners.filter(({ mode }) => mode === "http")].flatMap(({ groups }) => groups);
+  const { routes, listeners, extendedListeners = [] } = serviceDefinitionOf(app);
+  return [...routes, ...[...listeners, ...extendedListeners].filter(({ mode }) => mode === "http")].flatMap(
+    ({ groups }) => groups,
+  );
 }
 
 export function validateAutoscale(app: App): Violation[] {

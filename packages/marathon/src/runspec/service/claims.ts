@@ -16,7 +16,7 @@ import {
 } from "./service-definition.ts";
 
 /** The parts of a root group that decide who holds a claim. */
-interface ClaimIndex {
+export interface ClaimIndex {
   readonly apps: ReadonlyMap<string, App>;
   readonly tally: { readonly claims: ReadonlyMap<string, readonly string[]> };
 }
@@ -28,7 +28,7 @@ export function claimsOf(app: App): DerivedService["claims"] {
 }
 
 export function listenerKey(port: number): string {
-  return claimKeyOf({ port });
+  return claimKeyOf({ port, mode: "tcp" });
 }
 
 /** The two colours of a blue-green deployment of marathon-lb share their claims. */
@@ -92,7 +92,12 @@ export function servedDefinitionOf(root: ClaimIndex, app: App): ServiceDefinitio
     const groups = rule.groups.filter((group) => !lostClaims.get(claimKeyOf(rule))?.has(group));
     return groups.length === 0 ? [] : [{ ...rule, groups }];
   };
-  const definition = { ...wanted, routes: wanted.routes.flatMap(held), listeners: wanted.listeners.flatMap(held) };
+  const definition = {
+    ...wanted,
+    routes: wanted.routes.flatMap(held),
+    listeners: wanted.listeners.flatMap(held),
+    ...(wanted.extendedListeners && { extendedListeners: wanted.extendedListeners.flatMap(held) }),
+  };
   withoutLostClaims.set(app, { lost, definition });
   return definition;
 }

@@ -1,5 +1,5 @@
 /** Reads the `expose` field, which holds one entry or a list. It is stored as the client sent it. */
-import type { Exposure } from "@mesolite/api";
+import { type Exposure, type ListenPorts, parseListen } from "@mesolite/api";
 import type { AppPort } from "../app/app-ports.ts";
 import type { App } from "../app/app.ts";
 
@@ -18,8 +18,20 @@ export function exposurePath({ expose }: Pick<App, "expose">, index: number): st
   return isList(expose) ? `/expose(${index})` : "/expose";
 }
 
-export function exposedPort({ port }: Exposure, ports: readonly AppPort[]): AppPort | undefined {
-  if (port === undefined) return ports.find(isTcp);
+/** Returns undefined for a route, and for an invalid `listen`. */
+export function listenOf({ listen, listenPort, mode = "tcp" }: Exposure): ListenPorts | undefined {
+  if (listen === undefined) return listenPort === undefined ? undefined : { port: listenPort, mode };
+  const parsed = parseListen(listen);
+  return parsed?.mode === "tcp" ? { ...parsed, mode } : parsed;
+}
+
+export function protocolOf(exposure: Exposure): "tcp" | "udp" {
+  return listenOf(exposure)?.mode === "udp" ? "udp" : "tcp";
+}
+
+export function exposedPort(exposure: Exposure, ports: readonly AppPort[]): AppPort | undefined {
+  const { port } = exposure;
+  if (port === undefined) return ports.find(({ protocol }) => protocol.includes(protocolOf(exposure)));
   return typeof port === "number" ? ports[port] : ports.find(({ name }) => name === port);
 }
 

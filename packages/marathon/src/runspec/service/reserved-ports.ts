@@ -1,5 +1,12 @@
 /** Keeps apps off the ports of the cluster's daemons and of SSH, which could not start again if an app took them during a restart. */
-import { proxyGroupRank, type ServiceWatcher } from "@mesolite/api";
+import {
+  daemonAddressesAt,
+  includesPort,
+  proxyGroupRank,
+  reservedPortIn,
+  type ServiceListener,
+  type ServiceWatcher,
+} from "@mesolite/api";
 import { portsOf } from "../app/app-ports.ts";
 import type { App } from "../app/app.ts";
 import { violation, type Violation } from "../failure.ts";
@@ -17,7 +24,32 @@ export class ReservedPorts {
   }
 
   has(port: number): boolean {
-    return this.#daemonPorts.includes(port) || this.#proxiesReserving(port).length > 0;
+    return this.#daemonPorts.includes(port) || this.#reservations().has(port);
+  }
+
+  /** Returns a reserved port of a listener. It has a host if only that machine is known to reserve it. */
+  conflictOf(listener: ServiceListener): { readonly port: number; readonly host?: string } | undefined {
+    const ofDaemon = this.#daemonPorts.find((port) => includesPort(listener, port) && !this.#isShared(port, listener));
+    if (ofDaemon !== undefined) return { port: ofDaemon };
+    for (const [port, proxies] of this.#reservations()) {
+      if (!includesPort(listener, port)) continue;
+      const one = { ...listener, port, lastPort: undefined };
+      const proxy = proxies.find((other) => proxyGroupRank(other.groups ?? [], listener.groups) && reservedPortIn(other, one));
+      if (proxy) return { port, host: proxy.host };
+    }
+    return undefined;
+  }
+
+  /** Whether a listener can coexist with the daemon on a port. An older proxy would take all addresses of the port. */
+  #isShared(port: number, listener: ServiceListener): boolean {
+    if (listener.passesTls || (listener.mode === "udp" && (port === 80 || port === 443))) return true;
+    const one = { ...listener, port, lastPort: undefined };
+    const leavesRoom = (proxy: ServiceWatcher): boolean =>
+      daemonAddressesAt(proxy, port).length > 0 && !reservedPortIn(proxy, one);
+    return (
+      this.#reservations().get(port)?.some(leavesRoom) === true &&
+      [...this.#watchers.values()].every(({ identity }) => identity.kind !== "proxy" || identity.ip !== undefined)
+    );
   }
 
   /** A port that the app already had is accepted, so that a stored definition blocks no change. */
@@ -27,11 +59,9 @@ export class ReservedPorts {
     for (const { value, field } of newClaimsOf(previous, app)) {
       // Definitions for marathon-lb often have these service ports next to a virtual host. The proxy opens its own ports first.
       if ("host" in value || (field.startsWith("/labels/") && [80, 443].includes(value.port))) continue;
-      const proxy = this.#proxiesReserving(value.port).find(({ groups = [] }) => proxyGroupRank(groups, value.groups));
-      const owner = this.#daemonPorts.includes(value.port)
-        ? ofDaemon
-        : proxy && `SSH or a daemon on ${proxy.host}. Choose another port`;
-      if (owner) found.push(violation(field, `the listen port ${value.port} is reserved for ${owner}`));
+      const conflict = this.conflictOf(value);
+      const owner = conflict?.host === undefined ? ofDaemon : `SSH or a daemon on ${conflict.host}. Choose another port`;
+      if (conflict) found.push(violation(field, `the listen port ${conflict.port} is reserved for ${owner}`));
     }
     const path = app.pod ? "/containers" : app.portDefinitions ? "/portDefinitions" : "/container";
     for (const port of this.#hostPortsOf(app))
@@ -56,7 +86,7 @@ export class ReservedPorts {
     );
   }
 
-  #proxiesReserving(port: number): readonly ServiceWatcher[] {
+  #reservations(): ReadonlyMap<number, readonly ServiceWatcher[]> {
     if (!this.#proxiesByPort) {
       this.#proxiesByPort = new Map();
       for (const { identity } of this.#watchers.values()) {
@@ -67,6 +97,6 @@ export class ReservedPorts {
         }
       }
     }
-    return this.#proxiesByPort.get(port) ?? [];
+    return this.#proxiesByPort;
   }
 }

@@ -3,7 +3,10 @@ import {
   composeServiceLabel,
   defaultProxyGroup,
   type Exposure,
+  isPlainPort,
   type LabelIssue,
+  type ListenPorts,
+  listenText,
   publishedProtocolLabel,
   type ServiceDefinition,
   serviceDomain,
@@ -15,7 +18,7 @@ import { namedNetworksOf } from "../app/app-networks.ts";
 import { type AppPort, portsOf } from "../app/app-ports.ts";
 import type { App } from "../app/app.ts";
 import { hostnameOf } from "../path-id.ts";
-import { certificateSecretOf, exposedPort, exposurePath, exposuresOf } from "./exposures.ts";
+import { certificateSecretOf, exposedPort, exposurePath, exposuresOf, listenOf } from "./exposures.ts";
 import { labelRoutingOf, type Sourced } from "./haproxy-labels.ts";
 import { normaliseHost, normaliseRoutePath } from "./route-syntax.ts";
 import { virtualIpsOf } from "./vip-labels.ts";
@@ -54,8 +57,8 @@ export function newLabelIssuesOf(before: App | null, app: App): readonly LabelIs
 }
 
 /** Returns the text that identifies a claim: `shop.example.com/api` for a route, and `:8080` for a listener. */
-export function claimKeyOf(claim: Pick<ServiceRoute, "host" | "path"> | Pick<ServiceListener, "port">): string {
-  return "host" in claim ? `${claim.host}${claim.path}` : `:${claim.port}`;
+export function claimKeyOf(claim: Pick<ServiceRoute, "host" | "path"> | ListenPorts): string {
+  return "host" in claim ? `${claim.host}${claim.path}` : `:${listenText(claim)}`;
 }
 
 /** Returns the claim without the proxy groups of `others`, or undefined if it has no other group. */
@@ -79,14 +82,20 @@ function derive(app: App): DerivedService {
     if (rest && !labelled.restrictedPorts.has(claim.value.portIndex)) claims.set(key, [...earlier, rest]);
   }
   const values = [...claims.values()].flat().map(({ value }) => value);
-  const publishedPorts = app.labels[composeServiceLabel] === undefined ? [] : publishedPortsOf(app);
+  const listeners = values.filter((value) => "port" in value);
+  const extendedListeners = listeners.filter((listener) => !isPlainPort(listener));
+  const isComposeService = app.labels[composeServiceLabel] !== undefined;
+  const hasChecks = app.healthChecks.length + app.readinessChecks.length > 0;
+  const publishedPorts = isComposeService ? publishedPortsOf(app) : [];
   const networks = namedNetworksOf(app).map(({ id, aliases }) => ({ id, aliases }));
   const definition = {
     id: app.id,
     dnsName: `${hostnameOf(app.id)}.${serviceDomain}`,
     ports: appPorts.map((port) => servicePortOf(port, labelIssues)),
     routes: values.filter((value) => "host" in value),
-    listeners: values.filter((value) => "port" in value),
+    listeners: listeners.filter(isPlainPort),
+    ...(extendedListeners.length > 0 && { extendedListeners }),
+    ...(isComposeService && !hasChecks && values.length > 0 && { awaitsListening: true }),
     ...(networks.length > 0 && { networks }),
     ...(publishedPorts.length > 0 && { publishedPorts }),
     ...(app.autoscale?.requestsPerSecond !== undefined && { countsRequests: true }),
@@ -114,14 +123,19 @@ function exposedClaims(app: App, ports: readonly AppPort[]): Claim[] {
   return exposuresOf(app).flatMap((exposure, i) => {
     const port = exposedPort(exposure, ports);
     const value = port && claimOf(exposure, port.index);
-    return value ? [{ value, field: `${exposurePath(app, i)}/${"host" in value ? "host" : "listenPort"}` }] : [];
+    const name = exposure.host !== undefined ? "host" : exposure.listen === undefined ? "listenPort" : "listen";
+    return value ? [{ value, field: `${exposurePath(app, i)}/${name}` }] : [];
   });
 }
 
-function claimOf(exposure: Exposure, portIndex: number): ServiceRoute | ServiceListener | undefined {
-  const { host, listenPort, mode = "tcp", tls, sticky = false, hsts = false, redirectToHttps = tls !== undefined } = exposure;
+export function claimOf(exposure: Exposure, portIndex: number): ServiceRoute | ServiceListener | undefined {
+  const { host, tls, sticky = false, hsts = false, redirectToHttps = tls !== undefined } = exposure;
   const options = { portIndex, groups: [exposure.group ?? defaultProxyGroup], sticky, redirectToHttps, hsts };
-  if (host === undefined) return listenPort === undefined ? undefined : { port: listenPort, mode, ...options };
+  if (host === undefined) {
+    const listen = listenOf(exposure);
+    const passesTls = listen?.mode === "tcp" && listenText(listen) === "443";
+    return listen && { ...listen, ...options, ...(passesTls && { passesTls }) };
+  }
   const path = normaliseRoutePath(exposure.path ?? "/");
   return {
     host: normaliseHost(host),

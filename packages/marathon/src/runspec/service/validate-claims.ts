@@ -1,8 +1,9 @@
 import type { App } from "../app/app.ts";
 import { violation, type Violation } from "../failure.ts";
 import type { Root } from "../root.ts";
-import { newClaimsOf, overlaps, sharesClaims } from "./claims.ts";
+import { newClaimsOf, sharesClaims } from "./claims.ts";
 import { deploymentGroupOf } from "./haproxy-labels.ts";
+import { rivalClaimants } from "./rival-claimants.ts";
 import { claimKeyOf } from "./service-definition.ts";
 
 /** What the caller may do with other apps. */
@@ -24,16 +25,15 @@ export function validateClaims(after: Root, previous: App | undefined, app: App,
   // Any caller can copy the label of a deployment group, so joining one requires permission to change its other apps.
   const isRival = (id: string): boolean => id !== app.id && !(sharesClaims(app, after.apps.get(id)!) && access.canUpdate(id));
   const found: Violation[] = [];
-  for (const claim of newClaimsOf(existing, app)) {
-    const { value, field } = claim;
+  for (const { value, field } of newClaimsOf(existing, app)) {
     const key = claimKeyOf(value);
-    const rival = after.tally.claims.get(key)?.find((id) => isRival(id) && overlaps(after.apps.get(id)!, claim));
+    const rival = rivalClaimants(after, value).find(isRival);
     if (rival === undefined) continue;
     const holder = access.canView(rival) ? rival : "another app or pod";
     const error =
       "host" in value
         ? `${key} is already claimed by ${holder}. Choose another host or path, or remove the route there first`
-        : `the listen port ${value.port} is already claimed by ${holder}. Choose another port, or release the port there first`;
+        : `the listen port ${key.slice(1)} is already claimed by ${holder}. Choose another port, or release the port there first`;
     if (found.push(violation(field, error)) === maxReported) break;
   }
   return found;

@@ -1,10 +1,11 @@
 /** Validates the `expose` and `clusterPort` fields of one app or pod. Labels are never rejected: see `haproxy-labels.ts`. */
-import { defaultProxyGroup, type Exposure } from "@mesolite/api";
+import { defaultProxyGroup, type Exposure, listensOverlap, listenText, maxRangePorts, portCountOf } from "@mesolite/api";
+import { namedNetworksOf } from "../app/app-networks.ts";
 import { type AppPort, portsOf } from "../app/app-ports.ts";
 import type { App } from "../app/app.ts";
 import { nested, violation, type Violation } from "../failure.ts";
 import { secretNameProblem } from "../secret-uses.ts";
-import { certificateSecretOf, exposedPort, exposurePath, exposuresOf, isTcp } from "./exposures.ts";
+import { certificateSecretOf, exposedPort, exposurePath, exposuresOf, listenOf, protocolOf } from "./exposures.ts";
 import {
   isIpv4Address,
   isValidHost,
@@ -23,6 +24,7 @@ export function validateService(app: App): readonly Violation[] {
     nested(exposurePath(app, i), [
       ...validateTarget(exposure),
       ...validatePort(exposure, ports),
+      ...validateListen(exposure, app, ports),
       ...validateTls(exposure),
       ...validateAgainstEarlier(exposure, exposures.slice(0, i)),
     ]),
@@ -33,8 +35,10 @@ export function validateService(app: App): readonly Violation[] {
 const hostOnlyFields = ["path", "tls", "stripPrefix", "redirectToHttps", "hsts"] as const;
 
 function validateTarget(exposure: Exposure): Violation[] {
-  const { host, path, listenPort, mode, sticky, group } = exposure;
-  if (host === undefined && listenPort === undefined)
+  const { host, path, listenPort, listen, mode, sticky, group } = exposure;
+  if (listen !== undefined && (host ?? listenPort) !== undefined)
+    return [violation("/listen", 'must not be combined with "host" or "listenPort"; use a list with one entry for each')];
+  if ((host ?? listenPort ?? listen) === undefined)
     return [violation("/", 'must have a "host", such as "shop.example.com", or a "listenPort"')];
   if (host !== undefined && listenPort !== undefined)
     return [violation("/", 'must not have both "host" and "listenPort"; use a list with one entry for each')];
@@ -52,6 +56,22 @@ function validateTarget(exposure: Exposure): Violation[] {
   return found;
 }
 
+function validateListen(exposure: Exposure, app: App, ports: readonly AppPort[]): Violation[] {
+  if (exposure.listen === undefined) return [];
+  const listen = listenOf(exposure);
+  if (!listen)
+    return [violation("/listen", 'must be [ADDRESS:]PORT[-PORT][/udp], such as "127.0.0.1:5432" or "10000-10100/udp"')];
+  const count = portCountOf(listen);
+  if (exposure.mode !== undefined && listen.mode === "udp") return [violation("/mode", "does not apply to UDP")];
+  if (count === 1) return [];
+  if (listen.mode === "http") return [violation("/mode", '"http" requires a single port')];
+  if (count > maxRangePorts) return [violation("/listen", `has ${count} ports, but the limit is ${maxRangePorts}`)];
+  const first = exposedPort(exposure, ports)?.containerPort;
+  if (!first || namedNetworksOf(app).length === 0)
+    return [violation("/listen", 'a range requires a container on the cluster network, and a port with a "containerPort"')];
+  return first + count - 1 > 65_535 ? [violation("/listen", `${count} ports from the container port ${first} exceed 65535`)] : [];
+}
+
 function hostError(host: string): string {
   if (/[:/]/.test(host)) return 'must be a host name without a scheme, port or path, such as "shop.example.com"';
   if (/[, ]/.test(host)) return "must be one host name; for several hosts, use a list with one entry for each";
@@ -63,8 +83,12 @@ const pathError =
 
 function validatePort(exposure: Exposure, ports: readonly AppPort[]): Violation[] {
   const port = exposedPort(exposure, ports);
-  if (port) return isTcp(port) ? [] : [violation("/port", "refers to a UDP port, but the proxies forward only TCP")];
-  if (!ports.some(isTcp)) return [violation("/port", "the definition has no TCP port to forward to; add one")];
+  const wanted = protocolOf(exposure);
+  const fits = ({ protocol }: AppPort): boolean => protocol.includes(wanted);
+  const mismatch =
+    wanted === "tcp" ? 'refers to a UDP port; publish it with "listen": "PORT/udp"' : 'refers to a TCP port, but "listen" is UDP';
+  if (port) return fits(port) ? [] : [violation("/port", mismatch)];
+  if (!ports.some(fits)) return [violation("/port", `the definition has no ${wanted.toUpperCase()} port to forward to; add one`)];
   const choices = ports.slice(0, maxListedPorts).map(({ index, name }) => (name === undefined ? index : `${index} ("${name}")`));
   const hint = typeof exposure.port === "number" ? "A number is the index of a port, not a port number. " : "";
   return [violation("/port", `does not refer to a port of the definition. ${hint}The ports are: ${choices.join(", ")}`)];
@@ -87,8 +111,10 @@ function validateAgainstEarlier(exposure: Exposure, all: readonly Exposure[]): V
   const { host, listenPort, path = "/", tls, group = defaultProxyGroup } = exposure;
   const earlier = all.filter((other) => (other.group ?? defaultProxyGroup) === group);
   if (host === undefined) {
-    const isRepeated = listenPort !== undefined && earlier.some((other) => other.listenPort === listenPort);
-    return isRepeated ? [violation("/listenPort", `an earlier entry already has port ${listenPort}`)] : [];
+    const listen = listenOf(exposure);
+    const repeated = listen && earlier.map(listenOf).find((other) => other && listensOverlap(listen, other));
+    const field = listenPort === undefined ? "/listen" : "/listenPort";
+    return repeated ? [violation(field, `an earlier entry already has port ${listenText(repeated)}`)] : [];
   }
   const route = { host: normaliseHost(host), path: normaliseRoutePath(path) };
   const ofHost = earlier.filter((other) => other.host !== undefined && normaliseHost(other.host) === route.host);

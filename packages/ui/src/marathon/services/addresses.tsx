@@ -32,9 +32,16 @@ export function Addresses({ appId }: { appId: string }): ReactNode {
   );
 }
 
-function Address({ kind, address, unserved, allPorts, isIsolated }: ServiceAddress & { isIsolated: boolean }): ReactNode {
+function Address({
+  kind,
+  address,
+  unserved,
+  loopback,
+  allPorts,
+  isIsolated,
+}: ServiceAddress & { isIsolated: boolean }): ReactNode {
   // A browser cannot open a URL with a wildcard host.
-  const isLink = kind === "url" && !unserved && /^https?:\/\/[^*/]+(\/|$)/.test(address);
+  const isLink = kind === "url" && !unserved && !loopback && /^https?:\/\/[^*/]+(\/|$)/.test(address);
   const inside = isIsolated ? messages.onNetworks : messages.addressKinds.dns;
   const reach = allPorts ? messages.allPorts(inside) : inside;
   return (
@@ -47,6 +54,7 @@ function Address({ kind, address, unserved, allPorts, isIsolated }: ServiceAddre
         <span className="mono">{address}</span>
       )}
       {kind !== "url" && <span className="muted"> {kind === "dns" ? reach : messages.addressKinds[kind]}</span>}
+      {loopback && <span className="muted"> {messages.loopback}</span>}
       {unserved && <span className="muted"> {messages.unserved}</span>}
     </li>
   );

@@ -22,8 +22,8 @@ export const evacuatedAgents = queryOptions({
 });
 
 /** Whether a proxy or a virtual IP balances traffic over the instances. */
-export function isBalanced({ routes, listeners, ports }: ServiceStatus): boolean {
-  return routes.length + listeners.length > 0 || ports.some(({ vips }) => vips.length > 0);
+export function isBalanced({ routes, listeners, extendedListeners = [], ports }: ServiceStatus): boolean {
+  return routes.length + listeners.length + extendedListeners.length > 0 || ports.some(({ vips }) => vips.length > 0);
 }
 
 export interface Traffic {

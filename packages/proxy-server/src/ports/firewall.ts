@@ -1,0 +1,34 @@
+/** Detects the ports that ufw or iptables blocks for every client. The proxy never changes the administrator's rules. */
+import { execFile } from "node:child_process";
+import type { ListenPorts } from "@mesolite/api";
+
+export type IsBlocked = (listen: ListenPorts) => boolean;
+
+/** Without iptables or the permission to run it, no port counts as blocked. */
+export function readFirewall(): Promise<IsBlocked> {
+  const options = { env: { PATH: `${process.env["PATH"]}:/usr/sbin:/sbin` }, timeout: 2_000 };
+  return new Promise<string>((resolve) =>
+    execFile("iptables", ["-w", "-S"], options, (error, text) => resolve(error ? "" : text)),
+  )
+    .catch(() => "")
+    .then(blockedBy);
+}
+
+/** @param listing the output of `iptables -S`. A rule with conditions that are not understood counts as allowing the port. */
+export function blockedBy(listing: string): IsBlocked {
+  if (!/^-P INPUT DROP$/m.test(listing)) return () => false;
+  const isForOthers = /^-A (?:FORWARD|OUTPUT|DOCKER|ufw-(?!\w+-input ))|[^!] -i (?:lo|docker0) |state (?!\S*NEW)|mesolite_/;
+  const rules = listing
+    .split("\n")
+    .filter((line) => / -j (?:ACCEPT|ufw-user-limit-accept)$/.test(line) && !isForOthers.test(line))
+    .map((line) => ({
+      protocol: /[^!] -p (\S+)/.exec(line)?.[1],
+      ranges: (/[^!] --dports? (\S+)/.exec(line)?.[1] ?? "0:65535").split(",").map((range) => range.split(":").map(Number)),
+    }));
+  return ({ port, lastPort = port, mode }) =>
+    !rules.some(
+      ({ protocol, ranges }) =>
+        (protocol === undefined || protocol === (mode === "udp" ? "udp" : "tcp")) &&
+        ranges.some(([first = 0, last = first]) => first <= lastPort && port <= last),
+    );
+}
