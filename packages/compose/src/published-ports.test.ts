@@ -1,0 +1,60 @@
+import type { PlannedPort } from "@mesolite/api";
+import { expect, test } from "vitest";
+import { converted, type Surroundings } from "../test/compose.ts";
+import { problemLine } from "./problems.ts";
+import { withPlannedPorts } from "./published-ports.ts";
+
+const convert = (ports: string, more: Surroundings = {}) =>
+  converted(
+    `services:\n  web:\n    image: app\n    ports:\n${ports
+      .split(" ")
+      .map((port) => `      - "${port}"\n`)
+      .join("")}`,
+    { network: {}, ...more },
+  );
+
+function planned(ports: string, plan: PlannedPort[] | undefined, more?: Surroundings): [unknown, string[]] {
+  const { apps, problems } = withPlannedPorts(convert(ports, more).project!, plan);
+  return [apps[0]?.["expose"], problems.map(problemLine)];
+}
+
+test.each([
+  ["80:80 443:443 443:443/udp", [{ host: "*" }, { listenPort: 443 }, { listen: "443/udp", port: "port-443" }]],
+  ["127.0.0.1:80:81 [::1]:80:81 ::1:82:82", [{ listen: "127.0.0.1:80" }, { listen: "[::1]:80" }, { listen: "[::1]:82" }]],
+  ["0.0.0.0:81:81 [::]:81:81 :81:81", [{ listenPort: 81 }, { listen: "[::]:81" }]],
+])("%s", (ports, expose) => expect(convert(ports)).toMatchObject({ project: { group: { apps: [{ expose }] } }, problems: [] }));
+
+test("a large range is one entry and one mapping", () => {
+  expect(convert("10000-20000:30000-40000/udp").project?.group.apps).toMatchObject([
+    { expose: [{ listen: "10000-20000/udp" }], container: { portMappings: [{ containerPort: 30_000, protocol: "udp" }] } },
+  ]);
+});
+
+test.each([
+  ["web:1:1", "expected an IP address"],
+  ["1-65535:1-65535", "the limit is 16384"],
+  ["7000:1-20", "the same length"],
+])("rejects %s", (ports, message) => expect(convert(ports).problems).toEqual([expect.stringContaining(message)]));
+
+test("each difference from the file is reported at its line", () => {
+  expect(
+    planned("3000 22:22 25:25", [{ listen: "23000" }, { listen: "20022", conflict: "SSH" }, { conflict: "policy" }]),
+  ).toMatchObject([
+    [{ listenPort: 23_000 }, { listenPort: 20_022, port: "port-22" }],
+    [
+      expect.stringMatching(/line 6: .*published on 20022 instead of 22, because SSH/),
+      expect.stringMatching(/line 7: .*25 is not published .*port-forward \/shop\/web 25/),
+    ],
+  ]);
+});
+
+test("an older Marathon gets only the ports that it knows", () => {
+  const [expose, problems] = planned("80:80 127.0.0.1:81:81 443:443 82:82/udp 83:83", undefined);
+  expect([expose, problems.length]).toMatchObject([[{ host: "*" }, { listenPort: 83 }], 3]);
+});
+
+test("a port without a host number stays private if it was deployed so", () => {
+  const apps = new Map([["/shop/web", convert("5432").project!.group.apps[0] as never]]);
+  const cluster = { apps, volumes: [], images: new Map(), isOlderRelease: false };
+  expect(planned("5432", [{ listen: "25432" }], { cluster })).toEqual([undefined, [expect.stringContaining("keeps it private")]]);
+});

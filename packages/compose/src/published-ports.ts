@@ -1,0 +1,155 @@
+/** Turns published ports into entries of `expose`: first as the file asks for them, and then as the cluster can provide them. */
+import {
+  type App,
+  type Exposure,
+  isLoopbackAddress,
+  isPlainPort,
+  type ListenPorts,
+  listensOverlap,
+  listenText,
+  parseListen,
+  type PlannedPort,
+  type PortRequest,
+} from "@mesolite/api";
+import { type DeclaredPort, declaredPortsOf, portName } from "./declared-ports.ts";
+import type { ServiceSource } from "./field-positions.ts";
+import type { ComposeInput } from "./load-project.ts";
+import { field } from "./node-values.ts";
+import { InvalidValue, type Position, type Problem, Problems } from "./problems.ts";
+
+type Fields = Readonly<Record<string, unknown>>;
+
+/** The parts of a converted project that its ports depend on. */
+interface Converted {
+  readonly group: { readonly apps: readonly Fields[] };
+  readonly sources: ReadonlyMap<string, ServiceSource>;
+  readonly input: ComposeInput;
+}
+
+type PublishedPort = DeclaredPort & { readonly appId: string };
+
+/** The limit of `expose`. */
+const maxEntries = 100;
+
+/** Returns the ports that the proxies open, without those that another entry includes. @throws InvalidValue */
+export function proxyPortsOf(declared: readonly DeclaredPort[], problems: Problems): DeclaredPort[] {
+  const ports = declared.flatMap((port): DeclaredPort[] => {
+    if (port.isOnHost) return [];
+    if (port.listen.address !== "::") return [port];
+    const ipv4 = { ...port, listen: { ...port.listen, address: undefined } };
+    if (!["80", "443"].includes(listenText(ipv4.listen))) return [ipv4, port];
+    problems.warn(port.node, "this port is shared with the proxies, which listen on IPv6 only with --ip=::");
+    return [ipv4];
+  });
+  const keyOf = ({ listen, anyPort, target, lastChoice }: DeclaredPort): string =>
+    `${listenText(listen)} ${anyPort} ${lastChoice && target}`;
+  const distinct = [...new Map(ports.map((port) => [keyOf(port), port])).values()];
+  const surplus = distinct[maxEntries];
+  if (surplus) throw new InvalidValue(surplus.node, `a service can publish at most ${maxEntries} ports or ranges`);
+  const includes = (wide: DeclaredPort, { listen, target }: DeclaredPort): boolean =>
+    !wide.anyPort &&
+    !wide.listen.address &&
+    listen.address !== undefined &&
+    wide.target === target &&
+    listensOverlap(wide.listen, listen);
+  return distinct.filter((port) => !distinct.some((other) => includes(other, port)));
+}
+
+/** Port 80 is the proxies' own HTTP port, so the service gets the route that matches every host. */
+export function exposureOf(listen: ListenPorts, target: number, isRoute = listenText(listen) === "80"): Exposure {
+  const entry = isRoute ? { host: "*" } : isPlainPort(listen) ? { listenPort: listen.port } : { listen: listenText(listen) };
+  return { ...entry, port: portName(target) };
+}
+
+function publishedPortsOf({ group, sources }: Converted): PublishedPort[] {
+  const reported = new Problems();
+  return group.apps.flatMap((app) => {
+    const { id: appId = "", container, networks } = app as Partial<App>;
+    const service = sources.get(appId)?.node;
+    if (!service || app["schedule"] || !container?.portMappings?.length || field(field(service, "x-mesolite"), "expose"))
+      return [];
+    const declared = declaredPortsOf(service, "ports", networks?.[0]?.mode !== "container/bridge", reported);
+    return proxyPortsOf(declared, reported).map((port) => ({ ...port, appId }));
+  });
+}
+
+export function portRequestsOf(project: Converted): PortRequest[] {
+  return publishedPortsOf(project).map(({ appId, target, listen, anyPort, lastChoice }) => ({
+    appId,
+    port: portName(target),
+    listen: listenText(listen),
+    anyPort,
+    lastChoice,
+  }));
+}
+
+/** Returns the entry of `ports` that a listener or a route of a deployed service comes from. */
+export function positionOfPort(
+  project: Converted,
+  appId: string,
+  name: string | undefined,
+  listen?: ListenPorts,
+): Position | undefined {
+  const ports = publishedPortsOf(project).filter(
+    (port) => port.appId === appId && (name === undefined || portName(port.target) === name),
+  );
+  return (ports.find((port) => listen && listensOverlap(port.listen, listen)) ?? ports[0])?.node;
+}
+
+/**
+ * Returns the apps with the ports that the cluster has planned, and a warning for each port that differs from the file.
+ * @param plan the response to `portRequestsOf`, or undefined if Marathon is too old to give one
+ */
+export function withPlannedPorts(
+  project: Converted,
+  plan: readonly PlannedPort[] | undefined,
+): { readonly apps: readonly Fields[]; readonly problems: readonly Problem[] } {
+  const problems = new Problems();
+  const exposures = new Map<unknown, readonly Exposure[]>();
+  for (const [i, port] of publishedPortsOf(project).entries()) {
+    const { appId, node, target, protocol } = port;
+    const planned = keptPrivate(port, project) ?? plan?.[i] ?? withoutPlan(port);
+    const listen = planned.listen === undefined ? undefined : parseListen(planned.listen);
+    exposures.set(appId, [
+      ...(exposures.get(appId) ?? []),
+      ...(listen ? [exposureOf(listen, target, planned.isRoute === true)] : []),
+    ]);
+    const [wanted, { conflict }] = [listenText(port.listen), planned];
+    if (conflict === undefined) continue;
+    const forward = protocol === "tcp" ? ` ("mesolite port-forward ${appId} ${target}" reaches it)` : "";
+    if (!listen) problems.warn(node, `${wanted} is not published${forward}, because ${conflict}`);
+    else
+      problems.warn(
+        node,
+        planned.listen === wanted ? conflict : `published on ${planned.listen} instead of ${wanted}, because ${conflict}`,
+      );
+  }
+  const apps = project.group.apps.map((app) => {
+    const [{ expose: _, ...rest }, expose] = [app, exposures.get(app["id"])];
+    return expose ? { ...rest, ...(expose.length > 0 && { expose }) } : app;
+  });
+  return { apps, problems: problems.sorted() };
+}
+
+/** Earlier releases did not publish a port without a host number. An upgrade must not make a database public. */
+function keptPrivate({ appId, target, anyPort, listen }: PublishedPort, { input }: Converted): PlannedPort | undefined {
+  const deployed: Partial<App> | undefined = input.cluster?.apps.get(appId);
+  const isMapped = deployed?.container?.portMappings?.some(({ name }) => name === portName(target));
+  const isExposed = [deployed?.expose ?? []].flat().some(({ port }) => port === portName(target));
+  if (!anyPort || !isMapped || isExposed || isLoopbackAddress(listen.address)) return undefined;
+  return { conflict: 'the deployed service keeps it private. Add a host port to publish it, or move it to "expose"' };
+}
+
+/** The default ports of the daemons. An older Marathon accepts them, although its proxies may be unable to open them. */
+const daemonPorts = [22, 53, 5050, 5051, 8000, 8080, 8123, 8443, 8444, 9090];
+
+function withoutPlan({ listen, anyPort }: PublishedPort): PlannedPort {
+  if (anyPort || !isPlainPort(listen) || listen.port === 443)
+    return { conflict: "the cluster runs an older release. Upgrade it" };
+  const doubt = `${listen.port} may belong to a daemon, and this older cluster does not report whether it has opened the port`;
+  return {
+    listen: listenText(listen),
+    isRoute: listen.port === 80,
+    conflict: daemonPorts.includes(listen.port) ? doubt : undefined,
+  };
+}
