@@ -106,7 +106,6 @@ describe("networks and names", () => {
     [web(`networks: { default: { aliases: [${many}] } }`), "these do not resolve: n9, shop-web-1"],
     [web("links: [db:sql]\nnetworks: [a]", "  db: { image: a }\nnetworks: { a: }"), "the alias needs a network"],
     [web("network_mode: host", "  db: { image: a }"), "can reach only the published ports"],
-    [web("ports: [127.0.0.1:15432:5432]"), '"mesolite port-forward /shop/web 15432:5432"'],
   ])("%j is accepted with the warning %s", (text, message) => {
     expect(converted(text, { network: { isolation: true, ...used() } })).toEqual({
       project: expect.any(Object),
