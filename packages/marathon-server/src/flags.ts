@@ -103,6 +103,12 @@ export const marathonFlags = [
     "Maximum size of the artifacts of one team, which is a top-level group with an app policy",
   ),
   flag(
+    "artifact_gc_delay",
+    "duration",
+    "1hrs",
+    "Time after which stored images and project files that no kept version uses are removed",
+  ),
+  flag(
     "artifact_peers",
     "list",
     undefined,

@@ -253,7 +253,12 @@ function backupLocationOf(flags: MarathonServerFlags): string | undefined {
 function artifactsOf(flags: MarathonServerFlags, log: Logger): MarathonOptions["artifacts"] {
   const directory = artifactStoreOf(flags, log);
   if (directory === undefined) return undefined;
-  const local = { directory, maxBytes: flags.artifact_store_size, maxTeamBytes: flags.artifact_team_size };
+  const local = {
+    directory,
+    maxBytes: flags.artifact_store_size,
+    maxTeamBytes: flags.artifact_team_size,
+    gcDelayMs: flags.artifact_gc_delay,
+  };
   if (flags.artifact_peers.length === 0) return local;
   if (flags.secret_key_file === undefined)
     throw new StartError(

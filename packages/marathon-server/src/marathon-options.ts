@@ -19,6 +19,7 @@ interface ArtifactOptions {
   readonly directory: string;
   readonly maxBytes?: number | undefined;
   readonly maxTeamBytes?: number | undefined;
+  readonly gcDelayMs?: number | undefined;
   /** Returns the URLs of the Marathons that keep copies. They may include this one. */
   readonly peers?: (() => readonly string[]) | undefined;
 }

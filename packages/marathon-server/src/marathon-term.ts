@@ -15,6 +15,7 @@ import {
   withAcls,
   withSecretValues,
 } from "@mesolite/marathon";
+import { contentUses } from "@mesolite/marathon/stored-content";
 import { createSchedulerClient, groupLocator, masterLocator, type SchedulerClient, staticFiles } from "@mesolite/net";
 import { type CoreRunner, nodeEnv, readTextFile, runCore } from "@mesolite/runtime";
 import {
@@ -42,8 +43,10 @@ import { CertificateManager } from "./certificates/certificate-manager.ts";
 import { Webhooks } from "./events/webhooks.ts";
 import { EventBus } from "./events/event-bus.ts";
 import { exitStatus } from "./exit-status.ts";
+import { ImageStore } from "./images/image-store.ts";
 import { detectOldMarathon } from "./import/detect-old-marathon.ts";
 import { inSlices } from "./in-slices.ts";
+import { ContentBackup } from "./backup/content-backup.ts";
 import { prepareStore } from "./backup/prepare-store.ts";
 import { RepositoryKeeper } from "./backup/repository-keeper.ts";
 import { saveCluster } from "./backup/save-cluster.ts";
@@ -122,8 +125,8 @@ export class MarathonTerm implements Term {
   #aheadMs = 0;
   readonly #clockWatch = setInterval(() => this.#compareClocks(), clockWatchMs).unref();
 
-  private constructor(parts: MarathonTermParts, core: Marathon, artifacts: ArtifactStore | undefined) {
-    this.#artifacts = artifacts;
+  private constructor(parts: MarathonTermParts, core: Marathon, images: ImageStore | undefined) {
+    this.#artifacts = images?.artifacts;
     this.#core = core;
     this.#parts = parts;
     const { options } = parts;
@@ -180,12 +183,18 @@ export class MarathonTerm implements Term {
       frameworkId: () => this.#core.state.frameworkId,
       feed: (event) => this.#feed(event),
     });
-    this.#backups = new RepositoryKeeper({ options, state: () => this.#core.state, feed: (event) => this.#feed(event) });
+    // Only a cluster from `mesolite init`, which has peers, also saves the definitions that refer to the content.
+    const content = images && options.artifacts?.peers && new ContentBackup(images.artifacts, options.artifacts.directory);
+    this.#backups = new RepositoryKeeper({ options, content, state: () => this.#core.state, feed: (event) => this.#feed(event) });
     this.#transfers = new TransferDriver({
       agentAddress,
       authorization,
       repository: () => this.#backups.repository(),
-      saveCluster: (tags, signal) => saveCluster(this.#core.state, options.dataDir, tags, signal),
+      saveCluster: async (tags, signal) => {
+        const warning = await saveCluster(this.#core.state, options.dataDir, tags, signal);
+        await images?.collector.findCurrent();
+        return warning ?? this.#backups.saveContent();
+      },
       feed: (event) => this.#feed(event),
       warn: (message) => log.warn(message),
     });
@@ -225,7 +234,8 @@ export class MarathonTerm implements Term {
       certificates: this.#certificates,
       transfers: this.#transfers,
       audit: parts.audit,
-      artifacts,
+      artifacts: this.#artifacts,
+      images,
     });
   }
 
@@ -243,13 +253,22 @@ export class MarathonTerm implements Term {
     const core = new Marathon();
     await inSlices(core.preload(recovered));
     const artifacts = parts.replicas && (await openArtifactStore(parts, parts.replicas, recovered, () => core.state.config.acls));
-    const term = new MarathonTerm(parts, core, artifacts);
+    const content = { uses: () => contentUses(core.state), delayMs: parts.options.artifacts?.gcDelayMs ?? Infinity };
+    const images =
+      artifacts && (await ImageStore.open({ ...content, store: artifacts, secrets: parts.options.secrets, log }, recovered));
+    const term = new MarathonTerm(parts, core, images);
+    if (images) images.catalog.onChanged = () => term.#feed({ kind: "imagesChanged", platforms: images.platforms() });
     const { acls: file } = parts.options;
     term.#stopAclsWatch = file && watchSetting(file, (acls) => term.#feed({ kind: "aclsChanged", acls }));
     term.#network?.start();
     const withNetwork = term.#network ? { ...parts.config, network: term.#network.current } : parts.config;
     const config = file ? withAcls(withNetwork, file.current) : withNetwork;
-    term.#feed({ kind: "started", seed: nodeEnv().randomInt(2 ** 32), recovered, config });
+    term.#feed({
+      kind: "started",
+      seed: nodeEnv().randomInt(2 ** 32),
+      recovered,
+      config: { ...config, imagePlatforms: images?.platforms() },
+    });
     await term.#runner.idleOrFull();
     // Otherwise the first request that needs the claims would index all of them in one step.
     await inSlices(term.#core.indexClaims());
@@ -259,6 +278,7 @@ export class MarathonTerm implements Term {
     term.#backups.start();
     term.#volumeWatch.start();
     artifacts?.start();
+    images?.start();
     return term;
   }
 

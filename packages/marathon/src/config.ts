@@ -35,6 +35,8 @@ export interface MarathonConfig extends CoreFlagValues<typeof marathonCoreFlags>
   readonly localPortMin: number;
   readonly localPortMax: number;
   readonly envVarsPrefix?: string;
+  /** The platforms of each stored image, by its ID. */
+  readonly imagePlatforms?: Readonly<Record<string, readonly string[]>> | undefined;
   /** The content of --cluster_network. It is null if Marathon's own machine lacks the network, which other machines may have. */
   readonly network?: MachineNetwork | null | undefined;
   readonly defaultNetworkName?: string;

@@ -144,6 +144,9 @@ function handle(turn: Turn, event: Exclude<MarathonEvent, StartedEvent>, changes
       return republishNetworks(turn);
     case "networkChanged":
       return onNetworkChanged(turn, event.network);
+    case "imagesChanged":
+      turn.state.config = { ...turn.state.config, imagePlatforms: event.platforms };
+      return void turn.state.agents.revision++;
     case "acmeRecordChanged":
       storeAcmeChange(turn, event.change);
       return void turn.effects.push({ kind: "reply", requestId: event.requestId, status: 204 });

@@ -49,6 +49,8 @@ export type MarathonEvent =
   | { readonly kind: "aclsChanged"; readonly acls: Acls }
   /** The --cluster_network file has changed. */
   | { readonly kind: "networkChanged"; readonly network: MachineNetwork | null }
+  /** An image has been stored or removed. */
+  | { readonly kind: "imagesChanged"; readonly platforms: MarathonConfig["imagePlatforms"] }
   /** Stores an ACME record. The `reply` effect for `requestId` confirms that the record is durable. */
   | { readonly kind: "acmeRecordChanged"; readonly requestId: string; readonly change: AcmeChange }
   /** The server process has checked the certificates that routes use. `removed` lists values of `certificateId`. */

@@ -17,6 +17,9 @@ export const fullDiskAttribute: Attribute = { name: "mesolite_disk", type: "TEXT
  */
 export const noImagesAttribute: Attribute = { name: "mesolite_images", type: "TEXT", text: { value: "unsupported" } };
 
+/** The platform of an agent that can load stored images, such as `linux/amd64`. It also requires `imageAwareLabel`. */
+export const platformAttributeName = "mesolite_platform";
+
 /** A framework label. A capability would be rejected by masters that do not know it. */
 export const imageAwareLabel = { key: "mesolite_image_aware", value: "true" } as const;
 

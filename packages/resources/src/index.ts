@@ -70,6 +70,7 @@ export {
   imageAwareLabel,
   noImagesAttribute,
   noVolumesAttribute,
+  platformAttributeName,
   unclaimedVolumesAttributeName,
 } from "./agent-markers.ts";
 export { isReservedForApp } from "./reserved-for-app.ts";

@@ -10,6 +10,7 @@ import { appsUsageSchema, scrapeTargetsSchema, usageHistorySchema } from "../res
 import { array, boolean, enumOf, integer, object, record, string, unknown } from "../schema.ts";
 import { logLevelChangeSchema, logLevelsSchema } from "../server-info.ts";
 import { serviceWatchEventSchema, watchReportSchema } from "../services.ts";
+import { blobPathsSchema, imageListSchema, imageManifestSchema, imagePushSchema, storedImageSchema } from "../stored-images.ts";
 import { json, returns } from "./shared-parts.ts";
 
 const file = string("The content of the file.", { format: "binary" });
@@ -100,10 +101,53 @@ export const serverHandledOperations = {
     method: "POST",
     path: "/v2/images::inspect",
     summary: "Have an agent inspect the image of an app definition, and pull it if necessary",
-    query: { locate: boolean("Also check whether the agents that lack the image can pull it.").optional() },
+    query: {
+      locate: boolean("Also check whether the agents that lack the image can pull it.").optional(),
+      pull: boolean("Pull the image even if an agent has it.").optional(),
+    },
     body: json(appFields),
     responses: { 200: returns(imageInspectionSchema) },
     errors: { 422: ["validationFailed", "invalidField"] },
+  },
+  listImages: {
+    method: "GET",
+    path: "/v2/images",
+    summary: "List stored images, and the platforms of the agents",
+    query: { name: optionalText("Lists only the images of this `GROUP` or `GROUP/NAME`.") },
+    responses: { 200: returns(imageListSchema) },
+    errors: { 404: ["featureDisabled"] },
+  },
+  putImage: {
+    method: "PUT",
+    path: "/v2/images/{path}",
+    summary: "Store an image as GROUP/NAME:TAG",
+    body: json(imagePushSchema),
+    responses: { 200: returns(storedImageSchema) },
+    errors: { ...uploadErrors, 422: ["invalidField"] },
+  },
+  getImageManifest: {
+    method: "GET",
+    path: "/v2/images/{path}",
+    summary: "List the artifacts of the image GROUP/NAME:TAG or GROUP/NAME@sha256:ID",
+    query: { platform: string("The platform of the agent.").default("linux/amd64") },
+    responses: { 200: returns(imageManifestSchema) },
+    errors: { ...artifactErrors, 409: ["conflict"] },
+  },
+  deleteImage: {
+    method: "DELETE",
+    path: "/v2/images/{path}",
+    summary: "Remove a tag, and the image with its last tag or by its ID",
+    query: { force: boolean("Removes the image even if earlier versions use it.").default(false) },
+    responses: { 204: { description: "The tag or the image was removed." } },
+    errors: { ...artifactErrors, 409: ["inUse"] },
+  },
+  findMissingBlobs: {
+    method: "POST",
+    path: "/v2/artifacts::missing",
+    summary: "Find out which image layers and project files must be uploaded",
+    body: json(blobPathsSchema),
+    responses: { 200: returns(blobPathsSchema) },
+    errors: { 404: ["featureDisabled"], 422: ["invalidField"] },
   },
   explainConnection: {
     method: "POST",
@@ -195,7 +239,7 @@ export const serverHandledOperations = {
     path: "/v2/artifacts/{path}",
     summary: "Delete an artifact",
     responses: { 200: { description: "The artifact was deleted." } },
-    errors: artifactErrors,
+    errors: { ...artifactErrors, 409: ["conflict"] },
   },
   getAgentFiles: {
     method: "GET",

@@ -1,6 +1,7 @@
 import { basename } from "node:path";
 import { pipeline } from "node:stream";
 import { artifactPathProblem, artifactRoute } from "@mesolite/api";
+import { parseBlobPath } from "@mesolite/base";
 import {
   type ArtifactAction,
   type Caller,
@@ -20,6 +21,7 @@ import {
 } from "@mesolite/net";
 import { decodePath } from "@mesolite/service";
 import { errorResponse } from "../http/error-response.ts";
+import type { EmbeddedBlobs } from "../images/embedded-blobs.ts";
 import { ArtifactProblem } from "./artifact-problem.ts";
 import type { ArtifactStore } from "./artifact-store.ts";
 import type { ArtifactRecord } from "./catalog.ts";
@@ -35,9 +37,12 @@ const maxUploadsOfPrincipal = 10;
 /** A transfer may take any time, but it is aborted after this long without data. */
 const stallTimeoutMs = 120_000;
 
+export const disabledMessage = "The artifact store is disabled: start Marathon with --artifact_store=file:///DIRECTORY";
+
 interface ArtifactParts {
   /** Undefined if --artifact_store is not set. */
   readonly store: ArtifactStore | undefined;
+  readonly embedded: EmbeddedBlobs | undefined;
   readonly state: () => MarathonState;
   readonly caller: (request: HttpRequest) => Caller;
   /** Returns why the disk of Marathon's state counts as full. */
@@ -46,9 +51,25 @@ interface ArtifactParts {
   readonly url: string;
 }
 
+/** An agent names the task for which it reads. That can only narrow the agent's own access. */
+export function artifactDenial(
+  state: MarathonState,
+  caller: Caller,
+  query: URLSearchParams,
+  action: ArtifactAction,
+  path: string,
+): string | undefined {
+  const [frameworkId, executorId] = [query.get("frameworkId"), query.get("executorId") ?? ""];
+  const denial = forbiddenArtifact(state, caller, action, path);
+  if (denial || frameworkId === null) return denial?.message;
+  const owner = { frameworkId, executorId, roles: query.getAll("role"), principal: query.get("principal") ?? undefined };
+  return forbiddenArtifactFetch(state, caller, owner, path)?.message;
+}
+
 /** Handlers for `/v2/artifacts`, which Marathon had until 0.16. They host files for `fetch` without a separate file server. */
 export function artifactHandlers({
   store,
+  embedded,
   state,
   caller,
   diskShortage,
@@ -56,15 +77,8 @@ export function artifactHandlers({
 }: ArtifactParts): Readonly<Record<"upload" | "list" | "show" | "remove", Handler>> {
   const uploads = new Set<HttpRequest>();
 
-  /** An agent names the task for which it reads. That can only narrow the agent's own access. */
-  function denialOf(request: HttpRequest, action: ArtifactAction, path: string): string | undefined {
-    const { query } = request;
-    const [frameworkId, executorId] = [query.get("frameworkId"), query.get("executorId") ?? ""];
-    const denial = forbiddenArtifact(state(), caller(request), action, path);
-    if (denial || frameworkId === null) return denial?.message;
-    const owner = { frameworkId, executorId, roles: query.getAll("role"), principal: query.get("principal") ?? undefined };
-    return forbiddenArtifactFetch(state(), caller(request), owner, path)?.message;
-  }
+  const denialOf = (request: HttpRequest, action: ArtifactAction, path: string): string | undefined =>
+    artifactDenial(state(), caller(request), request.query, action, path);
 
   function authorize(request: HttpRequest, action: ArtifactAction, path: string): string {
     const denial = denialOf(request, action, path);
@@ -88,12 +102,17 @@ export function artifactHandlers({
     const sizeBytes = sent.content === body ? Number(request.headers["content-length"] ?? 0) : 0;
     const expected = { sizeBytes, ...(declared !== null && { sha256: declared }) };
     const { sha256, isNew } = await store.save({ path, data: untilStalled(request, sent.content), expected, ...caller(request) });
+    if (parseBlobPath(path)?.isLayer === false) await embedded?.add(path);
     return { status: isNew ? 201 : 200, headers: { Location: url + artifactRoute(path), ETag: `"${sha256}"` } };
   }
 
   /** A hash gives no access of its own, and does not reveal whether another team has that content. */
   async function find(store: ArtifactStore, request: HttpRequest, path: string): Promise<ArtifactRecord | undefined> {
-    if (!path.startsWith(byHash)) return store.find(authorize(request, "read", path));
+    if (!path.startsWith(byHash)) {
+      authorize(request, "read", path);
+      await embedded?.recover(path);
+      return store.find(path);
+    }
     const names = store.catalog.total.names.get(path.slice(byHash.length)) ?? [];
     return [...names].find((record) => denialOf(request, "read", record.path) === undefined);
   }
@@ -107,11 +126,7 @@ export function artifactHandlers({
             if (error.status === 404) return errorResponse(404, "artifactNotFound", error.message);
             throw new HttpError(error.status, error.message);
           })
-        : errorResponse(
-            404,
-            "featureDisabled",
-            "The artifact store is disabled: start Marathon with --artifact_store=file:///DIRECTORY",
-          );
+        : errorResponse(404, "featureDisabled", disabledMessage);
 
   return {
     upload: withStore(async (store, request) => {
@@ -157,6 +172,11 @@ export function artifactHandlers({
     }),
     remove: withStore(async (store, request) => {
       const path = authorize(request, "write", pathOf(request) ?? "/");
+      if (parseBlobPath(path))
+        throw new ArtifactProblem(
+          409,
+          "This file belongs to an image or a project. Marathon removes it when no kept version uses it",
+        );
       return (await store.remove(path)) ? { status: 200 } : missing(path);
     }),
   };

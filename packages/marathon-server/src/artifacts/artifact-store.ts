@@ -3,14 +3,17 @@
  * it is deleted only after a release is committed.
  */
 import { setImmediate as nextTurn } from "node:timers/promises";
+import { parseBlobPath } from "@mesolite/base";
 import type { Log } from "@mesolite/runtime";
 import { ArtifactProblem } from "./artifact-problem.ts";
 import { type ArtifactRecord, type Catalog, removalOf } from "./catalog.ts";
+import { Leases } from "./leases.ts";
 import type { Replicas } from "./open-replicas.ts";
 import { repeat } from "./repeat.ts";
 import type { Content, PlainFile } from "./replica.ts";
 import { type ReplicaState, Replication } from "./replication.ts";
 import { maxFiles, requireCapacity, type SizeLimits } from "./size-limits.ts";
+import { verifiedLayer } from "./verified-layer.ts";
 
 /** Content that has neither a name nor a release gets a name here. No team can have this group. */
 export const lostAndFound = "/lost+found";
@@ -39,10 +42,20 @@ export interface Upload {
   readonly principal?: string | undefined;
 }
 
+interface Saved {
+  readonly sha256: string;
+  readonly isNew: boolean;
+}
+
 export class ArtifactStore {
   readonly catalog: Catalog;
   readonly limits: SizeLimits;
   readonly replication: Replication;
+  readonly leases = new Leases();
+  /** The paths of the blobs that the current definitions need, as of the last collection. */
+  currentBlobs: ReadonlySet<string> = new Set();
+  /** Why the backup repository may lack those blobs. */
+  backupProblem: string | undefined;
   readonly #parts: ArtifactStoreParts;
   readonly #stop = new AbortController();
   /** The content of the uploads that are being replicated or committed. */
@@ -72,6 +85,11 @@ export class ArtifactStore {
     );
   }
 
+  /** Repeats maintenance work until the store stops. */
+  repeat(work: () => Promise<void>, pauseMs: number): void {
+    void repeat(work, () => pauseMs, this.#stop.signal, this.#parts.log);
+  }
+
   get isStopped(): boolean {
     return this.#stop.signal.aborted;
   }
@@ -87,8 +105,40 @@ export class ArtifactStore {
     return this.catalog.get(path) ?? (isCurrent ? { ...plain, uploadedAtMs: plain.modifiedAtMs } : undefined);
   }
 
+  /** Returns a blob unless its content was not verified, because an earlier release stored it. */
+  blob(path: string): ArtifactRecord | undefined {
+    const [record, name] = [this.catalog.get(path), parseBlobPath(path)];
+    return name && (name.isLayer ? record?.diffId : record?.sha256) === name.sha256 ? record : undefined;
+  }
+
+  /** Returns the number of responding replicas that have a blob. */
+  copiesOf(path: string, states = this.replication.states()): number {
+    const sha256 = this.blob(path)?.sha256 ?? "";
+    return states.filter(({ held }) => held.has(sha256)).length;
+  }
+
+  /** Returns the blobs that no majority of the replicas has, and renews the leases of the others. */
+  async missingBlobs(paths: readonly string[]): Promise<readonly string[]> {
+    this.leases.renew(paths.filter((path) => this.catalog.get(path)));
+    // The empty change waits for a removal that is being committed.
+    await Promise.all([this.catalog.change(() => ({})), this.replication.surveyed()]);
+    const states = this.replication.states();
+    return paths.filter((path) => this.copiesOf(path, states) <= states.length / 2);
+  }
+
   /** @throws ArtifactProblem */
-  async save({ path, data, expected = {}, principal }: Upload): Promise<{ readonly sha256: string; readonly isNew: boolean }> {
+  save(upload: Upload): Promise<Saved> {
+    const { path, data, expected } = upload;
+    const blob = parseBlobPath(path);
+    if (!blob) return this.#save(upload);
+    return this.leases.during(path, () =>
+      blob.isLayer
+        ? this.#save({ ...upload, data: verifiedLayer(data, blob.sha256) }, blob.sha256)
+        : this.#save({ ...upload, expected: { ...expected, sha256: blob.sha256 } }),
+    );
+  }
+
+  async #save({ path, data, expected = {}, principal }: Upload, diffId?: string): Promise<Saved> {
     const { catalog, limits } = this;
     const check = ({ sizeBytes = 0, sha256 = "" }: Partial<Content>): void => {
       const conflict = catalog.conflictOf(path);
@@ -124,7 +174,8 @@ export class ArtifactStore {
       await this.replication.spread(draft, this.#pin(sha256));
       const { remove = [] } = await catalog.change(() => {
         check(draft);
-        const add = { path, sha256, sizeBytes, uploadedAtMs: Date.now(), uploadedBy: principal };
+        const add = { path, sha256, sizeBytes, uploadedAtMs: Date.now(), uploadedBy: principal, diffId };
+        if (parseBlobPath(path)) this.leases.renew([path]);
         const replaced = [...new Set([path, `${lostAndFound}/${sha256}`])].flatMap((each) => catalog.get(each) ?? []);
         return { ...removalOf(replaced.filter((old) => old.sha256 !== sha256)), remove: replaced, add, forget: [unfinished] };
       });

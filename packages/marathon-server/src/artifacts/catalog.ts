@@ -8,6 +8,8 @@ export interface ArtifactRecord extends Content {
   readonly path: string;
   readonly uploadedAtMs: number;
   readonly uploadedBy?: string | undefined;
+  /** For a layer: the verified hash of its uncompressed content. */
+  readonly diffId?: string | undefined;
 }
 
 /** Permits deleting content that has no name. Without this record, such content is kept, because the catalog may be out of date. */
@@ -23,6 +25,9 @@ export interface CatalogChange {
   readonly remove?: readonly ArtifactRecord[];
   readonly release?: readonly Release[];
   readonly forget?: readonly Release[];
+  /** Other records to write in the same commit. */
+  readonly puts?: readonly Put[];
+  readonly onCommitted?: () => void;
 }
 
 /** The content below a directory. Content with several names counts once. */
@@ -103,8 +108,9 @@ export class Catalog {
         ...release.map((one) => [releaseKey(one), one] as const),
         ...(add ? [[recordKey(add), add] as const] : []),
       ]);
-      if (values.size > 0)
-        await this.#commit([...values].map(([key, value]) => ({ key, value: value && Buffer.from(JSON.stringify(value)) })));
+      const puts: Put[] = [...values].map(([key, value]) => ({ key, value: value && Buffer.from(JSON.stringify(value)) }));
+      puts.push(...(change.puts ?? []));
+      if (puts.length > 0) await this.#commit(puts);
       for (const record of remove) {
         this.#count(record, -1);
         this.#sorted.splice(this.#indexOf(record.path), 1);
@@ -115,6 +121,7 @@ export class Catalog {
         this.#count(add, 1);
         this.#sorted.splice(this.#indexOf(add.path), 0, add);
       }
+      change.onCommitted?.();
       return change;
     });
     this.#lastChange = done.catch(() => undefined);

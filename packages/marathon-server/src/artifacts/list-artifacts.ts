@@ -1,5 +1,6 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { type ArtifactList, artifactSizeText, type StoredArtifact } from "@mesolite/api";
+import { parseBlobPath } from "@mesolite/base";
 import { type ArtifactStore, lostAndFound } from "./artifact-store.ts";
 import type { ReplicaState } from "./replication.ts";
 
@@ -19,10 +20,11 @@ export async function listArtifacts(
   const states = replication.states();
   const file = catalog.get(path);
   const artifacts: StoredArtifact[] = [];
+  const showsBlobs = /^\/[^/]+\/_blobs(\/|$)/.test(path);
   const records = (file ? [file] : catalog.below(path)).filter((record) => record.path > after);
-  for (const [index, { uploadedAtMs, ...record }] of records.entries()) {
+  for (const [index, { uploadedAtMs, diffId: _diffId, ...record }] of records.entries()) {
     if (index % pathsPerTurn === 0) await nextTurn();
-    if (!canView(record.path)) continue;
+    if ((!showsBlobs && parseBlobPath(record.path)) || !canView(record.path)) continue;
     const copies = states.filter(({ held }) => held.has(record.sha256)).length;
     if (artifacts.push({ ...record, uploadedAt: new Date(uploadedAtMs).toISOString(), copies }) > pageSize) break;
   }
@@ -44,13 +46,17 @@ export async function listArtifacts(
 
 /** Names no file, because every user may see the result. */
 function healthOf(
-  { catalog, limits }: ArtifactStore,
+  { catalog, limits, currentBlobs, backupProblem }: ArtifactStore,
   states: readonly ReplicaState[],
 ): Pick<ArtifactList, "replicas" | "warnings"> {
   const tallies = states.map((state) => ({ state, missingFiles: 0, onlyCopies: 0 }));
-  let lost = 0;
-  for (const [sha256, { size }] of catalog.total.names) {
+  let [lost, lostBlobs] = [0, 0];
+  for (const [sha256, names] of catalog.total.names) {
     const holders = tallies.filter(({ state }) => state.held.has(sha256));
+    // A lost blob that only earlier versions use needs no action, and disappears with them.
+    const blobs = holders.length === 0 ? [...names].filter(({ path }) => parseBlobPath(path)) : [];
+    const size = names.size - blobs.length;
+    lostBlobs += blobs.filter(({ path }) => currentBlobs.has(path)).length;
     if (holders.length === 0) lost += size;
     for (const tally of tallies) {
       if (!holders.includes(tally)) tally.missingFiles += size;
@@ -68,6 +74,12 @@ function healthOf(
     warnings.unshift(
       `No available master has an intact copy of ${count(lost)}. Upload again or remove the files that \`mesolite artifact list\` shows as missing`,
     );
+  if (lostBlobs > 0)
+    warnings.unshift(
+      `No available master has ${lostBlobs} of the image layers and project files that are in use. Run \`mesolite apply\` or \`mesolite image push\` again`,
+    );
+  if (backupProblem !== undefined)
+    warnings.push("The backup repository may lack current images and project files. Marathon's log has the reason");
   const found = catalog.groups.get(lostAndFound)?.files ?? 0;
   if (found > 0)
     warnings.push(

@@ -54,7 +54,10 @@ export class Replication {
     }
     throw silent.length > 0
       ? new ArtifactProblem(503, `No intact copy of the artifact is available while ${silent.join(" and ")} cannot be reached`)
-      : new ArtifactProblem(404, "The content of the artifact is lost or damaged. Upload the file again");
+      : new ArtifactProblem(
+          404,
+          "The content of the artifact is lost or damaged. Upload the file again, or repeat the `mesolite apply` that uploaded it",
+        );
   }
 
   /** Copies content to a replica. */

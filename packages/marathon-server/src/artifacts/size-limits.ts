@@ -1,4 +1,5 @@
 import { artifactSizeText } from "@mesolite/api";
+import { parseBlobPath } from "@mesolite/base";
 import { ArtifactProblem } from "./artifact-problem.ts";
 import { type Catalog, topGroupOf, Usage } from "./catalog.ts";
 
@@ -13,6 +14,13 @@ export interface SizeLimits {
   readonly belongsToTeam: (path: string) => boolean;
 }
 
+/** Whether the store, or the team of a path, has used half of one of its limits. */
+export function isHalfFull({ total, groups }: Catalog, limits: SizeLimits, path: string): boolean {
+  const exceeds = (usage: Usage | undefined, fileLimit: number, limit = Infinity): boolean =>
+    usage !== undefined && (usage.files > fileLimit / 2 || usage.bytes > limit / 2);
+  return exceeds(total, maxFiles, limits.maxBytes) || exceeds(groups.get(topGroupOf(path)), maxTeamFiles, limits.maxTeamBytes);
+}
+
 /**
  * Checks that a file fits. The content that it replaces counts as free.
  * @param sha256 "" while it is unknown
@@ -20,14 +28,15 @@ export interface SizeLimits {
  */
 export function requireCapacity(catalog: Catalog, limits: SizeLimits, path: string, sizeBytes: number, sha256: string): void {
   const replaced = catalog.get(path);
+  const remedy = parseBlobPath(path) ? "Remove files or old images (see `mesolite image list`)" : "Remove files";
   const check = ({ bytes, files, names }: Usage, subject: string, flag: string, fileLimit: number, limit = Infinity): void => {
     if (!replaced && files >= fileLimit)
-      throw new ArtifactProblem(507, `${subject} has reached the limit of ${fileLimit} files. Remove files, or upload archives`);
+      throw new ArtifactProblem(507, `${subject} has reached the limit of ${fileLimit} files. ${remedy}, or upload archives`);
     const freed = replaced && names.get(replaced.sha256)?.size === 1 ? replaced.sizeBytes : 0;
     if (names.has(sha256) || sizeBytes <= freed || bytes - freed + sizeBytes <= limit) return;
     throw new ArtifactProblem(
       sizeBytes > limit ? 413 : 507,
-      `The file does not fit. ${subject} uses ${artifactSizeText(bytes)} of ${artifactSizeText(limit)}. Remove files, or ask an administrator to raise Marathon's ${flag}`,
+      `The file does not fit. ${subject} uses ${artifactSizeText(bytes)} of ${artifactSizeText(limit)}. ${remedy}, or ask an administrator to raise Marathon's ${flag}`,
     );
   };
   const group = topGroupOf(path);

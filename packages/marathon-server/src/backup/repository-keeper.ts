@@ -15,6 +15,7 @@ import { listSnapshots, openRepository, ResticError, type ResticSnapshot, runRes
 import { inSlices } from "../in-slices.ts";
 import type { MarathonOptions } from "../marathon-options.ts";
 import { AbandonedLock } from "./abandoned-lock.ts";
+import { type ContentBackup, expiredContent } from "./content-backup.ts";
 
 const checkIntervalMs = 3_000;
 /** The repository is also read after backups, but at most every `minListIntervalMs`, which is also the delay after a failure. */
@@ -32,6 +33,7 @@ const maxForgotten = 1_000;
 
 interface Parts {
   readonly options: Pick<MarathonOptions, "repository" | "dataDir"> & { readonly log: Log };
+  readonly content?: ContentBackup | undefined;
   readonly state: () => MarathonState;
   readonly feed: (event: BackupsCheckedEvent) => void;
 }
@@ -45,6 +47,10 @@ export class RepositoryKeeper {
   #opened: Promise<BackupRepository> | undefined;
   /** Never rejects. While it is pending, restic may hold the repository's exclusive lock. */
   #cleaning: Promise<void> | undefined;
+  /** The backup or restore of images and project files. Never rejects. */
+  #syncing: Promise<void> | undefined;
+  #syncedAtMs = -Infinity;
+  #contentProblem: string | undefined;
   #isDeleting = false;
   #abandoned: AbandonedLock | undefined;
   #isWorking = false;
@@ -79,6 +85,13 @@ export class RepositoryKeeper {
     return this.#open();
   }
 
+  /** Saves the current images and project files. Call it only when `repository` may be called. @returns the problem, if any */
+  async saveContent(): Promise<string | undefined> {
+    await this.#syncing;
+    await this.#syncContent();
+    return this.#contentProblem;
+  }
+
   /** Lets the core run the schedule, and does the work that is due. */
   async check(): Promise<void> {
     const { cleaner, checkedAtMs } = this.#parts.state().backups;
@@ -92,6 +105,8 @@ export class RepositoryKeeper {
     try {
       if (performance.now() - this.#listed.atMs >= (isOutdated ? minListIntervalMs : listIntervalMs)) await this.#list(recorded);
       else if (this.#unchecked) await this.#applyRetention(this.#unchecked);
+      if (this.#problems.problem === undefined && performance.now() - this.#syncedAtMs >= minListIntervalMs)
+        void this.#syncContent();
     } catch (error) {
       this.#opened = this.#unchecked = this.#waitingSinceMs = undefined;
       this.#listed = { atMs: performance.now(), recorded };
@@ -99,6 +114,23 @@ export class RepositoryKeeper {
       this.#report();
     }
     this.#isWorking = false;
+  }
+
+  #syncContent(): Promise<void> {
+    const { content, state, options } = this.#parts;
+    const { frameworkId } = state();
+    if (!content || frameworkId === undefined) return Promise.resolve();
+    return (this.#syncing ??= this.repository()
+      .then((repository) => content.sync(repository, frameworkId, this.#restic))
+      .then(
+        () => undefined,
+        ({ message }: Error) => `Cannot back up or restore images and project files: ${message}`,
+      )
+      .then((problem) => {
+        if (problem && problem !== this.#contentProblem && !this.#stopped.signal.aborted) options.log.warn(problem);
+        content.report(problem);
+        [this.#contentProblem, this.#syncing, this.#syncedAtMs] = [problem, undefined, performance.now()];
+      }));
   }
 
   async #open(): Promise<BackupRepository> {
@@ -135,13 +167,14 @@ export class RepositoryKeeper {
     const expired = [
       ...(await inSlices(expiredVolumeBackups(state, nowMs))),
       ...expiredClusterBackups(snapshots, state.frameworkId ?? "", nowMs),
+      ...expiredContent(snapshots, state.frameworkId ?? ""),
       ...snapshots.filter(isLeftover).map(({ id }) => id),
     ];
     const isBusy = [...state.volumeOperations.active.values()].some(
       ({ kind, order }) => order && (kind === "backup" || kind === "restore"),
     );
     this.#waitingSinceMs = isBusy && expired.length > 0 ? (this.#waitingSinceMs ?? performance.now()) : undefined;
-    if (isBusy) return;
+    if (isBusy || this.#syncing) return;
     this.#unchecked = undefined;
     this.#cleaning = this.#clean(repository, expired.slice(-maxForgotten)).catch((error: unknown) => {
       // A cluster backup or another cluster is using the repository. The next listing leads to another attempt.

@@ -37,6 +37,7 @@ import { explainWithCluster } from "../explain/explain-with-cluster.ts";
 import { dryRunWithCluster } from "../dry-run/dry-run-with-cluster.ts";
 import { rejectionOnFullDisk } from "../full-disk.ts";
 import { inspectImage } from "../images/image-route.ts";
+import { imagePinner, storedImageHandlers, type StoredImageParts } from "../images/stored-image-routes.ts";
 import { inSlices } from "../in-slices.ts";
 import { withDrainFacts } from "../mesos/drain-facts.ts";
 import { LoggingRoute } from "./logging-route.ts";
@@ -48,7 +49,7 @@ import { isMetronomePath, withContentLength } from "./with-content-length.ts";
 import { errorResponse, errorPage } from "./error-response.ts";
 import type { VolumeWatch } from "../mesos/volume-watch.ts";
 
-export interface MarathonHttpParts extends CertificateRouteParts, ContentRouteParts, WatchRouteParts {
+export interface MarathonHttpParts extends CertificateRouteParts, ContentRouteParts, StoredImageParts, WatchRouteParts {
   readonly options: MarathonOptions;
   readonly state: () => MarathonState;
   readonly nowMs: () => number;
@@ -112,6 +113,7 @@ export function marathonHttp(parts: MarathonHttpParts): RequestListener {
   };
   const artifacts = artifactHandlers({
     store: parts.artifacts,
+    embedded: parts.images?.embedded,
     state: parts.state,
     caller,
     diskShortage: parts.diskShortage,
@@ -140,6 +142,7 @@ export function marathonHttp(parts: MarathonHttpParts): RequestListener {
     watchServices: (request) => watchServices(parts, request, caller(request)),
     reportWatch: (request) => reportWatch(parts, request, caller(request)),
     inspectImage: (request) => inspectImage(parts, request, caller(request)),
+    ...storedImageHandlers(parts, caller),
     explainConnection: (request) => explainConnection(request, caller(request)),
     getLogLevel: (request) => refuse(request, "view_marathon", "config") ?? logging.show(),
     setLogLevel: async (request) =>
@@ -206,6 +209,7 @@ async function handleApiRequest(
       remoteAddress: request.remoteAddress,
       principal,
       seal: parts.options.secrets && sealFor(parts, parts.options.secrets, { principal }),
+      pinImage: imagePinner(parts, { principal }),
       process: { upMs: process.uptime() * 1000, openRequests },
     }),
     parts.nowMs(),

@@ -30,12 +30,13 @@ export async function findImage(
   if (reports.length === 0) return { state: "failed", message: "no active agent runs images and meets the constraints" };
   const holders = reports.filter((one) => one.state === "found");
   const image = forcesPull ? undefined : holders[0]?.image;
+  const copies = holders.map((one) => ({ host: one.host, id: one.image.id }));
   const puller = reports.find(({ state }) => state === "missing" || (forcesPull && state === "found"));
-  if (image && !(locates && puller)) return { state: "found", image };
+  if (image && !(locates && puller)) return { state: "found", image, copies };
   const pulled = await puller?.ask(forcesPull ? "always" : "missing");
-  if (pulled?.state === "found") return pulled;
+  if (pulled?.state === "found") return { ...pulled, copies };
   if (!puller || pulled?.state !== "failed") return { state: "pending" };
-  if (image) return { state: "found", image, onlyOn: holders.map(({ host }) => host).toSorted() };
+  if (image) return { state: "found", image, copies, onlyOn: holders.map(({ host }) => host).toSorted() };
   return reports.some(({ state }) => state === "pending") ? { state: "pending" } : failedOn(puller.host, pulled.message);
 }
 

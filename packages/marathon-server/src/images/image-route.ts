@@ -1,16 +1,15 @@
-import type { ImageQuery, ImageReport } from "@mesolite/base";
-import { type Caller, imageLookup, type MarathonState } from "@mesolite/marathon";
+import { type ImageQuery, type ImageReport, isStoredImage, must, parseStoredImage } from "@mesolite/base";
+import { type Caller, forbiddenArtifact, imageLookup } from "@mesolite/marathon";
 import { agentAuthorization, clusterUrl, fetchText, type HttpRequest, type HttpResponse, jsonResponse } from "@mesolite/net";
 import { activeAgents } from "../dry-run/dry-run-with-cluster.ts";
 import { errorResponse } from "../http/error-response.ts";
 import type { MarathonOptions } from "../marathon-options.ts";
 import { findImage, type ImageAgent } from "./find-image.ts";
+import { imagePinner, type StoredImageParts } from "./stored-image-routes.ts";
 
-interface ImageRouteParts {
+interface ImageRouteParts extends StoredImageParts {
   readonly options: Pick<MarathonOptions, "secrets">;
-  readonly state: () => MarathonState;
   readonly agentAddress: (agentId: string) => Promise<string | undefined>;
-  readonly authorization?: string | undefined;
 }
 
 /** Two consecutive requests must fit into the default `--leader_proxy_read_timeout`. */
@@ -30,6 +29,9 @@ export async function inspectImage(parts: ImageRouteParts, request: HttpRequest,
   const lookup = imageLookup(state, caller, definition);
   if (!lookup.ok) return { ...lookup.error, contentType: "application/json" };
   const { image, forcesPull, pullSecret = "", role, inUse, isSuitable } = lookup.value;
+  if (isStoredImage(image)) return inspectStored(parts, caller, image);
+  // Only a caller with access to the files of all teams may see what another team's password has pulled.
+  const isConfined = forbiddenArtifact(state, caller, "read", "/") !== undefined;
   const offers = await activeAgents(state, role, parts.authorization);
   if (!offers) return jsonResponse({ state: "failed", message: "Marathon cannot get the list of agents from the master" });
   const sealed = state.secrets.get(pullSecret)?.sealed;
@@ -39,9 +41,18 @@ export async function inspectImage(parts: ImageRouteParts, request: HttpRequest,
     host: hostname,
     isInUse: inUse.has(id),
     // Only the agent that pulls gets the credentials.
-    ask: (pull) => askAgent(parts, id, { image, pull, pullConfig: pull === "never" ? undefined : pullConfig }),
+    ask: (pull) => askAgent(parts, id, { image, pull, isConfined, pullConfig: pull === "never" ? undefined : pullConfig }),
   }));
-  return jsonResponse(await findImage(agents, { forcesPull, locates: request.query.get("locate") === "true" }));
+  const has = (name: string): boolean => request.query.get(name) === "true";
+  return jsonResponse(await findImage(agents, { forcesPull: forcesPull || has("pull"), locates: has("locate") }));
+}
+
+async function inspectStored(parts: ImageRouteParts, caller: Caller, reference: string): Promise<HttpResponse> {
+  const failed = ({ message }: { readonly message: string }): HttpResponse => jsonResponse({ state: "failed", message });
+  const pinned = imagePinner(parts, caller)(reference);
+  if (!pinned.ok) return pinned.error.isForbidden ? errorResponse(403, "forbidden", pinned.error.message) : failed(pinned.error);
+  const details = must(parts.images, "the image store").details(must(parseStoredImage(pinned.value), "the pinned name"));
+  return details.then((image) => jsonResponse({ state: "found", image }), failed);
 }
 
 async function askAgent(parts: ImageRouteParts, agentId: string, query: ImageQuery): Promise<ImageReport> {

@@ -7,6 +7,7 @@ import { findRoute, normalizePath, withCommonHeaders } from "./find-route.ts";
 import { dryRunChange } from "./dry-run-change.ts";
 import type { DryRun } from "./dry-run.ts";
 import { parseBody } from "./parse-body.ts";
+import { pinImages } from "./pin-images.ts";
 import type { ApiRequest, Params, PendingExplanation, Simulate } from "./request.ts";
 import type { Route } from "./routes.ts";
 import { findUnknownFields, isOneDefinition, needsBody } from "./unknown-fields.ts";
@@ -61,6 +62,8 @@ function serve(state: MarathonState, route: Route, params: Params, request: ApiR
     const details = "the request has no body; if you use curl -d @FILE, check that the file exists and is readable";
     return immediate(state, errorResponse(400, "invalidJson", "Please specify data in JSON format", details));
   }
+  const pinned = request.pinImage && pinImages(body.value, request.pinImage);
+  if (pinned?.ok === false) return immediate(state, pinned.error);
   const sealed = route.sealBody?.(params, body.value, request.seal, state);
   if (sealed?.ok === false) return immediate(state, sealed.error);
   const event: ApiRequestEvent = {

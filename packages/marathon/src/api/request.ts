@@ -1,3 +1,4 @@
+import type { Result } from "@mesolite/base";
 import type { ClusterFacts, FactQuery } from "../explain/cluster-facts.ts";
 import type { ApiResponse, ApiRequestEvent, Query } from "../messages.ts";
 import type { DrainFacts } from "../model/agent-check.ts";
@@ -15,6 +16,9 @@ export interface ProcessView {
   readonly openRequests: number;
 }
 
+/** Returns the name of a stored image with its ID. */
+export type PinImage = (reference: string) => Result<string, { readonly message: string; readonly isForbidden?: boolean }>;
+
 /** An HTTP request as the server passes it to the core. */
 export interface ApiRequest {
   readonly requestId: string;
@@ -31,6 +35,7 @@ export interface ApiRequest {
   readonly principal?: string | undefined;
   /** Encrypts a secret before it reaches the core. Absent if no key is configured. */
   readonly seal?: SecretSeal | undefined;
+  readonly pinImage?: PinImage | undefined;
   readonly drainFacts?: DrainFacts | undefined;
   readonly process?: ProcessView | undefined;
 }

@@ -78,10 +78,12 @@ export function restoredStore(current: Contents, saved: Contents, nowMs: number)
   for (const key of keysWith(backup, storeKeys.move(""))) result.delete(key);
   // A backup has only the names of artifacts, so a restore cannot roll them back. If the store was lost, those names tell the
   // operator what is missing.
-  for (const prefix of [storeKeys.artifact(""), storeKeys.artifactRelease("")]) {
+  for (const prefix of [storeKeys.artifact(""), storeKeys.artifactRelease(""), storeKeys.storedImage("")]) {
     if (isSameStore(current, backup)) for (const key of keysWith(backup, prefix)) result.delete(key);
     for (const key of keysWith(current, prefix)) result.set(key, current.get(key)!);
   }
+  for (const key of keysWith(current, storeKeys.embeddedBlob(""))) result.set(key, current.get(key)!);
+  if (keysWith(result, storeKeys.artifact("")).length > 0) put(storeKeys.artifactsRestoredAt, nowMs);
   return result;
 }
 

@@ -1,6 +1,13 @@
 import type { FitChange as RenderedFitChange, WithoutText } from "@mesolite/api";
 import { Random, unreachable } from "@mesolite/base";
-import { fromMillis, fullDiskAttribute, noImagesAttribute, noVolumesAttribute, toMillis } from "@mesolite/resources";
+import {
+  fromMillis,
+  fullDiskAttribute,
+  noImagesAttribute,
+  noVolumesAttribute,
+  platformAttributeName,
+  toMillis,
+} from "@mesolite/resources";
 import type { Attribute, Offer, Resource } from "@mesolite/wire";
 import { type ForeignRoles, isForeignAgent, isForeignRoles, isShortage, type Mismatch } from "../model/mismatch.ts";
 import type { App } from "../runspec/app/app.ts";
@@ -106,6 +113,7 @@ function changeFor({ app, offer }: Case, mismatch: FitMismatch, placed: readonly
     case "UnfulfilledRole":
       return { kind: "role", to: mismatch.offered };
     case "UnfulfilledConstraint":
+      if (mismatch.needsPlatform) return { kind: "upgradeAgent", needsPlatform: mismatch.needsPlatform[0] ?? "linux" };
       if (mismatch.needsNetwork) return { kind: "upgradeAgent", needsNetwork: true };
       return mismatch.needsDocker ? { kind: "upgradeAgent", needsDocker: true } : relaxConstraint(app, offer, mismatch, placed);
     case "NoCorrespondingReservationFound":
@@ -203,6 +211,10 @@ export function applyFit({ app, offer }: Case, change: FitChange): Case {
     case "maintenance":
       return { app, offer: { ...offer, unavailability: undefined } };
     case "upgradeAgent":
+      if (change.needsPlatform !== undefined) {
+        const platform = { name: platformAttributeName, type: "TEXT", text: { value: change.needsPlatform } } as const;
+        return { app, offer: { ...offer, attributes: [...(offer.attributes ?? []), platform] } };
+      }
       if (change.needsNetwork) return { app, offer: { ...offer, url: undefined } };
       return { app, offer: withoutAttribute(offer, change.needsDocker ? noImagesAttribute : noVolumesAttribute) };
     case "freeDisk":

@@ -1,6 +1,7 @@
 /** The conditions for an agent to get the volumes, other than its free resources. */
 import { constraintMismatches } from "../matching/match-offer.ts";
 import { networkMismatches } from "../matching/network-mismatches.ts";
+import { platformMismatches } from "../matching/platform-mismatches.ts";
 import { type PlacedInstance, placedInstances } from "../matching/placed-instances.ts";
 import type { AgentInfo } from "../model/instance.ts";
 import type { Mismatch } from "../model/mismatch.ts";
@@ -30,6 +31,7 @@ export function destinationProblem(state: MarathonState, record: VolumeOperation
   for (const { id, spec } of usersOf(state, record.sets)) {
     const [mismatch] = [
       ...constraintMismatches(spec, agent, remainingOf(state, record, spec), state.homeRegion),
+      ...platformMismatches(state.config, spec, state.agents.byId.get(agent.agentId)?.agent ?? agent),
       ...networkMismatches(state.config, spec, state.agents.byId.get(agent.agentId)?.ip),
     ];
     if (mismatch) return `${id} cannot run on ${machineOf(agent)}: ${unfitText(mismatch)}`;
@@ -71,6 +73,7 @@ export function newerCopyProblem(state: MarathonState, { kind, request, sets }: 
 }
 
 export function unfitText(mismatch: Mismatch): string {
+  if ("needsPlatform" in mismatch) return "it has another architecture than the stored image, or an older release";
   if (mismatch.reason === "UnfulfilledConstraint")
     return mismatch.needsNetwork
       ? "it is not on the cluster network"

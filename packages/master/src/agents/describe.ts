@@ -23,6 +23,7 @@ export interface AgentClaim {
   readonly resource_version_uuid?: UUID | undefined;
   readonly confines_executors?: boolean | undefined;
   readonly no_images?: boolean | undefined;
+  readonly image_platform?: string | undefined;
   readonly operations?: internal.UpdateSlaveMessage_Operations | undefined;
 }
 
@@ -38,6 +39,7 @@ export type AgentDescription = Pick<
   | "listsOperations"
   | "mayIgnoreVolumes"
   | "cannotRunImages"
+  | "imagePlatform"
   | "confinesExecutors"
 >;
 
@@ -66,6 +68,7 @@ export function describeAgent(state: MasterState, from: string, claim: AgentClai
     capabilities: new Set((claim.agent_capabilities ?? []).flatMap(({ type }) => type ?? [])),
     total: total.value,
     checkpointed,
+    imagePlatform: claim.image_platform?.slice(0, 64),
     cannotRunImages: claim.no_images || undefined,
     confinesExecutors: claim.confines_executors || undefined,
     listsOperations: claim.operations && true,

@@ -1,15 +1,21 @@
 /** Attributes that the master adds to an agent in offers and listings. They are never written to the registry. */
-import { fullDiskAttribute, hasMarker, noImagesAttribute, noVolumesAttribute } from "@mesolite/resources";
+import { fullDiskAttribute, hasMarker, noImagesAttribute, noVolumesAttribute, platformAttributeName } from "@mesolite/resources";
 import type { AgentInfo, Attribute, Offer } from "@mesolite/wire";
 import type { AgentRecord } from "./agent.ts";
 
-type Marked = Pick<AgentRecord, "info" | "mayIgnoreVolumes" | "isDiskFull" | "cannotRunImages">;
+type Marked = Pick<AgentRecord, "info" | "mayIgnoreVolumes" | "isDiskFull" | "cannotRunImages" | "imagePlatform">;
 
-function markersOf({ mayIgnoreVolumes, isDiskFull, cannotRunImages }: Marked, isImageAware: boolean): readonly Attribute[] {
+function markersOf(
+  { mayIgnoreVolumes, isDiskFull, cannotRunImages, imagePlatform }: Marked,
+  isImageAware: boolean,
+): readonly Attribute[] {
   return [
     ...(mayIgnoreVolumes ? [noVolumesAttribute] : []),
     ...(isDiskFull ? [fullDiskAttribute] : []),
     ...(cannotRunImages && isImageAware ? [noImagesAttribute] : []),
+    ...(imagePlatform && isImageAware
+      ? [{ name: platformAttributeName, type: "TEXT", text: { value: imagePlatform } } as const]
+      : []),
   ];
 }
 

@@ -85,6 +85,8 @@ export interface AgentRecord extends AgentActivity, AgentAdminState {
   readonly isDiskFull?: true | undefined;
   /** Set if the agent reported in its last registration that it cannot run images. */
   readonly cannotRunImages?: true | undefined;
+  /** Set if the agent can load stored images. */
+  readonly imagePlatform?: string | undefined;
   /** Set if the agent applies a team's policy to the nested containers of its executors. */
   readonly confinesExecutors?: true | undefined;
   /** When the master reported the agent as missing. Absent while the agent responds. See `agents/probe.ts`. */

@@ -167,6 +167,7 @@ export const marathonEvents = all<MarathonKind | Exclude<scheduler.Event_Type, "
   changeContinued: true,
   clockSet: true,
   networkChanged: true,
+  imagesChanged: true,
   eventStreamAttached: true,
   eventStreamDetached: true,
   healthCheck: true,

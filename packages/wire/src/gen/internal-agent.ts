@@ -28,9 +28,11 @@ export interface RegisterSlaveMessage {
   readonly operations?: UpdateSlaveMessage_Operations | undefined;
   readonly no_images?: boolean | undefined;
   readonly confines_executors?: boolean | undefined;
+  readonly image_platform?: string | undefined;
 }
 
 export function writeRegisterSlaveMessage(w: Writer, m: RegisterSlaveMessage): void {
+  if (m.image_platform !== undefined) w.string(8098, m.image_platform);
   if (m.confines_executors !== undefined) w.bool(8088, m.confines_executors);
   if (m.no_images !== undefined) w.bool(8080, m.no_images);
   if (m.operations !== undefined) { const at = w.open(); writeUpdateSlaveMessage_Operations(w, m.operations); w.close(8002, at); }
@@ -93,6 +95,9 @@ export function readRegisterSlaveMessage(r: Reader, into?: RegisterSlaveMessage)
       case 8088:
         m.confines_executors = r.bool();
         break;
+      case 8098:
+        m.image_platform = r.string();
+        break;
       default:
         r.skip(tag);
     }
@@ -125,6 +130,9 @@ export function textRegisterSlaveMessage(m: RegisterSlaveMessage): string {
   if (m.confines_executors !== undefined) {
     text += ',"confines_executors":' + jsonPlain(m.confines_executors);
   }
+  if (m.image_platform !== undefined) {
+    text += ',"image_platform":' + jsonString(m.image_platform);
+  }
   return `${text}}`;
 }
 
@@ -137,6 +145,7 @@ export const RegisterSlaveMessage: MessageCodec<RegisterSlaveMessage> = /* @__PU
   ["operations", 1000, "optional", "message", () => UpdateSlaveMessage_Operations],
   ["no_images", 1010, "optional", "bool"],
   ["confines_executors", 1011, "optional", "bool"],
+  ["image_platform", 1012, "optional", "string"],
 ]);
 
 /** mesos.internal.ReregisterSlaveMessage */
@@ -154,9 +163,11 @@ export interface ReregisterSlaveMessage {
   readonly may_move?: boolean | undefined;
   readonly no_images?: boolean | undefined;
   readonly confines_executors?: boolean | undefined;
+  readonly image_platform?: string | undefined;
 }
 
 export function writeReregisterSlaveMessage(w: Writer, m: ReregisterSlaveMessage): void {
+  if (m.image_platform !== undefined) w.string(8098, m.image_platform);
   if (m.confines_executors !== undefined) w.bool(8088, m.confines_executors);
   if (m.no_images !== undefined) w.bool(8080, m.no_images);
   if (m.may_move !== undefined) w.bool(8008, m.may_move);
@@ -263,6 +274,9 @@ export function readReregisterSlaveMessage(r: Reader, into?: ReregisterSlaveMess
       case 8088:
         m.confines_executors = r.bool();
         break;
+      case 8098:
+        m.image_platform = r.string();
+        break;
       default:
         r.skip(tag);
     }
@@ -310,6 +324,9 @@ export function textReregisterSlaveMessage(m: ReregisterSlaveMessage): string {
   if (m.confines_executors !== undefined) {
     text += ',"confines_executors":' + jsonPlain(m.confines_executors);
   }
+  if (m.image_platform !== undefined) {
+    text += ',"image_platform":' + jsonString(m.image_platform);
+  }
   return `${text}}`;
 }
 
@@ -327,6 +344,7 @@ export const ReregisterSlaveMessage: MessageCodec<ReregisterSlaveMessage> = /* @
   ["may_move", 1001, "optional", "bool"],
   ["no_images", 1010, "optional", "bool"],
   ["confines_executors", 1011, "optional", "bool"],
+  ["image_platform", 1012, "optional", "string"],
 ]);
 
 /** mesos.internal.SlaveRegisteredMessage */

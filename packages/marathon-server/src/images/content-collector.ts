@@ -1,0 +1,147 @@
+/** Finds out which images and blobs the definitions use, and removes the others. */
+import { setImmediate as nextTurn } from "node:timers/promises";
+import type { StoredImage } from "@mesolite/api";
+import { parseBlobPath, storedImageText } from "@mesolite/base";
+import type { Sliced } from "@mesolite/marathon";
+import type { ContentUse } from "@mesolite/marathon/stored-content";
+import type { Log } from "@mesolite/runtime";
+import type { ArtifactStore } from "../artifacts/artifact-store.ts";
+import { removalOf } from "../artifacts/catalog.ts";
+import { isHalfFull } from "../artifacts/size-limits.ts";
+import { inSlices } from "../in-slices.ts";
+import type { EmbeddedBlobs } from "./embedded-blobs.ts";
+import { blobsOf, type ImageCatalog, imagePathOf, type ImageRecord } from "./image-catalog.ts";
+
+/** The delay in a store that is filling up. It still covers the time from an upload to its deployment. */
+const shortDelayMs = 600_000;
+/** After a restore, content may belong to definitions that the operator has yet to bring back. */
+const restoreHoldMs = 30 * 24 * 3_600_000;
+
+export interface CollectorParts {
+  readonly store: ArtifactStore;
+  readonly images: ImageCatalog;
+  readonly embedded: EmbeddedBlobs;
+  readonly uses: () => Iterable<ContentUse>;
+  /** `--artifact_gc_delay` */
+  readonly delayMs: number;
+  readonly restoredAtMs: number | undefined;
+  readonly log: Log;
+}
+
+/** The IDs of the definitions that use each blob or image, by its path. */
+export interface Users {
+  readonly current: ReadonlyMap<string, ReadonlySet<string>>;
+  readonly earlier: ReadonlyMap<string, ReadonlySet<string>>;
+  /** The paths of the images that were pushed by hand, and that stay without a user. */
+  readonly kept: ReadonlySet<string>;
+}
+
+export class ContentCollector {
+  readonly #parts: CollectorParts;
+
+  constructor(parts: CollectorParts) {
+    this.#parts = parts;
+  }
+
+  *users(): Sliced<Users> {
+    const { images, uses } = this.#parts;
+    const [current, earlier] = [new Map<string, Set<string>>(), new Map<string, Set<string>>()];
+    for (const use of uses()) {
+      const users = use.isCurrent ? current : earlier;
+      for (const path of [...use.blobs, ...use.images.map((name) => imagePathOf(images.find(name) ?? name))])
+        users.set(path, (users.get(path) ?? new Set<string>()).add(use.id));
+      yield 0.2;
+    }
+    // The newest tag of a name stays even after its apps are gone, because frameworks and later runs may rely on it.
+    const [kept, names] = [new Set<string>(), new Set<string>()];
+    for (const image of images.list()) {
+      if (!image.isManual || image.tags.length === 0) continue;
+      if (!image.wasDeployed || !names.has(image.name)) kept.add(imagePathOf(image));
+      names.add(image.name);
+    }
+    return { current, earlier, kept };
+  }
+
+  stateOf(image: ImageRecord, { current, earlier, kept }: Users): StoredImage["state"] {
+    const path = imagePathOf(image);
+    if (current.has(path)) return "inUse";
+    if (earlier.has(path)) return "rollback";
+    return kept.has(path) || this.isHeld(image.pushedAtMs) ? "kept" : "unused";
+  }
+
+  /** Whether a recent restore protects the content that was stored at this time. */
+  isHeld(storedAtMs: number): boolean {
+    const { restoredAtMs = -Infinity } = this.#parts;
+    return storedAtMs <= restoredAtMs && Date.now() < restoredAtMs + restoreHoldMs;
+  }
+
+  /** Returns the paths of the blobs of some images. */
+  *blobsOfImages(isIncluded: (image: ImageRecord) => boolean): Sliced<Set<string>> {
+    const paths = new Set<string>();
+    for (const image of this.#parts.images.list()) {
+      const blobs = isIncluded(image) ? blobsOf(image) : [];
+      for (const path of blobs) paths.add(path);
+      yield 0.1 + blobs.length / 20;
+    }
+    return paths;
+  }
+
+  /** Updates the store's `currentBlobs`. */
+  async findCurrent(): Promise<Users> {
+    const users = await inSlices(this.users());
+    const paths = await inSlices(this.blobsOfImages((image) => users.current.has(imagePathOf(image))));
+    for (const path of users.current.keys()) if (parseBlobPath(path)) paths.add(path);
+    this.#parts.store.currentBlobs = paths;
+    return users;
+  }
+
+  async collect(): Promise<void> {
+    const { store, images, embedded, delayMs } = this.#parts;
+    const { catalog, leases } = store;
+    const blobs = [...catalog.groups.keys()].flatMap((group) => catalog.below(`${group}/_blobs`));
+    if (blobs.length + embedded.paths.length + images.list().length === 0) return;
+    // Whatever a client touches from here on is safe, even if the search below misses its new user.
+    const startMs = performance.now();
+    const hasExpired = (path: string): boolean =>
+      leases.hasExpired(path, startMs - (isHalfFull(catalog, store.limits, path) ? Math.min(delayMs, shortDelayMs) : delayMs));
+    const users = await this.findCurrent();
+    const isUsed = (path: string): boolean => users.current.has(path) || users.earlier.has(path);
+    for (const [index, image] of images.list().entries()) {
+      if (index % 200 === 0) await nextTurn();
+      await this.#collectImage(image, this.stateOf(image, users), hasExpired);
+    }
+    const ofImages = await inSlices(this.blobsOfImages(() => true));
+    for (const [index, record] of blobs.entries()) {
+      const { path } = record;
+      if (index % 200 === 0) await nextTurn();
+      if (isUsed(path)) leases.renew([path]);
+      else if (!ofImages.has(path) && parseBlobPath(path) && !this.isHeld(record.uploadedAtMs))
+        await catalog.change(() =>
+          catalog.get(path) === record && hasExpired(path)
+            ? { ...removalOf([record]), onCommitted: () => leases.forget(path) }
+            : {},
+        );
+    }
+    for (const path of embedded.paths) {
+      await nextTurn();
+      if (isUsed(path)) await embedded.recover(path);
+      if (!users.current.has(path) && (!catalog.get(path) || embedded.isCrowded(path))) await embedded.remove(path);
+    }
+    for (const path of users.current.keys()) if (store.copiesOf(path) > 0) await embedded.add(path);
+  }
+
+  async #collectImage(image: ImageRecord, state: StoredImage["state"], hasExpired: (path: string) => boolean): Promise<void> {
+    const { store, images, log } = this.#parts;
+    const path = imagePathOf(image);
+    if (state === "kept") return;
+    if (state !== "unused") store.leases.renew([path]);
+    const { puts } = await store.catalog.change(() => {
+      if (images.find(image) !== image) return {};
+      if (state === "unused") return hasExpired(path) ? images.changeOf([], [image]) : {};
+      return image.isManual && !image.wasDeployed ? images.changeOf([{ ...image, wasDeployed: true }]) : {};
+    });
+    if (!puts || state !== "unused") return;
+    store.leases.forget(path);
+    log.info(`Removed the image ${storedImageText({ ...image, tag: image.tags[0] })}, which no kept version uses`);
+  }
+}

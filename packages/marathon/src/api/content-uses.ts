@@ -1,0 +1,38 @@
+import type { StoredImageName } from "@mesolite/base";
+import { aclIdOf } from "../permissions/permissions.ts";
+import type { App } from "../runspec/app/app.ts";
+import { fileBlobsOf } from "../runspec/app/file-blobs.ts";
+import { jobPath, runSpecOf } from "../runspec/job/run-spec.ts";
+import { storedImagesOf } from "../runspec/stored-images.ts";
+import { keptSpecs } from "../state/kept-specs.ts";
+import type { MarathonState } from "../state/marathon-state.ts";
+
+/** The content of the artifact store that one definition needs. */
+export interface ContentUse {
+  readonly id: string;
+  /** False if the definition may be needed only for a rollback. */
+  readonly isCurrent: boolean;
+  readonly images: readonly StoredImageName[];
+  readonly blobs: readonly string[];
+}
+
+/** The caller may pause between the results, as with `keptSpecs`. */
+export function* contentUses(state: MarathonState): Generator<ContentUse> {
+  for (const spec of currentSpecs(state)) yield useOf(spec, true);
+  for (const spec of keptSpecs(state)) yield useOf(spec, false);
+}
+
+function useOf(spec: App, isCurrent: boolean): ContentUse {
+  return { id: aclIdOf(spec.id), isCurrent, images: storedImagesOf(spec), blobs: fileBlobsOf(spec) };
+}
+
+function* currentSpecs({ root, jobs, deployments, config }: MarathonState): Generator<App> {
+  yield* root.apps.values();
+  // The previous version serves until its deployment has finished.
+  for (const { plan } of deployments.values()) {
+    for (const { before } of Object.values(plan.change.apps)) if (before) yield before;
+    yield* Object.values(plan.proven ?? {});
+  }
+  for (const job of jobs.jobs.values()) yield runSpecOf(job, jobPath(job.id), config, root.version);
+  for (const { spec } of jobs.runs.all()) yield spec;
+}
