@@ -118,6 +118,11 @@ const secrets = createRoute({
   validateSearch: (search: Search): { set?: string } => text(search, "set"),
   component: lazyRouteComponent(() => import("./secrets/secrets-page.tsx"), "SecretsPage"),
 });
+const images = createRoute({
+  getParentRoute: () => root,
+  path: "/images",
+  component: lazyRouteComponent(() => import("./images/images-page.tsx"), "ImagesPage"),
+});
 const artifacts = createRoute({
   getParentRoute: () => root,
   path: "/artifacts",
@@ -158,7 +163,7 @@ const jobRoutes = [jobs, createJob, job, jobTask];
 const router = createRouter({
   routeTree: root.addChildren([
     ...[home, legacyApps, group, releases, create, plan, app, legacyView, instance],
-    ...[deploymentsRoute, events, ...jobRoutes, secrets, artifacts, volumes, evacuation, cluster, teams, settings],
+    ...[deploymentsRoute, events, ...jobRoutes, secrets, images, artifacts, volumes, evacuation, cluster, teams, settings],
   ]),
   history: createHashHistory(),
   defaultNotFoundComponent: () => <p>{messages.noSuchPage}</p>,

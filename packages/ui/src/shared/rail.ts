@@ -30,6 +30,7 @@ export const railEntries: readonly RailEntry[] = [
   },
   { key: "jobs", side: "services", text: messages.jobs, path: "/jobs", keys: "g j", isWide: true },
   { key: "secrets", side: "services", text: messages.secrets, path: "/secrets", keys: "g s", isWide: true },
+  { key: "images", side: "services", text: messages.images, path: "/images", isWide: true },
   { key: "artifacts", side: "services", text: messages.artifacts, path: "/artifacts", isWide: true },
   { key: "volumes", side: "services", text: messages.volumes, path: "/volumes", keys: "g p", isWide: true },
   { key: "deployments", side: "services", text: messages.deployments, path: "/deployments", keys: "g d" },
