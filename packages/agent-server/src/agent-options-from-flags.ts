@@ -33,6 +33,7 @@ import { availableParallelism } from "node:os";
 import { resolve } from "node:path";
 import type { AgentOptions, IsolationOptions } from "./agent-options.ts";
 import { ArtifactClient } from "./containers/artifact-client.ts";
+import { machinePlatform } from "./containers/machine-platform.ts";
 import { containerDnsFlag } from "./container-dns-flag.ts";
 import { imageGcFlag } from "./image-gc-flag.ts";
 import { containerLoggerFlag } from "./container-logger-flag.ts";
@@ -181,6 +182,7 @@ function configOf(flags: AgentServerFlags, workDir: string): AgentConfig {
     ...coreFlagValues(agentCoreFlags, flags),
     workDir,
     containerizers: flags.containerizers,
+    ...(flags.containerizers.includes("docker") && flags.marathon.length > 0 && { imagePlatform: machinePlatform }),
     switchUser: flags.switch_user,
     frameworksHome: flags.frameworks_home,
     sandboxDirectory: flags.sandbox_directory,

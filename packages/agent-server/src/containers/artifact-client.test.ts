@@ -3,6 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, statSync } from "node:fs";
 import type { ServerResponse } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { text } from "node:stream/consumers";
 import { listenHttp } from "@mesolite/net";
 import { expect, onTestFinished, test } from "vitest";
 import { ArtifactClient } from "./artifact-client.ts";
@@ -52,4 +53,20 @@ test("a URI chooses only the path, and a denial is not retried", async () => {
 test("stops retrying", async () => {
   const { client } = await clientOf(20, (response) => response.writeHead(503).end());
   await expect(client.resolve("artifact:///f", owner, signal)).rejects.toThrow("is unavailable");
+});
+
+test("a layer's stream continues after a failover, and fails on wrong content", async () => {
+  const { client } = await clientOf(
+    60_000,
+    (response) => response.write("on", () => response.destroy()),
+    (response) => response.end("one"),
+  );
+  const read = (content: string) => text(client.images.read({ sha256: hash("sha256", content), sizeBytes: 3 }, signal));
+  expect(await read("one")).toBe("one");
+  await expect(read("two")).rejects.toThrow("does not match its hash");
+});
+
+test("an older Marathon neither grants access to an image nor has it removed", async () => {
+  const { client } = await clientOf(60_000, (response) => response.writeHead(404).end('{"code":"routeNotFound"}'));
+  await expect(client.images.manifest({ name: "a/web" }, owner, signal)).rejects.toThrow("older release");
 });

@@ -1,11 +1,13 @@
 import { createHash } from "node:crypto";
 import { open } from "node:fs/promises";
 import type { IncomingMessage } from "node:http";
+import { PassThrough } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { FetchOwner } from "@mesolite/base";
+import { err, type FetchOwner, type ImageManifest, ok, storedImagePrefix, storedImageText } from "@mesolite/base";
 import type { ArtifactContent, ArtifactSource } from "@mesolite/containers";
 import { displayUrl, openUrl, readResponseText } from "@mesolite/net";
 import { largeChunks } from "@mesolite/service";
+import { machinePlatform } from "./machine-platform.ts";
 
 const root = "/v2/artifacts/";
 /** Longer than Marathon waits for a replica that does not respond. */
@@ -16,11 +18,14 @@ const maxInterruptions = 5;
 const rejections: Readonly<Record<number, string>> = {
   401: "Marathon rejected the agent's --marathon_credential",
   403: "access is denied. A task can fetch only the artifacts below the group of its own team",
-  404: "the artifact store has no such file. Upload it with `mesolite artifact put`",
+  404: "the artifact store has no such file. Upload it with `mesolite artifact put`, or repeat the `mesolite apply` that uploaded it",
 };
 
 /** A failure that a retry does not fix. */
-class FinalError extends Error {}
+class FinalError extends Error {
+  /** The error code of Marathon. */
+  code: string | undefined;
+}
 
 interface ArtifactClientOptions {
   readonly urls: () => readonly string[];
@@ -36,6 +41,27 @@ export class ArtifactClient implements ArtifactSource {
   /** The index of the URL that worked last. */
   #preferred = 0;
 
+  readonly images: NonNullable<ArtifactSource["images"]> = {
+    manifest: async (name, owner, signal) => {
+      const query = owner ? queryOf(owner) : new URLSearchParams();
+      query.set("platform", machinePlatform);
+      const target = `/v2/images/${storedImageText(name).slice(storedImagePrefix.length)}?${query}`;
+      try {
+        const text = await this.#request("GET", target, signal, (response) => readResponseText(response, 2 ** 20));
+        return ok(JSON.parse(text) as ImageManifest);
+      } catch (error) {
+        const { code, message } = error as FinalError;
+        if (code === "artifactNotFound" || code === "conflict") return err({ message, isRemoved: code === "artifactNotFound" });
+        throw code === "routeNotFound" ? new Error("the leading Marathon runs an older release of Mesolite") : error;
+      }
+    },
+    read: (content, signal) => {
+      const output = new PassThrough();
+      this.#copy(content, output, signal).catch((error: Error) => output.destroy(error));
+      return output;
+    },
+  };
+
   constructor(options: ArtifactClientOptions) {
     this.#options = options;
   }
@@ -48,13 +74,11 @@ export class ArtifactClient implements ArtifactSource {
     return prefix === undefined ? uri : `artifact:///${uri.slice(prefix.length)}`;
   }
 
-  async resolve(uri: string, { roles, principal, ...ids }: FetchOwner, signal: AbortSignal): Promise<ArtifactContent> {
+  async resolve(uri: string, owner: FetchOwner, signal: AbortSignal): Promise<ArtifactContent> {
     // The URI is untrusted, and the request has the agent's credential. It must not select another route or add parameters.
     const { pathname } = new URL(uri.replace(/^artifact:\/+/i, `http://store${root}`));
     if (!pathname.startsWith(root) || pathname === root) throw new Error("expected artifact:///PATH, with the path of a file");
-    const query = new URLSearchParams({ ...ids, ...(principal !== undefined && { principal }) });
-    for (const role of roles) query.append("role", role);
-    return this.#request("HEAD", `${pathname.slice(root.length)}?${query}`, signal, async ({ headers }) => {
+    return this.#request("HEAD", `${pathname}?${queryOf(owner)}`, signal, async ({ headers }) => {
       const sha256 = /^"([0-9a-f]{64})"$/.exec(headers.etag ?? "")?.[1];
       if (sha256 === undefined) throw new FinalError("the leading Marathon runs an older release of Mesolite");
       return { sha256, sizeBytes: Number(headers["content-length"]) };
@@ -62,7 +86,7 @@ export class ArtifactClient implements ArtifactSource {
   }
 
   download({ sha256 }: ArtifactContent, file: string, signal: AbortSignal): Promise<void> {
-    return this.#request("GET", `.sha256/${sha256}`, signal, async (response) => {
+    return this.#request("GET", `${root}.sha256/${sha256}`, signal, async (response) => {
       const cannotWrite = (error: Error): never => {
         throw new FinalError(`cannot write to the fetcher cache: ${error.message}`);
       };
@@ -80,6 +104,28 @@ export class ArtifactClient implements ArtifactSource {
     });
   }
 
+  /** After an interruption, the bytes that the output already has are skipped. */
+  async #copy({ sha256, sizeBytes }: ArtifactContent, output: PassThrough, signal: AbortSignal): Promise<void> {
+    const hash = createHash("sha256");
+    let sentBytes = 0;
+    let resume = (): void => {};
+    output.on("drain", () => resume()).on("close", () => resume());
+    await this.#request("GET", `${root}.sha256/${sha256}`, signal, async (response) => {
+      let offset = 0;
+      for await (const chunk of response as AsyncIterable<Buffer>) {
+        if (output.destroyed) throw new FinalError("the download was cancelled");
+        const fresh = chunk.subarray(sentBytes - offset);
+        offset += chunk.length;
+        if (offset > sizeBytes) throw new FinalError("the content is larger than its record says");
+        sentBytes += fresh.length;
+        hash.update(fresh);
+        if (fresh.length > 0 && !output.write(fresh)) await new Promise<void>((resolve) => (resume = resolve));
+      }
+    });
+    if (hash.digest("hex") !== sha256) throw new Error("the content does not match its hash");
+    output.end();
+  }
+
   async #request<T>(
     method: "HEAD" | "GET",
     target: string,
@@ -92,7 +138,7 @@ export class ArtifactClient implements ArtifactSource {
       const url = urls()[index % urls().length] ?? "";
       let response: IncomingMessage | undefined;
       try {
-        response = await openUrl(rootAt(url) + target, { method, authorization, signal, silenceMs, maxRedirects: 0 });
+        response = await openUrl(url.replace(/\/$/, "") + target, { method, authorization, signal, silenceMs, maxRedirects: 0 });
         response.on("error", () => {}); // A reader of the body still gets the error.
         if (response.statusCode !== 200) throw await errorOf(response);
         this.#preferred = index % urls().length;
@@ -112,6 +158,12 @@ export class ArtifactClient implements ArtifactSource {
   }
 }
 
+function queryOf({ roles, principal, ...ids }: FetchOwner): URLSearchParams {
+  const query = new URLSearchParams({ ...ids, ...(principal !== undefined && { principal }) });
+  for (const role of roles) query.append("role", role);
+  return query;
+}
+
 function rootAt(url: string): string {
   return url.replace(/\/$/, "") + root;
 }
@@ -119,8 +171,10 @@ function rootAt(url: string): string {
 async function errorOf(response: IncomingMessage): Promise<Error> {
   const { statusCode = 0 } = response;
   const sent = await readResponseText(response, 2 ** 16)
-    .then((text) => (JSON.parse(text) as { message?: string }).message)
+    .then((text) => JSON.parse(text) as { message?: string; code?: string } | null)
     .catch(() => undefined);
-  const message = sent ?? rejections[statusCode] ?? `Marathon responded with status ${statusCode}`;
-  return statusCode >= 500 || statusCode === 429 ? new Error(message) : new FinalError(message);
+  const message = sent?.message ?? rejections[statusCode] ?? `Marathon responded with status ${statusCode}`;
+  return statusCode >= 500 || statusCode === 429
+    ? new Error(message)
+    : Object.assign(new FinalError(message), { code: sent?.code });
 }

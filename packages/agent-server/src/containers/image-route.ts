@@ -15,13 +15,13 @@ export async function imageRoute(
 ): Promise<HttpResponse> {
   const refusal = viewer.refusalOfAll("run_tasks");
   if (refusal !== undefined) return textResponse(403, refusal);
-  const { image, pull, pullConfig } = parsed(await request.readBody(maxBodyBytes)) ?? {};
+  const { image, pull, pullConfig, isConfined } = parsed(await request.readBody(maxBodyBytes)) ?? {};
   if (typeof image !== "string" || !/^[\w[][\w.:/@[\]-]{0,999}$/.test(image) || image.includes(".."))
     return textResponse(400, "'image' is not a valid image name");
   if (pull !== "never" && pull !== "missing" && pull !== "always")
     return textResponse(400, "'pull' must be never, missing or always");
   if (pullConfig !== undefined && typeof pullConfig !== "string") return textResponse(400, "'pullConfig' must be a string");
-  return jsonResponse(await inspect({ image, pull, pullConfig }));
+  return jsonResponse(await inspect({ image, pull, pullConfig, ...(isConfined === true && { isConfined }) }));
 }
 
 function parsed(body: Uint8Array): Readonly<Record<string, unknown>> | null {

@@ -11,5 +11,6 @@ export function isConfined({ labels }: Pick<TaskInfo, "labels">): boolean {
 
 /** The Docker Engine confines a container with an image. See `dockerSpec`. */
 export function confinedSpec(spec: ContainerSpec): ContainerSpec {
+  if (spec.docker) return { ...spec, docker: { ...spec.docker, isConfined: true } };
   return spec.containerizer === "mesos" ? { ...spec, linux: { ...spec.linux, isConfined: true } } : spec;
 }

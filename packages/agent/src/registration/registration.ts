@@ -152,6 +152,7 @@ function registerMessage(state: AgentState) {
     resource_version_uuid: versionMessage(state),
     operations: listOperations(state),
     ...(!state.config.containerizers.includes("docker") && { no_images: true }),
+    ...(state.config.imagePlatform !== undefined && { image_platform: state.config.imagePlatform }),
     confines_executors: true,
   };
   return { name: "mesos.internal.RegisterSlaveMessage", body } as const;
@@ -182,6 +183,7 @@ function reregisterMessage(state: AgentState) {
     resource_version_uuid: versionMessage(state),
     operations: listOperations(state),
     ...(!state.config.containerizers.includes("docker") && { no_images: true }),
+    ...(state.config.imagePlatform !== undefined && { image_platform: state.config.imagePlatform }),
     confines_executors: true,
     ...(state.config.reconfigurationPolicy === "any" && { may_move: true }),
   };

@@ -11,6 +11,8 @@ import type { OversubscriptionConfig } from "./oversubscription.ts";
 export interface AgentConfig extends CoreFlagValues<typeof agentCoreFlags> {
   /** Absolute path without a trailing slash. */
   readonly workDir: string;
+  /** Set if the agent can load stored images: their platform, such as `linux/amd64`. */
+  readonly imagePlatform?: string | undefined;
   /** In the order of `--containerizers`. Never empty. */
   readonly containerizers: readonly ("mesos" | "docker")[];
   /** Whether to run tasks as the user that the framework specifies. */

@@ -32,6 +32,7 @@ import type { ContainerEntry } from "../access/container-entry.ts";
 import { dockerEntry } from "../access/docker-entry.ts";
 import { ContainerEvents } from "../container-events.ts";
 import { within } from "../deadline.ts";
+import type { ImageSource } from "../fetcher/artifact-source.ts";
 import { type Isolator, measureUsage, updateLimits } from "../isolators/isolator.ts";
 import type { TaskLogs } from "../logs/task-logs.ts";
 import { addLine } from "../sandbox/add-line.ts";
@@ -53,6 +54,8 @@ import { type StatsResponse, usageFrom, withNested } from "./docker-usage.ts";
 import { Engine } from "./engine.ts";
 import { ImageGc, type ImageGcOptions } from "./image-gc.ts";
 import { ImageInspector } from "./image-inspector.ts";
+import { ImageLoader } from "./image-loader.ts";
+import { parseImageName } from "./image-name.ts";
 import { probeNetwork } from "./network-probe.ts";
 import { ImagePuller } from "./pull.ts";
 import { recoverContainers } from "./recover-containers.ts";
@@ -83,6 +86,7 @@ export interface DockerContainerizerOptions extends AttachmentOptions {
   readonly killOrphans: boolean;
   /** Without it, images are never removed. */
   readonly imageGc?: ImageGcOptions;
+  readonly storedImages?: ImageSource | undefined;
 }
 
 /** The fields of `GET /info` that are used here. */
@@ -137,6 +141,7 @@ export class DockerContainerizer implements Containerizer {
       socketPath: resolve(options.socketPath),
       defaultLogDriver: async () => (this.#defaultLogDriver ??= (await this.#info()).LoggingDriver),
       puller: new ImagePuller(this.#engine, () => (dockerConfig ? { config: dockerConfig } : readHomeConfig()), this.#imageGc),
+      loader: options.storedImages && new ImageLoader(this.#engine, options.storedImages, this.#imageGc),
       files: this.#files,
       attachments: new Attachments(this.#engine, options),
       launching,
@@ -207,10 +212,12 @@ export class DockerContainerizer implements Containerizer {
     const start = (): ReturnType<typeof launchDocker> =>
       launchDocker(withInheritedLimits(spec, parent), container, this.#dependencies, progress);
     const image = spec.docker?.image;
-    const launched = await (this.#imageGc && image ? this.#imageGc.protect(image, start) : start()).catch((error: Error) => ({
-      ok: false as const,
-      error: error.message,
-    }));
+    const launched = await (this.#imageGc && image ? this.#imageGc.protect(parseImageName(image).full, start) : start()).catch(
+      (error: Error) => ({
+        ok: false as const,
+        error: error.message,
+      }),
+    );
     await releaseSubPaths(this.#files.subPathDirectory(spec.containerId));
     if (!launched.ok) {
       container.cancel.abort(); // The request for a lease may still be waiting.
@@ -398,6 +405,7 @@ export class DockerContainerizer implements Containerizer {
 
   async close(): Promise<void> {
     this.#closing.abort();
+    this.#dependencies.loader?.close();
     this.#events.close();
     await this.#sessions.close();
     this.#removeLater.close();

@@ -22,22 +22,20 @@ import { type DockerContainer, reportedNetwork, updateFromInspect } from "./dock
 import type { DockerFiles } from "./docker-files.ts";
 import { inspect } from "./docker-recovery.ts";
 import { type Engine, EngineError, type InspectResponse } from "./engine.ts";
+import { ensureImage, type ImageProviders } from "./ensure-image.ts";
 import { imageUsers } from "./image-users.ts";
-import { parseImageName } from "./image-name.ts";
 import { adaptToPodman } from "./podman.ts";
-import type { ImageDefaults, ImagePuller } from "./pull.ts";
 import type { ContainerBody } from "./run-options.ts";
 import { parsePullConfig, readSandboxConfig, type SandboxConfig } from "./sandbox-config.ts";
 import { mountSubPaths, ownSubPaths } from "./sub-path-mounts.ts";
 import type { VolumeSeeder } from "./volume-seeder.ts";
 
-export interface DockerLaunchDependencies {
+export interface DockerLaunchDependencies extends ImageProviders {
   readonly engine: Engine;
   /** `--docker_socket` */
   readonly socketPath: string;
   /** Returns the engine's default log driver. */
   readonly defaultLogDriver: () => Promise<string | undefined>;
-  readonly puller: ImagePuller;
   readonly attachments: Attachments;
   readonly seeder: VolumeSeeder;
   readonly files: DockerFiles;
@@ -103,11 +101,12 @@ export async function launchDocker(
     parsePullConfig(spec.docker?.pullConfig) ?? readSandboxConfig(sandbox.directory, user.value);
   const image = await (spec.command.kind === "none"
     ? dependencies.puller.ensureHolder()
-    : ensureImage(spec.docker, dependencies.puller, ownConfig, signal, progress));
+    : ensureImage({ docker: spec.docker, sandboxDir: spec.sandboxDir, ownConfig, signal, progress }, dependencies));
   if (!image.ok) return image;
   const defaults = image.value || undefined; // A holder's image has no defaults.
+  if (defaults) body.value["Image"] = defaults.reference;
   if (spec.docker.startsInSandbox && !defaults?.directory) body.value["WorkingDir"] = dependencies.settings.sandboxDirectory;
-  const emptyVolumes = await dependencies.seeder.seed(spec, parseImageName(spec.docker.image).full, signal);
+  const emptyVolumes = await dependencies.seeder.seed(spec, defaults?.reference ?? spec.docker.image, signal);
   const access = defaults && { spec, emptyVolumes, user: userOf(body.value) || defaults.user, sandboxOwner: user.value, signal };
   const groups = access ? await shareWithContainer(access) : ok([]);
   if (!groups.ok) return groups;
@@ -177,26 +176,6 @@ async function createMountSource(path: string): Promise<void> {
     const { stderr, message } = error as Error & { readonly stderr?: string };
     throw new Error(`cannot create the directory ${path}: ${oneLine(stderr || message, 300)}`, { cause: error });
   }
-}
-
-async function ensureImage(
-  docker: NonNullable<ContainerSpec["docker"]>,
-  puller: ImagePuller,
-  ownConfig: () => SandboxConfig,
-  signal: AbortSignal,
-  progress: (step: LaunchProgress) => void,
-): Promise<Result<ImageDefaults>> {
-  const image = parseImageName(docker.image);
-  const present = docker.forcePullImage ? undefined : await puller.find(image);
-  if (present) return ok(present);
-  progress({ kind: "pulling", image: image.full });
-  const cancelled = new Promise<Result<void>>((resolve) => {
-    const onAbort = () => resolve(err("the container was killed while its image was being pulled"));
-    if (signal.aborted) onAbort();
-    else signal.addEventListener("abort", onAbort, { once: true });
-  });
-  const pulled = await Promise.race([puller.pull(image, ownConfig()), cancelled]);
-  return pulled.ok ? ok(await puller.defaultsOf(image)) : pulled;
 }
 
 /**

@@ -4,6 +4,7 @@
  */
 import { err, ok, type Result } from "@mesolite/base";
 import { type Engine, EngineError } from "./engine.ts";
+import { tarEnd, tarHeader, tarPadding } from "./tar-blocks.ts";
 
 export const holderImage = "mesolite/holder:1";
 export const holderProgram = "/hold";
@@ -45,7 +46,13 @@ export async function ensureHolderImage(engine: Engine, machine: string = proces
   } catch (error) {
     if (!(error instanceof EngineError) || error.status !== 404) throw error;
     const query = { fromSrc: "-", repo: holderImage }; // Podman ignores a separate `tag`.
-    const archive = tarOf(holderProgram.slice(1), programOf(found));
+    const program = programOf(found);
+    const archive = Buffer.concat([
+      tarHeader(holderProgram.slice(1), program.length),
+      program,
+      tarPadding(program.length),
+      tarEnd,
+    ]);
     for await (const _line of await engine.stream({ method: "POST", path: "/images/create", query, body: archive }));
   }
   return ok(undefined);
@@ -74,28 +81,4 @@ function programOf({ number, code }: Machine): Buffer {
   file.writeBigUInt64LE(0x10000n, fileHeaderBytes + 48); // Alignment for pages of up to 64 KiB
   file.set(code, codeAt);
   return file;
-}
-
-const blockBytes = 512;
-
-/** Builds a tar archive that contains one executable. */
-function tarOf(name: string, content: Buffer): Buffer {
-  const header = Buffer.alloc(blockBytes);
-  const octal = (value: number, digits: number): string => `${value.toString(8).padStart(digits, "0")}\0`;
-  header.write(name, 0);
-  header.write(octal(0o755, 7), 100);
-  header.write(octal(0, 7) + octal(0, 7), 108); // Owned by root
-  header.write(octal(content.length, 11) + octal(0, 11), 124);
-  header.write(" ".repeat(8), 148); // The checksum is computed with spaces in its own field.
-  header.write("0", 156); // Type: regular file
-  header.write("ustar\u000000", 257);
-  header.write(
-    octal(
-      header.reduce((sum, byte) => sum + byte, 0),
-      6,
-    ),
-    148,
-  );
-  const end = Buffer.alloc(blockBytes - (content.length % blockBytes) + 2 * blockBytes);
-  return Buffer.concat([header, content, end]);
 }

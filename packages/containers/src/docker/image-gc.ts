@@ -33,6 +33,8 @@ interface ListedContainer {
 
 /** Without this limit, an app in a crash loop on a full disk would pull its image for every launch. */
 const minIdleMs = 10 * 60_000;
+/** A login that is forgotten only causes another pull. */
+const maxLogins = 20;
 /** The location of images if the engine uses the containerd image store. The engine's API does not report it. */
 const containerdRoot = "/var/lib/containerd";
 
@@ -76,13 +78,17 @@ export class ImageGc {
     }
   }
 
+  recordOf(imageId: string): PulledImage | undefined {
+    return this.#pulled.get(imageId);
+  }
+
   noteLaunch(imageId: string): void {
     const image = this.#pulled.get(imageId);
     if (image) this.#pulled.set({ ...image, launchedMs: Date.now() });
   }
 
   /** Runs a pull, and records the image unless the engine already had it from another source. */
-  async recordPull<T extends { readonly ok: boolean }>(name: string, pull: () => Promise<T>): Promise<T> {
+  async recordPull<T extends { readonly ok: boolean }>(name: string, pull: () => Promise<T>, login?: string): Promise<T> {
     const unrecorded = (error: Error): undefined => void this.#log(`Image ${name} will not be removed: ${error.message}`);
     const before = await this.#list().catch(unrecorded);
     const result = await pull();
@@ -91,7 +97,9 @@ export class ImageGc {
     const [existing, own] = [before?.find(({ Id }) => Id === after.Id), this.#pulled.get(after.Id)];
     if (existing && !own) return result;
     const added = tagsOf(after).filter((tag) => !existing || !tagsOf(existing).includes(tag));
-    this.#pulled.set({ id: after.Id, tags: [...new Set([...(own?.tags ?? []), ...added])], launchedMs: Date.now() });
+    const isPublic = login === undefined || (own !== undefined && !own.logins);
+    const logins = isPublic ? undefined : [...new Set([login, ...(own?.logins ?? [])])].slice(0, maxLogins);
+    this.#pulled.set({ id: after.Id, logins, tags: [...new Set([...(own?.tags ?? []), ...added])], launchedMs: Date.now() });
     await this.#pulled.save();
     return result;
   }

@@ -1,8 +1,7 @@
-import { posix } from "node:path";
-import type { ImageDetails, ImageQuery, ImageReport } from "@mesolite/base";
+import { imageDetailsOf, type ImageQuery, type ImageReport } from "@mesolite/base";
 import { unlessAborted, within } from "../deadline.ts";
 import type { Engine } from "./engine.ts";
-import { imagePath, parseImageName } from "./image-name.ts";
+import { imagePath, parseImageName, shortName } from "./image-name.ts";
 import type { ImagePuller } from "./pull.ts";
 import { parsePullConfig } from "./sandbox-config.ts";
 
@@ -15,12 +14,10 @@ const maxInspections = 64;
 
 interface ImageResponse {
   readonly Id: string;
-  readonly Config?: {
-    readonly Volumes?: object | null;
-    readonly ExposedPorts?: object | null;
-    /** Durations are in nanoseconds, and 0 selects the default. */
-    readonly Healthcheck?: Partial<Record<"Interval" | "Timeout" | "StartPeriod" | "Retries", number> & { Test: string[] }>;
-  };
+  readonly RepoDigests?: readonly string[] | null;
+  /** Only the containerd image store sets it. */
+  readonly Descriptor?: object;
+  readonly Config?: unknown;
 }
 
 /** Reads what an image declares, and pulls the image first if the query allows it. */
@@ -35,7 +32,7 @@ export class ImageInspector {
   }
 
   async inspect(query: ImageQuery): Promise<ImageReport> {
-    const key = JSON.stringify([query.image, query.pull, query.pullConfig]);
+    const key = JSON.stringify([query.image, query.pull, query.pullConfig, query.isConfined]);
     const started = this.#inspections.get(key);
     if (!started && this.#inspections.size >= maxInspections)
       return { state: "failed", message: `the agent is already inspecting ${maxInspections} images; retry later` };
@@ -48,29 +45,21 @@ export class ImageInspector {
     return report ?? { state: "pending" };
   }
 
-  async #read({ image, pull, pullConfig }: ImageQuery): Promise<ImageReport> {
+  async #read({ image, pull, pullConfig, isConfined }: ImageQuery): Promise<ImageReport> {
     const name = parseImageName(image);
-    if (pull === "always" || !(await this.#puller.find(name))) {
+    const own = parsePullConfig(pullConfig) ?? {};
+    if (pull === "always" || !(await this.#puller.find(name, isConfined ? () => own : undefined))) {
       if (pull === "never") return { state: "missing" };
-      const pulled = await this.#puller.pull(name, parsePullConfig(pullConfig) ?? {});
+      const pulled = await this.#puller.pull(name, own);
       if (!pulled.ok) return { state: "failed", message: pulled.error };
     }
-    return { state: "found", image: detailsOf(await this.#engine.call({ method: "GET", path: `${imagePath(name.full)}/json` })) };
+    const found = await this.#engine.call<ImageResponse>({ method: "GET", path: `${imagePath(name.full)}/json` });
+    const digests = (found.RepoDigests ?? []).filter((one) => shortName(one).startsWith(`${shortName(name.repository)}@`));
+    const digest = name.full.includes("@") ? name.tag : digests[0]?.split("@")[1];
+    // Podman and the containerd image store also give a digest to an image that no registry has.
+    const isFromRegistry = async (): Promise<boolean> =>
+      pull === "always" || this.#puller.hasPulled(found.Id) || !(found.Descriptor ?? (await this.#engine.ping()).isPodman);
+    const details = imageDetailsOf(found.Id, found.Config);
+    return { state: "found", image: digest !== undefined && (await isFromRegistry()) ? { ...details, digest } : details };
   }
-}
-
-function detailsOf({ Id, Config }: ImageResponse): ImageDetails {
-  const { Test: test, Interval, Timeout, StartPeriod, Retries } = Config?.Healthcheck ?? {};
-  const seconds = (ns: number | undefined): number | undefined => (ns ? ns / 1e9 : undefined);
-  const times = {
-    intervalSeconds: seconds(Interval),
-    timeoutSeconds: seconds(Timeout),
-    startPeriodSeconds: seconds(StartPeriod),
-  };
-  return {
-    id: Id,
-    volumes: Object.keys(Config?.Volumes ?? {}).map((path) => posix.resolve("/", path)),
-    ports: Object.keys(Config?.ExposedPorts ?? {}),
-    ...(test && test.length > 1 && { healthCheck: { test, ...times, retries: Retries || undefined } }),
-  };
 }

@@ -1,4 +1,5 @@
 /** Parses Docker image references. */
+import { isStoredImage } from "@mesolite/base";
 
 export interface ImageName {
   /** The registry and repository, in the format of `docker pull`. */
@@ -16,7 +17,13 @@ const dockerHub = "https://index.docker.io/v1/";
 export function parseImageName(image: string): ImageName {
   const at = image.indexOf("@");
   const registry = registryOf(image);
-  if (at >= 0) return { repository: image.slice(0, at), tag: image.slice(at + 1), full: image, registry };
+  if (at >= 0) {
+    // A tag in front of a digest is only a comment.
+    const [{ repository }, tag] = [parseImageName(image.slice(0, at)), image.slice(at + 1)];
+    // An engine records a digest only for an image that it has pulled, so a stored image has its ID as its tag.
+    const suffix = isStoredImage(image) ? tag.replace(/^sha256/, "") : `@${tag}`;
+    return { repository, tag, full: repository + suffix, registry };
+  }
   const colon = image.lastIndexOf(":");
   // A colon before a slash belongs to the registry's port.
   if (colon > image.lastIndexOf("/"))
@@ -29,6 +36,11 @@ function registryOf(image: string): string {
   const slash = image.indexOf("/");
   const first = image.slice(0, Math.max(0, slash));
   return first === "localhost" || /[.:]/.test(first) ? first : dockerHub;
+}
+
+/** Removes the prefixes that engines add to a short name. */
+export function shortName(reference: string): string {
+  return reference.replace(/^((index\.)?docker\.io\/|localhost\/)?(library\/)?/, "");
 }
 
 /** Returns the path of an image in the engine's API. */

@@ -1,26 +1,28 @@
 /** Finds and pulls images. Concurrent launches of the same image share one lookup and one pull. */
-import { err, ok, type Result } from "@mesolite/base";
+import { hash } from "node:crypto";
+import { err, isStoredImage, ok, type Result } from "@mesolite/base";
 import { type Engine, EngineError } from "./engine.ts";
 import { ensureHolderImage, holderImage } from "./holder-image.ts";
 import type { ImageGc } from "./image-gc.ts";
-import { type ImageName, imagePath } from "./image-name.ts";
+import { type ImageName, imagePath, shortName } from "./image-name.ts";
+import { progressFailure } from "./progress-failure.ts";
 import { usesCredentialHelpers, registryAuth } from "./registry-auth.ts";
 import type { SandboxConfig } from "./sandbox-config.ts";
 import { SharedCalls } from "./shared-calls.ts";
 
-/**
- * The maximum length of a line in the engine's pull progress. Each line describes one layer and is normally a few hundred bytes.
- */
-const maxLineLength = 1024 * 1024;
-
 /** An image's default working directory and user. Each is empty if the image does not set it. */
 export interface ImageDefaults {
+  readonly id: string;
+  /** The name or ID under which the engine has the image. */
+  readonly reference: string;
   readonly directory: string;
   readonly user: string;
 }
 
 interface ImageResponse {
   readonly Id: string;
+  readonly RepoTags?: readonly string[] | null;
+  readonly RepoDigests?: readonly string[] | null;
   readonly Config?: { readonly WorkingDir?: string; readonly User?: string };
 }
 
@@ -28,7 +30,8 @@ export class ImagePuller {
   readonly #engine: Engine;
   readonly #agentConfig: () => SandboxConfig;
   readonly #gc: ImageGc | undefined;
-  readonly #lookups = new SharedCalls<ImageDefaults>();
+  readonly #lookups = new SharedCalls<ImageResponse>();
+  readonly #privatePulls = new Set<ImageName>();
   readonly #pulls = new SharedCalls<Result<void>>();
 
   /** @param agentConfig returns the credentials for tasks that have none of their own */
@@ -40,22 +43,48 @@ export class ImagePuller {
 
   /** Inspects the image, which counts as a use of it. @throws EngineError */
   async defaultsOf(image: ImageName): Promise<ImageDefaults> {
-    const { Id, Config } = await this.#engine.call<ImageResponse>({ method: "GET", path: `${imagePath(image.full)}/json` });
-    this.#gc?.noteLaunch(Id);
-    return { directory: Config?.WorkingDir ?? "", user: Config?.User ?? "" };
+    return defaultsIn(await this.#inspect(image), image);
   }
 
   /**
-   * Like `defaultsOf`, but returns undefined if the engine does not have the image. Do not use it after a pull, because the result
-   * may come from a request that another launch sent before the pull finished.
+   * Like `defaultsOf`, but returns undefined if the engine does not have the image, or if the caller must prove its access with a
+   * pull. Do not use it after a pull, because the result may come from a request that another launch sent before the pull finished.
+   * @param confinedTo returns the credentials of a team's task
    */
-  async find(image: ImageName): Promise<ImageDefaults | undefined> {
-    try {
-      return await this.#lookups.run(image.full, () => this.defaultsOf(image));
-    } catch (error) {
-      if (error instanceof EngineError && error.status === 404) return undefined;
-      throw error;
+  async find(image: ImageName, confinedTo?: () => SandboxConfig): Promise<ImageDefaults | undefined> {
+    const found = await this.#lookups
+      .run(image.full, () => this.#inspect(image))
+      .catch((error: unknown) => {
+        if (error instanceof EngineError && error.status === 404) return undefined;
+        throw error;
+      });
+    if (!found) return undefined;
+    // Engines also find an image by its ID or by the end of its name, which would bypass the permissions of a stored image.
+    const names = [...(found.RepoTags ?? []), ...(found.RepoDigests ?? [])];
+    const isOwnName = (name: string): boolean => !isStoredImage(name) && shortName(name) === shortName(image.full);
+    if (names.some(isStoredImage) && !names.some(isOwnName)) return undefined;
+    if (confinedTo) {
+      const logins = this.#gc?.recordOf(found.Id)?.logins;
+      if (logins ? !logins.includes(loginOf(image, confinedTo()) ?? "") : this.#isPullingPrivately(found.Id, image))
+        return undefined;
     }
+    return defaultsIn(found, image);
+  }
+
+  /** Whether this agent has pulled the image with this ID. */
+  hasPulled(id: string): boolean {
+    return this.#gc?.recordOf(id) !== undefined;
+  }
+
+  /** The engine has an image a moment before its pull is recorded. */
+  #isPullingPrivately(id: string, { repository }: ImageName): boolean {
+    return !this.hasPulled(id) && [...this.#privatePulls].some((one) => shortName(one.repository) === shortName(repository));
+  }
+
+  async #inspect(image: ImageName): Promise<ImageResponse> {
+    const found = await this.#engine.call<ImageResponse>({ method: "GET", path: `${imagePath(image.full)}/json` });
+    this.#gc?.noteLaunch(found.Id);
+    return found;
   }
 
   /**
@@ -63,11 +92,17 @@ export class ImagePuller {
    * if they have the same credentials, so that a task never gets an image through another task's credentials.
    */
   async pull(image: ImageName, own: SandboxConfig): Promise<Result<void>> {
+    if (isStoredImage(image.full))
+      return err(`${image.full} is a stored image, which this Marathon does not support; upgrade it`);
     const agentConfig = this.#agentConfig();
     const auth = registryAuth(own.config, image.registry) ?? registryAuth(agentConfig.config, image.registry);
     const key = `${image.full} ${auth ?? ""}`;
     const pull = (): Promise<Result<void>> => this.#pull(image, auth);
-    const pulled = await this.#pulls.run(key, () => this.#gc?.recordPull(image.full, pull) ?? pull());
+    const login = loginOf(image, own);
+    if (login !== undefined) this.#privatePulls.add(image);
+    const pulled = await this.#pulls
+      .run(key, () => this.#gc?.recordPull(image.full, pull, login) ?? pull())
+      .finally(() => this.#privatePulls.delete(image));
     return pulled.ok || auth !== undefined ? pulled : err(pulled.error + credentialHints([own, agentConfig]));
   }
 
@@ -84,21 +119,22 @@ export class ImagePuller {
         query: { fromImage: image.repository, tag: image.tag },
         headers: auth === undefined ? {} : { "X-Registry-Auth": auth },
       });
-      let rest = "";
-      const decoder = new TextDecoder();
-      for await (const chunk of stream) {
-        const lines = (rest + decoder.decode(chunk, { stream: true })).split("\n");
-        rest = lines.pop() ?? "";
-        if (rest.length > maxLineLength) throw new Error("a line of the Docker Engine's progress report is too long");
-        const failure = lines.map(errorIn).find((message) => message !== undefined);
-        if (failure !== undefined) return err(`could not pull image ${image.full}: ${failure}`);
-      }
-      const failure = errorIn(rest);
+      const failure = await progressFailure(stream);
       return failure === undefined ? ok(undefined) : err(`could not pull image ${image.full}: ${failure}`);
     } catch (error) {
       return err(`could not pull image ${image.full}: ${(error as Error).message}`);
     }
   }
+}
+
+function defaultsIn({ Id, Config }: ImageResponse, { full }: ImageName): ImageDefaults {
+  return { id: Id, reference: full, directory: Config?.WorkingDir ?? "", user: Config?.User ?? "" };
+}
+
+/** Identifies a task's own credentials for an image. Those of the agent are available to every task. */
+function loginOf({ registry }: ImageName, { config }: SandboxConfig): string | undefined {
+  const auth = registryAuth(config, registry);
+  return auth && hash("sha256", auth);
 }
 
 /** Returns hints on why no credentials were found. */
@@ -109,18 +145,4 @@ function credentialHints(configs: readonly SandboxConfig[]): string {
     ...(hasHelpers ? ["credential helpers (credsStore, credHelpers) are not supported: put the credentials into auths"] : []),
   ];
   return hints.map((hint) => `; ${hint}`).join("");
-}
-
-/**
- * Returns the error in a line of the pull response, if any. The engine sends status 200 first, and reports a later failure as a
- * line in the stream.
- */
-function errorIn(line: string): string | undefined {
-  if (line.trim() === "") return undefined;
-  try {
-    const { error } = JSON.parse(line) as { error?: unknown };
-    return typeof error === "string" ? error : undefined;
-  } catch {
-    return "the Docker Engine's progress report was cut off";
-  }
 }

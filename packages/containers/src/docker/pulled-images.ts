@@ -6,6 +6,8 @@ export interface PulledImage {
   readonly id: string;
   /** The tags that the agent's pulls added to the image. */
   readonly tags: readonly string[];
+  /** Hashes of the credentials that have pulled the image. Absent if a pull without credentials of its own has succeeded. */
+  readonly logins?: readonly string[] | undefined;
   /** When a container was last launched from the image, in milliseconds since the epoch. */
   readonly launchedMs: number;
 }
@@ -58,7 +60,7 @@ export class PulledImages {
       if (!this.#isDirty) return;
       this.#isDirty = false;
       try {
-        await writeFile(`${this.#file}.draft`, JSON.stringify({ version: 1, images: this.list() }), { flush: true });
+        await writeFile(`${this.#file}.draft`, JSON.stringify({ version: 1, images: this.list() }), { flush: true, mode: 0o600 });
         await rename(`${this.#file}.draft`, this.#file);
       } catch (error) {
         this.#isDirty = true;

@@ -1,8 +1,23 @@
-import type { FetchOwner } from "@mesolite/base";
+import type { FetchOwner, ImageManifest, Result, StoredImageName } from "@mesolite/base";
 
 export interface ArtifactContent {
   readonly sha256: string;
   readonly sizeBytes: number;
+}
+
+/** The stored images. The methods reject with a message for the task's status. */
+export interface ImageSource {
+  /**
+   * Rejects if the owner may not run the image. Returns an error if the store has no such image; `isRemoved` then means that no
+   * definition needs it.
+   */
+  manifest(
+    name: StoredImageName,
+    owner: FetchOwner | undefined,
+    signal: AbortSignal,
+  ): Promise<Result<ImageManifest, { readonly message: string; readonly isRemoved: boolean }>>;
+  /** The stream fails at its end if the content does not match its hash. */
+  read(content: ArtifactContent, signal: AbortSignal): AsyncIterable<Uint8Array>;
 }
 
 /**
@@ -10,6 +25,7 @@ export interface ArtifactContent {
  * The methods reject with a message for the task's status.
  */
 export interface ArtifactSource {
+  readonly images?: ImageSource;
   /** Converts a URL of the store to an `artifact:` URI, and returns any other URI unchanged. */
   normalize(uri: string): string;
   /** Returns the content that an `artifact:` URI names now, if the owner may read it. */
