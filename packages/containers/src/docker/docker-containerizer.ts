@@ -47,7 +47,7 @@ import { DockerFiles } from "./docker-files.ts";
 import { DockerIsolation } from "./docker-isolation.ts";
 import { type DockerLaunchDependencies, launchDocker } from "./docker-launch.ts";
 import { probeByExec } from "./docker-probe.ts";
-import { isGoneOrExited, memoryLimitationOf, signalContainer, waitForExit } from "./docker-exit.ts";
+import { exitOf, isGoneOrExited, memoryLimitationOf, signalContainer, waitForExit } from "./docker-exit.ts";
 import { inspect } from "./docker-recovery.ts";
 import { openDockerSession, openDockerTerminal } from "./docker-session.ts";
 import { type StatsResponse, usageFrom, withNested } from "./docker-usage.ts";
@@ -444,7 +444,7 @@ export class DockerContainerizer implements Containerizer {
     const { containerId } = container;
     await this.#logs.flush(containerId);
     await this.#sessions.close(containerId);
-    const exit = response ? ({ kind: "exited", code: response.State.ExitCode } as const) : ({ kind: "unknown" } as const);
+    const exit = response ? await exitOf(this.#engine, response, container.cancel.signal.aborted) : ({ kind: "unknown" } as const);
     const limitation = this.#isolation.exited(containerId) ?? (response && memoryLimitationOf(response));
     void this.#dependencies.attachments.release(containerId);
     this.#events.emitExit({ containerId, exit, ...(limitation && { limitation }) });
