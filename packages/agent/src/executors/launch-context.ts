@@ -2,6 +2,7 @@ import { type ContainerSpec, err, ok, type Result } from "@mesolite/base";
 import type { ExecutorInfo, FrameworkInfo } from "@mesolite/wire";
 import { containerSpec } from "../containers/container-spec.ts";
 import type { ContainerContext } from "../containers/environment.ts";
+import { withImageSettings } from "../containers/image-settings.ts";
 import { confinedSpec, isConfined } from "../containers/is-confined.ts";
 import { agentIdOf } from "../state/agent-state.ts";
 import { configOfExecutor } from "../state/config.ts";
@@ -56,5 +57,6 @@ export function specOf(
     around: parent,
     gpus: which.kind === "executor" ? executorGpus : taskGpus.get(which.taskId),
   });
-  return spec.ok && isConfined(launchable) ? ok(confinedSpec(spec.value)) : spec;
+  if (!spec.ok) return spec;
+  return ok(withImageSettings(isConfined(launchable) ? confinedSpec(spec.value) : spec.value, launchable, info));
 }

@@ -8,6 +8,9 @@ import { type PlacedInstance, placedInstances } from "../matching/placed-instanc
 import { volumeObstacle } from "../matching/volume-obstacle.ts";
 import { VolumePlacement } from "../matching/volume-placement.ts";
 import type { AgentInfo } from "../model/instance.ts";
+import { platformMismatches } from "../matching/platform-mismatches.ts";
+import { fileBlobsOf } from "../runspec/app/file-blobs.ts";
+import { storedImagesOf } from "../runspec/stored-images.ts";
 import { usesImage } from "../runspec/app/app-networks.ts";
 import type { App } from "../runspec/app/app.ts";
 import { hasNamedVolumes } from "../runspec/app/named-mounts.ts";
@@ -60,6 +63,8 @@ export class AgentSearch {
       instanceAmounts(app),
       app.constraints,
       usesImage(app),
+      fileBlobsOf(app).length > 0,
+      storedImagesOf(app).map(({ id }) => id),
       needsClusterNetwork(this.#state.config, app),
       avoidsGpuAgents(app, this.#state.config),
     ]);
@@ -122,6 +127,7 @@ export class AgentSearch {
       ({ agent, total, ip }) =>
         !(avoidsGpus && total?.["gpus"]) &&
         networkMismatches(config, app, ip).length === 0 &&
+        platformMismatches(config, app, agent).length === 0 &&
         constraintMismatches(app, agent, [], homeRegion).length === 0,
     );
     return { agents, isRestricted: app.constraints.length > 0 || agents.length < large.length };
