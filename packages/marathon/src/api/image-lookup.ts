@@ -5,6 +5,7 @@ import { constraintMismatches } from "../matching/match-offer.ts";
 import type { ApiResponse } from "../messages.ts";
 import { forbiddenSecret } from "../permissions/forbidden-secrets.ts";
 import { type Caller, forbidden } from "../permissions/permissions.ts";
+import { registrySecretOf } from "../permissions/registry-logins.ts";
 import { invalid } from "../refusal.ts";
 import { newApp, readRawApp } from "../runspec/app/read-app.ts";
 import { violation } from "../runspec/failure.ts";
@@ -43,7 +44,9 @@ export function imageLookup(state: MarathonState, caller: Caller, definition: un
   return ok({
     image: docker.image,
     forcesPull: docker.forcePullImage,
-    pullSecret: docker.pullConfig && secretName(app.secrets, docker.pullConfig.secret),
+    pullSecret: docker.pullConfig
+      ? secretName(app.secrets, docker.pullConfig.secret)
+      : registrySecretOf(state, app.id, docker.image),
     role: app.role,
     inUse: new Set(state.instances.ofApp(app.id).flatMap(({ agent }) => agent?.agentId ?? [])),
     isSuitable: (offer) => constraintMismatches(app, placeOfOffer(offer), [], undefined).length === 0,

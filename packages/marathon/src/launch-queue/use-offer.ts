@@ -11,6 +11,7 @@ import { launchGroup } from "../matching/task-group.ts";
 import { taskInfo } from "../matching/task-info.ts";
 import type { VolumePlacement } from "../matching/volume-placement.ts";
 import type { Instance } from "../model/instance.ts";
+import { withRegistryLogin, withRegistryLogins } from "../permissions/registry-logins.ts";
 import type { App } from "../runspec/app/app.ts";
 import { isResident } from "../runspec/app/resident.ts";
 import { segmentsOf } from "../runspec/path-id.ts";
@@ -117,21 +118,16 @@ export function launch(
   const pod = podOf(app);
   const job = state.jobs.runs.get(app.id)?.run.job;
   const marks = job && { [jobPriorityLabel]: String(job.priority ?? 0), ...(job.gang && { [gangLabel]: app.id }) };
+  const taskOf = (spec: App): TaskInfo =>
+    withRegistryLogin(state, app.id, taskInfo(spec, instance.task.id, offer, fitted, config, random, enforceRole));
   if (job && instance.number !== undefined) {
     const rank = { rank: instance.number, size: job.parallelism ?? 1, hosts };
     const ranked = { ...app, env: { ...rankVariables(rank), ...app.env } };
-    tasks.push(
-      withLabels(taskInfo(ranked, instance.task.id, offer, fitted, config, random, enforceRole), {
-        ...marks,
-        ...rankLabel(rank),
-      }),
-    );
-  } else if (pod)
-    groups.push(launchGroup(pod, instance.task, offer, fitted, config, must(state.frameworkId, "framework id"), enforceRole));
-  else
-    tasks.push(
-      withLabels(taskInfo(numbered(app, instance), instance.task.id, offer, fitted, config, random, enforceRole), marks),
-    );
+    tasks.push(withLabels(taskOf(ranked), { ...marks, ...rankLabel(rank) }));
+  } else if (pod) {
+    const group = launchGroup(pod, instance.task, offer, fitted, config, must(state.frameworkId, "framework id"), enforceRole);
+    groups.push(withRegistryLogins(state, app.id, group));
+  } else tasks.push(withLabels(taskOf(numbered(app, instance)), marks));
   state.requests.growth.delete(instance.id);
   state.launchTokens--;
   state.counters["tasks.launched"]++;

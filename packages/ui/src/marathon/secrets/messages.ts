@@ -6,6 +6,15 @@ const own = catalogue({
   en: {
     secret: "Secret",
     setOne: "Set a secret",
+    addLogin: "Add a registry login",
+    registryOfLogin: "Registry",
+    groupOfLogin: "Team",
+    usernameOfLogin: "User name",
+    passwordOfLogin: "Password or access token",
+    loginScope:
+      "The team's apps, pods and jobs pull their images with this login. Without a team, it is for the apps outside all teams.",
+    invalidRegistry: "Enter the registry as it appears in image names, such as registry.example.com:5000 or docker.io.",
+    pullsFrom: (registry: string) => `Image pulls from ${registry}`,
     noSecretYet:
       "There are no secrets yet. Store passwords and keys here and refer to them in apps and jobs. Their values are never displayed.",
     changedAt: "Set",
@@ -32,6 +41,14 @@ const own = catalogue({
   zh: {
     secret: "密钥",
     setOne: "设置密钥",
+    addLogin: "添加镜像仓库凭据",
+    registryOfLogin: "镜像仓库",
+    groupOfLogin: "团队",
+    usernameOfLogin: "用户名",
+    passwordOfLogin: "密码或访问令牌",
+    loginScope: "该团队的应用、Pod 和作业使用此凭据拉取镜像。不填团队时，凭据用于不属于任何团队的应用。",
+    invalidRegistry: "请按镜像名称中的写法输入镜像仓库，例如 registry.example.com:5000 或 docker.io。",
+    pullsFrom: (registry) => `从 ${registry} 拉取镜像`,
     noSecretYet: "暂无密钥。可在此保存密码和密钥，并在应用和作业中引用。密钥的值不会显示。",
     changedAt: "设置于",
     cannotDecrypt: "无法解密：加密时使用的是另一把密钥",

@@ -1,4 +1,5 @@
 import type { Secret } from "@mesolite/api";
+import { registryLoginOf } from "@mesolite/base";
 import { useQuery } from "@tanstack/react-query";
 import { Link, getRouteApi } from "@tanstack/react-router";
 import { type ReactNode, Suspense, lazy, useState } from "react";
@@ -15,6 +16,7 @@ import { deleteSecret, secrets } from "./secrets.ts";
 import { Users, usersText } from "./users.tsx";
 
 const SetSecret = lazy(async () => ({ default: (await import("./set-secret.tsx")).SetSecret }));
+const RegistryLogin = lazy(async () => ({ default: (await import("./registry-login.tsx")).RegistryLogin }));
 const PlanDialog = lazy(async () => ({ default: (await import("../../shared/plan-dialog.tsx")).PlanDialog }));
 const route = getRouteApi("/secrets");
 
@@ -24,11 +26,17 @@ export function SecretsPage(): ReactNode {
   const { set } = route.useSearch();
   const navigate = route.useNavigate();
   const [removed, remove] = useState<Secret>();
+  const [isAddingLogin, setAddingLogin] = useState(false);
+  const login = registryLoginOf(set ?? "");
+  const close = (): void => void navigate({ to: "/secrets", replace: true });
   return (
     <>
       <div className="bar">
         <h1>{messages.secrets}</h1>
         <span className="push" />
+        <Button className="writes" onClick={() => setAddingLogin(true)}>
+          {messages.addLogin}
+        </Button>
         <Link className="btn main writes" to="/secrets" search={{ set: "" }}>
           {messages.setOne}
         </Link>
@@ -47,13 +55,10 @@ export function SecretsPage(): ReactNode {
         </MaybeStale>
       )}
       <Suspense>
-        {data && set !== undefined && (
-          <SetSecret
-            key={set}
-            name={set}
-            present={data.find(({ name }) => name === set)}
-            close={() => void navigate({ to: "/secrets", replace: true })}
-          />
+        {isAddingLogin && <RegistryLogin close={() => setAddingLogin(false)} />}
+        {login && <RegistryLogin key={set} login={login} close={close} />}
+        {data && set !== undefined && !login && (
+          <SetSecret key={set} name={set} present={data.find(({ name }) => name === set)} close={close} />
         )}
         {removed && <Delete secret={removed} close={() => remove(undefined)} />}
       </Suspense>
@@ -70,7 +75,7 @@ function columns(remove: (secret: Secret) => void): CellColumn<Secret>[] {
       value: usersText,
       cell: (secret) => (
         <>
-          <Users {...secret} />
+          {loginText(secret) ?? <Users {...secret} />}
           {secret.problem !== undefined && <p className="bad">{messages.cannotDecrypt}</p>}
         </>
       ),
@@ -110,6 +115,11 @@ function columns(remove: (secret: Secret) => void): CellColumn<Secret>[] {
       ),
     },
   ];
+}
+
+function loginText({ name }: Secret): string | undefined {
+  const login = registryLoginOf(name);
+  return login && messages.pullsFrom(login.registry);
 }
 
 function Delete({ secret, close }: { secret: Secret; close: () => void }): ReactNode {

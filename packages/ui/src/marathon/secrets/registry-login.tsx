@@ -1,0 +1,50 @@
+import { registryHostOf, type RegistryLogin as Login, registrySecretName, registrySecretValue } from "@mesolite/base";
+import { type ReactNode, useId, useState } from "react";
+import { PlanDialog } from "../../shared/plan-dialog.tsx";
+import { useAction } from "../use-action.ts";
+import { messages } from "./messages.ts";
+import { setSecret } from "./secrets.ts";
+
+const keys = ["registry", "group", "username", "password"] as const;
+
+/** A dialog that stores the same secret as `mesolite registry login`. */
+export function RegistryLogin({ login, close }: { readonly login?: Login | undefined; readonly close: () => void }): ReactNode {
+  const [values, setValues] = useState({ registry: "", group: "", username: "", password: "", ...login });
+  const store = useAction(async () => {
+    const registry = registryHostOf(values.registry.trim());
+    if (registry === undefined) throw new Error(messages.invalidRegistry);
+    const name = registrySecretName({ group: values.group.trim(), registry });
+    await setSecret(name, registrySecretValue(registry, values.username.trim(), values.password));
+  }, close);
+  const id = useId();
+  return (
+    <PlanDialog
+      title={messages.addLogin}
+      confirm={messages.set}
+      isPending={store.isPending}
+      error={store.error}
+      run={() => store.run(false)}
+      close={close}
+    >
+      <div className="form">
+        {keys.map((key) => (
+          <div className="field" key={key}>
+            <label htmlFor={id + key}>{messages[`${key}OfLogin`]}</label>
+            <input
+              id={id + key}
+              type={key === "password" ? "password" : undefined}
+              value={values[key]}
+              placeholder={key === "registry" ? "registry.example.com" : undefined}
+              required={key !== "group"}
+              spellCheck={false}
+              autoComplete={key === "password" ? "new-password" : "off"}
+              data-autofocus={key === "registry" || undefined}
+              onChange={({ currentTarget }) => setValues({ ...values, [key]: currentTarget.value })}
+            />
+          </div>
+        ))}
+        <p className="muted">{messages.loginScope}</p>
+      </div>
+    </PlanDialog>
+  );
+}
