@@ -51,6 +51,10 @@ Secrets
   secret set NAME     set a secret from a prompt, standard input or a file; it cannot be read back
   secret              list secrets and the apps and jobs that use them
 
+Images
+  image push NAME     copy an image from this computer to the cluster; also: image list, image remove
+  registry login HOST store the password of a private registry for your team; also: registry list, registry logout
+
 Files that tasks fetch
   artifact put FILE PATH
                       upload a file as artifact:///PATH; also: artifact list, artifact get, artifact remove

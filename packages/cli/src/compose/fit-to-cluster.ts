@@ -1,19 +1,19 @@
-/** Converts a project again with what only the cluster knows: its network, the deployed volumes, and the volumes of the images. */
-import { setTimeout as sleep } from "node:timers/promises";
-import type { AppInput, ImageInspection, Team } from "@mesolite/api";
-import { ClientError, clusterApiPath } from "@mesolite/client";
+/** Converts a project again with what only the cluster knows: its network, the deployed volumes, and the images. */
+import type { AppInput, Team } from "@mesolite/api";
+import { clusterApiPath } from "@mesolite/client";
 import { type ConvertedProject, imageHostsLabel } from "@mesolite/compose";
 import { bestEffort, marathonAt, optional } from "../cluster/request.ts";
-import { CommandError } from "../report.ts";
+import { AgentInspector } from "../image/agent-inspector.ts";
+import type { ImageOptions } from "../image/image-options.ts";
+import type { Inspect } from "../image/pin-image.ts";
+import { chooseImages } from "../image/project-images.ts";
 import { writeErr } from "../terminal/print.ts";
-import { withProgress } from "../terminal/progress.ts";
 import { chooseNetwork } from "./choose-network.ts";
 import { requireOwnGroup } from "./deploy-project.ts";
 import { convertReporting } from "./read-compose.ts";
 
 /** Enough for an image of several gigabytes on a slow link. */
 const defaultTimeoutMs = 30 * 60_000;
-const concurrentImages = 8;
 
 /** @throws CommandError */
 export async function fitToCluster(
@@ -21,6 +21,7 @@ export async function fitToCluster(
   project: ConvertedProject,
   marathon: string,
   timeoutMs = defaultTimeoutMs,
+  options: ImageOptions = {},
 ): Promise<ConvertedProject> {
   const { input } = project;
   const isSecondStep = input.network?.isFirstStep === true;
@@ -29,22 +30,17 @@ export async function fitToCluster(
   const apps = new Map((await requireOwnGroup(file, project, marathon))?.apps?.map((app) => [app.id, app]));
   const { network: chosen, notes } = await chooseNetwork(file, project, apps, marathon);
   const network = chosen && project.hasNetworksKey ? { ...chosen, granted: await grantedNetworks(group.id, marathon) } : chosen;
-  const images = new Map<string, ImageInspection>();
-  const untilMs = performance.now() + timeoutMs;
-  const queue = (group.apps as readonly AppInput[]).values();
-  let isOlderRelease = false;
-  const work = async (): Promise<void> => {
-    for (const app of queue) {
-      const deployed = apps.get(String(app.id));
-      const found = await inspect(app, !deployed || imageHostsLabel in deployed.labels, marathon, untilMs);
-      if (found === "noRoute") isOlderRelease = true;
-      else if (found !== "rejected") images.set(String(app.id), found);
-    }
+  const inspector = new AgentInspector(marathon, timeoutMs);
+  const inspectorOf = (id: string): Inspect => {
+    const deployed = apps.get(id);
+    return inspector.of(group.apps.find((app) => app["id"] === id) as AppInput, !deployed || imageHostsLabel in deployed.labels);
   };
-  await withProgress("Inspecting the images", () => Promise.all(Array.from({ length: concurrentImages }, work)));
+  const pins = await chooseImages(project, { marathon, apps, inspectorOf }, options);
+  const images = new Map([...pins].flatMap(([id, { inspection }]) => (inspection ? [[id, inspection] as const] : [])));
+  const { isOlderRelease } = inspector;
   const volumes = (await optional(marathonAt(marathon).volumes.list({ app: `/${group.id.split("/")[1]}` }))) ?? [];
   if (!isSecondStep) for (const note of notes) writeErr(`${file}: ${note}\n`);
-  const fitted = convertReporting({ ...input, network, cluster: { apps, volumes, images, isOlderRelease } }, isSecondStep);
+  const fitted = convertReporting({ ...input, network, cluster: { apps, volumes, images, pins, isOlderRelease } }, isSecondStep);
   for (const { from, to } of fitted.handovers)
     writeErr(
       `${file}: the volume ${from.containerPath} of ${from.appId} becomes ${to}. Its service is stopped during the copy, and the old volume is retained\n`,
@@ -58,30 +54,4 @@ async function grantedNetworks(group: string, marathon: string): Promise<readonl
   );
   const team = listed?.teams?.find(({ name }) => name === group.split("/")[1]);
   return team?.policy?.networks?.filter((entry) => entry.startsWith("/")) ?? [];
-}
-
-async function inspect(
-  app: AppInput,
-  locate: boolean,
-  marathon: string,
-  untilMs: number,
-): Promise<ImageInspection | "noRoute" | "rejected"> {
-  const { id, role, constraints, secrets, container } = app;
-  const body = { id, role, constraints, secrets, container: { type: container?.type, docker: container?.docker } };
-  const image = container?.docker?.image;
-  for (let polls = 0; ; polls++) {
-    const request = marathonAt(marathon).write<ImageInspection>("POST", "/v2/images::inspect", { body, query: { locate } });
-    // The dry run reports an invalid or forbidden app, with its position in the file.
-    if (await request.then(() => false, isRejection)) return "rejected";
-    const found = (await optional(request))?.body;
-    if (found?.state !== "pending") return found ?? "noRoute";
-    if (performance.now() > untilMs)
-      throw new CommandError(`${id}: an agent is still pulling ${image}. Nothing was changed; run the command again later`);
-    if (polls === 1) writeErr(`${id}: pulling ${image}\n`);
-    await sleep(250);
-  }
-}
-
-function isRejection(error: unknown): boolean {
-  return error instanceof ClientError && [400, 403, 422].includes(error.status);
 }

@@ -1,0 +1,137 @@
+import { readFileSync, writeFileSync } from "node:fs";
+import { buffer } from "node:stream/consumers";
+import { storedImageId } from "@mesolite/base";
+import { convertCompose, type DeployedApp } from "@mesolite/compose";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { savedArchive } from "../../test/saved-image.ts";
+import { serve } from "../../test/serve.ts";
+import { serviceBuild } from "../../test/service-build.ts";
+import type { ImageOptions } from "./image-options.ts";
+import { pushImage } from "./images.ts";
+import { chooseImages } from "./project-images.ts";
+import { sha256, uploadImage } from "./upload-image.ts";
+import { withPushedImages } from "./with-pushed-images.ts";
+
+const program = `#!/bin/sh
+cd "\${0%/*}"; echo "$*" >> calls
+case "$*" in
+  version*) echo '{"Client": {"Version": "28.0"}, "Server": {"Os": "linux", "Arch": "arm64"}}';;
+  *--target=broken*) echo "no such stage" >&2; exit 1;;
+  image*) cat image.json;;
+  save*) cat image.tar;;
+esac`;
+
+/** An ARM laptop whose engine has one image under every name, and a cluster that cannot pull. */
+async function setUp() {
+  const engine = serviceBuild({ calls: "" }).context;
+  writeFileSync(`${engine}/docker`, program, { mode: 0o755 });
+  vi.stubEnv("MESOLITE_ENGINE", `${engine}/docker`).stubEnv("DOCKER_BUILDKIT", "");
+  vi.spyOn(process.stderr, "write").mockReturnValue(true);
+  onTestFinished(() => void vi.unstubAllEnvs().restoreAllMocks());
+  const setImage = async (layers: string[], Architecture = "amd64"): Promise<void> => {
+    const image = { Id: sha256(layers.join()), Os: "linux", Architecture, RootFS: { Layers: layers.map(sha256) } };
+    writeFileSync(`${engine}/image.json`, JSON.stringify([image]));
+    writeFileSync(`${engine}/image.tar`, await savedArchive(layers));
+  };
+  await setImage(["base", "v1"]);
+  const [blobs, images]: [string[], object[]] = [[], []];
+  const respond = (url: string, body: string): object => {
+    if (url.endsWith("::missing")) return { paths: JSON.parse(body).paths.filter((path: string) => !blobs.includes(path)) };
+    if (url.startsWith("/v2/artifacts/")) blobs.push(url.replace("/v2/artifacts", ""));
+    const [, name, tag] = /^\/v2\/images\/(.*):(.*)/.exec(url) ?? [];
+    const { configs, source } = name ? JSON.parse(body) : { configs: [], source: "" };
+    if (name)
+      images.unshift({ name, tags: [tag], id: storedImageId(configs.map(sha256), sha256), sources: [source], isComplete: true });
+    return { images, platforms: [{ platform: "linux/amd64" }], teams: [{ name: "eng" }] };
+  };
+  const marathon = await serve((request, response) => {
+    void buffer(request).then((body) => response.end(JSON.stringify(respond(decodeURIComponent(request.url!), body.toString()))));
+  });
+  const apps = new Map<string, DeployedApp>();
+  /** Each call uses a new checkout. Returns the references. */
+  const apply = async (services: string, files = {}, options: ImageOptions = {}): Promise<string[]> => {
+    const { project } = convertCompose({
+      files: [{ file: "compose.yaml", text: `name: shop\nservices: { ${services} }` }],
+      workingDirectory: serviceBuild(files).context,
+      environment: {},
+      readFile: () => undefined,
+    });
+    const chosen = await chooseImages(
+      project!,
+      { marathon, apps, inspectorOf: () => async () => ({ state: "failed" }) },
+      options,
+    );
+    for (const upload of new Set([...chosen.values()].flatMap((one) => one.upload ?? []))) await uploadImage(upload, marathon);
+    for (const [id, { reference }] of chosen)
+      apps.set(id, { container: { docker: { image: reference } }, labels: {} } as DeployedApp);
+    return [...chosen.values()].map(({ reference }) => reference);
+  };
+  const calls = (start: string): string[] =>
+    readFileSync(`${engine}/calls`, "utf8")
+      .split("\n")
+      .filter((line) => line.startsWith(start));
+  const push = (name: string, group: string): Promise<string> => pushImage(name, async () => group, { marathon });
+  return { apply, push, calls, setImage, blobs, marathon, removeEngine: () => vi.stubEnv("MESOLITE_ENGINE", `${engine}/none`) };
+}
+
+test("services share one build for the machines' platform, which runs again only for a changed source", async () => {
+  const { apply, calls, setImage, blobs } = await setUp();
+  const services = "web: { build: ., image: app }, worker: { build: . }, cron: { image: 'app:latest' }";
+  const first = await apply(services);
+  expect([...new Set(first)]).toEqual([expect.stringMatching(/^mesolite.internal\/shop\/build\/web:latest@sha256:\w{64}$/)]);
+  await setImage(["base", "v2"]);
+  expect(await apply(services)).toEqual(first);
+  expect(calls("buildx build")).toEqual([expect.stringMatching(/--tag=app --tag=shop-worker .*--platform=linux\/amd64/)]);
+  expect(await apply(services, { code: "" })).not.toEqual(first);
+  expect(blobs).toHaveLength(3);
+  await apply(services, {}, { build: true });
+  expect(calls("buildx build")).toHaveLength(3);
+});
+
+test("a build runs after the build that it needs", async () => {
+  const { apply, calls } = await setUp();
+  const web = "web: { build: { additional_contexts: { lib: 'service:lib' } } }";
+  await apply(`${web}, lib: { build: . }`);
+  expect(calls("buildx build").join("\n")).toMatch(/--tag=shop-lib.*\n.*--build-context=lib=docker-image:\/\/shop-lib/);
+  await expect(apply(`${web}, lib: { build: { dockerfile_inline: FROM shop-web } }`)).rejects.toThrow("need each other's images");
+});
+
+test.each([
+  ["{ target: broken }", /no such stage\ncompose.yaml, line 2: .*the build failed/],
+  ["{ platforms: [linux/s390x] }", /no machine runs linux\/s390x/],
+  ["nowhere", /nowhere does not exist/],
+])("the build %s fails", async (build, message) => {
+  await expect((await setUp()).apply(`web: { build: ${build} }`)).rejects.toThrow(message);
+});
+
+test("without an engine, only a changed build that has no image fails", async () => {
+  const { apply, removeEngine } = await setUp();
+  const services = "web: { build: . }, tool: { image: 'tool:1' }";
+  const first = await apply(services);
+  expect(first[1]).toContain("mesolite.internal/shop/local/tool:1@");
+  removeEngine();
+  expect(await apply(services)).toEqual(first);
+  expect(await apply(services, { code: "" }, { build: false })).toEqual(first);
+  await expect(apply(services, { code: "" })).rejects.toThrow("neither docker nor podman");
+  expect(await apply("api: { build: ., image: example.com/api }")).toEqual(["example.com/api"]);
+});
+
+test("a pushed image is saved once, and has its short name only in its group", async () => {
+  const { apply, push, calls, marathon, setImage } = await setUp();
+  expect(await push("app:1.4", "/shop")).toContain("sent 2 layers");
+  expect(await push("app:1.4", "/shop")).toContain("is unchanged");
+  expect(await apply("web: { image: 'app:1.4' }")).toEqual([expect.stringContaining("mesolite.internal/shop/app:1.4@")]);
+  expect(calls("save")).toHaveLength(1);
+  await push("app:1.4", "/");
+  const docker = { image: "app:1.4" };
+  const definitions = [
+    { id: "shop.report", run: { docker } },
+    { id: "/shop", pods: [{ id: "p", containers: [{ image: { id: "app:1.4" } }] }] },
+    { id: "/blog/web", container: { docker } },
+    { id: "/eng/web", container: { docker } },
+  ];
+  const names = (await withPushedImages(JSON.stringify(definitions), marathon)).match(/(\w+\/)?app(?=:)/g);
+  expect(names).toEqual(["shop/app", "shop/app", "library/app", "app"]);
+  await setImage(["arm"], "arm64");
+  await expect(push("app:2", "/shop")).rejects.toThrow("--platform linux/amd64");
+});

@@ -1,0 +1,228 @@
+/** Decides which image each service of a project runs. Nothing is sent to the cluster's store before `pushImages`. */
+import type { ImageList } from "@mesolite/api";
+import { imageDetailsOf, imageIdLabel, isStoredImage, must, parseStoredImage, storedImageText } from "@mesolite/base";
+import type { ConvertedProject, DeployedApp, ServiceImage } from "@mesolite/compose";
+import { failOnFile } from "../artifact/artifacts-api.ts";
+import { print } from "../terminal/print.ts";
+import { withProgress } from "../terminal/progress.ts";
+import type { ImageOptions } from "./image-options.ts";
+import { platformProblem } from "./images.ts";
+import { findEngine, inspectLocal, type LocalEngine, type LocalImage, noEngineText } from "./local-engine.ts";
+import { type Inspect, pinImage, type PinnedImage } from "./pin-image.ts";
+import { type BuiltService, hasBuild, imageError, isSameName, memoized, missingSource, ProjectBuilds } from "./project-builds.ts";
+import type { SavedImage } from "./read-saved-image.ts";
+import { type ImageTarget, noStoreText, PushedImages, targetOf } from "./stored-images.ts";
+import { type ImageUpload, referenceOf, saveImage, sourceOfLocal, uploadImage } from "./upload-image.ts";
+
+interface ChosenImage extends PinnedImage {
+  readonly upload?: ImageUpload;
+}
+
+interface Cluster {
+  readonly marathon: string;
+  readonly apps: ReadonlyMap<string, DeployedApp>;
+  readonly inspectorOf: (appId: string) => Inspect;
+}
+
+/** A build that has to run. */
+interface PendingBuild {
+  readonly owner: BuiltService;
+  readonly target: ImageTarget;
+  readonly source: string | undefined;
+}
+
+/** Returns the images by app ID. @throws CommandError */
+export async function chooseImages(
+  project: ConvertedProject,
+  cluster: Cluster,
+  options: ImageOptions,
+): Promise<ReadonlyMap<string, ChosenImage>> {
+  const pushed = new PushedImages(cluster.marathon);
+  const [store] = await Promise.all([pushed.list(project.group.id), pushed.list("/")]);
+  const platforms = store?.platforms.map(({ platform }) => platform) ?? [];
+  const stop = new AbortController();
+  return withProgress("Inspecting the images", (show) => {
+    const builds = new ProjectBuilds([...project.images.values()], platforms, show, stop.signal);
+    return new ImageChooser({ ...cluster, project, options, pushed, store, builds }).all();
+  })
+    .catch(failOnFile)
+    .finally(() => stop.abort());
+}
+
+/** @param project the result of `fitToCluster` @throws CommandError */
+export async function pushImages(project: ConvertedProject, marathon: string): Promise<void> {
+  const chosen: readonly ChosenImage[] = [...(project.input.cluster?.pins?.values() ?? [])];
+  for (const upload of new Set(chosen.flatMap((image) => image.upload ?? []))) await print(await uploadImage(upload, marathon));
+}
+
+interface Parts extends Cluster {
+  readonly project: ConvertedProject;
+  readonly options: ImageOptions;
+  readonly pushed: PushedImages;
+  readonly store: ImageList | undefined;
+  readonly builds: ProjectBuilds;
+}
+
+class ImageChooser {
+  readonly #parts: Parts;
+  readonly #locals = new Map<string, Promise<LocalImage | undefined>>();
+  readonly #copies = new Map<string, Promise<ChosenImage>>();
+  #foundEngine: Promise<LocalEngine | undefined> | undefined;
+
+  constructor(parts: Parts) {
+    this.#parts = parts;
+  }
+
+  async all(): Promise<ReadonlyMap<string, ChosenImage>> {
+    const { project, inspectorOf } = this.#parts;
+    const builders = [...project.images.values()].filter(hasBuild);
+    const [planned, others]: [Promise<[string, ChosenImage | PendingBuild]>[], Promise<[string, ChosenImage]>[]] = [[], []];
+    for (const [id, image] of project.images) {
+      const builder = hasBuild(image) ? image : builders.find(({ name }) => isSameName(name, image.name));
+      if (builder) planned.push(this.#planBuild(id, builder).then((plan) => [id, plan]));
+      else others.push(this.#named(id, image).then((chosen) => [id, chosen]));
+    }
+    const chosen = await Promise.all([Promise.all(planned).then((plans) => this.#build(plans)), Promise.all(others)]);
+    const inspected = chosen
+      .flat()
+      .map(async ([id, image]): Promise<[string, ChosenImage]> => [
+        id,
+        "inspection" in image ? image : { ...image, inspection: await inspectorOf(id)(image.reference) },
+      ]);
+    return new Map(await Promise.all(inspected));
+  }
+
+  async #planBuild(appId: string, image: BuiltService): Promise<ChosenImage | PendingBuild> {
+    const { project, apps, options, store, builds, inspectorOf } = this.#parts;
+    const current = this.#deployed(appId);
+    // With this policy, Compose builds only if the pull fails.
+    if (image.hasImageKey && image.policy === "always" && options.build !== true && options.pull !== "never") {
+      const pin = await pinImage(image.name, "always", apps.get(appId), inspectorOf(appId));
+      if (pin.reference.includes("@")) return pin;
+    }
+    const owner = builds.ownerOf(image);
+    const ownerId = [...project.images].find(([, other]) => other === owner)?.[0] ?? appId;
+    const target = targetOf(`${project.group.id}/build`, ownerId.slice(project.group.id.length + 1));
+    let obstacle = store ? missingSource(image) : noStoreText;
+    if (obstacle === undefined && !(options.build === false && image.hasImageKey)) {
+      const engine = await this.#engine();
+      const source = await builds.sourceOf(owner, engine);
+      const stored = (options.build ?? image.policy === "build") ? undefined : this.#stored(target, source);
+      if (stored) return stored;
+      if (engine && options.build !== false) return { owner, target, source };
+      obstacle = noEngineText;
+    }
+    const isRefused = options.build === false;
+    if (!isRefused && (options.build || !image.hasImageKey))
+      throw imageError(image, `cannot build the image, because ${obstacle}`);
+    const existing = await this.#withoutBuild(appId, image, target);
+    if (isRefused) return existing;
+    const result = existing.reference === current ? "keeps its image" : `uses the existing image ${image.name}`;
+    return { warning: `not built, because ${obstacle}; the service ${result}`, ...existing };
+  }
+
+  /** Prefers a registry's image, then the local one, and then the deployed build. */
+  async #withoutBuild(appId: string, image: BuiltService, target: ImageTarget): Promise<ChosenImage> {
+    const current = this.#deployed(appId);
+    const named = image.hasImageKey ? await this.#named(appId, image, target) : undefined;
+    const isMissing = !named || named.inspection?.state === "failed";
+    const local = !named && (await this.#local(image.name));
+    if (local) return this.#copy(image, local, target);
+    if (isMissing && parseStoredImage(current)?.name === target.name) return { reference: current };
+    if (named) return named;
+    throw imageError(image, `there is no image ${image.name} yet; run the command without --no-build`);
+  }
+
+  async #build(plans: readonly [string, ChosenImage | PendingBuild][]): Promise<[string, ChosenImage][]> {
+    const { builds, marathon } = this.#parts;
+    const pending = new Map(
+      plans.flatMap(([, plan]) => ("owner" in plan ? [[plan.owner, { ...plan, saved: [] as SavedImage[] }]] : [])),
+    );
+    if (pending.size > 0) {
+      const engine = must(await this.#engine(), "engine");
+      const platformsOf = (owner: BuiltService): readonly string[] =>
+        builds.platformsOf(owner).length > 0 ? builds.platformsOf(owner) : [engine.platform];
+      for (const platform of new Set([...pending.keys()].flatMap(platformsOf))) {
+        const saves = [...pending.values()].map(async ({ owner, target, saved }) => {
+          if (platformsOf(owner).includes(platform))
+            saved.push(await saveImage(engine, await builds.build(owner, engine, platform), target, marathon));
+        });
+        await Promise.all(saves);
+      }
+    }
+    const built = new Map(
+      [...pending].map(([owner, { target, saved, source }]) => [
+        owner,
+        uploaded({ ...target, title: `the image of ${owner.service}`, saved, source, temporary: true }),
+      ]),
+    );
+    return plans.map(([id, plan]) => [id, "owner" in plan ? must(built.get(plan.owner), "built image") : plan]);
+  }
+
+  /** @param built where to store the local image of a service that has `build` */
+  async #named(appId: string, image: ServiceImage, built?: ImageTarget): Promise<ChosenImage> {
+    const { project, apps, options, pushed, inspectorOf } = this.#parts;
+    const { name } = image;
+    const policy = options.pull ?? image.policy;
+    const reference = await pushed.find(project.group.id, name);
+    if (reference !== undefined) return { reference };
+    const target = built ?? targetOf(`${project.group.id}/local`, name);
+    const current = this.#deployed(appId);
+    const isCopied = !built && !name.includes("@") && current.startsWith(`${storedImageText(target)}@`);
+    const pinning = isCopied && policy !== "always" ? undefined : pinImage(name, policy, apps.get(appId), inspectorOf(appId));
+    const [pin, local] = await Promise.all([pinning, name.includes("@") || isStoredImage(name) ? undefined : this.#local(name)]);
+    if (!pin || (isCopied && !pin.reference.includes("@")))
+      return local ? this.#copy(image, local, target) : { reference: current };
+    if (!local || !pin.inspection) return pin;
+    const { image: found, copies = [] } = pin.inspection;
+    if (!found) return pin.reference.includes("@") || pin.labels?.[imageIdLabel] ? pin : this.#copy(image, local, target);
+    if ([found, ...copies].some(({ id }) => id === local.id)) return pin;
+    if (policy === "never") return this.#copy(image, local, target);
+    const warning = `the cluster's ${name} differs from the one that was built on this computer; to deploy that one, run "mesolite image push ${name}"`;
+    return local.isBuiltHere && policy !== "always" ? { warning, ...pin } : pin;
+  }
+
+  #copy(image: ServiceImage, local: LocalImage, target: ImageTarget): Promise<ChosenImage> {
+    const { store, marathon } = this.#parts;
+    return memoized(this.#copies, storedImageText(target), async () => {
+      const problem = store && platformProblem(image.name, local, store);
+      if (problem !== undefined) throw imageError(image, `the cluster does not have the image, and ${problem}`);
+      const source = sourceOfLocal(local);
+      const stored = this.#stored(target, source);
+      if (stored) return stored;
+      const saved = [await saveImage(must(await this.#engine(), "engine"), local, target, marathon)];
+      return uploaded({ ...target, title: `${image.name} from this computer`, saved, source, temporary: true });
+    });
+  }
+
+  #stored(target: ImageTarget, source: string | undefined): ChosenImage | undefined {
+    const found = this.#parts.store?.images.find(
+      ({ name, sources, isComplete, state }) =>
+        // Marathon may remove an unused image before this release is sent.
+        name === target.name && isComplete && state !== "unused" && sources.some((one) => one === source),
+    );
+    return found && { reference: storedImageText({ ...target, id: found.id }) };
+  }
+
+  /** Returns undefined also if the cluster could not store the image. */
+  #local(name: string): Promise<LocalImage | undefined> {
+    return memoized(this.#locals, name, async () => {
+      const engine = this.#parts.store && (await this.#engine());
+      return engine && inspectLocal(engine, name);
+    });
+  }
+
+  #engine(): Promise<LocalEngine | undefined> {
+    return (this.#foundEngine ??= findEngine());
+  }
+
+  #deployed(appId: string): string {
+    return this.#parts.apps.get(appId)?.container?.docker?.image ?? "";
+  }
+}
+
+function uploaded(upload: ImageUpload): ChosenImage {
+  const reference = referenceOf(upload);
+  const { config } = JSON.parse(upload.saved[0]?.config ?? "{}") as { config?: unknown };
+  return { reference, upload, inspection: { state: "found", image: imageDetailsOf(reference.replace(/.*@/, ""), config) } };
+}

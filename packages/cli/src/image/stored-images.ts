@@ -1,0 +1,84 @@
+/** Finds images in the cluster's store by the names that they had in a local engine. */
+import type { ImageList, StoredImage, Team } from "@mesolite/api";
+import { isStoredImage, parseImageReference, storedImageText } from "@mesolite/base";
+import { clusterApiPath, ImageClient } from "@mesolite/client";
+import { artifactTimeoutMs } from "../artifact/artifacts-api.ts";
+import { bestEffort, marathonAt, required } from "../cluster/request.ts";
+
+/** The group of the images that an administrator pushes for the apps outside all teams. */
+const sharedGroup = "library";
+
+export const noStoreText = "this Marathon cannot store images: upgrade the cluster, and enable its artifact store";
+
+export interface ImageTarget {
+  readonly name: string;
+  readonly tag: string;
+}
+
+export function imagesAt(marathon: string): ImageClient {
+  return new ImageClient(marathonAt(marathon, artifactTimeoutMs).connection);
+}
+
+/** @throws CommandError */
+export function imageRequest<T>(subject: string, request: Promise<T>): Promise<T> {
+  return required(request, ({ code, message }) => `${subject}: ${code === "routeNotFound" ? noStoreText : message}`);
+}
+
+export function targetOf(group: string, image: string): ImageTarget {
+  const { repository, tag } = parseImageReference(image);
+  // Podman puts localhost/ before the names of the images that it builds.
+  const name = repository
+    .toLowerCase()
+    .replace(/^localhost\//, "")
+    .replace(":", "_");
+  return { name: `${group.replace(/^\/+|\/+$/g, "") || sharedGroup}/${name}`, tag };
+}
+
+/** Returns undefined if Marathon has no store, or the caller may not see it. @throws CommandError */
+async function listOfGroup(marathon: string, group: string): Promise<ImageList | undefined> {
+  const name = group.split("/")[1] || sharedGroup;
+  const request = imagesAt(marathon)
+    .list({ name })
+    .catch((error: { status?: number; code?: string }) => {
+      if ([400, 403, 404, 405, 422].includes(error.status ?? 0) || error.code === "featureDisabled") return undefined;
+      throw error;
+    });
+  const list = await imageRequest("Cannot list the stored images", request);
+  return list?.images && list;
+}
+
+/** The images of `mesolite image push`. Each list is requested once. */
+export class PushedImages {
+  readonly #marathon: string;
+  readonly #lists = new Map<string, Promise<ImageList | undefined>>();
+
+  constructor(marathon: string) {
+    this.#marathon = marathon;
+  }
+
+  list(group: string): Promise<ImageList | undefined> {
+    const top = group.split("/", 2).join("/");
+    const list = this.#lists.get(top) ?? listOfGroup(this.#marathon, top);
+    this.#lists.set(top, list);
+    return list;
+  }
+
+  /** Returns the pinned reference of the image in the nearest group that has this name and tag. @throws CommandError */
+  async find(group: string, image: string): Promise<string | undefined> {
+    if (image.includes("@") || isStoredImage(image)) return undefined;
+    const lists = await Promise.all([this.list(group), this.list("/")]);
+    const images: readonly StoredImage[] = lists.flatMap((list) => list?.images ?? []);
+    const segments = group.split("/").filter(Boolean);
+    for (let depth = segments.length; depth >= 0; depth--) {
+      const target = targetOf(segments.slice(0, depth).join("/"), image);
+      const found = images.find(({ name, tags }) => name === target.name && tags.includes(target.tag));
+      if (found && (depth > 0 || !(await this.#isTeam(segments[0])))) return storedImageText({ ...target, id: found.id });
+    }
+    return undefined;
+  }
+
+  async #isTeam(group: string | undefined): Promise<boolean> {
+    const request = marathonAt(this.#marathon).connection.get<{ teams?: readonly Team[] }>(`${clusterApiPath}/teams`);
+    return (await bestEffort(request))?.teams?.some(({ name }) => name === group) === true;
+  }
+}

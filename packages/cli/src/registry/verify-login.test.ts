@@ -1,0 +1,16 @@
+import { expect, test } from "vitest";
+import { serve } from "../../test/serve.ts";
+import { verifyLogin } from "./verify-login.ts";
+
+test.each([
+  ['Basic realm="r"', "/v2/", ["accepted", "rejected"]],
+  ['Bearer realm="http://HOST/token",service="s"', "/token?service=s&account=ann", ["accepted", "rejected"]],
+  ['Bearer realm="nonsense"', "/v2/", ["unknown", "unknown"]],
+])("a registry with the challenge %s", async (challenge, path, kinds) => {
+  const address = await serve(({ url, headers }, response) => {
+    const isValid = url === path && headers.authorization === `Basic ${btoa("ann:right")}`;
+    response.writeHead(isValid ? 200 : 401, { "WWW-Authenticate": challenge.replace("HOST", headers.host!) }).end();
+  });
+  const verdicts = await Promise.all(["right", "wrong"].map((password) => verifyLogin(new URL(address).host, "ann", password)));
+  expect(verdicts.map(({ kind }) => kind)).toEqual(kinds);
+});

@@ -1,0 +1,44 @@
+/** Checks a password against a registry, with basic authentication or at the token server that the registry names. */
+import { dockerHub } from "@mesolite/base";
+
+export type Verdict = { readonly kind: "accepted" | "rejected" } | { readonly kind: "unknown"; readonly reason: string };
+
+const timeoutMs = 10_000;
+
+export async function verifyLogin(registry: string, username: string, password: string): Promise<Verdict> {
+  const signal = AbortSignal.timeout(timeoutMs);
+  // Unlike the cluster's clients, `fetch` trusts the public certificate authorities.
+  const get = async (url: URL, headers = {}): Promise<Response> => {
+    const response = await fetch(url, { headers, signal, redirect: "manual" });
+    await response.body?.cancel();
+    return response;
+  };
+  try {
+    let url = new URL(`https://${registry === dockerHub ? "registry-1.docker.io" : registry}/v2/`);
+    const isLocal = isLoopback(url);
+    const first = await get(url).catch((error: unknown) => {
+      if (!isLocal) throw error;
+      url = new URL(`http://${registry}/v2/`);
+      return get(url);
+    });
+    if (first.status !== 401) return { kind: "unknown", reason: `it returned ${first.status} instead of asking for a password` };
+    const challenge = first.headers.get("www-authenticate") ?? "";
+    if (/^bearer /i.test(challenge)) {
+      url = new URL(/\brealm="([^"]*)"/.exec(challenge)?.[1] ?? "");
+      url.searchParams.set("service", /\bservice="([^"]*)"/.exec(challenge)?.[1] ?? "");
+      url.searchParams.set("account", username);
+    }
+    if (url.protocol !== "https:" && !(isLocal && isLoopback(url)))
+      return { kind: "unknown", reason: "its token server does not use HTTPS" };
+    const { status } = await get(url, { Authorization: `Basic ${Buffer.from(`${username}:${password}`).toString("base64")}` });
+    if (status === 200) return { kind: "accepted" };
+    return status === 401 || status === 403 ? { kind: "rejected" } : { kind: "unknown", reason: `it returned ${status}` };
+  } catch (error) {
+    const { message, cause } = error as Error & { cause?: NodeJS.ErrnoException };
+    return { kind: "unknown", reason: cause?.code ?? message };
+  }
+}
+
+function isLoopback({ hostname }: URL): boolean {
+  return /^(localhost|127(\.\d+){3})$/.test(hostname);
+}
