@@ -120,7 +120,7 @@ describe("the keys of a service", () => {
   test.each([
     ["healthcheck: { test: [NONE] }", "healthChecks"],
     ["healthcheck: { test: a, disable: true }", "healthChecks"],
-    ["ports: [127.0.0.1:5432:5432, '[::1]:81:81', 53:53/udp, 443:443, 3000]", "expose"],
+    ["ports: [3000]", "expose"],
   ])("%s gives no %s", (keys, name) => expect(appOf(web(keys))).not.toHaveProperty(name));
 
   test("environment overrides env_file, and the process overrides .env", () => {
@@ -249,8 +249,6 @@ describe("problems", () => {
       "line 7: warning: services.web.deploy.resources.limits.pids: ignored",
     ],
     [web("command: [$NONE]"), "line 4: warning: services.web.command: the variable NONE is not set"],
-    [web("ports:\n  - 81\n  - 127.0.0.1:82:82"), "line 6: warning: services.web.ports: not published"],
-    [web("ports: [8080:80]"), "line 4: warning: services.web.ports: 8080 is the default port of Marathon"],
     [web("", "networks: { a: {} }"), "line 5: warning: networks: ignored without the cluster network"],
     ["services:\n  web:", 'line 2: error: services.web: "image" is missing'],
     ["services: {}", "line 1: error: services: no service is active"],

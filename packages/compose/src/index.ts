@@ -7,3 +7,4 @@ export { problemLine } from "./problems.ts";
 export { type Handover } from "./project-volumes.ts";
 export type { ImagePin } from "./image-pin.ts";
 export type { PullPolicy, ServiceBuild, ServiceImage } from "./service-image.ts";
+export { portRequestsOf, positionOfPort, withPlannedPorts } from "./published-ports.ts";

@@ -1,6 +1,7 @@
 import type { Command } from "commander";
 import { type Addresses, addAddresses } from "../cluster/addresses.ts";
 import { addProjectOptions } from "../compose/project-options.ts";
+import { addImageOptions } from "../image/image-options.ts";
 import { exitOnBrokenPipe } from "../terminal/print.ts";
 import { filesHelp } from "./read-definitions.ts";
 import { report } from "../report.ts";
@@ -15,7 +16,7 @@ export function addApplyCommand(program: Command): void {
     .option("-f, --file <file...>", "same as the positional argument")
     .option("-y, --yes", "upload large files without asking for confirmation")
     .option("--force", "cancel any deployment in progress for these apps, and stop instances even if the new version cannot run");
-  addAddresses(addWaitOptions(addProjectOptions(command)))
+  addAddresses(addWaitOptions(addProjectOptions(addImageOptions(command))))
     .addHelpText(
       "after",
       `

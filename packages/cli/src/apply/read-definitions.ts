@@ -3,6 +3,7 @@ import { composeServiceLabel, foreignFormatLines } from "@mesolite/api";
 import type { ConvertedProject, ComposeFile, ProjectPath } from "@mesolite/compose";
 import { projectFlagIn, type ProjectOptions } from "../compose/project-options.ts";
 import type { NetworkTarget, ProjectFiles } from "../compose/read-compose.ts";
+import type { ImageOptions } from "../image/image-options.ts";
 import { CommandError } from "../report.ts";
 import { checkJson } from "./check-json.ts";
 import { isDirectoryPath, textOf } from "./definition-files.ts";
@@ -68,15 +69,20 @@ export async function forCluster(
   definitions: readonly Definition[],
   marathon: string,
   timeoutMs?: number,
+  options: ImageOptions = {},
 ): Promise<readonly Definition[]> {
   const completed = [...definitions];
   for (const [i, { file, text, route, project: read }] of definitions.entries()) {
     if (!read && route && text.includes(composeServiceLabel))
       await (await import("../compose/choose-network.ts")).warnOfFallback(file, text, marathon);
+    if (!read && route && text.includes('"image"')) {
+      const { withPushedImages } = await import("../image/with-pushed-images.ts");
+      completed[i] = { file, route, text: await withPushedImages(text, marathon) };
+    }
     if (!read) continue;
     const { fitToCluster } = await import("../compose/fit-to-cluster.ts");
     const { inTeamGroup } = await import("../compose/in-team-group.ts");
-    const project = await fitToCluster(file, await inTeamGroup(file, read, marathon), marathon, timeoutMs);
+    const project = await fitToCluster(file, await inTeamGroup(file, read, marathon), marathon, timeoutMs, options);
     completed[i] = { ...definitionOf(file, project.group), project };
   }
   return completed;

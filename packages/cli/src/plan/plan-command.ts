@@ -1,6 +1,7 @@
 import type { Command } from "commander";
 import { type Addresses, addAddresses } from "../cluster/addresses.ts";
 import { addProjectOptions } from "../compose/project-options.ts";
+import { addImageOptions } from "../image/image-options.ts";
 import { exitOnBrokenPipe } from "../terminal/print.ts";
 import { filesHelp } from "../apply/read-definitions.ts";
 import { report } from "../report.ts";
@@ -13,7 +14,7 @@ export function addPlanCommand(program: Command): void {
     .description("Show what apply would do with the same files, without changing anything")
     .option("-f, --file <file...>", "same as the positional argument")
     .option("--json", "print the full plan as JSON");
-  addAddresses(addProjectOptions(command))
+  addAddresses(addProjectOptions(addImageOptions(command)))
     .addHelpText(
       "after",
       `
