@@ -6,6 +6,13 @@ export const volumeSchema = object(
     id: string("The ID of the volume."),
     name: string("The full name of a named volume, such as `/shop/media`. A volume of one instance has none.").optional(),
     usedBy: array(string("An ID."), "The apps, pods and jobs that mount a named volume.").optional(),
+    files: object(
+      {
+        state: enumOf(["empty", "uploaded", "written"], "`uploaded`: a new version replaces the uploaded files. `written`: a task has changed them, so they are data."),
+        path: string("A file that a task has changed, removed or added.").optional(),
+      },
+      "Present for a named volume that is empty or has received uploaded files.",
+    ).optional(),
     usedMiB: number("The space that the data used at the last measurement.").optional(),
     isUnlimited: boolean("The volume has no size limit, and `sizeMiB` is only what it reserves.").optional(),
     isNearlyFull: boolean("The data is close to the size limit.").optional(),

@@ -21,6 +21,7 @@ import {
   ProcessContainerizer,
   shareLink,
   sharesLink,
+  type Launching,
   startLaunching,
   acquireLink,
   requiredControllers,
@@ -33,6 +34,7 @@ import { taskDirectories } from "./task-directories.ts";
 export interface OpenedContainerizer {
   readonly containerizer: Containerizer;
   readonly clusterNetwork: ClusterNetworkFile;
+  readonly uploads: Launching["uploads"];
   readonly fetches: () => FetchStatistics;
   /** Removes the unused images that this agent has pulled. @throws EngineError */
   readonly pruneImages: (excludedImages: readonly string[]) => Promise<void>;
@@ -128,8 +130,13 @@ export async function openContainerizer(options: AgentOptions): Promise<OpenedCo
   const all = shares ? shareLink(composeContainerizers(backends), shares) : composeContainerizers(backends);
   const recover: Containerizer["recover"] = async (specs) => {
     const recovered = await all.recover(specs);
+    await launching.uploads.removeOthers(specs);
     await privatePorts?.start();
     return recovered;
+  };
+  const destroy: Containerizer["destroy"] = async (containerId) => {
+    await all.destroy(containerId);
+    await launching.uploads.remove(containerId);
   };
   const close = async (): Promise<void> => {
     await all.close();
@@ -139,7 +146,8 @@ export async function openContainerizer(options: AgentOptions): Promise<OpenedCo
   };
   const { limitsWarning } = chosen ?? {};
   return {
-    containerizer: { ...all, recover, close },
+    containerizer: { ...all, recover, destroy, close },
+ uploads: launching.uploads,
     clusterNetwork,
     fetches: () => launching.fetcher.statistics,
     pruneImages: async (excludedImages) => backends.docker?.pruneImages(excludedImages),

@@ -24,6 +24,7 @@ import {
   ContainerSockets,
   type FetchStatistics,
   type NestedContainers,
+  type Launching,
   type VolumeMeter,
 } from "@mesolite/containers";
 import {
@@ -89,6 +90,7 @@ export interface AgentHttpParts {
   readonly executors: ExecutorGateway;
   readonly sampler: UsageSampler;
   readonly volumeContents: () => Promise<ReadonlyMap<string, string>>;
+  readonly uploads: Launching["uploads"];
   readonly volumeMeter: VolumeMeter;
   readonly transfers: Transfers;
 }
@@ -262,10 +264,11 @@ async function perform(
       return toResponse(result.finish(await measure(parts.containerizer, result.containerIds)));
     case "sample":
       return toResponse(result.finish(await parts.sampler.current(), parts.sampler.store));
-    case "volumes":
-      return toResponse(
-        result.finish(await parts.volumeMeter.measure(result.paths, result.isFresh), await parts.volumeContents()),
-      );
+    case "volumes": {
+      const files = parts.uploads.statuses(result.paths, result.isFresh);
+      const sizes = await parts.volumeMeter.measure(result.paths, result.isFresh);
+      return toResponse(result.finish(sizes, await parts.volumeContents(), await files));
+    }
     case "pruneImages":
       return parts.pruneImages(result.excludedImages).then(
         () => ({ status: 200 }),

@@ -2,6 +2,7 @@ import {
   type ContainerCommand,
   type ContainerSpec,
   err,
+  type FetchOwner,
   type FetchUri,
   ok,
   type Result,
@@ -24,6 +25,7 @@ import { lowPrioritySettings, revocableCpus } from "./revocable-cpus.ts";
 import { secretProblem } from "./secrets.ts";
 import { taskVolumes } from "./task-volumes.ts";
 import { unsupportedSettings } from "./unsupported-settings.ts";
+import { uploadedVolumes, withoutUploads } from "./uploaded-volumes.ts";
 
 /** An empty array that is shared by the many tasks that have no volumes or URIs. */
 const none: readonly never[] = [];
@@ -62,8 +64,10 @@ export function containerSpec(given: LaunchRequest, context: SpecContext): Resul
   const persistent = taskVolumes(task.resources ?? none, context.kept, context.config.workDir);
   if (!persistent.ok) return persistent;
   const outer = { sharedDir: sharedDirOf(context), around: context.around, persistent: persistent.value };
-  const docker = containerizer.value === "docker" && task.container ? dockerSpec(task, task.container, outer) : ok(undefined);
+  const docker = containerizer.value === "docker" && task.container ? dockerSpec(task, withoutUploads(task.container), outer) : ok(undefined);
   if (!docker.ok) return docker;
+  const uploads = docker.value ? uploadedVolumes(given, persistent.value, fetchOwnerOf(context)) : ok(none);
+  if (!uploads.ok) return uploads;
   // The master has not checked the networks of a container from the agent API, and a nested container uses its parent's.
   const canJoin = docker.value?.network === "USER" && context.parentId === undefined && context.frameworkId !== "";
   const networks = canJoin ? requestedNetworks(task) : ok(undefined);
@@ -86,6 +90,7 @@ export function containerSpec(given: LaunchRequest, context: SpecContext): Resul
     terminal: terminalOf(task.container),
     docker: docker.value && {
       ...docker.value,
+      volumes: [...docker.value.volumes, ...uploads.value],
       ...(networks.value && { networks: networks.value }),
       ...(task !== given && { startsInSandbox: true }),
       user: dockerUser(given, context.config.switchUser),
@@ -182,13 +187,15 @@ export function sandboxDiskMiB(resources: readonly Resource[]): number | undefin
   return diskMiB;
 }
 
-function fetchUris(
-  command: CommandInfo | undefined,
-  { config, framework, frameworkId, executorId }: SpecContext,
-): readonly FetchUri[] {
-  if (!command?.uris) return none;
+function fetchOwnerOf({ framework, frameworkId, executorId }: SpecContext): FetchOwner {
   const roles = framework.roles?.length ? framework.roles : [framework.role ?? "*"];
-  const owner = { frameworkId, executorId, roles, principal: framework.principal };
+  return { frameworkId, executorId, roles, principal: framework.principal };
+}
+
+function fetchUris(command: CommandInfo | undefined, context: SpecContext): readonly FetchUri[] {
+  if (!command?.uris) return none;
+  const { config } = context;
+  const owner = fetchOwnerOf(context);
   return command.uris.map((uri) => ({
     value: absoluteUri(uri.value.trim(), config.frameworksHome), // Trim whitespace, which comes from files and web forms and is never part of a URI.
     executable: uri.executable ?? false,

@@ -11,7 +11,8 @@ export function appReport(explanation: Explanation, nowMs: number): string {
   const head = explanation.headline ?? `${appId}: ${countText(explanation)}${waiting(explanation, nowMs)}`;
   const reasons = causes.filter(({ kind }) => kind !== "nothingToLaunch");
   const hostData = explanation.hostData ? ["", "Host data", ...bullet(explanation.hostData.text)] : [];
-  const status = [...hostData, ...autoscaleLines(explanation, nowMs), ...trafficLines(explanation)];
+  const files = explanation.files ? ["", "Uploaded files", ...explanation.files.flatMap(({ text }) => bullet(text))] : [];
+  const status = [...hostData, ...files, ...autoscaleLines(explanation, nowMs), ...trafficLines(explanation)];
   if (reasons.length === 0) return joined([head, ...(running === wanted ? [] : bullet("no problem was found")), ...status]);
   const role = master !== undefined && "role" in master ? master : undefined;
   const lines = [head, "", "Causes", ...reasons.flatMap((cause) => [...bullet(cause.text), ...stderrLines(cause, appId)])];

@@ -48,12 +48,14 @@ export function listVolumes(scope: string | undefined, options: Addresses & List
   });
 }
 
-function noteOf({ state, retainedBecause, retainedAt = "", operationId, isNearlyFull, lacksBackup }: Volume): string {
+function noteOf({ state, retainedBecause, retainedAt = "", operationId, isNearlyFull, lacksBackup, files }: Volume): string {
   const notes = [
     retainedBecause === "unfinished" && "incomplete copy",
     state === "retained" && retainedBecause === "moved" && `old copy, moved at ${retainedAt.slice(0, 19)}Z`,
     state === "retained" && retainedBecause === "replaced" && `old copy, replaced at ${retainedAt.slice(0, 19)}Z`,
     operationId !== undefined && `operation ${operationId.slice(0, 8)} in progress`,
+    files?.state === "uploaded" && "uploaded files",
+    files?.state === "written" && "uploaded files, changed by a task",
     isNearlyFull && "nearly full",
     lacksBackup && "no recent backup",
   ];

@@ -19,6 +19,8 @@ export interface ContainerAccess {
   readonly sandboxOwner: Owner | undefined;
   /** The result of `VolumeSeeder.seed`. */
   readonly emptyVolumes: ReadonlySet<string>;
+  /** The result of `Uploads.place`. */
+  readonly giveUploads?: ((uid: number) => Promise<void>) | undefined;
   readonly signal: AbortSignal;
 }
 
@@ -35,13 +37,14 @@ export async function shareWithContainer({ spec, user }: ContainerAccess): Promi
  * @param readUsers reads the users of the image
  */
 export async function chownForContainer(
-  { spec, user, sandboxOwner, emptyVolumes, signal }: ContainerAccess,
+  { spec, user, sandboxOwner, emptyVolumes, giveUploads, signal }: ContainerAccess,
   readUsers: () => Promise<ReadonlyMap<string, number>>,
 ): Promise<Result<Owner | undefined>> {
   const volumes = volumesOf(spec);
   // An unknown user is treated as root. This is harmless, because the engine refuses to start a container whose user does not
   // exist in the image.
   const uid = knownUid(user) ?? (await readUsers()).get(nameOf(user)) ?? 0;
+  await giveUploads?.(uid);
   if (uid === 0) {
     const hasPersistent = volumes.some((volume) => persistentDirectory(volume) !== undefined);
     const maySwitch = hasPersistent && [...(await readUsers()).values()].some((other) => other !== 0);

@@ -140,6 +140,7 @@ function addVolumes(
 ): Result<void> {
   for (const volume of volumes) {
     if (volume.subPath !== undefined) continue; // See `mountSubPaths`.
+    if (volume.files && volume.hostPath === undefined) continue; // See `Uploads.place`.
     if (volume.hostPath === undefined && volume.volumeName === undefined) {
       body.Volumes[volume.containerPath] = {};
       continue;

@@ -1,6 +1,7 @@
 import { dirname } from "node:path";
 import type { EngineStorage } from "../containerizer.ts";
 import type { Engine } from "./engine.ts";
+import { copiesDirectoryName } from "../uploads/uploads.ts";
 
 interface Inspected {
   readonly SizeRw?: number;
@@ -16,6 +17,6 @@ export async function engineStorage(engine: Engine, engineId: string): Promise<E
   return {
     dir: file?.includes("containers/") ? dirname(file) : "",
     layerBytes: found.SizeRw ?? 0,
-    volumePaths: (found.Mounts ?? []).flatMap(({ Type, Source, RW }) => (Type === "volume" && RW ? Source : [])),
+    volumePaths: (found.Mounts ?? []).flatMap(({ Type, Source, RW }) => ((Type === "volume" || Source.includes(`/${copiesDirectoryName}/`)) && RW ? Source : [])),
   };
 }

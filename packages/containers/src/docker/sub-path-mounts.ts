@@ -1,16 +1,17 @@
 /**
- * Mounts a subdirectory of a persistent volume. The engine follows links in a mount's source, and another user of the volume can
+ * Mounts a subdirectory or a file of a persistent volume. The engine follows links in a mount's source, and another user of the volume can
  * replace the directory with one at any time. So the agent opens the directory without following links, and gives the engine a
  * temporary bind mount of what it has opened.
  */
 import { execFile } from "node:child_process";
 import { existsSync } from "node:fs";
-import { chown, mkdir, opendir, rmdir, stat } from "node:fs/promises";
+import { chown, mkdir, opendir, rmdir, stat, writeFile } from "node:fs/promises";
 import { resolve } from "node:path";
 import { promisify } from "node:util";
 import { type ContainerSpec, volumesOf } from "@mesolite/base";
 import { systemPath } from "../process/system-program.ts";
 import { withSubPath } from "../sandbox/persistent-volumes.ts";
+import { withRegularFile } from "../uploads/file-tree.ts";
 
 type SubPathMount = Readonly<{ Type: "bind"; Source: string; Target: string; ReadOnly: boolean }>;
 
@@ -31,11 +32,13 @@ export async function mountSubPaths(spec: ContainerSpec, base: string, mappedSan
   const mounts: SubPathMount[] = [];
   for (const [i, volume] of volumes.entries()) {
     const Source = canMount ? `${base}/${i}` : (volume.hostPath ?? "");
-    await withSubPath(volume, undefined, async (directory) => {
+    const bind = async (opened: string): Promise<void> => {
       if (!canMount) return;
-      await mkdir(Source);
-      await run("mount", "-n", "--no-canonicalize", "--bind", directory.replace("self", String(process.pid)), Source);
-    });
+      await ((await stat(opened)).isFile() ? writeFile(Source, "") : mkdir(Source));
+      await run("mount", "-n", "--no-canonicalize", "--bind", opened.replace("self", String(process.pid)), Source);
+    };
+    const { persistentRoot: root, subPath = "" } = volume;
+    if (root === undefined || !(await withRegularFile(root, subPath, bind))) await withSubPath(volume, undefined, bind);
     mounts.push({ Type: "bind", Source, Target: resolve(mappedSandbox, volume.containerPath), ReadOnly: volume.readOnly });
   }
   return mounts;
@@ -44,7 +47,8 @@ export async function mountSubPaths(spec: ContainerSpec, base: string, mappedSan
 /** Gives the directories that nobody has used yet to the container's user. */
 export async function ownSubPaths(mounts: readonly SubPathMount[], uid: number): Promise<void> {
   for (const { Source, ReadOnly } of mounts) {
-    if (ReadOnly || (await stat(Source)).uid !== 0) continue;
+    const stats = await stat(Source);
+    if (ReadOnly || stats.uid !== 0 || stats.isFile()) continue;
     const entries = await opendir(Source);
     try {
       if ((await entries.read()) === null) await chown(Source, uid, -1);

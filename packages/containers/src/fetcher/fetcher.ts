@@ -6,7 +6,7 @@
 import { randomUUID } from "node:crypto";
 import { chmodSync, mkdirSync, rmSync } from "node:fs";
 import { chown, open, rm } from "node:fs/promises";
-import { err, isOutOfSpace, ok, redactUrlIn, type FetchOwner, type FetchUri, type Result } from "@mesolite/base";
+import { err, isOutOfSpace, ok, redactUrlIn, type FetchOwner, type FetchUri, type Result, type UploadSource } from "@mesolite/base";
 import { ownerTag, type ScriptRunner } from "../process/script-runner.ts";
 import type { SystemUser } from "../process/system-user.ts";
 import type { Sandbox } from "../sandbox/create-sandbox.ts";
@@ -44,6 +44,8 @@ export interface FetchRequest {
   /** Receives each URI, without its credentials, when its fetch starts. */
   readonly onUri?: (uri: string) => void;
 }
+
+type CacheRequest = Pick<FetchRequest, "user" | "signal" | "onUri">;
 
 export interface FetchStatistics {
   /** The number of successful fetches. All URIs of a task count as one fetch. Tasks without URIs are not counted. */
@@ -103,6 +105,18 @@ export class Fetcher {
     return err(redactUrlIn(`could not fetch ${uri} for container ${request.containerId}: ${error}`, uri));
   }
 
+  /** Calls `use` with a file that has the content of a blob. @throws an error with a user-facing message */
+  async withBlob<T>({ uri, owner }: UploadSource, signal: AbortSignal, use: (file: string) => Promise<T>): Promise<T> {
+    const value = this.#options.artifacts?.normalize(uri) ?? uri;
+    const wanted = { value, owner, cache: true, extract: false, executable: false };
+    const plan = planFetch(wanted);
+    if (!plan.ok) throw new Error(plan.error);
+    const outcome = await this.#intoCache({ ...plan.value, uri: value }, wanted, { user: undefined, signal });
+    if (!outcome) throw new Error("the agent needs --marathon to read the artifact store");
+    if (outcome.kind !== "cached") throw new Error(failureOf(outcome, value).error);
+    return use(outcome.value.file).finally(() => outcome.value.release());
+  }
+
   async close(): Promise<void> {
     await this.#processes.close();
     rmSync(this.#directory, { recursive: true, force: true });
@@ -152,7 +166,7 @@ export class Fetcher {
   }
 
   /** Returns undefined for an item that does not use the cache. */
-  #intoCache(item: FetchItem, uri: FetchUri | undefined, request: FetchRequest): Promise<CacheOutcome> | undefined {
+  #intoCache(item: FetchItem, uri: FetchUri | undefined, request: CacheRequest): Promise<CacheOutcome> | undefined {
     const { artifacts } = this.#options;
     if (item.source.kind === "artifact" && artifacts && uri?.owner) {
       request.onUri?.(item.uri);
@@ -200,7 +214,7 @@ export class Fetcher {
     return outcome;
   }
 
-  #cached(item: FetchItem, url: string, { user, signal }: FetchRequest): Promise<CacheOutcome> {
+  #cached(item: FetchItem, url: string, { user, signal }: CacheRequest): Promise<CacheOutcome> {
     const name = randomUUID();
     const downloadOnly: FetchItem = { uri: item.uri, source: { kind: "http", url }, destination: name, next: { kind: "keep" } };
     return this.#cache.read(`${user?.uid ?? ""} ${url}`, `${this.#directory}/${name}`, signal, (filling) =>

@@ -2,6 +2,7 @@
 import { Fetcher, type FetcherOptions } from "../fetcher/fetcher.ts";
 import { TaskLogs, type TaskLogsOptions } from "../logs/task-logs.ts";
 import { ScriptRunner } from "./script-runner.ts";
+import { Uploads } from "../uploads/uploads.ts";
 
 export interface LaunchingOptions extends Pick<TaskLogsOptions, "logger" | "writerCgroups"> {
   /** `--runtime_dir`. Several agents may share one. */
@@ -18,6 +19,7 @@ export interface Launching {
   readonly runner: ScriptRunner;
   readonly fetcher: Fetcher;
   readonly logs: TaskLogs;
+  readonly uploads: Uploads;
   close(): Promise<void>;
 }
 
@@ -37,5 +39,5 @@ export function startLaunching(options: LaunchingOptions): Launching {
     runner.close();
   };
   // Close only once. By the time of a second call, the file descriptor numbers may have been reused.
-  return { runner, fetcher, logs, close: () => (closed ??= close()) };
+  return { runner, fetcher, logs, uploads: new Uploads(owner, fetcher), close: () => (closed ??= close()) };
 }

@@ -1,5 +1,5 @@
 /**
- * Facts about a volume that its containers must not see or change. Each is an empty file `volumes/notes/ROLE/ID/NOTE`, beside
+ * Facts about a volume that its containers must not see or change. Each is a file `volumes/notes/ROLE/ID/NOTE`, beside
  * `volumes/roles`. A volume that is a whole disk has no such place, and keeps no notes.
  */
 import { existsSync, mkdirSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
@@ -11,7 +11,7 @@ type Note = "keeps-mode" | `replaces-${string}`;
 /** Notes outlive their volume, so that the volume after a wipe does not get the data of the same old container again. */
 const minAgeMs = 7 * 24 * 3_600_000;
 
-function notesOf(volume: string): string | undefined {
+export function notesOf(volume: string): string | undefined {
   const [, base, rest] = /^(.*\/volumes)\/roles\/([^/]+\/[^/]+)$/.exec(volume) ?? [];
   return base && `${base}/notes/${rest}`;
 }

@@ -22,6 +22,9 @@ export interface HostAccess {
   readonly hasImage?: boolean;
 }
 
+/** Every task may read the time zone of its machine. */
+const timeZonePaths: ReadonlySet<string> = new Set(["/etc/localtime", "/etc/timezone"]);
+
 /**
  * Returns the first access that a policy does not allow.
  * @param accesses everything that one task or task group uses, including its network even if that is the default
@@ -31,6 +34,7 @@ export function deniedAccess(policy: AppPolicy, accesses: readonly HostAccess[])
   const mayBeRoot = allowsContainerRoot(policy, accesses);
   return accesses.find((access) => {
     if (isListed(policy, access)) return false;
+    if (access.rule === "read_only_host_paths" && timeZonePaths.has(access.value)) return false;
     if (access.rule === "users" && access.value === "") return policy.default_user === undefined;
     if (mayBeRoot && choosesContainerUser(access)) return false;
     if (access.rule !== "docker_parameters") return true;

@@ -1,3 +1,4 @@
+import { oneLine, type UploadStatus } from "@mesolite/base";
 import type { VolumesMeasuredEvent } from "@mesolite/marathon";
 import { agentAuthorization, clusterUrl, fetchText } from "@mesolite/net";
 
@@ -140,14 +141,20 @@ export class VolumeWatch {
 type Listed = Readonly<Record<string, unknown>>;
 
 /** Skips the volumes of other frameworks. */
-function reportOf({ id, sizeMiB, freeMiB, disk, usedMiB, isMissing, content }: Listed): Exclude<Volumes, "gone"> {
+function reportOf({ id, sizeMiB, freeMiB, disk, usedMiB, isMissing, content, files }: Listed): Exclude<Volumes, "gone"> {
   if (typeof id !== "string" || !id.includes("#") || !isAmount(sizeMiB) || !isAmount(freeMiB)) return [];
   const optional = {
     disk: typeof disk === "string" ? disk : undefined,
     usedMiB: isAmount(usedMiB) ? usedMiB : undefined,
     content: (["partial", "unused", "mounted", "outdated"] as const).find((known) => known === content),
+ files: uploadStatusOf(Object(files) as Listed),
   };
   return [{ uuid: id.slice(id.lastIndexOf("#") + 1), sizeMiB, freeMiB, ...optional, isMissing: isMissing === true || undefined }];
+}
+
+function uploadStatusOf({ state: given, path }: Listed): UploadStatus | undefined {
+  const state = (["empty", "uploaded", "written"] as const).find((known) => known === given);
+  return state && { state, path: typeof path === "string" ? oneLine(path, 200) : undefined };
 }
 
 function isAmount(value: unknown): value is number {

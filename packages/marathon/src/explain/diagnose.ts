@@ -20,6 +20,7 @@ import { type LargestApps, largestApps } from "./largest-apps.ts";
 import { patchForAll } from "./patch-for-all.ts";
 import { diagnoseTraffic } from "./traffic-problems.ts";
 import { parseUnknownField } from "./uncoded-text.ts";
+import { describeFiles } from "./uploaded-files.ts";
 
 /**
  * The diagnosis of an app or job, based only on Marathon's own state. It is a snapshot, so it stays valid while the server
@@ -69,6 +70,7 @@ export function diagnoseApp(state: MarathonState, app: App, nowMs: number, mayVi
     addresses: traffic?.addresses.length ? traffic.addresses : undefined,
     trafficProblems: traffic?.problems.length ? traffic.problems : undefined,
     hostData: causes.some(({ kind }) => kind === "waitsForHostData") ? undefined : describeHostData(state, app),
+    files: describeFiles(state, app),
     autoscale: autoscaleStatusOf(state, app),
     lastTaskFailure: state.failures.get(app.id),
     processedOffers: stats?.processed ?? 0,

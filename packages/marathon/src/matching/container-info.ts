@@ -10,7 +10,7 @@ import { secretName } from "../runspec/secret-uses.ts";
 import { secretReference } from "../secrets/secret-values.ts";
 import type { TaskPlacement } from "./environment.ts";
 import { networkInfos, searchDomainOf } from "./network-infos.ts";
-import { namedMount } from "./volume-mounts.ts";
+import { namedMount, uploadSource } from "./volume-mounts.ts";
 
 interface BoundPort {
   readonly host_port: number;
@@ -93,6 +93,7 @@ function wireVolume(volume: Volume, { id, secrets, container }: App): WireVolume
   if (volume.secret !== undefined) return secretVolume(volume.containerPath, secretOf(secrets, volume.secret));
   if (volume.external) return wireExternal(volume);
   const mount = { mode: volume.mode ?? "RW", container_path: volume.containerPath };
+  if (volume.files) return { ...mount, source: uploadSource };
   if (!volume.named) return { ...mount, host_path: volume.hostPath };
   // Without an image, a mount is a link, which has no mode. The mode of the volume among the task's resources applies.
   return namedMount(id, volume.named, container?.docker ? mount : { ...mount, mode: "RW" }, false);

@@ -19,6 +19,8 @@ import type { PlacedInstance } from "./placed-instances.ts";
 import { matchPorts, type PortMatch } from "./port-match.ts";
 
 export interface Match {
+  /** The hashes of the uploads that each named volume may hold from other versions. */
+  readonly earlierUploads?: ReadonlyMap<string, readonly string[]>;
   /** The task's resources, excluding its volumes. */
   readonly resources: readonly Resource[];
   /** The executor's resources, if the app defines any. */

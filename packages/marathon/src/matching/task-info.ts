@@ -13,7 +13,7 @@ import { containerInfo } from "./container-info.ts";
 import { environmentOf, type TaskPlacement, wireEnvironment } from "./environment.ts";
 import { generalCheckInfo, mesosHealthCheck } from "./health-info.ts";
 import type { Match } from "./match-offer.ts";
-import { copyImageLabels } from "./volume-mounts.ts";
+import { copyImageLabels, uploadLabels } from "./volume-mounts.ts";
 
 /** Builds the TaskInfo that launches one task of an app with the matched resources. */
 export function taskInfo(
@@ -49,7 +49,7 @@ export function taskInfo(
     health_check: mesosHealthCheck(app, place),
     check: generalCheckInfo(app, place),
     kill_policy,
-    labels: wireLabels({ ...app.labels, ...beforeKillLabels(app), ...copyImageLabels(app.id, volumes) }),
+    labels: wireLabels({ ...app.labels, ...beforeKillLabels(app), ...copyImageLabels(app.id, volumes), ...uploadLabels(app, config, match.earlierUploads) }),
     discovery: discoveryInfo(app, place),
     limits: limits(app),
     ...(executor ? { executor } : { command, container }),

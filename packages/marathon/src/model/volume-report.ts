@@ -1,3 +1,5 @@
+import type { UploadStatus } from "@mesolite/base";
+
 /** An agent's report on one of its volumes. */
 export interface VolumeReport {
   readonly uuid: string;
@@ -14,6 +16,7 @@ export interface VolumeReport {
    * `outdated`: Marathon has marked it as an old copy.
    */
   readonly content?: "partial" | "unused" | "mounted" | "outdated" | undefined;
+  readonly files?: UploadStatus | undefined;
   /** The volume's directory does not exist. */
   readonly isMissing?: boolean | undefined;
 }

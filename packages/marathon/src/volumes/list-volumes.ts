@@ -40,6 +40,7 @@ export function namedVolume(state: VolumeView, record: NamedVolumeRecord): Volum
   return {
     ...infoOf(state, record, record.volumes[0], status),
     usedBy,
+    files: state.volumes.reports.get(record.volumes[0].uuid)?.files,
     ...(status === "retained" && { retainedBecause: "appRemoved" }),
   };
 }

@@ -8,7 +8,7 @@ import { appIdOfTask, instanceIdOf } from "../model/task-id.ts";
 import type { App } from "../runspec/app/app.ts";
 import { namedMountsOf, sandboxPathOf, volumeNamesOf } from "../runspec/app/named-mounts.ts";
 import type { NamedVolumeRecord, VolumeMounter } from "../state/volume-state.ts";
-import { liveInstancesOf } from "../state/volume-users.ts";
+import { liveInstancesOf, specsOfVolume } from "../state/volume-users.ts";
 import { log, type Turn } from "../turn.ts";
 import { addVolumes } from "./reserve-operations.ts";
 
@@ -40,7 +40,19 @@ export function withNamedVolumes(turn: Turn, spec: App, accept: Accept, match: M
       disk: { ...resource.disk, volume: { container_path: sandboxPathOf(name), mode: isWritable ? "RW" : "RO" } },
     };
   });
-  return { ...match, resources: [...match.resources, ...volumes] };
+  const seeded = mounts.filter(({ upload }) => upload !== undefined);
+  const earlierUploads = new Map(seeded.map(({ name }) => [name, recentUploads(turn, name)]));
+  return { ...match, resources: [...match.resources, ...volumes], earlierUploads };
+}
+
+/** An agent downloads these to recognize a moved or restored volume, which is rarely more than a few versions behind. */
+const maxRecentUploads = 10;
+
+function recentUploads({ state }: Turn, name: string): readonly string[] {
+  const users = specsOfVolume(state, name).slice(0, maxRecentUploads);
+  const versions = users.flatMap(({ id }) => [...(state.versions.get(id)?.values() ?? [])].reverse());
+  const hashes = versions.flatMap(namedMountsOf).flatMap((mount) => (mount.name === name ? (mount.upload ?? []) : []));
+  return [...new Set(hashes)].slice(0, maxRecentUploads);
 }
 
 /** The record is stored before the offer is accepted, so no other launch creates the same volume. */

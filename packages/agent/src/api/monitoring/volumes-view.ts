@@ -17,7 +17,7 @@ export function volumesView({ query }: ApiRequest, { state, viewer }: ApiContext
     .map((volume) => ({ volume, path: volumePath(state.config.workDir, volume) }))
     .filter(({ path }) => !steps.some((step) => step.path === path)); // The directory has not been created yet.
   const [total, used] = [unreservedDisks(totalOf(state)), unreservedDisks(allocated(state))];
-  const finish: VolumesResult["finish"] = (sizes, contents) => {
+  const finish: VolumesResult["finish"] = (sizes, contents, files) => {
     const reports = volumes.map(({ volume, path }) => {
       const [disk, size] = [rootOf(volume), sizes.get(path)];
       return {
@@ -28,6 +28,7 @@ export function volumesView({ query }: ApiRequest, { state, viewer }: ApiContext
         usedMiB: typeof size === "number" ? roundedMiB(size) : undefined,
         isMissing: size === "missing" || undefined,
         content: contents.get(path),
+ files: files?.get(path),
       };
     });
     return jsonReply(JSON.stringify({ agentId: agentIdOf(state), volumes: reports }));

@@ -7,6 +7,8 @@ import type { App } from "./app.ts";
 export interface NamedMount extends NamedVolume {
   readonly containerPath: string;
   readonly isWritable: boolean;
+  /** The hash of the uploaded files that the volume gets. */
+  readonly upload?: string | undefined;
 }
 
 interface WithVolumes {
@@ -33,8 +35,8 @@ export function namedMountsOf(app: Pick<App, "id" | "container">): readonly Name
   if (!hasNamedVolumes(app)) return [];
   const mounts =
     knownMounts.get(app) ??
-    (app.container?.volumes ?? []).flatMap(({ named, containerPath, mode }) =>
-      named ? { ...named, name: fullVolumeName(named.name, app.id), containerPath, isWritable: mode !== "RO" } : [],
+    (app.container?.volumes ?? []).flatMap(({ named, containerPath, mode, files }) =>
+      named ? { ...named, name: fullVolumeName(named.name, app.id), containerPath, isWritable: mode !== "RO", upload: files?.sha256 } : [],
     );
   knownMounts.set(app, mounts);
   return mounts;

@@ -12,6 +12,7 @@ export function validateContainer(app: App, features: readonly string[]): readon
   if (!container) return [];
   return [
     ...validateImage(container),
+    ...validateFiles(app, container),
     ...container.volumes.flatMap((volume, i) =>
       validateVolume(app, volume, `/container/volumes(${i})`, container.type, features),
     ),
@@ -30,6 +31,26 @@ function validateImage({ type, docker, linuxInfo }: Container): Violation[] {
   return found;
 }
 
+/** An agent makes a copy for each of them at every launch. */
+const maxFileMounts = 256;
+
+function validateFiles({ executor }: App, { docker, volumes }: Container): Violation[] {
+  if (volumes.filter(({ files }) => files).length > maxFileMounts)
+    return [violation("/container/volumes", `must not have more than ${maxFileMounts} volumes with files`)];
+  return volumes.flatMap(({ files, named, containerPath }, i) => {
+    const at = (field: string, message: string): Violation => violation(`/container/volumes(${i})/${field}`, message);
+    if (!files) return [];
+    if (!docker || !["", "//cmd"].includes(executor))
+      return at("files", 'needs an image and the default executor. Use "fetch" to put files in the sandbox');
+    if (!containerPath.startsWith("/")) return at("containerPath", "must be absolute in a volume with files");
+    if (volumes.some((other, j) => j !== i && other.containerPath === containerPath))
+      return at("containerPath", "is also the path of another volume");
+    if (named?.type === "mount" || named?.copyImage) return at("files", "cannot be combined with copyImage or a mount disk");
+    const hasRival = named && volumes.some((other) => other.named?.name === named.name && other.files && other.files.sha256 !== files.sha256);
+    return hasRival ? at("files", "must be the same in all mounts of a named volume") : [];
+  });
+}
+
 function validateVolume(
   app: App,
   volume: Volume,
@@ -37,10 +58,10 @@ function validateVolume(
   type: Container["type"],
   features: readonly string[],
 ): Violation[] {
-  const kinds = [volume.hostPath, volume.persistent, volume.named, volume.external, volume.secret].filter(
+  const kinds = [volume.hostPath, volume.persistent, volume.named ?? volume.files, volume.external, volume.secret].filter(
     (kind) => kind !== undefined,
   );
-  if (kinds.length !== 1) return [violation(path, "must have exactly one of hostPath, persistent, named, external, secret")];
+  if (kinds.length !== 1) return [violation(path, "must have exactly one of hostPath, persistent, named, external, secret, files")];
   if (isLocalVolume(volume))
     return [...validateLocalVolume(volume, path), ...validateBackup(app, volume.persistent.backup, `${path}/persistent/backup`)];
   if (volume.named)

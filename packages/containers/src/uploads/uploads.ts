@@ -1,0 +1,153 @@
+/** Provides containers with the uploaded files that they mount. */
+import { existsSync } from "node:fs";
+import { mkdir, readdir, rm, stat, writeFile } from "node:fs/promises";
+import { posix } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { type ContainerSpec, type ContainerVolume, type UploadSource, type UploadStatus, volumesOf } from "@mesolite/base";
+import type { ContainerBody } from "../docker/run-options.ts";
+import { guardDisk } from "../download/guard-disk.ts";
+import type { Fetcher } from "../fetcher/fetcher.ts";
+import { addLine } from "../sandbox/add-line.ts";
+import { makeBelow } from "../sandbox/directory-handle.ts";
+import { archivedEntries, giveEntries, readIndex, writeEntry } from "./file-tree.ts";
+import { SeededVolume, type WithArchive } from "./seeded-volume.ts";
+
+/** The directory of the containers' copies, in the work directory. It is outside the sandboxes, which viewers can browse. */
+export const copiesDirectoryName = "uploaded-files";
+
+/** Marathon expects a report within a second. A slower check is reported the next time. */
+const maxReportWaitMs = 900;
+const statusTtlMs = 5 * 60_000;
+
+type Give = (uid: number) => Promise<void>;
+
+interface Check {
+  status?: UploadStatus | undefined;
+  running?: Promise<void> | undefined;
+  atMs: number;
+}
+
+export class Uploads {
+  readonly #root: string;
+  readonly #fetcher: Pick<Fetcher, "withBlob">;
+  /** The end of the queue of work on each volume. */
+  readonly #queues = new Map<string, Promise<unknown>>();
+  #checks = new Map<string, Check>();
+
+  constructor(workDir: string, fetcher: Pick<Fetcher, "withBlob">) {
+    this.#root = `${workDir}/${copiesDirectoryName}`;
+    this.#fetcher = fetcher;
+  }
+
+  /**
+   * Updates the container's volumes, makes its copies, and adds their mounts to `body`.
+   * @returns a function that gives the files to the container's user, if there are any
+   * @throws an error with a user-facing message
+   */
+  async place(spec: ContainerSpec, { HostConfig }: ContainerBody, signal: AbortSignal): Promise<Give | undefined> {
+    const volumes = volumesOf(spec);
+    if (!volumes.some(({ files }) => files)) return undefined;
+    await this.remove(spec.containerId);
+    const gives: Give[] = [];
+    const placed: ContainerVolume[] = [];
+    for (const [i, volume] of volumes.entries()) {
+      const { files, persistentRoot, containerPath, readOnly } = volume;
+      const fail = (cause: Error): never => {
+        throw new Error(`cannot provide the uploaded files at ${containerPath}: ${cause.message}`, { cause });
+      };
+      if (files && persistentRoot === undefined) {
+        const base = `${this.#root}/${spec.containerId}`;
+        const paths = await this.#copy(files, base, `${i}`, signal).catch(fail);
+        gives.push((uid) => giveEntries(base, paths, uid));
+        (HostConfig.Mounts ??= []).push({ Type: "bind", Source: `${base}/${i}`, Target: containerPath, ReadOnly: readOnly });
+        placed.push({ ...volume, hostPath: `${base}/${i}` });
+      } else placed.push(volume);
+      if (!files || persistentRoot === undefined) continue;
+      const written = await this.#seed(files, persistentRoot, signal).catch(fail);
+      if (written !== undefined)
+        addLine(spec.sandboxDir, `The files at ${containerPath} were not updated, because a task has written ${JSON.stringify(written)}`);
+      if (!readOnly) gives.push((uid) => this.#inTurn(persistentRoot, (seeded) => seeded.giveTo(uid)));
+    }
+    await makeMountPoints(placed, spec.docker?.parameters ?? []);
+    return async (uid) => {
+      if (uid !== 0 && process.getuid?.() === 0) for (const give of gives) await give(uid);
+    };
+  }
+
+  /** Never rejects. The next start of the agent removes what is left. */
+  async remove(containerId: string): Promise<void> {
+    const base = `${this.#root}/${containerId}`;
+    if (existsSync(base)) await rm(base, { recursive: true, force: true }).catch(() => undefined);
+  }
+
+  async removeOthers(specs: readonly Pick<ContainerSpec, "containerId">[]): Promise<void> {
+    const kept = new Set(specs.map(({ containerId }) => containerId));
+    for (const id of await readdir(this.#root).catch(() => [])) if (!kept.has(id)) await this.remove(id);
+  }
+
+  /** @param directories those of all volumes of the agent */
+  async statuses(directories: readonly string[], isFresh: boolean): Promise<ReadonlyMap<string, UploadStatus | undefined>> {
+    const checks = new Map<string, Check>(directories.map((path) => [path, this.#checks.get(path) ?? { atMs: -Infinity }]));
+    this.#checks = checks;
+    const running = [...checks].flatMap(([path, check]) => {
+      if (!isFresh && performance.now() - check.atMs < statusTtlMs) return [];
+      return (check.running ??= this.#inTurn(path, (volume) => volume.status())
+        .catch(() => undefined)
+        .then((status) => void Object.assign(check, { status, running: undefined, atMs: performance.now() })));
+    });
+    await Promise.race([Promise.all(running), sleep(maxReportWaitMs, undefined, { ref: false })]);
+    return new Map([...checks].map(([path, { status }]) => [path, status]));
+  }
+
+  async #copy(source: UploadSource, base: string, name: string, cancel: AbortSignal): Promise<readonly string[]> {
+    await mkdir(base, { recursive: true, mode: 0o700 });
+    const paths: string[] = [];
+    const extract = async (file: string, signal: AbortSignal): Promise<void> => {
+      for (const entry of archivedEntries(file, await readIndex(file))) {
+        signal.throwIfAborted();
+        const path = posix.join(name, entry.path);
+        await writeEntry(base, { ...entry, path });
+        paths.push(path);
+      }
+    };
+    await this.#fetcher.withBlob(source, cancel, (file) => guardDisk((signal) => extract(file, signal), base, cancel));
+    return paths;
+  }
+
+  #seed({ uri, owner, earlier = [] }: UploadSource, directory: string, signal: AbortSignal): Promise<string | undefined> {
+    const withArchive: WithArchive = (sha256, use) => this.#fetcher.withBlob({ uri: uri.slice(0, -64) + sha256, owner }, signal, use);
+    return this.#inTurn(directory, (volume) => volume.update(uri.slice(-64), earlier, withArchive, signal));
+  }
+
+  #inTurn<T>(directory: string, work: (volume: SeededVolume) => Promise<T>): Promise<T> {
+    const own = (this.#queues.get(directory) ?? Promise.resolve()).then(() => work(new SeededVolume(directory)));
+    const end: Promise<unknown> = Promise.allSettled([own]).then(() => this.#queues.get(directory) === end && this.#queues.delete(directory));
+    this.#queues.set(directory, end);
+    return own;
+  }
+}
+
+/** The engine cannot create a mount point in a read-only mount. It reports any mount point that is still unusable. */
+async function makeMountPoints(
+  volumes: readonly ContainerVolume[],
+  parameters: readonly { readonly key: string; readonly value: string }[],
+): Promise<void> {
+  const others = parameters.flatMap(({ key, value }): ContainerVolume | [] =>
+    /^(tmpfs|volume)$/.test(key) ? { containerPath: /:(\/[^:]*)/.exec(value)?.[1] ?? value.replace(/:.*/, ""), readOnly: false } : [],
+  );
+  const mounts = [...volumes, ...others]
+    .filter(({ containerPath }) => containerPath.startsWith("/"))
+    .map((volume) => ({ ...volume, target: posix.resolve(volume.containerPath) }))
+    .sort((a, b) => b.target.length - a.target.length);
+  for (const { target, hostPath = "" } of mounts) {
+    const parent = mounts.find((one) => target.startsWith(`${one.target}/`));
+    const base = parent?.persistentRoot ?? parent?.hostPath;
+    if (!parent?.files || !parent.readOnly || base === undefined) continue;
+    const names = posix.join(parent.subPath ?? "", posix.relative(parent.target, target)).split("/");
+    const stats = hostPath.startsWith("/") ? await stat(hostPath).catch(() => undefined) : undefined;
+    const file = stats?.isDirectory() === false ? names.pop() : undefined;
+    await makeBelow(base, names, undefined, 0o755, async (directory) => {
+      if (file !== undefined) await writeFile(`${directory}/${file}`, "", { flag: "wx" });
+    }).catch(() => undefined);
+  }
+}
