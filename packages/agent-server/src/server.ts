@@ -100,6 +100,7 @@ async function start(options: AgentOptions, server: ServerContext): Promise<Omit
   const {
     containerizer: backends,
     clusterNetwork,
+    uploads,
     fetches,
     pruneImages,
     inspectImage,
@@ -188,6 +189,7 @@ async function start(options: AgentOptions, server: ServerContext): Promise<Omit
     sampler,
     volumeMeter,
     volumeContents: () => volumeContents(volumeGuard, locateVolumes(core.state)),
+    uploads,
     transfers,
     pruneImages,
     inspectImage,

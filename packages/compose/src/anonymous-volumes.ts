@@ -20,18 +20,33 @@ export function anonymousName(path: string): string {
   return `${readable}-${createHash("sha256").update(path).digest("hex").slice(0, 6)}`;
 }
 
+/** Returns the named volume for an anonymous one that other services mount with `volumes_from`. */
+export function sharedAnonymousName(appId: string, path: string): string {
+  return `${posix.basename(appId)}-${anonymousName(path)}`;
+}
+
+/** Returns the anonymous volumes of a service that are named volumes. They stay so when they are no longer shared. */
+export function sharedAnonymousPaths(appId: string, listed: readonly string[], isShared: boolean, { cluster }: Project): readonly string[] {
+  const volumes = cluster?.apps.get(appId)?.container?.volumes ?? [];
+  const deployed = volumes.flatMap(({ containerPath: path, named }) => (named?.name === sharedAnonymousName(appId, path) ? path : []));
+  const paths = new Set([...listed, ...(cluster?.images.get(appId)?.image?.volumes ?? deployed)]);
+  return [...paths].filter((path) => isShared || deployed.includes(path)).toSorted();
+}
+
 interface ServicePaths {
   /** The anonymous volumes in the file. */
   readonly listed: readonly string[];
   /** The targets of the other mounts. */
   readonly mounted: readonly string[];
+  /** Those of `mounted` that get the data of the anonymous volume. */
+  readonly shared: readonly string[];
 }
 
 /** Returns the sorted paths in the container. @throws InvalidValue */
 export function keptPathsOf(
   service: Node,
   appId: string,
-  { listed, mounted }: ServicePaths,
+  { listed, mounted, shared }: ServicePaths,
   project: Project,
 ): readonly string[] {
   const { cluster, problems } = project;
@@ -53,7 +68,7 @@ export function keptPathsOf(
     : [...listed.filter((path) => !isInDocker(path)), ...deployed];
   const covered = new Set(["/", ...mounted, ...parameterPaths(service)]);
   const paths = [...new Set(wanted)].filter((path) => !covered.has(path)).toSorted();
-  for (const path of deployed.filter((one) => !paths.includes(one)))
+  for (const path of deployed.filter((one) => !paths.includes(one) && !shared.includes(one)))
     problems.warn(
       position,
       `the service no longer uses its anonymous volume at ${path}, which is retained; "mesolite volumes restore TARGET --from ID" copies the data to another volume`,

@@ -1,6 +1,7 @@
 /** Decides what each local volume of the top-level key `volumes` becomes, given the data that the cluster already has. */
 import { posix } from "node:path";
 import type { Volume } from "@mesolite/api";
+import { anonymousName, sharedAnonymousName } from "./anonymous-volumes.ts";
 import type { Project } from "./load-project.ts";
 import { booleanOf, field, jsonOf, mibOf, optionalField, textOf, warnOfOtherKeys } from "./node-values.ts";
 import type { Node } from "./parse-tree.ts";
@@ -84,8 +85,31 @@ export function projectVolumeOf(key: string, declaration: Node, users: readonly 
   return { name, settings, handover: from && { from, to: fullName } };
 }
 
+/** Converts an anonymous volume that `volumes_from` shares. @throws InvalidValue */
+export function sharedVolumeOf(appId: string, path: string, node: Node, { id, cluster }: Project): ProjectVolume {
+  const name = sharedAnonymousName(appId, path);
+  const [from, second] = (cluster?.volumes ?? []).filter(
+    (one) => one.appId === appId && one.containerPath === anonymousName(path) && isCurrent(one) && one.state !== "retained",
+  );
+  if (second)
+    throw new InvalidValue(node, `each replica has its own data at ${path}, so volumes_from cannot share it. Scale ${appId} to 1, and remove the other volumes with "mesolite volumes delete"`);
+  return { name, settings: {}, handover: from && { from, to: `${id}/${name}` } };
+}
+
+/** Returns the named volume that stands for an external Docker volume which the project's team may not use. */
+export function teamVolumeOf(name: string, declaration: Node, { id, cluster, externalVolumes, problems }: Project): string | undefined {
+  const fullName = `/${id.split("/")[1]}/${name}`;
+  const mounts = [...(cluster?.apps.values() ?? [])].flatMap(({ container }) => container?.volumes ?? []);
+  if (mounts.some(({ external }) => external?.name === name)) return undefined;
+  if (mounts.some(({ named }) => named?.name === fullName)) return fullName;
+  if (externalVolumes?.some((entry) => (entry.endsWith("%") ? name.startsWith(entry.slice(0, -1)) : entry === name)) !== false) return undefined;
+  if (!cluster?.volumes.some((volume) => volume.name === fullName))
+    problems.warn(declaration, `the team may not use the Docker volume ${name}, so this is the new, empty volume ${fullName}; "mesolite volumes import" can fill it`);
+  return fullName;
+}
+
 /** Returns false for the old copies that a move or a restore leaves. */
-function isCurrent({ state, retainedBecause }: Volume): boolean {
+export function isCurrent({ state, retainedBecause }: Volume): boolean {
   return (
     state !== "deleting" && retainedBecause !== "moved" && retainedBecause !== "replaced" && retainedBecause !== "unfinished"
   );
@@ -113,7 +137,7 @@ function holderOf(path: string, { cluster }: Project): Holder | undefined {
 }
 
 function settingsOf(declaration: Node, { problems }: Project): ProjectVolume["settings"] {
-  warnOfOtherKeys(declaration, ["driver", "external", "name", "x-mesolite"], problems);
+  warnOfOtherKeys(declaration, ["driver", "external", "name", "labels", "driver_opts", "x-mesolite"], problems);
   const extension = field(declaration, "x-mesolite");
   warnOfOtherKeys(extension, ["size", "type", "backup", "perReplica"], problems);
   // A number without a unit means MiB, as in an app definition.

@@ -1,23 +1,16 @@
 /** Converts the `volumes`, `secrets` and `configs` of a service to the volumes of its container. */
 import { createHash } from "node:crypto";
-import { basename, dirname, join, normalize, posix } from "node:path";
+import { basename, normalize, posix } from "node:path";
 import { composeDefaultVolumeMiB } from "@mesolite/base";
-import { anonymousName, keptPathsOf } from "./anonymous-volumes.ts";
-import { idSegmentOf, pathOf, type Project, readBytes } from "./load-project.ts";
-import {
-  booleanOf,
-  entriesOf,
-  field,
-  itemsOf,
-  mibOf,
-  optionalField,
-  requiredField,
-  textOf,
-  warnOfOtherKeys,
-} from "./node-values.ts";
+import { anonymousName, keptPathsOf, sharedAnonymousName } from "./anonymous-volumes.ts";
+import { pathOf, type Project, readBytes, variablesAt } from "./load-project.ts";
+import type { ProjectPath } from "./local-files.ts";
+import { LocalPaths, type PathMount } from "./local-paths.ts";
+import { booleanOf, entriesOf, field, optionalField, textOf, warnOfOtherKeys } from "./node-values.ts";
 import type { Node } from "./parse-tree.ts";
 import { InvalidValue } from "./problems.ts";
-import { type ProjectVolume, projectVolumeOf } from "./project-volumes.ts";
+import { type ProjectVolume, projectVolumeOf, sharedVolumeOf, teamVolumeOf } from "./project-volumes.ts";
+import { declarationOf, isAnonymous, localKeyOf, type Mount, readMounts } from "./read-mounts.ts";
 import type { Parameter } from "./service-keys.ts";
 
 /** A value that `apply` stores as a secret before it deploys the project. */
@@ -40,19 +33,9 @@ export interface ServiceMounts {
   /** The value of `composeLimitedVolumesLabel`. */
   readonly limitedVolumes: string | undefined;
   readonly configTexts: readonly string[];
-  /** Changes with the content of the service's configs. Undefined if it has none. */
+  readonly paths: readonly ProjectPath[];
+  /** Changes with the content of the service's configs that are stored as secrets. Undefined if it has none. */
   readonly configDigest: string | undefined;
-}
-
-interface Mount {
-  readonly node: Node;
-  readonly type: string;
-  readonly source: string;
-  readonly target: string;
-  readonly isReadOnly: boolean;
-  readonly isNoCopy?: boolean | undefined;
-  readonly subpath?: string | undefined;
-  readonly tmpfsMiB?: number | undefined;
 }
 
 /** A secret that is mounted as a file. It has no value if it exists outside the project. */
@@ -64,41 +47,53 @@ interface StoredFile {
 /** Marathon's limit for the value of a secret. */
 const maxSecretBytes = 64 * 1024;
 
+interface ProjectMounts {
+  readonly byApp: ReadonlyMap<string, readonly Mount[]>;
+  readonly localPaths: LocalPaths | undefined;
+}
+
+/** Cached because the mounts of each service depend on those of all others. */
+const knownMounts = new WeakMap<Project, ProjectMounts>();
+
+function projectMountsOf(project: Project): ProjectMounts {
+  const known = knownMounts.get(project);
+  if (known) return known;
+  const [byApp, { localFiles }] = [readMounts(project), project];
+  const mounts = { byApp, localPaths: typeof localFiles === "object" ? new LocalPaths(byApp, localFiles, project) : undefined };
+  knownMounts.set(project, mounts);
+  return mounts;
+}
+
 /** Returns the local volumes that the services mount, by their key. */
 export function localVolumesOf(project: Project): ReadonlyMap<string, ProjectVolume> {
-  const { id, root, services, problems } = project;
-  const mounts = [...services].map(([name, service]) => ({
-    appId: `${id}/${idSegmentOf(name)}`,
-    keys: new Set(
-      problems.attempt(() => mountsOf(service, project))?.flatMap(({ type, source }) => (type === "volume" ? source : [])),
-    ),
+  const { root, problems } = project;
+  const { byApp } = projectMountsOf(project);
+  const mounts = [...byApp].map(([appId, own]) => ({
+    appId,
+    keys: new Set(own.flatMap(({ type, source }) => (type === "volume" ? source : []))),
   }));
   const volumes = new Map<string, ProjectVolume>();
   const filled = new Set<string>();
   for (const [key, declaration] of mounts.some(({ keys }) => keys.size > 0) ? entriesOf(field(root, "volumes")) : []) {
     const users = mounts.flatMap(({ appId, keys }) => (keys.has(key) ? appId : []));
     problems.attempt(() => {
-      if (users.length === 0 || externalVolume(declaration, key, project)) return;
-      const volume = projectVolumeOf(key, declaration, users, project);
+      const options = field(declaration, "driver_opts");
+      // Only a volume on disk lets services share the files of a tmpfs.
+      if (users.length === 0 || (options && !(isTmpfs(options) && users.length > 1))) return;
+      if (options) problems.warn(options, "several services share the volume, so it is on disk and keeps its files");
+      const external = externalVolume(declaration, key, project);
+      const name = external?.options["dvdi/driver"] === "local" ? teamVolumeOf(external.name, declaration, project) : undefined;
+      if (external && name === undefined) return;
+      const volume: ProjectVolume = external ? { name, settings: {} } : projectVolumeOf(key, declaration, users, project);
       volumes.set(key, volume);
       if (!volume.handover) return;
       if (filled.has(volume.handover.to)) throw new InvalidValue(declaration, 'another volume with data has the same "name"');
       filled.add(volume.handover.to);
     });
   }
+  for (const { type, source, target, node } of [...byApp.values()].flat())
+    if (type === "shared") problems.attempt(() => volumes.set(`${source}:${target}`, sharedVolumeOf(source, target, node, project)));
   return volumes;
-}
-
-function mountsOf(service: Node, project: Project): readonly Mount[] {
-  const read = (key: string, parse: (node: Node) => Mount): Mount[] =>
-    itemsOf(field(service, key)).flatMap((item) => project.problems.attempt(() => parse(item)) ?? []);
-  const mounts = [
-    ...read("volumes", (node) => (node.kind === "map" ? longSyntax(node, project) : shortSyntax(node, project))),
-    ...read("secrets", (node) => fileMount(node, "secrets", project)),
-    ...read("configs", (node) => fileMount(node, "configs", project)),
-  ];
-  // The mount of an override file replaces an earlier one with the same target.
-  return [...new Map(mounts.map((one) => [one.target, one])).values()];
 }
 
 /** @throws InvalidValue */
@@ -109,13 +104,15 @@ export function serviceMountsOf(
   localVolumes: ReadonlyMap<string, ProjectVolume>,
 ): ServiceMounts {
   const { problems } = project;
-  const mounts = mountsOf(service, project);
+  const { byApp, localPaths } = projectMountsOf(project);
+  const mounts = byApp.get(appId) ?? [];
   const pathOfMount = ({ target }: Mount): string => posix.resolve("/", target);
   const anonymous = new Map(
-    mounts.filter(({ type, source }) => type === "volume" && source === "").map((one) => [pathOfMount(one), one]),
+    mounts.filter(isAnonymous).map((one) => [pathOfMount(one), one]),
   );
-  const mounted = mounts.map(pathOfMount).filter((path) => !anonymous.has(path));
-  const keptPaths = keptPathsOf(service, appId, { listed: [...anonymous.keys()], mounted }, project);
+  const mounted = [...mounts, ...(localPaths?.nestedMounts(appId) ?? [])].map(pathOfMount).filter((path) => !anonymous.has(path));
+  const shared = mounts.flatMap(({ type, source, target }) => (type === "shared" && source === appId ? target : []));
+  const keptPaths = keptPathsOf(service, appId, { listed: [...anonymous.keys()], mounted, shared }, project);
   const volumes: object[] = [];
   const volumeNodes: Node[] = [];
   const parameters: Parameter[] = [];
@@ -124,6 +121,7 @@ export function serviceMountsOf(
   const persistent = new Set<string>();
   const limited: string[] = [];
   const configs: Uint8Array[] = [];
+  const paths: ProjectPath[] = [];
 
   function addFile(containerPath: string, { name, value }: StoredFile, isConfig: boolean): void {
     secrets.set(name, { source: name });
@@ -132,26 +130,53 @@ export function serviceMountsOf(
     if (value && isConfig) configs.push(value);
   }
 
-  function add({ node, type, source, target: containerPath, isReadOnly, isNoCopy, subpath, tmpfsMiB }: Mount): void {
+  function addPath(found: PathMount | undefined): void {
+    if (!found) return;
+    volumes.push(found.volume);
+    paths.push(found.path);
+  }
+
+  function addLocal(mount: Mount): void {
+    if (project.localFiles && !localPaths?.staysSecret(mount, appId)) addPath(localPaths?.mountOf(mount));
+    else addFile(mount.target, localFile(mount, project), true);
+  }
+
+  function addDeclared(mount: Mount): void {
+    const { type, source, node, target } = mount;
+    const declaration = declarationOf(type, source, node, project);
+    const existing = externalName(declaration, source);
+    const keys = existing === undefined ? ["file", "environment", "content"] : [];
+    warnOfOtherKeys(declaration, [...keys, "external", "name", "labels"], problems);
+    if (existing !== undefined) return addFile(target, { name: existing }, false);
+    if (type === "secrets" || !project.localFiles) return addFile(target, storedFile(declaration, type, source, project), type === "configs");
+    const content = optionalField(declaration, "file", (file) => localKeyOf(file, textOf(file), project)) ?? inlineContent(declaration, project);
+    addPath(localPaths?.configOf(mount, content, appId));
+  }
+
+  function add(mount: Mount): void {
+    const { node, type, source, target: containerPath, isReadOnly, isNoCopy, subpath, tmpfsOptions } = mount;
     const mode = isReadOnly ? "RO" : "RW";
     if (!containerPath.startsWith("/"))
       throw new InvalidValue(node, `the path in the container must be absolute, got "${containerPath}"`);
-    if (type === "secrets" || type === "configs")
-      addFile(containerPath, storedFile(declarationOf(type, source, node, project), type, source, project), type === "configs");
-    else if (type === "tmpfs")
-      parameters.push(["tmpfs", tmpfsMiB === undefined ? containerPath : `${containerPath}:size=${tmpfsMiB}m`, node]);
+    if (type === "secrets" || type === "configs") addDeclared(mount);
+    else if (type === "tmpfs") parameters.push(["tmpfs", tmpfsOptions ? `${containerPath}:${tmpfsOptions}` : containerPath, node]);
+    else if (type === "local") addLocal(mount);
     else if (type === "bind") {
-      if (source.startsWith("/")) volumes.push({ containerPath, hostPath: source, mode });
-      else addFile(containerPath, localFile(node, source, isReadOnly, project), true);
-    } else if (type !== "volume") throw new InvalidValue(node, `the type "${type}" is not supported; use volume, bind or tmpfs`);
+      if (source.endsWith("/docker.sock"))
+        problems.warn(node, "the socket shows only the containers of one machine, without their Compose names and labels");
+      volumes.push({ containerPath, hostPath: source, mode });
+    } else if (type === "shared")
+      volumes.push({ containerPath, named: { name: sharedAnonymousName(source, containerPath), copyImage: !isNoCopy }, mode });
     else if (source === "") {
       if (!keptPaths.includes(posix.resolve(containerPath))) parameters.push(["volume", containerPath, node]);
     } else {
       const declaration = declarationOf("volumes", source, node, project);
-      const external = externalVolume(declaration, source, project);
-      if (external && subpath !== undefined) throw new InvalidValue(node, "subpath is not supported for the volume of a driver");
-      if (external) return void volumes.push({ containerPath, external, mode });
       const local = localVolumes.get(source);
+      const options = local ? undefined : field(declaration, "driver_opts");
+      const external = local ? undefined : externalVolume(declaration, source, project);
+      if ((external ?? options) && subpath !== undefined) throw new InvalidValue(node, "subpath is not supported for the volume of a driver");
+      if (options) return void parameters.push(driverMount(mount, declaration, options, project));
+      if (external) return void volumes.push({ containerPath, external, mode });
       if (!local) return; // Its declaration has an error.
       const copyImage = local.omitsCopyImage ? undefined : !isNoCopy;
       if (local.name !== undefined)
@@ -176,7 +201,7 @@ export function serviceMountsOf(
     if (settings.size === composeDefaultVolumeMiB) limited.push(name);
   }
 
-  for (const mount of mounts) {
+  for (const mount of [...mounts, ...(localPaths?.nestedMounts(appId) ?? [])]) {
     problems.attempt(() => add(mount));
     while (volumeNodes.length < volumes.length) volumeNodes.push(mount.node);
   }
@@ -186,6 +211,7 @@ export function serviceMountsOf(
     volumes.push({ containerPath: path, hostPath: anonymousName(path), mode: isReadOnly ? "RO" : "RW" });
     volumeNodes.push(node, node);
   }
+  localPaths?.adviseReadOnly(appId, volumes);
   const digest = configs.reduce((hash, value) => hash.update(`${value.length}:`).update(value), createHash("sha256"));
   return {
     volumes,
@@ -195,75 +221,23 @@ export function serviceMountsOf(
     stored,
     hasLocalVolumes: volumes.some((volume) => "persistent" in volume || "named" in volume),
     limitedVolumes: limited.join("/") || undefined,
-    configTexts: configs.map((value) => new TextDecoder().decode(value)),
+    paths,
+    configTexts: [...configs.map((value) => new TextDecoder().decode(value)), ...(project.network ? [] : (localPaths?.textsOf(paths) ?? []))],
     configDigest: configs.length === 0 ? undefined : digest.digest("hex").slice(0, 16),
   };
 }
 
-/** The agents cannot mount a relative path, but a small read-only file can be copied to them like a config. */
-function localFile(node: Node, source: string, isReadOnly: boolean, { id, readFile }: Project): StoredFile {
-  const path = join(dirname(node.file), source);
-  const content = isReadOnly && !source.startsWith("~") ? readFile(path) : undefined;
+/** A cluster that cannot store uploads still gets a small read-only file, as a secret. */
+function localFile({ node, source, isReadOnly }: Mount, { id, readFile, directory, workingDirectory }: Project): StoredFile {
+  const content = isReadOnly && !source.startsWith("~") ? readFile(posix.relative(workingDirectory, posix.resolve(directory, source))) : undefined;
   if (!content?.ok || content.value.length > maxSecretBytes)
     throw new InvalidValue(
       node,
-      `the agents cannot mount the local path ${source}. Use a named volume for data, or an absolute path on the agents. An existing file of up to 64 KiB is copied if it is mounted with ":ro"`,
+      `the agents cannot mount the local path ${source}. Upgrade the cluster, or start Marathon with --artifact_store. Until then, only an existing file of up to 64 KiB is copied, if it is mounted with ":ro"`,
     );
   // The digest distinguishes files with the same name. It does not depend on the working directory.
   const digest = createHash("sha256").update(normalize(source)).digest("hex").slice(0, 8);
   return { name: `${id.slice(1)}/files/${digest}-${basename(source).replace(/[^\w.-]/g, "_")}`, value: content.value };
-}
-
-/** `[SOURCE:]TARGET[:OPTIONS]` */
-function shortSyntax(node: Node, { problems }: Project): Mount {
-  const parts = textOf(node).split(/(?<!^[a-z](?=:\\)):/i); // A Windows path starts with a drive letter and a colon.
-  if (parts.length > 3 || parts.includes(""))
-    throw new InvalidValue(node, `expected [SOURCE:]TARGET[:OPTIONS], got "${textOf(node)}"`);
-  const [source = "", target = "", optionText] = parts.length === 1 ? ["", ...parts] : parts;
-  const options = optionText?.split(",") ?? [];
-  for (const option of options)
-    if (!["ro", "rw", "nocopy"].includes(option)) problems.warn(node, `the option "${option}" is not supported, and ignored`);
-  return {
-    node,
-    type: /^[.~]|[/\\]/.test(source) ? "bind" : "volume",
-    source,
-    target,
-    isReadOnly: options.includes("ro"),
-    isNoCopy: options.includes("nocopy"),
-  };
-}
-
-function longSyntax(node: Node, { problems }: Project): Mount {
-  warnOfOtherKeys(node, ["type", "source", "target", "read_only", "volume", "tmpfs"], problems);
-  warnOfOtherKeys(field(node, "volume"), ["subpath", "nocopy"], problems);
-  warnOfOtherKeys(field(node, "tmpfs"), ["size"], problems);
-  const subpath = optionalField(field(node, "volume"), "subpath", textOf);
-  if (subpath?.split("/").includes("..")) throw new InvalidValue(node, 'subpath must not contain ".."');
-  return {
-    node,
-    type: textOf(requiredField(node, "type")),
-    source: optionalField(node, "source", textOf) ?? "",
-    target: textOf(requiredField(node, "target")),
-    isReadOnly: optionalField(node, "read_only", booleanOf) ?? false,
-    isNoCopy: optionalField(field(node, "volume"), "nocopy", booleanOf),
-    subpath,
-    tmpfsMiB: optionalField(field(node, "tmpfs"), "size", mibOf),
-  };
-}
-
-function fileMount(node: Node, type: "secrets" | "configs", { problems }: Project): Mount {
-  const options = node.kind === "map" ? node : undefined;
-  warnOfOtherKeys(options, ["source", "target"], problems);
-  const source = textOf(options ? requiredField(options, "source") : node);
-  const path = optionalField(options, "target", textOf) ?? source;
-  const target = path.startsWith("/") ? path : `${type === "secrets" ? "/run/secrets" : ""}/${path}`;
-  return { node, type, source, target, isReadOnly: true };
-}
-
-function declarationOf(section: string, name: string, use: Node, { root }: Project): Node {
-  const declaration = entriesOf(field(root, section)).find(([key]) => key === name)?.[1];
-  if (!declaration) throw new InvalidValue(use, `"${name}" is not declared; add it to the top-level key "${section}"`);
-  return declaration;
 }
 
 /** Returns the name of a resource that exists outside the project, or undefined if the project owns the resource. */
@@ -273,34 +247,53 @@ function externalName(declaration: Node, key: string): string | undefined {
   return external && booleanOf(external) ? (optionalField(declaration, "name", textOf) ?? key) : undefined;
 }
 
+function inlineContent(declaration: Node, project: Project): Uint8Array {
+  const variable = field(declaration, "environment");
+  const text = variable ? variablesAt(variable, project)(textOf(variable)) : optionalField(declaration, "content", textOf);
+  if (text !== undefined) return new TextEncoder().encode(text);
+  if (variable) throw new InvalidValue(variable, `the variable ${textOf(variable)} is not set`);
+  throw new InvalidValue(declaration, 'needs "file", "environment", "content" or "external: true"');
+}
+
 function storedFile(declaration: Node, type: string, key: string, project: Project): StoredFile {
-  const existing = externalName(declaration, key);
-  warnOfOtherKeys(
-    declaration,
-    existing === undefined ? ["file", "environment", "content", "external"] : ["external", "name"],
-    project.problems,
-  );
-  if (existing !== undefined) return { name: existing };
-  const [file, variable, content] = ["file", "environment", "content"].map((name) => field(declaration, name));
-  const text = variable ? project.variables(textOf(variable)) : content && textOf(content);
-  if (variable && text === undefined) throw new InvalidValue(variable, `the variable ${textOf(variable)} is not set`);
-  if (!file && text === undefined)
-    throw new InvalidValue(declaration, 'needs "file", "environment", "content" or "external: true"');
-  const value = file ? readBytes(project.readFile, pathOf(file), file) : new TextEncoder().encode(text);
+  const file = field(declaration, "file");
+  const value = file ? readBytes(project.readFile, pathOf(file), file) : inlineContent(declaration, project);
   if (value.length > maxSecretBytes)
     throw new InvalidValue(declaration, `has ${value.length} bytes, but the limit is ${maxSecretBytes}`);
   return { name: `${project.id.slice(1)}/${type === "configs" ? "configs/" : ""}${key}`, value };
 }
 
+function isTmpfs(options: Node): boolean {
+  return optionalField(options, "type", textOf) === "tmpfs";
+}
+
+/** Converts the mount of a volume with `driver_opts`, such as an NFS share. The engine of each agent creates that volume. */
+function driverMount({ node, source, target, isReadOnly }: Mount, declaration: Node, options: Node, { id }: Project): Parameter {
+  if (isTmpfs(options)) return ["tmpfs", [`${target}:exec,mode=1777`, optionalField(options, "o", textOf) ?? []].flat().join(), node];
+  const fields = [
+    `source=${optionalField(declaration, "name", textOf) ?? `${id.slice(1).replaceAll("/", "_")}_${source}`}`,
+    `target=${target}`,
+    `readonly=${isReadOnly}`,
+    `volume-driver=${optionalField(declaration, "driver", textOf) ?? "local"}`,
+    ...entriesOf(options).map(([key, value]) => `volume-opt=${key}=${textOf(value)}`),
+  ];
+  return ["mount", fields.map((one) => (/[,"]/.test(one) ? `"${one.replaceAll('"', '""')}"` : one)).join(), node];
+}
+
+interface ExternalVolume {
+  readonly provider: "dvdi";
+  readonly name: string;
+  readonly options: { readonly "dvdi/driver": string };
+  readonly shared: true;
+}
+
 /** Returns undefined for a volume that needs no Docker volume driver. */
-function externalVolume(declaration: Node, key: string, { id, problems }: Project): object | undefined {
-  const options = field(declaration, "driver_opts");
-  if (options) throw new InvalidValue(options, 'not supported; create the volume on the agents, and set "external: true"');
+function externalVolume(declaration: Node, key: string, { id, problems }: Project): ExternalVolume | undefined {
   const driver = optionalField(declaration, "driver", textOf) ?? "local";
   const existing = externalName(declaration, key);
   // The name of a Docker volume cannot start with a slash, so such a name refers to a named volume.
   if ((existing === undefined || existing.startsWith("/")) && driver === "local") return undefined;
-  warnOfOtherKeys(declaration, ["driver", "external", "name"], problems);
+  warnOfOtherKeys(declaration, ["driver", "driver_opts", "external", "name", "labels"], problems);
   const name = existing ?? optionalField(declaration, "name", textOf) ?? `${id.slice(1).replaceAll("/", "_")}_${key}`;
   return { provider: "dvdi", name, options: { "dvdi/driver": driver }, shared: true };
 }

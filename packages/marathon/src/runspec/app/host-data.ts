@@ -94,6 +94,7 @@ function dockerSources({ container }: Mounts): string[] {
     const fields = new Map(pairs.map(([name, text = "true"]) => [name, text]));
     const isReadOnly = ["true", "1"].includes(fields.get("readonly") ?? fields.get("ro") ?? "");
     if (isReadOnly || fields.get("type") === "tmpfs") return [];
+    if (/(^|,)volume-opt=type=(nfs4?|cifs)(,|$)/.test(value)) return "";
     return local(fields.get("source") ?? fields.get("src"), fields.get("volume-driver"));
   });
 }

@@ -1,0 +1,196 @@
+/** Reads the `volumes`, `volumes_from`, `secrets` and `configs` of the services. */
+import { posix, relative, resolve } from "node:path";
+import { idSegmentOf, pathOf, type Project } from "./load-project.ts";
+import { booleanOf, countOf, entriesOf, field, itemsOf, mibOf, optionalField, requiredField, textOf, warnOfOtherKeys } from "./node-values.ts";
+import type { Node } from "./parse-tree.ts";
+import { InvalidValue } from "./problems.ts";
+import { sharedAnonymousPaths } from "./anonymous-volumes.ts";
+
+export interface Mount {
+  readonly node: Node;
+  /**
+   * Compose's types, `secrets` and `configs`, and two more. The source of `local` is a result of `localKeyOf`. `shared` is an
+   * anonymous volume that several services mount, and its source is the ID of the app that it comes from.
+   */
+  readonly type: string;
+  readonly source: string;
+  readonly target: string;
+  readonly isReadOnly: boolean;
+  readonly isNoCopy?: boolean | undefined;
+  readonly subpath?: string | undefined;
+  readonly tmpfsOptions?: string | undefined;
+  readonly access?: { readonly mode?: number | undefined; readonly uid?: number | undefined; readonly gid?: number | undefined };
+}
+
+/** Bounds the work for chains of `volumes_from`. Real services have a few dozen mounts at most. */
+const maxMounts = 256;
+
+/** Returns the mounts of each active service, by its app ID. */
+export function readMounts(project: Project): ReadonlyMap<string, readonly Mount[]> {
+  const { services, problems } = project;
+  const links = new Map([...services].map(([name, service]) => [name, problems.attempt(() => volumesFromOf(service, project)) ?? []]));
+  const lenders = new Set([...links.values()].flat().map(({ name }) => name));
+  const found = new Map<string, readonly Mount[]>();
+  function visit(name: string, service: Node, chain: readonly string[]): readonly Mount[] {
+    const appId = `${project.id}/${idSegmentOf(name)}`;
+    const read = (): readonly Mount[] => {
+      const inherited = (links.get(name) ?? []).flatMap(({ node, ...link }) => {
+        if ([...chain, name].includes(link.name) || chain.length > 20) throw new InvalidValue(node, "forms a cycle, or has more than 20 levels");
+        return visit(link.name, link.service, [...chain, name])
+          .filter(({ type }) => type !== "tmpfs")
+          .map((mount) => ({ ...mount, isNoCopy: true, isReadOnly: mount.isReadOnly || link.isReadOnly }));
+      });
+      const mounts = byTarget([...inherited, ...ownMounts(service, appId, project)]);
+      if (mounts.length > maxMounts) throw new InvalidValue(service, `has more than ${maxMounts} mounts`);
+      const at = new Map(mounts.map((mount) => [posix.resolve("/", mount.target), mount]));
+      const listed = [...at].flatMap(([path, mount]) => (isAnonymous(mount) ? path : []));
+      const shared = sharedAnonymousPaths(appId, listed, lenders.has(name), project)
+        .filter((path) => listed.includes(path) || !at.has(path))
+        .map((target) => ({ node: service, isReadOnly: false, ...at.get(target), type: "shared", source: appId, target }));
+      return byTarget([...mounts, ...shared]);
+    };
+    const mounts = found.get(appId) ?? problems.attempt(read) ?? [];
+    found.set(appId, mounts);
+    return mounts;
+  }
+  for (const [name, service] of services) visit(name, service, []);
+  return found;
+}
+
+export function isAnonymous({ type, source }: Mount): boolean {
+  return type === "volume" && source === "";
+}
+
+/** A later mount, such as that of an override file, replaces an earlier one with the same target. */
+function byTarget(mounts: readonly Mount[]): readonly Mount[] {
+  return [...new Map(mounts.map((one) => [posix.resolve("/", one.target), one])).values()];
+}
+
+interface VolumesFrom {
+  readonly node: Node;
+  readonly name: string;
+  readonly service: Node;
+  readonly isReadOnly: boolean;
+}
+
+/** @throws InvalidValue */
+function volumesFromOf(borrower: Node, { services }: Project): readonly VolumesFrom[] {
+  return itemsOf(field(borrower, "volumes_from")).map((node) => {
+    const [, container, given, mode] = /^(container:)?([^:]+)(?::(ro|rw))?$/.exec(textOf(node)) ?? [];
+    if (given === undefined) throw new InvalidValue(node, `expected SERVICE[:ro], got "${textOf(node)}"`);
+    const found = [...services].find(([name, one]) => given === (container ? optionalField(one, "container_name", textOf) : name));
+    if (!found) throw new InvalidValue(node, `"${given}" is not an active service of this project`);
+    return { node, name: found[0], service: found[1], isReadOnly: mode === "ro" };
+  });
+}
+
+function ownMounts(service: Node, appId: string, project: Project): readonly Mount[] {
+  const read = (key: string, parse: (node: Node) => Mount): Mount[] =>
+    itemsOf(field(service, key)).flatMap((item) => project.problems.attempt(() => parse(item)) ?? []);
+  return [
+    ...read("volumes", (node) => withSource(node.kind === "map" ? longSyntax(node, project) : shortSyntax(node, project), appId, project)),
+    ...read("secrets", (node) => fileMount(node, "secrets", project)),
+    ...read("configs", (node) => fileMount(node, "configs", project)),
+  ];
+}
+
+/** Distinguishes local paths from those of the agents, also in a volume whose `driver_opts` make it a bind mount. */
+function withSource(mount: Mount, appId: string, project: Project): Mount {
+  const options = mount.type === "volume" ? field(field(field(project.root, "volumes"), mount.source), "driver_opts") : undefined;
+  const device = /(^|,)r?bind(,|$)/.test(optionalField(options, "o", textOf) ?? "") ? field(options, "device") : undefined;
+  if (mount.type !== "bind" && !device) return mount;
+  const [node, source] = device ? [device, posix.join(textOf(device), mount.subpath ?? "")] : [mount.node, mount.source];
+  if (source === "" || /^[a-z]:\\/i.test(source)) throw new InvalidValue(node, `expected a relative or absolute Unix path, got "${source}"`);
+  if (!source.startsWith("/")) return { ...mount, type: "local", source: localKeyOf(node, source, project) };
+  const local = fromVariable("PWD", node, source, project) === undefined ? fromVariable("HOME", node, source, project)?.replace(/^/, "~") : source;
+  if (local === undefined || !project.localFiles) return { ...mount, type: "bind", source };
+  // Earlier releases mounted that path of the agent, and the data is there.
+  const deployed = project.cluster?.apps.get(appId)?.container?.volumes?.find(({ containerPath }) => containerPath === mount.target);
+  if (!deployed?.hostPath?.startsWith("/")) return { ...mount, type: "local", source: localKeyOf(node, local, project) };
+  project.problems.warn(node, `the service keeps the agent's path ${deployed.hostPath}; to upload local files instead, write a relative path`);
+  return { ...mount, type: "bind", source: deployed.hostPath };
+}
+
+/** Returns the rest of a path that starts with a variable's value. A path that is spelled out is the agent's, wherever `apply` runs. */
+function fromVariable(name: string, { file }: Node, path: string, { variables, readFile, directory }: Project): string | undefined {
+  const value = variables(name);
+  if (!value || !`${path}/`.startsWith(`${value}/`)) return undefined;
+  const text = [file, `${directory}/.env`].map((one) => readFile(one)).map((read) => (read?.ok ? new TextDecoder().decode(read.value) : "")).join("\n");
+  return new RegExp(`\\$\\{?${name}\\b`).test(text) && !text.includes(path) ? path.slice(value.length) : undefined;
+}
+
+/** Returns the form of a path that is the same on every computer: `.`, `./x`, `../x` or `~/x`. */
+export function localKeyOf(node: Node, path: string, { directory, workingDirectory }: Project): string {
+  if (/^~(\/|$)/.test(path)) return `~/${posix.join(".", path.slice(1), ".")}`.replace(/\/\.$/, "");
+  const key = relative(directory, resolve(workingDirectory, pathOf(node, path)));
+  return key === "" ? "." : /^\.\.(\/|$)/.test(key) ? key : `./${key}`;
+}
+
+/** These are defaults, or concern only SELinux and Docker Desktop. */
+const silentOptions = ["ro", "rw", "nocopy", "z", "Z", "cached", "delegated", "consistent", "private", "rprivate"];
+
+/** `[SOURCE:]TARGET[:OPTIONS]` */
+function shortSyntax(node: Node, { problems }: Project): Mount {
+  const parts = textOf(node).split(/(?<!^[a-z](?=:\\)):/i); // A Windows path starts with a drive letter and a colon.
+  if (parts.length > 3 || parts.includes(""))
+    throw new InvalidValue(node, `expected [SOURCE:]TARGET[:OPTIONS], got "${textOf(node)}"`);
+  const [source = "", target = "", optionText] = parts.length === 1 ? ["", ...parts] : parts;
+  const options = optionText?.split(",") ?? [];
+  for (const option of options)
+    if (!silentOptions.includes(option)) problems.warn(node, `the option "${option}" is not supported, and ignored`);
+  return {
+    node,
+    type: /^[.~]|[/\\]/.test(source) ? "bind" : "volume",
+    source,
+    target,
+    isReadOnly: options.includes("ro"),
+    isNoCopy: options.includes("nocopy"),
+  };
+}
+
+function longSyntax(node: Node, { problems }: Project): Mount {
+  warnOfOtherKeys(node, ["type", "source", "target", "read_only", "volume", "tmpfs", "bind", "consistency"], problems);
+  warnOfOtherKeys(field(node, "bind"), ["create_host_path", "selinux"], problems);
+  warnOfOtherKeys(field(node, "volume"), ["subpath", "nocopy"], problems);
+  warnOfOtherKeys(field(node, "tmpfs"), ["size", "mode"], problems);
+  const subpath = optionalField(field(node, "volume"), "subpath", textOf);
+  if (subpath?.split("/").includes("..")) throw new InvalidValue(node, 'subpath must not contain ".."');
+  const type = textOf(requiredField(node, "type"));
+  if (!["volume", "bind", "tmpfs"].includes(type)) throw new InvalidValue(node, `the type "${type}" is not supported; use volume, bind or tmpfs`);
+  return {
+    node,
+    type,
+    source: optionalField(node, "source", textOf) ?? "",
+    target: textOf(requiredField(node, "target")),
+    isReadOnly: optionalField(node, "read_only", booleanOf) ?? false,
+    isNoCopy: optionalField(field(node, "volume"), "nocopy", booleanOf),
+    subpath,
+    tmpfsOptions: [
+      optionalField(field(node, "tmpfs"), "size", (size) => `size=${mibOf(size)}m`) ?? [],
+      optionalField(field(node, "tmpfs"), "mode", (mode) => `mode=${modeOf(mode).toString(8)}`) ?? [],
+    ].flat().join(),
+  };
+}
+
+function fileMount(node: Node, type: "secrets" | "configs", { problems, localFiles }: Project): Mount {
+  const options = node.kind === "map" ? node : undefined;
+  const withAccess = type === "configs" && localFiles ? options : undefined;
+  warnOfOtherKeys(options, ["source", "target", ...(withAccess ? ["mode", "uid", "gid"] : [])], problems);
+  const source = textOf(options ? requiredField(options, "source") : node);
+  const path = optionalField(options, "target", textOf) ?? source;
+  const target = path.startsWith("/") ? path : `${type === "secrets" ? "/run/secrets" : ""}/${path}`;
+  const [uid, gid] = ["uid", "gid"].map((key) => optionalField(withAccess, key, countOf));
+  return { node, type, source, target, isReadOnly: true, access: { mode: optionalField(withAccess, "mode", modeOf), uid, gid } };
+}
+
+export function declarationOf(section: string, name: string, use: Node, { root }: Project): Node {
+  const declaration = entriesOf(field(root, section)).find(([key]) => key === name)?.[1];
+  if (!declaration) throw new InvalidValue(use, `"${name}" is not declared; add it to the top-level key "${section}"`);
+  return declaration;
+}
+
+
+function modeOf(node: Node): number {
+  const [, octal] = /^0o?([0-7]{1,4})$/.exec(textOf(node)) ?? [];
+  return (octal === undefined ? countOf(node) : Number.parseInt(octal, 8)) & 0o1777;
+}
