@@ -130,14 +130,13 @@ export function serviceMountsOf(
     if (value && isConfig) configs.push(value);
   }
 
-  function addPath(found: PathMount | undefined): void {
-    if (!found) return;
-    volumes.push(found.volume);
-    paths.push(found.path);
+  function addPath({ source }: Mount, found: PathMount | undefined): void {
+    if (found) volumes.push(found.volume);
+    paths.push(found?.path ?? { source, description: "not read yet" });
   }
 
   function addLocal(mount: Mount): void {
-    if (project.localFiles && !localPaths?.staysSecret(mount, appId)) addPath(localPaths?.mountOf(mount));
+    if (project.localFiles && !localPaths?.staysSecret(mount, appId)) addPath(mount, localPaths?.mountOf(mount));
     else addFile(mount.target, localFile(mount, project), true);
   }
 
@@ -150,7 +149,7 @@ export function serviceMountsOf(
     if (existing !== undefined) return addFile(target, { name: existing }, false);
     if (type === "secrets" || !project.localFiles) return addFile(target, storedFile(declaration, type, source, project), type === "configs");
     const content = optionalField(declaration, "file", (file) => localKeyOf(file, textOf(file), project)) ?? inlineContent(declaration, project);
-    addPath(localPaths?.configOf(mount, content, appId));
+    addPath(mount, localPaths?.configOf(mount, content, appId));
   }
 
   function add(mount: Mount): void {
