@@ -1,6 +1,6 @@
 /** Reads the `volumes`, `volumes_from`, `secrets` and `configs` of the services. */
 import { posix, relative, resolve } from "node:path";
-import { idSegmentOf, pathOf, type Project } from "./load-project.ts";
+import { appSegmentOf, pathOf, type Project } from "./load-project.ts";
 import { booleanOf, countOf, entriesOf, field, itemsOf, mibOf, optionalField, requiredField, textOf, warnOfOtherKeys } from "./node-values.ts";
 import type { Node } from "./parse-tree.ts";
 import { InvalidValue } from "./problems.ts";
@@ -32,7 +32,7 @@ export function readMounts(project: Project): ReadonlyMap<string, readonly Mount
   const lenders = new Set([...links.values()].flat().map(({ name }) => name));
   const found = new Map<string, readonly Mount[]>();
   function visit(name: string, service: Node, chain: readonly string[]): readonly Mount[] {
-    const appId = `${project.id}/${idSegmentOf(name)}`;
+    const appId = `${project.id}/${appSegmentOf(name)}`;
     const read = (): readonly Mount[] => {
       const inherited = (links.get(name) ?? []).flatMap(({ node, ...link }) => {
         if ([...chain, name].includes(link.name) || chain.length > 20) throw new InvalidValue(node, "forms a cycle, or has more than 20 levels");

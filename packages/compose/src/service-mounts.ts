@@ -130,7 +130,9 @@ export function serviceMountsOf(
     if (value && isConfig) configs.push(value);
   }
 
-  function addPath({ source }: Mount, found: PathMount | undefined): void {
+  function addPath({ source, node }: Mount, found: PathMount | undefined): void {
+    if (found?.volume.named && optionalField(field(service, "deploy"), "mode", textOf) === "global")
+      throw new InvalidValue(node, `${source} is writable, so it is on one machine. For a global service, add ":ro" to all its mounts, or use an absolute path`);
     if (found) volumes.push(found.volume);
     paths.push(found?.path ?? { source, description: "not read yet" });
   }

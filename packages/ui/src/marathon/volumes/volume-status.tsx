@@ -13,7 +13,7 @@ const tones: Readonly<Record<VolumeState, Tone>> = {
   missing: "bad",
 };
 
-/** The state of a volume, with an explanation unless the volume is in use. */
+/** The state of a volume, with an explanation if it needs one. */
 export function VolumeStatus({ volume }: { volume: Volume }): ReactNode {
   const { state, retainedAt, isNearlyFull, lacksBackup } = volume;
   const note = noteOf(volume);
@@ -40,8 +40,9 @@ export function VolumeStatus({ volume }: { volume: Volume }): ReactNode {
   );
 }
 
-function noteOf({ state, retainedBecause }: Volume): string | undefined {
-  if (state === "in-use") return undefined;
+function noteOf({ state, retainedBecause, files }: Volume): string | undefined {
+  if (state === "in-use" && files?.state === "written") return volumeMessages.writtenFiles(files.path ?? "");
+  if (state === "in-use") return files?.state === "uploaded" ? volumeMessages.uploadedFiles : undefined;
   if (state === "retained") return retainedBecause && volumeMessages.retentionReasons[retainedBecause];
   return volumeMessages.stateNotes[state];
 }
