@@ -8,7 +8,10 @@ export const volumeSchema = object(
     usedBy: array(string("An ID."), "The apps, pods and jobs that mount a named volume.").optional(),
     files: object(
       {
-        state: enumOf(["empty", "uploaded", "written"], "`uploaded`: a new version replaces the uploaded files. `written`: a task has changed them, so they are data."),
+        state: enumOf(
+          ["empty", "uploaded", "written"],
+          "`uploaded`: a new version replaces the uploaded files. `written`: a task has changed them, so they are data.",
+        ),
         path: string("A file that a task has changed, removed or added.").optional(),
       },
       "Present for a named volume that is empty or has received uploaded files.",

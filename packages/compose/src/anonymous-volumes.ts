@@ -26,9 +26,16 @@ export function sharedAnonymousName(appId: string, path: string): string {
 }
 
 /** Returns the anonymous volumes of a service that are named volumes. They stay so when they are no longer shared. */
-export function sharedAnonymousPaths(appId: string, listed: readonly string[], isShared: boolean, { cluster }: Project): readonly string[] {
+export function sharedAnonymousPaths(
+  appId: string,
+  listed: readonly string[],
+  isShared: boolean,
+  { cluster }: Project,
+): readonly string[] {
   const volumes = cluster?.apps.get(appId)?.container?.volumes ?? [];
-  const deployed = volumes.flatMap(({ containerPath: path, named }) => (named?.name === sharedAnonymousName(appId, path) ? path : []));
+  const deployed = volumes.flatMap(({ containerPath: path, named }) =>
+    named?.name === sharedAnonymousName(appId, path) ? path : [],
+  );
   const paths = new Set([...listed, ...(cluster?.images.get(appId)?.image?.volumes ?? deployed)]);
   return [...paths].filter((path) => isShared || deployed.includes(path)).toSorted();
 }

@@ -87,7 +87,8 @@ export class LocalPaths {
 
   /** Earlier releases let every user of the container read a private file. An upload would keep its mode. */
   staysSecret({ source, target, isReadOnly }: Mount, appId: string): boolean {
-    if (!isReadOnly || this.#deployed.mountAt(appId, target)?.secret === undefined || this.#roots.get(source)?.volume) return false;
+    if (!isReadOnly || this.#deployed.mountAt(appId, target)?.secret === undefined || this.#roots.get(source)?.volume)
+      return false;
     const [first] = this.#list(source).entries;
     return first?.type === "file" && (first.mode & 0o004) === 0;
   }
@@ -96,7 +97,9 @@ export class LocalPaths {
   configOf({ node, source: name, target: containerPath, access }: Mount, content: string | Uint8Array, appId: string): PathMount {
     const source = typeof content === "string" ? content : `config ${name}`;
     const [first, ...rest]: readonly LocalEntry[] =
-      typeof content === "string" ? this.#readable(content, node, []) : [{ path: "", type: "file", mode: 0o444, size: content.length, content }];
+      typeof content === "string"
+        ? this.#readable(content, node, [])
+        : [{ path: "", type: "file", mode: 0o444, size: content.length, content }];
     if (!first) throw new InvalidValue(node, `${source} does not exist`);
     const upload = this.#local.pack([{ ...first, ...access, mode: access?.mode ?? first.mode | 0o444 }, ...rest]);
     const deployedSha256 = this.#deployed.mountAt(appId, containerPath)?.files?.sha256;
@@ -112,12 +115,18 @@ export class LocalPaths {
 
   /** Warns if nothing but writable configuration makes a service stop during its updates. */
   adviseReadOnly(appId: string, volumes: readonly object[]): void {
-    const written = (volumes as readonly AppVolume[]).filter(({ mode, named, persistent }) => mode !== "RO" && (named ?? persistent));
+    const written = (volumes as readonly AppVolume[]).filter(
+      ({ mode, named, persistent }) => mode !== "RO" && (named ?? persistent),
+    );
     const sources = written.map(({ files }) => files?.source ?? "");
-    const isConfiguration = (key: string): boolean => !this.#overrides.has(key) && !!this.#contents.get(key)?.upload?.entries.some(isUploadContent);
+    const isConfiguration = (key: string): boolean =>
+      !this.#overrides.has(key) && !!this.#contents.get(key)?.upload?.entries.some(isUploadContent);
     const mount = this.#byApp.get(appId)?.find(({ target }) => target === written[0]?.containerPath);
     if (mount && sources.every(isConfiguration))
-      this.#project.problems.warn(mount.node, `the service stays on one machine and stops during updates, because it can write to ${[...new Set(sources)].join(" and ")}. If it only reads there, add ":ro"`);
+      this.#project.problems.warn(
+        mount.node,
+        `the service stays on one machine and stops during updates, because it can write to ${[...new Set(sources)].join(" and ")}. If it only reads there, add ":ro"`,
+      );
   }
 
   #rootOf(key: string, uses: readonly Mount[]): Root {
@@ -157,14 +166,20 @@ export class LocalPaths {
     const [first = [], ...others] = (this.#uses.get(key) ?? []).map((use) => coveredPaths(use, this.#byApp.get(use.appId) ?? []));
     const inner = [...this.#roots].flatMap(([one, root]) => (root.key === key ? (below(key, one) ?? []) : []));
     const isUsed = (path: string): boolean => inner.some((one) => `${one}/`.startsWith(`${path}/`) || path.startsWith(`${one}/`));
-    return [...this.#volumesBelow(key), ...first.filter((path) => !isUsed(path) && others.every((paths) => paths.includes(path)))];
+    return [
+      ...this.#volumesBelow(key),
+      ...first.filter((path) => !isUsed(path) && others.every((paths) => paths.includes(path))),
+    ];
   }
 
   #copiedContent({ key: source, node }: Root): Content {
     const entries = this.#readable(source, node, this.#excluded(source));
     const deployed = this.#deployed.copiedFiles(source);
-    if (entries.length === 0 && deployed) return { source, files: deployed, description: "configuration; missing here, so the deployed files stay" };
-    const wasSecret = this.#uses.get(source)?.some(({ appId, target }) => this.#deployed.mountAt(appId, target)?.secret !== undefined);
+    if (entries.length === 0 && deployed)
+      return { source, files: deployed, description: "configuration; missing here, so the deployed files stay" };
+    const wasSecret = this.#uses
+      .get(source)
+      ?.some(({ appId, target }) => this.#deployed.mountAt(appId, target)?.secret !== undefined);
     if (entries.length === 0 && wasSecret) throw new InvalidValue(node, `${source} does not exist`);
     const upload = this.#local.pack(entries.length === 0 ? [emptyDirectory] : entries);
     const description = entries.length === 0 ? "configuration; missing here, so it is an empty directory" : "configuration";
@@ -180,32 +195,45 @@ export class LocalPaths {
     if (isData && status?.path !== undefined) {
       const tar = isFile ? `${posix.dirname(source)} ${posix.basename(source)}` : `${source} .`;
       const remedy = `To replace it: tar -cf - -C ${tar} | mesolite volumes import --yes ${volume}`;
-      return { ...kept, description: `${kept.description}; not uploaded, because a service has written ${status.path}\n${remedy}` };
+      return {
+        ...kept,
+        description: `${kept.description}; not uploaded, because a service has written ${status.path}\n${remedy}`,
+      };
     }
     if (isData) return kept;
     const { entries: all, unreadable, excess } = this.#list(source, this.#excluded(source));
     if (excess !== undefined)
-      throw new InvalidValue(node, `${source} has ${excess}. To use a volume without the local files, add this at the top level: x-mesolite: { paths: { ${source}: data } }`);
+      throw new InvalidValue(
+        node,
+        `${source} has ${excess}. To use a volume without the local files, add this at the top level: x-mesolite: { paths: { ${source}: data } }`,
+      );
     // A local container has left these files. A part of a database is of no use.
     const entries = unreadable === undefined ? all : files ? [] : ownEntries(all);
     const [first] = entries;
     if (unreadable !== undefined && isFile && !isKnown) throw new InvalidValue(node, `cannot read ${source}`);
     if (unreadable !== undefined && (files || !isKnown))
-      this.#project.problems.warn(node, `cannot read ${posix.join(source, unreadable)}, so ${entries.some(isUploadContent) ? "only your own files are" : `${source} is not`} uploaded`);
+      this.#project.problems.warn(
+        node,
+        `cannot read ${posix.join(source, unreadable)}, so ${entries.some(isUploadContent) ? "only your own files are" : `${source} is not`} uploaded`,
+      );
     if (isFile && first?.type === "directory" && entries.length > 1)
       throw new InvalidValue(node, `${source} is a directory, but the volume ${volume} holds it as a file; rename the directory`);
     const hasContent = entries.some(isUploadContent);
-    const hasStructure = entries.some(({ path, type, mode, uid }) => type === "directory" && (path !== "" || uid !== undefined || (mode & 0o002) !== 0));
+    const hasStructure = entries.some(
+      ({ path, type, mode, uid }) => type === "directory" && (path !== "" || uid !== undefined || (mode & 0o002) !== 0),
+    );
     if (!first || (!hasContent && (isKnown || !hasStructure))) return kept;
     const upload = this.#local.pack(isFile ? [emptyDirectory, { ...first, path: posix.basename(source) }] : entries);
-    const description = hasContent && !isDeclared ? `configuration in the volume ${volume}, until a service changes it` : kept.description;
+    const description =
+      hasContent && !isDeclared ? `configuration in the volume ${volume}, until a service changes it` : kept.description;
     return { source, volume, files: { source, sha256: upload.sha256 }, description, upload, deployedSha256: files?.sha256 };
   }
 
   #readable(key: string, node: Node, excluded: readonly string[]): readonly LocalEntry[] {
     const { entries, unreadable, excess } = this.#list(key, excluded);
     if (unreadable !== undefined) throw new InvalidValue(node, `cannot read ${posix.join(key, unreadable)}`);
-    if (excess !== undefined) throw new InvalidValue(node, `${key} has ${excess}. Put the files in a volume with "mesolite volumes import"`);
+    if (excess !== undefined)
+      throw new InvalidValue(node, `${key} has ${excess}. Put the files in a volume with "mesolite volumes import"`);
     // Some CI systems check out every file as writable for all users.
     const isWritable = this.#uses.get(key)?.some(({ isReadOnly }) => !isReadOnly);
     return isWritable ? entries : entries.map((entry) => ({ ...entry, mode: entry.mode & ~0o022 }));
@@ -221,7 +249,10 @@ export class LocalPaths {
 
   #absolute(key: string): string {
     const { directory, variables } = this.#project;
-    return posix.resolve(directory, key.replace(/^~/, (tilde) => variables("HOME") ?? tilde));
+    return posix.resolve(
+      directory,
+      key.replace(/^~/, (tilde) => variables("HOME") ?? tilde),
+    );
   }
 }
 
@@ -237,5 +268,7 @@ function coveredPaths({ target }: Mount, mounts: readonly Mount[]): readonly str
 
 function ownEntries(entries: readonly LocalEntry[]): readonly LocalEntry[] {
   const kept = new Set<string>();
-  return entries.filter(({ path, uid }) => uid === undefined && (path === "" || kept.has(posix.dirname(path))) && kept.add(path || "."));
+  return entries.filter(
+    ({ path, uid }) => uid === undefined && (path === "" || kept.has(posix.dirname(path))) && kept.add(path || "."),
+  );
 }

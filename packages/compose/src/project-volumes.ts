@@ -92,19 +92,30 @@ export function sharedVolumeOf(appId: string, path: string, node: Node, { id, cl
     (one) => one.appId === appId && one.containerPath === anonymousName(path) && isCurrent(one) && one.state !== "retained",
   );
   if (second)
-    throw new InvalidValue(node, `each replica has its own data at ${path}, so volumes_from cannot share it. Scale ${appId} to 1, and remove the other volumes with "mesolite volumes delete"`);
+    throw new InvalidValue(
+      node,
+      `each replica has its own data at ${path}, so volumes_from cannot share it. Scale ${appId} to 1, and remove the other volumes with "mesolite volumes delete"`,
+    );
   return { name, settings: {}, handover: from && { from, to: `${id}/${name}` } };
 }
 
 /** Returns the named volume that stands for an external Docker volume which the project's team may not use. */
-export function teamVolumeOf(name: string, declaration: Node, { id, cluster, externalVolumes, problems }: Project): string | undefined {
+export function teamVolumeOf(
+  name: string,
+  declaration: Node,
+  { id, cluster, externalVolumes, problems }: Project,
+): string | undefined {
   const fullName = `/${id.split("/")[1]}/${name}`;
   const mounts = [...(cluster?.apps.values() ?? [])].flatMap(({ container }) => container?.volumes ?? []);
   if (mounts.some(({ external }) => external?.name === name)) return undefined;
   if (mounts.some(({ named }) => named?.name === fullName)) return fullName;
-  if (externalVolumes?.some((entry) => (entry.endsWith("%") ? name.startsWith(entry.slice(0, -1)) : entry === name)) !== false) return undefined;
+  if (externalVolumes?.some((entry) => (entry.endsWith("%") ? name.startsWith(entry.slice(0, -1)) : entry === name)) !== false)
+    return undefined;
   if (!cluster?.volumes.some((volume) => volume.name === fullName))
-    problems.warn(declaration, `the team may not use the Docker volume ${name}, so this is the new, empty volume ${fullName}; "mesolite volumes import" can fill it`);
+    problems.warn(
+      declaration,
+      `the team may not use the Docker volume ${name}, so this is the new, empty volume ${fullName}; "mesolite volumes import" can fill it`,
+    );
   return fullName;
 }
 

@@ -1,7 +1,18 @@
 /** Reads the `volumes`, `volumes_from`, `secrets` and `configs` of the services. */
 import { posix, relative, resolve } from "node:path";
 import { appSegmentOf, pathOf, type Project } from "./load-project.ts";
-import { booleanOf, countOf, entriesOf, field, itemsOf, mibOf, optionalField, requiredField, textOf, warnOfOtherKeys } from "./node-values.ts";
+import {
+  booleanOf,
+  countOf,
+  entriesOf,
+  field,
+  itemsOf,
+  mibOf,
+  optionalField,
+  requiredField,
+  textOf,
+  warnOfOtherKeys,
+} from "./node-values.ts";
 import type { Node } from "./parse-tree.ts";
 import { InvalidValue } from "./problems.ts";
 import { sharedAnonymousPaths } from "./anonymous-volumes.ts";
@@ -28,14 +39,17 @@ const maxMounts = 256;
 /** Returns the mounts of each active service, by its app ID. */
 export function readMounts(project: Project): ReadonlyMap<string, readonly Mount[]> {
   const { services, problems } = project;
-  const links = new Map([...services].map(([name, service]) => [name, problems.attempt(() => volumesFromOf(service, project)) ?? []]));
+  const links = new Map(
+    [...services].map(([name, service]) => [name, problems.attempt(() => volumesFromOf(service, project)) ?? []]),
+  );
   const lenders = new Set([...links.values()].flat().map(({ name }) => name));
   const found = new Map<string, readonly Mount[]>();
   function visit(name: string, service: Node, chain: readonly string[]): readonly Mount[] {
     const appId = `${project.id}/${appSegmentOf(name)}`;
     const read = (): readonly Mount[] => {
       const inherited = (links.get(name) ?? []).flatMap(({ node, ...link }) => {
-        if ([...chain, name].includes(link.name) || chain.length > 20) throw new InvalidValue(node, "forms a cycle, or has more than 20 levels");
+        if ([...chain, name].includes(link.name) || chain.length > 20)
+          throw new InvalidValue(node, "forms a cycle, or has more than 20 levels");
         return visit(link.name, link.service, [...chain, name])
           .filter(({ type }) => type !== "tmpfs")
           .map((mount) => ({ ...mount, isNoCopy: true, isReadOnly: mount.isReadOnly || link.isReadOnly }));
@@ -74,11 +88,13 @@ interface VolumesFrom {
 }
 
 /** @throws InvalidValue */
-function volumesFromOf(borrower: Node, { services }: Project): readonly VolumesFrom[] {
+export function volumesFromOf(borrower: Node, { services }: Project): readonly VolumesFrom[] {
   return itemsOf(field(borrower, "volumes_from")).map((node) => {
     const [, container, given, mode] = /^(container:)?([^:]+)(?::(ro|rw))?$/.exec(textOf(node)) ?? [];
     if (given === undefined) throw new InvalidValue(node, `expected SERVICE[:ro], got "${textOf(node)}"`);
-    const found = [...services].find(([name, one]) => given === (container ? optionalField(one, "container_name", textOf) : name));
+    const found = [...services].find(
+      ([name, one]) => given === (container ? optionalField(one, "container_name", textOf) : name),
+    );
     if (!found) throw new InvalidValue(node, `"${given}" is not an active service of this project`);
     return { node, name: found[0], service: found[1], isReadOnly: mode === "ro" };
   });
@@ -88,7 +104,9 @@ function ownMounts(service: Node, appId: string, project: Project): readonly Mou
   const read = (key: string, parse: (node: Node) => Mount): Mount[] =>
     itemsOf(field(service, key)).flatMap((item) => project.problems.attempt(() => parse(item)) ?? []);
   return [
-    ...read("volumes", (node) => withSource(node.kind === "map" ? longSyntax(node, project) : shortSyntax(node, project), appId, project)),
+    ...read("volumes", (node) =>
+      withSource(node.kind === "map" ? longSyntax(node, project) : shortSyntax(node, project), appId, project),
+    ),
     ...read("secrets", (node) => fileMount(node, "secrets", project)),
     ...read("configs", (node) => fileMount(node, "configs", project)),
   ];
@@ -100,22 +118,39 @@ function withSource(mount: Mount, appId: string, project: Project): Mount {
   const device = /(^|,)r?bind(,|$)/.test(optionalField(options, "o", textOf) ?? "") ? field(options, "device") : undefined;
   if (mount.type !== "bind" && !device) return mount;
   const [node, source] = device ? [device, posix.join(textOf(device), mount.subpath ?? "")] : [mount.node, mount.source];
-  if (source === "" || /^[a-z]:\\/i.test(source)) throw new InvalidValue(node, `expected a relative or absolute Unix path, got "${source}"`);
+  if (source === "" || /^[a-z]:\\/i.test(source))
+    throw new InvalidValue(node, source ? `the agents cannot mount the local path ${source}; use a relative path` : '"source" is missing');
   if (!source.startsWith("/")) return { ...mount, type: "local", source: localKeyOf(node, source, project) };
-  const local = fromVariable("PWD", node, source, project) === undefined ? fromVariable("HOME", node, source, project)?.replace(/^/, "~") : source;
+  const local =
+    fromVariable("PWD", node, source, project) === undefined
+      ? fromVariable("HOME", node, source, project)?.replace(/^/, "~")
+      : source;
   if (local === undefined || !project.localFiles) return { ...mount, type: "bind", source };
   // Earlier releases mounted that path of the agent, and the data is there.
-  const deployed = project.cluster?.apps.get(appId)?.container?.volumes?.find(({ containerPath }) => containerPath === mount.target);
+  const deployed = project.cluster?.apps
+    .get(appId)
+    ?.container?.volumes?.find(({ containerPath }) => containerPath === mount.target);
   if (!deployed?.hostPath?.startsWith("/")) return { ...mount, type: "local", source: localKeyOf(node, local, project) };
-  project.problems.warn(node, `the service keeps the agent's path ${deployed.hostPath}; to upload local files instead, write a relative path`);
+  project.problems.warn(
+    node,
+    `the service keeps the agent's path ${deployed.hostPath}; to upload local files instead, write a relative path`,
+  );
   return { ...mount, type: "bind", source: deployed.hostPath };
 }
 
 /** Returns the rest of a path that starts with a variable's value. A path that is spelled out is the agent's, wherever `apply` runs. */
-function fromVariable(name: string, { file }: Node, path: string, { variables, readFile, directory }: Project): string | undefined {
+function fromVariable(
+  name: string,
+  { file }: Node,
+  path: string,
+  { variables, readFile, directory }: Project,
+): string | undefined {
   const value = variables(name);
   if (!value || !`${path}/`.startsWith(`${value}/`)) return undefined;
-  const text = [file, `${directory}/.env`].map((one) => readFile(one)).map((read) => (read?.ok ? new TextDecoder().decode(read.value) : "")).join("\n");
+  const text = [file, `${directory}/.env`]
+    .map((one) => readFile(one))
+    .map((read) => (read?.ok ? new TextDecoder().decode(read.value) : ""))
+    .join("\n");
   return new RegExp(`\\$\\{?${name}\\b`).test(text) && !text.includes(path) ? path.slice(value.length) : undefined;
 }
 
@@ -156,7 +191,8 @@ function longSyntax(node: Node, { problems }: Project): Mount {
   const subpath = optionalField(field(node, "volume"), "subpath", textOf);
   if (subpath?.split("/").includes("..")) throw new InvalidValue(node, 'subpath must not contain ".."');
   const type = textOf(requiredField(node, "type"));
-  if (!["volume", "bind", "tmpfs"].includes(type)) throw new InvalidValue(node, `the type "${type}" is not supported; use volume, bind or tmpfs`);
+  if (!["volume", "bind", "tmpfs"].includes(type))
+    throw new InvalidValue(node, `the type "${type}" is not supported; use volume, bind or tmpfs`);
   return {
     node,
     type,
@@ -168,7 +204,9 @@ function longSyntax(node: Node, { problems }: Project): Mount {
     tmpfsOptions: [
       optionalField(field(node, "tmpfs"), "size", (size) => `size=${mibOf(size)}m`) ?? [],
       optionalField(field(node, "tmpfs"), "mode", (mode) => `mode=${modeOf(mode).toString(8)}`) ?? [],
-    ].flat().join(),
+    ]
+      .flat()
+      .join(),
   };
 }
 
@@ -188,7 +226,6 @@ export function declarationOf(section: string, name: string, use: Node, { root }
   if (!declaration) throw new InvalidValue(use, `"${name}" is not declared; add it to the top-level key "${section}"`);
   return declaration;
 }
-
 
 function modeOf(node: Node): number {
   const [, octal] = /^0o?([0-7]{1,4})$/.exec(textOf(node)) ?? [];

@@ -10,7 +10,7 @@ import { booleanOf, entriesOf, field, optionalField, textOf, warnOfOtherKeys } f
 import type { Node } from "./parse-tree.ts";
 import { InvalidValue } from "./problems.ts";
 import { type ProjectVolume, projectVolumeOf, sharedVolumeOf, teamVolumeOf } from "./project-volumes.ts";
-import { declarationOf, isAnonymous, localKeyOf, type Mount, readMounts } from "./read-mounts.ts";
+import { declarationOf, isAnonymous, localKeyOf, type Mount, readMounts, volumesFromOf } from "./read-mounts.ts";
 import type { Parameter } from "./service-keys.ts";
 
 /** A value that `apply` stores as a secret before it deploys the project. */
@@ -33,6 +33,8 @@ export interface ServiceMounts {
   /** The value of `composeLimitedVolumesLabel`. */
   readonly limitedVolumes: string | undefined;
   readonly configTexts: readonly string[];
+  /** The services in `volumes_from`. */
+  readonly lenders: readonly string[];
   readonly paths: readonly ProjectPath[];
   /** Changes with the content of the service's configs that are stored as secrets. Undefined if it has none. */
   readonly configDigest: string | undefined;
@@ -92,7 +94,8 @@ export function localVolumesOf(project: Project): ReadonlyMap<string, ProjectVol
     });
   }
   for (const { type, source, target, node } of [...byApp.values()].flat())
-    if (type === "shared") problems.attempt(() => volumes.set(`${source}:${target}`, sharedVolumeOf(source, target, node, project)));
+    if (type === "shared")
+      problems.attempt(() => volumes.set(`${source}:${target}`, sharedVolumeOf(source, target, node, project)));
   return volumes;
 }
 
@@ -107,9 +110,7 @@ export function serviceMountsOf(
   const { byApp, localPaths } = projectMountsOf(project);
   const mounts = byApp.get(appId) ?? [];
   const pathOfMount = ({ target }: Mount): string => posix.resolve("/", target);
-  const anonymous = new Map(
-    mounts.filter(isAnonymous).map((one) => [pathOfMount(one), one]),
-  );
+  const anonymous = new Map(mounts.filter(isAnonymous).map((one) => [pathOfMount(one), one]));
   const mounted = [...mounts, ...(localPaths?.nestedMounts(appId) ?? [])].map(pathOfMount).filter((path) => !anonymous.has(path));
   const shared = mounts.flatMap(({ type, source, target }) => (type === "shared" && source === appId ? target : []));
   const keptPaths = keptPathsOf(service, appId, { listed: [...anonymous.keys()], mounted, shared }, project);
@@ -132,7 +133,10 @@ export function serviceMountsOf(
 
   function addPath({ source, node }: Mount, found: PathMount | undefined): void {
     if (found?.volume.named && optionalField(field(service, "deploy"), "mode", textOf) === "global")
-      throw new InvalidValue(node, `${source} is writable, so it is on one machine. For a global service, add ":ro" to all its mounts, or use an absolute path`);
+      throw new InvalidValue(
+        node,
+        `${source} is writable, so it is on one machine. For a global service, add ":ro" to all its mounts, or use an absolute path`,
+      );
     if (found) volumes.push(found.volume);
     paths.push(found?.path ?? { source, description: "not read yet" });
   }
@@ -149,8 +153,11 @@ export function serviceMountsOf(
     const keys = existing === undefined ? ["file", "environment", "content"] : [];
     warnOfOtherKeys(declaration, [...keys, "external", "name", "labels"], problems);
     if (existing !== undefined) return addFile(target, { name: existing }, false);
-    if (type === "secrets" || !project.localFiles) return addFile(target, storedFile(declaration, type, source, project), type === "configs");
-    const content = optionalField(declaration, "file", (file) => localKeyOf(file, textOf(file), project)) ?? inlineContent(declaration, project);
+    if (type === "secrets" || !project.localFiles)
+      return addFile(target, storedFile(declaration, type, source, project), type === "configs");
+    const content =
+      optionalField(declaration, "file", (file) => localKeyOf(file, textOf(file), project)) ??
+      inlineContent(declaration, project);
     addPath(mount, localPaths?.configOf(mount, content, appId));
   }
 
@@ -160,7 +167,8 @@ export function serviceMountsOf(
     if (!containerPath.startsWith("/"))
       throw new InvalidValue(node, `the path in the container must be absolute, got "${containerPath}"`);
     if (type === "secrets" || type === "configs") addDeclared(mount);
-    else if (type === "tmpfs") parameters.push(["tmpfs", tmpfsOptions ? `${containerPath}:${tmpfsOptions}` : containerPath, node]);
+    else if (type === "tmpfs")
+      parameters.push(["tmpfs", tmpfsOptions ? `${containerPath}:${tmpfsOptions}` : containerPath, node]);
     else if (type === "local") addLocal(mount);
     else if (type === "bind") {
       if (source.endsWith("/docker.sock"))
@@ -175,7 +183,8 @@ export function serviceMountsOf(
       const local = localVolumes.get(source);
       const options = local ? undefined : field(declaration, "driver_opts");
       const external = local ? undefined : externalVolume(declaration, source, project);
-      if ((external ?? options) && subpath !== undefined) throw new InvalidValue(node, "subpath is not supported for the volume of a driver");
+      if ((external ?? options) && subpath !== undefined)
+        throw new InvalidValue(node, "subpath is not supported for the volume of a driver");
       if (options) return void parameters.push(driverMount(mount, declaration, options, project));
       if (external) return void volumes.push({ containerPath, external, mode });
       if (!local) return; // Its declaration has an error.
@@ -223,14 +232,21 @@ export function serviceMountsOf(
     hasLocalVolumes: volumes.some((volume) => "persistent" in volume || "named" in volume),
     limitedVolumes: limited.join("/") || undefined,
     paths,
-    configTexts: [...configs.map((value) => new TextDecoder().decode(value)), ...(project.network ? [] : (localPaths?.textsOf(paths) ?? []))],
+    lenders: volumesFromOf(service, project).map(({ name }) => name),
+    configTexts: [
+      ...configs.map((value) => new TextDecoder().decode(value)),
+      ...(project.network ? [] : (localPaths?.textsOf(paths) ?? [])),
+    ],
     configDigest: configs.length === 0 ? undefined : digest.digest("hex").slice(0, 16),
   };
 }
 
 /** A cluster that cannot store uploads still gets a small read-only file, as a secret. */
 function localFile({ node, source, isReadOnly }: Mount, { id, readFile, directory, workingDirectory }: Project): StoredFile {
-  const content = isReadOnly && !source.startsWith("~") ? readFile(posix.relative(workingDirectory, posix.resolve(directory, source))) : undefined;
+  const content =
+    isReadOnly && !source.startsWith("~")
+      ? readFile(posix.relative(workingDirectory, posix.resolve(directory, source)))
+      : undefined;
   if (!content?.ok || content.value.length > maxSecretBytes)
     throw new InvalidValue(
       node,
@@ -270,7 +286,8 @@ function isTmpfs(options: Node): boolean {
 
 /** Converts the mount of a volume with `driver_opts`, such as an NFS share. The engine of each agent creates that volume. */
 function driverMount({ node, source, target, isReadOnly }: Mount, declaration: Node, options: Node, { id }: Project): Parameter {
-  if (isTmpfs(options)) return ["tmpfs", [`${target}:exec,mode=1777`, optionalField(options, "o", textOf) ?? []].flat().join(), node];
+  if (isTmpfs(options))
+    return ["tmpfs", [`${target}:exec,mode=1777`, optionalField(options, "o", textOf) ?? []].flat().join(), node];
   const fields = [
     `source=${optionalField(declaration, "name", textOf) ?? `${id.slice(1).replaceAll("/", "_")}_${source}`}`,
     `target=${target}`,

@@ -147,7 +147,7 @@ export async function openContainerizer(options: AgentOptions): Promise<OpenedCo
   const { limitsWarning } = chosen ?? {};
   return {
     containerizer: { ...all, recover, destroy, close },
- uploads: launching.uploads,
+    uploads: launching.uploads,
     clusterNetwork,
     fetches: () => launching.fetcher.statistics,
     pruneImages: async (excludedImages) => backends.docker?.pruneImages(excludedImages),

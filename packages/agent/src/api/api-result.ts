@@ -28,7 +28,11 @@ export interface VolumesResult {
   /** Whether a user waits for the result, and expects it to include the latest writes. */
   readonly isFresh: boolean;
   /** @param contents by path, the volumes that are `partial`, `outdated`, `unused` or `mounted` */
-  readonly finish: (sizes: ReadonlyMap<string, number | "missing">, contents: ReadonlyMap<string, string>, files?: ReadonlyMap<string, object | undefined>) => HttpReply;
+  readonly finish: (
+    sizes: ReadonlyMap<string, number | "missing">,
+    contents: ReadonlyMap<string, string>,
+    files?: ReadonlyMap<string, object | undefined>,
+  ) => HttpReply;
 }
 
 /** A valid call of a subscribed executor. The response is 202, or 503 if the core's queue is full. */

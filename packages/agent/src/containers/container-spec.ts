@@ -64,7 +64,8 @@ export function containerSpec(given: LaunchRequest, context: SpecContext): Resul
   const persistent = taskVolumes(task.resources ?? none, context.kept, context.config.workDir);
   if (!persistent.ok) return persistent;
   const outer = { sharedDir: sharedDirOf(context), around: context.around, persistent: persistent.value };
-  const docker = containerizer.value === "docker" && task.container ? dockerSpec(task, withoutUploads(task.container), outer) : ok(undefined);
+  const docker =
+    containerizer.value === "docker" && task.container ? dockerSpec(task, withoutUploads(task.container), outer) : ok(undefined);
   if (!docker.ok) return docker;
   const uploads = docker.value ? uploadedVolumes(given, persistent.value, fetchOwnerOf(context)) : ok(none);
   if (!uploads.ok) return uploads;

@@ -38,7 +38,8 @@ export function withHashedFiles<D extends WithPaths>(definition: D): D {
     if (unreadable !== undefined) throw new CommandError(`${file}: cannot read ${resolve(directory, source, unreadable)}`);
     if (excess !== undefined) throw new CommandError(`${file}: ${source} has ${excess}`);
     if (!entries[0]) throw new CommandError(`${file}: ${source} does not exist`);
-    if (isNamed && entries[0].type !== "directory") throw new CommandError(`${file}: ${source} must be a directory to fill a named volume`);
+    if (isNamed && entries[0].type !== "directory")
+      throw new CommandError(`${file}: ${source} must be a directory to fill a named volume`);
     const upload = diskFiles.pack(entries);
     files.sha256 = upload.sha256;
     return [{ source, upload, description: isNamed ? "configuration in a volume, until a task changes it" : "configuration" }];

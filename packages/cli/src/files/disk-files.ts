@@ -1,6 +1,17 @@
 /** Reads local files into archives whose hash is the same in every checkout. */
 import { createHash } from "node:crypto";
-import { accessSync, closeSync, constants, lstatSync, openSync, readdirSync, readlinkSync, readSync, type Stats, statSync } from "node:fs";
+import {
+  accessSync,
+  closeSync,
+  constants,
+  lstatSync,
+  openSync,
+  readdirSync,
+  readlinkSync,
+  readSync,
+  type Stats,
+  statSync,
+} from "node:fs";
 import { join } from "node:path";
 import { maxUploadEntries, uploadIndexLines } from "@mesolite/base";
 import type { Listing, LocalEntry, LocalFiles, Upload } from "@mesolite/compose";
@@ -18,7 +29,9 @@ export const diskFiles: LocalFiles = {
   },
   list,
   pack(listed): Upload {
-    const entries = listed.map((entry) => (entry.type === "file" ? { ...entry, sha256: digestOf(contentOf(entry)).sha256 } : entry));
+    const entries = listed.map((entry) =>
+      entry.type === "file" ? { ...entry, sha256: digestOf(contentOf(entry)).sha256 } : entry,
+    );
     return { entries, ...digestOf(archiveOf(entries)) };
   },
   textsOf: ({ entries }) =>

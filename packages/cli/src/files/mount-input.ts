@@ -10,8 +10,11 @@ export async function mountInputFor({ group, paths, input }: ConvertedProject, m
   if (input.localFiles !== "deferred") return {};
   const { connection } = marathonAt(marathon);
   const [hasStore, listed] = await Promise.all([
-    paths.length === 0 || new ImageClient(connection).missingBlobs([blobPath(group.id, "0".repeat(64))]).then(() => true, mayHaveStore),
-    JSON.stringify(group).includes('"dvdi"') ? bestEffort(connection.get<{ teams?: readonly Partial<Team>[] }>(`${clusterApiPath}/teams`)) : undefined,
+    paths.length === 0 ||
+      new ImageClient(connection).missingBlobs([blobPath(group.id, "0".repeat(64))]).then(() => true, mayHaveStore),
+    JSON.stringify(group).includes('"dvdi"')
+      ? bestEffort(connection.get<{ teams?: readonly Partial<Team>[] }>(`${clusterApiPath}/teams`))
+      : undefined,
   ]);
   const policy = listed?.teams?.find(({ name }) => name === group.id.split("/")[1])?.policy;
   const externalVolumes = policy && (policy.external_volumes ?? []);

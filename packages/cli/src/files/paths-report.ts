@@ -11,16 +11,24 @@ import { filesVolumesIn, type WithPaths } from "./defined-files.ts";
 const maxChanges = 20;
 
 /** @param scope with `changed`, the report is empty unless a deployed upload is replaced */
-export async function pathsReport(definitions: readonly WithPaths[], marathon: string, scope: "all" | "changed" = "all"): Promise<string> {
+export async function pathsReport(
+  definitions: readonly WithPaths[],
+  marathon: string,
+  scope: "all" | "changed" = "all",
+): Promise<string> {
   const lines: string[] = [];
   for (const { file, text, paths = [] } of definitions) {
-    const shown = [...new Map(paths.map((path) => [path.source, path])).values()].filter((path) => scope === "all" || isChanged(path));
+    const shown = [...new Map(paths.map((path) => [path.source, path])).values()].filter(
+      (path) => scope === "all" || isChanged(path),
+    );
     if (shown.length === 0) continue;
     const owner = filesVolumesIn(JSON.parse(text))[0]?.owner ?? "";
     const width = Math.max(...shown.map(({ source }) => source.length));
     const linesOf = async (path: ProjectPath): Promise<readonly string[]> => {
       const { source, description, upload, deployedSha256 = "" } = path;
-      const before = isChanged(path) ? await indexAt(marathon, blobPath(owner, deployedSha256)).catch(() => undefined) : undefined;
+      const before = isChanged(path)
+        ? await indexAt(marathon, blobPath(owner, deployedSha256)).catch(() => undefined)
+        : undefined;
       const changes = before && upload ? changeLines(source, before.entries, upload.entries) : isChanged(path) ? ["changed"] : [];
       const [first, ...notes] = description.split("\n");
       return [`  ${source.padEnd(width)}  ${first}${sizeText(path)}`, ...[...notes, ...changes].map((line) => `    ${line}`)];
@@ -36,7 +44,9 @@ function isChanged({ upload, deployedSha256 }: ProjectPath): boolean {
 
 function sizeText({ upload }: ProjectPath): string {
   const files = upload?.entries.filter(({ type }) => type !== "directory") ?? [];
-  return files.length === 0 ? "" : ` (${filesText(files.length)}, ${artifactSizeText(files.reduce((sum, { size = 0 }) => sum + size, 0))})`;
+  return files.length === 0
+    ? ""
+    : ` (${filesText(files.length)}, ${artifactSizeText(files.reduce((sum, { size = 0 }) => sum + size, 0))})`;
 }
 
 /** Downloads only the beginning of the blob. */

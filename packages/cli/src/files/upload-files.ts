@@ -24,14 +24,19 @@ interface Blob {
 }
 
 /** Sends the files that the cluster lacks. That includes those of unchanged definitions, which a restore may have lost. @throws CommandError */
-export async function uploadFiles(definitions: readonly WithPaths[], options: ConfirmOptions & { readonly marathon: string }): Promise<void> {
+export async function uploadFiles(
+  definitions: readonly WithPaths[],
+  options: ConfirmOptions & { readonly marathon: string },
+): Promise<void> {
   const blobs = await missingBlobs(definitions, options.marathon);
   if (blobs.length === 0) return;
   const totalBytes = blobs.reduce((sum, { upload }) => sum + upload.sizeBytes, 0);
   const [total, sources] = [artifactSizeText(totalBytes), cleanText(blobs.map(({ source }) => source).join(", "))];
   if (totalBytes > largeBytes && !options.yes) {
     const { source, upload } = blobs.reduce((a, b) => (b.upload.sizeBytes > a.upload.sizeBytes ? b : a));
-    writeErr(`${source} has ${artifactSizeText(upload.sizeBytes)}. To keep local data out of the cluster, add this to a Compose file: x-mesolite: { paths: { ${source}: data } }\n`);
+    writeErr(
+      `${source} has ${artifactSizeText(upload.sizeBytes)}. To keep local data out of the cluster, add this to a Compose file: x-mesolite: { paths: { ${source}: data } }\n`,
+    );
     await requireConfirmation(`Upload ${total}?`, `The upload of ${total} was not started, and nothing was deployed.`, options);
   }
   await withProgress(`Uploading ${sources}`, async (show) => {
@@ -60,7 +65,9 @@ async function missingBlobs(definitions: readonly WithPaths[], marathon: string)
     if (upload) return missing.delete(path) ? { path, source, upload } : [];
     // A volume that has its files no longer needs the upload.
     if (isNamed || !missing.has(path)) return [];
-    throw new CommandError(`The cluster does not have the upload of ${source}. Apply the Compose file where that path exists, or remove "sha256" from the definition`);
+    throw new CommandError(
+      `The cluster does not have the upload of ${source}. Apply the Compose file where that path exists, or remove "sha256" from the definition`,
+    );
   });
 }
 
@@ -85,13 +92,17 @@ async function send({ path, source, upload }: Blob, marathon: string, show: (tex
 /** An agent may find a service's file in the way only when it places the new files. Call this after the deployment. */
 export async function warnOfUnusedUploads(definitions: readonly WithPaths[], marathon: string): Promise<void> {
   for (const { file, paths = [] } of definitions) {
-    const changed = paths.filter(({ volume, upload, deployedSha256 }) => volume && upload && deployedSha256 && upload.sha256 !== deployedSha256);
+    const changed = paths.filter(
+      ({ volume, upload, deployedSha256 }) => volume && upload && deployedSha256 && upload.sha256 !== deployedSha256,
+    );
     const group = changed[0]?.volume?.replace(/\/[^/]*$/, "");
     const volumes = group === undefined ? [] : ((await bestEffort(marathonAt(marathon).volumes.list({ app: group }))) ?? []);
     for (const { name, files } of volumes) {
       const source = changed.find(({ volume }) => volume === name)?.source;
       if (source !== undefined && files?.state === "written")
-        writeErr(`${file}: warning: ${source} may not have been updated. It is data now, because a service has written ${files.path}\n`);
+        writeErr(
+          `${file}: warning: ${source} may not have been updated. It is data now, because a service has written ${files.path}\n`,
+        );
     }
   }
 }

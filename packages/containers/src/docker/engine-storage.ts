@@ -17,6 +17,8 @@ export async function engineStorage(engine: Engine, engineId: string): Promise<E
   return {
     dir: file?.includes("containers/") ? dirname(file) : "",
     layerBytes: found.SizeRw ?? 0,
-    volumePaths: (found.Mounts ?? []).flatMap(({ Type, Source, RW }) => ((Type === "volume" || Source.includes(`/${copiesDirectoryName}/`)) && RW ? Source : [])),
+    volumePaths: (found.Mounts ?? []).flatMap(({ Type, Source, RW }) =>
+      (Type === "volume" || Source.includes(`/${copiesDirectoryName}/`)) && RW ? Source : [],
+    ),
   };
 }

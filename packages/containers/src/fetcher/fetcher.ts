@@ -6,7 +6,16 @@
 import { randomUUID } from "node:crypto";
 import { chmodSync, mkdirSync, rmSync } from "node:fs";
 import { chown, open, rm } from "node:fs/promises";
-import { err, isOutOfSpace, ok, redactUrlIn, type FetchOwner, type FetchUri, type Result, type UploadSource } from "@mesolite/base";
+import {
+  err,
+  isOutOfSpace,
+  ok,
+  redactUrlIn,
+  type FetchOwner,
+  type FetchUri,
+  type Result,
+  type UploadSource,
+} from "@mesolite/base";
 import { ownerTag, type ScriptRunner } from "../process/script-runner.ts";
 import type { SystemUser } from "../process/system-user.ts";
 import type { Sandbox } from "../sandbox/create-sandbox.ts";

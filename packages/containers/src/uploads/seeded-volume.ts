@@ -10,7 +10,18 @@ import { promisify } from "node:util";
 import { isSameUploadEntry, isUploadContent, type UploadEntry, type UploadIndex, type UploadStatus } from "@mesolite/base";
 import { systemPath } from "../process/system-program.ts";
 import { addVolumeNote, notesOf } from "../sandbox/volume-notes.ts";
-import { archivedEntries, atEntry, findEntry, giveEntries, hasEntry, ignoreMissing, readIndex, statOf, temporaryName, writeEntry } from "./file-tree.ts";
+import {
+  archivedEntries,
+  atEntry,
+  findEntry,
+  giveEntries,
+  hasEntry,
+  ignoreMissing,
+  readIndex,
+  statOf,
+  temporaryName,
+  writeEntry,
+} from "./file-tree.ts";
 
 /** The note `files.json`. The index of each upload that it names is the note `files-HASH`. */
 interface SeedRecord {
@@ -51,12 +62,18 @@ export class SeededVolume {
     const record = await this.#record();
     if (!record) return (await this.#firstContent()) === undefined ? { state: "empty" } : undefined;
     const { conflict, atMs } = record;
-    const path = conflict !== undefined && (await statOf(this.#directory, conflict)) ? conflict : await this.#written(record, atMs);
+    const path =
+      conflict !== undefined && (await statOf(this.#directory, conflict)) ? conflict : await this.#written(record, atMs);
     return path === undefined ? { state: "uploaded" } : { state: "written", path };
   }
 
   /** @returns the path of a task's file, if that has prevented the update */
-  async update(sha256: string, earlier: readonly string[], withArchive: WithArchive, signal: AbortSignal): Promise<string | undefined> {
+  async update(
+    sha256: string,
+    earlier: readonly string[],
+    withArchive: WithArchive,
+    signal: AbortSignal,
+  ): Promise<string | undefined> {
     addVolumeNote(this.#directory, "keeps-mode");
     const record = (await this.#record()) ?? (await this.#recognize([sha256, ...earlier], withArchive));
     if (record.sha256 === sha256 && !record.pending) {
@@ -140,7 +157,8 @@ export class SeededVolume {
   async #isReplaceable(path: string, uploads: readonly Entries[]): Promise<boolean> {
     const stats = await statOf(this.#directory, path);
     if (!stats || (stats.isFile() && stats.size === 0)) return true;
-    for (const entry of uploads.flatMap((entries) => entries.get(path) ?? [])) if (await hasEntry(this.#directory, entry)) return true;
+    for (const entry of uploads.flatMap((entries) => entries.get(path) ?? []))
+      if (await hasEntry(this.#directory, entry)) return true;
     return false;
   }
 
@@ -197,5 +215,9 @@ async function replaceNote(path: string, content: string | AsyncIterable<Buffer>
   await writeFile(`${path}.new`, content, { flush: true });
   await rename(`${path}.new`, path);
   const directory = await open(dirname(path));
-  await directory.sync().finally(() => directory.close());
+  try {
+    await directory.sync();
+  } finally {
+    await directory.close();
+  }
 }

@@ -31,7 +31,11 @@ function agent() {
   const launch = async (...mounts: Partial<ContainerVolume>[]): Promise<string> => {
     const volumes = mounts.map((mount) => ({ containerPath: "/conf", readOnly: true, ...mount }));
     const body = { HostConfig: {} } as ContainerBody;
-    await uploads.place({ containerId: "c", sandboxDir: work, volumes } as unknown as ContainerSpec, body, new AbortController().signal);
+    await uploads.place(
+      { containerId: "c", sandboxDir: work, volumes } as unknown as ContainerSpec,
+      body,
+      new AbortController().signal,
+    );
     return body.HostConfig.Mounts?.[0]?.Source ?? "";
   };
   const seed = (tree: Tree, earlier: readonly Tree[] = []) =>
@@ -43,13 +47,19 @@ function agent() {
 function treeAt(root: string): Tree {
   const valueOf = (path: string, stats = fs.lstatSync(path)) =>
     stats.isFile() ? fs.readFileSync(path, "utf8") : stats.isDirectory() ? {} : link(fs.readlinkSync(path));
-  return Object.fromEntries(fs.readdirSync(root, { recursive: true, encoding: "utf8" }).map((path) => [path, valueOf(`${root}/${path}`)]));
+  return Object.fromEntries(
+    fs.readdirSync(root, { recursive: true, encoding: "utf8" }).map((path) => [path, valueOf(`${root}/${path}`)]),
+  );
 }
 
 test("gives a container a copy with modes, links and mount points, and removes it afterwards", async () => {
   const { launch, blob, uploads } = agent();
   const tree = { empty: {}, "größe.sh": "echo", latest: link("größe.sh") };
-  const copy = await launch({ files: blob(tree) }, { containerPath: "/conf/a/b", files: blob({ "": "x" }) }, { containerPath: "/conf/data" });
+  const copy = await launch(
+    { files: blob(tree) },
+    { containerPath: "/conf/a/b", files: blob({ "": "x" }) },
+    { containerPath: "/conf/data" },
+  );
   expect(treeAt(copy)).toEqual({ ...tree, a: {}, "a/b": "", data: {} });
   expect(fs.statSync(`${copy}/größe.sh`).mode & 0o7777).toBe(0o751);
   await uploads.removeOthers([{ containerId: "c" }]);

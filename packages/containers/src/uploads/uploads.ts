@@ -65,7 +65,10 @@ export class Uploads {
       if (!files || persistentRoot === undefined) continue;
       const written = await this.#seed(files, persistentRoot, signal).catch(fail);
       if (written !== undefined)
-        addLine(spec.sandboxDir, `The files at ${containerPath} were not updated, because a task has written ${JSON.stringify(written)}`);
+        addLine(
+          spec.sandboxDir,
+          `The files at ${containerPath} were not updated, because a task has written ${JSON.stringify(written)}`,
+        );
       if (!readOnly) gives.push((uid) => this.#inTurn(persistentRoot, (seeded) => seeded.giveTo(uid)));
     }
     await makeMountPoints(placed, spec.docker?.parameters ?? []);
@@ -115,13 +118,16 @@ export class Uploads {
   }
 
   #seed({ uri, owner, earlier = [] }: UploadSource, directory: string, signal: AbortSignal): Promise<string | undefined> {
-    const withArchive: WithArchive = (sha256, use) => this.#fetcher.withBlob({ uri: uri.slice(0, -64) + sha256, owner }, signal, use);
+    const withArchive: WithArchive = (sha256, use) =>
+      this.#fetcher.withBlob({ uri: uri.slice(0, -64) + sha256, owner }, signal, use);
     return this.#inTurn(directory, (volume) => volume.update(uri.slice(-64), earlier, withArchive, signal));
   }
 
   #inTurn<T>(directory: string, work: (volume: SeededVolume) => Promise<T>): Promise<T> {
     const own = (this.#queues.get(directory) ?? Promise.resolve()).then(() => work(new SeededVolume(directory)));
-    const end: Promise<unknown> = Promise.allSettled([own]).then(() => this.#queues.get(directory) === end && this.#queues.delete(directory));
+    const end: Promise<unknown> = Promise.allSettled([own]).then(
+      () => this.#queues.get(directory) === end && this.#queues.delete(directory),
+    );
     this.#queues.set(directory, end);
     return own;
   }
@@ -133,7 +139,9 @@ async function makeMountPoints(
   parameters: readonly { readonly key: string; readonly value: string }[],
 ): Promise<void> {
   const others = parameters.flatMap(({ key, value }): ContainerVolume | [] =>
-    /^(tmpfs|volume)$/.test(key) ? { containerPath: /:(\/[^:]*)/.exec(value)?.[1] ?? value.replace(/:.*/, ""), readOnly: false } : [],
+    /^(tmpfs|volume)$/.test(key)
+      ? { containerPath: /:(\/[^:]*)/.exec(value)?.[1] ?? value.replace(/:.*/, ""), readOnly: false }
+      : [],
   );
   const mounts = [...volumes, ...others]
     .filter(({ containerPath }) => containerPath.startsWith("/"))

@@ -147,7 +147,7 @@ function reportOf({ id, sizeMiB, freeMiB, disk, usedMiB, isMissing, content, fil
     disk: typeof disk === "string" ? disk : undefined,
     usedMiB: isAmount(usedMiB) ? usedMiB : undefined,
     content: (["partial", "unused", "mounted", "outdated"] as const).find((known) => known === content),
- files: uploadStatusOf(Object(files) as Listed),
+    files: uploadStatusOf(Object(files) as Listed),
   };
   return [{ uuid: id.slice(id.lastIndexOf("#") + 1), sizeMiB, freeMiB, ...optional, isMissing: isMissing === true || undefined }];
 }

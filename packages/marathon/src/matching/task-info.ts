@@ -49,7 +49,12 @@ export function taskInfo(
     health_check: mesosHealthCheck(app, place),
     check: generalCheckInfo(app, place),
     kill_policy,
-    labels: wireLabels({ ...app.labels, ...beforeKillLabels(app), ...copyImageLabels(app.id, volumes), ...uploadLabels(app, config, match.earlierUploads) }),
+    labels: wireLabels({
+      ...app.labels,
+      ...beforeKillLabels(app),
+      ...copyImageLabels(app.id, volumes),
+      ...uploadLabels(app, config, match.earlierUploads),
+    }),
     discovery: discoveryInfo(app, place),
     limits: limits(app),
     ...(executor ? { executor } : { command, container }),

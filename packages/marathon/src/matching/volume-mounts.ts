@@ -28,7 +28,11 @@ function mountedPath(definitionId: string, { name, subPath = "" }: NamedVolume):
 /** The source of each volume that `uploadLabels` describes. */
 export const uploadSource: Volume["source"] = { type: "SANDBOX_PATH", sandbox_path: { type: "SELF", path: uploadPlaceholder } };
 
-export function uploadLabels({ id, container }: App, config: MarathonConfig, earlierUploads?: ReadonlyMap<string, readonly string[]>): Labels {
+export function uploadLabels(
+  { id, container }: App,
+  config: MarathonConfig,
+  earlierUploads?: ReadonlyMap<string, readonly string[]>,
+): Labels {
   const entries = (container?.volumes ?? []).flatMap(({ files, named, containerPath }) => {
     if (!files) return [];
     const uri = artifactUrl(`artifact://${blobPath(id, files.sha256)}`, config);

@@ -28,7 +28,7 @@ export function volumesView({ query }: ApiRequest, { state, viewer }: ApiContext
         usedMiB: typeof size === "number" ? roundedMiB(size) : undefined,
         isMissing: size === "missing" || undefined,
         content: contents.get(path),
- files: files?.get(path),
+        files: files?.get(path),
       };
     });
     return jsonReply(JSON.stringify({ agentId: agentIdOf(state), volumes: reports }));

@@ -36,7 +36,9 @@ export function namedMountsOf(app: Pick<App, "id" | "container">): readonly Name
   const mounts =
     knownMounts.get(app) ??
     (app.container?.volumes ?? []).flatMap(({ named, containerPath, mode, files }) =>
-      named ? { ...named, name: fullVolumeName(named.name, app.id), containerPath, isWritable: mode !== "RO", upload: files?.sha256 } : [],
+      named
+        ? { ...named, name: fullVolumeName(named.name, app.id), containerPath, isWritable: mode !== "RO", upload: files?.sha256 }
+        : [],
     );
   knownMounts.set(app, mounts);
   return mounts;

@@ -46,7 +46,8 @@ function validateFiles({ executor }: App, { docker, volumes }: Container): Viola
     if (volumes.some((other, j) => j !== i && other.containerPath === containerPath))
       return at("containerPath", "is also the path of another volume");
     if (named?.type === "mount" || named?.copyImage) return at("files", "cannot be combined with copyImage or a mount disk");
-    const hasRival = named && volumes.some((other) => other.named?.name === named.name && other.files && other.files.sha256 !== files.sha256);
+    const hasRival =
+      named && volumes.some((other) => other.named?.name === named.name && other.files && other.files.sha256 !== files.sha256);
     return hasRival ? at("files", "must be the same in all mounts of a named volume") : [];
   });
 }
@@ -61,7 +62,8 @@ function validateVolume(
   const kinds = [volume.hostPath, volume.persistent, volume.named ?? volume.files, volume.external, volume.secret].filter(
     (kind) => kind !== undefined,
   );
-  if (kinds.length !== 1) return [violation(path, "must have exactly one of hostPath, persistent, named, external, secret, files")];
+  if (kinds.length !== 1)
+    return [violation(path, "must have exactly one of hostPath, persistent, named, external, secret, files")];
   if (isLocalVolume(volume))
     return [...validateLocalVolume(volume, path), ...validateBackup(app, volume.persistent.backup, `${path}/persistent/backup`)];
   if (volume.named)
