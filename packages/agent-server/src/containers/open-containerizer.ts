@@ -176,6 +176,7 @@ export async function openContainerizer(options: AgentOptions): Promise<OpenedCo
         ...shared,
         ...dockerConfig,
         imageGc,
+        storedImages: fetcher.artifacts?.images,
         clusterNetwork,
         resolverDir: dns?.resolverDir,
         isolators,

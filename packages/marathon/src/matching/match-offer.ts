@@ -16,6 +16,7 @@ import { networkMismatches } from "./network-mismatches.ts";
 import { reservedRole, unreserved, type OfferPool } from "./offer-pool.ts";
 import { hostDataMismatches } from "./pinned-hosts.ts";
 import type { PlacedInstance } from "./placed-instances.ts";
+import { platformMismatches } from "./platform-mismatches.ts";
 import { matchPorts, type PortMatch } from "./port-match.ts";
 
 export interface Match {
@@ -115,6 +116,7 @@ export function agentMismatches(app: App, offer: Offer, placed: readonly PlacedI
   return [
     ...constraintMismatches(app, placeOfOffer(offer), placed, context.homeRegion),
     ...networkMismatches(context.config, app, offer.url?.address.ip),
+    ...platformMismatches(context.config, app, offer),
     ...volumeSupportMismatches(app, offer),
     ...maintenance(offer, context),
     ...(hasMarker(offer, fullDiskAttribute) ? [{ reason: "AgentMaintenance", isDiskFull: true } as const] : []),
