@@ -3,6 +3,7 @@ import type { AppInput, Team } from "@mesolite/api";
 import { clusterApiPath } from "@mesolite/client";
 import { type ConvertedProject, imageHostsLabel } from "@mesolite/compose";
 import { bestEffort, marathonAt, optional } from "../cluster/request.ts";
+import { mountInputFor } from "../files/mount-input.ts";
 import { AgentInspector } from "../image/agent-inspector.ts";
 import type { ImageOptions } from "../image/image-options.ts";
 import type { Inspect } from "../image/pin-image.ts";
@@ -26,7 +27,7 @@ export async function fitToCluster(
   const { input } = project;
   const isSecondStep = input.network?.isFirstStep === true;
   // The constraints that the first step has added must not limit the search for the images.
-  const { group } = isSecondStep ? convertReporting({ ...input, cluster: undefined }, true) : project;
+  const { group } = isSecondStep ? convertReporting({ ...input, cluster: undefined, localFiles: "deferred" }, true) : project;
   const apps = new Map((await requireOwnGroup(file, project, marathon))?.apps?.map((app) => [app.id, app]));
   const { network: chosen, notes } = await chooseNetwork(file, project, apps, marathon);
   const network = chosen && project.hasNetworksKey ? { ...chosen, granted: await grantedNetworks(group.id, marathon) } : chosen;
@@ -38,9 +39,15 @@ export async function fitToCluster(
   const pins = await chooseImages(project, { marathon, apps, inspectorOf }, options);
   const images = new Map([...pins].flatMap(([id, { inspection }]) => (inspection ? [[id, inspection] as const] : [])));
   const { isOlderRelease } = inspector;
-  const volumes = (await optional(marathonAt(marathon).volumes.list({ app: `/${group.id.split("/")[1]}` }))) ?? [];
+  const [mounts, volumes = []] = await Promise.all([
+    mountInputFor(project, marathon),
+    optional(marathonAt(marathon).volumes.list({ app: `/${group.id.split("/")[1]}` })),
+  ]);
   if (!isSecondStep) for (const note of notes) writeErr(`${file}: ${note}\n`);
-  const fitted = convertReporting({ ...input, network, cluster: { apps, volumes, images, pins, isOlderRelease } }, isSecondStep);
+  const fitted = convertReporting(
+    { ...input, ...mounts, network, cluster: { apps, volumes, images, pins, isOlderRelease } },
+    isSecondStep,
+  );
   for (const { from, to } of fitted.handovers)
     writeErr(
       `${file}: the volume ${from.containerPath} of ${from.appId} becomes ${to}. Its service is stopped during the copy, and the old volume is retained\n`,
