@@ -257,7 +257,6 @@ describe("problems", () => {
     ["include: [a.yaml]", "line 1: error: include: a.yaml does not exist"],
     [web("enviroment: {}"), "line 4: error: services.web.enviroment: not a key of a Compose service"],
     [web("image: other"), 'line 4: error: services.web: duplicate key "image"'],
-    [web("volumes_from: [db]"), "line 4: error: services.web.volumes_from: not supported"],
     [web("network_mode: service:db"), "line 4: error: services.web.network_mode: only host, bridge and none"],
     [web("volumes: [./data:/d]"), "line 4: error: services.web.volumes: the agents cannot mount the local path ./data"],
     [web("volumes: ['C:\\data:/d']"), "the agents cannot mount the local path C:\\data"],

@@ -121,7 +121,7 @@ function convertProject(project: Project): Omit<ConvertedProject, "input"> {
     secrets: [...secrets.values()],
     sources,
     images: new Map(drafts.flatMap(({ app, chosenImage }) => (chosenImage ? [[String(app["id"]), chosenImage]] : []))),
-    paths: [],
+    paths: drafts.flatMap(({ mounts }) => mounts?.paths ?? []),
     handovers,
     inactive: inactive.map((app) => String(app["id"])),
     hasExplicitId: field(field(root, "x-mesolite"), "id") !== undefined,
@@ -164,7 +164,7 @@ function draftOf(name: string, node: Node, project: Project, volumes: ReadonlyMa
   const { entrypoint, args = [] } = read(commandOf) ?? {};
   const env = read(() => environmentOf(node, project)) ?? new Map<string, string>();
   const mounts = read(() => serviceMountsOf(node, id, project, volumes));
-  const lifecycle = lifecycleOf(name, node, project);
+  const lifecycle = lifecycleOf(name, node, project, mounts?.lenders);
   const { check, dependencies } = lifecycle;
   const mode = read(() => networkModeOf(node, project)) ?? (project.network ? "cluster" : "bridge");
   const labels = read(() => labelsOf(node, project)) ?? {};

@@ -102,7 +102,7 @@ const converted =
   words(`build command configs container_name cpus depends_on deploy dns entrypoint env_file environment expose extends healthcheck image
   labels links mem_limit mem_reservation network_mode networks ports privileged profiles platform pull_policy
   pull_refresh_after restart scale secrets
-  stop_grace_period tty volumes cpu_period cpu_quota gpus label_file pre_stop`);
+  stop_grace_period tty volumes cpu_period cpu_quota gpus label_file pre_stop volumes_from`);
 
 /** The keys that have no effect in `docker compose up --detach` on Linux either. */
 const withoutEffect = words("attach cpu_count cpu_percent credential_spec develop isolation");
@@ -126,7 +126,6 @@ const rejected: ReadonlyMap<string, string> = new Map(
     pre_start: "run these steps in the entrypoint, or as a job",
     provider: "use an image",
     use_api_socket: "mount /var/run/docker.sock",
-    volumes_from: "mount a named volume in both services",
   }),
 );
 

@@ -71,21 +71,27 @@ export async function forCluster(
   timeoutMs?: number,
   options: ImageOptions = {},
 ): Promise<readonly Definition[]> {
-  const completed = [...definitions];
-  for (const [i, { file, text, route, project: read }] of definitions.entries()) {
-    if (!read && route && text.includes(composeServiceLabel))
-      await (await import("../compose/choose-network.ts")).warnOfFallback(file, text, marathon);
-    if (!read && route && text.includes('"image"')) {
-      const { withPushedImages } = await import("../image/with-pushed-images.ts");
-      completed[i] = { file, route, text: await withPushedImages(text, marathon) };
-    }
-    if (!read) continue;
-    const { fitToCluster } = await import("../compose/fit-to-cluster.ts");
-    const { inTeamGroup } = await import("../compose/in-team-group.ts");
-    const project = await fitToCluster(file, await inTeamGroup(file, read, marathon), marathon, timeoutMs, options);
-    completed[i] = { ...definitionOf(file, project.group), project };
+  const completed: Definition[] = [];
+  for (const definition of definitions) {
+    const { file, project: read } = definition;
+    if (read) {
+      const { fitToCluster } = await import("../compose/fit-to-cluster.ts");
+      const { inTeamGroup } = await import("../compose/in-team-group.ts");
+      const project = await fitToCluster(file, await inTeamGroup(file, read, marathon), marathon, timeoutMs, options);
+      completed.push({ ...definitionOf(file, project.group), project, paths: project.paths });
+    } else completed.push(definition.route ? await withHashes(definition, marathon) : definition);
   }
   return completed;
+}
+
+/** Fixes the pushed images and the local files of a definition that is not a project. */
+async function withHashes({ file, text: given, route }: Definition, marathon: string): Promise<Definition> {
+  let text = given;
+  if (text.includes(composeServiceLabel))
+    await (await import("../compose/choose-network.ts")).warnOfFallback(file, text, marathon);
+  if (text.includes('"image"')) text = await (await import("../image/with-pushed-images.ts")).withPushedImages(text, marathon);
+  const definition = { file, text, route };
+  return text.includes('"files"') ? (await import("../files/defined-files.ts")).withHashedFiles(definition) : definition;
 }
 
 /** @param value the parsed text, or undefined if the text is not JSON */

@@ -8,6 +8,7 @@ import {
   defaultFilesIn,
   problemLine,
 } from "@mesolite/compose";
+import { diskFiles } from "../files/disk-files.ts";
 import { CommandError } from "../report.ts";
 import { writeErr } from "../terminal/print.ts";
 import type { ProjectOptions } from "./project-options.ts";
@@ -92,6 +93,7 @@ function convert(found: ProjectFiles, options: ProjectOptions, target: NetworkTa
     projectDirectory: options.projectDirectory,
     projectName: options.projectName,
     parentGroup: options.group,
+    localFiles: target === "undecided" ? "deferred" : diskFiles,
     profiles: options.profile,
     // Every file that is valid without the cluster network is also valid with it.
     network: target === "bridge" ? undefined : {},
