@@ -1,4 +1,4 @@
-import type { Certificate, ServiceAddress, ServiceEndpoint, ServiceStatus } from "@mesolite/api";
+import type { Certificate, ServiceAddress, ServiceEndpoint, ServiceProblem, ServiceStatus } from "@mesolite/api";
 import { columns } from "../terminal/columns.ts";
 import { cleanText } from "../terminal/print.ts";
 
@@ -36,10 +36,16 @@ export function serviceDetails(service: ServiceStatus): string {
     `${id}: ${servingText(service)} serving\n${problems.map(({ text }) => `  ${cleanText(text)}\n`).join("")}`,
     table(
       ["ADDRESS", "PORT", "FROM"],
-      addresses.map(({ kind, address, portIndex, unserved, allPorts }) => [
+      addresses.map(({ kind, address, portIndex, unserved, loopback, allPorts }) => [
         address,
         allPorts ? "all ports" : portName(portIndex),
-        kind === "dns" ? inside : unserved ? "nowhere: no proxy serves it" : "outside, through a proxy",
+        kind === "dns"
+          ? inside
+          : unserved
+            ? "nowhere: no proxy serves it"
+            : loopback
+              ? "the cluster's machines only"
+              : "outside, through a proxy",
       ]),
     ),
     table(
@@ -67,17 +73,26 @@ export function certificateTable(certificates: readonly Certificate[], services:
 }
 
 /** Returns what `apply` prints about a service. */
-export function appliedLines({ id, addresses, problems }: ServiceStatus): Record<"addresses" | "warnings", readonly string[]> {
+export function appliedLines(
+  { id, ports, addresses, problems }: ServiceStatus,
+  warningOf?: (problem: ServiceProblem) => string | undefined,
+): Record<"addresses" | "warnings", readonly string[]> {
   const inside = isIsolated(addresses) ? " on its networks" : " inside the cluster";
+  const reach = ({ kind, address, loopback, portIndex = 0 }: ServiceAddress): string => {
+    if (!loopback) return kind === "dns" ? inside : "";
+    const [local, remote] = [/:(\d+)$/.exec(address)?.[1], ports[portIndex]?.name?.replace(/^port-(?=\d+$)/, "")];
+    const forward = local && remote ? `; from another computer, run "mesolite port-forward ${id} ${local}:${remote}"` : "";
+    return ` on the cluster's machines${forward}`;
+  };
   return {
     // Every service has a name, so only addresses with a port are worth a line. An unserved address gets a warning instead.
     addresses: addresses
       .filter(({ portIndex, unserved }) => portIndex !== undefined && !unserved)
-      .map(({ kind, address }) => cleanText(`${id} is at ${address}${kind === "dns" ? inside : ""}`)),
+      .map((one) => cleanText(`${id} is at ${one.address}${reach(one)}`)),
     // `apply` has already printed the state of the instances, and Marathon's warnings about labels.
     warnings: problems
       .filter(({ code }) => code !== "noServingInstance" && code !== "ignoredLabel")
-      .map(({ text }) => cleanText(`${id}: warning: ${text}`)),
+      .map((problem) => cleanText(warningOf?.(problem) ?? `${id}: warning: ${problem.text}`)),
   };
 }
 

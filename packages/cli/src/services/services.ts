@@ -1,3 +1,6 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import type { ServiceStatus } from "@mesolite/api";
+import type { ConvertedProject } from "@mesolite/compose";
 import { idOf } from "../change/find-app.ts";
 import type { Addresses } from "../cluster/addresses.ts";
 import { bestEffort, marathonAt, optional } from "../cluster/request.ts";
@@ -32,12 +35,33 @@ async function serviceListing(name: string | undefined, { marathon, json }: Addr
   };
 }
 
+/** Proxies confirm a port within milliseconds, and the largest range within a few seconds. */
+const confirmTimeoutMs = 10_000;
+
 /** Prints the addresses and problems of the services that `apply` has deployed. An older Marathon has none. */
-export async function printAppliedServices(marathon: string, isOurs: (id: string) => boolean): Promise<void> {
-  for (const service of (await bestEffort(marathonAt(marathon).services.list())) ?? []) {
-    if (!isOurs(service.id)) continue;
-    const { addresses, warnings } = appliedLines(service);
+export async function printAppliedServices(
+  marathon: string,
+  isOurs: (id: string) => boolean,
+  projects: readonly ConvertedProject[] = [],
+): Promise<void> {
+  const reports = (await confirmedServices(marathon, isOurs)).map(async (service) => {
+    const project = projects.find(({ sources }) => sources.has(service.id));
+    return project ? (await import("./project-addresses.ts")).projectLines(service, project) : appliedLines(service);
+  });
+  for (const { addresses, warnings } of await Promise.all(reports)) {
     for (const line of addresses) await print(`${line}\n`);
     for (const line of warnings) writeErr(`${line}\n`);
+  }
+}
+
+async function confirmedServices(marathon: string, isOurs: (id: string) => boolean): Promise<readonly ServiceStatus[]> {
+  const untilMs = performance.now() + confirmTimeoutMs;
+  for (let pauseMs = 50; ; pauseMs = Math.min(2 * pauseMs, 1_000)) {
+    const services = (await bestEffort(marathonAt(marathon).services.list()))?.filter(({ id }) => isOurs(id)) ?? [];
+    const isPending = services.some(({ problems }) =>
+      problems.some((one) => one.code === "portNotOpen" && one.reason === "pending"),
+    );
+    if (!isPending || performance.now() > untilMs) return services;
+    await sleep(pauseMs);
   }
 }
