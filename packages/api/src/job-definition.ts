@@ -29,6 +29,7 @@ import {
   type Schema,
   string,
 } from "./schema.ts";
+import { uploadedFiles } from "./uploaded-files.ts";
 
 /** The schema of an ID. Its characters and length are restricted because task IDs and directory names are built from it. */
 function id(description: string): Schema<string> {
@@ -109,6 +110,7 @@ const volume = object({
   containerPath: text("The path in the container."),
   hostPath: text("The path on the agent to mount.").optional(),
   named: namedVolume.optional(),
+  files: uploadedFiles.optional(),
   mode: enumOf(["RO", "RW"], "Read-only or read-write.").optional("`RW`"),
   secret: text(`${secretKey} The value of that secret is mounted as a file at \`containerPath\`.`).optional(),
 });
@@ -121,7 +123,15 @@ const network = object({
 
 const run = object(
   {
-    cmd: text("The shell command to run. A job needs `cmd`, `args` or an image.").optional(),
+    app: text(
+      "The ID of an app in the job's group. Each run has the app's image, user, environment, secrets, networks, files and named volumes. The app also provides the defaults of the command and the resources. Mesolite only.",
+    ).optional(),
+    cmd: text("The shell command to run. A job needs `cmd`, `args`, `app` or an image.").optional(),
+    entrypoint: string("Replaces the entrypoint of the Docker image. Mesolite only.").optional(),
+    stdin: boolean("Whether the Docker container reads standard input from a client of its agent. Mesolite only.").optional(
+      "`false`",
+    ),
+    tty: boolean("Whether the task gets a pseudo-terminal. Mesolite only.").optional("`false`"),
     args: array(
       string(),
       "The program and its arguments. If the job has an image, these are the arguments of the image's entrypoint.",
@@ -144,7 +154,7 @@ const run = object(
       network,
       "The networks that the task joins. If none are listed, an image in the group of a Compose project joins the project's networks, and any other task uses the host network.",
     ).default([]),
-    volumes: array(volume, "The volumes. Each has exactly one of `hostPath`, `named` and `secret`.").default([]),
+    volumes: array(volume, "The volumes. Each has exactly one of `hostPath`, `named`, `files` and `secret`.").default([]),
     maxLaunchDelay: integer("The maximum delay in seconds between two attempts.").min(1).default(3600),
     taskKillGracePeriodSeconds: number("The time between SIGTERM and SIGKILL when a run is stopped.")
       .min(0)

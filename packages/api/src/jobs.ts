@@ -74,7 +74,10 @@ const finishedRun = object(
       .optional(),
     rankTasks: array(runTask, "The most recent tasks, if the job sets `parallelism` or `gang`.").optional(),
     dueAt,
-    reason: enumOf(["stopped", "startedTooLate", "timeLimit"], "Why the run was canceled, if it was.").optional(),
+    reason: enumOf(
+      ["stopped", "startedTooLate", "timeLimit", "appUnavailable"],
+      "Why the run was canceled, if it was.",
+    ).optional(),
   },
   "A finished run of a job.",
 ).named("FinishedJobRun");
@@ -104,6 +107,7 @@ export const jobSchema = jobFields
     {
       schedules: array(scheduleSchema, "The cron schedules."),
       activeRuns: array(jobRunSchema, "The active runs. Returned only with `embed=activeRuns`.").optional(),
+      managedBy: string("The ID of the app whose `schedule` defines this job. Mesolite only.").optional(),
       history: history.optional(),
       historySummary: historySummary.optional(),
       lastSkipped: object(

@@ -9,6 +9,7 @@ const obstacles = [
   "volumes",
   "onEveryAgent",
   "instanceNumbers",
+  "sidecar",
   "upgradeStrategy",
   "deployment",
   "evacuation",

@@ -4,14 +4,18 @@
  */
 import { serviceDomain } from "@mesolite/api";
 import { isValidAlias, maxAliases, maxAliasesLength, maxNetworksPerContainer, networkLabels } from "@mesolite/base";
-import { idSegmentOf, type Project } from "./load-project.ts";
+import { appSegmentOf, type Project } from "./load-project.ts";
 import { entriesOf, field, ignoredText, itemsOf, optionalField, pairsOf, textOf, warnOfOtherKeys } from "./node-values.ts";
 import type { Node } from "./parse-tree.ts";
 import { InvalidValue, type Problems } from "./problems.ts";
 import { privateNetwork, type ProjectNetwork, projectNetworksOf } from "./project-networks.ts";
+import { namespaceOwnerOf } from "./service-sidecar.ts";
 
-/** `bridge` is Docker's bridge with host ports. With `custom`, `x-mesolite` needs a network of the Docker Engine. */
-export type NetworkMode = "cluster" | "none" | "host" | "bridge" | "custom";
+/**
+ * `bridge` is Docker's bridge with host ports. With `custom`, `x-mesolite` needs a network of the Docker Engine. `shared` is the
+ * network of another service.
+ */
+export type NetworkMode = "cluster" | "none" | "host" | "bridge" | "custom" | "shared";
 
 interface Service {
   readonly name: string;
@@ -24,11 +28,14 @@ interface Membership extends ProjectNetwork {
 }
 
 /** @throws InvalidValue */
-export function networkModeOf(service: Node, { network }: Project): NetworkMode {
+export function networkModeOf(service: Node, project: Project): NetworkMode {
+  const { network } = project;
+  const owner = namespaceOwnerOf(service, "network_mode", project);
+  if (owner) return optionalField(owner[1], "network_mode", textOf) === "host" ? "host" : "shared";
   const node = field(service, "network_mode") ?? service;
   const mode = node === service ? "default" : textOf(node);
   if (!["host", "bridge", "none", "default"].includes(mode))
-    throw new InvalidValue(node, "only host, bridge and none are supported; define containers that share a network as a pod");
+    throw new InvalidValue(node, "must be host, bridge, none, service:NAME or container:NAME; to join a network, use networks");
   if (mode === "none" && !network) throw new InvalidValue(node, '"none" needs the cluster network');
   if (mode === "host" || mode === "none") return mode;
   return network ? (customNetworkOf(service) ? "custom" : "cluster") : "bridge";
@@ -50,12 +57,13 @@ export function serviceNetworksOf(services: readonly Service[], project: Project
   const joined = new Map<string, Membership[]>();
   for (const service of services) {
     const { name, node, mode } = service;
+    if (mode === "shared") continue;
     const listed = field(node, "networks");
     if (listed && mode !== "cluster")
       problems.warn(listed, `ignored, because ${mode === "custom" ? "x-mesolite" : "network_mode"} selects the network`);
     if (mode === "cluster") joined.set(name, membershipsOf(service, declared, project));
     else if (mode === "none")
-      joined.set(name, [{ id: `${project.id}/none/${idSegmentOf(name)}`, isInternal: true, aliases: [] }]);
+      joined.set(name, [{ id: `${project.id}/none/${appSegmentOf(name)}`, isInternal: true, aliases: [] }]);
     else if (network?.isolation && services.some((other) => other.mode === "cluster"))
       problems.warn(
         field(node, "network_mode") ?? customNetworkOf(node) ?? node,
@@ -124,7 +132,7 @@ function addLinks({ name, node }: Service, joined: ReadonlyMap<string, Membershi
       const [own, other] = [joined.get(name), joined.get(target)];
       if (!other || !own?.some((one) => other.some((theirs) => theirs.id === one.id)))
         throw new InvalidValue(link, `the alias needs a network that both "${name}" and "${target}" are on`);
-      const network = { id: `${id}/links/${idSegmentOf(name)}/${idSegmentOf(target)}`, isInternal: true };
+      const network = { id: `${id}/links/${appSegmentOf(name)}/${appSegmentOf(target)}`, isInternal: true };
       other.push({ ...network, aliases: [hostNameOf(link, alias)] });
       own.push({ ...network, aliases: [] });
     });
@@ -146,7 +154,7 @@ function networksField({ name, node, mode }: Service, memberships: readonly Memb
   return all
     .toSorted((a, b) => (a.id < b.id ? -1 : 1))
     .map(({ id, isInternal, aliases }) => {
-      const names = [...new Set(aliases)].filter((alias) => alias !== idSegmentOf(name)).toSorted();
+      const names = [...new Set(aliases)].filter((alias) => alias !== appSegmentOf(name)).toSorted();
       const end = names.slice(0, maxAliases).findLastIndex((_, i) => names.slice(0, i + 1).join().length <= maxAliasesLength) + 1;
       if (end < names.length)
         project.problems.warn(node, `has too many names on ${id}, so these do not resolve: ${names.splice(end).join(", ")}`);

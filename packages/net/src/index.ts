@@ -1,7 +1,7 @@
 export * from "./advertised-ip.ts";
 export * from "./containers/remote-container.ts";
 export type * from "./containers/remote-session.ts";
-export { openRemoteSession } from "./containers/remote-session.ts";
+export { openRemoteSession, RemoteInput } from "./containers/remote-session.ts";
 export * from "./executor/executor-client.ts";
 export * from "./executor/executor-settings.ts";
 export * from "./files/attached-files.ts";

@@ -2,6 +2,7 @@ import { assert, Random } from "@mesolite/base";
 import type { MasterFlags } from "@mesolite/master";
 import type { TaskStatus } from "@mesolite/wire";
 import { FairSharing } from "./invariants/fair-sharing.ts";
+import { checkLinkedApps } from "./invariants/linked-apps.ts";
 import { reservationsAt } from "./invariants/resident-data.ts";
 import { checkRoleLimits } from "./invariants/role-limits.ts";
 import { AgentNode } from "./nodes/agent-node.ts";
@@ -61,7 +62,7 @@ export class SharedCluster {
     const resources = "cpus:4;mem:4096;disk:1000;ports:[31000-32000]";
     this.#agents = Array.from(
       { length: agents },
-      (_, index) => new AgentNode({ ...parts, index, resources, leader: () => this.master.pid }),
+      (_, index) => new AgentNode({ ...parts, index, resources, hasDocker: () => true, leader: () => this.master.pid }),
     );
     this.marathon = new MarathonNode({
       ...parts,
@@ -72,6 +73,7 @@ export class SharedCluster {
       isListening: () => true,
       measureUsage: () => undefined,
       before: ignore,
+      observe: ({ marathon }) => marathon && checkLinkedApps(marathon.state),
       acknowledged: ignore,
       deploying: ignore,
       rolledBack: ignore,

@@ -1,9 +1,10 @@
-import { type ContainerSpec, err, ok, type Result } from "@mesolite/base";
+import { type ContainerSpec, err, type Result } from "@mesolite/base";
 import type { ExecutorInfo, FrameworkInfo } from "@mesolite/wire";
 import { containerSpec } from "../containers/container-spec.ts";
 import type { ContainerContext } from "../containers/environment.ts";
 import { withImageSettings } from "../containers/image-settings.ts";
 import { confinedSpec, isConfined } from "../containers/is-confined.ts";
+import { joinOwner } from "../containers/join-owner.ts";
 import { agentIdOf } from "../state/agent-state.ts";
 import { configOfExecutor } from "../state/config.ts";
 import type { FrameworkRecord } from "../state/framework-record.ts";
@@ -58,5 +59,6 @@ export function specOf(
     gpus: which.kind === "executor" ? executorGpus : taskGpus.get(which.taskId),
   });
   if (!spec.ok) return spec;
-  return ok(withImageSettings(isConfined(launchable) ? confinedSpec(spec.value) : spec.value, launchable, info));
+  const confined = isConfined(launchable) ? confinedSpec(spec.value) : spec.value;
+  return joinOwner(withImageSettings(confined, launchable, info), launchable, turn.state.frameworks.get(frameworkId)?.runs);
 }

@@ -75,7 +75,7 @@ export const jobOperations = {
     query: { dryRun },
     body: json(jobFields),
     responses: jobUpdated,
-    errors: { ...invalidDefinition, 404: ["jobNotFound"] },
+    errors: { ...invalidDefinition, 404: ["jobNotFound"], 409: ["conflict"] },
   },
   deleteJob: {
     method: "DELETE",
@@ -87,7 +87,7 @@ export const jobOperations = {
       ).default(false),
     },
     responses: { 200: returns(jobSchema, "The deleted job.") },
-    errors: { 404: ["jobNotFound"], 409: ["inUse"] },
+    errors: { 404: ["jobNotFound"], 409: ["inUse", "conflict"] },
   },
   listSchedules: {
     method: "GET",
@@ -102,7 +102,7 @@ export const jobOperations = {
     summary: "Add a schedule to a job",
     body: json(scheduleFields),
     responses: { 201: returns(scheduleSchema, "The new schedule.") },
-    errors: { ...invalidDefinition, 404: ["jobNotFound"], 409: ["alreadyExists"] },
+    errors: { ...invalidDefinition, 404: ["jobNotFound"], 409: ["alreadyExists", "conflict"] },
   },
   getSchedule: {
     method: "GET",
@@ -117,14 +117,14 @@ export const jobOperations = {
     summary: "Update a schedule",
     body: json(scheduleFields),
     responses: { 200: returns(scheduleSchema) },
-    errors: { ...invalidDefinition, 404: ["jobNotFound", "scheduleNotFound"] },
+    errors: { ...invalidDefinition, 404: ["jobNotFound", "scheduleNotFound"], 409: ["conflict"] },
   },
   deleteSchedule: {
     method: "DELETE",
     path: "/v1/jobs/{jobId}/schedules/{scheduleId}",
     summary: "Delete a schedule",
     responses: { 200: { description: "The schedule was deleted." } },
-    errors: { ...invalidDefinition, 404: ["jobNotFound", "scheduleNotFound"] },
+    errors: { ...invalidDefinition, 404: ["jobNotFound", "scheduleNotFound"], 409: ["conflict"] },
   },
   listRuns: {
     method: "GET",
@@ -208,6 +208,6 @@ export const jobOperations = {
     query: { dryRun, mayCreate: boolean("Creates the job if it does not exist. Mesolite only.").default(false) },
     body: json(jobFields),
     responses: { ...jobCreated, ...jobUpdated },
-    errors: { ...invalidDefinition, 404: ["jobNotFound"] },
+    errors: { ...invalidDefinition, 404: ["jobNotFound"], 409: ["conflict"] },
   },
 } satisfies Record<string, Operation>;

@@ -61,8 +61,9 @@ export function jobReport(job: Job, nowMs: number, width?: number): string {
   ].join("\n");
 }
 
-function settingsLines({ priority, parallelism, gang, revocable, timeLimitSeconds }: Job): string[] {
+function settingsLines({ priority, parallelism, gang, revocable, timeLimitSeconds, run, managedBy }: Job): string[] {
   const settings = [
+    ...(run.app === undefined ? [] : [`${managedBy ? "defined by" : "runs with"} the app ${run.app}`]),
     ...(priority === undefined ? [] : [`priority ${priority}`]),
     ...(parallelism === undefined ? [] : [`parallelism ${parallelism}`]),
     ...(gang ? ["gang"] : []),
@@ -100,6 +101,7 @@ const reasons = {
   stopped: "stopped on request",
   startedTooLate: "not started before its deadline",
   timeLimit: "reached its time limit",
+  appUnavailable: "its app was not deployed",
 } as const;
 
 function finishedRow(

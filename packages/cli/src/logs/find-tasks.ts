@@ -19,6 +19,9 @@ export function targetOf(tasks: readonly Task[], name: string): Target | string 
   const isOfApp = ({ app }: Task): boolean => app === name || app === `/${name}`;
   const ofApp = tasks.find(isOfApp);
   if (ofApp !== undefined) return { kind: "app", name: ofApp.app, includes: isOfApp };
+  // The tasks of a scheduled app belong to its job.
+  const jobId = name.replace(/^\//, "").replaceAll("/", ".");
+  if (tasks.some(({ app }) => app === jobId)) return { kind: "app", name: jobId, includes: ({ app }: Task) => app === jobId };
   const one = tasks.find((task) => task.id === name || shortId(task) === name);
   if (one !== undefined) return { kind: "task", name: shortId(one), includes: ({ id }: Task) => id === one.id };
   const parts = name === "" ? [] : tasks.filter(({ id }) => id.includes(name));

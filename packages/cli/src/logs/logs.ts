@@ -110,7 +110,8 @@ async function lacksSandbox({ task, readings: [reading] }: OpenedTask): Promise<
  * @param hidden a message that says why tasks may be hidden
  * @throws CommandError if the name is unknown
  */
-async function appWithoutTasks(name: string, { marathon, follow }: LogsOptions, hidden: string | undefined): Promise<Target> {
+async function appWithoutTasks(name: string, options: LogsOptions, hidden: string | undefined): Promise<Target> {
+  const { marathon, follow } = options;
   const none = (message: string): CommandError => new CommandError(hidden === undefined ? message : `${message}. ${hidden}`);
   const client = marathonAt(marathon);
   if ((await bestEffort(client.jobs.get(name)))?.id === name) {
@@ -127,6 +128,8 @@ async function appWithoutTasks(name: string, { marathon, follow }: LogsOptions, 
     const unsure = outcome.kind === "failed" ? ` Could not check whether it is an app without tasks: ${outcome.message}` : "";
     throw none(`App, job or task ${name} not found. Run "mesolite ps -a" to list all tasks.${unsure}`);
   }
+  if (outcome.value.schedule !== undefined && name.includes("/"))
+    return appWithoutTasks(appId.slice(1).replaceAll("/", "."), options, hidden);
   if (follow !== true) throw none(`${appId} has not had any tasks yet. Run "mesolite explain ${appId}" to see why`);
   return { kind: "app", name: appId, includes: ({ app }) => app === appId };
 }

@@ -8,12 +8,15 @@ import { logFile, LogProblem } from "../logs/log-file.ts";
 import { logOutput } from "../logs/log-output.ts";
 import { note } from "../logs/note.ts";
 import { cleanText } from "../terminal/print.ts";
+import { forwardInput } from "./run-input.ts";
 import { failureOf, hasExited, noExitStatus, type RunResult } from "./run-result.ts";
 import { TaskOutput } from "./task-output.ts";
 import { waitReason } from "./wait-reason.ts";
 
 /** Short commands are polled often. The interval grows to the maximum within ten seconds. */
 const pollMs = { min: 200, max: 1_000 } as const;
+/** After a keystroke, the output is polled at this interval for this long, so that the echo is immediate. */
+const echoMs = { interval: 20, duration: 2_000 } as const;
 const firstExplainMs = 3_000;
 const explainIntervalMs = 10_000;
 /** How long to keep trying for the last output of a task. It covers a failover and the restart of an agent. */
@@ -40,10 +43,12 @@ export interface FollowedRun {
   readonly addresses: Addresses;
   /** Stops the run when it is aborted. */
   readonly stop: AbortSignal;
+  /** Set if the command reads our standard input. */
+  readonly input?: "pipe" | "terminal" | undefined;
 }
 
 /** Prints the output of every attempt of a one-off run, until the run has finished. */
-export async function followRun({ jobId, addresses, stop }: FollowedRun): Promise<RunResult> {
+export async function followRun({ jobId, addresses, stop, input }: FollowedRun): Promise<RunResult> {
   const client = marathonAt(addresses.marathon);
   const startMs = performance.now();
   const pause = (): Promise<void> => sleep(Math.min(pollMs.max, Math.max(pollMs.min, (performance.now() - startMs) / 10)));
@@ -53,17 +58,37 @@ export async function followRun({ jobId, addresses, stop }: FollowedRun): Promis
   const preempted = new Set<string>();
   let [live, runId, frameworkId] = [new Set<string>(), "", ""];
   const stateOf = (task: JobRunTask) => (): TaskState => ({ ...task, ...latest.get(task.id), isLive: live.has(task.id) });
+  let typedAtMs = -Infinity;
+  let reader: string | undefined;
+  let inputProblem: string | undefined;
+  const echoPause = async (): Promise<void> => {
+    const endMs = performance.now() + pollMs.min;
+    do await sleep(echoMs.interval);
+    while (performance.now() < endMs && performance.now() > typedAtMs + echoMs.duration);
+  };
+  const attach = async (taskId: string): Promise<void> => {
+    reader = taskId;
+    const onInput = (): void => void (typedAtMs = performance.now());
+    const problem = await forwardInput(taskId, addresses, input === "terminal", onInput).catch((error: Error) => error.message);
+    if (live.has(taskId)) inputProblem = problem;
+  };
   for (; ; await pause()) {
     const job = await throughFailover(() => client.jobs.get(jobId, { embed: ["activeRuns", "history"] }));
     const { id, tasks, result, isStopping } = progressOf(job, runId);
     runId = id;
     live = new Set(tasks.filter(({ completedAt }) => completedAt === null).map((task) => task.id));
     for (const task of tasks) latest.set(task.id, task);
-    const isStarted = tasks.some((task) => live.has(task.id) && task.status === "TASK_RUNNING");
+    const started = tasks.find((task) => live.has(task.id) && task.status === "TASK_RUNNING");
+    if (input && started && reader === undefined) void attach(started.id);
+    if (reader !== undefined && !live.has(reader) && !result)
+      inputProblem ??= "the run was interrupted, and cannot read its input again";
     for (const task of tasks) {
       frameworkId ||= (await throughFailover(() => client.info())).frameworkId ?? "";
       if (!copies.has(task.id))
-        copies.set(task.id, copyOutput(outputsOf(task, job, frameworkId, addresses), stateOf(task), pause));
+        copies.set(
+          task.id,
+          copyOutput(outputsOf(task, job, frameworkId, addresses), stateOf(task), input === "terminal" ? echoPause : pause),
+        );
       if (!task.isPreempted || preempted.has(task.id)) continue;
       preempted.add(task.id);
       note(`${cleanText(task.message ?? "Preempted")}. The run is queued again, and will start from the beginning`);
@@ -73,11 +98,12 @@ export async function followRun({ jobId, addresses, stop }: FollowedRun): Promis
       const lastAttempt = new Map(tasks.map((task) => [task.rank, task.id]));
       const isComplete = (await Promise.all([...lastAttempt.values()].map(async (taskId) => copies.get(taskId)))).every(Boolean);
       await Promise.all(copies.values());
+      if (inputProblem !== undefined) return { exitStatus: noExitStatus, problem: inputProblem };
       if (isComplete || result.exitStatus !== 0) return result;
       return { exitStatus: noExitStatus, problem: "the run has succeeded, but its output is incomplete" };
     }
-    if (stop.aborted && !isStopping) await bestEffort(client.jobs.stopRun(jobId, runId));
-    else await explain(!isStarted && !isStopping);
+    if ((stop.aborted || inputProblem !== undefined) && !isStopping) await bestEffort(client.jobs.stopRun(jobId, runId));
+    else await explain(!started && !isStopping);
   }
 }
 
@@ -104,13 +130,14 @@ function progressOf({ activeRuns, history }: Job, runId: string): Progress {
 
 function outputsOf(
   { id, agentId = "", rank }: JobRunTask,
-  { parallelism = 1 }: Job,
+  { parallelism = 1, run }: Job,
   frameworkId: string,
   addresses: Addresses,
 ): TaskOutput[] {
   return (["stdout", "stderr"] as const).map((name) => {
     const file = logFile({ id, executorId: id, frameworkId, agentId }, name, addresses);
-    const output = logOutput({ to: process[name], isTerminal: process[name].isTTY, isRed: false });
+    // A program on a terminal needs its control sequences.
+    const output = logOutput({ to: process[name], isTerminal: process[name].isTTY && !run.tty, isRed: false });
     return new TaskOutput(file, output, parallelism > 1 ? String(rank) : undefined);
   });
 }

@@ -6,7 +6,11 @@ import { typedDurationMs } from "../terminal/parse-duration.ts";
 /** The options of `mesolite run` that describe the job, as the user typed them. */
 export interface JobOptions {
   readonly name?: string;
+  readonly app?: string | undefined;
   readonly image?: string;
+  readonly entrypoint?: string;
+  readonly interactive?: true;
+  readonly tty?: true;
   readonly user?: string;
   readonly cpus?: string;
   readonly mem?: string;
@@ -21,11 +25,12 @@ export interface JobOptions {
 
 /** Builds the job for a command. Its ID is unique, so that repeating the request cannot start a second run. @throws CommandError */
 export function oneOffJob(args: readonly string[], group: string, options: JobOptions): JobInput {
-  const { image, user, ranks, timeLimit, network, env = [], fetch = [] } = options;
-  if (args.length === 0 && image === undefined) throw new CommandError("Specify a command, as in: mesolite run -- hostname");
+  const { app, image, user, ranks, timeLimit, network, env = [], fetch = [] } = options;
+  if (args.length === 0 && (image ?? app) === undefined)
+    throw new CommandError("Specify a command, as in: mesolite run -- hostname");
   if (image === undefined && network?.some((name) => name !== "host"))
     throw new CommandError("--network must be used with --image, because a command without an image uses the machine's network");
-  const program = (options.name ?? args[0] ?? image ?? "").split("/").at(-1) ?? "";
+  const program = (options.name ?? app ?? args[0] ?? image ?? "").split("/").at(-1) ?? "";
   const name = program
     .toLowerCase()
     .slice(0, 40)
@@ -40,6 +45,10 @@ export function oneOffJob(args: readonly string[], group: string, options: JobOp
     gang: ranks === undefined ? undefined : true,
     timeLimitSeconds: timeLimit === undefined ? undefined : secondsOf(timeLimit),
     run: {
+      app,
+      entrypoint: options.entrypoint,
+      stdin: options.interactive,
+      tty: options.tty,
       args: args.length > 0 ? args : undefined,
       docker: image === undefined ? undefined : { image },
       user,

@@ -1,14 +1,17 @@
 import { constants } from "node:os";
+import { posix } from "node:path";
 import type { JobInput } from "@mesolite/api";
 import { ClientError } from "@mesolite/client";
 import type { Command } from "commander";
 import { type Addresses, addAddresses } from "../cluster/addresses.ts";
 import { fromMarathon, marathonAt, optional } from "../cluster/request.ts";
 import { clusterClientOf } from "../contexts/cluster-client.ts";
+import { withPushedImages } from "../image/with-pushed-images.ts";
 import { queueRequest } from "../job/jobs-api.ts";
 import { note } from "../logs/note.ts";
 import { CommandError, report } from "../report.ts";
 import { cleanText, print } from "../terminal/print.ts";
+import { appOfRun, checkSupport } from "./app-of-run.ts";
 import { followRun, throughFailover } from "./follow-run.ts";
 import { withLocalFiles } from "./local-files.ts";
 import { emptyNetworkNotes, projectHint } from "./network-notes.ts";
@@ -21,11 +24,14 @@ interface RunOptions extends JobOptions, Addresses {
 }
 
 const help = `
-The command runs without a shell and without standard input. Ctrl-C stops the run.
+The command runs without a shell, and reads standard input only with -i. Ctrl-C stops the run.
 The exit status is that of the command, 124 at the time limit, or 125 if the run fails for another reason.
 
 A relative path in --fetch is uploaded from this computer; an absolute path is a file on the agent.
 To download an output file, run "mesolite cp JOB:FILE .".
+
+With --app, the command runs like "docker compose run": in a new container with the app's image, entrypoint, user,
+environment, secrets, networks, files, named volumes and resources. It receives none of the app's traffic.
 
 Without --network, an image in the group of a Compose project joins the project's networks.
 
@@ -34,6 +40,8 @@ the copies of an MPI program would run independently. For MPI, see "mesolite exa
 
 Examples:
   mesolite run -- hostname
+  mesolite run --app /shop/web -- ./manage.py clearsessions
+  mesolite run --app /shop/web -it -- sh
   mesolite run --fetch etl.py --fetch in.csv -- python3 etl.py in.csv
   mesolite run --image python:3 --cpus 4 --mem 8G --time-limit 2h -- python -c 'print(6 * 7)'
   mesolite run --group /shop --image postgres:17 -- pg_isready -h db
@@ -51,7 +59,11 @@ export function addRunCommand(program: Command): void {
       .description("Run a command on the cluster, print its output, and exit with its status")
       .argument("[command...]", "the program and its arguments")
       .passThroughOptions()
+      .option("--app <id>", "run with the image, environment, networks and volumes of this app")
       .option("--image <name>", "Docker image; the command is passed to its entry point, as with docker run")
+      .option("--entrypoint <program>", "replace the entry point of the image")
+      .option("-i, --interactive", "send standard input to the command")
+      .option("-t, --tty", "run the command on a terminal")
       .option("--network <name>", "network of the image, such as backend, /shop/default, bridge or host; repeatable", collect)
       .option("--cpus <number>", "CPUs per task; default: 1")
       .option("--mem <size>", "memory per task, in MiB or such as 4G; default: 128")
@@ -76,9 +88,15 @@ export function addRunCommand(program: Command): void {
 }
 
 async function run(args: readonly string[], options: RunOptions, command: Command): Promise<void> {
+  checkOptions(options);
   // A wrong address must fail here, because later requests are repeated until a leader responds.
   await fromMarathon(options.marathon, marathonAt(options.marathon).info());
-  const job = await withLocalFiles(oneOffJob(args, options.group ?? (await ownGroup(command)), options), options.marathon);
+  const app = options.app === undefined ? undefined : await appOfRun(options.app, options.marathon);
+  const group = app === undefined ? (options.group ?? (await ownGroup(command))) : posix.dirname(app);
+  const wanted = oneOffJob(args, group, { ...options, app });
+  await checkSupport(wanted, options.marathon);
+  const pinned = JSON.parse(await withPushedImages(JSON.stringify(wanted), options.marathon)) as JobInput;
+  const job = await withLocalFiles(pinned, options.marathon);
   for (const text of await emptyNetworkNotes(job, options.marathon)) note(text);
   if (options.detach) {
     await submit(job, options);
@@ -87,12 +105,28 @@ async function run(args: readonly string[], options: RunOptions, command: Comman
   }
   const stop = stopSignal(job.id);
   await submit(job, options);
-  const { exitStatus, problem } = await queueRequest(followRun({ jobId: job.id, addresses: options, stop }));
+  const input = options.interactive && (options.tty ? "terminal" : "pipe");
+  const { exitStatus, problem } = await queueRequest(followRun({ jobId: job.id, addresses: options, stop, input }));
   if (stop.aborted) process.exit(Number(stop.reason));
   if (problem !== undefined) note(`${job.id}: ${cleanText(problem)}`);
   const hint = exitStatus === 0 || exitStatus === noExitStatus ? undefined : await projectHint(job, options.marathon);
   if (hint !== undefined) note(hint);
   process.exitCode = exitStatus;
+  if (input) process.stdout.write("", () => process.exit()); // Do not wait for standard input to close.
+}
+
+/** @throws CommandError */
+function checkOptions(options: RunOptions): void {
+  const conflicts = [
+    ["app", "image", "network", "group"],
+    ["interactive", "detach", "ranks"],
+  ] as const;
+  for (const [option, ...others] of conflicts)
+    for (const other of others)
+      if (options[option] !== undefined && options[other] !== undefined)
+        throw new CommandError(`--${option} cannot be combined with --${other}`);
+  if (options.tty && options.interactive && !process.stdin.isTTY)
+    throw new CommandError("-t requires standard input to be a terminal. Use -i without -t");
 }
 
 /** Returns the root group for an administrator, and on a cluster that has no users of its own. */

@@ -36,9 +36,12 @@ export async function openDockerSession(engine: Engine, container: string, spec:
   }
 }
 
-/** Attaches to the terminal of the container's main command in order to send input, like `docker attach`. */
+/** Attaches to the terminal or the open standard input of the container's main command, like `docker attach`. */
 export async function openDockerTerminal(engine: Engine, container: string): Promise<Result<TerminalInput>> {
   try {
+    const inspect = { method: "GET", path: `/containers/${container}/json` } as const;
+    const { Tty, OpenStdin } = (await engine.call<{ Config: { Tty?: boolean; OpenStdin?: boolean } }>(inspect)).Config;
+    if (!Tty && !OpenStdin) return err("the container has no terminal: launch it with tty_info");
     const query = { stream: "1", stdin: "1" };
     const connection = await engine.upgrade({ method: "POST", path: `/containers/${container}/attach`, query });
     connection.on("error", () => undefined).resume(); // Discard the output, which is already in the sandbox.
@@ -46,6 +49,7 @@ export async function openDockerTerminal(engine: Engine, container: string): Pro
     return ok({
       write: (bytes) => window.settled.then(() => writeTo(connection, bytes)),
       resize: (size) => window.resize(size),
+      ...(!Tty && { endInput: () => void connection.end() }),
       close: () => void connection.destroy(),
     });
   } catch (error) {

@@ -219,7 +219,7 @@ export class NestedContainers {
       terminal.close();
     };
     // On a terminal, end of input is a keystroke (Ctrl-D), so `endInput` does nothing.
-    return { ...terminal, endInput: () => {}, ended: this.wait(containerId, true, released.signal), release };
+    return { endInput: () => {}, ...terminal, ended: this.wait(containerId, true, released.signal), release };
   }
 
   /** Streams a session's output from now on, as long as the reader keeps up. Returns undefined if there is no such session. */

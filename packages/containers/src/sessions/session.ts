@@ -11,6 +11,8 @@ export interface TerminalInput {
   write(bytes: Uint8Array): Promise<void>;
   /** The size is set before any later input is delivered. */
   resize(size: TerminalSize): void;
+  /** Present if the command reads from a pipe instead of a terminal. */
+  readonly endInput?: () => void;
   /** Detaches from the terminal. The command keeps running. */
   close(): void;
 }

@@ -57,8 +57,8 @@ export function appInfo(state: MarathonState, app: App, embed: ReadonlySet<AppEm
  * serialized for each request. This speeds up requests that list thousands of apps.
  */
 export function appInfoText(state: MarathonState, app: App, embed: ReadonlySet<AppEmbed>, nowMs: number): string {
-  // Do not cache an `onEveryAgent` app, because its instance count depends on the agents.
-  if (app.onEveryAgent) return JSON.stringify(appInfo(state, app, embed, nowMs));
+  // Do not cache an app whose instance count depends on the agents or on its owner.
+  if (app.onEveryAgent || app.sidecar) return JSON.stringify(appInfo(state, app, embed, nowMs));
   const text = JSON.stringify(embedded(state, app, embed, nowMs));
   return text === "{}" ? `${unclosedJson(app)}}` : `${unclosedJson(app)},${text.slice(1)}`;
 }

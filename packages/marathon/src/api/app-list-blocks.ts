@@ -77,5 +77,5 @@ function isCurrent(state: MarathonState, block: Block, apps: readonly App[], sta
 
 /** Whether the text of the app depends only on its definition and its task counts. */
 function isSettled({ deployments }: MarathonState, app: App): boolean {
-  return !app.onEveryAgent && !deployments.hasApp(app.id);
+  return !app.onEveryAgent && !app.sidecar && !deployments.hasApp(app.id);
 }

@@ -5,6 +5,7 @@ import { diagnoseApp, type Diagnosis } from "../explain/diagnose.ts";
 import { explain } from "../explain/explain.ts";
 import { forbiddenSandboxes } from "../permissions/agent-files.ts";
 import { forbidden, viewOf } from "../permissions/permissions.ts";
+import { jobIdOfApp } from "../runspec/app/app-schedule.ts";
 import { absoluteId } from "../runspec/path-id.ts";
 import { json, refusalResponse } from "./responses.ts";
 import { getApp } from "./apps-read.ts";
@@ -20,7 +21,10 @@ export const explainApp: Explain = (state, [path = ""], request, nowMs) => {
   if (isApp) return getApp(state, [`${id}/explain`], request, nowMs);
   const app = state.root.apps.get(id);
   if (!app) return refusalResponse({ kind: "appNotFound", id });
-  return pending(diagnoseApp(state, app, nowMs, viewOf(state, request)), nowMs, !forbiddenSandboxes(state, request));
+  const job = state.jobs.jobs.get(jobIdOfApp(id));
+  const canView = viewOf(state, request);
+  const diagnosis = job?.managedBy === id ? diagnoseJob(state, job, nowMs, canView) : diagnoseApp(state, app, nowMs, canView);
+  return pending(diagnosis, nowMs, !forbiddenSandboxes(state, request));
 };
 
 export const explainJob: Explain = (state, [id = ""], request, nowMs) => {

@@ -1,5 +1,5 @@
 /** The write routes of Metronome's `/v1/jobs` API. Each route completes synchronously. */
-import type { ErrorCode, JobDefinition as Job, ScheduleDefinition as Schedule } from "@mesolite/api";
+import type { ErrorCode, ScheduleDefinition as Schedule } from "@mesolite/api";
 import { err, ok, type Result } from "@mesolite/base";
 import { differencesBetween } from "../dry-run/differences.ts";
 import { renderCause } from "../explain/messages.ts";
@@ -7,12 +7,14 @@ import { scheduleJob } from "../jobs/cron-scheduler.ts";
 import { checkRunSize, type RunTooLarge } from "../jobs/run-size.ts";
 import { forgetJob, forgetRun, saveJob, saveMarks, saveRun } from "../jobs/save-jobs.ts";
 import { stopRunEarly, startRun, volumeRoleOf } from "../jobs/start-run.ts";
+import { withApp } from "../jobs/with-app.ts";
 import type { ApiResponse, ApiRequestEvent } from "../messages.ts";
 import { type ActiveRun, maxConcurrentRuns } from "../model/job-run.ts";
 import { unavailableSecrets } from "../model/stored-secret.ts";
 import { publishJob } from "../outbox/job-events.ts";
 import { forbiddenMount } from "../permissions/forbidden-mount.ts";
 import { forbiddenNetwork } from "../permissions/forbidden-network.ts";
+import { forbiddenSidecar } from "../permissions/forbidden-sidecar.ts";
 import { invalid, type Refusal } from "../refusal.ts";
 import { forbiddenByPolicy, withDefaultUser } from "../permissions/app-policies.ts";
 import { forbiddenIfHidden } from "../permissions/conceal.ts";
@@ -23,12 +25,13 @@ import { forbiddenGrowth } from "../permissions/within-quota.ts";
 import type { App } from "../runspec/app/app.ts";
 import { violation } from "../runspec/failure.ts";
 import { pathInJob, readJob, readRunPriority, readSchedule } from "../runspec/job/read-job.ts";
-import { jobPath, runSpecOf, shownJob, enforcedJobRole } from "../runspec/job/run-spec.ts";
+import { jobPath, runSpecOf, shownJob, enforcedJobRole, type StoredJob as Job } from "../runspec/job/run-spec.ts";
 import { teamRoleOf } from "../runspec/team-role.ts";
 import { marksOf } from "../state/job-state.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import type { Turn } from "../turn.ts";
 import { mountConflict } from "../volumes/mount-conflicts.ts";
+import { jobOfApp, managedJobRefusal } from "./job-of-app.ts";
 import { flag, json, refusalResponse } from "./responses.ts";
 import { jobJson, runJson, scheduleJson } from "./job-json.ts";
 import { jobNotFound, runNotFound, scheduleNotFound } from "./jobs-read.ts";
@@ -47,7 +50,7 @@ type Resolve = (state: MarathonState, params: Params, request: ApiRequestEvent, 
 type Perform = (turn: Turn, change: JobChange, caller: Caller) => ApiResponse;
 
 const resolveNew: Resolve = (state, _params, request, nowMs) => {
-  const change = changeTo(state, undefined, request.body, nowMs);
+  const change = changeTo(state, request, undefined, request.body, nowMs);
   if (!change.ok || !state.jobs.jobs.has(change.value.after.id)) return change;
   const { id } = change.value.after;
   return err(
@@ -74,7 +77,9 @@ const resolveOneOff: Resolve = (state, params, request, nowMs) => {
 const resolveUpdate: Resolve = (state, [id = ""], request, nowMs) => {
   const before = state.jobs.jobs.get(id);
   const body = jobWithExtensions(request, before);
-  return before ? changeTo(state, before, { ...asObject(body), id, schedules: before.schedules }, nowMs) : err(jobNotFound(id));
+  return before
+    ? changeTo(state, request, before, { ...asObject(body), id, schedules: before.schedules }, nowMs)
+    : err(jobNotFound(id));
 };
 
 /** Replaces a job including its schedules. With `mayCreate`, a Mesolite extension, a missing job is created. */
@@ -82,12 +87,21 @@ const resolveWhole: Resolve = (state, [id = ""], request, nowMs) => {
   const before = state.jobs.jobs.get(id);
   const body = jobWithExtensions(request, before);
   return before || flag(request.query, "mayCreate")
-    ? changeTo(state, before, { ...asObject(body), id }, nowMs)
+    ? changeTo(state, request, before, { ...asObject(body), id }, nowMs)
     : err(jobNotFound(id));
 };
 
-function changeTo(state: MarathonState, before: Job | undefined, body: unknown, nowMs: number): Result<JobChange, Refusal> {
-  const job = readJob(body, state.config, nowMs);
+function changeTo(
+  state: MarathonState,
+  caller: Caller,
+  before: Job | undefined,
+  body: unknown,
+  nowMs: number,
+): Result<JobChange, Refusal> {
+  const managed = managedJobRefusal(before);
+  if (managed) return err(managed);
+  const read = readJob(body, state.config, nowMs);
+  const job = read.ok ? jobOfApp({ state, nowMs }, caller, read.value, body) : read;
   return job.ok ? ok({ before, after: withDefaultUser(state.config, before, job.value) }) : job;
 }
 
@@ -115,6 +129,7 @@ function definitionRoute(wanted: Resolve, perform: Perform = putJob): { readonly
         pathInJob(field, after.run.ucr !== undefined),
       ) ??
       forbiddenNetwork(state, request, before && appOf(before), appOf(after)) ??
+      forbiddenSidecar(state, request, before && appOf(before), appOf(after)) ??
       forbiddenDependency(state, request, before && parentPaths(before), parentPaths(after)) ??
       conflictingMount(state, request, change.value, appOf);
     return refusal ? err(refusal) : change;
@@ -171,9 +186,9 @@ export const submitRun = {
     saveMarks(turn, { ...marksOf(turn.state.jobs, job.id), isOneOff: true });
     return json(runJson(turn.state, startRun(turn, job, undefined, { owner: principal, isOneOff: true })), 201);
   }),
-  needsAgentList: (state: MarathonState, _params: Params, { body }: ApiRequestEvent): boolean => {
-    const job = readJob(body, state.config, 0);
-    return job.ok && checkOneOffSize(state, job.value) !== undefined;
+  needsAgentList: (state: MarathonState, _params: Params, request: ApiRequestEvent): boolean => {
+    const change = changeTo(state, request, undefined, request.body, 0);
+    return change.ok && checkOneOffSize(state, change.value.after) !== undefined;
   },
 };
 
@@ -207,7 +222,7 @@ function jobDryRunPlan({ before, after }: JobChange, causes: readonly unknown[])
 function putJob(turn: Turn, { before, after }: JobChange): ApiResponse {
   const checked = checkDependencies(turn.state.jobs.jobs, after);
   if (!checked.ok) return refusalResponse(checked.error);
-  saveJob(turn, after);
+  saveJob(turn, after.base && turn.state.jobs.runs.countOf(after.id) === 0 ? { ...after, base: undefined } : after);
   const { isOneOff, ...marks } = marksOf(turn.state.jobs, after.id);
   if (isOneOff) saveMarks(turn, marks);
   scheduleJob(turn, after, before);
@@ -240,6 +255,8 @@ function canDetach(state: MarathonState, caller: Caller, { id }: Job): boolean {
 
 export const deleteJob: Write = (turn, [id = ""], request) =>
   withJob(turn, id, (job) => {
+    const managed = managedJobRefusal(job);
+    if (managed) return refusalResponse(managed);
     const { jobs, runs } = turn.state.jobs;
     const children = [...jobs.values()].filter(
       (child) => child.dependencies.some((one) => one.id === id) && canDetach(turn.state, request, child),
@@ -261,27 +278,27 @@ export const deleteJob: Write = (turn, [id = ""], request) =>
     return response;
   });
 
-export const createSchedule: Write = (turn, [id = ""], { body }) =>
+export const createSchedule: Write = (turn, [id = ""], { body, principal }) =>
   withJob(turn, id, (job) => {
     const schedule = readSchedule(body, turn.nowMs);
     if (!schedule.ok) return refusalResponse(schedule.error);
     if (job.schedules.some((one) => one.id === schedule.value.id))
       return conflict("alreadyExists", `A schedule with id '${schedule.value.id}' already exists`);
-    return putSchedules(turn, job, [...job.schedules, schedule.value], schedule.value, 201);
+    return putSchedules(turn, { principal }, job, [...job.schedules, schedule.value], schedule.value, 201);
   });
 
-export const updateSchedule: Write = (turn, [id = "", scheduleId = ""], { body }) =>
+export const updateSchedule: Write = (turn, [id = "", scheduleId = ""], { body, principal }) =>
   withSchedule(turn, id, scheduleId, (job) => {
     const schedule = readSchedule({ ...asObject(body), id: scheduleId }, turn.nowMs);
     if (!schedule.ok) return refusalResponse(schedule.error);
     const schedules = job.schedules.map((one) => (one.id === scheduleId ? schedule.value : one));
-    return putSchedules(turn, job, schedules, schedule.value, 200);
+    return putSchedules(turn, { principal }, job, schedules, schedule.value, 200);
   });
 
-export const deleteSchedule: Write = (turn, [id = "", scheduleId = ""]) =>
+export const deleteSchedule: Write = (turn, [id = "", scheduleId = ""], { principal }) =>
   withSchedule(turn, id, scheduleId, (job) => {
     const schedules = job.schedules.filter((one) => one.id !== scheduleId);
-    return putSchedules(turn, job, schedules, undefined, 200);
+    return putSchedules(turn, { principal }, job, schedules, undefined, 200);
   });
 
 /**
@@ -290,12 +307,13 @@ export const deleteSchedule: Write = (turn, [id = "", scheduleId = ""]) =>
  */
 function putSchedules(
   turn: Turn,
+  caller: Caller,
   job: Job,
   schedules: readonly Schedule[],
   shown: Schedule | undefined,
   status: number,
 ): ApiResponse {
-  const change = changeTo(turn.state, job, { ...job, schedules }, turn.nowMs);
+  const change = changeTo(turn.state, caller, job, { ...job, schedules }, turn.nowMs);
   if (!change.ok) return refusalResponse(change.error);
   putJob(turn, change.value);
   return shown ? json(scheduleJson(turn.state, shown, turn.nowMs), status) : { status };
@@ -303,6 +321,11 @@ function putSchedules(
 
 export const createRun: Write = (turn, [id = ""], { principal }) =>
   withJob(turn, id, (job) => {
+    const { app } = job.run;
+    const refusal = app === undefined ? undefined : forbidden(turn.state, { principal }, "update_apps", app);
+    if (refusal) return refusalResponse(refusal);
+    if (app !== undefined && !withApp(turn.state, job).base)
+      return conflict("conflict", `Job '${id}' cannot start, because its app ${app} is not deployed`);
     if (turn.state.jobs.runs.countOf(id) >= maxConcurrentRuns)
       return conflict("conflict", `Job '${id}' has reached the limit of ${maxConcurrentRuns} active runs`);
     const size = checkRunSize(turn.state, job);

@@ -1,9 +1,11 @@
 import type { ServiceEndpoint } from "@mesolite/api";
 import { type Instance, isUnreachable } from "../model/instance.ts";
+import { provenAtMs } from "../model/replace.ts";
 import type { App } from "../runspec/app/app.ts";
 import type { RootChange } from "../runspec/root.ts";
 import { isBeingKilled } from "../state/kill-state.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
+import { outcomeBeside, sidecarsOf, stopsFirst } from "../state/sidecars.ts";
 import { definitionOf } from "../state/spec-of.ts";
 
 /**
@@ -33,7 +35,45 @@ export function launchedAppOf(state: MarathonState, app: App, instance: Instance
 export function endpointStateOf(state: MarathonState, app: App, instance: Instance): ServiceEndpoint["state"] {
   if (isUnreachable(instance)) return "unreachable";
   if (instance.goal !== "Running" || isBeingKilled(state.kills, instance)) return "draining";
-  return stateByChecks(state, app, instance);
+  const own = stateByChecks(state, app, instance);
+  return own === "serving" && lacksSidecars(state, app, instance) ? "notReady" : own;
+}
+
+/** An instance is compared with this many others, so that the work for an app grows only linearly. */
+const maxCompared = 8;
+
+/**
+ * Whether another serving instance has more working sidecars. A sidecar may listen on the owner's ports, so that instance gets the
+ * traffic. A sidecar that fails everywhere does not take its owner out of service.
+ * @param nowMs if set, a sidecar without checks must also have run for a moment
+ */
+export function lacksSidecars(state: MarathonState, app: App, instance: Instance, nowMs = Infinity): boolean {
+  if (!state.root.tally.sidecars.has(app.id)) return false;
+  // A sidecar that stops first can join a new instance only after the old one has gone.
+  const sidecars = sidecarsOf(state, app.id).filter((one) => one.instances > 0 && one.lifecycle !== "once" && !stopsFirst(one));
+  const countBeside = (owner: Instance): number => sidecars.filter((one) => worksBeside(state, one, owner, nowMs)).length;
+  const own = countBeside(instance);
+  if (own === sidecars.length) return false;
+  return state.instances
+    .ofApp(app.id)
+    .slice(0, maxCompared)
+    .some((other) => isServing(state, app, other) && countBeside(other) > own);
+}
+
+/** Whether a sidecar has passed its checks beside an instance of its owner, or has completed there. */
+export function worksBeside(state: MarathonState, sidecar: App, owner: Instance, nowMs: number): boolean {
+  const works = (one: Instance): boolean =>
+    one.appId === sidecar.id &&
+    one.ownerTaskId === owner.task?.id &&
+    isServing(state, sidecar, one) &&
+    provenAtMs(sidecar, one) <= nowMs;
+  return outcomeBeside(state, sidecar, owner) === "complete" || state.instances.onAgent(owner.agent?.agentId ?? "").some(works);
+}
+
+function isServing(state: MarathonState, app: App, instance: Instance): boolean {
+  return (
+    instance.goal === "Running" && !isBeingKilled(state.kills, instance) && stateByChecks(state, app, instance) === "serving"
+  );
 }
 
 /** Whether a watcher may be using an instance that is about to be killed. */

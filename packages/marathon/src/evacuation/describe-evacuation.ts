@@ -25,7 +25,7 @@ export function describeEvacuation(now: ReadContext, evacuation: ActiveEvacuatio
     .map((occupant): AppProgress => {
       const { appId, app, method, instances } = occupant;
       const status = statusOf(now, evacuation, occupant, phase);
-      const isMoving = app && status === "moving" && isReplaced(method);
+      const isMoving = app && !app.sidecar && status === "moving" && isReplaced(method);
       const plan = isMoving ? planRelocation(now, app, drainMarks(now, appId, evacuations)) : undefined;
       const host = instances[0]?.agent?.host ?? "";
       const hostPaths = app && method !== "job" && method !== "everyAgent" ? hostPathsOf(app) : undefined;

@@ -1,11 +1,12 @@
 /** Marks the instances that evacuations have to remove from their agents. `relocate` acts on the marks. */
+import { followsOwner } from "../deployments/follow-owner.ts";
 import { killWithoutDrain } from "../instances/kill-service.ts";
 import { counts, type Instance } from "../model/instance.ts";
 import type { Mark } from "../relocation/plan-relocation.ts";
 import type { Evacuations } from "../state/evacuation-state.ts";
 import { isBeingKilled } from "../state/kill-state.ts";
 import { type ReadContext, setTimer, type Turn } from "../turn.ts";
-import { currentPhase, isReplaced, occupantOf, occupantsOf, phases, statusOf } from "./evacuation-plan.ts";
+import { currentPhase, isReplaced, occupantOf, occupantsOf, phases, statusOf, type Occupant } from "./evacuation-plan.ts";
 
 /** An instance that gets no replacement is marked only when its turn to stop has come. */
 export function drainMarks(now: ReadContext, appId: string, evacuations: Evacuations = now.state.evacuations): Mark[] {
@@ -14,7 +15,7 @@ export function drainMarks(now: ReadContext, appId: string, evacuations: Evacuat
   const stopping = new Set<Instance>();
   for (const evacuation of evacuations.values()) {
     const occupant = evacuation.instanceIds.has(appId) ? occupantOf(state, evacuation, appId) : undefined;
-    if (!occupant) continue;
+    if (!occupant || isSidecar(occupant)) continue;
     const { app, method, instances } = occupant;
     const phase = phases[method] === 0 ? 0 : currentPhase(evacuation, occupantsOf(state, evacuation));
     const isDue = isReplaced(method)
@@ -28,6 +29,11 @@ export function drainMarks(now: ReadContext, appId: string, evacuations: Evacuat
     }
   }
   return marks;
+}
+
+/** A sidecar stops when its owner has. */
+function isSidecar({ app, method }: Occupant): boolean {
+  return method !== "job" && followsOwner(app);
 }
 
 /** Whether an evacuation is replacing instances of the app. */
@@ -52,7 +58,7 @@ export function wakeEvacuatedApps(turn: Turn, touched: readonly string[]): void 
       if (status === "waitsForJob")
         setTimer(turn, `evacuate/${appId}`, evacuation.startedAtMs + evacuation.jobTimeoutMs, { kind: "steadyCheck", appId });
       const isQueued = touched.includes(appId) || state.unsettledApps.has(appId);
-      if (status === "stopping" && !isQueued && instances.some(isUp)) turn.touchedApps.add(appId);
+      if (status === "stopping" && !isQueued && !isSidecar(occupant) && instances.some(isUp)) turn.touchedApps.add(appId);
     }
   }
 }

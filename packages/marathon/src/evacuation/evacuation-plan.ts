@@ -9,6 +9,7 @@ import { hasNamedVolumes } from "../runspec/app/named-mounts.ts";
 import type { ActiveEvacuation } from "../state/evacuation-state.ts";
 import { isBeingKilled } from "../state/kill-state.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
+import { familyOf } from "../state/sidecars.ts";
 import { specOf } from "../state/spec-of.ts";
 import type { ReadContext } from "../turn.ts";
 
@@ -27,8 +28,13 @@ export const phases: Readonly<Record<Method, number>> = {
 
 export function methodOf(state: MarathonState, { unmovableApps, leaveData }: ActiveEvacuation, app: App): Method {
   if (state.jobs.runs.get(app.id) || app.lifecycle === "once") return "job";
-  const { method } = mobilityOf(app, leaveData);
-  return method === "hostData" || (isReplaced(method) && unmovableApps.includes(app.id)) ? "noOtherAgent" : method;
+  // An owner and its sidecars leave together, so the least mobile of them decides.
+  const [owner = app, ...sidecars] = familyOf(state, app);
+  const own = mobilityOf(owner, leaveData).method;
+  const method =
+    [own, ...sidecars.map((one) => mobilityOf(one, leaveData).method)].find((one) => one === "hostData" || !isReplaced(one)) ??
+    own;
+  return method === "hostData" || (isReplaced(method) && unmovableApps.includes(owner.id)) ? "noOtherAgent" : method;
 }
 
 /** Whether the instances start again on other agents, without any data. */

@@ -1,7 +1,7 @@
 import { err, ok, type Result } from "@mesolite/base";
 import type { RawApp, App } from "../runspec/app/app.ts";
 import { notScalable } from "../runspec/app/validate-every-agent.ts";
-import type { Refused } from "../runspec/failure.ts";
+import { type Refused, violation } from "../runspec/failure.ts";
 import { instancesOf } from "../state/coverage.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 
@@ -17,6 +17,11 @@ export function withoutInstances(
   present: App | undefined,
   isReplacement: boolean,
 ): Result<RawApp, Refused> {
+  if (present?.sidecar && !raw.sidecar && !isReplacement && (raw.instances ?? 0) > 1) {
+    const message = `a sidecar has as many instances as its owner; scale ${present.sidecar.of} instead`;
+    if (raw.instances !== instancesOf(state, { ...present, instances: 1 }))
+      return err({ kind: "invalid", violations: [violation("/instances", message)] });
+  }
   const shown = present?.onEveryAgent ? instancesOf(state, present) : undefined;
   if (raw.onEveryAgent ?? (!isReplacement && present?.onEveryAgent)) {
     // Also accept `instances: 1`, because stored definitions contain that default value.

@@ -10,6 +10,7 @@ import type { MarathonState } from "../state/marathon-state.ts";
 import type { CauseData } from "./causes.ts";
 import { namedDataCauses } from "./data-causes.ts";
 import { diagnoseApp, type Diagnosis } from "./diagnose.ts";
+import { appCauses } from "./linked-causes.ts";
 import { jobHeadline } from "./messages.ts";
 import { runCauses } from "./run-causes.ts";
 import { sizeCauses } from "./volume-causes.ts";
@@ -36,6 +37,7 @@ export function diagnoseJob(state: MarathonState, job: Job, nowMs: number, mayVi
       needs: {},
       agents: [],
       causes: [
+        ...appCauses(state, job),
         ...skipped,
         ...lastFailure(state, job, nowMs),
         ...[checkRunSize(state, job)].filter((size) => typeof size === "object"),
@@ -54,7 +56,7 @@ export function diagnoseJob(state: MarathonState, job: Job, nowMs: number, mayVi
     runId: run.id,
     revocable: spec.revocable,
     headline: jobHeadline(id, { id: run.id, isWaiting: isWaiting(state, shown), ageMs, activeRuns: active.length }),
-    causes: [...runCauses(state, shown, diagnosis.causes, nowMs, mayView), ...skipped],
+    causes: [...runCauses(state, shown, diagnosis.causes, nowMs, mayView), ...appCauses(state, job), ...skipped],
   };
 }
 
@@ -72,6 +74,7 @@ function lastFailure({ jobs }: MarathonState, { id }: Job, nowMs: number): Cause
   const [run] = failed;
   if (!run || run.finishedAtMs < lastSuccessAtMs) return [];
   const { id: runId, ends, finishedAtMs: atMs } = run;
+  if (ends === "appUnavailable") return []; // `appCauses` reports this for as long as it is true.
   if (ends) return [{ kind: ends, runId, agoMs: nowMs - atMs }];
   const task = decisiveTask(run.tasks, false);
   const { host = "", message = "", agentId } = task ?? {};

@@ -70,6 +70,14 @@ export function pinLaunch(turn: Turn, app: App): void {
   if (instances.tallyOf(app.id).scheduled > 0) wantRevive(turn, app.role);
 }
 
+/** The first run of an app that has never had an instance chooses the machine of its host data. */
+export function pinRun(turn: Turn, spec: App, { host, agentId }: Machine): void {
+  const appId = spec.runOf ?? "";
+  const known = turn.state.hostPins.get(appId)?.hosts ?? [];
+  if (staysWithHostData(spec) && !known.some((one) => allowsHost(spec, one)) && turn.state.root.apps.get(appId)?.instances === 0)
+    putPin(turn, appId, { appId, paths: hostDataOf(spec), hosts: [{ host, agentId, instances: 1 }] });
+}
+
 /** Lets an app, and the services that share its paths, start without the data on a machine. The caller must have consent. */
 export function releaseHost(turn: Turn, appId: string, host: string): void {
   const { hostPins } = turn.state;

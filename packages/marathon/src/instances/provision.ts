@@ -5,8 +5,9 @@ import type { Reservation } from "../model/reservation.ts";
 import { containerTaskIdOf, executorIdOf, taskIdOf } from "../model/task-id.ts";
 import type { App } from "../runspec/app/app.ts";
 import { endpointsOf } from "../runspec/pod/pod.ts";
+import { vacantOwners } from "../state/sidecars.ts";
 import type { Turn } from "../turn.ts";
-import { pinLaunch } from "./pin-hosts.ts";
+import { pinLaunch, pinRun } from "./pin-hosts.ts";
 import { putInstance } from "./update-instance.ts";
 
 type Provisioned = Instance & { readonly task: Task };
@@ -36,9 +37,11 @@ export function provision(
     agent: agentOfOffer(offer),
     task: newTask(instance.id, incarnation, app, hostPorts, turn.nowMs),
     reservation,
+    ...(app.sidecar && { ownerTaskId: vacantOwners(turn.state, app, offer.agent_id.value)[0]?.task?.id }),
   };
   putInstance(turn, next);
   pinLaunch(turn, app);
+  if (app.runOf !== undefined) pinRun(turn, app, agentOfOffer(offer));
   return next;
 }
 

@@ -24,7 +24,7 @@ import { historyOf } from "../state/job-state.ts";
 import { log, setTimer, type Turn } from "../turn.ts";
 import { startDependants } from "./dependants.ts";
 import { pruneOneOffJobs } from "./prune-one-off-jobs.ts";
-import { forgetRun, saveHistory, saveRun } from "./save-jobs.ts";
+import { forgetRun, saveHistory, saveRun, saveJob } from "./save-jobs.ts";
 import { setStartDeadline } from "./start-run.ts";
 
 /**
@@ -151,7 +151,10 @@ function endRun(turn: Turn, active: ActiveRun, isSuccess: boolean): void {
   publishRun(turn, isSuccess ? "job_run_finished" : "job_run_failed", run);
   const why = isSuccess ? "succeeded" : `failed: ${run.ends ?? decisiveTask(run.tasks, false)?.message ?? "no message"}`;
   log(turn, isSuccess ? "info" : "warn", `Run ${run.id} of job ${job.id} ${why}`);
-  if (!turn.state.jobs.jobs.has(job.id)) return;
+  const stored = turn.state.jobs.jobs.get(job.id);
+  if (!stored) return;
+  if (stored.base && !stored.managedBy && turn.state.jobs.runs.countOf(job.id) === 0)
+    saveJob(turn, { ...stored, base: undefined });
   saveHistory(turn, withFinished(historyOf(turn.state.jobs, job.id), run, isSuccess, turn.nowMs));
   if (isSuccess) startDependants(turn, job.id);
   if (run.isOneOff) pruneOneOffJobs(turn, job.id);

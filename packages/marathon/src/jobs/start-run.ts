@@ -7,7 +7,8 @@ import { marksOf, specOfRun } from "../state/job-state.ts";
 import { roleOfVolume } from "../state/volume-users.ts";
 import { log, setTimer, type Turn } from "../turn.ts";
 import { projectNetworksOf } from "./project-networks.ts";
-import { saveMarks, saveRun } from "./save-jobs.ts";
+import { saveMarks, saveRun, saveJob } from "./save-jobs.ts";
+import { withApp } from "./with-app.ts";
 
 /** A job cannot set a role, so it follows its named volumes. */
 export function volumeRoleOf(state: Turn["state"], job: Job): string | undefined {
@@ -15,7 +16,9 @@ export function volumeRoleOf(state: Turn["state"], job: Job): string | undefined
 }
 
 /** Starts a run. From now on it is managed like an app with one instance for each rank. */
-export function startRun(turn: Turn, job: Job, due?: JobRun["due"], request?: Pick<JobRun, "owner" | "isOneOff">): ActiveRun {
+export function startRun(turn: Turn, stored: Job, due?: JobRun["due"], request?: Pick<JobRun, "owner" | "isOneOff">): ActiveRun {
+  const job = withApp(turn.state, stored);
+  if (job !== stored) saveJob(turn, job);
   const role = volumeRoleOf(turn.state, job) ?? enforcedJobRole(job.id, turn.state.root.groups, turn.state.config);
   const run: JobRun = {
     id: newRunId(turn, job.id),
@@ -25,6 +28,7 @@ export function startRun(turn: Turn, job: Job, due?: JobRun["due"], request?: Pi
     projectNetworks: projectNetworksOf(turn.state, job),
     due,
     ...request,
+    ...(job.run.app !== undefined && !job.base && { ends: "appUnavailable" }),
     tasks: [],
     taskCount: 0,
   };

@@ -5,6 +5,7 @@ import { avoidsGpuAgents, constraintMismatches } from "../matching/match-offer.t
 import { needsClusterNetwork, networkMismatches } from "../matching/network-mismatches.ts";
 import { isSameMachine, requiredHostsOf } from "../matching/pinned-hosts.ts";
 import { type PlacedInstance, placedInstances } from "../matching/placed-instances.ts";
+import { suitsSidecars } from "../matching/sidecar-placement.ts";
 import { volumeObstacle } from "../matching/volume-obstacle.ts";
 import { VolumePlacement } from "../matching/volume-placement.ts";
 import type { AgentInfo } from "../model/instance.ts";
@@ -16,6 +17,7 @@ import type { App } from "../runspec/app/app.ts";
 import { hasNamedVolumes } from "../runspec/app/named-mounts.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import type { EligibleAgents } from "../state/request-state.ts";
+import { familyOf } from "../state/sidecars.ts";
 
 /** The master keeps this many agent IDs of a request. */
 export const maxAgentIds = 1_000;
@@ -79,7 +81,8 @@ export class AgentSearch {
     const hasVolumes = hasNamedVolumes(app);
     if (hasVolumes && volumeObstacle(this.#state, app)) return [];
     const pinned = requiredHostsOf(this.#state, app);
-    const isAnyAgent = !isRestricted && !pinned && !hasVolumes && evacuations.size === 0;
+    const hasFamily = familyOf(this.#state, app).length > 0;
+    const isAnyAgent = !isRestricted && !hasFamily && !pinned && !hasVolumes && evacuations.size === 0;
     if (isAnyAgent && (agents.length > 0 || known.byId.size === 0)) return undefined;
     this.usesAgentList = true;
     if (agents.length === 0) return [];
@@ -87,6 +90,7 @@ export class AgentSearch {
     this.#checks += app.constraints.length * instances.countOf(app.id);
     const tests = placed.length > 0 ? app.constraints.map((constraint) => testOf(constraint, placed)) : [];
     if (hasVolumes) tests.push((agent) => this.volumes.allows(app, agent.agentId, agent));
+    if (hasFamily) tests.push((agent) => suitsSidecars(this.#state, this.volumes, app, agent));
     if (pinned) tests.push((agent) => pinned.some((one) => isSameMachine(one, agent)));
     const ids: string[] = [];
     for (const { agent } of agents) {

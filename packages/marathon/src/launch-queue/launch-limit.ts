@@ -8,6 +8,7 @@ import type { MarathonState } from "../state/marathon-state.ts";
  * them. It is fewer if unreachable instances have returned after being replaced, and the surplus has not been retired yet.
  */
 export function launchableCount({ instances }: MarathonState, app: App, scheduled: number): number {
+  if (app.sidecar) return scheduled; // The limit of its owner applies.
   const maxInstances = maxConcurrentInstances(app);
   if (instances.countOf(app.id) <= maxInstances) return scheduled; // Fast path that avoids scanning thousands of instances.
   return Math.min(scheduled, Math.max(0, maxInstances - instances.countWhere(app.id, usesCapacity)));

@@ -1,6 +1,8 @@
 import type { Offer } from "@mesolite/wire";
+import { agentOfOffer } from "../instances/provision.ts";
 import { minPollIntervalMs } from "../instances/volume-records.ts";
 import type { MatchContext, NewVolume } from "../matching/match-offer.ts";
+import { suitsSidecars } from "../matching/sidecar-placement.ts";
 import { volumeObstacle } from "../matching/volume-obstacle.ts";
 import { isForeignAgent, type Mismatch } from "../model/mismatch.ts";
 import type { App } from "../runspec/app/app.ts";
@@ -20,7 +22,10 @@ export function matchContextOf(turn: Turn, round: MatchRound): MatchContext {
   const { config, random, homeRegion } = turn.state;
   const namedVolumes: MatchContext["namedVolumes"] = (spec, offer) =>
     volumesToCreate(turn, round, spec, useOf(turn, round, offer));
-  return { config, random, homeRegion, nowMs: turn.nowMs, hostData: turn.state, namedVolumes };
+  const allows: MatchContext["allows"] = (spec, offer) =>
+    (!spec.sidecar && !turn.state.root.tally.sidecars.has(spec.id)) ||
+    suitsSidecars(turn.state, round.volumes, spec, agentOfOffer(offer));
+  return { config, random, homeRegion, nowMs: turn.nowMs, hostData: turn.state, namedVolumes, allows };
 }
 
 function volumesToCreate(turn: Turn, round: MatchRound, spec: App, use: OfferUse): readonly NewVolume[] | undefined {
@@ -43,7 +48,7 @@ function volumesToCreate(turn: Turn, round: MatchRound, spec: App, use: OfferUse
   return undefined;
 }
 
-/** Records an unused offer, unless named volumes rule it out. Such an offer says nothing about what the app lacks. */
+/** Records an unused offer, unless named volumes or an owner rule it out. Such an offer says nothing about what the app lacks. */
 export function recordMismatch(stats: OfferStats, spec: App, offer: Offer, mismatches: readonly Mismatch[], nowMs: number): void {
-  if (!hasNamedVolumes(spec) || !mismatches.some(isForeignAgent)) recordUnused(stats, offer, mismatches, nowMs);
+  if (!(hasNamedVolumes(spec) || spec.sidecar) || !mismatches.some(isForeignAgent)) recordUnused(stats, offer, mismatches, nowMs);
 }

@@ -100,7 +100,9 @@ function takingTurns(items: readonly (Demand | Pick<Demand, "spec">)[]): readonl
 
 /** An app has more instances than it should while a deployment or a drain starts replacements first. */
 function surplusOf({ state: { instances } }: Turn, app: App): number {
-  return instances.countOf(app.id) > app.instances ? Math.max(0, instances.countWhere(app.id, counts) - app.instances) : 0;
+  return !app.sidecar && instances.countOf(app.id) > app.instances
+    ? Math.max(0, instances.countWhere(app.id, counts) - app.instances)
+    : 0;
 }
 
 /** Records what an instance lacks, after the offer with its reservation has not matched. */

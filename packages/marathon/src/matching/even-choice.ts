@@ -5,8 +5,11 @@ import { constraintValue, constraintValueOfInstance, type Place } from "./constr
 import type { PlacedInstance } from "./placed-instances.ts";
 
 /** Whether the app is spread over agents without having a `spread` field. `spread: []` turns this off. */
-export function spreadsByDefault({ spread, onEveryAgent, container }: App, { spreadInstances }: MarathonConfig): boolean {
-  return spreadInstances && spread === undefined && !onEveryAgent && !hasNamedVolumes({ container });
+export function spreadsByDefault(
+  { spread, onEveryAgent, sidecar, container }: App,
+  { spreadInstances }: MarathonConfig,
+): boolean {
+  return spreadInstances && spread === undefined && !onEveryAgent && !sidecar && !hasNamedVolumes({ container });
 }
 
 /**

@@ -2,6 +2,7 @@
 import { type AgentInfo, counts, hasLiveTask, type Instance, isNew } from "../model/instance.ts";
 import type { Mismatch } from "../model/mismatch.ts";
 import type { App } from "../runspec/app/app.ts";
+import { hasExternalVolume } from "../runspec/app/external-volumes.ts";
 import { hostDataOf, isWithin, staysWithHostData } from "../runspec/app/host-data.ts";
 import { hasNamedVolumes } from "../runspec/app/named-mounts.ts";
 import { parentId } from "../runspec/path-id.ts";
@@ -24,6 +25,7 @@ export function hostDataMismatches(state: PinState, app: App, agent: Machine): M
 
 /** Returns the machines on one of which the app's next instance must start, or undefined if it may start anywhere. */
 export function requiredHostsOf(state: PinState, app: App): readonly PinnedHost[] | undefined {
+  if (app.runOf !== undefined) return hostsOfRun(state, { ...app, id: app.runOf });
   if (state.hostPins.size === 0) return undefined;
   const pin = state.hostPins.get(app.id);
   const hosts = pin && appliesTo(pin, app) ? pin.hosts.filter((host) => allowsHost(app, host)) : [];
@@ -44,6 +46,15 @@ export function requiredHostsOf(state: PinState, app: App): readonly PinnedHost[
   if (!staysWithHostData(app)) return undefined;
   const unused = hosts.filter((host) => countOn(host) === 0);
   return unused.length > 0 ? unused : separatesInstances(app) ? undefined : hosts;
+}
+
+/** A run finds the host data and the external volumes of its app on the machines of that app. */
+function hostsOfRun({ hostPins, instances }: PinState, app: App): readonly PinnedHost[] | undefined {
+  if (hostDataOf(app).length === 0 && !hasExternalVolume(app.container ?? {})) return undefined;
+  const pinned = hostPins.get(app.id)?.hosts.filter((host) => host.instances > 0 && allowsHost(app, host)) ?? [];
+  if (pinned.length > 0) return pinned;
+  const used = instances.ofApp(app.id).flatMap(({ agent }) => (agent ? { ...agent, instances: 1 } : []));
+  return used.length > 0 ? used : inheritedHosts(hostPins, app);
 }
 
 export function occupiesHost(instance: Instance): boolean {

@@ -57,5 +57,6 @@ function hasRival(state: MarathonState, spec: App, record: NamedVolumeRecord): b
 }
 
 function isAtCapacity({ instances }: MarathonState, app: App): boolean {
+  if (app.sidecar) return false; // `followOwner` limits its writers.
   return app.upgradeStrategy.maximumOverCapacity === 0 && instances.countWhere(app.id, hasLiveTask) >= app.instances;
 }

@@ -11,6 +11,7 @@ import { instanceAmounts, tasksThatFit } from "./agent-capacity.ts";
 import { type Place, placeOfOffer } from "./constraint-value.ts";
 import { constraintMismatches, type NewVolume } from "./match-offer.ts";
 import type { OfferPool } from "./offer-pool.ts";
+import { occupiesHost } from "./pinned-hosts.ts";
 
 type View = Pick<MarathonState, "root" | "jobs" | "volumes" | "instances" | "agents" | "evacuations" | "homeRegion" | "hostPins">;
 
@@ -19,6 +20,8 @@ interface VolumeGroup {
   readonly names: readonly string[];
   /** The agent on which one of the users has volumes of its own, or host data. */
   readonly residentAgentId: string | undefined;
+  /** The owners of the users that are sidecars. */
+  readonly ownerIds: readonly string[];
   /** The users whose constraints the agent must meet. Empty if no agent meets them all. */
   readonly constrained: readonly App[];
   /** The total resources of all users and volumes. Empty if that leaves no choice between agents. */
@@ -41,10 +44,14 @@ export class VolumePlacement {
     const own = volumeNamesOf(spec).flatMap((name) => this.#agentOf(name) ?? [])[0];
     if (own !== undefined) return own;
     const { volumes } = this.#state;
-    const { names, residentAgentId } = this.#groupOf(spec);
+    const { names, residentAgentId, ownerIds } = this.#groupOf(spec);
     const isLost = (name: string): boolean =>
       isVolumeLost(volumes, this.#agentOf(name), volumes.named.get(name)?.volumes[0].uuid ?? "");
-    return names.flatMap((name) => (isLost(name) ? [] : (this.#agentOf(name) ?? [])))[0] ?? residentAgentId;
+    return (
+      names.flatMap((name) => (isLost(name) ? [] : (this.#agentOf(name) ?? [])))[0] ??
+      residentAgentId ??
+      ownerIds.flatMap((id) => this.#state.instances.ofApp(id)).find(occupiesHost)?.agent?.agentId
+    );
   }
 
   allows(spec: App, agentId: string, place: Place): boolean {
@@ -92,6 +99,7 @@ export class VolumePlacement {
     const all = [...agents.byId.values()];
     const group: VolumeGroup = {
       names,
+      ownerIds: specs.flatMap(({ sidecar }) => sidecar?.of ?? []),
       residentAgentId:
         specs
           .filter((one) => isResident(one))

@@ -1,5 +1,5 @@
-import type { JobDefinition as Job } from "@mesolite/api";
 import type { App } from "../runspec/app/app.ts";
+import type { StoredJob } from "../runspec/job/run-spec.ts";
 import type { Condition } from "./condition.ts";
 import type { Instance } from "./instance.ts";
 
@@ -7,7 +7,7 @@ import type { Instance } from "./instance.ts";
 export interface JobRun {
   readonly id: string;
   /** The job's definition at the time the run started. Only its priority can change afterwards. */
-  readonly job: Job;
+  readonly job: StoredJob;
   readonly createdAtMs: number;
   /** The role that the job's group enforced when the run began. If absent, the run has Marathon's default role. */
   readonly role?: string;
@@ -20,7 +20,7 @@ export interface JobRun {
   /** Set only if a schedule started the run. */
   readonly due?: { readonly scheduleId: string; readonly atMs: number; readonly startByMs: number };
   /** Why the run is being terminated before its task exits. */
-  readonly ends?: "stopped" | "startedTooLate" | "timeLimit";
+  readonly ends?: "stopped" | "startedTooLate" | "timeLimit" | "appUnavailable";
   /** The last terminated tasks, oldest first. See {@link recentTasks}. */
   readonly tasks: readonly EndedTask[];
   readonly taskCount: number;

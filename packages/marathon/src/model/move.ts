@@ -15,6 +15,7 @@ export interface MoveRecord extends Pick<Move, "appId" | "instanceId" | "from" |
 export const moveReasonTexts: Readonly<Record<MoveReason, string>> = {
   volumes: "it has a persistent, external or writable host volume",
   onEveryAgent: "it runs on every agent",
+  sidecar: "it is a sidecar or has one",
   instanceNumbers: "with instanceNumbers, an instance would have to stop before its replacement starts",
   upgradeStrategy: "its upgradeStrategy allows no additional instance; raise maximumOverCapacity",
   deployment: "a deployment is changing it",

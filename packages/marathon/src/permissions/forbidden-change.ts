@@ -11,6 +11,7 @@ import { forbiddenDependency } from "./forbidden-dependency.ts";
 import { forbiddenMount } from "./forbidden-mount.ts";
 import { forbiddenNetwork } from "./forbidden-network.ts";
 import { forbiddenCertificate, forbiddenSecret } from "./forbidden-secrets.ts";
+import { forbiddenSidecar } from "./forbidden-sidecar.ts";
 import type { MarathonAction } from "./permissions.ts";
 import { forbiddenGrowth } from "./within-quota.ts";
 
@@ -54,6 +55,7 @@ export function forbiddenChange(
       forbiddenCertificate(state, caller, before, after) ??
       forbiddenByPolicy(state.config, before, after) ??
       forbiddenNetwork(state, caller, before, after) ??
+      forbiddenSidecar(state, caller, before, after, apps) ??
       forbiddenGrowth(state, caller, before, after) ??
       forbiddenClaim(state.config, before, after) ??
       ofDependencies(apps[id]) ??

@@ -54,8 +54,8 @@ export function forbiddenGrowth(
   return { kind: "forbidden", message };
 }
 
-function maxInstancesOf({ instances, autoscale, onEveryAgent }: App): number {
-  return onEveryAgent ? Infinity : Math.max(instances, autoscale?.maxInstances ?? 0);
+function maxInstancesOf({ instances, autoscale, onEveryAgent, schedule, sidecar }: App): number {
+  return onEveryAgent || schedule !== undefined || sidecar ? Infinity : Math.max(instances, autoscale?.maxInstances ?? 0);
 }
 
 function sizesOf({

@@ -6,6 +6,7 @@ import { maxConcurrentInstances } from "../model/replace.ts";
 import { mobilityOf } from "../relocation/mobility.ts";
 import { servesFromMs } from "../relocation/plan-relocation.ts";
 import type { App } from "../runspec/app/app.ts";
+import { familyOf } from "../state/sidecars.ts";
 import type { ReadContext } from "../turn.ts";
 
 /** Returns why no instance of the app may move now. The plan and the start of each move both use this check. */
@@ -13,6 +14,7 @@ export function obstacleOf(now: ReadContext, app: App): SkippedApp["reason"] | u
   const { state } = now;
   const { method, isStateless } = mobilityOf(app);
   if (method === "everyAgent") return "onEveryAgent";
+  if (familyOf(state, app).length > 0) return "sidecar";
   if (!isStateless) return "volumes";
   if (method === "stopFirst") return "instanceNumbers";
   if (state.deployments.hasApp(app.id)) return "deployment";

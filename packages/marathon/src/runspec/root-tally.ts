@@ -19,6 +19,8 @@ export interface RootTally {
   readonly servicePorts: ReadonlyMap<number, number>;
   /** The IDs of the apps and pods that mount each named volume, in sorted order. */
   readonly volumeUsers: ReadonlyMap<string, readonly string[]>;
+  /** The IDs of the sidecars of each app, in sorted order. */
+  readonly sidecars: ReadonlyMap<string, readonly string[]>;
   /** The IDs of the apps that make each claim, in sorted order. See `claims.ts`. */
   readonly claims: ReadonlyMap<string, readonly string[]>;
   /** Prepares `claims` in slices. Otherwise the first read of `claims` does all of that work. */
@@ -42,7 +44,7 @@ interface Change {
   readonly groups: Readonly<Record<string, Sides<Dependant>>>;
 }
 
-const nothing: Counts = { dependants: 0, roles: new Map(), servicePorts: new Map(), volumeUsers: new Map() };
+const nothing: Counts = { dependants: 0, roles: new Map(), servicePorts: new Map(), volumeUsers: new Map(), sidecars: new Map() };
 
 export function tallyOf(apps: readonly App[], groups: Iterable<Dependant>): RootTally {
   const added = <T>(items: Iterable<T>): { before: null; after: T }[] => Array.from(items, (after) => ({ before: null, after }));
@@ -58,24 +60,27 @@ export function tallyAfter(before: RootTally, change: Change): RootTally {
 function counted(tally: Counts, apps: readonly Sides<App>[], groups: readonly Sides<Dependant>[]): Counts {
   const roles = new LayeredMap(tally.roles);
   const servicePorts = new LayeredMap(tally.servicePorts);
+  const sidecars = new LayeredMap(tally.sidecars);
   const volumeUsers = new LayeredMap(tally.volumeUsers);
   for (const { before, after } of apps) {
     if (before) {
       add(roles, before.role, -1);
       for (const port of servicePortsOf(before)) add(servicePorts, port, -1);
       for (const name of volumeNamesOf(before)) removeClaimant(volumeUsers, name, before.id);
+      if (before.sidecar) removeClaimant(sidecars, before.sidecar.of, before.id);
     }
     if (after) {
       add(roles, after.role, 1);
       for (const port of servicePortsOf(after)) add(servicePorts, port, 1);
       for (const name of volumeNamesOf(after)) volumeUsers.set(name, withClaimant(volumeUsers.get(name), after.id));
+      if (after.sidecar) sidecars.set(after.sidecar.of, withClaimant(sidecars.get(after.sidecar.of), after.id));
     }
   }
   const dependants = [...apps, ...groups].reduce(
     (sum, { before, after }) => sum + depends(after) - depends(before),
     tally.dependants,
   );
-  return { dependants, roles, servicePorts, volumeUsers };
+  return { dependants, roles, servicePorts, volumeUsers, sidecars };
 }
 
 function claimsAfter(previous: RootTally["claims"], apps: readonly Sides<App>[]): RootTally["claims"] {

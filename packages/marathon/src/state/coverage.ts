@@ -41,12 +41,18 @@ export const offerTimeoutMs = 30_000;
 
 /** The part of the state that these functions read. */
 interface View {
+  readonly root: { readonly apps: ReadonlyMap<string, App> };
   readonly coverage: ReadonlyMap<string, Coverage>;
   readonly instances: InstanceIndex;
 }
 
-/** Returns the instance count that clients see. With `onEveryAgent`, this is the number of agents that are known to match. */
+/**
+ * Returns the instance count that clients see. With `onEveryAgent`, this is the number of agents that are known to match.
+ * A sidecar has the count of its owner.
+ */
 export function instancesOf(state: View, app: App): number {
+  const owner = app.sidecar && app.instances > 0 && state.root.apps.has(app.id) ? state.root.apps.get(app.sidecar.of) : undefined;
+  if (owner && !owner.sidecar && app.lifecycle !== "once") return instancesOf(state, owner);
   const coverage = app.onEveryAgent && state.coverage.get(app.id);
   return coverage
     ? present(state, app) + coverage.open.size + coverage.full.size
@@ -57,7 +63,7 @@ export function instancesOf(state: View, app: App): number {
 
 /** Returns the definition with the instance count that clients see. */
 export function shownApp(state: View, app: App): App {
-  return app.onEveryAgent ? { ...app, instances: instancesOf(state, app) } : app;
+  return app.onEveryAgent || app.sidecar ? { ...app, instances: instancesOf(state, app) } : app;
 }
 
 /**

@@ -1,15 +1,18 @@
-import type { JobDefinition as Job } from "@mesolite/api";
 import type { MarathonConfig } from "../config.ts";
 import { type JobHistory, newHistory } from "../model/job-history.ts";
 import { type JobRun, RunIndex } from "../model/job-run.ts";
 import type { App } from "../runspec/app/app.ts";
-import { runSpecId, runSpecOf } from "../runspec/job/run-spec.ts";
+import { jobOfRecord } from "../runspec/job/job-record.ts";
+import { runSpecId, runSpecOf, type StoredJob } from "../runspec/job/run-spec.ts";
+import { inRole } from "../runspec/team-role.ts";
 import { timestampOf } from "../runspec/timestamp.ts";
 import { JobSecretIndex } from "./job-secret-index.ts";
 import { JobVolumeIndex } from "./job-volume-index.ts";
 
 export interface JobState {
-  readonly jobs: Map<string, Job>;
+  readonly jobs: Map<string, StoredJob>;
+  /** The scheduled apps whose job waits for a deployment or a migration before it gets their current definition. */
+  readonly heldApps: Set<string>;
   readonly bySecret: JobSecretIndex;
   readonly byVolume: JobVolumeIndex;
   readonly runs: RunIndex;
@@ -60,6 +63,7 @@ export function newJobState(): JobState {
   const cron = { nextMs: new Map(), due: new Set<string>(), wakeAtMs: Infinity, aheadMs: 0 };
   return {
     jobs: new Map(),
+    heldApps: new Set(),
     bySecret: new JobSecretIndex(),
     byVolume: new JobVolumeIndex(),
     runs: new RunIndex(),
@@ -81,7 +85,7 @@ export function historyOf({ histories }: JobState, jobId: string): JobHistory {
 export function recoverJobs(all: <T>(prefix: string) => T[], config: MarathonConfig): JobState {
   const state: JobState = {
     ...newJobState(),
-    jobs: new Map(all<Job>("jobs/").map((job) => [job.id, job])),
+    jobs: new Map(all<StoredJob>("jobs/").map((job) => [job.id, jobOfRecord(job)])),
     histories: new Map(all<JobHistory>("job-history/").map((history) => [history.jobId, history])),
     marks: new Map(all<JobMarks>("job-marks/").map((marks) => [marks.jobId, marks])),
   };
@@ -89,7 +93,8 @@ export function recoverJobs(all: <T>(prefix: string) => T[], config: MarathonCon
     state.bySecret.set(job);
     state.byVolume.set(job, config);
   }
-  for (const run of all<JobRun>("job-runs/").sort((a, b) => a.createdAtMs - b.createdAtMs)) {
+  for (const record of all<JobRun>("job-runs/").sort((a, b) => a.createdAtMs - b.createdAtMs)) {
+    const run = { ...record, job: jobOfRecord(record.job) };
     state.runs.set({ run, spec: specOfRun(run, config) });
   }
   // Mark all jobs with schedules as due. The cron scheduler later determines, in batches, which of them really are.
@@ -108,7 +113,7 @@ export function specOfRun(
   const joined = networks?.length ? { ...job, run: { ...job.run, networks } } : job;
   const spec = runSpecOf(joined, runSpecId(job.id, id), withRole, timestampOf(createdAtMs));
   return {
-    ...spec,
+    ...(job.base ? inRole(spec, role ?? spec.role) : spec),
     instances: spec.instances - finishedRanks.length,
     ...(projectNetworks && { isInProject: true }),
     ...(joined !== job && { hasProjectNetworks: true }),

@@ -3,6 +3,7 @@ import { hasLiveTask, type Instance } from "../model/instance.ts";
 import type { App, PersistentVolume } from "../runspec/app/app.ts";
 import { volumeNamesOf, namedMountsOf } from "../runspec/app/named-mounts.ts";
 import type { MarathonState } from "./marathon-state.ts";
+import { familyOf } from "./sidecars.ts";
 import type { VolumeMounter, NamedVolumeRecord, RetainedVolumes } from "./volume-state.ts";
 
 type Definitions = Pick<MarathonState, "root" | "jobs">;
@@ -43,6 +44,11 @@ export function connectedVolumes(
       if (users.has(user.id)) continue;
       users.set(user.id, user);
       for (const other of volumeNamesOf(user.spec)) found.add(other);
+      // Sidecars run on the agent of their owner, so each of them is tied to the volumes of the others.
+      for (const spec of familyOf(state, user.spec)) {
+        if (!users.has(spec.id)) users.set(spec.id, { id: spec.id, isJob: false, spec });
+        for (const other of volumeNamesOf(spec)) found.add(other);
+      }
     }
   }
   return { names: [...found], users: [...users.values()] };

@@ -83,26 +83,22 @@ export async function openRemoteSession(
   }
 }
 
-class OpenSession implements RemoteSession {
-  readonly output: AsyncIterable<RemoteOutput>;
-  readonly status: Promise<number | undefined>;
-  readonly #response: IncomingMessage;
+/** Sends input to a session, or to the main command of a container. */
+export class RemoteInput {
+  /** Resolves when the agent stops accepting input, with the reason unless the command has exited. */
+  readonly ended: Promise<SessionProblem | undefined>;
   readonly #input: ClientRequest;
   readonly #heartbeat: NodeJS.Timeout;
 
-  constructor(endpoint: Endpoint, container_id: ContainerID, response: IncomingMessage) {
-    this.#response = response;
-    this.output = outputOf(response);
-    this.status = exitStatus(endpoint, container_id);
+  constructor(endpoint: Endpoint, container_id: ContainerID) {
     const types = { "Content-Type": recordType, "Message-Content-Type": protobuf, Accept: protobuf };
     this.#input = post(endpoint, types);
-    // The agent responds to the input request when it stops accepting input. Ignore that response, because the other two
-    // connections report the command's outcome.
-    this.#input.on("error", () => undefined).on("response", (taken) => taken.resume());
+    this.ended = responseTo(this.#input)
+      .then((response) => (response.statusCode === 200 ? void response.resume() : errorOf(response)))
+      .catch((error: Error): SessionProblem => ({ kind: "unreachable", message: error.message }));
     this.#send({ type: "CONTAINER_ID", container_id });
     const heartbeat = { interval: { nanoseconds: heartbeatMs * 1e6 } };
     this.#heartbeat = setInterval(() => this.#control({ type: "HEARTBEAT", heartbeat }), heartbeatMs).unref();
-    response.once("close", () => this.close());
   }
 
   async write(data: Uint8Array): Promise<void> {
@@ -130,7 +126,6 @@ class OpenSession implements RemoteSession {
   close(): void {
     clearInterval(this.#heartbeat);
     this.#input.destroy();
-    this.#response.destroy();
   }
 
   #control(control: agent.ProcessIO_Control): void {
@@ -141,6 +136,27 @@ class OpenSession implements RemoteSession {
     if (this.#input.destroyed) return;
     const call: agent.Call = { type: "ATTACH_CONTAINER_INPUT", attach_container_input };
     this.#input.write(encodeRecord(agent.Call.encode(call)), taken);
+  }
+}
+
+/** It ignores the response to the input request, because the other two connections report the command's outcome. */
+class OpenSession extends RemoteInput implements RemoteSession {
+  readonly output: AsyncIterable<RemoteOutput>;
+  readonly status: Promise<number | undefined>;
+  readonly #response: IncomingMessage;
+
+  constructor(endpoint: Endpoint, container_id: ContainerID, response: IncomingMessage) {
+    const status = exitStatus(endpoint, container_id);
+    super(endpoint, container_id);
+    this.#response = response;
+    this.output = outputOf(response);
+    this.status = status;
+    response.once("close", () => this.close());
+  }
+
+  override close(): void {
+    super.close();
+    this.#response.destroy();
   }
 }
 

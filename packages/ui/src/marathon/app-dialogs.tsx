@@ -6,11 +6,12 @@ import { destruction, previousInstanceCount, restart, scaling } from "./change.t
 import { autoscaleMessages } from "./autoscale/messages.ts";
 import { ChangeDialog } from "./change-dialog.tsx";
 import { releaseApp, suspendApp } from "./destroyed-app.ts";
+import { RunCommandDialog } from "./jobs/run-dialogs.tsx";
 import { AppRollbackDialog } from "./rollouts/rollback-dialogs.tsx";
 import { messages } from "./messages.ts";
 
 /** The dialogs that the app menu can open. Each one shows a plan before it applies the change. */
-export type AppDialog = "scale" | "suspend" | "resume" | "restart" | "rollBack" | "destroy";
+export type AppDialog = "scale" | "suspend" | "resume" | "restart" | "rollBack" | "runCommand" | "destroy";
 
 interface Props {
   readonly app: App;
@@ -43,6 +44,8 @@ export function AppDialogs({
       );
     case "rollBack":
       return <AppRollbackDialog {...props} />;
+    case "runCommand":
+      return <RunCommandDialog {...props} />;
     case "destroy":
       return <Destroy {...props} onDestroyed={onDestroyed} />;
     default:

@@ -4,6 +4,7 @@ import type { ReactNode } from "react";
 import { Mantine } from "../shared/mantine.tsx";
 import type { App } from "./app.ts";
 import type { AppDialog } from "./app-dialogs.tsx";
+import { appJobMessages } from "./jobs/app-messages.ts";
 import { messages } from "./messages.ts";
 
 interface Props {
@@ -21,8 +22,10 @@ export function AppMenuList({ app, choose, target, setOpen }: Props): ReactNode 
       <Menu opened onChange={setOpen} position="bottom-end">
         <Menu.Target>{target}</Menu.Target>
         <Menu.Dropdown>
-          {!isSuspended && !app.onEveryAgent && <Menu.Item onClick={() => choose("scale")}>{messages.scale}</Menu.Item>}
-          {!app.onEveryAgent && (
+          {!isSuspended && !app.onEveryAgent && !app.sidecar && (
+            <Menu.Item onClick={() => choose("scale")}>{messages.scale}</Menu.Item>
+          )}
+          {!app.onEveryAgent && !app.schedule && (
             <Menu.Item onClick={() => choose(isSuspended ? "resume" : "suspend")}>
               {isSuspended ? messages.resume : messages.suspend}
             </Menu.Item>
@@ -35,6 +38,7 @@ export function AppMenuList({ app, choose, target, setOpen }: Props): ReactNode 
           >
             {messages.edit}
           </Menu.Item>
+          {!app.pod && <Menu.Item onClick={() => choose("runCommand")}>{appJobMessages.runCommand}</Menu.Item>}
           <Menu.Divider />
           <Menu.Item className="bad" onClick={() => choose("destroy")}>
             {messages.destroy}

@@ -14,6 +14,7 @@ import { AppEvents } from "./app-events.tsx";
 import { AppMenu } from "./app-menu.tsx";
 import { stateOf, toneOfState } from "./app-state.ts";
 import { Instances, listName } from "./instances.tsx";
+import { appJobMessages } from "./jobs/app-messages.ts";
 import { Overview } from "./overview.tsx";
 import { RolloutActions } from "./rollouts/rollout-actions.tsx";
 import { useApp } from "./use-app.ts";
@@ -70,11 +71,24 @@ function Head({ appId, app, queued, atMs }: HeadProps): ReactNode {
         {app && state && (
           <StateLabel tone={toneOfState[state]}>{messages.stateOf(state, app.tasksRunning, app.instances)}</StateLabel>
         )}
+        {app?.sidecar && (
+          <span className="muted">
+            {appJobMessages.sidecarOf}{" "}
+            <Link to="/apps/$appId" params={{ appId: app.sidecar.of }}>
+              {app.sidecar.of}
+            </Link>
+          </span>
+        )}
         {restarts > 0 && <span className="muted">{messages.restarts(restarts)}</span>}
         {app && (
           <div className="buttons">
             {isDeploying && <RolloutActions app={app} onRollBack={() => setDialog("rollBack")} />}
-            {!app.onEveryAgent && (
+            {app.schedule && (
+              <Link className="btn" to="/jobs/$jobId" params={{ jobId: appId.slice(1).replaceAll("/", ".") }}>
+                {appJobMessages.showRuns}
+              </Link>
+            )}
+            {!app.onEveryAgent && !app.schedule && !app.sidecar && (
               <Button className={secondary} onClick={() => setDialog(app.instances === 0 ? "resume" : "scale")}>
                 {app.instances === 0 ? messages.resume : messages.scale}
               </Button>

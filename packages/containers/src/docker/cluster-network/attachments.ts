@@ -94,6 +94,7 @@ export class Attachments {
   async reserve(spec: ContainerSpec, body: ContainerBody, signal: AbortSignal): Promise<Result<Reservation | undefined>> {
     const docker = must(spec.docker, "the Docker settings of a container");
     const machine = this.#options.clusterNetwork?.current;
+    if (docker.networkOwner !== undefined) return ok(undefined);
     if (this.#sharedBy(spec)) return checkParameters(docker);
     const chosen = await chooseNetworks(this.#engine, docker, machine !== undefined);
     if (!chosen.ok) return chosen;
@@ -142,7 +143,8 @@ export class Attachments {
   /** Returns undefined unless the container is on the cluster network. */
   networkOf(containerId: string): ContainerNetwork | undefined {
     const attachment = this.#attached.get(containerId);
-    return attachment && { ...reportedNetwork([attachment.address]), joined: attachment.networks };
+    if (!attachment) return undefined;
+    return { ...reportedNetwork([attachment.address]), ...(attachment.networks.length > 0 && { joined: attachment.networks }) };
   }
 
   /** The daemon address passes isolation, so a check must not use it when it is redirected to another container. */
@@ -177,6 +179,9 @@ export class Attachments {
   }
 
   #sharedBy({ parent, docker }: ContainerSpec): Attachment | undefined {
+    const owner = this.#attached.get(docker?.networkOwner ?? "");
+    // A sidecar reports no networks, because the DNS servers must find only its owner at this address.
+    if (owner) return { ...owner, networks: [] };
     return parent === undefined || docker?.network === "HOST" ? undefined : this.#attached.get(parent);
   }
 

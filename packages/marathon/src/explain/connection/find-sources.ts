@@ -1,12 +1,14 @@
 import { err, ok, type Result } from "@mesolite/base";
 import { allowsUser, appPolicyOf, userOf, Viewer } from "@mesolite/http-api";
 import { launchedAppOf } from "../../endpoints/endpoint-state.ts";
+import { withApp } from "../../jobs/with-app.ts";
 import type { Instance } from "../../model/instance.ts";
 import { defaultUserOf } from "../../permissions/app-policies.ts";
 import { isInternal, joinedNetworks, withdrawnNetworks } from "../../permissions/joined-networks.ts";
 import { aclIdOf, type Caller, forbidden } from "../../permissions/permissions.ts";
 import type { Refusal } from "../../refusal.ts";
 import type { App } from "../../runspec/app/app.ts";
+import { sharedNamespaces } from "../../runspec/app/sidecar-settings.ts";
 import { jobPath, runSpecId, runSpecOf } from "../../runspec/job/run-spec.ts";
 import { absoluteId, parentId } from "../../runspec/path-id.ts";
 import type { MarathonState } from "../../state/marathon-state.ts";
@@ -26,7 +28,11 @@ export function findSources(state: MarathonState, caller: Caller, name: string):
   const path = isJob ? jobPath(name) : absoluteId(name);
   const refusal = forbidden(state, caller, "view_apps", path);
   if (refusal) return err(refusal);
-  const specs = app ? [app] : specsOfJob(state, name);
+  // The connections of a sidecar come from the network namespace of its owner.
+  const ownerId = app && sharedNamespaces(app).includes("network") ? app.sidecar?.of : undefined;
+  const owner =
+    ownerId === undefined || forbidden(state, caller, "view_apps", ownerId) ? undefined : state.root.apps.get(ownerId);
+  const specs = app ? [owner ?? app] : specsOfJob(state, name);
   const [defined] = specs;
   if (!defined) return err({ kind: "notFound", code: "appNotFound", message: `App, pod or job '${name}' does not exist` });
   const sourceOf = (spec: App, instance?: Instance): AuthorizedSource => {
@@ -57,9 +63,20 @@ export function findSources(state: MarathonState, caller: Caller, name: string):
 }
 
 /** Returns the definition that the job's next run would have, followed by those of its active runs. */
-export function specsOfJob({ jobs, config, root }: MarathonState, id: string): readonly App[] {
+export function specsOfJob(state: MarathonState, id: string): readonly App[] {
+  const { jobs, config, root } = state;
   const job = jobs.jobs.get(id);
-  return job ? [runSpecOf(job, runSpecId(id, "Next"), config, root.version), ...jobs.runs.ofJob(id).map(({ spec }) => spec)] : [];
+  return job
+    ? [
+        runSpecOf(
+          job.base || jobs.marks.get(id)?.isOneOff ? job : withApp(state, job),
+          runSpecId(id, "Next"),
+          config,
+          root.version,
+        ),
+        ...jobs.runs.ofJob(id).map(({ spec }) => spec),
+      ]
+    : [];
 }
 
 export function partyOf({ config }: MarathonState, app: App): Party {

@@ -11,6 +11,7 @@ import {
 } from "@mesolite/api";
 import { err, ok, type Result } from "@mesolite/base";
 import type { MarathonConfig } from "../../config.ts";
+import type { App } from "../app/app.ts";
 import { topGroupOf } from "../app/named-mounts.ts";
 import { validateApp } from "../app/validate-app.ts";
 import { groupByPath, type Refused, type Violation, violation } from "../failure.ts";
@@ -91,10 +92,18 @@ function gangViolations({ gang, parallelism = 1 }: Job): Violation[] {
 
 function runViolations(job: Job, config: MarathonConfig, nowMs: number): Violation[] {
   const { cmd, args = [], docker, ucr } = job.run;
+  if (job.run.app !== undefined) {
+    const given = Object.entries({ docker, ucr, networks: job.run.networks[0], volumes: job.run.volumes[0] });
+    return given.flatMap(([key, value]) =>
+      value ? violation(`/run/${key}`, "cannot be combined with app, which provides it") : [],
+    );
+  }
   if (docker && ucr) return [violation("/run", "must not have both docker and ucr")];
   if (ucr && ucr.image.kind !== "docker") return [violation("/run/ucr/image/kind", "only docker images can be run")];
   if (cmd === undefined && args.length === 0 && !docker && !ucr)
     return [violation("/run", "must have cmd, args, or an image in docker or ucr")];
+  const unusable = dockerViolations(job, docker !== undefined);
+  if (unusable.length > 0) return unusable;
   // Also validate the job as an app, to reject settings that cannot be applied to a task.
   const group = volumeNamesOfJob(job).length > 0 ? topGroupOf(jobPath(job.id)) : undefined;
   const app = runSpecOf(job, group === undefined ? "/job" : `/${group}/job`, config, timestampOf(nowMs));
@@ -108,6 +117,21 @@ function runViolations(job: Job, config: MarathonConfig, nowMs: number): Violati
     path: pathInJob(path, ucr !== undefined),
     errors,
   }));
+}
+
+function dockerViolations({ run: { entrypoint, stdin, tty } }: Job, isDocker: boolean): Violation[] {
+  const used = [...(entrypoint === undefined ? [] : ["entrypoint"]), ...(stdin && !tty ? ["stdin"] : [])];
+  return isDocker ? [] : used.map((key) => violation(`/run/${key}`, "requires a Docker container"));
+}
+
+/** Checks the settings that a job adds to its app. */
+export function appRunViolations(job: Job, app: App, config: MarathonConfig, nowMs: number): Violation[] {
+  const { run } = job;
+  const plain = { app: undefined, entrypoint: undefined, stdin: undefined, cmd: run.cmd ?? "true" };
+  return [
+    ...dockerViolations(job, app.container?.type === "DOCKER"),
+    ...runViolations({ ...job, run: { ...run, ...plain, secrets: { ...app.secrets, ...run.secrets } } }, config, nowMs),
+  ];
 }
 
 /** App fields that have a different path in a job. */

@@ -2,16 +2,25 @@ import type { JobDefinition as Job } from "@mesolite/api";
 import { must } from "@mesolite/base";
 import type { MarathonConfig } from "../../config.ts";
 import type { RawApp, App } from "../app/app.ts";
-import { fullVolumeName } from "../app/named-mounts.ts";
+import { fullVolumeName, volumeNamesOf } from "../app/named-mounts.ts";
 import { defaultRoleOf } from "../app/normalise-app.ts";
 import { enforcedRole, type Groups, newApp } from "../app/read-app.ts";
 import { teamRoleOf } from "../team-role.ts";
+import { runOfApp } from "./app-run.ts";
 
-export type StoredJob = Job & Pick<App, "defaultUser">;
+export interface StoredJob extends Job, Pick<App, "defaultUser"> {
+  /** The ID of the app whose `schedule` defines the job. */
+  readonly managedBy?: string;
+  /**
+   * The definition of `run.app`. A managed job has the last one that was deployed. Any other job has one only while it runs, so
+   * that it does not keep the app's old images, secrets and volumes in use.
+   */
+  readonly base?: App | undefined;
+}
 
 /** Returns a job as clients see it. */
 export function shownJob(stored: StoredJob): Job {
-  const { defaultUser: _, ...job } = stored;
+  const { defaultUser: _, base: _base, ...job } = stored;
   return job;
 }
 
@@ -37,6 +46,7 @@ export function runSpecOf(job: StoredJob, id: string, config: MarathonConfig, ve
     disk: run.disk,
     gpus: run.gpus,
     user: run.user,
+    tty: run.tty,
     env: run.env,
     secrets: run.secrets,
     // Metronome has always accepted and ignored a constraint without a value, for the operators that it has.
@@ -61,7 +71,19 @@ export function runSpecOf(job: StoredJob, id: string, config: MarathonConfig, ve
   const app = newApp(raw, "/", config, version, new Map());
   const spec = must(app.ok ? app.value : undefined, "the app of a run");
   const { revocable, defaultUser } = job;
-  return { ...spec, ...(revocable && { revocable }), ...(defaultUser !== undefined && { defaultUser }) };
+  const own = { ...spec, ...(revocable && { revocable }), ...(defaultUser !== undefined && { defaultUser }) };
+  return withRunParameters(job.base ? runOfApp(job.base, own, run) : own, run);
+}
+
+function withRunParameters(spec: App, { entrypoint, stdin, tty }: Job["run"]): App {
+  const { container } = spec;
+  const added = [
+    ...(entrypoint === undefined ? [] : [{ key: "entrypoint", value: entrypoint }]),
+    ...(stdin && !tty ? [{ key: "interactive", value: "once" }] : []),
+  ];
+  if (!container?.docker || added.length === 0) return spec;
+  const parameters = [...(container.docker.parameters ?? []), ...added];
+  return { ...spec, container: { ...container, docker: { ...container.docker, parameters } } };
 }
 
 /** Whether the tasks of the job's runs have ranks. The rank of a task is the number of its instance. */
@@ -77,7 +99,8 @@ function volumesOf({ id, run }: Job): Job["run"]["volumes"] {
   });
 }
 
-export function volumeNamesOfJob(job: Job): readonly string[] {
+export function volumeNamesOfJob(job: StoredJob): readonly string[] {
+  if (job.base) return volumeNamesOf(job.base);
   return [...new Set(volumesOf(job).flatMap(({ named }) => named?.name ?? []))];
 }
 

@@ -28,7 +28,7 @@ export function JobPage(): ReactNode {
   if (isGone(error)) return <Gone jobId={jobId} />;
   const tabs = [
     { key: "runs", text: messages.runs },
-    { key: "configuration", text: messages.configuration },
+    ...(job?.managedBy ? [] : [{ key: "configuration", text: messages.configuration }]),
   ];
   return (
     <>
@@ -38,7 +38,7 @@ export function JobPage(): ReactNode {
       {job && (
         <MaybeStale isOld={error !== null} sinceMs={dataUpdatedAt}>
           <Tabs label={jobId} tabs={tabs} value={tab} />
-          {tab === "configuration" ? (
+          {tab === "configuration" && !job.managedBy ? (
             <Suspense>
               <EditJob job={job} />
             </Suspense>
@@ -70,7 +70,7 @@ function Head({ jobId, job }: { jobId: string; job: Job | undefined }): ReactNod
       <div className="bar app-head">
         <h1>{jobId}</h1>
         <span className="push" />
-        {job && (
+        {job && !job.managedBy && (
           <>
             <Button className="writes" look="quiet" onClick={() => setDeleting(true)}>
               {messages.deleteJob}
@@ -78,10 +78,12 @@ function Head({ jobId, job }: { jobId: string; job: Job | undefined }): ReactNod
             <Link className="btn writes" to="/jobs/$jobId" params={{ jobId }} search={{ tab: "configuration" }}>
               {messages.edit}
             </Link>
-            <Button className="writes" look="main" isPending={run.isPending} onClick={() => run.run(false)}>
-              {messages.runNow}
-            </Button>
           </>
+        )}
+        {job && (
+          <Button className="writes" look="main" isPending={run.isPending} onClick={() => run.run(false)}>
+            {messages.runNow}
+          </Button>
         )}
       </div>
       <Problem error={run.error} />
@@ -131,6 +133,14 @@ function About({ job, nowMs }: { job: Job; nowMs: number }): ReactNode {
   return (
     <section className="card pad">
       {job.description !== undefined && <p>{job.description}</p>}
+      {job.run.app !== undefined && (
+        <p>
+          {job.managedBy ? messages.definedByApp : messages.usesApp}{" "}
+          <Link to="/apps/$appId" params={{ appId: job.run.app }}>
+            {job.run.app}
+          </Link>
+        </p>
+      )}
       {settings.length > 0 && <p>{settings.join(" · ")}</p>}
       {job.schedules.map((schedule) => (
         <p key={schedule.id}>

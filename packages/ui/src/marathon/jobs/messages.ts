@@ -5,6 +5,11 @@ import { messages as marathon } from "../messages.ts";
 const own = catalogue({
   en: {
     job: "Job",
+    runsWithApp: (id: string) =>
+      `The command runs in a new container with the image, environment, networks and volumes of ${id}. It receives no traffic.`,
+    withoutInstanceData: "The run does not see the persistent volumes, each of which belongs to one instance.",
+    definedByApp: "Defined by the app",
+    usesApp: "Runs with the app",
     createJob: "Create a job",
     newJob: "New job",
     noJobYet: "There are no jobs yet. A job runs to completion, either on demand or on a schedule.",
@@ -50,6 +55,7 @@ const own = catalogue({
     lastMessage: "Last message",
     reasons: {
       stopped: "Stopped on request",
+      appUnavailable: "Its app was not deployed",
       startedTooLate: "Not placed before the starting deadline",
       timeLimit: "Reached its time limit",
     },
@@ -91,6 +97,10 @@ const own = catalogue({
     },
   },
   zh: {
+    runsWithApp: (id: string) => `命令在新容器中运行，使用 ${id} 的镜像、环境变量、网络和卷，不接收流量。`,
+    withoutInstanceData: "持久卷各属于一个实例，本次运行无法访问。",
+    definedByApp: "定义来自应用",
+    usesApp: "使用的应用",
     job: "作业",
     createJob: "创建作业",
     newJob: "新建作业",
@@ -135,7 +145,12 @@ const own = catalogue({
     revocable: "可使用可撤销的 CPU",
     host: "主机",
     lastMessage: "最新消息",
-    reasons: { stopped: "已手动停止", startedTooLate: "未能在启动期限内完成调度", timeLimit: "已达到时间上限" },
+    reasons: {
+      appUnavailable: "其应用尚未部署",
+      stopped: "已手动停止",
+      startedTooLate: "未能在启动期限内完成调度",
+      timeLimit: "已达到时间上限",
+    },
     noSuchJob: "该作业不存在，可能已被删除或从未创建。",
     allJobs: "所有作业",
     noRunYet: "该作业尚未运行过。",

@@ -4,6 +4,7 @@ import { useQuery } from "@tanstack/react-query";
 import { useNavigate } from "@tanstack/react-router";
 import { type ReactNode, useState } from "react";
 import { PlanDialog } from "../../shared/plan-dialog.tsx";
+import type { App } from "../app.ts";
 import { marathon } from "../client.ts";
 import { type Action, useAction } from "../use-action.ts";
 import { whoami } from "../use-read-only.ts";
@@ -43,21 +44,30 @@ const textFields = ["commandLine", "runImage", "runGroup"] as const;
 const numberFields = ["runCpus", "runMem", "runGpus", "tries", "runMinutes"] as const;
 type Typed = Partial<Record<(typeof textFields | typeof numberFields)[number], string>>;
 
-/** Submits a one-off run, and opens the page of its job. */
-export function RunCommandDialog({ close }: Pick<Props, "close">): ReactNode {
+/** Submits a one-off run, and opens the page of its job. With `app`, the run has the settings of that app. */
+export function RunCommandDialog({ close, app }: Pick<Props, "close"> & { readonly app?: App }): ReactNode {
   const navigate = useNavigate();
   // The navigation has already loaded the user, if the cluster has users.
   const runGroup = useQuery({ ...whoami, enabled: false }).data?.groups[0] ?? "/";
   const [name] = useState(() => `run-${Math.random().toString(16).slice(2, 10)}`);
   const [changes, setChanges] = useState<Typed>({});
-  const typed = { runGroup, runCpus: "1", runMem: "128", tries: "1", ...changes };
+  const defaults = app ? { runGroup: app.id.replace(/[^/]*$/, "") } : { runGroup, runCpus: "1", runMem: "128", tries: "1" };
+  const typed = { ...defaults, ...changes };
+  const isShown = (key: keyof Typed): boolean => !app || ["commandLine", "runCpus", "runMem", "runMinutes"].includes(key);
   const jobId = [...typed.runGroup.split("/").filter(Boolean), name].join(".");
   const [cpus, mem, gpus, ranks = 1, minutes] = numberFields.map((key) => Number(typed[key]) || undefined);
   const job = {
     id: jobId,
     ...(ranks > 1 && { parallelism: ranks, gang: true }),
     timeLimitSeconds: minutes && Math.ceil(minutes * 60),
-    run: { cmd: typed.commandLine || undefined, cpus, mem, gpus, docker: typed.runImage ? { image: typed.runImage } : undefined },
+    run: {
+      app: app?.id,
+      cmd: typed.commandLine || undefined,
+      cpus,
+      mem,
+      gpus,
+      docker: typed.runImage ? { image: typed.runImage } : undefined,
+    },
   };
   const submit = useAction(
     () => marathon.jobs.submit(job),
@@ -72,7 +82,9 @@ export function RunCommandDialog({ close }: Pick<Props, "close">): ReactNode {
       close={close}
       {...propsOf(submit)}
     >
-      {textFields.map((key) => (
+      {app && <p>{messages.runsWithApp(app.id)}</p>}
+      {app?.container?.volumes.some(({ persistent }) => persistent) && <p>{messages.withoutInstanceData}</p>}
+      {textFields.filter(isShown).map((key) => (
         <TextInput
           key={key}
           mb="xs"
@@ -81,12 +93,13 @@ export function RunCommandDialog({ close }: Pick<Props, "close">): ReactNode {
           onChange={(event) => set(key, event.currentTarget.value)}
         />
       ))}
-      {numberFields.map((key) => (
+      {numberFields.filter(isShown).map((key) => (
         <NumberInput
           key={key}
           mb="xs"
           label={messages[key]}
           min={0}
+          placeholder={app && key !== "runMinutes" ? String(key === "runCpus" ? app.cpus : app.mem) : undefined}
           value={typed[key] ?? ""}
           onChange={(value) => set(key, value)}
         />

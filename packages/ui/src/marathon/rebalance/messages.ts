@@ -34,6 +34,7 @@ export const rebalanceMessages = catalogue({
     reasons: {
       volumes: "It has a persistent, external or writable host volume.",
       onEveryAgent: "It runs on every agent.",
+      sidecar: "It is a sidecar or has one.",
       instanceNumbers: "With instanceNumbers, an instance would have to stop before its replacement starts.",
       upgradeStrategy: "Its upgradeStrategy allows no additional instance.",
       deployment: "A deployment is changing it.",

@@ -14,6 +14,7 @@ export const moveStatusesZh: Record<Move["status"], string> = {
 export const moveReasonsZh: Record<MoveReason, string> = {
   volumes: "它使用持久卷、外部卷或可写的主机卷。",
   onEveryAgent: "它在每个节点上运行。",
+  sidecar: "它是 sidecar，或带有 sidecar。",
   instanceNumbers: "启用 instanceNumbers 时，必须先停止实例才能启动替代实例。",
   upgradeStrategy: "它的 upgradeStrategy 不允许额外的实例。",
   deployment: "有部署正在更改它。",

@@ -1,0 +1,51 @@
+/** The app field `schedule`. `jobs/scheduled-apps.ts` keeps the job of such an app. */
+import { composeServiceLabel } from "@mesolite/base";
+import { violation, type Violation } from "../failure.ts";
+import { cronScheduleProblem } from "../job/cron-schedule.ts";
+import { msOfTimestamp } from "../timestamp.ts";
+import type { App } from "./app.ts";
+import { isResident } from "./resident.ts";
+
+type Schedule = NonNullable<App["schedule"]>;
+type Settings = Exclude<Schedule, string>;
+
+/** The limit for the ID of a job. */
+const maxIdLength = 160;
+
+export function scheduleSettings(schedule: Schedule): Settings & { readonly timezone: string } {
+  const settings: Settings = typeof schedule === "string" ? { cron: schedule } : schedule;
+  return { ...settings, timezone: settings.timezone ?? "UTC" };
+}
+
+export function scheduleText(schedule: Schedule): string {
+  const { cron, timezone, enabled = true } = scheduleSettings(schedule);
+  return enabled ? `${cron} in ${timezone}` : "disabled";
+}
+
+export function jobIdOfApp(appId: string): string {
+  return appId.slice(1).replaceAll("/", ".");
+}
+
+export function validateSchedule(app: App): Violation[] {
+  const { id, schedule } = app;
+  if (schedule === undefined) return [];
+  const problems = cronScheduleProblem(scheduleSettings(schedule), msOfTimestamp(app.version) ?? 0);
+  const found = Object.entries(problems).map(([field, message]) =>
+    violation(typeof schedule === "string" ? "/schedule" : `/schedule/${field}`, message),
+  );
+  if (id.includes(".") || jobIdOfApp(id).length > maxIdLength)
+    found.push(
+      violation("/schedule", `requires an app ID without dots and of at most ${maxIdLength} characters, to name its job`),
+    );
+  if (app.instances > 0)
+    found.push(
+      violation("/instances", `must be 0 with a schedule. To run the app now, use "mesolite job run ${jobIdOfApp(id)}"`),
+    );
+  for (const key of ["onEveryAgent", "autoscale", "expose"] as const)
+    if (app[key]) found.push(violation(`/${key}`, "cannot be combined with schedule"));
+  if (app.lifecycle === "once") found.push(violation("/lifecycle", "a migration cannot have a schedule"));
+  // Those of a Compose service stand for anonymous volumes, which `docker compose run` does not keep either.
+  if (isResident(app) && app.labels[composeServiceLabel] === undefined)
+    found.push(violation("/container/volumes", "a scheduled app has no instance to own a persistent volume; use a named volume"));
+  return found;
+}
