@@ -118,6 +118,7 @@ const appPlanSchema = object(
     warnings: array(string(), "The warnings in English.").optional(),
     warningDetails: array(planWarningSchema, "The same warnings as in `warnings`, with codes and parameters.").optional(),
     stopsFirst: boolean("True if the update stops old instances before their replacements are ready.").optional(),
+    schedule: string("Present for a scheduled app: its cron expression and time zone, or `disabled`.").optional(),
     runsOnce: boolean("Present for a migration: whether the deployment runs it.").optional(),
     start: integer("The number of instances that would start."),
     stop: integer("The number of instances that would stop."),

@@ -43,14 +43,14 @@ test.each([[undefined], [["shop/key", "other"]]])(
     await expect(apply(files, options)).rejects.toThrow(refusal);
     expect(writes).toEqual([]);
     await apply(files, { ...options, force: true });
-    expect(writes.at(-1)).toBe("/v2/groups/shop?force=true");
+    expect(writes.at(-1)).toBe("/v2/releases?force=true");
   },
 );
 
 test("apply proceeds if the new version lacks only a secret that it is about to store", async () => {
   const { files, writes, options } = await setUp(["shop/key"]);
   await apply(files, options);
-  expect(writes.at(-1)).toBe("/v2/groups/shop");
+  expect(writes.at(-1)).toBe("/v2/releases");
 });
 
 test("apply also reports the outage when it recommends --force for a deployment in progress", async () => {

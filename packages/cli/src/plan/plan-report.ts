@@ -97,9 +97,10 @@ function shortened(places: readonly string[]): readonly string[] {
   return places.length <= maxPlaces ? places : [...places.slice(0, maxPlaces), `${places.length - maxPlaces} more agents`];
 }
 
-function whatHappens({ change, restarts, start, stop, keep, isJob, runsOnce }: AppPlan): string {
+function whatHappens({ change, restarts, start, stop, keep, isJob, runsOnce, schedule }: AppPlan): string {
   if (isJob) return change === "create" ? "a new job" : "a changed job; active runs are not affected";
   if (change === "remove") return `removed, with ${count(stop)}`;
+  if (schedule !== undefined) return `a scheduled job (${schedule})${stop > 0 ? `, ${count(stop)} to stop` : ""}`;
   if (runsOnce !== undefined) return runsOnce ? "runs once, before the apps that depend on it" : "does not run";
   if (restarts && stop === 0) return `${count(start)} to start`;
   if (restarts) return `${count(stop)} replaced by ${start} new${keep > 0 ? `, ${keep} unchanged` : ""}`;

@@ -11,7 +11,7 @@ import type { Sliced } from "../slices.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import type { KeptRelease, ReleaseContent } from "../state/release-state.ts";
 import type { ReadContext, Turn } from "../turn.ts";
-import { haveWorked, releasesOf, rollbackTargetOf } from "./release-history.ts";
+import { isWorthRestoring, releasesOf, rollbackTargetOf } from "./release-history.ts";
 
 /** Each release keeps its images and files in the file store, and users rarely go back further. */
 const maxReleases = 10;
@@ -73,7 +73,7 @@ function* prepareRelease(
   const changes = yield* changesBetween(running, next.content.apps);
   const unrecorded = continues ? [] : yield* unrecordedChanges(state, last, running);
   const snapshot = unrecorded.length > 0 ? yield* contentOf(state.root, groupId, ids) : undefined;
-  const hasWorked = haveWorked(state, running);
+  const hasWorked = snapshot && isWorthRestoring(state, running);
   return (turn) => {
     const { releases, deployments, authors } = turn.state;
     if (last && last.outcome !== "deploying") releases.put(turn, last);

@@ -1,8 +1,9 @@
 /** Decides which releases have worked, and which one a rollback returns to. */
 import type { App } from "../runspec/app/app.ts";
+import { completionOf } from "../state/completions.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import type { KeptRelease } from "../state/release-state.ts";
-import { healthOf } from "../versions/version-health.ts";
+import { healthOf, lastHealthy } from "../versions/version-health.ts";
 
 /** Returns the releases of a group, oldest first. The outcome of the newest can still change after its deployment. */
 export function releasesOf(state: MarathonState, groupId: string): readonly KeptRelease[] {
@@ -23,13 +24,19 @@ function withCurrentOutcome(state: MarathonState, release: KeptRelease): KeptRel
     return { ...release, outcome: "succeeded", reason: undefined };
   // Without a health check, a deployment can finish before its tasks crash.
   const hasCrashed = (app: App): boolean =>
-    isCurrent(app) && state.failures.get(app.id)?.version === app.version && !haveWorked(state, [app]);
+    isCurrent(app) && state.failures.get(app.id)?.version === release.version && !haveWorked(state, [app]);
   const crashed = release.outcome === "succeeded" ? apps.find(hasCrashed) : undefined;
   return crashed ? { ...release, outcome: "failed", reason: `${crashed.id} did not keep running` } : release;
 }
 
-export function haveWorked(state: MarathonState, apps: readonly App[]): boolean {
-  return apps.every((app) => healthOf(state, app) !== "never");
+function haveWorked(state: MarathonState, apps: readonly App[]): boolean {
+  return apps.every((app) => healthOf(state, app) !== "never" || completionOf(state, app)?.complete);
+}
+
+/** Judges definitions that have no recorded outcome. An app that has never worked in any version does not count against them. */
+export function isWorthRestoring(state: MarathonState, apps: readonly App[]): boolean {
+  const broken = apps.filter((app) => !haveWorked(state, [app]));
+  return broken.length < apps.length && broken.every(({ id }) => !lastHealthy(state, id));
 }
 
 /** Returns the last release that succeeded before the newest one, without those that a rollback has left. */

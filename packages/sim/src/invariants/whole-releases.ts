@@ -1,0 +1,51 @@
+import type { MarathonState } from "@mesolite/marathon";
+import { decodeBase64, decodeUtf8 } from "@mesolite/wire";
+import { openSimSeal } from "../nodes/secrets.ts";
+import { Violation } from "../violation.ts";
+
+export const project = { id: "/shop", web: "/shop/web", unchanged: "/shop/db", secret: "shop/key" };
+
+interface SentRelease {
+  /** The command of each app, by ID. That of `project.web` is unique to the release. */
+  readonly commands: Readonly<Record<string, string>>;
+  /** The value of the secret, which only increases. */
+  readonly secret: number;
+}
+
+/** Checks that a project always has all definitions of one release, and that its secret never goes back. */
+export class WholeReleases {
+  readonly #sent = new Map<string | undefined, SentRelease>();
+  #acknowledgedSecret = 0;
+  #unchangedVersion: string | undefined;
+
+  sent(release: SentRelease): void {
+    this.#sent.set(release.commands[project.web], release);
+  }
+
+  acknowledged({ secret }: SentRelease, { root }: MarathonState): void {
+    this.#acknowledgedSecret = Math.max(this.#acknowledgedSecret, secret);
+    this.#unchangedVersion ??= root.apps.get(project.unchanged)?.versionInfo.lastConfigChangeAt;
+  }
+
+  check({ root, secrets, releases }: MarathonState): void {
+    const apps = [...root.apps.values()].filter(({ id }) => id.startsWith(`${project.id}/`));
+    const stored = secrets.get(project.secret);
+    if (apps.length === 0 && !stored && this.#acknowledgedSecret === 0) return;
+    const defined = textOf(apps);
+    const release = this.#sent.get(root.apps.get(project.web)?.cmd);
+    if (!release || defined !== textOf(Object.entries(release.commands).map(([id, cmd]) => ({ id, cmd }))))
+      throw new Violation("releases", `no release has the definitions ${defined}`);
+    if (defined !== textOf(releases.of(project.id).at(-1)?.content.apps ?? []))
+      throw new Violation("releases", `the newest recorded release does not have the definitions ${defined}`);
+    const value = stored ? Number(decodeUtf8(openSimSeal(decodeBase64(stored.sealed)!, project.secret)!)) : 0;
+    if (value < Math.max(release.secret, this.#acknowledgedSecret))
+      throw new Violation("releases", `the secret has returned to its value ${value}`);
+    const version = root.apps.get(project.unchanged)?.versionInfo.lastConfigChangeAt;
+    if (version !== (this.#unchangedVersion ?? version))
+      throw new Violation("releases", `${project.unchanged} was restarted, although no release changes it`);
+  }
+}
+
+function textOf(apps: readonly { readonly id: string; readonly cmd?: string | undefined }[]): string {
+  return JSON.stringify(apps.map(({ id, cmd }) => `${id}: ${cmd}`).sort());
+}
