@@ -132,6 +132,20 @@ describe("the rollback of a group", () => {
     expect([1, 2, 3].flatMap(() => rollBack(c) && commands(c))).toEqual(["fix", "v2", "v1"]);
   });
 
+  it.each(["TASK_FINISHED", "TASK_FAILED", "TASK_RUNNING"] as const)("runs no migration after one that is %s", (last) => {
+    const c = newCluster();
+    let runs = 0;
+    c.outcome = ({ command }) => [
+      "TASK_RUNNING",
+      command?.value !== "migrate" ? "TASK_RUNNING" : ++runs > 1 ? last : "TASK_FINISHED",
+    ];
+    const migration = sleepApp("/shop/migrate", 1, { cmd: "migrate", lifecycle: "once" });
+    for (const cmd of ["v1", "v2"]) release(c, web(cmd, { dependencies: ["/shop/migrate"] }), migration);
+    rollBack(c);
+    expect([runs, commands(c), c.running("/shop/migrate"), outcomes(c).at(-1)]).toEqual([2, ["v1"], [], "rollback succeeded"]);
+    expect(c.marathon.state.completions.get("/shop/migrate")).toMatchObject({ failed: 0 });
+  });
+
   it("keeps the size of a volume", () => {
     const c = newCluster();
     release(c, web("v1"), user("/shop/db", [mount("data", { size: 100 })]));

@@ -24,7 +24,8 @@ async function setUp(change: string, outcome = "succeeded") {
       if (url.startsWith("/v2/images")) return reply({ state: "found", image: { volumes: [] } });
       if (url.includes("dryRun")) return reply({ steps: [], apps: [], deployments: [], secrets: [secret] });
       if (url === "/v2/releases/shop") return reply({ releases: [release], rollbackTarget: 1 });
-      if (method === "GET") return /^\/v2\/(info|groups)/.test(url) ? reply({ id: "/shop", marathon_config: {} }) : reply({}, 404);
+      if (method === "GET")
+        return /^\/v2\/(info|groups)/.test(url) ? reply({ id: "/shop", marathon_config: {} }) : reply({}, 404);
       writes.push([url, (JSON.parse(body) as { secrets?: unknown }).secrets]);
       return reply({ version: "v", deploymentIds: ["d"] });
     });

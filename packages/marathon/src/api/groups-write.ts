@@ -75,7 +75,10 @@ export const putGroup: Change = function* (now, [path = "/"], request) {
 
 function groupUpdate(now: ReadContext, named: NamedGroup, request: ApiRequestEvent): Sliced<RootUpdate> {
   const options = { by: request, force: flag(request.query, "force"), groupIds: () => definedGroups([named]) };
-  return updateWithReleases(now, groupEdit(now, named.id, named.group), { ...options, isRestore: named.group.version !== undefined });
+  return updateWithReleases(now, groupEdit(now, named.id, named.group), {
+    ...options,
+    isRestore: named.group.version !== undefined,
+  });
 }
 
 /** Returns the IDs of the groups that get new definitions, as opposed to being scaled or restored. */

@@ -38,7 +38,7 @@ export type SealBody = (
   params: Params,
   body: unknown,
   seal: SecretSeal | undefined,
-  state?: MarathonState,
+  state: MarathonState,
 ) => Result<unknown, ApiResponse>;
 
 export const sealBody: SealBody = ([name = ""], body, seal, state) => {
@@ -48,7 +48,7 @@ export const sealBody: SealBody = ([name = ""], body, seal, state) => {
 
 /** Encrypts a value and compares it with the stored ones. This runs outside the core, which never sees the plaintext. */
 export function sealValue(
-  state: MarathonState | undefined,
+  state: MarathonState,
   name: string,
   body: unknown,
   seal: SecretSeal | undefined,
@@ -61,7 +61,7 @@ export function sealValue(
   const unusable = seal.certificateProblem?.(value.value, name);
   if (unusable !== undefined) return err(invalid([violation("/", unusable)]));
   const sealed = encodeBase64(seal.encrypt(value.value, name));
-  const stored = state?.secrets.get(name);
+  const stored = state.secrets.get(name);
   const known = stored?.keyId === seal.keyId ? [stored.sealed, ...(stored.rotatedOut ?? [])] : [];
   const sameAs = known.find((one) => one.length === sealed.length && (one === sealed || seal.matches?.(one, value.value, name)));
   return ok({ sealed, keyId: seal.keyId, sameAs });

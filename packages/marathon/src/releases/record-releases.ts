@@ -162,7 +162,8 @@ function* changesBetween(before: readonly App[], after: readonly App[]): Sliced<
     left.delete(id);
     if (old && isSameJson(old.versionInfo, app.versionInfo)) continue;
     const fields = new Set(old && differencesOf(old, app).flatMap(({ path }) => fieldOf(path) ?? []));
-    changes.push({ id, change: old ? "update" : "create", fields: [...fields] });
+    const isRepeatedMigration = old && fields.size === 0 && app.lifecycle === "once";
+    if (!isRepeatedMigration) changes.push({ id, change: old ? "update" : "create", fields: [...fields] });
     yield 1;
   }
   return [...changes, ...[...left.keys()].map((id) => ({ id, change: "remove" as const, fields: [] }))];

@@ -5,12 +5,13 @@ import { counts, isNew } from "../model/instance.ts";
 import type { Requester } from "../permissions/conceal.ts";
 import type { App } from "../runspec/app/app.ts";
 import { exclusiveVolumeNames } from "../runspec/app/external-volumes.ts";
-import { volumeNamesOf } from "../runspec/app/named-mounts.ts";
+import { namedMountsOf, volumeNamesOf } from "../runspec/app/named-mounts.ts";
 import { isResident } from "../runspec/app/resident.ts";
 import { hasSameLiveSettings, isSameConfig } from "../runspec/app/same-config.ts";
 import { ancestorsOf } from "../runspec/path-id.ts";
 import { ensureGroup, putApp, type RootDraft } from "../runspec/root.ts";
 import type { Sliced } from "../slices.ts";
+import { hasFailed } from "../state/completions.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import type { KeptRelease } from "../state/release-state.ts";
 import type { ReadContext } from "../turn.ts";
@@ -69,7 +70,9 @@ function versioned(state: MarathonState, app: App, released: App, version: strin
     state.instances.countWhere(id, (instance) => counts(instance) && instance.condition === "Running" && isNew(one, instance)) >
     0;
   const stored = [released, ...(state.versions.get(id)?.values() ?? [])];
-  const same = [...stored.filter(runs), current ?? released, released].find((one) => isSameConfig(one, app));
+  const isMigrating = app.lifecycle === "once" && state.deployments.ofApp(id).length > 0;
+  const candidates = isMigrating ? [released] : [...stored.filter(runs), current ?? released, released];
+  const same = candidates.find((one) => isSameConfig(one, app) && !hasFailed(state, one));
   const lastConfigChangeAt = same?.versionInfo.lastConfigChangeAt ?? version;
   const isUnchanged = lastConfigChangeAt === current?.versionInfo.lastConfigChangeAt && hasSameLiveSettings(current, app);
   // A copy counts as a change, so the rollback takes the app out of its deployment.
@@ -94,7 +97,11 @@ function canStay({ root, instances }: MarathonState, id: string, mounted: Readon
     app.requirePorts ||
     app.container?.portMappings?.some(({ hostPort }) => hostPort) ||
     (app.container?.docker && app.portDefinitions?.length === 0);
-  return !mayHoldPorts && exclusiveVolumeNames(app).length === 0 && !volumeNamesOf(app).some((name) => mounted.has(name));
+  return (
+    !mayHoldPorts &&
+    exclusiveVolumeNames(app).length === 0 &&
+    !namedMountsOf(app).some(({ name, isWritable }) => isWritable && mounted.has(name))
+  );
 }
 
 function withRemovalsLast(steps: readonly DeploymentStep[], isLast: (id: string) => boolean): readonly DeploymentStep[] {
