@@ -5,6 +5,8 @@ import { lockedText } from "../cluster/request.ts";
 import { storeSecrets } from "../compose/deploy-project.ts";
 import { handOverVolumes } from "../compose/hand-over-volumes.ts";
 import type { ProjectOptions } from "../compose/project-options.ts";
+import type { ImageOptions } from "../image/image-options.ts";
+import { pushImages } from "../image/project-images.ts";
 import { print, writeErr } from "../terminal/print.ts";
 import { supportsDryRuns, dryRunOf } from "../plan/dry-run.ts";
 import { outageErrors } from "../plan/outage-errors.ts";
@@ -28,7 +30,7 @@ interface Started {
 }
 
 type Request = Omit<PlannedRequest, "forecast">;
-type ApplyOptions = WaitOptions & Addresses & ProjectOptions;
+type ApplyOptions = WaitOptions & Addresses & ProjectOptions & ImageOptions;
 type Accepted = DeploymentResult | ApplyResult | Job;
 
 /**
@@ -44,7 +46,7 @@ export async function apply(files: readonly string[], options: ApplyOptions): Pr
   const compose = read.find(({ project }) => project);
   if (compose && !isPlanned)
     throw new CommandError(`${compose.file}: Apache Marathon cannot run a Compose project. Use Mesolite's Marathon`);
-  const definitions = await forCluster(read, marathon, timeout);
+  const definitions = await forCluster(read, marathon, timeout, options);
   const moving = definitions.filter(({ project }) => project?.input.network?.isFirstStep);
   const remind = (): void => {
     for (const { file } of moving)
@@ -55,7 +57,11 @@ export async function apply(files: readonly string[], options: ApplyOptions): Pr
     if (!wait || moving.length === 0) return remind();
     for (const { file } of moving)
       await print(`${file}: all services are on the cluster network. The second step isolates them\n`);
-    await deploy(await forCluster(moving, marathon, timeout), { isPlanned, continues: true }, options);
+    await deploy(
+      await forCluster(moving, marathon, timeout, { build: options.build === false ? false : undefined }),
+      { isPlanned, continues: true },
+      options,
+    );
   } catch (error) {
     remind();
     throw error;
@@ -74,6 +80,7 @@ async function deploy(definitions: readonly Definition[], { isPlanned, continues
     ? await printPlans(definitions, await dryRunAll(definitions, marathon, continues), force === true)
     : definitions.map((definition) => ({ definition }));
   const projects = definitions.flatMap(({ project }) => project ?? []);
+  for (const project of projects) await pushImages(project, marathon);
   for (const { definition, parts = [definition], release } of requests)
     for (const { file, project } of parts) if (project && !release) await storeSecrets(file, project, marathon);
   for (const project of projects) await handOverVolumes(project, marathon, options);

@@ -1,6 +1,7 @@
 import { forCluster, readDefinitions } from "../apply/read-definitions.ts";
 import type { Addresses } from "../cluster/addresses.ts";
 import type { ProjectOptions } from "../compose/project-options.ts";
+import type { ImageOptions } from "../image/image-options.ts";
 import { print } from "../terminal/print.ts";
 import { dryRunAll } from "../plan/dry-run-all.ts";
 import { requireDryRuns } from "../plan/dry-run.ts";
@@ -15,12 +16,12 @@ const [differsStatus, errorStatus] = [1, 2];
  * @returns the exit status, which is 0 if there are none
  * @throws CommandError with exit status 2 if the comparison fails
  */
-export async function diff(files: readonly string[], options: Addresses & ProjectOptions): Promise<number> {
+export async function diff(files: readonly string[], options: Addresses & ProjectOptions & ImageOptions): Promise<number> {
   const { marathon } = options;
   try {
     const definitions = await readDefinitions(files, options);
     await requireDryRuns(marathon);
-    const { requests, refusals } = await dryRunAll(await forCluster(definitions, marathon), marathon);
+    const { requests, refusals } = await dryRunAll(await forCluster(definitions, marathon, undefined, options), marathon);
     if (refusals.length > 0) throw new CommandError(refusals.join("\n"));
     const reports = requests.map(({ forecast }) => diffReport(forecast));
     await print(reports.join(""));

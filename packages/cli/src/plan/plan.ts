@@ -1,6 +1,7 @@
 import { type Definition, forCluster, readDefinitions } from "../apply/read-definitions.ts";
 import type { Addresses } from "../cluster/addresses.ts";
 import type { ProjectOptions } from "../compose/project-options.ts";
+import type { ImageOptions } from "../image/image-options.ts";
 import { print } from "../terminal/print.ts";
 import { CommandError } from "../report.ts";
 import { dryRunAll, type PlannedRequest } from "./dry-run-all.ts";
@@ -18,11 +19,14 @@ export interface PlanOptions {
  * Prints what `apply` would do with the definitions. @returns the exit status: 0 when everything fits
  * @throws CommandError if a definition is rejected, or if the free capacity is unknown
  */
-export async function plan(files: readonly string[], options: PlanOptions & Addresses & ProjectOptions): Promise<number> {
+export async function plan(
+  files: readonly string[],
+  options: PlanOptions & Addresses & ProjectOptions & ImageOptions,
+): Promise<number> {
   const { json, marathon } = options;
   const read = await readDefinitions(files, options);
   await requireDryRuns(marathon);
-  const definitions = await forCluster(read, marathon);
+  const definitions = await forCluster(read, marathon, undefined, options);
   const { requests, refusals } = await dryRunAll(definitions, marathon);
   if (json) for (const definition of definitions) await print(jsonLine(definition, requests));
   else for (const { forecast } of requests) await print(planReport(forecast));

@@ -1,4 +1,5 @@
 import type { SecretInput } from "@mesolite/api";
+import { registryLoginOf } from "@mesolite/base";
 import { displayUrl } from "@mesolite/net";
 import { problemText } from "../cluster/error-text.ts";
 import type { Addresses } from "../cluster/addresses.ts";
@@ -11,7 +12,11 @@ export function listSecrets(options: Addresses & ListingOptions): Promise<void> 
   return showListing(options, async () => {
     const secrets = await secretRequest(marathonAt(options.marathon).secrets.list());
     const rows = secrets.map(({ name, changedAt, apps, jobs, problem }) => {
-      return [name, changedAt.slice(0, 16).replace("T", " "), problem ?? ([...apps, ...jobs].join(", ") || "-")];
+      return [
+        name,
+        changedAt.slice(0, 16).replace("T", " "),
+        problem ?? ([...apps, ...jobs].join(", ") || (registryLoginOf(name) ? "image pulls" : "-")),
+      ];
     });
     return {
       json: secrets,
