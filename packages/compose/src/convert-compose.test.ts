@@ -257,7 +257,7 @@ describe("problems", () => {
     ["include: [a.yaml]", "line 1: error: include: a.yaml does not exist"],
     [web("enviroment: {}"), "line 4: error: services.web.enviroment: not a key of a Compose service"],
     [web("image: other"), 'line 4: error: services.web: duplicate key "image"'],
-    [web("network_mode: service:db"), "line 4: error: services.web.network_mode: only host, bridge and none"],
+    [web("network_mode: vpn"), "line 4: error: services.web.network_mode: must be host, bridge, none"],
     [web("volumes: [./data:/d]"), "line 4: error: services.web.volumes: the agents cannot mount the local path ./data"],
     [web("volumes: ['C:\\data:/d']"), "the agents cannot mount the local path C:\\data"],
     [web("volumes: [d:/d]"), 'line 4: error: services.web.volumes: "d" is not declared'],

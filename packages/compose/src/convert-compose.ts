@@ -1,6 +1,6 @@
 /** Converts a Compose project to the definition of a group. The result depends only on the input, which includes the file reader. */
 import { composeServiceLabel } from "@mesolite/api";
-import { composeConfigsLabel, composeLimitedVolumesLabel } from "@mesolite/base";
+import { composeConfigsLabel, composeLimitedVolumesLabel, entrypointArgsLabel } from "@mesolite/base";
 import { keepKey } from "./anonymous-volumes.ts";
 import type { ServiceSource } from "./field-positions.ts";
 import { type ComposeInput, idSegmentOf, loadProject, type Project } from "./load-project.ts";
@@ -37,6 +37,7 @@ import { lifecycleOf } from "./service-lifecycle.ts";
 import { localVolumesOf, type ProjectSecret, type ServiceMounts, serviceMountsOf } from "./service-mounts.ts";
 import { type NetworkMode, networkModeOf, serviceNetworksOf } from "./service-networks.ts";
 import { servicePortsOf } from "./service-ports.ts";
+import { sidecarFieldsOf } from "./service-sidecar.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -161,7 +162,7 @@ function draftOf(name: string, node: Node, project: Project, volumes: ReadonlyMa
   const flag = (key: string): true | undefined => read(() => optionalField(node, key, booleanOf)) || undefined;
   const chosenImage = read(() => serviceImageOf(name, node, project.cluster?.pins?.get(id), project));
   const image = chosenImage?.name ?? "";
-  const { entrypoint, args = [] } = read(commandOf) ?? {};
+  const { entrypoint, entrypointArgs, args = [] } = read(commandOf) ?? {};
   const env = read(() => environmentOf(node, project)) ?? new Map<string, string>();
   const mounts = read(() => serviceMountsOf(node, id, project, volumes));
   const lifecycle = lifecycleOf(name, node, project, mounts?.lenders);
@@ -194,6 +195,7 @@ function draftOf(name: string, node: Node, project: Project, volumes: ReadonlyMa
     networks: [{ mode: mode === "host" ? "host" : "container/bridge" }],
     container: { type: "DOCKER", docker, volumes: unlessEmpty(mounts?.volumes ?? []) },
     ...lifecycle.fields,
+    ...read(() => sidecarFieldsOf(node, project)),
     taskKillGracePeriodSeconds: read(() => optionalField(node, "stop_grace_period", secondsOf)) ?? 10,
     beforeKill: read(beforeKillOf),
     tty: flag("tty"),
@@ -201,6 +203,7 @@ function draftOf(name: string, node: Node, project: Project, volumes: ReadonlyMa
       ...labels,
       ...chosenImage?.labels,
       [composeServiceLabel]: name,
+      [entrypointArgsLabel]: entrypointArgs ? String(entrypointArgs) : undefined,
       [composeConfigsLabel]: mounts?.configDigest,
       [composeLimitedVolumesLabel]: mounts?.limitedVolumes,
     },
@@ -220,6 +223,7 @@ function appOf(draft: Draft, drafts: readonly Draft[], networks: readonly object
   const { node, image, mode } = draft;
   const app = networks ? { ...draft.app, networks } : draft.app;
   const extension = { ...extensionOf(node, ["id"], problems), [keepKey]: undefined };
+  if (mode === "shared") return merged(merged(app, { container: { portMappings: [] } }), extension);
   const published = field(node, "ports");
   if (mode === "host" || mode === "none") {
     const reason = mode === "host" ? "uses the network of its agent" : "has no network";

@@ -24,6 +24,8 @@ import { InvalidValue, type Problems } from "./problems.ts";
 export interface ServiceCommand {
   /** Undefined keeps the image's entrypoint, and an empty string removes it. */
   readonly entrypoint: string | undefined;
+  /** How many of `args` belong to the entrypoint. */
+  readonly entrypointArgs: number;
   readonly args: readonly string[];
 }
 
@@ -31,7 +33,8 @@ export function commandOf(service: Node, problems: Problems): ServiceCommand {
   const [entrypoint, args = []] = ["entrypoint", "command"].map((key) =>
     optionalField(service, key, (node) => wordsOf(node, problems)),
   );
-  return { entrypoint: entrypoint && (entrypoint[0] ?? ""), args: [...(entrypoint?.slice(1) ?? []), ...args] };
+  const leading = entrypoint?.slice(1) ?? [];
+  return { entrypoint: entrypoint && (entrypoint[0] ?? ""), entrypointArgs: leading.length, args: [...leading, ...args] };
 }
 
 export function environmentOf(service: Node, project: Project): Map<string, string> {

@@ -13,6 +13,7 @@ import {
 } from "./node-values.ts";
 import type { Node } from "./parse-tree.ts";
 import { InvalidValue, type Problems } from "./problems.ts";
+import { namesOtherService } from "./service-sidecar.ts";
 
 /** A Docker parameter, and the node that it came from. */
 export type Parameter = readonly [key: string, value: string, node: Node];
@@ -53,11 +54,7 @@ const ulimits: Values = (node) =>
     return `${name}=${values.map(textOf).join(":")}`;
   });
 
-const namespace: Values = (node, problems) => {
-  if (/^(service|container):/.test(textOf(node)))
-    throw new InvalidValue(node, "services cannot share a namespace; define them as a pod");
-  return one(node, problems);
-};
+const namespace: Values = (node, problems) => (namesOtherService(node) ? [] : one(node, problems));
 
 /** The Docker parameter for each key, and the function that returns its values. */
 const parameters: ReadonlyMap<string, readonly [string, Values]> = new Map(

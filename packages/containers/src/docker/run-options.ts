@@ -321,7 +321,11 @@ const setters: Readonly<Record<string, Setter>> = {
   "health-timeout": setHealthTime("Timeout"),
   hostname: setConfig("Hostname"),
   init: hostFlag("Init"),
-  interactive: setFlag((body, value) => void (value && (body["OpenStdin"] = true))),
+  // With `once`, which Docker's client lacks, the input ends when the first client has sent all of its own.
+  interactive: (body, text) =>
+    text === "once"
+      ? void Object.assign(body, { OpenStdin: true, StdinOnce: true })
+      : setFlag((_, value) => void (value && (body["OpenStdin"] = true)))(body, text),
   ip: (body, value) => void ((endpoint(body).IPAMConfig ??= {}).IPv4Address = value),
   ip6: (body, value) => void ((endpoint(body).IPAMConfig ??= {}).IPv6Address = value),
   ipc: setHost("IpcMode"),
