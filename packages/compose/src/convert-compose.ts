@@ -3,7 +3,7 @@ import { composeServiceLabel } from "@mesolite/api";
 import { composeConfigsLabel, composeLimitedVolumesLabel, entrypointArgsLabel } from "@mesolite/base";
 import { keepKey } from "./anonymous-volumes.ts";
 import type { ServiceSource } from "./field-positions.ts";
-import { type ComposeInput, idSegmentOf, loadProject, type Project } from "./load-project.ts";
+import { appSegmentOf, type ComposeInput, idSegmentOf, loadProject, type Project } from "./load-project.ts";
 import type { ProjectPath } from "./local-files.ts";
 import { nameServersOf } from "./name-servers.ts";
 import {
@@ -97,7 +97,7 @@ function convertProject(project: Project): Omit<ConvertedProject, "input"> {
   const volumes = localVolumesOf(project);
   const handovers = [...volumes.values()].flatMap(({ handover }) => handover ?? []);
   const drafts = [...services].flatMap(([name, node]) => problems.attempt(() => draftOf(name, node, project, volumes)) ?? []);
-  checkNames(drafts, problems);
+  checkNames(drafts, project);
   if (!project.network) checkWithoutNetwork(drafts, project);
   const networks = project.network && serviceNetworksOf(drafts, project);
   const apps = drafts.map((draft) => {
@@ -132,7 +132,7 @@ function convertProject(project: Project): Omit<ConvertedProject, "input"> {
 
 /** An update of a group removes the apps that it omits, whereas Compose leaves the services of other profiles running. */
 function inactiveAppsOf({ id, root, services, cluster }: Project): Fields[] {
-  const idOf = (name: string): string => `${id}/${idSegmentOf(name)}`;
+  const idOf = (name: string): string => `${id}/${appSegmentOf(name)}`;
   const active = new Set([...services.keys()].map(idOf));
   const defined = new Set(entriesOf(field(root, "services")).map(([name]) => idOf(name)));
   return [...(cluster?.apps.values() ?? [])]
@@ -155,7 +155,7 @@ function checkTopLevel({ root, services, problems }: Project): void {
 
 function draftOf(name: string, node: Node, project: Project, volumes: ReadonlyMap<string, ProjectVolume>): Draft {
   const { problems } = project;
-  const id = `${project.id}/${idSegmentOf(name)}`;
+  const id = `${project.id}/${appSegmentOf(name)}`;
   const ofKeys = parametersOfKeys(node, problems);
   const read = <T>(convert: (service: Node, problems: Problems) => T): T | undefined =>
     problems.attempt(() => convert(node, problems));
@@ -276,11 +276,12 @@ function referencesTo(draft: Draft, drafts: readonly Draft[]): References {
 }
 
 /** Reports the names that have no app ID. */
-function checkNames(drafts: readonly Draft[], problems: Problems): void {
+function checkNames(drafts: readonly Draft[], { network, problems }: Project): void {
   const names = new Map<string, string>();
   for (const { name, node } of drafts) {
-    const segment = idSegmentOf(name);
-    if (["", "restart", "tasks", "versions"].includes(segment))
+    const segment = appSegmentOf(name);
+    // An app with another name than its service needs an alias, which only the cluster network has.
+    if (segment === "" || (!network && segment !== idSegmentOf(name)))
       problems.error(node, "this name cannot be an app ID; rename the service");
     else if (names.has(segment)) problems.error(node, `has the same app ID as "${names.get(segment)}"; rename one of them`);
     names.set(segment, name);
@@ -289,7 +290,7 @@ function checkNames(drafts: readonly Draft[], problems: Problems): void {
 
 /** Reports the keys that need the cluster network, and the uses of a name that resolves only there. */
 function checkWithoutNetwork(drafts: readonly Draft[], { root, problems }: Project): void {
-  const names = new Set(drafts.map(({ name }) => idSegmentOf(name)));
+  const names = new Set(drafts.map(({ name }) => appSegmentOf(name)));
   const warn = (node: Node | undefined, advice: string): void => node && problems.warn(node, `${needsNetworkText}; ${advice}`);
   warn(field(root, "networks"), "no service is isolated");
   for (const { name, node } of drafts) {
@@ -299,7 +300,7 @@ function checkWithoutNetwork(drafts: readonly Draft[], { root, problems }: Proje
       const host = textOf(alias).toLowerCase();
       // A name with a dot may also exist in the public DNS.
       const user =
-        names.has(idSegmentOf(host)) || host.includes(".")
+        names.has(appSegmentOf(host)) || host.includes(".")
           ? undefined
           : drafts.find((other) => other.name !== name && other.hosts.has(host));
       if (user)

@@ -82,3 +82,9 @@ test("a deployed service stays as it is while its profile is inactive, and is re
   const selected = { cluster, environment: { COMPOSE_PROFILES: "b" }, options: { profiles: ["debug"] } };
   expect(appsOf(text, selected)).toMatchObject([{ id: "/shop/web" }, { id: "/shop/tool", instances: 1 }]);
 });
+
+test("a service with a name that Marathon reserves keeps that name as an alias", () => {
+  const apps = appsOf("services: { tasks: { image: a }, web: { image: a, depends_on: [tasks] } }", { network: {} });
+  expect(apps).toMatchObject([{ id: "/shop/tasks-service" }, { dependencies: ["/shop/tasks-service"] }]);
+  expect(JSON.stringify(apps)).toContain('"shop-tasks-1,tasks"');
+});
