@@ -94,6 +94,11 @@ export class ProjectBuilds {
     });
   }
 
+  /** Makes `sourceOf` read the files again. */
+  forgetSources(): void {
+    this.#sources.clear();
+  }
+
   /** The engine has one image for each name, so finish with one platform before the next. @throws CommandError */
   build(image: BuiltService, engine: LocalEngine, platform: string): Promise<LocalImage> {
     return memoized(this.#builds, `${image.service} ${platform}`, async () => {

@@ -17,6 +17,7 @@ cd "\${0%/*}"; echo "$*" >> calls
 case "$*" in
   version*) echo '{"Client": {"Version": "28.0"}, "Server": {"Os": "linux", "Arch": "arm64"}}';;
   *--target=broken*) echo "no such stage" >&2; exit 1;;
+  *--target=edit*) for context; do :; done; touch "$context/edited";;
   image*) cat image.json;;
   save*) cat image.tar;;
 esac`;
@@ -86,6 +87,12 @@ test("services share one build for the machines' platform, which runs again only
   expect(blobs).toHaveLength(3);
   await apply(services, {}, { build: true });
   expect(calls("buildx build")).toHaveLength(3);
+});
+
+test("an image is not reused if its source changed during the build", async () => {
+  const { apply, calls } = await setUp();
+  for (let i = 0; i < 2; i++) await apply("web: { build: { target: edit } }");
+  expect(calls("buildx build")).toHaveLength(2);
 });
 
 test("a build runs after the build that it needs", async () => {

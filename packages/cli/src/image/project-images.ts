@@ -149,6 +149,10 @@ class ImageChooser {
         });
         await Promise.all(saves);
       }
+      // After an edit during the build, the image may match neither version of the source.
+      builds.forgetSources();
+      for (const plan of pending.values())
+        if (plan.source !== (await builds.sourceOf(plan.owner, engine))) plan.source = undefined;
     }
     const built = new Map(
       [...pending].map(([owner, { target, saved, source }]) => [

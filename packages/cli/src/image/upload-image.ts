@@ -6,12 +6,15 @@ import { artifactRoute, artifactSizeText } from "@mesolite/api";
 import { layerPath, storedImageId, storedImageText } from "@mesolite/base";
 import { uploadStream } from "../cluster/upload.ts";
 import { CommandError } from "../report.ts";
+import { writeErr } from "../terminal/print.ts";
 import { withProgress } from "../terminal/progress.ts";
 import { bareHash, type LocalEngine, type LocalImage, runProgram } from "./local-engine.ts";
 import { readSavedImage, type SavedImage } from "./read-saved-image.ts";
 import { imageRequest, imagesAt, type ImageTarget } from "./stored-images.ts";
 
 const concurrentLayers = 3;
+/** A log has no progress line, so it gets a notice before a long upload. */
+const announcedBytes = 32 * 2 ** 20;
 
 export interface ImageUpload extends ImageTarget {
   /** The name in messages. */
@@ -75,7 +78,9 @@ export async function uploadImage(upload: ImageUpload, marathon: string): Promis
   // An earlier image of the same command may have had these layers.
   const missing = await missingLayers(marathon, name, [...all.keys()]);
   const layers = [...all.values()].filter(({ diffId }) => missing.has(diffId));
-  const total = artifactSizeText(layers.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0));
+  const totalBytes = layers.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
+  const total = artifactSizeText(totalBytes);
+  if (totalBytes > announcedBytes && !process.stderr.isTTY) writeErr(`Pushing ${title}: ${total} before compression\n`);
   const [queue, read] = [layers.values(), new Map<string, number>()];
   let sentBytes = 0;
   const counter = (): Transform =>
