@@ -35,6 +35,12 @@ test("sets a missing secret from the app's page, lists its users, and replaces a
   await dialog.getByRole("button", { name: "Delete" }).click();
   await page.getByText("There are no secrets yet").waitFor();
 
+  await page.getByRole("button", { name: "Add a registry login" }).click();
+  for (const [label, text] of Object.entries({ Registry: "r.example:5000", Team: "eng", "User name": "ci", Password: "x" }))
+    await dialog.getByLabel(label).fill(text);
+  await dialog.getByRole("button", { name: "Set", exact: true }).click();
+  await page.getByRole("row", { name: "eng/_registries/r.example_5000 Image pulls from r.example:5000" }).waitFor();
+
   await page.getByRole("link", { name: "Set a secret" }).click();
   await dialog.getByRole("textbox", { name: "Name" }).fill("no good name");
   await value.fill("x");

@@ -2,6 +2,14 @@
 import { timestamp } from "./definition-parts.ts";
 import { array, type Infer, type Input, object, string } from "./schema.ts";
 
+export {
+  registryHostOf,
+  type RegistryLogin,
+  registryLoginOf,
+  registrySecretName,
+  registrySecretValue,
+} from "@mesolite/base/image-reference";
+
 export const secretValueSchema = object(
   { value: string("The value as text.").optional(), base64: string("The value as Base64, for binary data.").optional() },
   "The value of a secret, from 1 byte to 64 KiB. Set either `value` or `base64`.",

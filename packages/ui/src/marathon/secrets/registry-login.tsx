@@ -1,4 +1,4 @@
-import { registryHostOf, type RegistryLogin as Login, registrySecretName, registrySecretValue } from "@mesolite/base";
+import { registryHostOf, type RegistryLogin as Login, registrySecretName, registrySecretValue } from "@mesolite/api";
 import { type ReactNode, useId, useState } from "react";
 import { PlanDialog } from "../../shared/plan-dialog.tsx";
 import { useAction } from "../use-action.ts";

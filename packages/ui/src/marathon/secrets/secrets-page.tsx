@@ -1,5 +1,4 @@
-import type { Secret } from "@mesolite/api";
-import { registryLoginOf } from "@mesolite/base";
+import { registryLoginOf, type Secret } from "@mesolite/api";
 import { useQuery } from "@tanstack/react-query";
 import { Link, getRouteApi } from "@tanstack/react-router";
 import { type ReactNode, Suspense, lazy, useState } from "react";
