@@ -11,6 +11,7 @@ import { chooseImages } from "../image/project-images.ts";
 import { writeErr } from "../terminal/print.ts";
 import { chooseNetwork } from "./choose-network.ts";
 import { requireOwnGroup } from "./deploy-project.ts";
+import { fitPorts } from "./fit-ports.ts";
 import { convertReporting } from "./read-compose.ts";
 
 /** Enough for an image of several gigabytes on a slow link. */
@@ -52,7 +53,7 @@ export async function fitToCluster(
     writeErr(
       `${file}: the volume ${from.containerPath} of ${from.appId} becomes ${to}. Its service is stopped during the copy, and the old volume is retained\n`,
     );
-  return fitted;
+  return fitPorts(fitted, marathon, isSecondStep);
 }
 
 async function grantedNetworks(group: string, marathon: string): Promise<readonly string[]> {

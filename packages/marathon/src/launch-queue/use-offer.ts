@@ -7,6 +7,7 @@ import type { Match } from "../matching/match-offer.ts";
 import { OfferPool } from "../matching/offer-pool.ts";
 import { placedInstances } from "../matching/placed-instances.ts";
 import { rankLabel, rankVariables, withLabels } from "../matching/rank-info.ts";
+import { joiningOwner } from "../matching/sidecar-placement.ts";
 import { launchGroup } from "../matching/task-group.ts";
 import { taskInfo } from "../matching/task-info.ts";
 import type { VolumePlacement } from "../matching/volume-placement.ts";
@@ -128,6 +129,7 @@ export function launch(
     const group = launchGroup(pod, instance.task, offer, fitted, config, must(state.frameworkId, "framework id"), enforceRole);
     groups.push(withRegistryLogins(state, app.id, group));
   } else tasks.push(withLabels(taskOf(numbered(app, instance)), marks));
+  if (app.sidecar) tasks.push(joiningOwner(must(tasks.pop(), "the task of a sidecar"), app, instance));
   state.requests.growth.delete(instance.id);
   state.launchTokens--;
   state.counters["tasks.launched"]++;
