@@ -173,6 +173,15 @@ describe("once", () => {
     },
   );
 
+  test.each(["scaling", "release"])("a forced %s and its rollback start no version whose migration has not run", (change) => {
+    const shop = new Shop();
+    shop.apply(release("v1"));
+    const { deploymentId } =
+      change === "scaling" ? shop.send("PUT", "/v2/apps/shop/web?force=true", { instances: 2 }) : shop.apply(release("v2"), "?force=true");
+    shop.send("DELETE", `/v2/deployments/${deploymentId}`);
+    expect([shop.launches("web"), shop.ids("migrate")]).toEqual([[], []]);
+  });
+
   test("retries are counted across a failover", () => {
     const shop = new Shop();
     shop.apply([app("db"), migrate({ maxRetries: 1 }), web()]);
