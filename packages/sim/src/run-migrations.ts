@@ -26,6 +26,8 @@ export function runMigrations(seed: number): { readonly migrated: number; readon
   const invariant = new OrderedMigrations();
   const check = (): void => {
     invariant.check(world.agents.flatMap(({ host }) => [...host.containers.values()]));
+    // Marathon rolls failed releases back by itself, so its definitions may change without a response.
+    clients.operators.marathon.writes.asked("*");
     queue.after(checkIntervalMs, check);
   };
   check();

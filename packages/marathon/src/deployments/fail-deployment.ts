@@ -1,6 +1,6 @@
 /** Ends a deployment whose migration has failed, so that the previous version keeps serving. */
-import { type Deployment, isBusyWith, migrationsOf } from "../model/deployment.ts";
-import { counts, hasLiveTask, isNew } from "../model/instance.ts";
+import { type Deployment, isBusyWith, migrationsOf, previousOf } from "../model/deployment.ts";
+import { hasLiveTask, isNew } from "../model/instance.ts";
 import type { CancelReason } from "../outbox/deployment-events.ts";
 import { mobilityOf } from "../relocation/mobility.ts";
 import type { App } from "../runspec/app/app.ts";
@@ -69,16 +69,11 @@ function targetsOf(
   }
   const hasRemovals = Object.values(plan.change.apps).some(({ after }) => !after);
   return (id, version) => {
-    const { before = null, after } = plan.change.apps[id] ?? {};
+    const [before, after] = [previousOf(plan, id), plan.change.apps[id]?.after];
     if (!after) return before;
     const isBusy = isBusyWith(deployment, id);
     const hasRun = completionOf(state, after) ?? state.instances.ofApp(id).some((one) => isNew(after, one) && hasLiveTask(one));
-    if (isBusy && !open.has(id) && !hasRun) {
-      // An app that was taken over from a cancelled deployment may never have started.
-      const previous = plan.proven?.[id] ?? before;
-      const isUnstarted = !state.healthyVersions.has(id) && state.instances.countWhere(id, counts) === 0;
-      return isUnstarted && previous && previous.instances > 0 && !completionOf(state, previous) ? null : previous;
-    }
+    if (isBusy && !open.has(id) && !hasRun) return before;
     // A migration stays, with its outcome and logs. So does its database, whose old version may not read the files any more.
     if (after.lifecycle === "once") return undefined;
     const isDependency = [id, ...ancestorsOf(id)].some((one) => below.has(one));

@@ -21,6 +21,7 @@ export function lastWorking(
 ): App | undefined {
   const { before, after } = plan.change.apps[appId] ?? {};
   if (!before || !after) return undefined;
+  if (plan.unmigrated?.[appId] !== undefined) return plan.unmigrated[appId] ?? undefined;
   const hasWorked = (app: App): boolean =>
     healthOf(state, app) === "healthy" ||
     isRunningWell(state, app, app.onEveryAgent ? 1 : Math.min(app.instances, after.instances), nowMs);
@@ -47,7 +48,8 @@ export function lastWorking(
  * Returns the definition that an app had before a deployment. If that definition was itself still in its canary phase, returns
  * the definition that the non-canary instances were running.
  */
-export function lastPromoted({ change, proven }: DeploymentPlan, appId: string): App | null {
+export function lastPromoted({ change, proven, unmigrated }: DeploymentPlan, appId: string): App | null {
+  if (unmigrated?.[appId] !== undefined) return unmigrated[appId];
   const before = change.apps[appId]?.before ?? null;
   return (before?.upgradeStrategy.canary && proven?.[appId]) ?? before;
 }

@@ -13,6 +13,7 @@ export function planOfApps(plan: DeploymentPlan, appIds: ReadonlySet<string>, id
     change: { apps: pick(plan.change.apps), groups: pick(plan.change.groups, [...appIds].flatMap(ancestorsOf)) },
     needs: plan.needs && pick(plan.needs),
     toKill: pick(plan.toKill),
+    unmigrated: plan.unmigrated && pick(plan.unmigrated),
     proven: plan.proven && pick(plan.proven),
     promoted: plan.promoted && pick(plan.promoted),
   };

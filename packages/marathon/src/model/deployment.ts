@@ -57,6 +57,11 @@ export interface DeploymentPlan {
    * `before` in `change`. This can happen if an earlier deployment did not finish.
    */
   readonly proven?: Readonly<Record<string, App>> | undefined;
+  /**
+   * For the apps that a cancelled deployment left waiting for a migration, the definition from before that deployment, or null if it
+   * created them. Their `before` in `change` must never run.
+   */
+  readonly unmigrated?: Readonly<Record<string, App | null>> | undefined;
   /** The apps whose canaries are promoted. */
   readonly promoted?: Readonly<Record<string, true>> | undefined;
   /** Whether the canaries of all apps are promoted. Only older releases store this. */
@@ -112,6 +117,12 @@ export function migrationsOf({ steps, change }: Pick<DeploymentPlan, "steps" | "
   const isRun = ({ action, app }: DeploymentAction): boolean =>
     action === "RestartApplication" && change.apps[app]?.after?.lifecycle === "once";
   return steps.flatMap(({ actions }) => actions.filter(isRun).map(({ app }) => app));
+}
+
+/** Returns the definition that an app runs until its action starts, or null if it is new. */
+export function previousOf({ unmigrated, proven, change }: DeploymentPlan, appId: string): App | null {
+  const earlier = unmigrated?.[appId];
+  return earlier === undefined ? (proven?.[appId] ?? change.apps[appId]?.before ?? null) : earlier;
 }
 
 /** Whether all unfinished actions of the current step are waiting for promotion. */

@@ -3,10 +3,11 @@
  * During that time, all instances except the canaries are launched from the previous definition, which is called the stable
  * definition.
  */
-import { type Deployment, type DeploymentPlan, isBusyWith } from "../model/deployment.ts";
+import { type Deployment, type DeploymentPlan, isBusyWith, migrationsOf, previousOf } from "../model/deployment.ts";
 import { counts, type Instance, isNew, isStopping } from "../model/instance.ts";
 import type { App } from "../runspec/app/app.ts";
 import type { RootChange } from "../runspec/root.ts";
+import { completionOf } from "../state/completions.ts";
 import { sized } from "../state/coverage.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { healthOf, lastHealthy } from "./version-health.ts";
@@ -38,7 +39,7 @@ export function heldUpdateOf(state: MarathonState, appId: string): HeldUpdate | 
   if (!app || deployment.plan.isReturn || app.lifecycle === "once") return undefined;
   const { plan, open } = deployment;
   const before = plan.change.apps[appId]?.before;
-  const recorded = plan.proven?.[appId] ?? before;
+  const recorded = previousOf(plan, appId);
   if (!recorded || !app.instances || recorded.lifecycle === "once") return undefined;
   if (recorded.versionInfo.lastConfigChangeAt === app.versionInfo.lastConfigChangeAt) return undefined;
   const canaries = open.has(appId) ? canariesOf(plan, sized(state, app)) : 0;
@@ -95,7 +96,8 @@ export function inheritedRollouts(
   state: MarathonState,
   cancelled: readonly Deployment[],
   { apps }: RootChange,
-): Pick<DeploymentPlan, "proven" | "promoted"> {
+): Pick<DeploymentPlan, "proven" | "promoted" | "unmigrated"> {
+  const unmigrated: Record<string, App | null> = {};
   const proven: Record<string, App> = {};
   const promoted: Record<string, true> = {};
   for (const [id, { before }] of Object.entries(apps)) {
@@ -103,18 +105,21 @@ export function inheritedRollouts(
     if (running) proven[id] = running;
   }
   for (const deployment of cancelled) {
-    const { plan } = deployment;
-    for (const [id, { before, after }] of Object.entries(plan.change.apps)) {
+    const { plan, open } = deployment;
+    const pending = new Set(migrationsOf(plan).filter((id) => !completionOf(state, plan.change.apps[id]!.after!)?.complete));
+    for (const [id, { after }] of Object.entries(plan.change.apps)) {
+      const isWaiting = pending.size > 0 && isBusyWith(deployment, id) && !open.has(id);
+      if (apps[id] && (isWaiting || pending.has(id))) unmigrated[id] = previousOf(plan, id);
       const next = apps[id]?.after;
       if (!next || !after || !isBusyWith(deployment, id)) continue;
-      const stable = plan.proven?.[id] ?? before;
+      const stable = previousOf(plan, id);
       const configVersion = after.versionInfo.lastConfigChangeAt;
       if (isPromoted(plan, id)) {
         if (next.versionInfo.lastConfigChangeAt === configVersion) promoted[id] = true;
       } else if (stable && stable.versionInfo.lastConfigChangeAt !== configVersion) proven[id] = stable;
     }
   }
-  return { ...(Object.keys(proven).length > 0 && { proven }), ...(Object.keys(promoted).length > 0 && { promoted }) };
+  return { ...(Object.keys(proven).length > 0 && { proven }), ...(Object.keys(promoted).length > 0 && { promoted }), ...(Object.keys(unmigrated).length > 0 && { unmigrated }) };
 }
 
 /**
