@@ -177,7 +177,9 @@ describe("once", () => {
     const shop = new Shop();
     shop.apply(release("v1"));
     const { deploymentId } =
-      change === "scaling" ? shop.send("PUT", "/v2/apps/shop/web?force=true", { instances: 2 }) : shop.apply(release("v2"), "?force=true");
+      change === "scaling"
+        ? shop.send("PUT", "/v2/apps/shop/web?force=true", { instances: 2 })
+        : shop.apply(release("v2"), "?force=true");
     shop.send("DELETE", `/v2/deployments/${deploymentId}`);
     expect([shop.launches("web"), shop.ids("migrate")]).toEqual([[], []]);
   });

@@ -4,7 +4,8 @@ import type { CancelReason } from "../outbox/deployment-events.ts";
 import type { Refusal } from "../refusal.ts";
 import type { App } from "../runspec/app/app.ts";
 import { putApp, revertChange, type RootChange, type RootDraft } from "../runspec/root.ts";
-import { claimsOf, overlaps, sharesClaims } from "../runspec/service/claims.ts";
+import { claimsOf, sharesClaims } from "../runspec/service/claims.ts";
+import { rivalClaimants } from "../runspec/service/rival-claimants.ts";
 import { claimKeyOf, outsideGroupsOf } from "../runspec/service/service-definition.ts";
 import { withoutClaims } from "../runspec/service/without-claims.ts";
 import type { Sliced } from "../slices.ts";
@@ -93,7 +94,7 @@ export function* revert(
  * fail nor take that traffic, so it restores the definition without the claim.
  */
 function* releaseTakenClaims(draft: RootDraft, reverted: RootChange["apps"]): Sliced<void> {
-  const { apps, tally } = draft.before;
+  const { apps } = draft.before;
   for (const { before: app } of Object.values(reverted)) {
     if (!app) continue;
     const isRival = (id: string): boolean => reverted[id] === undefined && !sharesClaims(app, apps.get(id)!);
@@ -101,9 +102,7 @@ function* releaseTakenClaims(draft: RootDraft, reverted: RootChange["apps"]): Sl
     const released = withoutClaims(app, (claim) => {
       const key = claimKeyOf(claim.value);
       const restored = outsideGroupsOf((current && claimsOf(current).get(key)) ?? [], claim);
-      return (
-        restored !== undefined && (tally.claims.get(key) ?? []).some((id) => isRival(id) && overlaps(apps.get(id)!, restored))
-      );
+      return restored !== undefined && rivalClaimants(draft.before, restored.value).some(isRival);
     });
     if (released !== app) putApp(draft, asVersion(released, draft.version));
     yield 0.05;

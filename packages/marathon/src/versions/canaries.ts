@@ -119,7 +119,11 @@ export function inheritedRollouts(
       } else if (stable && stable.versionInfo.lastConfigChangeAt !== configVersion) proven[id] = stable;
     }
   }
-  return { ...(Object.keys(proven).length > 0 && { proven }), ...(Object.keys(promoted).length > 0 && { promoted }), ...(Object.keys(unmigrated).length > 0 && { unmigrated }) };
+  return {
+    ...(Object.keys(proven).length > 0 && { proven }),
+    ...(Object.keys(promoted).length > 0 && { promoted }),
+    ...(Object.keys(unmigrated).length > 0 && { unmigrated }),
+  };
 }
 
 /**
