@@ -114,7 +114,8 @@ test.for(Object.keys(engines))("%s downloads each layer once, and gives an image
 
   await expect(load(first, "b")).rejects.toThrow("belongs to the group /a");
   const engineId = docker(socket, "image", "inspect", "--format={{.Id}}", tagOf(first));
-  for (const name of [engineId, engineId.slice(0, 19), `a/web:${first.id}`, `web@${engineId}`])
+  const prefix = engineId.slice(kind === "podman" ? "sha256:".length : 0, 19); // Podman rejects the other form.
+  for (const name of [engineId, prefix, `a/web:${first.id}`, `web@${engineId}`])
     expect(await new ImagePuller(engine, () => ({})).find(parseImageName(name)), name).toBeUndefined();
 
   await send("a", "DELETE", "images/a/web:1");

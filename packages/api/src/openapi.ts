@@ -164,5 +164,5 @@ function contentJson(content: Readonly<Record<string, AnySchema>>, direction: Di
 function tagOf(path: string): string {
   if (/^\/v[01]\/(?!metrics)/.test(path)) return "jobs";
   if (path.startsWith("/v2/event")) return "events";
-  return /^\/v2\/(apps|pods|groups|tasks|deployments|secrets|volumes|queue|artifacts|apply)\b/.exec(path)?.[1] ?? "server";
+  return /^\/v2\/(apps|pods|groups|tasks|deployments|secrets|volumes|queue|artifacts|images|apply)\b/.exec(path)?.[1] ?? "server";
 }

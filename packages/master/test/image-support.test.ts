@@ -1,4 +1,4 @@
-import { hasMarker, imageAwareLabel, noImagesAttribute } from "@mesolite/resources";
+import { hasMarker, imageAwareLabel, noImagesAttribute, platformAttributeName } from "@mesolite/resources";
 import { expect, test } from "vitest";
 import { World } from "./kit/world.ts";
 
@@ -22,6 +22,17 @@ test("offers are marked only if the agent reports that it cannot run images, and
     false,
     false,
   ]);
+});
+
+test("offers have the agent's platform only if the framework has the label", () => {
+  const platforms = [true, false].map((isAware) => {
+    const { world, agent, framework } = start(undefined, isAware);
+    framework.decline(framework.lastOffer, 0);
+    agent.reregister({ image_platform: "linux/arm64" });
+    world.advance(2_000);
+    return framework.lastOffer.attributes?.find(({ name }) => name === platformAttributeName)?.text?.value;
+  });
+  expect(platforms).toEqual(["linux/arm64", undefined]);
 });
 
 test.each(["before", "after"])("an agent is offered again promptly if its offer was declined %s it got Docker", (when) => {

@@ -224,8 +224,8 @@ export const machines: Readonly<Record<string, Machine>> = {
       ),
       rule(
         "ScaleApplication|RestartApplication|StopApplication",
-        "networkChanged",
-        "randomly drawn clusters have no cluster network",
+        "networkChanged imagesChanged",
+        "randomly drawn clusters have no cluster network and no artifact store",
       ),
       rule("ScaleApplication|RestartApplication|StopApplication", "missingAgentsListed", "Marathon only displays this list"),
       rule(

@@ -232,6 +232,8 @@ export class AgentNode {
         oversubscription: this.#parts.usage?.config,
         gpus,
         ...(this.#parts.hasDocker?.(this.#starts) && { containerizers: ["mesos", "docker"] }),
+        // A machine that gets Docker late stands for one that cannot load stored images.
+        ...(this.#parts.hasDocker?.(0) && { imagePlatform: "linux/amd64" }),
         ...(this.#parts.authenticates && { authentication }),
       },
       pid: this.pid,

@@ -1,0 +1,47 @@
+// @module-tag slow
+// Images and project files in a real restic repository.
+import { hash } from "node:crypto";
+import { Readable } from "node:stream";
+import { gzipSync } from "node:zlib";
+import { expect, onTestFinished, test } from "vitest";
+import { layerPath } from "../../packages/base/src/index.ts";
+import { ArtifactStore } from "../../packages/marathon-server/src/artifacts/artifact-store.ts";
+import { Catalog } from "../../packages/marathon-server/src/artifacts/catalog.ts";
+import { LocalReplica } from "../../packages/marathon-server/src/artifacts/local-replica.ts";
+import { ContentBackup, expiredContent } from "../../packages/marathon-server/src/backup/content-backup.ts";
+import { silentLog } from "../../packages/runtime/src/index.ts";
+import { listSnapshots, runRestic } from "../../packages/service/src/index.ts";
+import { need } from "../support/needs.ts";
+import { scratchDir } from "../support/scratch.ts";
+
+test("a new master gets the content of an earlier release from the repository", { timeout: 300_000 }, async (context) => {
+  need(context, "restic");
+  const { path: dir, remove } = scratchDir("content-backup");
+  onTestFinished(remove);
+  const repository = { location: `${dir}/repository`, passphrase: "p", environment: {} };
+  await runRestic(repository, ["init"]);
+  const catalog = new Catalog(async () => {});
+  const pathOf = (layer: string): string => layerPath("/shop", hash("sha256", layer));
+  const master = (name: string) => {
+    const replicas = { local: new LocalReplica(`${dir}/${name}`, () => name, silentLog), peers: () => [] };
+    const store = new ArtifactStore({ catalog, replicas, limits: { belongsToTeam: () => true }, mayAct: () => true, log: silentLog });
+    const backup = new ContentBackup(store, `${dir}/${name}`);
+    const sync = (...layers: string[]): Promise<void> => {
+      store.currentBlobs = new Set(layers.map(pathOf));
+      return backup.sync(repository, "cluster", {});
+    };
+    return { store, sync };
+  };
+  const [lost, next, layers] = [master("lost"), master("next"), ["base", "one", "two"]];
+  for (const layer of layers) await lost.store.save({ path: pathOf(layer), data: Readable.from([gzipSync(layer)]) });
+  for (const layer of ["one", "two", "two"]) await lost.sync("base", layer);
+  expect(await listSnapshots(repository)).toHaveLength(2);
+  await next.sync("base", "one");
+  expect(await next.store.missingBlobs(layers.map(pathOf))).toEqual([pathOf("two")]);
+});
+
+test("content expires with the cluster backups that need it", () => {
+  const snapshot = (timeMs: number, tag: string) => ({ id: `${timeMs}`, timeMs, hostname: "", tags: [tag, "cluster=c"] });
+  const snapshots = [...[7, 6, 5, 4, 3, 2, 1].map((time) => snapshot(time, "release-content")), snapshot(2.5, "cluster-backup")];
+  expect([expiredContent(snapshots, "c"), expiredContent(snapshots, "other")]).toEqual([["4", "1"], []]);
+});
