@@ -172,8 +172,6 @@ export interface DockerSpec {
   readonly userNetwork?: string;
   /** The ID of the container whose network this one shares as a sidecar. */
   readonly networkOwner?: string;
-  /** Keeps standard input open for one client, although the command has no terminal. */
-  readonly opensInput?: true;
   /** Set for the USER network of a task or executor that is not nested. Without it, `userNetwork` is a Docker network. */
   readonly networks?: readonly RequestedNetwork[];
   readonly portMappings: readonly DockerPortMapping[];

@@ -14,6 +14,7 @@ import { checkOverdue, checkScale, checkUnreachable, overdueInitialDelayMs } fro
 import { reconcile } from "./instances/reconcile.ts";
 import { decommission, expungeInstance, retire } from "./instances/update-instance.ts";
 import { onCronTimer, onClockSet, setCronTimer } from "./jobs/cron-scheduler.ts";
+import { resumeScheduledApps } from "./jobs/scheduled-apps.ts";
 import { onRunStartDue, setStartDeadline } from "./jobs/start-run.ts";
 import { onBackoffEnded } from "./launch-queue/delay-launches.ts";
 import { refreshLaunchTokens } from "./launch-queue/launch-tokens.ts";
@@ -204,6 +205,7 @@ function onStarted(turn: Turn, { keys }: StoredRecords): void {
     turn.touchedApps.add(active.spec.id);
     setStartDeadline(turn, active);
   }
+  resumeScheduledApps(turn);
   setCronTimer(turn);
   resumeDrains(turn);
   turn.persist(storeKeys.root, state.root.version);

@@ -395,7 +395,6 @@ export class DockerContainerizer implements Containerizer {
   async openTerminal(containerId: string): Promise<Result<TerminalInput>> {
     const container = this.#containers.get(containerId);
     if (container?.phase !== "running") return err("the container is not running");
-    if (!container.isTerminal) return err("the container has no terminal: launch it with tty_info");
     return openDockerTerminal(this.#engine, container.engineId);
   }
 
