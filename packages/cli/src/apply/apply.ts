@@ -5,8 +5,11 @@ import { lockedText } from "../cluster/request.ts";
 import { storeSecrets } from "../compose/deploy-project.ts";
 import { handOverVolumes } from "../compose/hand-over-volumes.ts";
 import type { ProjectOptions } from "../compose/project-options.ts";
+import { pathsReport } from "../files/paths-report.ts";
+import { uploadFiles, warnOfUnusedUploads } from "../files/upload-files.ts";
 import type { ImageOptions } from "../image/image-options.ts";
 import { pushImages } from "../image/project-images.ts";
+import type { ConfirmOptions } from "../terminal/confirm.ts";
 import { print, writeErr } from "../terminal/print.ts";
 import { supportsDryRuns, dryRunOf } from "../plan/dry-run.ts";
 import { outageErrors } from "../plan/outage-errors.ts";
@@ -30,7 +33,7 @@ interface Started {
 }
 
 type Request = Omit<PlannedRequest, "forecast">;
-type ApplyOptions = WaitOptions & Addresses & ProjectOptions & ImageOptions;
+type ApplyOptions = WaitOptions & Addresses & ProjectOptions & ImageOptions & ConfirmOptions;
 type Accepted = DeploymentResult | ApplyResult | Job;
 
 /**
@@ -79,6 +82,8 @@ async function deploy(definitions: readonly Definition[], { isPlanned, continues
   const requests: readonly Request[] = isPlanned
     ? await printPlans(definitions, await dryRunAll(definitions, marathon, continues), force === true)
     : definitions.map((definition) => ({ definition }));
+  await print(await pathsReport(definitions, marathon, continues ? "changed" : "all"));
+  await uploadFiles(definitions, options);
   const projects = definitions.flatMap(({ project }) => project ?? []);
   for (const project of projects) await pushImages(project, marathon);
   for (const { definition, parts = [definition], release } of requests)
@@ -102,8 +107,9 @@ async function deploy(definitions: readonly Definition[], { isPlanned, continues
     results.push(...lines.flatMap((line) => line ?? []));
     if (wait && isPlanned && lines.includes(undefined)) await requireNotReverted(request, parts, marathon);
   }
+  if (wait) await warnOfUnusedUploads(definitions, marathon);
   if (wait && isPlanned && started.length > 0)
-    await printAppliedServices(marathon, (id) => definitions.some(({ route }) => route?.isOurs(id)));
+    await printAppliedServices(marathon, (id) => definitions.some(({ route }) => route?.isOurs(id)), projects);
   if (missing.length > 0) {
     const apps = missing.length === 1 ? missing[0] : `${missing.length} apps`;
     throw new CommandError(

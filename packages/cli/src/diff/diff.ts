@@ -1,6 +1,7 @@
 import { forCluster, readDefinitions } from "../apply/read-definitions.ts";
 import type { Addresses } from "../cluster/addresses.ts";
 import type { ProjectOptions } from "../compose/project-options.ts";
+import { pathsReport } from "../files/paths-report.ts";
 import type { ImageOptions } from "../image/image-options.ts";
 import { print } from "../terminal/print.ts";
 import { dryRunAll } from "../plan/dry-run-all.ts";
@@ -19,11 +20,13 @@ const [differsStatus, errorStatus] = [1, 2];
 export async function diff(files: readonly string[], options: Addresses & ProjectOptions & ImageOptions): Promise<number> {
   const { marathon } = options;
   try {
-    const definitions = await readDefinitions(files, options);
+    const read = await readDefinitions(files, options);
     await requireDryRuns(marathon);
-    const { requests, refusals } = await dryRunAll(await forCluster(definitions, marathon, undefined, options), marathon);
+    const definitions = await forCluster(read, marathon, undefined, options);
+    const { requests, refusals } = await dryRunAll(definitions, marathon);
     if (refusals.length > 0) throw new CommandError(refusals.join("\n"));
     const reports = requests.map(({ forecast }) => diffReport(forecast));
+    await print(await pathsReport(definitions, marathon, "changed"));
     await print(reports.join(""));
     return reports.some((report) => report !== "") ? differsStatus : 0;
   } catch (error) {

@@ -1,6 +1,7 @@
 import { type Definition, forCluster, readDefinitions } from "../apply/read-definitions.ts";
 import type { Addresses } from "../cluster/addresses.ts";
 import type { ProjectOptions } from "../compose/project-options.ts";
+import { pathsReport } from "../files/paths-report.ts";
 import type { ImageOptions } from "../image/image-options.ts";
 import { print } from "../terminal/print.ts";
 import { CommandError } from "../report.ts";
@@ -28,6 +29,7 @@ export async function plan(
   await requireDryRuns(marathon);
   const definitions = await forCluster(read, marathon, undefined, options);
   const { requests, refusals } = await dryRunAll(definitions, marathon);
+  if (!json) await print(await pathsReport(definitions, marathon));
   if (json) for (const definition of definitions) await print(jsonLine(definition, requests));
   else for (const { forecast } of requests) await print(planReport(forecast));
   if (refusals.length > 0) throw new CommandError(refusals.join("\n"));
