@@ -1,12 +1,14 @@
 import { assert } from "@mesolite/base";
 import { updateAutoscaler } from "./autoscale/run-autoscalers.ts";
 import { keepStableScale } from "./deployments/actions.ts";
+import { followOwner, withSidecars } from "./deployments/follow-owner.ts";
 import { advance, deploymentBusyWith } from "./deployments/run-deployments.ts";
 import { settleMigration } from "./deployments/run-migration.ts";
 import { drainMarks, wakeEvacuatedApps } from "./evacuation/drain-marks.ts";
 import { updateCoverage, keepOnePerAgent, retireOnUnmatchedAgents } from "./every-agent/update-coverage.ts";
 import { recordNotes } from "./history/deployment-history.ts";
 import { pinHosts } from "./instances/pin-hosts.ts";
+import { updateScheduledApps } from "./jobs/scheduled-apps.ts";
 import { settleRuns } from "./jobs/settle-runs.ts";
 import { processOffers } from "./launch-queue/process-offers.ts";
 import { refreshQueue } from "./launch-queue/refresh-queue.ts";
@@ -50,7 +52,7 @@ function settleApps(turn: Turn): void {
     assert(round < maxRounds, `app state did not converge: ${[...turn.touchedApps].join(", ")}`);
     settleRuns(turn);
     advanceMoves(turn);
-    const touched = turn.takeTouched();
+    const touched = withSidecars(turn, turn.takeTouched());
     for (const appId of touched) {
       recordNotes(turn, appId);
       pinHosts(turn, appId);
@@ -59,11 +61,14 @@ function settleApps(turn: Turn): void {
       settleVolumes(turn, appId);
     }
     advanceDeployments(turn, touched);
+    updateScheduledApps(turn, touched);
     wakeEvacuatedApps(turn, touched);
     for (const appId of touched) {
       const isRelocating = relocate(turn, appId, [...drainMarks(turn, appId), ...moveMarks(turn, appId)]);
-      if (deploymentBusyWith(turn, appId)) keepStableScale(turn, appId);
-      else if (!isRelocating) keepScale(turn, appId);
+      if (!followOwner(turn, appId)) {
+        if (deploymentBusyWith(turn, appId)) keepStableScale(turn, appId);
+        else if (!isRelocating) keepScale(turn, appId);
+      }
       refreshQueue(turn, appId);
       recordIfSteady(turn, appId);
       markServiceChanged(turn.state.services, appId);

@@ -1,4 +1,5 @@
 import { unreachable } from "@mesolite/base";
+import { lacksSidecars } from "../endpoints/endpoint-state.ts";
 import { keepOnePerAgent } from "../every-agent/update-coverage.ts";
 import type { DeploymentAction, DeploymentPlan } from "../model/deployment.ts";
 import {
@@ -27,6 +28,7 @@ import { replacedWriters } from "../state/volume-hand-over.ts";
 import { setTimer, type Turn } from "../turn.ts";
 import { canariesOf, heldUpdateOf } from "../versions/canaries.ts";
 import { recordDeployed, steadyMs } from "../versions/version-health.ts";
+import { awaitsSidecars, followsOwner, updateSidecar } from "./follow-owner.ts";
 import { runMigration, skipMigration, stopUnwanted } from "./run-migration.ts";
 
 /**
@@ -48,6 +50,7 @@ export function advanceAction(turn: Turn, plan: DeploymentPlan, action: Deployme
     setTimer(turn, `failed/${plan.id}`, turn.nowMs, { kind: "deploymentOverdue", deploymentId: plan.id });
     return "inProgress";
   }
+  if (found && isPlaced && followsOwner(found)) return updateSidecar(turn, found) ? "done" : "inProgress";
   if (found && isPlaced && isDiscoveringAgents(turn.state, found, turn.nowMs)) return "inProgress";
   if (found?.onEveryAgent && isPlaced) keepOnePerAgent(turn, found);
   const app = found && sized(turn.state, found);
@@ -55,7 +58,7 @@ export function advanceAction(turn: Turn, plan: DeploymentPlan, action: Deployme
   const canaries = app && action.action === "RestartApplication" ? canariesOf(plan, app) : undefined;
   if (app && canaries !== undefined)
     return replace(turn, app, canaries, heldUpdateOf(turn.state, app.id)?.stable) ? "paused" : "inProgress";
-  if (!isFinished(turn, plan, action, app)) return "inProgress";
+  if (!isFinished(turn, plan, action, app) || (isPlaced && awaitsSidecars(turn, plan, action.app))) return "inProgress";
   if (found && app && isPlaced) recordDeployed(turn, found, app.instances);
   return "done";
 }
@@ -254,6 +257,7 @@ function replace(turn: Turn, app: App, canaries = app.instances, stable?: App): 
           isFit(instance) &&
           !turn.state.kills.draining.has(instance.id) &&
           isReady(turn.state, app, instance) &&
+          !lacksSidecars(turn.state, app, instance, turn.nowMs) &&
           isProven(turn, app, instance, old.length > 0),
       ).length,
       staying: { healthy: healthyStay, unhealthy: stay - healthyStay },

@@ -35,6 +35,7 @@ import { cancelDeployment, detachApps, startDeployment } from "./run-deployments
 import { saveRoot } from "./save-root.ts";
 import { planOfApps } from "./split-plan.ts";
 import { unfinishedRestarts, withApps } from "./unfinished-restarts.ts";
+import { validateLinks } from "./validate-links.ts";
 
 export interface UpdateOptions {
   /** The caller whose permissions are checked. Changes that Marathon makes itself are not checked. */
@@ -155,7 +156,7 @@ function* prepare(now: ReadContext, edit: Edit, options: UpdateOptions): Sliced<
     ...(yield* validateRoot(before, after, diff, newApps(draft), state.config, reserved, access)),
   ]);
   if (violations.length > 0) return err(invalid(violations));
-  const conflicts = access ? yield* validateMounts(state, after, diff) : [];
+  const conflicts = access ? [...validateLinks(state, after, diff), ...(yield* validateMounts(state, after, diff))] : [];
   if (conflicts.length > 0) return err(invalid(groupByPath(conflicts)));
   // A rollback must not fail because of a size, so a volume keeps its size if necessary.
   const unfit = options.returnsBecause === undefined ? yield* validateResizes(state, after, diff) : [];

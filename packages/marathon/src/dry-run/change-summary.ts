@@ -3,13 +3,14 @@ import { conflictsOf, type PreparedUpdate } from "../deployments/update-root.ts"
 import type { DeploymentStep } from "../model/deployment.ts";
 import { counts, hasLiveTask, isNew, type Instance } from "../model/instance.ts";
 import { capacityBounds, strategyOf } from "../model/replace.ts";
+import { scheduleText } from "../runspec/app/app-schedule.ts";
 import type { App } from "../runspec/app/app.ts";
 import { ancestorsOf } from "../runspec/path-id.ts";
 import type { GroupNode, RootChange } from "../runspec/root.ts";
 import { newLabelIssuesOf } from "../runspec/service/service-definition.ts";
 import type { Sliced } from "../slices.ts";
 import { withoutEnded } from "../state/completions.ts";
-import { sized } from "../state/coverage.ts";
+import { sized, shownApp } from "../state/coverage.ts";
 import type { ReadContext } from "../turn.ts";
 import { canariesOf } from "../versions/canaries.ts";
 import { differencesBetween, differencesOf } from "./differences.ts";
@@ -58,6 +59,7 @@ export function* summarizeChange(
       differences: before && after ? differencesOf(before, after) : [],
       restarts,
       runsOnce,
+      ...(after?.schedule && { schedule: scheduleText(after.schedule) }),
       stopsFirst: restarts && !runsOnce && after && stopsFirst(sized(state, after)) ? true : undefined,
       canary: canaries === undefined ? undefined : { ...after?.upgradeStrategy.canary, instances: canaries },
       volumes: volumes.length > 0 ? volumes : undefined,
@@ -65,7 +67,7 @@ export function* summarizeChange(
       ...(warnings.length > 0 && { warnings: warnings.map(({ text }) => text), warningDetails: warnings }),
       ...movesOf(
         state.instances.ofApp(id).filter((instance) => counts(instance) && hasLiveTask(instance)),
-        after && runsOnce !== false ? withoutEnded(state, after) : null,
+        after && runsOnce !== false ? withoutEnded(state, after.sidecar ? shownApp({ ...state, root }, after) : after) : null,
         restarts,
       ),
     });

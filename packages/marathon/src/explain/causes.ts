@@ -25,6 +25,7 @@ import { unconfirmedSinceMs } from "../state/missing-agents.ts";
 import { dataCauses, operationCauses, delayCauses, newerCopyCauses, oldCopyCauses } from "./data-causes.ts";
 import { hostDataCauses } from "./host-data.ts";
 import { lifecycleCauses } from "./lifecycle-causes.ts";
+import { sidecarCauses } from "./linked-causes.ts";
 import { volumePlacementCauses } from "./named-causes.ts";
 import { reportsBeforeKillFailure, reportsBeforeKillRunning } from "./uncoded-text.ts";
 import { sizeCauses } from "./volume-causes.ts";
@@ -76,6 +77,7 @@ export function causesOf(state: MarathonState, app: App, nowMs: number): CauseDa
     ...instanceCauses(state, app, nowMs),
     ...data.filter(({ why }) => why !== "missing"),
     ...hostData,
+    ...sidecarCauses(state, waitingSpec(state, app), waitsForOffers),
     ...others,
     ...(others.some(isWaitingForOffers) ? volumePlacementCauses(state, waitingSpec(state, app)) : []),
     ...outdated(state, app),

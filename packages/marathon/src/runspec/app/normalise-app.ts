@@ -14,6 +14,7 @@ import { absoluteId } from "../path-id.ts";
 import { normaliseExpose } from "../service/exposures.ts";
 import { isResident, normaliseResidency, residentRole } from "./resident.ts";
 import { hasExternalVolume } from "./external-volumes.ts";
+import { withImpliedFields } from "./sidecar-settings.ts";
 
 export interface AppDefaults extends NetworkDefaults {
   readonly role: string;
@@ -31,7 +32,8 @@ const archive = /^[^?#]*\.(tgz|tar\.gz|tbz2|tar\.bz2|txz|tar\.xz|zip)(?:$|[?#])/
  * filled in. It never fails, and leaves invalid values to the validator. `version` becomes the app's version. Service ports may
  * still be 0.
  */
-export function normaliseApp(raw: RawApp, base: string, defaults: AppDefaults, version: string): App {
+export function normaliseApp(given: RawApp, base: string, defaults: AppDefaults, version: string): App {
+  const raw = withImpliedFields(given, base);
   const networks = normaliseNetworks(raw, defaults);
   const portDefinitions = normalisePortDefinitions(raw, networks);
   const container = normaliseContainer(raw, networks);

@@ -1,3 +1,4 @@
+import { validateSchedule } from "./app-schedule.ts";
 import type { App } from "./app.ts";
 import { validateAutoscale } from "./autoscale-settings.ts";
 import { violation, type Violation } from "../failure.ts";
@@ -5,6 +6,7 @@ import { isSingleInstance, defaultRoleOf } from "./normalise-app.ts";
 import { checkAppId, checkId, segmentsOf } from "../path-id.ts";
 import { validateAppSecrets } from "../secret-uses.ts";
 import { validateService } from "../service/validate-service.ts";
+import { validateSidecar } from "./sidecar-settings.ts";
 import { validateChecks } from "./validate-checks.ts";
 import { validateContainer } from "./validate-container.ts";
 import { validateConstraints } from "../validate-constraints.ts";
@@ -44,6 +46,8 @@ export function validateApp(app: App, rules: ValidationRules): readonly Violatio
     ...validateEveryAgent(app),
     ...validateLifecycle(app),
     ...validateAutoscale(app),
+    ...validateSchedule(app),
+    ...validateSidecar(app),
     ...validateService(app),
   ];
 }
