@@ -59,6 +59,7 @@ describe("a top-level volume", () => {
 describe("a project that 4ebc1bbc deployed", () => {
   const text = fixture("compose.yaml");
   const { apps } = JSON.parse(fixture("group.json")) as { apps: readonly App[] };
+  const upgraded = apps.map((app) => ({ ...app, lifecycle: "untilDone" }));
   const data = { id: "v1", appId: "/shop/db", containerPath: "data", state: "in-use" } as const;
   const spool = { id: "v2", appId: "/shop/queue", containerPath: "spool", state: "in-use" } as const;
   const volumes = [data, spool, { ...spool, id: "v3" }];
@@ -67,8 +68,8 @@ describe("a project that 4ebc1bbc deployed", () => {
   test.each<[string, Cluster]>([
     ["the volumes cover those of the images", { apps, volumes, images: { "/shop/db": found("/data"), "/shop/cache": failed } }],
     ["the cluster still runs that release", { isOlderRelease: true }],
-  ])("does not change if %s", (_, cluster) => {
-    expect(on(text, cluster).apps).toEqual(apps);
+  ])("keeps its volumes if %s", (_, cluster) => {
+    expect(on(text, cluster).apps).toEqual(cluster.isOlderRelease ? apps : upgraded);
     expect(on(text, cluster).handovers).toEqual([]);
   });
 
@@ -106,7 +107,7 @@ describe("a project that 4ebc1bbc deployed", () => {
 
   test("finds the data of a service that was removed from the file", () => {
     const cluster: Cluster = { volumes: [{ ...data, state: "retained" }] };
-    expect(on(text, cluster).apps[0]).toEqual(apps[0]);
+    expect(on(text, cluster).apps[0]).toEqual(upgraded[0]);
     expect(on(renamed, cluster).handovers).toEqual(["v1 /shop/pgdata"]);
   });
 
