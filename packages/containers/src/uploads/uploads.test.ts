@@ -12,6 +12,10 @@ type Tree = Readonly<Record<string, string | Partial<UploadEntry>>>;
 const hashOf = (text: string): string => createHash("sha256").update(text).digest("hex");
 const link = (target: string) => ({ type: "link", target }) as const;
 
+function specOf(containerId: string, volumes: readonly Partial<ContainerVolume>[]): ContainerSpec {
+  return { containerId, volumes } as ContainerSpec;
+}
+
 function agent() {
   const work = fs.mkdtempSync(`${fs.existsSync("/dev/shm") ? "/dev/shm" : tmpdir()}/uploads-`);
   onTestFinished(() => fs.rmSync(work, { recursive: true }));
@@ -32,7 +36,7 @@ function agent() {
     const volumes = mounts.map((mount) => ({ containerPath: "/conf", readOnly: true, ...mount }));
     const body = { HostConfig: {} } as ContainerBody;
     await uploads.place(
-      { containerId: "c", sandboxDir: work, volumes } as unknown as ContainerSpec,
+      { ...specOf("c", volumes), sandboxDir: work },
       body,
       new AbortController().signal,
     );
@@ -62,9 +66,9 @@ test("gives a container a copy with modes, links and mount points, and removes i
   );
   expect(treeAt(copy)).toEqual({ ...tree, a: {}, "a/b": "", data: {} });
   expect(fs.statSync(`${copy}/größe.sh`).mode & 0o7777).toBe(0o751);
-  await uploads.removeOthers([{ containerId: "c" }]);
+  await uploads.recover([specOf("c", [])]);
   expect(fs.existsSync(copy)).toBe(true);
-  await uploads.removeOthers([]);
+  await uploads.recover([]);
   expect(fs.existsSync(copy)).toBe(false);
 });
 
@@ -152,4 +156,13 @@ test("restarts without the store, and keeps the inode of a single file", async (
   await launch({ persistentRoot: volume, files });
   await seed({ a: "22" });
   expect(fs.statSync(`${volume}/a`)).toMatchObject({ ino, size: 2 });
+});
+
+test("returns to the files of a running container when that of another version has ended", async () => {
+  const { seed, blob, volume, uploads, status } = agent();
+  await seed(first);
+  await uploads.recover([specOf("web", [{ persistentRoot: volume, files: blob(first) }])]);
+  await seed(second);
+  await uploads.remove("c");
+  expect([await status(), treeAt(volume)]).toEqual([{ state: "uploaded" }, first]);
 });
