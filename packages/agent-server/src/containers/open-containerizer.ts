@@ -130,7 +130,7 @@ export async function openContainerizer(options: AgentOptions): Promise<OpenedCo
   const all = shares ? shareLink(composeContainerizers(backends), shares) : composeContainerizers(backends);
   const recover: Containerizer["recover"] = async (specs) => {
     const recovered = await all.recover(specs);
-    await launching.uploads.removeOthers(specs);
+    await launching.uploads.recover(specs);
     await privatePorts?.start();
     return recovered;
   };

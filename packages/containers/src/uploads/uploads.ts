@@ -17,6 +17,8 @@ export const copiesDirectoryName = "uploaded-files";
 
 /** Marathon expects a report within a second. A slower check is reported the next time. */
 const maxReportWaitMs = 900;
+/** Launches on the same volume wait for this long at most. */
+const restoreTimeoutMs = 5 * 60_000;
 const statusTtlMs = 5 * 60_000;
 
 type Give = (uid: number) => Promise<void>;
@@ -32,6 +34,8 @@ export class Uploads {
   readonly #fetcher: Pick<Fetcher, "withBlob">;
   /** The end of the queue of work on each volume. */
   readonly #queues = new Map<string, Promise<unknown>>();
+  /** The volumes of the containers with uploaded files, in the order of their launches. */
+  readonly #mounts = new Map<string, readonly ContainerVolume[]>();
   #checks = new Map<string, Check>();
 
   constructor(workDir: string, fetcher: Pick<Fetcher, "withBlob">) {
@@ -48,6 +52,7 @@ export class Uploads {
     const volumes = volumesOf(spec);
     if (!volumes.some(({ files }) => files)) return undefined;
     await this.remove(spec.containerId);
+    this.#mounts.set(spec.containerId, volumes);
     const gives: Give[] = [];
     const placed: ContainerVolume[] = [];
     for (const [i, volume] of volumes.entries()) {
@@ -79,11 +84,14 @@ export class Uploads {
 
   /** Never rejects. The next start of the agent removes what is left. */
   async remove(containerId: string): Promise<void> {
+    this.#release(containerId);
     const base = `${this.#root}/${containerId}`;
     if (existsSync(base)) await rm(base, { recursive: true, force: true }).catch(() => undefined);
   }
 
-  async removeOthers(specs: readonly Pick<ContainerSpec, "containerId">[]): Promise<void> {
+  /** Adopts these containers, and removes the copies of all others. */
+  async recover(specs: readonly ContainerSpec[]): Promise<void> {
+    for (const spec of specs) if (volumesOf(spec).some(({ files }) => files)) this.#mounts.set(spec.containerId, volumesOf(spec));
     const kept = new Set(specs.map(({ containerId }) => containerId));
     for (const id of await readdir(this.#root).catch(() => [])) if (!kept.has(id)) await this.remove(id);
   }
@@ -100,6 +108,19 @@ export class Uploads {
     });
     await Promise.race([Promise.all(running), sleep(maxReportWaitMs, undefined, { ref: false })]);
     return new Map([...checks].map(([path, { status }]) => [path, status]));
+  }
+
+  /** A rollback does not restart the containers that a failed update has not reached, so they get their files back here. */
+  #release(containerId: string): void {
+    const own = this.#mounts.get(containerId) ?? [];
+    this.#mounts.delete(containerId);
+    for (const { files, persistentRoot } of own) {
+      if (!files || persistentRoot === undefined) continue;
+      const latest = [...this.#mounts.values()].flat().findLast((one) => one.files && one.persistentRoot === persistentRoot)?.files;
+      // After a failure, the next launch places its files.
+      if (latest && latest.uri.slice(-64) !== files.uri.slice(-64))
+        this.#seed(latest, persistentRoot, AbortSignal.timeout(restoreTimeoutMs)).catch(() => undefined);
+    }
   }
 
   async #copy(source: UploadSource, base: string, name: string, cancel: AbortSignal): Promise<readonly string[]> {
@@ -120,7 +141,7 @@ export class Uploads {
   #seed({ uri, owner, earlier = [] }: UploadSource, directory: string, signal: AbortSignal): Promise<string | undefined> {
     const withArchive: WithArchive = (sha256, use) =>
       this.#fetcher.withBlob({ uri: uri.slice(0, -64) + sha256, owner }, signal, use);
-    return this.#inTurn(directory, (volume) => volume.update(uri.slice(-64), earlier, withArchive, signal));
+    return this.#inTurn(directory, (volume) => guardDisk((stop) => volume.update(uri.slice(-64), earlier, withArchive, stop), directory, signal));
   }
 
   #inTurn<T>(directory: string, work: (volume: SeededVolume) => Promise<T>): Promise<T> {
