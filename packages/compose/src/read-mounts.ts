@@ -119,7 +119,10 @@ function withSource(mount: Mount, appId: string, project: Project): Mount {
   if (mount.type !== "bind" && !device) return mount;
   const [node, source] = device ? [device, posix.join(textOf(device), mount.subpath ?? "")] : [mount.node, mount.source];
   if (source === "" || /^[a-z]:\\/i.test(source))
-    throw new InvalidValue(node, source ? `the agents cannot mount the local path ${source}; use a relative path` : '"source" is missing');
+    throw new InvalidValue(
+      node,
+      source ? `the agents cannot mount the local path ${source}; use a relative path` : '"source" is missing',
+    );
   if (!source.startsWith("/")) return { ...mount, type: "local", source: localKeyOf(node, source, project) };
   const local =
     fromVariable("PWD", node, source, project) === undefined

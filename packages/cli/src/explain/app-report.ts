@@ -88,7 +88,11 @@ export function stderrLines(cause: Cause, appId: string): string[] {
   if ("problem" in stderr) return [`    cannot read the task's stderr: ${stderr.problem}`];
   // Suggest the failed task's ID, because `mesolite logs` with the app ID would show only the app's running tasks.
   const task = taskId === undefined ? appId : shortId({ id: taskId });
-  if (stderr.stdout) return [`    last lines of stdout (run "mesolite logs ${task}" for the full log):`, ...stderr.stdout.map((line) => `      ${line}`)];
+  if (stderr.stdout)
+    return [
+      `    last lines of stdout (run "mesolite logs ${task}" for the full log):`,
+      ...stderr.stdout.map((line) => `      ${line}`),
+    ];
   if (stderr.lines.length === 0) return [`    the task's stderr is empty; "mesolite logs ${task}" shows its stdout`];
   const head = kind === "tasksFail" ? [`    last lines of stderr (run "mesolite logs ${task}" for the full log):`] : [];
   return [...head, ...stderr.lines.map((line) => `      ${line}`)];

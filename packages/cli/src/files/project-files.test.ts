@@ -23,9 +23,16 @@ function checkout(files: Files, mode = 0o644): string {
 }
 
 /** Converts a project in a new directory. A list stands for the volumes of a service. */
-function convert(services: Record<string, object>, files: Files, { top, mode, ...input }: Partial<ComposeInput> & { top?: object; mode?: number } = {}) {
+function convert(
+  services: Record<string, object>,
+  files: Files,
+  { top, mode, ...input }: Partial<ComposeInput> & { top?: object; mode?: number } = {},
+) {
   const root = checkout(files, mode);
-  const entries = Object.entries(services).map(([name, one]) => [name, { image: "box", ...(Array.isArray(one) ? { volumes: one } : one) }]);
+  const entries = Object.entries(services).map(([name, one]) => [
+    name,
+    { image: "box", ...(Array.isArray(one) ? { volumes: one } : one) },
+  ]);
   const text = JSON.stringify({ name: "shop", services: Object.fromEntries(entries), ...top }).replaceAll("ROOT", root);
   const texts: Files = { ...files, "compose.yaml": text };
   const { project, problems } = convertCompose({
@@ -48,7 +55,9 @@ function convert(services: Record<string, object>, files: Files, { top, mode, ..
 }
 
 function lineOf({ containerPath, mode, named, files, hostPath, secret }: AppVolume): string {
-  return [containerPath, mode, named?.name.replace(/-\w+$/, ""), named?.subPath, files?.source, (hostPath ?? secret) && "other"].filter(Boolean).join(" ");
+  return [containerPath, mode, named?.name.replace(/-\w+$/, ""), named?.subPath, files?.source, (hostPath ?? secret) && "other"]
+    .filter(Boolean)
+    .join(" ");
 }
 
 const web = ["./conf:/conf:ro,z", "./data:/data", "./site:/site:cached", "./Caddyfile:/c"];
@@ -94,7 +103,9 @@ test("refreshes a writable path until a service has written to it", () => {
   expect(refreshed[2]?.files).not.toEqual(first.mounts[2]?.files);
   const kept = convert({ web }, changed, first.deployed({ state: "written", path: "index" }));
   expect(kept.apps).toEqual(first.apps);
-  expect(kept.paths[2]?.description).toMatch(/has written index\nTo replace it: tar -cf - -C .\/site . \| mesolite volumes import/);
+  expect(kept.paths[2]?.description).toMatch(
+    /has written index\nTo replace it: tar -cf - -C .\/site . \| mesolite volumes import/,
+  );
 });
 
 test("shares a volume with the paths inside it, also when only those are still mounted", () => {
@@ -131,8 +142,15 @@ test("treats only paths from variables as local, and keeps the mounts of an earl
 });
 
 test("leaves out a database that the user can read only in part", () => {
-  const entries = [{ path: "", type: "directory", mode: 0o755, uid: 999 }, { path: "ca.pem", type: "file", mode: 0o644, uid: 999 }] as const;
-  const { lines, problems } = convert({ db: ["./db:/db"] }, {}, { localFiles: { ...diskFiles, list: () => ({ entries, unreadable: "ibdata1" }) } });
+  const entries = [
+    { path: "", type: "directory", mode: 0o755, uid: 999 },
+    { path: "ca.pem", type: "file", mode: 0o644, uid: 999 },
+  ] as const;
+  const { lines, problems } = convert(
+    { db: ["./db:/db"] },
+    {},
+    { localFiles: { ...diskFiles, list: () => ({ entries, unreadable: "ibdata1" }) } },
+  );
   expect([lines, problems]).toEqual([["/db RW db"], expect.stringContaining("cannot read db/ibdata1, so ./db is not uploaded")]);
 });
 
@@ -175,7 +193,8 @@ test("names the changes between two uploads, and notices a file that changes dur
 });
 
 test("hashes the local paths of a plain definition", () => {
-  const job = (source: string): string => JSON.stringify({ id: "shop.report", run: { volumes: [{ containerPath: "/c", files: { source } }] } });
+  const job = (source: string): string =>
+    JSON.stringify({ id: "shop.report", run: { volumes: [{ containerPath: "/c", files: { source } }] } });
   const file = `${checkout(files)}/job.json`;
   expect(filesVolumesIn(JSON.parse(withHashedFiles({ file, text: job("conf") }).text))).toMatchObject([
     { owner: "/shop", files: { sha256: expect.stringMatching(/^[0-9a-f]{64}$/) } },

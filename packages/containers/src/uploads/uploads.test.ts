@@ -35,11 +35,7 @@ function agent() {
   const launch = async (...mounts: Partial<ContainerVolume>[]): Promise<string> => {
     const volumes = mounts.map((mount) => ({ containerPath: "/conf", readOnly: true, ...mount }));
     const body = { HostConfig: {} } as ContainerBody;
-    await uploads.place(
-      { ...specOf("c", volumes), sandboxDir: work },
-      body,
-      new AbortController().signal,
-    );
+    await uploads.place({ ...specOf("c", volumes), sandboxDir: work }, body, new AbortController().signal);
     return body.HostConfig.Mounts?.[0]?.Source ?? "";
   };
   const seed = (tree: Tree, earlier: readonly Tree[] = []) =>

@@ -116,7 +116,9 @@ export class Uploads {
     this.#mounts.delete(containerId);
     for (const { files, persistentRoot } of own) {
       if (!files || persistentRoot === undefined) continue;
-      const latest = [...this.#mounts.values()].flat().findLast((one) => one.files && one.persistentRoot === persistentRoot)?.files;
+      const latest = [...this.#mounts.values()]
+        .flat()
+        .findLast((one) => one.files && one.persistentRoot === persistentRoot)?.files;
       // After a failure, the next launch places its files.
       if (latest && latest.uri.slice(-64) !== files.uri.slice(-64))
         this.#seed(latest, persistentRoot, AbortSignal.timeout(restoreTimeoutMs)).catch(() => undefined);
@@ -141,7 +143,9 @@ export class Uploads {
   #seed({ uri, owner, earlier = [] }: UploadSource, directory: string, signal: AbortSignal): Promise<string | undefined> {
     const withArchive: WithArchive = (sha256, use) =>
       this.#fetcher.withBlob({ uri: uri.slice(0, -64) + sha256, owner }, signal, use);
-    return this.#inTurn(directory, (volume) => guardDisk((stop) => volume.update(uri.slice(-64), earlier, withArchive, stop), directory, signal));
+    return this.#inTurn(directory, (volume) =>
+      guardDisk((stop) => volume.update(uri.slice(-64), earlier, withArchive, stop), directory, signal),
+    );
   }
 
   #inTurn<T>(directory: string, work: (volume: SeededVolume) => Promise<T>): Promise<T> {

@@ -41,7 +41,7 @@ export const volumeMessages = catalogue({
       missing: "The agent does not have this volume. Restore it from a backup, or delete it to start with an empty one.",
     },
     retentionReasons: {
-      appRemoved: "A rollback or a group update removed the app or pod that owned this volume.",
+      appRemoved: "The owner of this volume has completed, or a rollback or a group update removed it.",
       restored: "The restored backup does not contain the instance that owned this volume.",
       imported: "The instance that owned this volume could not be imported.",
       discovered: "Marathon found this volume on the agent and had no record of it.",
@@ -112,7 +112,7 @@ export const volumeMessages = catalogue({
       missing: "代理节点上没有此卷。请从备份恢复，或删除它以使用空卷启动。",
     },
     retentionReasons: {
-      appRemoved: "回滚或分组更新移除了它的所有者。",
+      appRemoved: "它的所有者已运行完成，或已被回滚或分组更新移除。",
       restored: "恢复的备份中没有它的实例。",
       imported: "导入时未能接管它的实例。",
       discovered: "Marathon 在代理节点上发现了此卷，但没有它的记录。",
