@@ -17,8 +17,20 @@ export async function sh(script) {
 }
 
 /** Returns the words that run a command on a machine. */
-export function onMachine(index) {
+function onMachine(index) {
   return index === 0 ? ["env"] : ["nsenter", `--target=${readFileSync("second.pid", "utf8").trim()}`, "--net", "--mount", "--wd"];
+}
+
+export const shOn = (index, script) => sh(`${onMachine(index).join(" ")} sh -ec '${script}'`);
+
+/** Starts a Docker Engine on a machine, and returns a socket that both machines can use. */
+export async function startEngine(index) {
+  const data = join(process.cwd(), `docker${index}`);
+  const hosts = [`${data}.sock`, "/run/docker.sock"].map((path) => `--host=unix://${path}`);
+  const command = ["dockerd", ...hosts, "--storage-driver=overlay2", `--data-root=${data}`];
+  startDaemon(`docker${index}.log`, "env", [...onMachine(index), ...command]);
+  await until(() => shOn(index, "docker version"));
+  return `${data}.sock`;
 }
 
 export async function addSecondNamespace() {
@@ -33,9 +45,11 @@ export async function addSecondNamespace() {
 /** Starts the first machine in the current directory, after `addSecondNamespace`. */
 export async function startCluster(flags) {
   const output = await startMachine(0, ["init"], flags);
-  const auth = `admin:${/^Password: (\S+)/m.exec(output)[1]}`;
+  const password = /^Password: (\S+)/m.exec(output)[1];
+  const auth = `admin:${password}`;
   const { ca, marathon } = JSON.parse(await sh("cat $(find m0 -name context.json)"));
   return {
+    loginCommand: `echo ${password} | ${/mesolite login .*/.exec(output)[0]} --principal admin --password-stdin`,
     addSecondMachine: () => startMachine(1, ["join", [...output.matchAll(/sudo mesolite join (\S+)/g)][1][1]], []),
     agentPids: () => ips.map((_, index) => Number.parseInt(readFileSync(`m${index}/run/agent.pid`, "utf8"))),
     async api(path, body, method = body ? "POST" : "GET") {

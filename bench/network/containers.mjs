@@ -3,20 +3,12 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { enlargeReceiveBuffer } from "../../packages/member-server/dist/network/receive-buffer.js";
 import { containerApp, importImage } from "../docker-engine.mjs";
 import { startDaemon, until } from "../peers/daemon.mjs";
-import { addSecondNamespace, ips, onMachine, sh, startCluster } from "../two-machines.mjs";
+import { addSecondNamespace, ips, sh, startCluster, startEngine } from "../two-machines.mjs";
 
 const [directory, rounds, count] = process.argv.slice(2);
 const image = "bench:1";
-const shOn = (index, script) => sh(`${onMachine(index).join(" ")} sh -ec '${script}'`);
-const startOn = (index, name, words) => startDaemon(`${name}${index}.log`, "env", [...onMachine(index), ...words]);
-
-async function startEngine(index) {
-  const socket = `${directory}/docker${index}.sock`;
-  const hosts = [socket, "/run/docker.sock"].map((path) => `--host=unix://${path}`);
-  startOn(index, "docker", ["dockerd", ...hosts, "--storage-driver=overlay2", `--data-root=${directory}/docker${index}`]);
-  await until(() => shOn(index, "docker version"));
-  await importImage(socket, image, `${directory}/image${index}`, ["/usr/bin/iperf3"]);
-}
+const startEngineWithImage = async (index) =>
+  importImage(await startEngine(index), image, `${directory}/image${index}`, ["/usr/bin/iperf3"]);
 
 /** The baseline has its own two namespaces, so that none of the cluster's rules apply to it. */
 async function addBareLink() {
@@ -55,7 +47,7 @@ async function startMs(network, portMappings) {
 
 process.chdir(directory);
 await addSecondNamespace();
-await Promise.all([startEngine(0), startEngine(1), addBareLink()]);
+await Promise.all([startEngineWithImage(0), startEngineWithImage(1), addBareLink()]);
 const { api, addSecondMachine } = await startCluster([]);
 await addSecondMachine();
 const network = { mode: "container", name: "/bench" };

@@ -8,6 +8,7 @@ import { mistakes } from "./scenarios/mistakes.ts";
 import { network } from "./scenarios/network.ts";
 import { newCluster } from "./scenarios/new-cluster.ts";
 import { operations } from "./scenarios/operations.ts";
+import { releases } from "./scenarios/releases.ts";
 import { repairs } from "./scenarios/repairs.ts";
 import { teams } from "./scenarios/teams.ts";
 import { upgrade } from "./scenarios/upgrade.ts";
@@ -22,6 +23,7 @@ describe("mistakes", mistakes);
 describe("teams", teams);
 describe("volumes", volumes);
 describe("network", network);
+describe("releases", releases);
 describe("operations", operations);
 // Add scenarios above this line. The following ones destroy machines.
 describe("disasters", disasters);

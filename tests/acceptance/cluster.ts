@@ -48,6 +48,7 @@ export function useMachines(): void {
     "ufw",
     "wireguard",
     "tcpdump",
+    "busybox",
   ] as const;
   const { beforeAll, afterAll } = onMachineWith("root", "netns", "cgroupV1", "mpi", "pip", "micromamba", ...programs);
   let scratch: ReturnType<typeof scratchDir> | undefined;
@@ -97,8 +98,7 @@ export async function powerOn(machine: TestMachine, ip?: string): Promise<void> 
 
 async function startServices(machine: TestMachine): Promise<void> {
   expect(await machine.run("ip route add default dev eth0; iptables -S INPUT")).toContain("-P INPUT DROP");
-  const engine = machine.start("exec dockerd --storage-driver overlay2");
-  await engine.waitForOutput("API listen on", waitMs);
+  await machine.startEngine();
 }
 
 /** Starts an S3 server outside the cluster, and returns the settings for it. */

@@ -1,5 +1,6 @@
 // Images of PostgreSQL, Redis, nginx and ZooKeeper, made from Debian's packages. As in the official images, PostgreSQL and
 // nginx can start as root, and then change to their own user.
+import { execFileSync } from "node:child_process";
 import { readdirSync, realpathSync } from "node:fs";
 import { importImage } from "../docker/image.ts";
 
@@ -66,6 +67,17 @@ export function importImages(socket: string): void {
   add("redis:debian", ["redis-server"], ["/usr/bin/redis-server", "/usr/bin/redis-cli"]);
   add("nginx:debian", ["nginx", "-e", "stderr"], ["/usr/sbin/nginx"], ["/usr/share/nginx/html"], {
     "/etc/nginx/nginx.conf": nginxConfig,
+  });
+}
+
+/** `box:debian` is a base for applications: BusyBox, whose `httpd` runs CGI scripts, and the clients of PostgreSQL and Redis. */
+export function importBoxImage(socket: string): void {
+  const postgres = `/usr/lib/postgresql/${readdirSync("/usr/lib/postgresql").at(-1)}/bin`;
+  const applets = execFileSync("/bin/busybox", ["--list"], { encoding: "utf8" }).match(/^(?!busybox).+/gm) ?? [];
+  importImage(socket, "box:debian", {
+    programs: ["/bin/busybox", `${postgres}/psql`, "/usr/bin/redis-cli"],
+    links: Object.fromEntries(applets.map((name) => [`/bin/${name}`, "busybox"])),
+    changes: ['CMD ["sleep", "100000"]', `ENV PATH=/bin:/usr/bin:${postgres} PGUSER=postgres PGHOST=db`],
   });
 }
 

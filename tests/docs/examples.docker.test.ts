@@ -71,7 +71,7 @@ afterAll(async () => {
   }
 }, 120_000);
 
-/** Waits until exactly these images run, and checks that each instance is healthy. */
+/** Waits until exactly these images run, and checks that the deployment has finished. */
 async function expectRunning(...images: readonly string[]): Promise<void> {
   const running = (): string => docker(engine?.socket ?? "", "ps", "--format", "{{.Image}}");
   await eventually(
@@ -79,18 +79,23 @@ async function expectRunning(...images: readonly string[]): Promise<void> {
     () => running() === images.join("\n"),
   );
   const { apps } = JSON.parse(await run(`curl -fsS ${marathon}/v2/apps`)) as { apps: unknown[] };
-  expect(apps).toMatchObject(images.length === 0 ? [] : [{ id: "/web", tasksHealthy: images.length, deployments: [] }]);
+  expect(apps).toMatchObject(images.length === 0 ? [] : [{ id: "/hello/web", tasksRunning: images.length, deployments: [] }]);
+}
+
+function expectRelease(output: string, page: string, image: string): Promise<void> {
+  expect(output.trim().split("\n").at(-1)).toBe(`${page} release`);
+  return expectRunning(image, image);
 }
 
 /** What must be true after each step of the tutorial. */
 const outcomes: Readonly<Record<string, (output: string) => unknown>> = {
   "Install Mesolite": async () => expect(await run("command -v mesolite")).toContain(scratch.path),
   "Start a cluster": () => expectRunning(),
-  "Deploy an app": () => expectRunning("nginx:1.27", "nginx:1.27"),
-  "Send a request": (output) => expect(output).toContain("Welcome to nginx"),
+  "Deploy a project": () => expectRunning("nginx:1.27", "nginx:1.27"),
+  "Send a request": (output) => expect(output).toContain("First release"),
   "Read the logs": (output) => expect(output).toContain("GET /?from=tutorial"),
-  "Update the app": () => expectRunning("nginx:1.28", "nginx:1.28"),
-  "Roll back": () => expectRunning("nginx:1.27", "nginx:1.27"),
+  "Release a change": (output) => expectRelease(output, "Second", "nginx:1.28"),
+  "Roll back": (output) => expectRelease(output, "First", "nginx:1.27"),
   "Clean up": () => expectRunning(),
 };
 

@@ -70,6 +70,9 @@ const missing = {
     ["/usr/bin/wg", "/usr/bin/wireguard-go"].every(existsSync)
       ? undefined
       : "needs the packages wireguard-go and wireguard-tools",
+  busybox: () => (existsSync("/bin/busybox") ? undefined : "needs BusyBox (package busybox)"),
+  dnsmasq: () => (existsSync("/usr/sbin/dnsmasq") ? undefined : "needs dnsmasq (package dnsmasq-base)"),
+  registry: () => (existsSync("/usr/bin/docker-registry") ? undefined : "needs a registry (package docker-registry)"),
   tcpdump: () => (existsSync("/usr/bin/tcpdump") ? undefined : "needs tcpdump"),
   python3: () => (spawnSync("python3", ["--version"]).status === 0 ? undefined : "needs python3"),
 } satisfies Record<string, () => string | undefined>;

@@ -1,24 +1,12 @@
 /** A real S3 server: SeaweedFS from conda-forge. */
-import { execFileSync } from "node:child_process";
-import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
-import { homedir } from "node:os";
+import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { condaPrograms } from "./conda.ts";
 import { start } from "./program.ts";
 import { freePorts } from "./scratch.ts";
 import { testPem } from "./test-certificates.ts";
 
-const version = "4.18";
 const [accessKey, secretKey] = ["test-access-key", "test-secret-key"];
-
-function installSeaweed(): string {
-  const home = join(homedir(), `.cache/mesolite-examples/seaweedfs-${version}`);
-  if (!existsSync(join(home, "installed"))) {
-    rmSync(home, { recursive: true, force: true });
-    execFileSync("micromamba", ["create", "--yes", "--prefix", home, "--channel", "conda-forge", `seaweedfs=${version}`]);
-    writeFileSync(join(home, "installed"), "");
-  }
-  return join(home, "bin/weed");
-}
 
 interface Options {
   /** The network of a test machine, as in `machine.host`. The default is loopback. */
@@ -40,7 +28,7 @@ export async function startS3Server(
   const ports = await freePorts(listeners.length);
   const args = [
     ...prefix,
-    installSeaweed(),
+    join(condaPrograms("seaweedfs", "4.18"), "weed"),
     ...["-logtostderr", "server", "-dir=.", "-ip=127.0.0.1", "-master.telemetry=false", "-master.peers=none"],
     ...["-master.volumeSizeLimitMB=256", "-volume.max=100", "-filer.localSocket=filer.sock", "-s3.localSocket=s3.sock"],
     ...["-s3", "-s3.config=s3.json", `-s3.ip.bind=${ip}`, "-s3.port.iceberg=0"],

@@ -1,7 +1,7 @@
 // Separate machines on which a test installs the package and runs `mesolite init` or `mesolite join`.
 import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
-import { basename, join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { finished } from "node:stream/promises";
 import { eventually } from "../eventually.ts";
 import type { Program } from "../program.ts";
@@ -84,9 +84,17 @@ export class TestMachine extends Machine {
     await this.run(`rm -rf ${prefix}/lib; cp -a --remove-destination ${packagesPath}/${release}/* ${prefix}`);
   }
 
-  /** Writes a file in the home directory. */
+  /** Writes a file in the home directory. A script becomes executable. */
   write(name: string, content: string | Uint8Array): void {
-    writeFileSync(this.pathOf(`${this.home}/${name}`), content);
+    const path = this.pathOf(`${this.home}/${name}`);
+    mkdirSync(dirname(path), { recursive: true });
+    writeFileSync(path, content, { mode: typeof content === "string" && content.startsWith("#!") ? 0o755 : 0o644 });
+  }
+
+  /** Starts a Docker Engine, and returns the path of its socket for the test process. */
+  async startEngine(): Promise<string> {
+    await this.start("exec dockerd --storage-driver overlay2").waitForOutput("API listen on", commandTimeoutMs);
+    return this.pathOf("/run/docker.sock");
   }
 
   /** Runs shell lines in the home directory. */
