@@ -21,6 +21,7 @@ export const names = [
   "rollout",
   "volumes",
   "network",
+  "compose",
   "million",
   "ui",
   "peers",

@@ -1,10 +1,12 @@
 // Runs every benchmark once at a small size, so that a product change cannot break one unnoticed. The results are not checked.
 import { expect, test } from "vitest";
 import { names } from "../../bench/names.mjs";
+import { condaPrograms } from "../support/conda.ts";
 import { need } from "../support/needs.ts";
 import { repository, runProgram } from "../support/program.ts";
 
 const needs: Record<string, Parameters<typeof need>[1][]> = {
+  compose: ["docker", "zookeeper", "cgroupV1", "netns", "busybox", "redis", "micromamba"],
   million: ["zookeeper"],
   neighbours: ["root", "cgroupV1"],
   peers: ["docker", "cgroupV1", "netns"],
@@ -19,6 +21,7 @@ test.for(names)("the benchmark %s runs", { tags: ["slow"], timeout: 330_000 }, a
   need(context, ...(needs[name] ?? []));
   const { status, output } = await runProgram(process.execPath, [`${repository}/bench/${name}.mjs`, "--smoke"], {
     timeoutMs: 300_000,
+    env: name === "compose" ? { PATH: `${process.env["PATH"]}:${condaPrograms("docker-compose", "5.5.1")}` } : {},
   });
   expect(status, output).toBe(0);
   expect(output).toContain(`{"bench":"${name}","case":`);
