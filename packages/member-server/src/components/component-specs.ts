@@ -36,6 +36,7 @@ export function componentSpecs(machine: Machine): ComponentSpecs {
       ...heapVariables(name),
       ...tlsVariables(layout, name === "master" || name === "agent"),
       ...asVariables(name === "marathon" ? "MARATHON" : "MESOS", settings),
+      ...(reservationFlagsOf(name, config).length > 0 && { MESOLITE_DNS_FLAGS: reservationFlagsOf(name, config).join(" ") }),
     },
   });
   // After an upgrade on a full disk, the daemons must start without the file.
@@ -47,6 +48,15 @@ export function componentSpecs(machine: Machine): ComponentSpecs {
     proxy: spec("proxy", { ...proxySettings(machine), ...network(layout.network) }),
     agent: spec("agent", { ...agentSettings(machine), ...zookeeper, ...network(layout.network) }),
   };
+}
+
+/**
+ * Returns the DNS server's flags that decide which ports a daemon keeps from services. The daemon reads those ports only when it
+ * starts, so the flags are part of its spec, and a change restarts it.
+ */
+export function reservationFlagsOf(name: ServiceComponent, { flags }: MachineConfig): readonly string[] {
+  const isAffected = name === "proxy" || name === "marathon";
+  return isAffected ? (flags.dns ?? []).filter((word) => /^--(http_)?(ip|port)=/i.test(word)) : [];
 }
 
 /** Returns the values that Mesolite gives to flags instead of their defaults, by the key of their setting. */

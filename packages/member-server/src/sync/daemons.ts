@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { isDeepStrictEqual } from "node:util";
 import type { ComponentName, ComponentStatus } from "@mesolite/api";
 import type { LossRecovery } from "../backup/loss-recovery.ts";
-import { componentSpecs, type ServiceComponent } from "../components/component-specs.ts";
+import { componentSpecs, reservationFlagsOf, type ServiceComponent } from "../components/component-specs.ts";
 import type { ProcessSpec } from "../components/process-spec.ts";
 import { type Runner, serialQueue, stopOrder } from "../components/runner.ts";
 import type { Identity } from "../machine/identity.ts";
@@ -137,7 +137,8 @@ export class Daemons {
 
   /** A spec also depends on the host's memory and on the path of Node.js, whose changes must not restart a daemon. */
   #specOf(name: ServiceComponent): ProcessSpec {
-    const words = this.#identity.config.flags[name] ?? [];
+    const { config } = this.#identity;
+    const words = [...(config.flags[name] ?? []), ...reservationFlagsOf(name, config)];
     const known = this.#specs.get(name);
     if (known && isDeepStrictEqual(known.words, words)) return known.spec;
     const spec = componentSpecs(this.#identity)[name];
