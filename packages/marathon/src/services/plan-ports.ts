@@ -20,7 +20,7 @@ import type { CanView } from "../permissions/permissions.ts";
 import { isWithin } from "../runspec/path-id.ts";
 import type { Root } from "../runspec/root.ts";
 import { claimedGroups } from "../runspec/service/claims.ts";
-import { ReservedPorts } from "../runspec/service/reserved-ports.ts";
+import { rangeConflict, ReservedPorts } from "../runspec/service/reserved-ports.ts";
 import { rivalClaimants } from "../runspec/service/rival-claimants.ts";
 import { type Claim, claimKeyOf, claimOf, serviceDefinitionOf } from "../runspec/service/service-definition.ts";
 import type { Sliced } from "../slices.ts";
@@ -163,6 +163,7 @@ class Planner {
     const reserved = "port" in value ? this.#reserved.conflictOf(value) : undefined;
     if (reserved) return reservedText(reserved.port, reserved.host);
     if (!isServed) return atProxies[0];
+    if ("port" in value && rangeConflict(value)) return rangeConflict(value);
 
     const takesAllHosts = "host" in value || value.passesTls;
     const rival = rivalClaimants(this.#root, value).find((id) => !isWithin(id, this.#group));

@@ -15,5 +15,6 @@ it("accepts distinct claims that are indexed", () => {
 it("reports a shared claim, and an index that differs from the definitions", () => {
   expect(check({ "/a": { host: "h" }, "/b": [{ host: "h" }] }, { "h/": ["/a", "/b"] })).toThrow("/a and /b both claim h/");
   expect(check({ "/a": { host: "h" } }, {})).toThrow("the index lists h/ for no app");
+  expect(check({ "/a": { listenPort: 81 }, "/b": { listen: "127.0.0.1:80-82" } }, {})).toThrow("both claim :81/tcp");
   expect(check({}, { "h/": ["/a"] })).toThrow("but no app claims it");
 });

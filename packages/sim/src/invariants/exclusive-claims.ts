@@ -9,11 +9,13 @@ export function checkExclusiveClaims({ root }: Pick<MarathonState, "root">): voi
   const holders = new Map<string, string>();
   const claimants = new Map<string, Set<string>>();
   for (const { id, expose = [] } of root.apps.values()) {
-    for (const { host, path = "/", listenPort, group = "external" } of [expose].flat()) {
-      const key = host === undefined ? `:${listenPort}` : `${host}${path}`;
-      const holder = holders.get(`${key} ${group}`);
-      if (holder !== undefined) throw new Violation("claims", `${holder} and ${id} both claim ${key}`);
-      holders.set(`${key} ${group}`, id);
+    for (const { host, path = "/", listenPort, listen = String(listenPort), group = "external" } of [expose].flat()) {
+      const key = host === undefined ? `:${listen}` : `${host}${path}`;
+      for (const part of host === undefined ? portsIn(listen) : [key]) {
+        const holder = holders.get(`${part} ${group}`);
+        if (holder !== undefined) throw new Violation("claims", `${holder} and ${id} both claim ${part}`);
+        holders.set(`${part} ${group}`, id);
+      }
       claimants.set(key, (claimants.get(key) ?? new Set<string>()).add(id));
     }
   }
@@ -22,4 +24,11 @@ export function checkExclusiveClaims({ root }: Pick<MarathonState, "root">): voi
     const defined = [...(claimants.get(key) ?? ["no app"])].sort().join();
     if (indexed !== defined) throw new Violation("claims", `the index lists ${key} for ${indexed}, but ${defined} claims it`);
   }
+}
+
+/** Expands `[ADDRESS:]PORT[-PORT][/udp]`. The workloads use only one address, so all entries for a port overlap. */
+function portsIn(listen: string): string[] {
+  const [range = "", protocol = "tcp"] = listen.replace(/^.*:/, "").split("/");
+  const [first = 0, last = first] = range.split("-").map(Number);
+  return Array.from({ length: last - first + 1 }, (_, i) => `:${first + i}/${protocol}`);
 }

@@ -77,7 +77,10 @@ function podBody({ id, instances, commands, isUnhealthy, upgrade }: PodScript): 
 /** There are fewer routes than apps, so that apps often claim a route that another app has, or has just released. */
 function drawRoutes(random: Random): Record<string, unknown> {
   const host = "shop.example.com";
-  return { expose: [[{ host }], [{ listenPort: 8080 }, { host, group: "internal" }]].filter(() => random.chance(0.5)).flat() };
+  const [hasRoute, hasPort] = [random.chance(0.5), random.chance(0.5)];
+  // These two overlap, although their claim keys differ.
+  const port = hasRoute ? { listen: "127.0.0.1:8080" } : { listenPort: 8080 };
+  return { expose: [...(hasRoute ? [{ host }] : []), ...(hasPort ? [port, { host, group: "internal" }] : [])] };
 }
 
 interface OptionalFeatures {

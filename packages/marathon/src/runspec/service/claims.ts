@@ -45,11 +45,6 @@ export function claimedGroups(app: App, key: string): readonly string[] {
   );
 }
 
-/** Whether an app makes the same claim in one of the claim's proxy groups. */
-export function overlaps(app: App, { value }: Claim): boolean {
-  return claimedGroups(app, claimKeyOf(value)).some((group) => value.groups.includes(group));
-}
-
 /** Returns the claims of `app`, each with only the proxy groups in which `previous` did not have it. */
 export function newClaimsOf(previous: App | null | undefined, app: App): readonly Claim[] {
   const existing = previous ? claimsOf(previous) : noClaims;

@@ -12,6 +12,13 @@ import type { App } from "../app/app.ts";
 import { violation, type Violation } from "../failure.ts";
 import { newClaimsOf } from "./claims.ts";
 
+/** Says why a range cannot be opened. On the default ports of the agents, it would keep most tasks from starting. */
+export function rangeConflict({ port, lastPort = 0 }: ServiceListener): string | undefined {
+  return port <= 32_000 && lastPort >= 31_000
+    ? "the ports 31000-32000 are reserved for tasks. Choose a range outside them"
+    : undefined;
+}
+
 export class ReservedPorts {
   readonly #daemonPorts: readonly number[];
   readonly #watchers: ReadonlyMap<string, { readonly identity: ServiceWatcher }>;
@@ -59,6 +66,8 @@ export class ReservedPorts {
     for (const { value, field } of newClaimsOf(previous, app)) {
       // Definitions for marathon-lb often have these service ports next to a virtual host. The proxy opens its own ports first.
       if ("host" in value || (field.startsWith("/labels/") && [80, 443].includes(value.port))) continue;
+      const ofRange = rangeConflict(value);
+      if (ofRange) found.push(violation(field, ofRange));
       const conflict = this.conflictOf(value);
       const owner = conflict?.host === undefined ? ofDaemon : `SSH or a daemon on ${conflict.host}. Choose another port`;
       if (conflict) found.push(violation(field, `the listen port ${conflict.port} is reserved for ${owner}`));
