@@ -14,6 +14,7 @@ test("prints only the addresses that work, and each problem at the line of its p
     addresses: [
       { kind: "tcp", address: "a:81", portIndex: 0 },
       { kind: "tcp", address: "b:81", portIndex: 0 },
+      { kind: "tcp", address: "c:81", portIndex: 0 },
       { kind: "tcp", address: "*:82", portIndex: 1, unserved: true },
       { kind: "tcp", address: "127.0.0.1:83", portIndex: 2, loopback: true },
     ],
@@ -21,7 +22,7 @@ test("prints only the addresses that work, and each problem at the line of its p
   } as unknown as ServiceStatus;
   expect(await projectLines(service, project!, ({ address }) => Promise.resolve(address !== "b:81"))).toEqual({
     addresses: [
-      "/shop/web is at a:81",
+      "/shop/web is at a:81 and c:81",
       expect.stringMatching(/127.0.0.1:83 on the cluster's machines.*port-forward \/shop\/web 83:3/),
     ],
     warnings: [

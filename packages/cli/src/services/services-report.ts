@@ -84,11 +84,18 @@ export function appliedLines(
     const forward = local && remote ? `; from another computer, run "mesolite port-forward ${id} ${local}:${remote}"` : "";
     return ` on the cluster's machines${forward}`;
   };
+  // Every service has a name, so only addresses with a port are worth a line. An unserved address gets a warning instead.
+  const served = addresses.filter(({ portIndex, unserved }) => portIndex !== undefined && !unserved);
+  // A listen port has one line for all its machines.
+  const lines = new Map<unknown, ServiceAddress>();
+  for (const one of served) {
+    const key =
+      one.kind === "tcp" || one.kind === "udp" ? `${one.address.split(":").at(-1)} ${one.portIndex} ${one.loopback}` : one;
+    const earlier = lines.get(key);
+    lines.set(key, earlier ? { ...one, address: `${earlier.address} and ${one.address}` } : one);
+  }
   return {
-    // Every service has a name, so only addresses with a port are worth a line. An unserved address gets a warning instead.
-    addresses: addresses
-      .filter(({ portIndex, unserved }) => portIndex !== undefined && !unserved)
-      .map((one) => cleanText(`${id} is at ${one.address}${reach(one)}`)),
+    addresses: [...lines.values()].map((one) => cleanText(`${id} is at ${one.address}${reach(one)}`)),
     // `apply` has already printed the state of the instances, and Marathon's warnings about labels.
     warnings: problems
       .filter(({ code }) => code !== "noServingInstance" && code !== "ignoredLabel")
