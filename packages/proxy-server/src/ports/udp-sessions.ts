@@ -7,8 +7,8 @@ import { Traffic } from "../traffic.ts";
 
 /** A draining instance gets this long to reply to its last datagram. */
 const replyTimeMs = 1_000;
-/** An instance that has refused a datagram is avoided for this long. It must be less than `replyTimeMs` to keep a standby busy. */
-const avoidMs = 250;
+/** An instance that has refused a datagram is avoided for this long. Linux reports only one refusal a second, so earlier retries would be lost. */
+const avoidMs = 1_500;
 /** The limit for the datagrams that wait in one socket, and for the bytes that wait in all new sessions. */
 const maxQueued = 64;
 const maxWaitingBytes = 4 * 2 ** 20;
