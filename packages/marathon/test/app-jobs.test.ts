@@ -162,6 +162,18 @@ describe("an app with a schedule", () => {
     expect(versions(c)).toBe(expected);
   });
 
+  it("returns to the machine of its host paths", () => {
+    const c = finishingRuns();
+    const more = { schedule: "* * * * *", labels: { MESOLITE_COMPOSE_SERVICE: "cron" } };
+    c.away.add("agent-0");
+    deploy(c, app("/shop/cron", more, [{ containerPath: "/d", hostPath: "/srv/d" }]));
+    c.advance(60_000);
+    c.away.clear();
+    c.restart();
+    c.advance(60_000);
+    expect(runs(c).map(({ agent_id }) => agent_id.value)).toEqual(["agent-1", "agent-1"]);
+  });
+
   it("does not share its job ID, and its job cannot be edited", () => {
     const c = cluster();
     const job = { id: "shop.cron", run: { cmd: "true" } };

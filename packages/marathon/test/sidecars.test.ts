@@ -90,6 +90,36 @@ it("a drain moves both, and the owner of a sidecar with a volume waits for that 
   }
 });
 
+it("a drain that moves the volumes of a sidecar takes its owner along", () => {
+  for (const volume of [mount("data"), { containerPath: "own", persistent: { size: 10 } }]) {
+    const c = deployed([volume], 1);
+    const { id, hostname } = c.running("/eng/vpn")[0]!.agent;
+    c.http("PUT", `/v2/evacuations/${id}`, { moveVolumes: true });
+    for (let second = 0; second < 40; second++) {
+      for (const { id: transferId, operationId } of [...c.transfers.values()])
+        c.dispatch({ kind: "transferReported", operationId, transferId, status: { state: "done", doneBytes: 1 } });
+      c.advance(1_000);
+    }
+    expectPairs(c, 1);
+    expect(hostsOf(c)).not.toContain(hostname);
+  }
+});
+
+it("an app becomes a sidecar and an ordinary app again, and a group is removed with both", () => {
+  const c = cluster();
+  const plain = owner({ id: "/eng/side", instances: 3 });
+  const apply = (other: object): unknown => [c.http("PUT", "/v2/groups/eng", { apps: [owner(), other] }), c.advance(30_000)];
+  apply(plain);
+  apply(sidecar());
+  expectPairs(c, 2);
+  apply(plain);
+  expect(c.running("/eng/side").map((task) => joined(task).includes("network"))).toEqual([false, false, false]);
+  apply(sidecar());
+  c.http("DELETE", "/v2/groups/eng");
+  c.advance(5_000);
+  expect(c.running()).toEqual([]);
+});
+
 it("an owner moves to the volume of a new sidecar", () => {
   const c = cluster();
   deploy(c, owner({ instances: 1 }));

@@ -49,7 +49,7 @@ export async function exec(name: string, argv: readonly string[], options: ExecO
   process.exit(status); // Exit without waiting for stdin to close.
 }
 
-function windowSize(): { readonly rows: number; readonly columns: number } {
+export function windowSize(): { readonly rows: number; readonly columns: number } {
   const { isTTY, rows, columns } = process.stdout;
   return isTTY ? { rows, columns } : { rows: 0, columns: 0 };
 }
@@ -83,7 +83,7 @@ async function relay(session: RemoteSession, { interactive, tty }: ExecOptions, 
 }
 
 /** Passes all keys, including Ctrl-C, to the remote terminal, which also echoes them. */
-function enterRawMode(): void {
+export function enterRawMode(): void {
   process.stdin.setRawMode(true);
   // Node's raw mode still adds a carriage return to each line feed, which misplaces the cursor in editors, so disable that with
   // `stty`. `setRawMode(false)` later undoes both changes.

@@ -10,7 +10,7 @@ const nowMs = Date.parse("2026-05-04T10:00:00Z");
 
 function job(id: string, more: Partial<Job> = {}): Job {
   const history = { successfulFinishedRuns: [], failedFinishedRuns: [] };
-  return { id, schedules: [], dependencies: [], activeRuns: [], history, ...more };
+  return { id, run: { cmd: "report" }, schedules: [], dependencies: [], activeRuns: [], history, ...more };
 }
 
 const nightly = {

@@ -3,6 +3,7 @@ import { RemoteInput } from "@mesolite/net";
 import type { Addresses } from "../cluster/addresses.ts";
 import { clusterTasks } from "../cluster/cluster-tasks.ts";
 import { agentUrl } from "../cluster/credentials.ts";
+import { enterRawMode, windowSize } from "../exec/exec.ts";
 import { accessProblemText } from "../exec/remote-task.ts";
 
 /** A command that exits also ends its input. This is how long Marathon may take to report the exit. */
@@ -29,8 +30,8 @@ export async function forwardInput(
     task.container,
   );
   if (isTerminal) {
-    const resize = (): void => input.resize({ rows: stdout.rows ?? 0, columns: stdout.columns ?? 0 });
-    stdin.setRawMode(true);
+    const resize = (): void => input.resize(windowSize());
+    enterRawMode();
     stdout.on("resize", resize);
     resize();
   }
