@@ -30,6 +30,7 @@ const maxSources = 8;
 /** A pipeline may add a tag to an unchanged image for every commit. */
 const maxTags = 1_000;
 const collectIntervalMs = 60_000;
+const pushAdvice = "Upload it with `mesolite image push`, or with `mesolite apply` if a project builds it";
 const repairAdvice = "Run `mesolite apply` or `mesolite image push` again";
 
 type Parts = Pick<CollectorParts, "store" | "uses" | "delayMs" | "log"> & Pick<MarathonOptions, "secrets">;
@@ -160,7 +161,7 @@ export class ImageStore {
     const image = this.catalog.find(name);
     if (!image) {
       const isNeeded = name.id && (collector.isHeld(0) || (await inSlices(collector.users())).current.has(imagePathOf(name)));
-      throw new ArtifactProblem(isNeeded ? 409 : 404, notFound(name).message);
+      throw new ArtifactProblem(isNeeded ? 409 : 404, `The cluster does not have it. ${pushAdvice}`);
     }
     const variant = image.variants.find((one) => one.platform === platform);
     if (!variant)
@@ -210,8 +211,7 @@ export class ImageStore {
 }
 
 export function notFound(name: StoredImageName): ArtifactProblem {
-  const advice = "Upload it with `mesolite image push`, or with `mesolite apply` if a project builds it";
-  return new ArtifactProblem(404, `The cluster has no image ${storedImageText(name)}. ${advice}`);
+  return new ArtifactProblem(404, `The cluster has no image ${storedImageText(name)}. ${pushAdvice}`);
 }
 
 function platformsOf({ variants }: Pick<ImageRecord, "variants">): readonly string[] {
