@@ -24,7 +24,13 @@ test("a new master gets the content of an earlier release from the repository", 
   const pathOf = (layer: string): string => layerPath("/shop", hash("sha256", layer));
   const master = (name: string) => {
     const replicas = { local: new LocalReplica(`${dir}/${name}`, () => name, silentLog), peers: () => [] };
-    const store = new ArtifactStore({ catalog, replicas, limits: { belongsToTeam: () => true }, mayAct: () => true, log: silentLog });
+    const store = new ArtifactStore({
+      catalog,
+      replicas,
+      limits: { belongsToTeam: () => true },
+      mayAct: () => true,
+      log: silentLog,
+    });
     const backup = new ContentBackup(store, `${dir}/${name}`);
     const sync = (...layers: string[]): Promise<void> => {
       store.currentBlobs = new Set(layers.map(pathOf));

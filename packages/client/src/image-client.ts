@@ -17,7 +17,9 @@ export class ImageClient {
     const missing: string[] = [];
     for (let at = 0; at < paths.length; at += maxPaths) {
       const options = { signal, body: { paths: paths.slice(at, at + maxPaths) }, isReadOnly: true };
-      missing.push(...(await this.#connection.request<{ paths: string[] }>("POST", "/v2/artifacts::missing", options)).body.paths);
+      missing.push(
+        ...(await this.#connection.request<{ paths: string[] }>("POST", "/v2/artifacts::missing", options)).body.paths,
+      );
     }
     return missing;
   }

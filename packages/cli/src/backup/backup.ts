@@ -35,7 +35,7 @@ export async function backUp(client: ClusterClient, file: string, options: Backu
     );
     if ([...backup.marathon.keys()].some((key) => key.startsWith("artifacts/")))
       await print(
-        'The backup has the names of artifacts, images and large project files, but not their content. Keep the originals.\n',
+        "The backup has the names of artifacts, images and large project files, but not their content. Keep the originals.\n",
       );
   } catch (error) {
     throw new CommandError(`Cannot write ${file}: ${(error as Error).message}`);

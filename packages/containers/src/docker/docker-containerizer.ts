@@ -443,7 +443,9 @@ export class DockerContainerizer implements Containerizer {
     const { containerId } = container;
     await this.#logs.flush(containerId);
     await this.#sessions.close(containerId);
-    const exit = response ? await exitOf(this.#engine, response, container.cancel.signal.aborted) : ({ kind: "unknown" } as const);
+    const exit = response
+      ? await exitOf(this.#engine, response, container.cancel.signal.aborted)
+      : ({ kind: "unknown" } as const);
     const limitation = this.#isolation.exited(containerId) ?? (response && memoryLimitationOf(response));
     void this.#dependencies.attachments.release(containerId);
     this.#events.emitExit({ containerId, exit, ...(limitation && { limitation }) });

@@ -108,7 +108,14 @@ export async function launchDocker(
   if (spec.docker.startsInSandbox && !defaults?.directory) body.value["WorkingDir"] = dependencies.settings.sandboxDirectory;
   const giveUploads = await dependencies.launching.uploads.place(spec, body.value, signal);
   const emptyVolumes = await dependencies.seeder.seed(spec, defaults?.reference ?? spec.docker.image, signal);
-  const access = defaults && { spec, emptyVolumes, giveUploads, user: userOf(body.value) || defaults.user, sandboxOwner: user.value, signal };
+  const access = defaults && {
+    spec,
+    emptyVolumes,
+    giveUploads,
+    user: userOf(body.value) || defaults.user,
+    sandboxOwner: user.value,
+    signal,
+  };
   const groups = access ? await shareWithContainer(access) : ok([]);
   if (!groups.ok) return groups;
   addGroups(body.value, groups.value);
