@@ -51,7 +51,7 @@ async function startStore() {
       { Authorization: `Basic ${btoa(`${user}:p`)}` },
       Buffer.isBuffer(content) ? content : JSON.stringify(content),
     ];
-    const response = await fetch(`${marathon.url}/v2/${path}`, { method, headers, body });
+    const response = await fetch(`${marathon.url}/v2/${path}`, { method, headers, ...(body && { body }) });
     return { status: response.status, ...JSON.parse((await response.text()) || "{}") };
   };
   const push = async (user, name, files) => {
@@ -151,6 +151,10 @@ test("a team needs its own password for an image that another team has pulled", 
   const { id, digest } = (await inspect({ pull: "missing", pullConfig })).image;
   expect(await inspect({ image: `${image}@${digest}`, pullConfig })).toMatchObject({ image: { id } });
   for (const name of [image, `${image}@${digest}`, id]) expect(await inspect({ image: name })).toEqual({ state: "missing" });
+  const stored = `mesolite.internal/a/${randomUUID()}:1`;
+  await gc.recordPull(stored, async () => ({ ok: docker(engineSocket, "tag", image, stored) === "" }));
+  docker(engineSocket, "rmi", stored);
+  expect(await inspect({}), "after the team has also stored the image").toEqual({ state: "missing" });
   expect(await inspect({ pull: "missing" })).toMatchObject({ state: "failed" });
   expect(await inspect({ isConfined: false })).toMatchObject({ state: "found" });
 });
