@@ -1,5 +1,6 @@
 /** Removes unused images that this agent has pulled, on request or when the engine's disk runs short. */
 import { statfs } from "node:fs/promises";
+import { isStoredImage } from "@mesolite/base";
 import { type Engine, EngineError } from "./engine.ts";
 import { imagePath } from "./image-name.ts";
 import { type PulledImage, PulledImages } from "./pulled-images.ts";
@@ -97,8 +98,7 @@ export class ImageGc {
     const [existing, own] = [before?.find(({ Id }) => Id === after.Id), this.#pulled.get(after.Id)];
     if (existing && !own) return result;
     const added = tagsOf(after).filter((tag) => !existing || !tagsOf(existing).includes(tag));
-    const isPublic = login === undefined || (own !== undefined && !own.logins);
-    const logins = isPublic ? undefined : [...new Set([login, ...(own?.logins ?? [])])].slice(0, maxLogins);
+    const logins = isStoredImage(name) ? own?.logins : loginsAfterPull(own, login);
     this.#pulled.set({ id: after.Id, logins, tags: [...new Set([...(own?.tags ?? []), ...added])], launchedMs: Date.now() });
     await this.#pulled.save();
     return result;
@@ -213,6 +213,13 @@ export class ImageGc {
     if (message !== this.#lastWarning) this.#log(message);
     this.#lastWarning = message;
   }
+}
+
+/** Loading an image from the artifact store does not show that its registry is open to all. */
+function loginsAfterPull(before: PulledImage | undefined, login: string | undefined): PulledImage["logins"] {
+  const wasPulled = before && (before.tags.length === 0 || !before.tags.every(isStoredImage));
+  if (login === undefined || (wasPulled && !before.logins)) return undefined;
+  return [...new Set([login, ...(before?.logins ?? [])])].slice(0, maxLogins);
 }
 
 function tagsOf({ RepoTags }: ListedImage): readonly string[] {
