@@ -96,6 +96,16 @@ describe("untilDone", () => {
     expect(shop.ids("seed")).toHaveLength(1);
   });
 
+  test("the agent's update decides, also if a reconciliation overtakes it", () => {
+    const shop = new Shop();
+    shop.apply([seed()]);
+    const [id = ""] = shop.ids("seed");
+    shop.update(id, "TASK_FINISHED", { reason: "REASON_RECONCILIATION", uuid: undefined });
+    shop.update(id, "TASK_FINISHED", { reason: "REASON_EXECUTOR_TERMINATED" });
+    shop.advance(5_000);
+    expect(shop.ids("seed")).toHaveLength(1);
+  });
+
   test("instances complete separately, and resuming the app runs them again", () => {
     const shop = new Shop();
     shop.apply([seed({ instances: 2 })]);

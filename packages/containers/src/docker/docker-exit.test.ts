@@ -1,0 +1,22 @@
+import { Readable } from "node:stream";
+import { expect, test } from "vitest";
+import { exitOf } from "./docker-exit.ts";
+import { type Engine, EngineError, type InspectResponse } from "./engine.ts";
+
+const exited = { Id: "c1", State: { ExitCode: 0, FinishedAt: "2026-01-02T00:00:00Z" } } as InspectResponse;
+const kill = (signal: string): string => JSON.stringify({ Action: "kill", Actor: { ID: "c1", Attributes: { signal } } });
+
+test.each([
+  ["by itself", "", "2026-01-01", undefined],
+  ["after a reload", kill("1"), "2026-01-01", undefined],
+  ["on an engine without events", new EngineError("disabled", 500), "2026-01-01", undefined],
+  ["after docker stop", kill("15"), "2026-01-01", true],
+  ["before the engine started", "", "2026-01-03", true],
+  ["while the engine shuts down", new EngineError("no socket", undefined), "2026-01-01", true],
+])("a container that exits %s", async (_when, events, Created, isInterrupted) => {
+  const engine = {
+    stream: () => (typeof events === "string" ? Promise.resolve(Readable.from([events])) : Promise.reject(events)),
+    call: () => Promise.resolve({ Created, Options: { "com.docker.network.bridge.default_bridge": "true" } }),
+  };
+  expect(await exitOf(engine as unknown as Engine, exited)).toEqual({ kind: "exited", code: 0, isInterrupted });
+});
