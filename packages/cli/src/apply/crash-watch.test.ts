@@ -16,8 +16,8 @@ test("earlier restarts do not count", () => {
 });
 
 test("an app has recovered when it outlives its crashes", () => {
-  expect(watched(12, [1, 5]).unstable(12_000)).toEqual(["/a"]);
-  expect(watched(13, [1, 5]).unstable(13_000)).toEqual([]);
+  expect(watched(21, [1, 8]).unstable(21_000)).toEqual(["/a"]);
+  expect(watched(22, [1, 8]).unstable(22_000)).toEqual([]);
   expect(watched(30, [1, 5]).isOverdue("/a", false)).toBe(false);
 });
 

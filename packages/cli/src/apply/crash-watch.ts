@@ -2,8 +2,11 @@ import type { AppSummary } from "@mesolite/api";
 
 /** How long an app may keep crashing. Many apps exit until their database accepts connections, so dependants get more time. */
 const [crashLimitMs, dependantCrashLimitMs] = [10_000, 60_000];
-/** An app has recovered when it has run twice as long as between its last two crashes, within these limits. */
-const [minRecoveryMs, maxRecoveryMs] = [3_000, 20_000];
+/**
+ * An app has recovered when it has run twice as long as between its last two crashes, within these limits. Marathon counts its
+ * release as failed until it has run for ten seconds.
+ */
+const [minRecoveryMs, maxRecoveryMs] = [11_000, 20_000];
 
 type Sample = Pick<AppSummary, "id" | "state" | "restarts" | "running">;
 

@@ -24,7 +24,10 @@ function app(summary: object, tasks: readonly object[] = []): Record<string, unk
 }
 
 test("a complete app is a success", async () => {
-  expect(await wait(app({ state: "complete", complete: 1, reason: "completed" }))).toEqual({ failed: [], output: "/a: completed\n" });
+  expect(await wait(app({ state: "complete", complete: 1, reason: "completed" }))).toEqual({
+    failed: [],
+    output: "/a: completed\n",
+  });
 });
 
 test("an app that is running between two crashes is not", async () => {
@@ -35,6 +38,6 @@ test("an app that is running between two crashes is not", async () => {
 test("a failed migration is reported with its exit status and output", async () => {
   const plan = { steps: [{ actions: [{ app: "/a" }] }] };
   const event = { eventType: "deployment_failed", id: "d", reasonCode: "taskFailed", reason: "/a failed: status 3", plan };
-  const result = wait({ ...app({ state: "failed" }), "/v2/events/recent": { events: [event] } });
+  const result = wait({ ...app({ state: "failed" }), "/v2/events/recent": [event] });
   await expect(result).rejects.toThrow(/status 3.*no such table.*previous version keeps running/s);
 });

@@ -24,14 +24,14 @@ interface App extends Pick<
   readonly networks?: readonly { readonly mode?: string | undefined }[] | undefined;
   readonly version?: string | undefined;
   readonly tasks?:
-    | readonly (Pick<api.Task, "version" | "state" | "host" | "ports"> & Partial<Pick<api.Task, "startedAt">>)[]
+    | readonly (Pick<api.Task, "version" | "state" | "host" | "ports"> & Partial<Pick<api.Task, "stagedAt" | "startedAt">>)[]
     | undefined;
 }
 
 /** Polling slows down as the wait gets longer. */
 const [minPollMs, maxPollMs] = [100, 500];
 /** A program that is missing, or rejects its configuration, exits within this time. */
-const minUptimeMs = 1_000;
+const [minUptimeMs, maxUptimeMs] = [1_000, 5_000];
 /** Interval between progress messages that explain what a deployment is waiting for. */
 const progressIntervalMs = 10_000;
 
@@ -120,8 +120,12 @@ async function waitUntilStable(wait: Wait, apps: readonly App[], showProgress: (
   // The clock of this computer may differ from Marathon's, so prefer the time since the start of the deployment.
   const nowMs = version === undefined ? Date.now() : Date.parse(version) + performance.now() - startMs;
   const tasks = apps.flatMap((app) => (app.healthChecks?.length ? [] : runningOf(app)));
-  const lastStartMs = tasks.reduce((last, { startedAt }) => Math.max(last, Date.parse(startedAt ?? "") || 0), 0);
-  const leftMs = Math.min(minUptimeMs, lastStartMs + minUptimeMs - nowMs);
+  const leftMs = tasks.reduce((longest, { stagedAt, startedAt }) => {
+    const startedAtMs = Date.parse(startedAt ?? "") || 0;
+    // A machine that was slow to start the task is also slow to run it and to report its exit.
+    const uptimeMs = Math.min(maxUptimeMs, Math.max(minUptimeMs, startedAtMs - Date.parse(stagedAt ?? "") || 0));
+    return Math.max(longest, Math.min(uptimeMs, startedAtMs + uptimeMs - nowMs));
+  }, 0);
   const dependants = new Set(apps.flatMap(({ id, dependencies }) => (dependencies?.length ? id : [])));
   for (let polls = 0; ; polls++) {
     const unstable = crashes.unstable(performance.now()).find((id) => !crashes.isOverdue(id, dependants.has(id)));

@@ -90,6 +90,10 @@ function killStray(turn: Turn, taskId: string, condition: Condition): void {
 function updateKnown(turn: Turn, instance: Instance, own: Instance, status: TaskStatus): void {
   if (isTerminal(instance.condition) || isTerminal(own.condition))
     return killStray(turn, status.task_id.value, conditionOf(status));
+  // A reconciliation does not say whether an exit was the task's own. The agent resends its update, which does.
+  const isBareExit =
+    status.reason === "REASON_RECONCILIATION" && !status.uuid?.length && ["TASK_FINISHED", "TASK_FAILED"].includes(status.state);
+  if (isBareExit && turn.state.root.apps.get(instance.appId)?.lifecycle) return;
   const isPod = instance !== own;
   // The master's fixed text would replace the executor's message, and make the first reconciliation store every instance again.
   // Pods are excluded, because released versions return that text as the `message` of a container.
