@@ -18,6 +18,7 @@ case "$*" in
   version*) echo '{"Client": {"Version": "28.0"}, "Server": {"Os": "linux", "Arch": "arm64"}}';;
   *--target=broken*) echo "no such stage" >&2; exit 1;;
   *--target=edit*) for context; do :; done; touch "$context/edited";;
+  *--file=-*) cat /dev/stdin >> calls;;
   image*) cat image.json;;
   save*) cat image.tar;;
 esac`;
@@ -93,6 +94,12 @@ test("an image is not reused if its source changed during the build", async () =
   const { apply, calls } = await setUp();
   for (let i = 0; i < 2; i++) await apply("web: { build: { target: edit } }");
   expect(calls("buildx build")).toHaveLength(2);
+});
+
+test("the engine can open an inline Dockerfile as /dev/stdin", async () => {
+  const { apply, calls } = await setUp();
+  await apply(String.raw`web: { build: { dockerfile_inline: "FROM scratch\n" } }`);
+  expect(calls("FROM")).toEqual(["FROM scratch"]);
 });
 
 test("a build runs after the build that it needs", async () => {
