@@ -1,8 +1,10 @@
 /** Runs this computer's `docker` or `podman` program, which knows the user's contexts, builders and credentials. */
-import { spawn } from "node:child_process";
+import { type ChildProcessByStdio, spawn } from "node:child_process";
+import { closeSync, writeSync } from "node:fs";
 import type { Readable } from "node:stream";
 import { oneLine } from "@mesolite/base";
 import { CommandError } from "../report.ts";
+import { openUnnamedFile } from "./open-unnamed-file.ts";
 
 export interface LocalEngine {
   readonly program: string;
@@ -41,9 +43,16 @@ export function runProgram(
   args: readonly string[],
   { input, env, signal, onOutput, read }: RunOptions,
 ): Promise<{ readonly isSuccess: boolean; readonly stdout: string; readonly output: string }> {
-  const child = spawn(program, args, { env: { ...process.env, ...env }, signal });
+  // Podman opens /dev/stdin, which fails for the socket that Node.js uses as a pipe.
+  const fd = input === undefined ? undefined : openUnnamedFile();
+  if (fd !== undefined) writeSync(fd, input ?? "", 0);
+  const child = spawn(program, args, {
+    env: { ...process.env, ...env },
+    signal,
+    stdio: [fd ?? "ignore", "pipe", "pipe"],
+  }) as ChildProcessByStdio<null, Readable, Readable>;
+  if (fd !== undefined) closeSync(fd);
   let [stdout, output] = ["", ""];
-  child.stdin.on("error", () => {}).end(input);
   for (const stream of read ? [child.stderr] : [child.stdout, child.stderr])
     stream.setEncoding("utf8").on("data", (text: string) => {
       if (stream === child.stdout && stdout.length < maxOutputLength) stdout += text;

@@ -1,14 +1,14 @@
 /** Reads the output of `docker save`. The classic and the OCI format both have a `manifest.json`, usually as the last file. */
-import { createHash, randomUUID } from "node:crypto";
-import { closeSync, openSync, read, rmSync, write } from "node:fs";
-import { tmpdir } from "node:os";
-import { join, posix } from "node:path";
+import { createHash } from "node:crypto";
+import { closeSync, read, write } from "node:fs";
+import { posix } from "node:path";
 import { pipeline, Readable, type Transform } from "node:stream";
 import { text } from "node:stream/consumers";
 import { promisify } from "node:util";
 import zlib from "node:zlib";
 import { type Chunks, readTar } from "@mesolite/net/archive";
 import { bareHash } from "./local-engine.ts";
+import { openUnnamedFile } from "./open-unnamed-file.ts";
 
 export interface SavedLayer {
   readonly diffId: string;
@@ -37,14 +37,12 @@ const maxJsonBytes = 4 * 2 ** 20;
 const [readAt, writeAt] = [promisify(read), promisify(write)];
 
 /**
- * Keeps the layers in a file without a name, so that nothing remains even if the process is killed.
+ * Keeps the layers in a temporary file.
  * @param present the diff IDs of the layers that are not needed
  * @throws if the archive is invalid, or the disk is full
  */
 export async function readSavedImage(archive: Chunks, present: ReadonlySet<string>): Promise<SavedImage> {
-  const path = join(tmpdir(), `mesolite-${randomUUID()}`);
-  const fd = openSync(path, "wx+", 0o600);
-  rmSync(path);
+  const fd = openUnnamedFile();
   try {
     const extentOf = await spool(archive, fd, present);
     const readJson = (name: string): Promise<string> => {
