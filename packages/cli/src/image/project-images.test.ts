@@ -20,7 +20,7 @@ case "$*" in
   *--target=edit*) for context; do :; done; touch "$context/edited";;
   *--file=-*) cat /dev/stdin >> calls;;
   image*) cat image.json;;
-  save*) cat image.tar;;
+  "save sha256:"*) cat image.tar;;
 esac`;
 
 /** An ARM laptop whose engine has one image under every name, and a cluster that cannot pull. */
