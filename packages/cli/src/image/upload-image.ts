@@ -8,7 +8,7 @@ import { uploadStream } from "../cluster/upload.ts";
 import { CommandError } from "../report.ts";
 import { writeErr } from "../terminal/print.ts";
 import { withProgress } from "../terminal/progress.ts";
-import { bareHash, type LocalEngine, type LocalImage, runProgram } from "./local-engine.ts";
+import { type LocalEngine, type LocalImage, runProgram } from "./local-engine.ts";
 import { readSavedImage, type SavedImage } from "./read-saved-image.ts";
 import { imageRequest, imagesAt, type ImageTarget } from "./stored-images.ts";
 
@@ -54,7 +54,7 @@ export async function saveImage(
 ): Promise<SavedImage> {
   const missing = await missingLayers(marathon, name, image.diffIds);
   const [archive, stop] = [new PassThrough(), new AbortController()];
-  const exit = runProgram(engine.program, ["save", bareHash(image.id)], {
+  const exit = runProgram(engine.program, ["save", image.id], {
     signal: stop.signal,
     read: (stdout) => pipeline(stdout, archive, () => {}),
   });
