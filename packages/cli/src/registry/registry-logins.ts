@@ -1,4 +1,3 @@
-import { createInterface } from "node:readline/promises";
 import { registryHostOf, registryLoginOf, registrySecretName, registrySecretValue } from "@mesolite/base";
 import type { Addresses } from "../cluster/addresses.ts";
 import { change, fromMarathon, marathonAt, required } from "../cluster/request.ts";
@@ -76,9 +75,11 @@ async function readLogin({ username, passwordStdin }: LoginOptions): Promise<rea
   return [name, (await readHidden("Password or access token: ", process.stdin, "Cancelled. Nothing was stored.")).toString()];
 }
 
+/** `readline` would pause the terminal when it is closed, and the password could then not be read. */
 async function ask(prompt: string): Promise<string> {
-  const lines = createInterface({ input: process.stdin, output: process.stderr, terminal: false });
-  return (await lines.question(prompt).finally(() => lines.close())).trim();
+  writeErr(prompt);
+  for await (const line of process.stdin.iterator({ destroyOnReturn: false })) return String(line).trim();
+  throw new CommandError("Cancelled. Nothing was stored.", 130);
 }
 
 function hostOf(address: string): string {
