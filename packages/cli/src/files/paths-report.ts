@@ -31,11 +31,11 @@ export async function pathsReport(
         : undefined;
       const changes = before && upload ? changeLines(source, before.entries, upload.entries) : isChanged(path) ? ["changed"] : [];
       const [first, ...notes] = description.split("\n");
-      return [`  ${source.padEnd(width)}  ${first}${sizeText(path)}`, ...[...notes, ...changes].map((line) => `    ${line}`)];
+      return [`  ${cleanText(source).padEnd(width)}  ${first}${sizeText(path)}`, ...[...notes, ...changes].map((line) => `    ${cleanText(line)}`)];
     };
     lines.push(`Files of ${file}:`, ...(await Promise.all(shown.map(linesOf))).flat(), "");
   }
-  return lines.map((line) => `${cleanText(line)}\n`).join("");
+  return lines.map((line) => `${line}\n`).join("");
 }
 
 function isChanged({ upload, deployedSha256 }: ProjectPath): boolean {
@@ -62,9 +62,9 @@ export function changeLines(source: string, before: UploadIndex["entries"], entr
   const after = new Map(entries.map((entry) => [entry.path, entry]));
   const lines = [...new Set([...before.keys(), ...after.keys()])].sort().flatMap((path) => {
     const [old, next, name] = [before.get(path), after.get(path), path || posix.basename(source)];
-    if (!old || !next) return `${old ? "removed" : "added  "}  ${name}`;
+    if (!old || !next) return `${old ? "removed" : "added"} ${name}`;
     const mode = old.mode === next.mode ? "" : ` (mode ${old.mode.toString(8)} to ${next.mode.toString(8)})`;
-    return isSameUploadEntry(old, next) ? [] : `changed  ${name}${mode}`;
+    return isSameUploadEntry(old, next) ? [] : `changed ${name}${mode}`;
   });
   return lines.length > maxChanges ? [...lines.slice(0, maxChanges), `and ${lines.length - maxChanges} more`] : lines;
 }

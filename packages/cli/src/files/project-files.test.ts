@@ -188,7 +188,7 @@ test("names the changes between two uploads, and notices a file that changes dur
   fs.writeFileSync(`${root}/a`, "2");
   fs.chmodSync(`${root}/b`, 0o755);
   fs.renameSync(`${root}/ü`, `${root}/c`);
-  expect(changeLines(".", entries, pack())).toEqual(["changed  a", "changed  b (mode 644 to 755)", "added    c", "removed  ü"]);
+  expect(changeLines(".", entries, pack())).toEqual(["changed a", "changed b (mode 644 to 755)", "added c", "removed ü"]);
   expect(() => [...archiveOf(before)]).toThrow("another program is changing it");
 });
 
