@@ -6,7 +6,7 @@ function watched(seconds: number, crashes: readonly number[]): CrashWatch {
   const watch = new CrashWatch();
   for (let now = 0; now <= seconds; now++) {
     const restarts = 7 + crashes.filter((at) => at <= now).length;
-    watch.record([{ id: "/a", state: "running", running: 1, restarts }], now * 1000);
+    watch.record([{ id: "/a", state: restarts > 8 ? "crashing" : "running", running: 1, restarts }], now * 1000);
   }
   return watch;
 }
@@ -22,13 +22,20 @@ test("an app has recovered when it outlives its crashes", () => {
 });
 
 test("an app with dependencies may crash for longer", () => {
-  expect(watched(12, [1, 6, 11]).isOverdue("/a", false)).toBe(true);
-  expect(watched(12, [1, 6, 11]).isOverdue("/a", true)).toBe(false);
-  expect(watched(62, [1, 30, 61]).isOverdue("/a", true)).toBe(true);
+  expect(watched(11, [1, 6, 11]).isOverdue("/a", false)).toBe(true);
+  expect(watched(11, [1, 6, 11]).isOverdue("/a", true)).toBe(false);
+  expect(watched(61, [1, 30, 61]).isOverdue("/a", true)).toBe(true);
 });
 
-test("an app that completes after a retry is stable", () => {
+test.each(["complete", "suspended"] as const)("an app that is %s after a crash is stable", (state) => {
   const watch = watched(1, [1]);
-  watch.record([{ id: "/a", state: "complete", running: 0, restarts: 8 }], 2000);
+  watch.record([{ id: "/a", state, running: 0, restarts: 8 }], 2000);
   expect(watch.unstable(2000)).toEqual([]);
+});
+
+test("an app is not overdue while it runs, or while another version starts", () => {
+  const watch = watched(12, [1, 6, 11]);
+  expect(watch.isOverdue("/a", false)).toBe(false);
+  watch.record([{ id: "/a", state: "deploying", running: 0, restarts: 10 }], 30_000);
+  expect(watch.isOverdue("/a", false)).toBe(false);
 });
