@@ -22,17 +22,18 @@ interface Crashes {
 export class CrashWatch {
   readonly #samples = new Map<string, Sample>();
   readonly #crashes = new Map<string, Crashes>();
+  #sampledAtMs = 0;
 
   record(samples: readonly Sample[], nowMs: number): void {
+    this.#sampledAtMs = nowMs;
     const present = new Set(samples.map(({ id }) => id));
     for (const id of this.#crashes.keys()) if (!present.has(id)) this.#crashes.delete(id);
     for (const sample of samples) {
       const { id, state, restarts, running } = sample;
       const [before, known] = [this.#samples.get(id), this.#crashes.get(id)];
       this.#samples.set(id, sample);
-      const isFailing = state === "crashing" || state === "delayed";
-      if (state === "complete" || state === "failed") this.#crashes.delete(id);
-      else if (before ? restarts > before.restarts : isFailing) {
+      if (state === "complete" || state === "failed" || state === "suspended") this.#crashes.delete(id);
+      else if (before ? restarts > before.restarts : isFailing(sample)) {
         const recoveryMs = Math.min(maxRecoveryMs, Math.max(minRecoveryMs, 2 * (nowMs - (known?.lastAtMs ?? nowMs))));
         this.#crashes.set(id, { firstAtMs: known?.firstAtMs ?? nowMs, lastAtMs: nowMs, recoveryMs, downAtMs: nowMs });
       } else if (known && running === 0) this.#crashes.set(id, { ...known, downAtMs: nowMs });
@@ -44,9 +45,14 @@ export class CrashWatch {
     return [...this.#crashes].flatMap(([id, { downAtMs, recoveryMs }]) => (nowMs < downAtMs + recoveryMs ? id : []));
   }
 
-  /** Whether the app was still down when its time was up. */
+  /** Whether the app is down because its current version fails, and its time is up. */
   isOverdue(id: string, hasDependencies: boolean): boolean {
     const { firstAtMs = 0, downAtMs = 0 } = this.#crashes.get(id) ?? {};
+    if (downAtMs < this.#sampledAtMs || !isFailing(this.#samples.get(id))) return false;
     return downAtMs - firstAtMs >= (hasDependencies ? dependantCrashLimitMs : crashLimitMs);
   }
+}
+
+function isFailing(sample: Sample | undefined): boolean {
+  return sample?.state === "crashing" || sample?.state === "delayed";
 }

@@ -128,7 +128,9 @@ async function waitUntilStable(wait: Wait, apps: readonly App[], showProgress: (
   }, 0);
   const dependants = new Set(apps.flatMap(({ id, dependencies }) => (dependencies?.length ? id : [])));
   for (let polls = 0; ; polls++) {
-    const unstable = crashes.unstable(performance.now()).find((id) => !crashes.isOverdue(id, dependants.has(id)));
+    const crashed = crashes.unstable(performance.now());
+    if (crashed.some((id) => crashes.isOverdue(id, dependants.has(id)))) return polls > 0;
+    const [unstable] = crashed;
     const isTooYoung = polls === 0 && leftMs > 0;
     if (!isTooYoung && (unstable === undefined || performance.now() > startMs + limitMs)) return polls > 0;
     if (unstable !== undefined) showProgress(`${unstable} has crashed, and is starting again`);
@@ -164,7 +166,7 @@ async function waitForDeployment(wait: Wait, showProgress: (text: string) => voi
     const isTimedOut = performance.now() > untilMs;
     if (isTimedOut || performance.now() - reportedAtMs > progressIntervalMs) {
       for (const app of unfinishedIn(own)) {
-        const { about, text } = await reasonOf(marathon, app);
+        const { about, text } = await reasonOf(marathon, app, Date.parse(own.version));
         if (reported.get(app) !== about) writeErr(`${text}\n`);
         reported.set(app, about);
       }
@@ -243,10 +245,13 @@ function canariesRun(app: string): string {
 /**
  * Returns the reason why an app is not running as defined, according to `explain`. In the result, `text` is for display and `about`
  * identifies the reason. `about` stays the same if only a duration in `text` changes.
+ * @param sinceMs earlier task failures are ignored
  */
-async function reasonOf(marathon: string, app: string): Promise<{ readonly about: string; readonly text: string }> {
+async function reasonOf(marathon: string, app: string, sinceMs = 0): Promise<{ readonly about: string; readonly text: string }> {
   const explained = await optional(marathonAt(marathon).apps.explain(app));
-  const cause = explained?.causes.find(({ kind }) => kind !== "nothingToLaunch");
+  const cause = explained?.causes.find(
+    (one) => one.kind !== "nothingToLaunch" && !(one.kind === "tasksFail" && one.atMs < sinceMs),
+  );
   if (!explained || !cause) return { about: "", text: `${app} is being ${explained ? "changed" : "removed"}` };
   const { running, wanted } = explained;
   const text = [
