@@ -58,3 +58,13 @@ test("a port without a host number stays private if it was deployed so", () => {
   const cluster = { apps, volumes: [], images: new Map(), isOlderRelease: false };
   expect(planned("5432", [{ listen: "25432" }], { cluster })).toEqual([undefined, [expect.stringContaining("keeps it private")]]);
 });
+
+test("warns of a mail server behind the proxies, and of a web server on their ports", () => {
+  expect(planned("25:25", [{ listen: "25" }])[1]).toEqual([expect.stringContaining("open relay")]);
+  const onHost = (image: string) =>
+    withPlannedPorts(converted(`services:\n  a:\n    image: ${image}\n    network_mode: host`).project!, []).problems;
+  expect(["docker.io/library/caddy:2", "plex"].map(onHost)).toMatchObject([
+    [{ line: 4, message: expect.stringContaining("proxy.port") }],
+    [],
+  ]);
+});

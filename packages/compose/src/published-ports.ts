@@ -14,7 +14,7 @@ import {
 import { type DeclaredPort, declaredPortsOf, portName } from "./declared-ports.ts";
 import type { ServiceSource } from "./field-positions.ts";
 import type { ComposeInput } from "./load-project.ts";
-import { field } from "./node-values.ts";
+import { field, optionalField, textOf } from "./node-values.ts";
 import { InvalidValue, type Position, type Problem, Problems } from "./problems.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -105,6 +105,7 @@ export function withPlannedPorts(
   plan: readonly PlannedPort[] | undefined,
 ): { readonly apps: readonly Fields[]; readonly problems: readonly Problem[] } {
   const problems = new Problems();
+  warnOfHostNetwork(project, problems);
   const exposures = new Map<unknown, readonly Exposure[]>();
   for (const [i, port] of publishedPortsOf(project).entries()) {
     const { appId, node, target, protocol } = port;
@@ -115,6 +116,7 @@ export function withPlannedPorts(
       ...(listen ? [exposureOf(listen, target, planned.isRoute === true)] : []),
     ]);
     const [wanted, { conflict }] = [listenText(port.listen), planned];
+    if (listen && !isLoopbackAddress(listen.address) && target === 25) problems.warn(node, mailWarning);
     if (conflict === undefined) continue;
     const forward = protocol === "tcp" ? ` ("mesolite port-forward ${appId} ${target}" reaches it)` : "";
     if (!listen) problems.warn(node, `${wanted} is not published${forward}, because ${conflict}`);
@@ -129,6 +131,36 @@ export function withPlannedPorts(
     return expose ? { ...rest, ...(expose.length > 0 && { expose }) } : app;
   });
   return { apps, problems: problems.sorted() };
+}
+
+const mailWarning =
+  'all mail arrives from the private address of a proxy, so SPF checks fail, and a server that trusts private networks is an open relay. To keep the addresses of the senders, use "network_mode: host"';
+
+/** Images that usually listen on the ports of a daemon, with the settings that move the daemon. */
+const rivalsOfDaemons = [
+  {
+    images: /(^|\/)(caddy|nginx|traefik|httpd|haproxy|swag)(-[\w-]+)?([:@]|$)/,
+    holder: "the proxy has ports 80 and 443",
+    settings: "proxy.port=8880 proxy.https_port=8843",
+  },
+  {
+    images: /(^|\/)(pihole|adguardhome|unbound|coredns|dnsmasq|bind9)([:@]|$)/,
+    holder: "the DNS server has port 53",
+    settings: "dns.port=8053",
+  },
+];
+
+function warnOfHostNetwork({ sources }: Converted, problems: Problems): void {
+  for (const { node } of sources.values()) {
+    const mode = field(node, "network_mode");
+    const image = (mode && textOf(mode) === "host" && optionalField(node, "image", textOf)) || "";
+    const rival = rivalsOfDaemons.find(({ images }) => images.test(image));
+    if (mode && rival)
+      problems.warn(
+        mode,
+        `on a cluster from "mesolite init", ${rival.holder} on every machine, so this service cannot listen there. Replace this line with "ports", or have an administrator run "mesolite config set ${rival.settings}"`,
+      );
+  }
 }
 
 /** Earlier releases did not publish a port without a host number. An upgrade must not make a database public. */
