@@ -71,6 +71,17 @@ test("creates, runs, edits and deletes a job, changes the queue, and runs a comm
   await dialog.getByLabel("CPUs").fill("0.1");
   await dialog.getByRole("button", { name: "Run now" }).click();
   await runs.getByText("Succeeded").waitFor();
+
+  const scheduled = { id: "/shop/cron", cmd: "true", cpus: 0.1, env: { A: "1" }, schedule: "0 3 1 1 *" };
+  await page.request.post(`${cluster.marathonUrl}/v2/apps`, { data: scheduled });
+  await page.goto(`${cluster.marathonUrl}/ui/#/jobs/shop.cron`);
+  await page.getByRole("link", { name: "/shop/cron" }).click();
+  await page.getByRole("link", { name: "Show runs" }).waitFor();
+  await page.getByRole("button", { name: "/shop/cron" }).click();
+  await page.getByRole("menuitem", { name: "Run a command" }).click();
+  await dialog.getByLabel("Shell command").fill('test "$A" = 1');
+  await dialog.getByRole("button", { name: "Run now" }).click();
+  await runs.getByText("Succeeded").waitFor();
   expect(barriers).toEqual([]);
   // Marathon rejects February 30 with a 422.
   expect(errors.filter((error) => !error.includes("422"))).toEqual([]);
