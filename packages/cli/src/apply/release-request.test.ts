@@ -16,7 +16,15 @@ secrets: { key: { file: key.txt }, token: { external: true, name: team/token } }
 async function setUp(change: string, outcome = "succeeded") {
   const writes: [string, unknown][] = [];
   const secret = { name: "shop/key", change, changedAt: "2026-03-01T09:30:00Z", changedBy: "ann", apps: [], otherApps: [] };
-  const release = { number: 2, version: "v", kind: "update", outcome, reason: "too slow", secrets: ["shop/key"] };
+  const release = {
+    number: 2,
+    version: "v",
+    kind: "update",
+    outcome,
+    reason: "too slow",
+    changes: [{ change: "create" }],
+    secrets: ["shop/key"],
+  };
   const marathon = await serve((request, response) => {
     void text(request).then((body) => {
       const { method, url = "" } = request;

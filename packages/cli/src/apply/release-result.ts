@@ -10,7 +10,10 @@ export async function releaseResult(marathon: string, id: string, version: strin
   const release = releases.find((one) => one.version === version && one.kind === "update");
   if (!release) return undefined;
   const { number, outcome, reason } = release;
-  const canRollBack = release === releases[0] && rollbackTarget !== undefined;
+  // A rollback would not undo a release that has only restarted services for a secret.
+  const hasEffect =
+    outcome !== "succeeded" || release.changes.some(({ change, fields }) => change !== "update" || fields.length > 0);
+  const canRollBack = release === releases[0] && rollbackTarget !== undefined && hasEffect;
   const rollback = canRollBack ? ` To return to release ${rollbackTarget}, run "mesolite rollback ${id}".` : "";
   const subject = `Release ${number} of ${id}`;
   if (outcome === "succeeded") return `${subject} succeeded.${rollback}`;

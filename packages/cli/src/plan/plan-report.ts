@@ -1,7 +1,7 @@
 import type { AppPlan, GroupPlan, Plan, VolumeChange } from "@mesolite/api";
 import { joined } from "../explain/layout.ts";
 import { volumeText } from "../volumes/volume.ts";
-import { readableDifferences } from "./readable-differences.ts";
+import { readableDifferences, summarized } from "./readable-differences.ts";
 import { secretLines, secretReasons } from "./secret-lines.ts";
 
 /** Formats the result of a dry run. With `isBrief`, it omits the placement and the steps, which the deployment is about to show. */
@@ -11,7 +11,7 @@ export function planReport(plan: Plan, { isBrief = false } = {}): string {
   const lines = [
     ...secrets.map(secretLines),
     ...groups.map(groupLines),
-    ...apps.map((app) => appLines(isBrief ? { ...app, placement: [] } : app, secretReasons(secrets, app.id))),
+    ...apps.map((app) => appLines(app, secretReasons(secrets, app.id), isBrief)),
   ].flatMap((one) => (isBrief ? one : [...one, ""]));
   if (steps.length > 1 && apps.length > 1 && !isBrief)
     lines.push("Steps, in order", ...steps.map((step, i) => `  ${i + 1}. ${stepText(step)}`), "");
@@ -27,25 +27,26 @@ function groupLines({ id, change, differences }: GroupPlan): string[] {
   return [`${id}: ${groupTexts[change]}`, ...differenceLines(differences)];
 }
 
-function differenceLines(differences: AppPlan["differences"]): string[] {
-  return readableDifferences(differences).map((one) =>
+function differenceLines(differences: AppPlan["differences"], isBrief = false): string[] {
+  const readable = readableDifferences(differences);
+  return (isBrief ? summarized(readable) : readable).map((one) =>
     typeof one === "string" ? `  ${one}` : `  ${one.path.slice(1)}: ${valueText(one.before)} -> ${valueText(one.after)}`,
   );
 }
 
-function appLines(app: AppPlan, secrets: readonly string[]): string[] {
+function appLines(app: AppPlan, secrets: readonly string[], isBrief: boolean): string[] {
   const { id, differences, placement = [], waiting = 0, causes = [], agents = [], help = [] } = app;
   const places = placement.map(({ host, instances }) => (instances === 1 ? host : `${host} (${instances})`));
   const hasNamedThem = causes.some(({ kind }) => kind === "agentsWithoutInstance");
   return [
     `${id}: ${whatHappens(app)}`,
-    ...differenceLines(differences),
+    ...differenceLines(differences, isBrief),
     ...(app.change === "update" ? secrets.map((text) => `  ${text}`) : []),
     ...canaryLines(app),
     ...volumeLines(app.volumes ?? []),
     ...(app.addedVolumes ?? []).map((path) => `  creates the volume ${JSON.stringify(path)}`),
     ...(app.warnings ?? []).map((warning) => `  warning: ${warning}`),
-    ...(places.length > 0 ? [`  fits, for example on ${shortened(places).join(", ")}`] : []),
+    ...(places.length > 0 && !isBrief ? [`  fits, for example on ${shortened(places).join(", ")}`] : []),
     ...(app.preempts ?? []).map(({ text }) => `  ${text}`),
     ...(app.outage && !app.outage.secrets ? [`  STOPS ${count(app.outage.instances)} without a replacement`] : []),
     ...(waiting > 0 ? [`  ${count(waiting)} would wait`] : []),

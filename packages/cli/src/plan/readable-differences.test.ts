@@ -1,8 +1,14 @@
 import { expect, test } from "vitest";
-import { readableDifferences } from "./readable-differences.ts";
+import { readableDifferences, summarized } from "./readable-differences.ts";
 
 const image = "/container/docker/image";
 const files = (containerPath: string, sha256: string) => ({ containerPath, files: { sha256 } });
+
+test("many nested differences become one line", () => {
+  const nested = [0, 1, 2].flatMap((i) => [{ path: `/networks(${i})/name` }, { path: `/container/volumes(${i})/mode` }]);
+  expect(summarized([...nested, { path: "/env/A" }])).toEqual([{ path: "/env/A" }, "networks, volumes: changed"]);
+  expect(summarized(nested.slice(2))).toEqual(nested.slice(2));
+});
 
 test.each([
   [{ path: image, before: "a:1@sha256:aa", after: "a:1@sha256:bb" }, ["image a:1: different content"]],

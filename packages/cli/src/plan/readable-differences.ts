@@ -10,11 +10,24 @@ export function readableDifferences(differences: readonly Difference[]): readonl
   return shown.length === 0 && differences.length > 0 ? ["settings that Mesolite derives from the Compose file"] : shown;
 }
 
-const newImage = "image: the same name has different content";
+const maxDetails = 4;
+
+/** Names only the fields if a definition changes in many nested settings, as after an upgrade of Mesolite. */
+export function summarized(differences: readonly Readable[]): readonly Readable[] {
+  const fieldOf = (one: Readable): string | undefined =>
+    typeof one === "string" ? undefined : /^(?:\/container)?\/(\w+(?=\()|secrets)/.exec(one.path)?.[1];
+  const fields = differences.flatMap((one) => fieldOf(one) ?? []);
+  if (fields.length <= maxDetails) return differences;
+  return [...differences.filter((one) => fieldOf(one) === undefined), `${[...new Set(fields)].join(", ")}: changed`];
+}
+
+function pinText(wasPinned: boolean, isPinned: boolean): string {
+  return isPinned ? (wasPinned ? "different content" : "pinned to its current content") : "no longer pinned";
+}
 
 function readable(difference: Difference): Readable | readonly Readable[] {
   const { path, before, after, containerPath } = difference;
-  if (path === "/labels/MESOLITE_IMAGE_ID") return before === undefined ? "image: pinned to its current content" : newImage;
+  if (path === "/labels/MESOLITE_IMAGE_ID") return `image: ${pinText(before !== undefined, after !== undefined)}`;
   if (path === "/labels/MESOLITE_COMPOSE_CONFIGS" && before && after) return "configs: different content";
   if (path.startsWith("/labels/MESOLITE_COMPOSE_")) return [];
   if (containerPath !== undefined)
@@ -22,8 +35,7 @@ function readable(difference: Difference): Readable | readonly Readable[] {
   if (path === "/container/docker/image" && typeof before === "string" && typeof after === "string") {
     const [old, next] = [before, after].map((image) => image.replace(/@sha256:\w+$/, ""));
     if (old !== next) return { path, before: old, after: next };
-    if (after === next) return `image ${next}: no longer pinned`;
-    return `image ${next}: ${before === old ? "pinned to its current content" : "different content"}`;
+    return `image ${next}: ${pinText(before !== old, after !== next)}`;
   }
   if (path === "/container/volumes") {
     const [old = [], next = []] = [before, after] as (readonly AppVolume[] | undefined)[];

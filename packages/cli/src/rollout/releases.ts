@@ -63,7 +63,7 @@ export async function rollBackGroup(id: string, options: Options & { readonly to
   await print(
     planned.apps.length > 0
       ? `Rolling back ${id} to release ${to}. Data and secrets stay as they are, and no migration runs.\n${report}\n`
-      : `${id} already has the definitions of release ${to}.\n`,
+      : `${id} already has the definitions of release ${to}. The next rollback goes further back.\n`,
   );
   for (const name of new Set(releases.flatMap(({ number, secrets }) => (number > Number(to) ? secrets : []))))
     await print(`Secret ${name} keeps its current value\n`);
