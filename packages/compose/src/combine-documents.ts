@@ -58,6 +58,12 @@ export function combineDocuments(all: readonly MapNode[], outermost: Scope, read
     return part;
   }
 
+  function spendOnCopy(use: Node, node: Node): void {
+    budget.spend(use, node.path.length + (node.kind === "scalar" ? node.text.length : 0));
+    const children = node.kind === "map" ? node.entries.values() : node.kind === "list" ? node.items : [];
+    for (const child of children) spendOnCopy(use, child);
+  }
+
   function withExtends(root: Node, { variables }: Scope): Node {
     const files = new Map<string, Node>();
     function treeAt(node: Node): Node {
@@ -75,7 +81,7 @@ export function combineDocuments(all: readonly MapNode[], outermost: Scope, read
       const name = textOf(reference.kind === "map" ? requiredField(reference, "service") : reference);
       const base = field(field(other ?? tree, "services"), name);
       if (!base) throw new InvalidValue(reference, `${(other ?? reference).file} has no service "${name}"`);
-      budget.spendOnTree(reference, base);
+      spendOnCopy(reference, base);
       const own = { ...service, entries: new Map([...service.entries].filter(([key]) => key !== "extends")) };
       const { file, line, path } = service;
       return { ...mergeNodes(extended(base, other ?? tree, depth + 1), own, budget, []), file, line, path };

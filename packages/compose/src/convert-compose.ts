@@ -22,15 +22,7 @@ import { portUsesOf } from "./port-uses.ts";
 import { type Problem, Problems } from "./problems.ts";
 import type { Handover, ProjectVolume } from "./project-volumes.ts";
 import { mentionedHosts, type References } from "./references.ts";
-import {
-  beforeKillOf,
-  commandOf,
-  environmentOf,
- 
- 
-  labelsOf,
-  scaleOf,
-} from "./service-fields.ts";
+import { beforeKillOf, commandOf, environmentOf, labelsOf, scaleOf } from "./service-fields.ts";
 import { type ServiceImage, serviceImageOf } from "./service-image.ts";
 import { parametersOfKeys } from "./service-keys.ts";
 import { lifecycleOf } from "./service-lifecycle.ts";
@@ -114,7 +106,12 @@ function convertProject(project: Project): Omit<ConvertedProject, "input"> {
       secrets.set(secret.name, secret);
     }
   }
-  const group = { ...extensionOf(root, ["apps", "pods", "groups"], problems), paths: undefined, id, apps: [...apps, ...inactive] };
+  const group = {
+    ...extensionOf(root, ["apps", "pods", "groups"], problems),
+    paths: undefined,
+    id,
+    apps: [...apps, ...inactive],
+  };
   const sources = new Map(drafts.map(({ app, source }) => [String(app["id"]), source]));
   // The round trip removes the fields that are undefined.
   return {

@@ -20,7 +20,7 @@ export function parseEnvFile(
 ): Map<string, string> {
   const variables: Variables = (name) => outer(name) ?? values.get(name);
   const lines = text.split(/\r\n?|\n/);
-  problems.budget.spend({ file, line: 1, path: "" }, 0, lines.length);
+  problems.budget.spend({ file, line: 1 }, 0, lines.length);
   for (let index = 0; index < lines.length; index++) {
     const position = { file, line: index + 1, path: "" };
     const line = lines[index]?.trimStart() ?? "";

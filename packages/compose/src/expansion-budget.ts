@@ -2,8 +2,11 @@
  * Limits the total work of one conversion. Variables, aliases, `extends`, `include` and env files multiply each other, so a limit
  * on each of them does not keep a small project from exhausting the memory. Each step pays for the values that it copies.
  */
-import type { Node } from "./parse-tree.ts";
-import type { Position } from "./problems.ts";
+
+interface Position {
+  readonly file: string;
+  readonly line: number;
+}
 
 /** In characters. A project with 70 services that share their settings uses about a tenth. */
 const total = 32_000_000;
@@ -18,7 +21,7 @@ export class BudgetExceeded extends Error {
     super(
       `the project is too large: its variables, aliases, extends, includes and env files expand to more than ${total / 1e6} MB. Use large values in fewer places, or split the project`,
     );
-    this.position = { file, line, path: "" };
+    this.position = { file, line };
   }
 }
 
@@ -29,12 +32,6 @@ export class ExpansionBudget {
   spend(position: Position, characters: number, values = 1): void {
     this.#remaining -= characters + values * perValue;
     if (this.#remaining < 0) throw new BudgetExceeded(position);
-  }
-
-  spendOnTree(position: Position, node: Node): void {
-    this.spend(position, node.path.length + (node.kind === "scalar" ? node.text.length : 0));
-    const children = node.kind === "map" ? node.entries.values() : node.kind === "list" ? node.items : [];
-    for (const child of children) this.spendOnTree(position, child);
   }
 
   spendOnJson(position: Position, value: unknown): void {

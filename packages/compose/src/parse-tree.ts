@@ -58,7 +58,7 @@ const standardTag = /^(!|tag:yaml\.org,2002:(str|int|float|bool|null|map|seq))$/
 /** Returns at least one document. Each overrides the previous ones. @throws InvalidValue */
 export function parseDocuments(file: string, text: string, budget: ExpansionBudget): readonly MapNode[] {
   // The parser needs far more memory for a token than for a character, so its cost is estimated beforehand.
-  budget.spend({ file, line: 1, path: "" }, 0, text.length - text.replace(/[\n,:[{]/g, "").length);
+  budget.spend({ file, line: 1 }, 0, text.length - text.replace(/[\n,:[{]/g, "").length);
   const lineCounter = new LineCounter();
   const at = (offset: number, path = ""): Position => ({ file, line: Math.max(lineCounter.linePos(offset).line, 1), path });
   const documents = parseAllDocuments(text, { prettyErrors: false, uniqueKeys: false, lineCounter });

@@ -53,7 +53,7 @@ export class Problems {
     } catch (error) {
       if (!(error instanceof BudgetExceeded)) throw error;
       this.#found.clear();
-      this.#found.set("", { ...error.position, severity: "error", message: error.message });
+      this.#found.set("", { ...error.position, path: "", severity: "error", message: error.message });
       return undefined;
     }
   }
@@ -82,7 +82,7 @@ export class Problems {
   }
 
   #add(severity: Problem["severity"], { file, line, path }: Position, text: string): void {
-    this.budget.spend({ file, line, path }, path.length + text.length);
+    this.budget.spend({ file, line }, path.length + text.length);
     const message = text.length > maxMessageLength ? `${text.slice(0, maxMessageLength)}…` : text;
     const key = JSON.stringify([file, line, path.split(".").at(-1), message]);
     if (!this.#found.has(key)) this.#found.set(key, { severity, file, line, path, message });

@@ -147,4 +147,3 @@ export function scaleOf(service: Node, problems: Problems): object {
     resourceLimits: { cpus: maxCpus ?? "unlimited", mem: maxMem ?? "unlimited" },
   };
 }
-

@@ -18,7 +18,10 @@ const text = `services:
 volumes: { data: {} }
 name: shop
 `;
-const project = convertReporting({ files: [{ file: "compose.yaml", text }], workingDirectory: "/", environment: {}, readFile: () => undefined }, true);
+const project = convertReporting(
+  { files: [{ file: "compose.yaml", text }], workingDirectory: "/", environment: {}, readFile: () => undefined },
+  true,
+);
 
 test.each([
   ["/container/docker/parameters(2)", 6, "pid"],

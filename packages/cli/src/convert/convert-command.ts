@@ -48,7 +48,9 @@ async function convert(files: readonly string[], options: ConvertOptions): Promi
   });
   for (const { name } of projects.flatMap(({ secrets }) => secrets))
     writeErr(`The output does not contain the value of the secret ${name}. Store it with "mesolite secret set ${name}"\n`);
-  for (const name of new Set(projects.flatMap(({ images }) => [...images.values()].flatMap((one) => (one.build ? one.name : [])))))
+  for (const name of new Set(
+    projects.flatMap(({ images }) => [...images.values()].flatMap((one) => (one.build ? one.name : []))),
+  ))
     writeErr(`The output needs the image ${name}. Build it with Docker Compose, and run "mesolite image push ${name}"\n`);
   const groups = projects.map(({ group }) => group);
   if (json) await print(`${JSON.stringify(groups.length === 1 ? groups[0] : groups, undefined, 2)}\n`);
