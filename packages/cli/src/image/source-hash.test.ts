@@ -11,7 +11,7 @@ test.each([
   ["**/node_modules/", "web/node_modules/a", false],
   ["/log\r\n", "log/a", false],
   ["log", "login.js", true],
-  ["*.md", "docs/a.md", true],
+  ["*.md", "notes/a.md", true],
   ["a.b", "aXb", true],
   ["[ab]?.txt", "b1.txt", false],
   ["#a", "#a", true],
