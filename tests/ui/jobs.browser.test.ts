@@ -76,7 +76,8 @@ test("creates, runs, edits and deletes a job, changes the queue, and runs a comm
   await page.request.post(`${cluster.marathonUrl}/v2/apps`, { data: scheduled });
   await page.goto(`${cluster.marathonUrl}/ui/#/jobs/shop.cron`);
   await page.getByRole("link", { name: "/shop/cron" }).click();
-  await page.getByRole("link", { name: "Show runs" }).waitFor();
+  await page.getByRole("link", { name: "Show job" }).waitFor();
+  await page.getByText("The job has not run yet").waitFor();
   await page.getByRole("button", { name: "/shop/cron" }).click();
   await page.getByRole("menuitem", { name: "Run a command" }).click();
   await dialog.getByLabel("Shell command").fill('test "$A" = 1');

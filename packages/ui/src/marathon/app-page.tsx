@@ -25,6 +25,7 @@ const AppDialogs = lazy(async () => ({ default: (await import("./app-dialogs.tsx
 const AppLogs = lazy(async () => ({ default: (await import("./app-logs.tsx")).AppLogs }));
 const AppUsage = lazy(async () => ({ default: (await import("./app-usage.tsx")).AppUsage }));
 const EditApp = lazy(async () => ({ default: (await import("./edit-app.tsx")).EditApp }));
+const ScheduledOverview = lazy(async () => ({ default: (await import("./jobs/job-page.tsx")).ScheduledOverview }));
 const route = getRouteApi("/apps/$appId");
 
 /** The page of one app or pod, with its status, diagnosis and logs. */
@@ -84,8 +85,8 @@ function Head({ appId, app, queued, atMs }: HeadProps): ReactNode {
           <div className="buttons">
             {isDeploying && <RolloutActions app={app} onRollBack={() => setDialog("rollBack")} />}
             {app.schedule && (
-              <Link className="btn" to="/jobs/$jobId" params={{ jobId: appId.slice(1).replaceAll("/", ".") }}>
-                {appJobMessages.showRuns}
+              <Link className="btn" to="/jobs/$jobId" params={{ jobId: jobIdOf(app) }}>
+                {appJobMessages.showJob}
               </Link>
             )}
             {!app.onEveryAgent && !app.schedule && !app.sidecar && (
@@ -144,12 +145,13 @@ function Part({ app, queued }: { app: App; queued: QueueItem | undefined }): Rea
     { key: "configuration", text: messages.configuration },
     { key: "versions", text: messages.versions, ...(known ? { count: known.length } : {}) },
     { key: "events", text: messages.events },
-  ];
+  ].filter(({ key }) => !app.schedule || !["instances", "logs", "metrics"].includes(key));
   return (
     <>
       <Tabs label={app.id} tabs={tabs} value={tab} />
       <Suspense>
-        {tab === "overview" && <Overview app={app} queued={queued} />}
+        {tab === "overview" &&
+          (app.schedule ? <ScheduledOverview jobId={jobIdOf(app)} /> : <Overview app={app} queued={queued} />)}
         {tab === "instances" && <Instances app={app} queued={queued} />}
         {tab === "logs" && <AppLogs app={app} isWhole />}
         {tab === "metrics" && <AppUsage appId={app.id} />}
@@ -159,6 +161,10 @@ function Part({ app, queued }: { app: App; queued: QueueItem | undefined }): Rea
       </Suspense>
     </>
   );
+}
+
+function jobIdOf({ id }: App): string {
+  return id.slice(1).replaceAll("/", ".");
 }
 
 function Gone({ appId }: { appId: string }): ReactNode {

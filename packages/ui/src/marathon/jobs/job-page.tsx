@@ -54,6 +54,18 @@ export function JobPage(): ReactNode {
   );
 }
 
+/** The overview of a scheduled app, which has runs instead of instances. */
+export function ScheduledOverview({ jobId }: { jobId: string }): ReactNode {
+  const { data: job, error, dataUpdatedAt } = useQuery(jobQuery(jobId));
+  return (
+    <>
+      <Problem error={error} />
+      {job && <About job={job} nowMs={dataUpdatedAt} />}
+      {job && <JobRuns job={job} />}
+    </>
+  );
+}
+
 function Crumbs(): ReactNode {
   return (
     <nav className="crumbs">
