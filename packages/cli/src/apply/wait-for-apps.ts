@@ -34,6 +34,16 @@ const [minPollMs, maxPollMs] = [100, 500];
 const [minUptimeMs, maxUptimeMs] = [1_000, 5_000];
 /** Interval between progress messages that explain what a deployment is waiting for. */
 const progressIntervalMs = 10_000;
+/** For this long, the waits that every deployment has are only named, and not explained. */
+const briefForMs = 60_000;
+const briefTexts: Readonly<Partial<Record<api.Cause["kind"], string>>> = {
+  starting: "starting",
+  healthUnknown: "waiting for its health check",
+  notReady: "waiting for its readiness check",
+  draining: "stopping old instances",
+  ending: "stopping old instances",
+  complete: "complete",
+};
 
 /**
  * Waits until a deployment finishes, and prints where its apps run.
@@ -165,8 +175,9 @@ async function waitForDeployment(wait: Wait, showProgress: (text: string) => voi
     }
     const isTimedOut = performance.now() > untilMs;
     if (isTimedOut || performance.now() - reportedAtMs > progressIntervalMs) {
+      const isBrief = !isTimedOut && performance.now() - startMs < briefForMs;
       for (const app of unfinishedIn(own)) {
-        const { about, text } = await reasonOf(marathon, app, Date.parse(own.version));
+        const { about, text } = await reasonOf(marathon, app, Date.parse(own.version), isBrief);
         if (reported.get(app) !== about) writeErr(`${text}\n`);
         reported.set(app, about);
       }
@@ -247,12 +258,19 @@ function canariesRun(app: string): string {
  * identifies the reason. `about` stays the same if only a duration in `text` changes.
  * @param sinceMs earlier task failures are ignored
  */
-async function reasonOf(marathon: string, app: string, sinceMs = 0): Promise<{ readonly about: string; readonly text: string }> {
+async function reasonOf(
+  marathon: string,
+  app: string,
+  sinceMs = 0,
+  isBrief = false,
+): Promise<{ readonly about: string; readonly text: string }> {
   const explained = await optional(marathonAt(marathon).apps.explain(app));
   const cause = explained?.causes.find(
     (one) => one.kind !== "nothingToLaunch" && !(one.kind === "tasksFail" && one.atMs < sinceMs),
   );
   if (!explained || !cause) return { about: "", text: `${app} is being ${explained ? "changed" : "removed"}` };
+  const brief = cause.kind === "migrating" && cause.waitsFor === "exit" ? "the migration is running" : briefTexts[cause.kind];
+  if (isBrief && brief !== undefined) return { about: brief, text: `${app}: ${brief}` };
   const { running, wanted } = explained;
   const text = [
     `${app}: ${running} of ${wanted} ${wanted === 1 ? "instance" : "instances"} running; ${cause.text}`,
