@@ -1,8 +1,10 @@
 /** A running Marathon matches its OpenAPI document, and a client that is generated from the document runs an app. */
 import { execFile } from "node:child_process";
+import { hash } from "node:crypto";
 import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
+import { gzipSync } from "node:zlib";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { serverOperations } from "../../packages/api/src/index.ts";
 import * as start from "../../packages/cluster/test/start.ts";
@@ -99,7 +101,13 @@ test("a generated client compiles, and creates, scales and deletes an app", asyn
 
 test("every route of the server returns documented responses", async () => {
   const succeeded = new Set<string | undefined>();
-  async function send(expected: number, method: string, target: string, body?: string | FormData, headers = {}): Promise<string> {
+  async function send(
+    expected: number,
+    method: string,
+    target: string,
+    body?: RequestInit["body"],
+    headers = {},
+  ): Promise<string> {
     const response = await fetch(url + target, { method, body, headers: { authorization, ...headers }, redirect: "manual" });
     const { status } = response;
     const contentType = response.headers.get("content-type") ?? undefined;
@@ -149,6 +157,16 @@ test("every route of the server returns documented responses", async () => {
   await send(200, "GET", "/v2/artifacts");
   await send(200, "DELETE", "/v2/artifacts/b/c.txt");
   await send(404, "GET", "/v2/artifacts/b/c.txt");
+  const layer = hash("sha256", "layer");
+  const config = JSON.stringify({ os: "linux", architecture: "amd64", rootfs: { diff_ids: [`sha256:${layer}`] } });
+  await send(409, "PUT", "/v2/images/b/web:1", JSON.stringify({ configs: [config] }));
+  await send(200, "POST", "/v2/artifacts::missing", JSON.stringify({ paths: [`/b/_blobs/${layer}.gz`] }));
+  await send(201, "PUT", `/v2/artifacts/b/_blobs/${layer}.gz`, gzipSync("layer"));
+  await send(200, "PUT", "/v2/images/b/web:1", JSON.stringify({ configs: [config] }));
+  await send(200, "GET", "/v2/images");
+  await send(200, "GET", "/v2/images/b/web:1");
+  await send(204, "DELETE", "/v2/images/b/web:1");
+  await send(404, "GET", "/v2/images/b/web:1");
 
   const { frameworkId } = JSON.parse(await send(200, "GET", "/v2/info"));
   const files = `/agents/${task.slaveId}/files/browse?path=/frameworks/${frameworkId}/executors/${task.id}/runs/latest`;

@@ -34,6 +34,16 @@ test.each<[string, string, (image: string) => object]>([
   expect([...contentUses(c.marathon.state)][0]).toMatchObject({ isCurrent: true, images: [{ name: "shop/web", id }] });
 });
 
+test("a one-off run that has finished does not keep its image in use", () => {
+  const c = clusterOf("linux/arm64");
+  c.http("POST", "/v1/runs", { id: "web", run: { ...size, cmd: "x", docker: { image: pinned } } });
+  c.advance(5_000);
+  expect([...contentUses(c.marathon.state)]).not.toEqual([]);
+  for (const taskId of c.tasks.keys()) c.update(taskId, "TASK_FINISHED");
+  c.advance(5_000);
+  expect([c.marathon.state.jobs.jobs.size, ...contentUses(c.marathon.state)]).toEqual([1]);
+});
+
 test("explain names an older agent and another architecture", () => {
   const c = clusterOf("linux/amd64");
   c.http("POST", "/v2/apps", app(pinned));

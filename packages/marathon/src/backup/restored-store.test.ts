@@ -11,5 +11,9 @@ test.each([
   ["a lost store adds the names from the backup", "2", ["old", "uploaded"]],
 ])("restoring %s", (_, identity, names) => {
   const restored = restoredStore(storeOf(identity, "uploaded"), storeOf("1", "old"), 0);
-  expect([...restored.keys()]).toEqual([storeKeys.healthRecordedAfter, ...names.map(storeKeys.artifact)]);
+  expect([...restored.keys()]).toEqual([
+    storeKeys.healthRecordedAfter,
+    ...names.map(storeKeys.artifact),
+    storeKeys.artifactsRestoredAt,
+  ]);
 });
