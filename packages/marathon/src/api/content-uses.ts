@@ -4,6 +4,7 @@ import type { App } from "../runspec/app/app.ts";
 import { fileBlobsOf } from "../runspec/app/file-blobs.ts";
 import { jobPath, runSpecOf } from "../runspec/job/run-spec.ts";
 import { storedImagesOf } from "../runspec/stored-images.ts";
+import { marksOf } from "../state/job-state.ts";
 import { keptSpecs } from "../state/kept-specs.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 
@@ -18,8 +19,12 @@ export interface ContentUse {
 
 /** The caller may pause between the results, as with `keptSpecs`. */
 export function* contentUses(state: MarathonState): Generator<ContentUse> {
-  for (const spec of currentSpecs(state)) yield useOf(spec, true);
-  for (const spec of keptSpecs(state)) yield useOf(spec, false);
+  const { jobs, root } = state;
+  // A one-off job stays for its logs. Only its run, which has another ID, needs the content.
+  const oneOff = new Set([...jobs.jobs.keys()].filter((id) => marksOf(jobs, id).isOneOff).map(jobPath));
+  const isNeeded = ({ id }: App): boolean => !oneOff.has(id) || root.apps.has(id);
+  for (const spec of currentSpecs(state)) if (isNeeded(spec)) yield useOf(spec, true);
+  for (const spec of keptSpecs(state)) if (isNeeded(spec)) yield useOf(spec, false);
 }
 
 function useOf(spec: App, isCurrent: boolean): ContentUse {
