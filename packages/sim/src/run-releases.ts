@@ -1,6 +1,8 @@
 import { Random } from "@mesolite/base";
+import { decodeBase64, decodeUtf8 } from "@mesolite/wire";
 import { type Fault, faultKinds, runFaultPhase } from "./faults/fault-phase.ts";
 import { project, WholeReleases } from "./invariants/whole-releases.ts";
+import { openSimSeal } from "./nodes/secrets.ts";
 import { Violation } from "./violation.ts";
 import { World } from "./world.ts";
 
@@ -18,7 +20,7 @@ export function runReleases(seed: number): number {
   const agents = Array.from({ length: 3 }, () => ({ cpus: 8, memMiB: 4096 }));
   const world = new World(seed, { agents, frameworks: 1, masters: 1, marathons: draw.pick([1, 3]) });
   const { queue, clients } = world;
-  const whole = new WholeReleases();
+  const whole = new WholeReleases(({ sealed, name }) => decodeUtf8(openSimSeal(decodeBase64(sealed)!, name)!));
   let [sent, secret, rollbacks] = [0, 1, 0];
 
   function act(): void {

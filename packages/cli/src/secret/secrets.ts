@@ -1,6 +1,5 @@
 import type { SecretInput } from "@mesolite/api";
 import { registryLoginOf } from "@mesolite/base";
-import { displayUrl } from "@mesolite/net";
 import { problemText } from "../cluster/error-text.ts";
 import type { Addresses } from "../cluster/addresses.ts";
 import { bestEffort, marathonAt, required } from "../cluster/request.ts";
@@ -37,7 +36,7 @@ export async function setSecret(name: string, file: string | undefined, addresse
     await print("The proxies serve the new certificate without a restart. Tasks that read the secret keep the old value.\n");
   const apps = body.apps.filter((id) => !exposed.has(id));
   if (apps.length === 0) return;
-  const restarts = apps.map((id) => `  curl -X POST ${displayUrl(addresses.marathon)}/v2/apps${id}/restart\n`).join("");
+  const restarts = apps.map((id) => `  mesolite restart ${id}\n`).join("");
   await print(
     `Running tasks keep the old value, and new tasks get the new one. To update all tasks of an app, restart it:\n${restarts}`,
   );

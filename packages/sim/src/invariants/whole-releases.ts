@@ -1,6 +1,4 @@
-import type { MarathonState } from "@mesolite/marathon";
-import { decodeBase64, decodeUtf8 } from "@mesolite/wire";
-import { openSimSeal } from "../nodes/secrets.ts";
+import type { MarathonState, StoredSecret } from "@mesolite/marathon";
 import { Violation } from "../violation.ts";
 
 export const project = { id: "/shop", web: "/shop/web", unchanged: "/shop/db", secret: "shop/key" };
@@ -17,6 +15,11 @@ export class WholeReleases {
   readonly #sent = new Map<string | undefined, SentRelease>();
   #acknowledgedSecret = 0;
   #unchangedVersion: string | undefined;
+  readonly #decrypt: (secret: StoredSecret) => string;
+
+  constructor(decrypt: (secret: StoredSecret) => string) {
+    this.#decrypt = decrypt;
+  }
 
   sent(release: SentRelease): void {
     this.#sent.set(release.commands[project.web], release);
@@ -37,7 +40,7 @@ export class WholeReleases {
       throw new Violation("releases", `no release has the definitions ${defined}`);
     if (defined !== textOf(releases.of(project.id).at(-1)?.content.apps ?? []))
       throw new Violation("releases", `the newest recorded release does not have the definitions ${defined}`);
-    const value = stored ? Number(decodeUtf8(openSimSeal(decodeBase64(stored.sealed)!, project.secret)!)) : 0;
+    const value = stored ? Number(this.#decrypt(stored)) : 0;
     if (value < Math.max(release.secret, this.#acknowledgedSecret))
       throw new Violation("releases", `the secret has returned to its value ${value}`);
     const version = root.apps.get(project.unchanged)?.versionInfo.lastConfigChangeAt;

@@ -79,7 +79,7 @@ function columns(groupId: string, newest: Release | undefined, choose: (number: 
       cell: (release) => (
         <>
           {changesText(groupId, release)}
-          {release.reason !== undefined && <p className={release.outcome === "failed" ? "bad" : "muted"}>{release.reason}</p>}
+          {release.reason !== undefined && <div className={release.outcome === "failed" ? "bad" : "muted"}>{release.reason}</div>}
         </>
       ),
     },
