@@ -222,6 +222,7 @@ export class LocalPaths {
     const hasStructure = entries.some(
       ({ path, type, mode, uid }) => type === "directory" && (path !== "" || uid !== undefined || (mode & 0o002) !== 0),
     );
+    if (!hasContent && files) return { ...kept, description: `the volume ${volume} keeps its files; there are none to upload` };
     if (!first || (!hasContent && (isKnown || !hasStructure))) return kept;
     const upload = this.#local.pack(isFile ? [emptyDirectory, { ...first, path: posix.basename(source) }] : entries);
     const description =

@@ -90,7 +90,10 @@ export class SeededVolume {
   /** Gives the uploaded files to the first user other than root that mounts them writable. */
   async giveTo(uid: number): Promise<void> {
     if ((await stat(this.#directory)).uid !== 0) return;
-    await giveEntries(this.#directory, [...(await this.#entries((await this.#record())?.sha256)).keys()], uid);
+    const paths = new Set(["", ...(await this.#entries((await this.#record())?.sha256)).keys()]);
+    // An import has replaced the upload.
+    if (paths.size === 1) await findEntry(this.#directory, "", ({ path }) => !paths.add(path));
+    await giveEntries(this.#directory, [...paths], uid);
   }
 
   async #replace(record: SeedRecord, sha256: string, file: string, signal: AbortSignal): Promise<string | undefined> {
