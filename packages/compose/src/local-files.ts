@@ -46,6 +46,8 @@ export interface ProjectPath {
   readonly description: string;
   /** The full name of its volume. */
   readonly volume?: string | undefined;
+  /** Set for data that is already deployed, and has never had an upload. */
+  readonly isSettled?: boolean;
   readonly upload?: Upload | undefined;
   readonly deployedSha256?: string | undefined;
 }

@@ -113,7 +113,7 @@ export class LocalPaths {
     return paths.flatMap(({ upload }) => (upload ? this.#local.textsOf(upload) : []));
   }
 
-  /** Warns if nothing but writable configuration makes a service stop during its updates. */
+  /** Warns of new or changed writable configuration, if nothing else makes a service stop during its updates. */
   adviseReadOnly(appId: string, volumes: readonly object[]): void {
     const written = (volumes as readonly AppVolume[]).filter(
       ({ mode, named, persistent }) => mode !== "RO" && (named ?? persistent),
@@ -122,7 +122,10 @@ export class LocalPaths {
     const isConfiguration = (key: string): boolean =>
       !this.#overrides.has(key) && !!this.#contents.get(key)?.upload?.entries.some(isUploadContent);
     const mount = this.#byApp.get(appId)?.find(({ target }) => target === written[0]?.containerPath);
-    if (mount && sources.every(isConfiguration))
+    const isChanged = written.some(
+      ({ containerPath, files }) => this.#deployed.mountAt(appId, containerPath)?.files?.sha256 !== files?.sha256,
+    );
+    if (mount && isChanged && sources.every(isConfiguration))
       this.#project.problems.warn(
         mount.node,
         `the service stays on one machine and stops during updates, because it can write to ${[...new Set(sources)].join(" and ")}. If it only reads there, add ":ro"`,
@@ -188,7 +191,13 @@ export class LocalPaths {
 
   #volumeContent({ key: source, node }: Root, { name, isFile, isKnown, isData, files, status }: PathVolume): Content {
     const volume = `${this.#project.id}/${name}`;
-    const kept = { source, volume, files, description: `data in the volume ${volume}` };
+    const kept = {
+      source,
+      volume,
+      files,
+      isSettled: isKnown && !files && status?.path === undefined,
+      description: `data in the volume ${volume}`,
+    };
     const isDeclared = this.#overrides.get(source) === "data";
     // Without an upload, there would be no file to mount.
     if (!this.#uses.has(source) || (isDeclared && (isKnown || !isFile))) return kept;

@@ -159,6 +159,9 @@ function fromVariable(
 
 /** Returns the form of a path that is the same on every computer: `.`, `./x`, `../x` or `~/x`. */
 export function localKeyOf(node: Node, path: string, { directory, workingDirectory }: Project): string {
+  // Linux allows no longer path, and each of its directories is looked up among the volumes.
+  if (path.length > 4096 || path.split("/").length > 100)
+    throw new InvalidValue(node, "the path has more than 4096 characters or 100 levels");
   if (/^~(\/|$)/.test(path)) return `~/${posix.join(".", path.slice(1), ".")}`.replace(/\/\.$/, "");
   const key = relative(directory, resolve(workingDirectory, pathOf(node, path)));
   return key === "" ? "." : /^\.\.(\/|$)/.test(key) ? key : `./${key}`;

@@ -172,7 +172,7 @@ export function serviceMountsOf(
     else if (type === "local") addLocal(mount);
     else if (type === "bind") {
       if (source.endsWith("/docker.sock"))
-        problems.warn(node, "the socket shows only the containers of one machine, without their Compose names and labels");
+        problems.warn(node, "the socket shows only the containers of one machine, and not under their Compose names");
       volumes.push({ containerPath, hostPath: source, mode });
     } else if (type === "shared")
       volumes.push({ containerPath, named: { name: sharedAnonymousName(source, containerPath), copyImage: !isNoCopy }, mode });
@@ -267,6 +267,7 @@ function externalName(declaration: Node, key: string): string | undefined {
 function inlineContent(declaration: Node, project: Project): Uint8Array {
   const variable = field(declaration, "environment");
   const text = variable ? variablesAt(variable, project)(textOf(variable)) : optionalField(declaration, "content", textOf);
+  project.problems.budget.spend(declaration, text?.length ?? 0);
   if (text !== undefined) return new TextEncoder().encode(text);
   if (variable) throw new InvalidValue(variable, `the variable ${textOf(variable)} is not set`);
   throw new InvalidValue(declaration, 'needs "file", "environment", "content" or "external: true"');

@@ -10,17 +10,21 @@ import { filesVolumesIn, type WithPaths } from "./defined-files.ts";
 
 const maxChanges = 20;
 
-/** @param scope with `changed`, the report is empty unless a deployed upload is replaced */
+/** `notable` also selects the paths whose local state is ignored, because the user may expect a change there. */
+const scopes: Readonly<Record<"all" | "notable" | "changed", (path: ProjectPath) => boolean>> = {
+  all: () => true,
+  notable: ({ upload, deployedSha256, isSettled }) => (upload ? upload.sha256 !== deployedSha256 : !isSettled),
+  changed: isChanged,
+};
+
 export async function pathsReport(
   definitions: readonly WithPaths[],
   marathon: string,
-  scope: "all" | "changed" = "all",
+  scope: keyof typeof scopes = "all",
 ): Promise<string> {
   const lines: string[] = [];
   for (const { file, text, paths = [] } of definitions) {
-    const shown = [...new Map(paths.map((path) => [path.source, path])).values()].filter(
-      (path) => scope === "all" || isChanged(path),
-    );
+    const shown = [...new Map(paths.map((path) => [path.source, path])).values()].filter(scopes[scope]);
     if (shown.length === 0) continue;
     const owner = filesVolumesIn(JSON.parse(text))[0]?.owner ?? "";
     const width = Math.max(...shown.map(({ source }) => source.length));
@@ -31,7 +35,10 @@ export async function pathsReport(
         : undefined;
       const changes = before && upload ? changeLines(source, before.entries, upload.entries) : isChanged(path) ? ["changed"] : [];
       const [first, ...notes] = description.split("\n");
-      return [`  ${cleanText(source).padEnd(width)}  ${first}${sizeText(path)}`, ...[...notes, ...changes].map((line) => `    ${cleanText(line)}`)];
+      return [
+        `  ${cleanText(source).padEnd(width)}  ${first}${sizeText(path)}`,
+        ...[...notes, ...changes].map((line) => `    ${cleanText(line)}`),
+      ];
     };
     lines.push(`Files of ${file}:`, ...(await Promise.all(shown.map(linesOf))).flat(), "");
   }

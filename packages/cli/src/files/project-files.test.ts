@@ -7,7 +7,7 @@ import { type ComposeInput, convertCompose, type DeployedApp, problemLine } from
 import { expect, onTestFinished, test } from "vitest";
 import { filesVolumesIn, withHashedFiles } from "./defined-files.ts";
 import { archiveOf, diskFiles } from "./disk-files.ts";
-import { changeLines } from "./paths-report.ts";
+import { changeLines, pathsReport } from "./paths-report.ts";
 
 type Files = Readonly<Record<string, string>>;
 
@@ -200,4 +200,16 @@ test("hashes the local paths of a plain definition", () => {
     { owner: "/shop", files: { sha256: expect.stringMatching(/^[0-9a-f]{64}$/) } },
   ]);
   expect(() => withHashedFiles({ file, text: job("typo") })).toThrow("typo does not exist");
+});
+
+test("reports a deployed path only in a full plan, and does not repeat its warning", async () => {
+  const services = { web: ["./site:/site"], db: ["./data:/data"] };
+  const { paths, problems } = convert(services, files, convert(services, files).deployed());
+  const definitions = [{ file: "compose.yaml", text: "{}", paths }];
+  expect(await pathsReport(definitions, "")).toContain("\n  ./data  data in the volume /shop/data-");
+  expect([await pathsReport(definitions, "", "notable"), problems]).toEqual(["", ""]);
+});
+
+test("rejects a very deep path", () => {
+  expect(convert({ web: [`./${"a/".repeat(200)}:/a`] }, {}).problems).toContain("100 levels");
 });
