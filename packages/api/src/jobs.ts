@@ -107,6 +107,7 @@ export const jobSchema = jobFields
     {
       schedules: array(scheduleSchema, "The cron schedules."),
       activeRuns: array(jobRunSchema, "The active runs. Returned only with `embed=activeRuns`.").optional(),
+      isOneOff: literal(true, "Present if Marathon deletes the job some time after its run. Mesolite only.").optional(),
       managedBy: string("The ID of the app whose `schedule` defines this job. Mesolite only.").optional(),
       history: history.optional(),
       historySummary: historySummary.optional(),

@@ -57,6 +57,7 @@ describe("a job with run.app", () => {
     deploy(c, app("/shop/web", {}, [mount("media"), { containerPath: "own", persistent: { size: 10 } }]));
     expect(submit(c, {})?.agent_id).toEqual(c.running("/shop/web")[0]?.info.agent_id);
     expect([listed(c).length, c.marathon.state.jobs.byVolume.mounting("/shop/media").size]).toEqual([2, 0]);
+    expect(c.http("GET", "/v1/jobs/shop.once").json.isOneOff).toBe(true);
   });
 
   it("runs on the machine of the app's host paths", () => {

@@ -70,8 +70,10 @@ export async function remove(name: string, options: Options & ConfirmOptions & {
 }
 
 async function noteRemainingJobs(group: string, { marathon }: Options): Promise<void> {
-  const jobs = (await bestEffort(marathonAt(marathon).jobs.list())) ?? [];
-  const ids = jobs.map(({ id }) => id).filter((id) => `/${id.replaceAll(".", "/")}`.startsWith(`${group}/`));
+  const jobs = (await bestEffort(marathonAt(marathon).jobs.list({ embed: ["activeRuns"] }))) ?? [];
+  // Marathon itself deletes finished one-off jobs, and the jobs of scheduled apps.
+  const staying = jobs.filter(({ managedBy, isOneOff, activeRuns }) => !managedBy && (!isOneOff || activeRuns.length > 0));
+  const ids = staying.map(({ id }) => id).filter((id) => `/${id.replaceAll(".", "/")}`.startsWith(`${group}/`));
   if (ids.length === 0) return;
   const names = ids.slice(0, 5).join(", ") + (ids.length > 5 ? ` and ${ids.length - 5} more (see "mesolite job")` : "");
   await print(

@@ -25,9 +25,10 @@ export type Embed = (typeof jobEmbeds)[number];
 
 export function jobJson(state: MarathonState, job: Job, embed: ReadonlySet<Embed>, nowMs: number): JobJson {
   const history = historyOf(state.jobs, job.id);
-  const { skipped } = marksOf(state.jobs, job.id);
+  const { skipped, isOneOff } = marksOf(state.jobs, job.id);
   return {
     ...shownJob(job),
+    isOneOff,
     schedules: job.schedules.map((schedule) => scheduleJson(state, schedule, nowMs)),
     activeRuns: embed.has("activeRuns") ? state.jobs.runs.ofJob(job.id).map((active) => runJson(state, active)) : undefined,
     history: embed.has("history") ? historyJson(history) : undefined,

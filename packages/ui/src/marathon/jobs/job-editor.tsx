@@ -42,6 +42,10 @@ export function EditJob({ job }: { job: Job }): ReactNode {
 
 /** Removes the read-only fields. */
 function writable({ activeRuns: _runs, history: _history, schedules, ...definition }: Job): Record<string, unknown> {
-  const { lastSkipped: _skipped, ...rest } = definition as typeof definition & { readonly lastSkipped?: unknown };
+  const {
+    lastSkipped: _skipped,
+    isOneOff: _isOneOff,
+    ...rest
+  } = definition as typeof definition & { readonly lastSkipped?: unknown };
   return { ...rest, schedules: schedules.map(({ nextRunAt: _next, ...schedule }) => schedule) };
 }
