@@ -58,7 +58,10 @@ beforeAll(async () => {
   await logIn("admin", password);
   const user = await laptop.json<{ password: string }>("mesolite user add dev --role deployer --group /team --json");
   await eventually("the deployer logs in", () => logIn("dev", user.password));
-  await laptop.run("for image in $(docker images --format '{{.Repository}}:{{.Tag}}'); do mesolite image push $image; done", 600_000);
+  await laptop.run(
+    "for image in $(docker images --format '{{.Repository}}:{{.Tag}}'); do mesolite image push $image; done",
+    600_000,
+  );
   await b.setUp(`join ${agentToken}`); // It gets the images that were pushed before it joined.
 }, 1_200_000);
 
@@ -73,7 +76,9 @@ test.for(projects)("$name: $shape", { tags: ["slow"], retry: 0, timeout: 900_000
     for (const [path, text] of Object.entries(files)) client.write(`${name}/${path}`, text);
     const start = `PROJECT=${name} SERVER=${server.ip}; exec 2> ${name}.log < /dev/null; cd ${name}; trap down EXIT`;
     const result = await client.attempt([commands[tool], commands.common, start, steps].join("\n"), 800_000);
-    expect.soft(result, `${tool}:\n${await client.run(`cat ${name}.log`)}`).toEqual({ status: 0, output: `${prints.join("\n")}\n` });
+    expect
+      .soft(result, `${tool}:\n${await client.run(`cat ${name}.log`)}`)
+      .toEqual({ status: 0, output: `${prints.join("\n")}\n` });
   }
   await Promise.all([expectOutput("compose", oracle, oracle), expectOutput("mesolite", laptop, a)]);
 });

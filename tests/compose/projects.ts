@@ -144,7 +144,8 @@ services:
     depends_on: { create-site: { condition: service_completed_successfully } }
 volumes: { sites: }`,
     },
-    steps: "up; sleep 10; get $SERVER:8080; get $SERVER:8080/flaky; once frontend sh -c 'wc -l < /sites/index.html; exit 5' || echo $?",
+    steps:
+      "up; sleep 10; get $SERVER:8080; get $SERVER:8080/flaky; once frontend sh -c 'wc -l < /sites/index.html; exit 5' || echo $?",
     prints: ["configured", "created", "serving", "retried", "3", "5"],
   },
   {
