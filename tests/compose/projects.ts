@@ -81,7 +81,7 @@ configs: { metrics: { content: "answer 42\\n" } }
 volumes: { prom_data: }`,
       "prometheus/prometheus.yml": `scrape_configs: [{ job_name: first, scrape_interval: 1s, static_configs: [{ targets: ["node_exporter:9100"] }] }]`,
     },
-    steps: `answer() { curl -fsS $SERVER:9090/api/v1/query -d "query=last_over_time(answer{job='$1'}[1h])" | jq -er '.data.result[0].value[1]'; }
+    steps: `answer() { curl -fsS $SERVER:9090/api/v1/query -d "query=last_over_time(answer{job='$1'}[1h])" | jq -r '.data.result[].value[1]' | grep .; }
       up; soon answer first
       sed -i s/first/second/ prometheus/prometheus.yml; up; reload prometheus; soon answer second; answer first`,
     prints: ["42", "42", "42"],
