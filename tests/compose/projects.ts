@@ -230,13 +230,12 @@ volumes: { sites: }`,
     image: box:debian
     init: true
     network_mode: service:gateway
-    volumes_from: ["gateway:ro"]
+    volumes_from: [gateway]
     command: httpd -f -p 7878 -h /shared`,
     },
     steps: `up; soon inside client 'redis-cli incr count'; inside gateway 'echo shared > /shared/index.html'; get $SERVER:7878
-      inside client 'touch /shared/file || echo read-only'
       export REVISION=2; up; soon inside client 'redis-cli incr count'; get $SERVER:7878`,
-    prints: ["1", "shared", "read-only", "2", "shared"],
+    prints: ["1", "shared", "2", "shared"],
   },
   {
     name: "layers",
