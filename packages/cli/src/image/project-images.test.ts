@@ -37,6 +37,7 @@ async function setUp() {
   };
   await setImage(["base", "v1"]);
   const [blobs, images]: [string[], object[]] = [[], []];
+  const platforms = [{ platform: "linux/amd64" }];
   const respond = (url: string, body: string): object => {
     if (url.endsWith("::missing")) return { paths: JSON.parse(body).paths.filter((path: string) => !blobs.includes(path)) };
     if (url.startsWith("/v2/artifacts/")) blobs.push(url.replace("/v2/artifacts", ""));
@@ -44,7 +45,7 @@ async function setUp() {
     const { configs, source } = name ? JSON.parse(body) : { configs: [], source: "" };
     if (name)
       images.unshift({ name, tags: [tag], id: storedImageId(configs.map(sha256), sha256), sources: [source], isComplete: true });
-    return { images, platforms: [{ platform: "linux/amd64" }], teams: [{ name: "eng" }] };
+    return { images, platforms, teams: [{ name: "eng" }] };
   };
   const marathon = await serve((request, response) => {
     void buffer(request).then((body) => response.end(JSON.stringify(respond(decodeURIComponent(request.url!), body.toString()))));
@@ -73,7 +74,16 @@ async function setUp() {
       .split("\n")
       .filter((line) => line.startsWith(start));
   const push = (name: string, group: string): Promise<string> => pushImage(name, async () => group, { marathon });
-  return { apply, push, calls, setImage, blobs, marathon, removeEngine: () => vi.stubEnv("MESOLITE_ENGINE", `${engine}/none`) };
+  return {
+    apply,
+    push,
+    calls,
+    setImage,
+    blobs,
+    platforms,
+    marathon,
+    removeEngine: () => vi.stubEnv("MESOLITE_ENGINE", `${engine}/none`),
+  };
 }
 
 test("services share one build for the machines' platform, which runs again only for a changed source", async () => {
@@ -128,6 +138,13 @@ test("without an engine, only a changed build that has no image fails", async ()
   expect(await apply(services, { code: "" }, { build: false })).toEqual(first);
   await expect(apply(services, { code: "" })).rejects.toThrow("neither docker nor podman");
   expect(await apply("api: { build: ., image: example.com/api }")).toEqual(["example.com/api"]);
+});
+
+test("with agents of an older release, a service that also has an image is not built", async () => {
+  const { apply, platforms } = await setUp();
+  platforms.pop();
+  expect(await apply("api: { build: ., image: example.com/api }")).toEqual(["example.com/api"]);
+  await expect(apply("api: { build: . }")).rejects.toThrow("no active agent can run stored images");
 });
 
 test("a pushed image is saved once, and has its short name only in its group", async () => {
