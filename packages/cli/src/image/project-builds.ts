@@ -63,10 +63,10 @@ export class ProjectBuilds {
     return this.#services.find(({ build, platform }) => platform === image.platform && isSameJson(build, image.build)) ?? image;
   }
 
-  /** Returns an empty list if any platform will do. @throws CommandError */
+  /** @throws CommandError */
   platformsOf(image: BuiltService): readonly string[] {
     const wanted = image.platform === undefined ? image.build.platforms : [image.platform];
-    if (wanted.length === 0 || this.#platforms.length === 0) return [...wanted, ...this.#platforms].toSorted();
+    if (wanted.length === 0) return this.#platforms.toSorted();
     const usable = this.#platforms.flatMap((own) => wanted.find((one) => basePlatform(one) === basePlatform(own)) ?? []);
     if (usable.length > 0) return usable.toSorted();
     throw imageError(image, `no machine runs ${wanted.join(" or ")}; set the platform to ${this.#platforms.join(" or ")}`);

@@ -104,6 +104,7 @@ class ImageChooser {
     const ownerId = [...project.images].find(([, other]) => other === owner)?.[0] ?? appId;
     const target = targetOf(`${project.group.id}/build`, ownerId.slice(project.group.id.length + 1));
     let obstacle = store ? missingSource(image) : noStoreText;
+    if (store?.platforms.length === 0) obstacle ??= "no active agent can run stored images (that needs Docker and this release)";
     if (obstacle === undefined && !(options.build === false && image.hasImageKey)) {
       const engine = await this.#engine();
       const source = await builds.sourceOf(owner, engine);
@@ -140,11 +141,9 @@ class ImageChooser {
     );
     if (pending.size > 0) {
       const engine = must(await this.#engine(), "engine");
-      const platformsOf = (owner: BuiltService): readonly string[] =>
-        builds.platformsOf(owner).length > 0 ? builds.platformsOf(owner) : [engine.platform];
-      for (const platform of new Set([...pending.keys()].flatMap(platformsOf))) {
+      for (const platform of new Set([...pending.keys()].flatMap((owner) => builds.platformsOf(owner)))) {
         const saves = [...pending.values()].map(async ({ owner, target, saved }) => {
-          if (platformsOf(owner).includes(platform))
+          if (builds.platformsOf(owner).includes(platform))
             saved.push(await saveImage(engine, await builds.build(owner, engine, platform), target, marathon));
         });
         await Promise.all(saves);
@@ -208,10 +207,10 @@ class ImageChooser {
     return found && { reference: storedImageText({ ...target, id: found.id }) };
   }
 
-  /** Returns undefined also if the cluster could not store the image. */
+  /** Returns undefined also if the cluster could not store or run the image. */
   #local(name: string): Promise<LocalImage | undefined> {
     return memoized(this.#locals, name, async () => {
-      const engine = this.#parts.store && (await this.#engine());
+      const engine = this.#parts.store?.platforms[0] && (await this.#engine());
       return engine && inspectLocal(engine, name);
     });
   }
