@@ -82,7 +82,7 @@ async function deploy(definitions: readonly Definition[], { isPlanned, continues
   const requests: readonly Request[] = isPlanned
     ? await printPlans(definitions, await dryRunAll(definitions, marathon, continues), force === true)
     : definitions.map((definition) => ({ definition }));
-  await print(await pathsReport(definitions, marathon, continues ? "changed" : "all"));
+  await print(await pathsReport(definitions, marathon, "notable"));
   await uploadFiles(definitions, options);
   const projects = definitions.flatMap(({ project }) => project ?? []);
   for (const project of projects) await pushImages(project, marathon);

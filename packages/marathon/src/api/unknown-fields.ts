@@ -57,7 +57,7 @@ groupFields.set("groups", { items: group });
 const secret = knownOf(secretValueSchema);
 
 const schedule = withExtraFields(knownOf(scheduleFields), ["nextRunAt"]);
-const job = withExtraFields(knownOf(jobFields), [...jobEmbeds, "lastSkipped"]);
+const job = withExtraFields(knownOf(jobFields), [...jobEmbeds, "lastSkipped", "isOneOff", "managedBy"]);
 job.fields.set("schedules", { items: schedule });
 
 /** Returns the expected structure of a request body, or undefined if the route does not take a definition. */
