@@ -145,6 +145,7 @@ export const directoryOrder = {
     "run-backlog.ts",
     "run-networks.ts",
     "run-migrations.ts",
+    "run-releases.ts",
     "run-transfers.ts",
     "batch.ts",
     "index.ts",
