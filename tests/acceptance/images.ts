@@ -103,6 +103,6 @@ export function importZooKeeperImage(socket: string): void {
     ],
     files: { "/start": startZooKeeper, "/ask": `timeout 5 bash -c "exec 3<> /dev/tcp/$1/2181 && echo srvr >&3 && cat <&3"` },
     links: { "/bin/sh": "/usr/bin/bash" },
-    changes: ['CMD ["bash", "/start"]', `ENV PATH=${java}/bin:/usr/bin`],
+    changes: ['CMD ["bash", "/start"]', `ENV PATH=${java}/bin:/usr/bin:/bin`],
   });
 }
