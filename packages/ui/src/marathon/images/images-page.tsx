@@ -10,6 +10,7 @@ import { bytes } from "../../shared/format.ts";
 import { PlanDialog } from "../../shared/plan-dialog.tsx";
 import { Problem } from "../../shared/problem.tsx";
 import { SearchBox } from "../../shared/search-box.tsx";
+import { Name } from "../../shared/name.tsx";
 import { StateLabel } from "../../shared/state-label.tsx";
 import type { CellColumn } from "../../shared/table-layout.tsx";
 import { marathon } from "../client.ts";
@@ -67,7 +68,16 @@ function columns(remove: (image: StoredImage) => void): CellColumn<StoredImage>[
   const stateOf = ({ isComplete, state }: StoredImage): string =>
     isComplete ? messages.imageStates[state] : messages.incomplete;
   return [
-    { key: "name", title: messages.image, value: nameOf, cell: (image) => <b title={image.reference}>{nameOf(image)}</b> },
+    {
+      key: "name",
+      title: messages.image,
+      value: nameOf,
+      cell: (image) => (
+        <b title={image.reference}>
+          <Name text={nameOf(image)} />
+        </b>
+      ),
+    },
     {
       key: "state",
       title: messages.imageState,
@@ -81,6 +91,7 @@ function columns(remove: (image: StoredImage) => void): CellColumn<StoredImage>[
     {
       key: "size",
       title: messages.size,
+      numeric: true,
       isOptional: true,
       value: ({ sizeBytes }) => sizeBytes,
       cell: ({ sizeBytes }) => bytes(sizeBytes),

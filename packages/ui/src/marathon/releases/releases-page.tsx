@@ -7,6 +7,7 @@ import { MaybeStale } from "../../shared/banner.tsx";
 import { Button } from "../../shared/button.tsx";
 import { DataTable } from "../../shared/data-table.tsx";
 import { Problem } from "../../shared/problem.tsx";
+import { Name } from "../../shared/name.tsx";
 import { StateLabel, type Tone } from "../../shared/state-label.tsx";
 import type { CellColumn } from "../../shared/table-layout.tsx";
 import { ChangeDialog } from "../change-dialog.tsx";
@@ -83,7 +84,14 @@ function columns(groupId: string, newest: Release | undefined, choose: (number: 
         </>
       ),
     },
-    { key: "principal", title: texts.principal, width: "120px", isOptional: true, value: ({ principal = "–" }) => principal },
+    {
+      key: "principal",
+      title: texts.principal,
+      width: "120px",
+      isOptional: true,
+      value: ({ principal = "–" }) => principal,
+      cell: ({ principal = "–" }) => <Name text={principal} />,
+    },
     {
       key: "time",
       title: texts.time,
