@@ -42,6 +42,7 @@ function appLines(app: AppPlan, secrets: readonly string[], isBrief: boolean): s
     `${id}: ${whatHappens(app)}`,
     ...differenceLines(differences, isBrief),
     ...(app.change === "update" ? secrets.map((text) => `  ${text}`) : []),
+    ...downtimeLines(app),
     ...canaryLines(app),
     ...volumeLines(app.volumes ?? []),
     ...(app.addedVolumes ?? []).map((path) => `  creates the volume ${JSON.stringify(path)}`),
@@ -96,6 +97,11 @@ const maxPlaces = 20;
 
 function shortened(places: readonly string[]): readonly string[] {
   return places.length <= maxPlaces ? places : [...places.slice(0, maxPlaces), `${places.length - maxPlaces} more agents`];
+}
+
+function downtimeLines({ stopsFirst, start, stop, keep, outage }: AppPlan): string[] {
+  if (!stopsFirst || outage || stop !== 1 || keep > 0 || start === 0) return [];
+  return ["  DOWNTIME: its only instance stops first. If two versions can run together, see upgradeStrategy in the manual"];
 }
 
 function whatHappens({ change, restarts, start, stop, keep, isJob, runsOnce, schedule }: AppPlan): string {

@@ -113,3 +113,10 @@ Another deployment is changing these apps. To cancel it, use apply --force.
 `);
   expect(planReport(nothing)).toBe("Nothing would change.\n");
 });
+
+test("announces the downtime of an app whose only instance stops first", () => {
+  const report = (change: object): string =>
+    planReport({ ...nothing, apps: [{ ...web, start: 1, stop: 1, ...change }] } as never);
+  expect(report({ stopsFirst: true })).toContain("DOWNTIME");
+  expect(report({}) + report({ stopsFirst: true, stop: 2 })).not.toContain("DOWNTIME");
+});

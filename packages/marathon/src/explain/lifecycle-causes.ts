@@ -37,7 +37,8 @@ export function lifecycleText(
       previousRun: "the migration waits until its previous run has stopped",
       dependency: `the migration waits until ${cause.dependency} is running and healthy`,
     }[cause.waitsFor];
-  if (cause.skipped === "notRun") return `not run, because rollbacks and scaling start no migration. ${restart} runs it`;
+  if (cause.skipped === "notRun")
+    return `the changes of all earlier runs remain, because rollbacks and scaling neither undo nor start a migration. ${restart} runs this version`;
   if (cause.skipped === "optional") return `failed, but no app requires it. ${restart} runs it again`;
   return `${cause.instances > 1 ? `${cause.instances} instances ` : ""}completed ${spanText(nowMs - cause.atMs)} ago`;
 }

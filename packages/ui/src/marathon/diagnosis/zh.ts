@@ -196,7 +196,10 @@ export const cause = renderer<Cause, "kind">("kind", {
     `Marathon 不会在正在排空的节点上启动任务：${agentIds.join("、")}。可用 mesolite undrain AGENT 取消排空`,
   complete: ({ instances, skipped, atMs }) =>
     skipped
-      ? { notRun: "未运行：回滚和扩缩容不会启动迁移任务。重启可运行它", optional: "已失败，但没有应用必须依赖它" }[skipped]
+      ? {
+          notRun: "此前各次运行的更改仍然保留：回滚和扩缩容既不撤销也不启动迁移任务。重启可运行此版本",
+          optional: "已失败，但没有应用必须依赖它",
+        }[skipped]
       : `${instances} 个实例已于 ${since(atMs)}前完成`,
   noRetryLeft: ({ retries }) => `${retries > 0 ? `${retries} 次重试均已失败` : "失败的任务不会重试"}。再次应用定义可重新尝试`,
   migrating: ({ waitsFor, dependency }) =>
