@@ -5,6 +5,7 @@ import { cluster } from "./cluster.ts";
 import { type FakeCluster, sleepApp } from "./fake-cluster.ts";
 import type { HttpResponse, Json } from "./http-response.ts";
 import { listed, mount, taskOf, user } from "./named-app.ts";
+import { machineNetwork } from "./networked-apps.ts";
 import { places, resident } from "./resident-app.ts";
 import { allow, teams } from "./teams.ts";
 
@@ -120,6 +121,15 @@ describe("the rollback of a group", () => {
     expect(commands(c)[0]).toBe("v3");
   });
 
+  it("undoes both steps of a continued release", () => {
+    const c = newCluster();
+    for (const cmd of ["v1", "v2"]) release(c, web(cmd));
+    send(c, "POST", "/v2/releases?continues=true", { definitions: [{ id: "/shop", apps: [web("v3")] }], secrets: {} });
+    expect(commands(c)).toEqual(["v3"]);
+    rollBack(c);
+    expect(commands(c)).toEqual(["v1"]);
+  });
+
   it("returns to what an older Marathon deployed, and to a change of one app", () => {
     const c = newCluster();
     release(c, web("v1"));
@@ -164,6 +174,48 @@ describe("the rollback of a group", () => {
     rollBack(c);
     expect(current).toHaveLength(1);
     expect(places(c, "/shop/db")).toEqual(current);
+  });
+
+  it("leaves a port with a renamed app until its predecessor serves again", () => {
+    const c = newCluster();
+    const exposed = { portDefinitions: [{ port: 0 }], expose: { listenPort: 7090 } };
+    release(c, web("v1", exposed));
+    release(c, sleepApp("/shop/front", 1, exposed));
+    c.dispatch({ kind: "watchOpened", watcher: { id: "p", kind: "proxy", host: "p", groups: ["external"], port: 80 } });
+    const holders = () => [...c.marathon.state.services.published.values()].filter((one) => one.definition.listeners.length > 0);
+    const seen = new Set<string>();
+    c.afterEach = () =>
+      void seen.add(
+        holders()
+          .map(({ app, endpoints }) => `${app.id} ${[...endpoints.values()][0]?.state}`)
+          .join(),
+      );
+    rollBack(c);
+    expect([...seen]).toEqual(["/shop/front serving", "/shop/web serving"]);
+  });
+
+  it.each([
+    ["v2", "/shop/default", undefined],
+    ["bad", undefined, 0],
+  ])("after a move to the cluster network with %s, uses the network %s", (cmd, name, hostPort) => {
+    const c = newCluster({ network: machineNetwork });
+    const on = (network: object, mapping: object) => ({
+      labels: { MESOLITE_COMPOSE_SERVICE: "web" },
+      networks: [network],
+      container: { type: "DOCKER", docker: { image: "web" }, portMappings: [{ containerPort: 80, ...mapping }] },
+    });
+    const bridge = on({ mode: "container/bridge" }, { hostPort: 0 });
+    release(c, web("v1", bridge), sleepApp("/shop/old", 1, bridge));
+    release(c, web(cmd, on({ mode: "container", name: "/shop/default" }, {})));
+    rollBack(c);
+    const apps = [...c.marathon.state.root.apps.values()];
+    expect(apps.flatMap((app) => [app.networks[0]?.name, app.container?.portMappings?.[0]?.hostPort])).toEqual([
+      name,
+      hostPort,
+      name,
+      hostPort,
+    ]);
+    expect(commands(c)).toEqual(["v1"]);
   });
 
   it("needs today's permissions", () => {
@@ -240,6 +292,16 @@ describe("the secrets of a release", () => {
     apply(c, body(value));
     c.http("PUT", "/v2/secrets/shop/key", { value: "new6" });
     expect([values(c), plan(c, body(value)).apps]).toEqual([["new6"], []]);
+  });
+
+  it("do not restart the apps in keep, and neither does their failure", () => {
+    const c = newCluster();
+    const migration = sleepApp("/shop/migrate", 1, { ...uses, cmd: "bad", lifecycle: "once" });
+    const sent = (value: string) => ({ ...body(value), definitions: [{ id: "/shop", apps: [web(value), migration] }] });
+    apply(c, sent("one"));
+    apply(c, { ...sent("two"), keep: ["/shop/migrate"] });
+    expect([commands(c), outcomes(c)]).toEqual([["two"], ["update failed", "update succeeded"]]);
+    expect(c.http("POST", "/v2/releases", { ...sent("two"), keep: [1] }).status).toBe(422);
   });
 
   it("cannot be compared without the permission to change them", () => {

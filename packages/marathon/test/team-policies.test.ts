@@ -307,3 +307,17 @@ describe("names", () => {
     expect(ann("POST", "/v2/apps", web())).toMatchObject(refusal("DNS name web.eng"));
   });
 });
+
+it("names all that a Compose project lacks, with one command that grants it", () => {
+  const service = (id: string, more: object) => sleepApp(id, 1, { ...more, labels: { MESOLITE_COMPOSE_SERVICE: id } });
+  const apps = [
+    service("a", mount("/srv/a")),
+    service("b", mount("/srv/b")),
+    service("c", image({ pid: "host", "cap-add": "SYS_ADMIN" })),
+  ];
+  const { message } = teams(policies({ host_paths: ["/old"] })).ann("PUT", "/v2/groups/eng/shop", { apps }).json;
+  expect(message.match(/(?<=^'\/eng\/shop\/)./gm)).toEqual(["a", "b", "c", "c"]);
+  expect(message.match(/mesolite team set.*/g)).toEqual([
+    "mesolite team set eng --host-path /old --host-path /srv/a --host-path /srv/b --docker-parameter pid=host --docker-parameter cap-add=SYS_ADMIN",
+  ]);
+});

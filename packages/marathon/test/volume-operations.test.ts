@@ -580,3 +580,29 @@ it("keeps a limited number of finished operations", () => {
   }
   expect([...c.store.keys()].filter((key) => key.startsWith("volume-operations/"))).toHaveLength(250);
 });
+
+describe("the move of a volume that an app with a lifecycle mounts", () => {
+  function withTask(lifecycle: string, state: "TASK_RUNNING" | "TASK_FINISHED"): FakeCluster {
+    const c = running(mounting("/shop/db", named("data")));
+    c.outcome = ({ command }) => (command?.value === "work" ? ["TASK_RUNNING", state] : ["TASK_RUNNING"]);
+    c.http("POST", "/v2/apps", { ...mounting("/shop/task", named("data")), cmd: "work", lifecycle });
+    c.advance(7_000);
+    return c;
+  }
+
+  it.each(["once", "untilDone"])("does not wait for a complete one to run again (%s)", (lifecycle) => {
+    const c = withTask(lifecycle, "TASK_FINISHED");
+    run(c, { ...move, target: "/shop/data" });
+    expect([hosts(c), hosts(c, "/shop/task")]).toEqual([["host-1"], []]);
+  });
+
+  it("does not interrupt a migration", () => {
+    const c = withTask("once", "TASK_RUNNING");
+    const id = start(c, { ...move, target: "/shop/data" });
+    finishAll(c);
+    expect([show(c, id).message, hosts(c, "/shop/task")]).toEqual(["Waiting for the migration /shop/task to finish", ["host-0"]]);
+    c.http("DELETE", "/v2/apps/shop/task/tasks");
+    finishAll(c);
+    expect(show(c, id).step).toBe("done");
+  });
+});

@@ -38,7 +38,7 @@ async function setUp(change: string, outcome = "succeeded") {
       return reply({ version: "v", deploymentIds: ["d"] });
     });
   });
-  const [stdout] = [process.stdout, process.stderr].map((stream) => vi.spyOn(stream, "write").mockReturnValue(true));
+  const [stdout, stderr] = [process.stdout, process.stderr].map((stream) => vi.spyOn(stream, "write").mockReturnValue(true));
   const path = mkdtempSync(join(tmpdir(), "mesolite-release-"));
   onTestFinished(() => {
     vi.restoreAllMocks();
@@ -47,7 +47,7 @@ async function setUp(change: string, outcome = "succeeded") {
   writeFileSync(join(path, "compose.yaml"), compose);
   writeFileSync(join(path, "key.txt"), "abc");
   const output = () => stdout!.mock.calls.map(([chunk]) => String(chunk)).join("");
-  return { path, writes, output, options: { wait: false, master: "", marathon } };
+  return { path, stderr, writes, output, options: { wait: false, master: "", marathon } };
 }
 
 test("apply sends a project and its secrets in one request, and reports the change without the value", async () => {
@@ -60,8 +60,9 @@ test("apply sends a project and its secrets in one request, and reports the chan
 });
 
 test("apply fails with its release", async () => {
-  const { path, options } = await setUp("update", "failed");
+  const { path, stderr, options } = await setUp("update", "failed");
   await expect(apply([path], options)).rejects.toThrow("Release 2 of /shop failed: too slow");
+  expect(stderr).toHaveBeenCalledWith(expect.stringContaining("Secret shop/key keeps its NEW value"));
 });
 
 test("diff reports an outdated file as a difference", async () => {

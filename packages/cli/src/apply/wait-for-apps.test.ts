@@ -41,3 +41,12 @@ test("a failed migration is reported with its exit status and output", async () 
   const result = wait({ ...app({ state: "failed" }), "/v2/events/recent": [event] });
   await expect(result).rejects.toThrow(/status 3.*no such table.*previous version keeps running/s);
 });
+
+test("after a timeout, a Compose project is rolled back as a whole", async () => {
+  const id = "/shop/web";
+  const result = wait({
+    "/v2/apps": { apps: [{ id, labels: { MESOLITE_COMPOSE_SERVICE: "web" } }] },
+    "/v2/deployments": [{ id: "d", affectedApps: [id], currentActions: [], steps: [] }],
+  });
+  await expect(result).rejects.toThrow('"mesolite rollback /shop" to roll back the release');
+});

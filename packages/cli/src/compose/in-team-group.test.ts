@@ -5,6 +5,9 @@ import { readCompose } from "./read-compose.ts";
 
 test.each<[string[], string[], string, string]>([
   [[], [], "", "/shop"],
+  [[], ["/data/shop"], "", expect.stringContaining("already deployed as /data/shop. To update it, add --group /data.")],
+  [[], ["/data/shop", "/shop"], "", "/shop"],
+  [[], ["/data/shop/other"], "", "/shop"],
   [["/data"], [], "", "/data/shop"],
   [["/data"], [], "x-mesolite: { id: /shop }", "/shop"],
   [["/data", "/web"], [], "", "-: you belong to several groups. Select one with --group /data or /web"],
@@ -15,6 +18,7 @@ test.each<[string[], string[], string, string]>([
 ])("a member of %j, with %j deployed and the line %j, gets %s", async (groups, deployed, line, expected) => {
   const marathon = await serve(({ url = "" }, response) => {
     if (url.endsWith("/whoami")) response.end(JSON.stringify({ role: groups.length > 0 ? "deployer" : "admin", groups }));
+    else if (url.startsWith("/v2/apps")) response.end(JSON.stringify({ apps: deployed.map((id) => ({ id: `${id}/web` })) }));
     else if (deployed.includes(url.replace("/v2/groups", "")))
       response.end('{"apps":[{"labels":{"MESOLITE_COMPOSE_SERVICE":"web"}}]}');
     else response.writeHead(404).end("{}");

@@ -34,3 +34,8 @@ test.each([
     `compose.yaml, line ${line}: error: services.web.${key}: this setting is "x", but no`,
   );
 });
+
+test("each of several policy errors names its line", () => {
+  const lines = ["/container/docker/privileged", "/networks(0)"].map((field) => `'/shop/web' is not allowed: ${field} is "x"`);
+  expect(inProjectTerms([...lines, "Ask"].join("\n"), project)).toMatch(/^.*line 7.*\n.*line 8.*\nAsk$/);
+});
