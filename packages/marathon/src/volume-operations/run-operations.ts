@@ -12,6 +12,7 @@ import { volumesExcept } from "../model/reservation.ts";
 import { machineOf, isReplacing, type VolumeOperationRecord } from "../model/volume-operation.ts";
 import { isRunSpecId } from "../runspec/path-id.ts";
 import { timestampOf } from "../runspec/timestamp.ts";
+import { endedOf } from "../state/completions.ts";
 import { isKillRequested } from "../state/kill-state.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { setTimer, type Turn } from "../turn.ts";
@@ -174,14 +175,16 @@ function switchProblem(state: MarathonState, record: VolumeOperationRecord): str
   return grown && `${grown.id} now needs more resources than were reserved on ${machineOf(agent)}. Try again`;
 }
 
-/** Job runs are not interrupted, and the apps keep running until the last one has finished. */
+/** Job runs and migrations are not interrupted, and the apps keep running until the last one has finished. */
 function prepareStop(turn: Turn, record: VolumeOperationRecord): void {
   const { state } = turn;
   const problem = switchProblem(state, record);
   if (problem !== undefined) return endOperation(turn, record, "failed", problem);
-  const run = liveUsersOf(state, record.sets).find((one) => isRunSpecId(one.appId) && !isLost(state, one));
+  const mustFinish = ({ appId }: Instance): boolean => isRunSpecId(appId) || state.root.apps.get(appId)?.lifecycle === "once";
+  const run = liveUsersOf(state, record.sets).find((one) => mustFinish(one) && !isLost(state, one));
   if (run && !record.holdsRuns) return void putOperation(turn, { ...record, holdsRuns: true });
-  if (run) return putMessage(turn, record, `Waiting for the job run ${run.appId} to finish`);
+  if (run)
+    return putMessage(turn, record, `Waiting for the ${isRunSpecId(run.appId) ? "job run" : "migration"} ${run.appId} to finish`);
   enterStep(turn, { ...record, stops: usersOf(state, record.sets).map(({ id }) => id) }, "stopping");
 }
 
@@ -207,7 +210,7 @@ function awaitUsers(turn: Turn, record: VolumeOperationRecord): void {
   const { root, instances } = turn.state;
   const awaited = record.stops.find((appId) => {
     const app = root.apps.get(appId);
-    if (!app || app.instances === 0) return false;
+    if (!app || app.lifecycle === "once" || endedOf(turn.state, app) === app.instances) return false;
     const isUp = (one: Instance): boolean => isHealthy(one, app.healthChecks.length > 0);
     const own = record.sets.filter(({ owner, isNamed, current }) => owner === appId && !isNamed && current);
     if (own.length === 0) return !instances.ofApp(appId).some((one) => counts(one) && isUp(one));
