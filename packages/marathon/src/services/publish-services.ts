@@ -8,6 +8,7 @@ import { runSlice } from "../slices.ts";
 import { markEndpointChanged, type PublishedService } from "../state/service-state.ts";
 import { setTimer, type Turn } from "../turn.ts";
 import { endpointOf, weightsOf } from "./endpoints-of.ts";
+import { handOversOf } from "./hand-over.ts";
 import { publishedDefinitionOf } from "./published-definition.ts";
 
 /** The work of one step, where an endpoint or a route costs 1. It takes a few milliseconds, and keeps each update small. */
@@ -96,7 +97,8 @@ function changeOf({ changes }: Draft, id: string): Change {
   return change;
 }
 
-function compareService({ state }: Turn, draft: Draft, id: string): void {
+function compareService(turn: Turn, draft: Draft, id: string): void {
+  const { state } = turn;
   const { services, root, instances } = state;
   services.changedServices.delete(id);
   draft.compared.add(id);
@@ -117,6 +119,9 @@ function compareService({ state }: Turn, draft: Draft, id: string): void {
   if (!isSameJson(before?.definition, definition)) {
     changeOf(draft, id).definition = definition;
     draft.cost += definition.routes.length + listenersOf(definition).length;
+    // Both sides of a hand-over are in one update, so that the proxies never close the port.
+    for (const other of handOversOf(state, app).flatMap(({ from, to }) => [from.id, to.id]))
+      if (!draft.compared.has(other)) compareService(turn, draft, other);
   }
   const keepsListeners = before && isSameJson(listenersOf(before.definition), listenersOf(definition));
   const listenersRevision = keepsListeners ? before.listenersRevision : services.revision + 1;

@@ -3,12 +3,13 @@ import { joinedNetworks } from "../permissions/joined-networks.ts";
 import type { App } from "../runspec/app/app.ts";
 import { servedDefinitionOf } from "../runspec/service/claims.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
+import { claimIndexFor } from "./hand-over.ts";
 
 /** Returns a service as the watchers get it. It has no names on a network that its policy does not allow. */
-export function publishedDefinitionOf({ root, config }: MarathonState, app: App): ServiceDefinition {
-  const served = servedDefinitionOf(root, app);
+export function publishedDefinitionOf(state: MarathonState, app: App): ServiceDefinition {
+  const served = servedDefinitionOf(claimIndexFor(state, app), app);
   if (!served.networks) return served;
   const { networks: _, ...rest } = served;
-  const networks = joinedNetworks(config, app).map(({ id, aliases }) => ({ id, aliases }));
+  const networks = joinedNetworks(state.config, app).map(({ id, aliases }) => ({ id, aliases }));
   return networks.length > 0 ? { ...rest, networks } : rest;
 }
