@@ -16,6 +16,7 @@ import type { MarathonState } from "../state/marathon-state.ts";
 import type { KeptRelease } from "../state/release-state.ts";
 import type { ReadContext } from "../turn.ts";
 import { updateWithReleases } from "./record-releases.ts";
+import { movedSince, withClusterNetwork } from "./with-cluster-network.ts";
 import { withCurrentData } from "./with-current-data.ts";
 
 /**
@@ -29,6 +30,7 @@ export function rollBackGroup(now: ReadContext, target: KeptRelease, by: Request
   const later = releases.filter(({ number }) => number > target.number);
   const [countsNow, countsThen] = [definedCounts(releases, releases.at(-1) ?? target), definedCounts(releases, target)];
   const usedThen = new Set(content.apps.flatMap(volumeNamesOf));
+  const moved = movedSince(target, later);
   const mounted = new Set<string>();
   const edit: Edit = function* (draft) {
     const restored = new Set(content.apps.map(({ id }) => id));
@@ -37,7 +39,8 @@ export function rollBackGroup(now: ReadContext, target: KeptRelease, by: Request
       const current = state.root.apps.get(released.id);
       // Scaling is not a release, so its result stays unless the releases differ in their counts.
       const keepsScale = current && countsNow.get(released.id) === countsThen.get(released.id);
-      const app = withCurrentData(state, keepsScale ? { ...released, instances: current.instances } : released, usedThen);
+      const scaled = keepsScale ? { ...released, instances: current.instances } : released;
+      const app = withCurrentData(state, withClusterNetwork(scaled, moved, groupId), usedThen);
       putApp(draft, versioned(state, app, released, draft.version));
       for (const name of volumeNamesOf(app)) mounted.add(name);
       yield 1;
