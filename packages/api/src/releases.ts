@@ -7,6 +7,10 @@ import { secretValueSchema } from "./secrets.ts";
 export const releaseRequestSchema = object(
   {
     definitions: definitionsSchema,
+    keep: array(
+      string(),
+      "The IDs of deployed apps in `definitions` that are neither changed, retried, nor restarted for a secret.",
+    ).optional(),
     secrets: record(
       secretValueSchema,
       "The secrets by name. An empty object keeps the stored value. The apps in `definitions` are restarted if their instances have an older value of one of these secrets.",

@@ -111,13 +111,17 @@ function restartPolicyOf(service: Node, { problems }: Project): RestartPolicy {
 const knownMigrations = new WeakMap<Project["services"], ReadonlySet<string>>();
 
 /** Returns the services whose completion another service waits for. `dependenciesOf` reports invalid values. */
-function migrationsOf({ services }: Project): ReadonlySet<string> {
+function migrationsOf({ id, root, services, cluster }: Project): ReadonlySet<string> {
+  const known = knownMigrations.get(services);
+  if (known) return known;
   const ifMap = (node: Node | undefined): Node | undefined => (node?.kind === "map" ? node : undefined);
   const awaitedBy = (service: Node): string[] =>
     entriesOf(ifMap(field(ifMap(service), "depends_on"))).flatMap(([name, options]) =>
       optionalField(ifMap(options), "condition", jsonOf) === completed ? name : [],
     );
-  const names = knownMigrations.get(services) ?? new Set([...services.values()].flatMap(awaitedBy));
+  // A deployed service of an inactive profile counts too, or its migration would change with the profiles of each command.
+  const isPresent = (name: string): boolean => services.has(name) || cluster?.apps.has(`${id}/${appSegmentOf(name)}`) === true;
+  const names = new Set(entriesOf(field(root, "services")).flatMap(([name, one]) => (isPresent(name) ? awaitedBy(one) : [])));
   knownMigrations.set(services, names);
   return names;
 }

@@ -11,10 +11,11 @@ export function releaseRequestOf(file: string, parts: readonly Definition[], con
   const secrets = new Map<string, SecretInput>(projects.flatMap(usedSecrets).map((name) => [name, {}]));
   for (const { name, value } of projects.flatMap((project) => project.secrets))
     secrets.set(name, { base64: Buffer.from(value).toString("base64") });
-  if (secrets.size === 0 && !continues) return undefined;
+  const keep = projects.flatMap(({ inactive }) => inactive);
+  if (secrets.size + keep.length === 0 && !continues) return undefined;
   return {
     file,
-    text: `{"definitions":[${parts.map(({ text }) => text).join(",")}],"secrets":${JSON.stringify(Object.fromEntries(secrets))}}`,
+    text: `{"definitions":[${parts.map(({ text }) => text).join(",")}],"keep":${JSON.stringify(keep)},"secrets":${JSON.stringify(Object.fromEntries(secrets))}}`,
     route: {
       path: continues ? "/v2/releases?continues=true" : "/v2/releases",
       method: "POST",

@@ -24,6 +24,7 @@ import { saveSecrets, type SealBody, sealValue } from "./secrets.ts";
 /** The body of `POST /v2/releases` as the core receives it. */
 interface SealedRelease {
   readonly definitions: unknown;
+  readonly keep: readonly string[];
   readonly secrets: readonly SentSecret[];
 }
 
@@ -33,9 +34,10 @@ const [maxSecrets, maxSealedLength] = [500, 2 * 2 ** 20];
 export const sealRelease: SealBody = (_params, body, seal, state) => {
   const rejected = (path: string, message: string): ReturnType<SealBody> =>
     err(refusalResponse(invalid([violation(path, message)])));
-  const { definitions, secrets = {}, ...unknown } = isObject(body) ? body : ({} as Record<string, unknown>);
+  const { definitions, secrets = {}, keep = [], ...unknown } = isObject(body) ? body : ({} as Record<string, unknown>);
   if (!Array.isArray(definitions) || !isObject(secrets) || Object.keys(unknown).length > 0)
     return rejected("/", 'must be {"definitions": [...], "secrets": {"NAME": {"value": "TEXT"}}}');
+  if (!Array.isArray(keep) || !keep.every((id) => typeof id === "string")) return rejected("/keep", "must be a list of app IDs");
   const sent: SentSecret[] = [];
   let length = 0;
   for (const [name, given] of Object.entries(secrets)) {
@@ -50,7 +52,7 @@ export const sealRelease: SealBody = (_params, body, seal, state) => {
     if (sent.push({ name, value: value.value }) > maxSecrets || length > maxSealedLength)
       return rejected("/secrets", `a release can have ${maxSecrets} secrets with 1.5 MiB in total; set the others separately`);
   }
-  return ok({ definitions, secrets: sent } satisfies SealedRelease);
+  return ok({ definitions, keep, secrets: sent } satisfies SealedRelease);
 };
 
 function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
@@ -59,7 +61,7 @@ function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
 
 export const createRelease: Change = function* (now, _params, request) {
   const { state } = now;
-  const { definitions, secrets: sent } = request.body as SealedRelease;
+  const { definitions, keep, secrets: sent } = request.body as SealedRelease;
   // An unchanged value needs the permission too, because the response would confirm a guess.
   for (const { name, value } of sent) {
     const refusal = value && forbidden(state, request, state.secrets.has(name) ? "update_apps" : "create_apps", secretPath(name));
@@ -70,6 +72,11 @@ export const createRelease: Change = function* (now, _params, request) {
   let plans: readonly SecretPlan[] = [];
   const { update, make } = yield* prepareApply(now, request, definitions, {
     *afterEdit(draft) {
+      for (const id of keep) {
+        const deployed = draft.before.apps.get(id);
+        if (deployed && draft.apps.whole.has(id)) draft.apps.set(id, deployed);
+        yield 0.01;
+      }
       plans = yield* restartUsers(state, draft, visible, canView);
     },
     secretsOf: (appId) => plans.flatMap(({ name, apps }) => (apps.includes(appId) ? name : [])),
