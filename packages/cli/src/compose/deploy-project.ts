@@ -43,6 +43,10 @@ export async function storeSecrets(file: string, { secrets }: ConvertedProject, 
 
 /** Rewrites an error message of Marathon so that it refers to the project's files. An unknown message is returned unchanged. */
 export function inProjectTerms(message: string, project: ConvertedProject): string {
+  return message.replace(/^.+$/gm, (line) => lineInProjectTerms(line, project));
+}
+
+function lineInProjectTerms(message: string, project: ConvertedProject): string {
   const [, id = "", path = "", reason = ""] = /'(\/[^']*)' is not allowed: (\/\S+ )?(.*)/s.exec(message) ?? [];
   const source = project.sources.get(id);
   if (!source) return withAppIds(message, project);

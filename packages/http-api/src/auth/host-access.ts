@@ -30,9 +30,13 @@ const timeZonePaths: ReadonlySet<string> = new Set(["/etc/localtime", "/etc/time
  * @param accesses everything that one task or task group uses, including its network even if that is the default
  */
 export function deniedAccess(policy: AppPolicy, accesses: readonly HostAccess[]): HostAccess | undefined {
-  if (policy.unrestricted) return undefined;
+  return deniedAccesses(policy, accesses)[0];
+}
+
+export function deniedAccesses(policy: AppPolicy, accesses: readonly HostAccess[]): readonly HostAccess[] {
+  if (policy.unrestricted) return [];
   const mayBeRoot = allowsContainerRoot(policy, accesses);
-  return accesses.find((access) => {
+  return accesses.filter((access) => {
     if (isListed(policy, access)) return false;
     if (access.rule === "read_only_host_paths" && timeZonePaths.has(access.value)) return false;
     if (access.rule === "users" && access.value === "") return policy.default_user === undefined;

@@ -55,18 +55,40 @@ export function limitText(found: FoundPolicy, rule: Rule, allowed: readonly stri
 export function grantText({ policy, number }: FoundPolicy, rule: Rule, value: string): string {
   return policy.team === undefined
     ? `An administrator can allow it with "${rule}" in ${policy.name ?? `policy ${number} of app_policies`}`
-    : `An administrator can allow it with: mesolite team set ${policy.team} ${optionsOf(policy, rule, value)}`;
+    : `An administrator can allow it with: mesolite team set ${policy.team} ${optionsOf(policy, rule, value).join(" ")}`;
+}
+
+/** A rejected setting. */
+export interface Denial {
+  readonly message: string;
+  readonly access?: Pick<HostAccess, "rule" | "value">;
+}
+
+/** Returns a line for each denial, and one command for all, because a second command would replace the lists of the first. */
+export function denialsText(found: FoundPolicy, denials: readonly Denial[]): string {
+  const { policy } = found;
+  const options = new Set<string>();
+  const lines = denials.map(({ message, access }) => {
+    if (!access || policy.team === undefined || denials.length === 1) return message;
+    const grant = `. ${grantText(found, access.rule, access.value)}`;
+    if (!message.endsWith(grant)) return message;
+    for (const option of optionsOf(policy, access.rule, access.value)) options.add(option);
+    return message.slice(0, -grant.length);
+  });
+  if (options.size > 0)
+    lines.push(`An administrator can allow it with: mesolite team set ${policy.team} ${[...options].join(" ")}`);
+  return lines.join("\n");
 }
 
 /** An option replaces the whole list, so the command repeats the current entries. */
-function optionsOf(policy: AppPolicy, rule: Rule, value: string): string {
+function optionsOf(policy: AppPolicy, rule: Rule, value: string): readonly string[] {
   const [, option] = permissions[rule];
-  if (rule === "container_root" || rule === "privileged" || rule === "custom_executors") return option;
+  if (rule === "container_root" || rule === "privileged" || rule === "custom_executors") return [option];
   // A list of only network IDs keeps the other networks.
   const isReplaced = (entry: string): boolean => entry.startsWith("/") || !value.startsWith("/");
   const current = rule === "networks" ? allowedValues(policy, rule).filter(isReplaced) : (policy[rule] ?? []);
   const added = rule === "local_fetches" ? value.replace(/^file:\/\/(localhost)?/i, "") : value;
-  return [...current, oneLine(added, 200)].map((entry) => `${option} ${shellWord(entry)}`).join(" ");
+  return [...current, oneLine(added, 200)].map((entry) => `${option} ${shellWord(entry)}`);
 }
 
 /** An administrator pastes the command, and a deployer chose the value. */

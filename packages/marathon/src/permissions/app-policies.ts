@@ -1,6 +1,15 @@
 /** Enforces `app_policies`. A policy is selected by the ID of the definition, so it applies regardless of the caller. */
 import { composeServiceLabel } from "@mesolite/base";
-import { accessDenialText, type AppPolicy, appPolicyOf, confineTask, deniedAccess, type HostAccess } from "@mesolite/http-api";
+import {
+  accessDenialText,
+  type AppPolicy,
+  appPolicyOf,
+  confineTask,
+  type Denial,
+  deniedAccess,
+  deniedAccesses,
+  type HostAccess,
+} from "@mesolite/http-api";
 import type { TaskInfo } from "@mesolite/wire";
 import type { MarathonConfig } from "../config.ts";
 import type { Forbidden } from "../refusal.ts";
@@ -25,18 +34,32 @@ export function forbiddenByPolicy(
   after: App | null | undefined,
   fieldName: (path: string) => string = (path) => path,
 ): Forbidden | undefined {
+  const [first] = policyDenials(config, before, after, fieldName);
+  return first && { kind: "forbidden", message: first.message };
+}
+
+/** Yields every reason for which `forbiddenByPolicy` rejects a definition. */
+export function* policyDenials(
+  config: MarathonConfig,
+  before: App | null | undefined,
+  after: App | null | undefined,
+  fieldName: (path: string) => string = (path) => path,
+): Generator<Denial> {
   const found = after && appPolicyOf(config.acls, after.id);
-  if (!found) return undefined;
-  const refusal = (reason: string): Forbidden => ({ kind: "forbidden", message: `'${after.id}' is not allowed: ${reason}` });
+  if (!found) return;
+  const subject = `'${after.id}' is not allowed`;
   const uncounted = uncountedResource(found.policy, before, after, fieldName);
-  if (uncounted !== undefined) return refusal(uncounted);
+  if (uncounted !== undefined) yield { message: `${subject}: ${uncounted}` };
   const policy = defaultUserOf(after) === undefined ? withoutDefaultUser(found.policy) : found.policy;
-  const denied = deniedAccess(policy, accessToCheck(config, after));
-  if (!denied || (before && runsSameCode(before, after))) return undefined;
-  const { rule, field, value } = denied;
-  const reason = accessDenialText(found, { ...denied, field: fieldName(field) });
-  const lacksComposeUser = rule === "users" && value === "" && after.labels[composeServiceLabel] !== undefined;
-  return refusal(lacksComposeUser ? `${reason}. Add "x-mesolite: { user: USER }" to the service` : reason);
+  const denied = deniedAccesses(policy, accessToCheck(config, after));
+  if (denied.length === 0 || (before && runsSameCode(before, after))) return;
+  for (const access of denied) {
+    const { rule, field, value } = access;
+    const reason = accessDenialText(found, { ...access, field: fieldName(field) });
+    const lacksComposeUser = rule === "users" && value === "" && after.labels[composeServiceLabel] !== undefined;
+    const advice = lacksComposeUser ? '. Add "x-mesolite: { user: USER }" to the service' : "";
+    yield { message: `${subject}: ${reason}${advice}`, access };
+  }
 }
 
 /** On the cluster network, only another group's network needs an entry in the policy, and that entry is its ID. */

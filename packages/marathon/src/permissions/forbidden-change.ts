@@ -1,10 +1,12 @@
+import { composeServiceLabel } from "@mesolite/base";
+import { appPolicyOf, type Denial, denialsText } from "@mesolite/http-api";
 import { affectedApps, type Deployment } from "../model/deployment.ts";
 import type { Forbidden } from "../refusal.ts";
 import type { App } from "../runspec/app/app.ts";
 import { ancestorsOf, parentId } from "../runspec/path-id.ts";
 import type { GroupNode, RootChange } from "../runspec/root.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
-import { forbiddenByPolicy } from "./app-policies.ts";
+import { forbiddenByPolicy, policyDenials } from "./app-policies.ts";
 import { concealed, forbiddenMember, type Requester } from "./conceal.ts";
 import { forbiddenClaim } from "./forbidden-claims.ts";
 import { forbiddenDependency } from "./forbidden-dependency.ts";
@@ -12,7 +14,7 @@ import { forbiddenMount } from "./forbidden-mount.ts";
 import { forbiddenNetwork } from "./forbidden-network.ts";
 import { forbiddenCertificate, forbiddenSecret } from "./forbidden-secrets.ts";
 import { forbiddenSidecar } from "./forbidden-sidecar.ts";
-import type { MarathonAction } from "./permissions.ts";
+import { type MarathonAction, viewOf } from "./permissions.ts";
 import { forbiddenGrowth } from "./within-quota.ts";
 
 export interface WantedChange extends RootChange {
@@ -53,7 +55,7 @@ export function forbiddenChange(
       forbiddenSecret(state, caller, before, after) ??
       forbiddenMount(state, caller, before, after) ??
       forbiddenCertificate(state, caller, before, after) ??
-      forbiddenByPolicy(state.config, before, after) ??
+      withOtherServices(state, caller, apps, id, forbiddenByPolicy(state.config, before, after)) ??
       forbiddenNetwork(state, caller, before, after) ??
       forbiddenSidecar(state, caller, before, after, apps) ??
       forbiddenGrowth(state, caller, before, after) ??
@@ -68,6 +70,32 @@ export function forbiddenChange(
     firstOf(others, (id) => refused("update_apps", id)) ??
     firstOf([...changedApps, ...changedGroups], ofContent)
   );
+}
+
+/** Enough for a monitoring stack, whose services each mount several paths of the machine. */
+const maxDenials = 50;
+
+/** Extends the refusal of a Compose service to all that the policy denies its project, so that one request to an administrator is enough. */
+function withOtherServices(
+  state: MarathonState,
+  caller: Requester,
+  apps: RootChange["apps"],
+  id: string,
+  refusal: Forbidden | undefined,
+): Forbidden | undefined {
+  if (!refusal || apps[id]?.after?.labels[composeServiceLabel] === undefined) return refusal;
+  const { config } = state;
+  const [found, canView] = [appPolicyOf(config.acls, id), viewOf(state, caller)];
+  if (!found || !canView(id)) return refusal;
+  const denials: Denial[] = [];
+  const result = (): Forbidden => ({ kind: "forbidden", message: denialsText(found, denials) });
+  for (const [other, { before, after }] of Object.entries(apps)) {
+    if (parentId(other) !== parentId(id) || !canView(other) || appPolicyOf(config.acls, other)?.policy !== found.policy) continue;
+    for (const denial of policyDenials(config, before, after)) if (denials.push(denial) >= maxDenials) return result();
+    const ofClaim = forbiddenClaim(config, before, after);
+    if (ofClaim && denials.push(ofClaim) >= maxDenials) break;
+  }
+  return result();
 }
 
 function firstOf(ids: readonly string[], refused: (id: string) => Forbidden | undefined): Forbidden | undefined {
