@@ -1,5 +1,5 @@
 import { posix } from "node:path";
-import { composeServiceLabel, type Group, type Whoami } from "@mesolite/api";
+import { type AppList, composeServiceLabel, type Group, type Whoami } from "@mesolite/api";
 import { clusterApiPath } from "@mesolite/client";
 import type { ConvertedProject } from "@mesolite/compose";
 import { bestEffort, marathonAt, optional } from "../cluster/request.ts";
@@ -21,6 +21,7 @@ export async function inTeamGroup(file: string, project: ConvertedProject, marat
   const client = marathonAt(marathon);
   const caller = await bestEffort(client.connection.get<Whoami>(`${clusterApiPath}/whoami`));
   const own = caller?.role === "deployer" ? caller.groups.map((group) => posix.resolve("/", group)) : [];
+  if (caller?.role === "admin" || own.includes("/")) await requireNoTeamCopy(file, project, marathon);
   if (own.length === 0 || own.includes("/")) return project;
 
   let parents = own;
@@ -36,6 +37,20 @@ export async function inTeamGroup(file: string, project: ConvertedProject, marat
   if (parents.length > 1)
     throw new CommandError(`${file}: you belong to several groups. Select one with --group ${parents.join(" or ")}`);
   return convertReporting({ ...input, parentGroup: parents[0] }, true);
+}
+
+/** A second copy would repeat the migrations and schedules of the first, with the same settings. @throws CommandError */
+async function requireNoTeamCopy(file: string, { group: { id }, sources }: ConvertedProject, marathon: string): Promise<void> {
+  const query = { id: `${id}/`, label: composeServiceLabel };
+  const ids =
+    (await bestEffort(marathonAt(marathon).connection.get<AppList>("/v2/apps", { query })))?.apps.map((app) => app.id) ?? [];
+  if (ids.some((appId) => posix.dirname(appId) === id)) return;
+  const parentOf = (appId: string): string => posix.dirname(posix.dirname(appId));
+  const parents = [...new Set(ids.filter((appId) => sources.has(appId.slice(parentOf(appId).length))).map(parentOf))];
+  if (parents.length > 0)
+    throw new CommandError(
+      `${file}: the project is already deployed as ${parents.map((parent) => parent + id).join(" and ")}. To update it, add --group ${parents.join(" or ")}. To create a separate project ${id}, add --group /`,
+    );
 }
 
 function isEmpty(group: Group | undefined): boolean {
