@@ -20,6 +20,7 @@ import { jobsInOrder } from "./jobs-in-order.ts";
 import { type Definition, forCluster, readDefinitions } from "./read-definitions.ts";
 import { releaseResult } from "./release-result.ts";
 import { send } from "./send.ts";
+import { stuckServices } from "./stuck-release.ts";
 import { waitForApps } from "./wait-for-apps.ts";
 import type { WaitOptions } from "./wait-options.ts";
 import { dryRunAll, type PlannedRequest, type PlannedRequests } from "../plan/dry-run-all.ts";
@@ -32,7 +33,13 @@ interface Started {
   readonly deploymentId: string | undefined;
 }
 
-type Request = Omit<PlannedRequest, "forecast">;
+interface StartedRequest {
+  readonly request: Definition;
+  readonly version: string;
+  readonly parts: readonly Started[];
+}
+
+type Request = Partial<PlannedRequest> & Pick<PlannedRequest, "definition">;
 type ApplyOptions = WaitOptions & Addresses & ProjectOptions & ImageOptions & ConfirmOptions;
 type Accepted = DeploymentResult | ApplyResult | Job;
 
@@ -78,9 +85,9 @@ interface Step {
 }
 
 async function deploy(definitions: readonly Definition[], { isPlanned, continues }: Step, options: ApplyOptions): Promise<void> {
-  const { wait, force, marathon } = options;
+  const { force, marathon } = options;
   const requests: readonly Request[] = isPlanned
-    ? await printPlans(definitions, await dryRunAll(definitions, marathon, continues), force === true)
+    ? await printPlans(definitions, await dryRunAll(definitions, marathon, continues), options)
     : definitions.map((definition) => ({ definition }));
   await print(await pathsReport(definitions, marathon, "notable"));
   await uploadFiles(definitions, options);
@@ -89,15 +96,37 @@ async function deploy(definitions: readonly Definition[], { isPlanned, continues
   for (const { definition, parts = [definition], release } of requests)
     for (const { file, project } of parts) if (project && !release) await storeSecrets(file, project, marathon);
   for (const project of projects) await handOverVolumes(project, marathon, options);
-  const started: { readonly request: Definition; readonly version: string; readonly parts: readonly Started[] }[] = [];
-  for (const { definition, parts = [definition], release } of requests) {
-    const response = (await send(release ?? definition, marathon, { force, isPlanned })) as Accepted;
+  const started: StartedRequest[] = [];
+  for (const request of requests) {
+    const { definition, parts = [definition], release } = request;
+    // Another release may have started during the uploads, so this is checked again.
+    const stuck = force ? [] : await stuckServicesOf(request, marathon);
+    if (stuck.length > 0) await print(`This replaces the deployment in progress, which is blocked by ${stuck.join(" and ")}\n`);
+    const response = (await send(release ?? definition, marathon, { force: stuck.length > 0 || force, isPlanned })) as Accepted;
     if ("deploymentIds" in response || "deploymentId" in response) {
       const ids = "deploymentIds" in response ? response.deploymentIds : [response.deploymentId];
       const accepted = parts.map((part, i) => ({ definition: part, deploymentId: ids[i] ?? undefined }));
       started.push({ request: definition, version: response.version, parts: accepted });
     } else await print(`${savedText(response)}\n`);
   }
+  try {
+    await awaitResults(definitions, started, isPlanned, options);
+  } catch (error) {
+    for (const { name, change } of requests.flatMap(({ forecast }) => forecast?.secrets ?? []))
+      if (change === "update")
+        writeErr(`Secret ${name} keeps its NEW value, which every instance gets at its next start, also after a rollback\n`);
+    throw error;
+  }
+}
+
+async function awaitResults(
+  definitions: readonly Definition[],
+  started: readonly StartedRequest[],
+  isPlanned: boolean,
+  options: ApplyOptions,
+): Promise<void> {
+  const { wait, marathon } = options;
+  const projects = definitions.flatMap(({ project }) => project ?? []);
   const [missing, results]: [string[], string[]] = [[], []];
   for (const { request, version, parts } of started) {
     missing.push(...(await follow(parts, options)));
@@ -137,6 +166,10 @@ async function follow(
   return missing;
 }
 
+async function stuckServicesOf({ definition: { project }, forecast }: Request, marathon: string): Promise<readonly string[]> {
+  return project && forecast ? stuckServices(project.group.id, forecast, marathon) : [];
+}
+
 /** A job is saved immediately, without a deployment. */
 function savedText({ id, schedules, dependencies }: Job): string {
   const [next] = schedules
@@ -167,9 +200,10 @@ async function requireNotReverted(request: Definition, parts: readonly Started[]
 async function printPlans(
   definitions: readonly Definition[],
   { requests, refusals }: PlannedRequests,
-  isForced: boolean,
+  { force: isForced, marathon }: ApplyOptions,
 ): Promise<readonly PlannedRequest[]> {
-  const locked = requests.filter(({ forecast }) => forecast.deployments.length > 0 && !isForced);
+  const stuck = await Promise.all(requests.map((request) => stuckServicesOf(request, marathon)));
+  const locked = requests.filter(({ forecast }, i) => forecast.deployments.length > 0 && !isForced && !stuck[i]?.length);
   const errors = [...refusals, ...locked.map(({ definition }) => lockedText(definition.file))];
   const rest = definitions.length > 1 ? ["None of the files were applied."] : [];
   const newSecrets = new Set(definitions.flatMap(({ project }) => project?.secrets.map(({ name }) => name) ?? []));

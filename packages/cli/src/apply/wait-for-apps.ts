@@ -1,6 +1,7 @@
+import { posix } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type * as api from "@mesolite/api";
-import { spanText } from "@mesolite/base";
+import { composeServiceLabel, spanText } from "@mesolite/base";
 import { bestEffort, marathonAt, optional } from "../cluster/request.ts";
 import { print, writeErr } from "../terminal/print.ts";
 import { withProgress } from "../terminal/progress.ts";
@@ -20,6 +21,7 @@ interface App extends Pick<
   "id" | "instances" | "onEveryAgent" | "autoscale" | "schedule" | "maxRetries" | "dependencies" | "healthChecks"
 > {
   readonly upgradeStrategy?: { readonly deadlineSeconds?: number | undefined } | undefined;
+  readonly labels?: api.App["labels"] | undefined;
   readonly isPod?: true;
   readonly networks?: readonly { readonly mode?: string | undefined }[] | undefined;
   readonly version?: string | undefined;
@@ -110,11 +112,11 @@ async function requireNoCrashLoop({ marathon, crashes, summaries, isOurs }: Wait
   if (looping.length === 0) return;
   const apps = (await listApps({ marathon, isOurs })).filter(({ id }) => affectedBy(deployment).includes(id));
   if (!deployment.isRollback && apps.some(({ upgradeStrategy }) => upgradeStrategy?.deadlineSeconds !== undefined)) return;
-  for (const { id, maxRetries, dependencies = [] } of apps) {
+  for (const { id, labels, maxRetries, dependencies = [] } of apps) {
     if (!looping.includes(id) || maxRetries !== undefined || !crashes.isOverdue(id, dependencies.length > 0)) continue;
     if (dependencies.some((other) => unfinished.includes(other))) continue;
     throw new CommandError(
-      `${(await reasonOf(marathon, id)).text}\n${id} keeps crashing. The deployment continues. Apply a fix with --force, or run "mesolite rollback ${id}".`,
+      `${(await reasonOf(marathon, id)).text}\n${id} keeps crashing. The deployment continues. Apply a fix${projectOf({ id, labels }) ? "" : " with --force"}, or run "mesolite rollback ${projectOf({ id, labels }) ?? id}".`,
     );
   }
 }
@@ -183,7 +185,7 @@ async function waitForDeployment(wait: Wait, showProgress: (text: string) => voi
       }
       reportedAtMs = performance.now();
     }
-    if (isTimedOut) throw new CommandError(timeoutText(own, limitMs));
+    if (isTimedOut) throw new CommandError(timeoutText(own, limitMs, await listApps(wait)));
     await sleep(Math.min(maxPollMs, Math.max(minPollMs, (performance.now() - startMs) / 50)));
   }
 }
@@ -232,12 +234,18 @@ function isManuallyPaused({ isPaused, promotesItself }: api.Deployment): boolean
   return isPaused === true && !promotesItself;
 }
 
-function timeoutText(deployment: api.Deployment, limitMs: number): string {
+/** Returns the group of a Compose service. A rollback of only the service would leave the rest of its release in place. */
+function projectOf({ id, labels }: Pick<App, "id" | "labels">): string | undefined {
+  return labels?.[composeServiceLabel] === undefined ? undefined : posix.dirname(id);
+}
+
+function timeoutText(deployment: api.Deployment, limitMs: number, apps: readonly App[]): string {
   const [app = ""] = [
     ...unfinishedIn(deployment).filter((id) => !deployment.pausedApps?.includes(id)),
     ...affectedBy(deployment),
   ];
-  return `Timed out after ${spanText(limitMs)}. The deployment continues. Run "mesolite explain ${app}" to see what it is waiting for, or "mesolite rollback ${app}" to roll back that app.`;
+  const project = apps.map(projectOf).find((id) => id === posix.dirname(app));
+  return `Timed out after ${spanText(limitMs)}. The deployment continues. Run "mesolite explain ${app}" to see what it is waiting for, or "mesolite rollback ${project ?? app}" to roll back ${project ? "the release" : "that app"}.`;
 }
 
 function isFullyRunning(app: App): boolean {
