@@ -159,7 +159,8 @@ function draftOf(name: string, node: Node, project: Project, volumes: ReadonlyMa
   const flag = (key: string): true | undefined => read(() => optionalField(node, key, booleanOf)) || undefined;
   const chosenImage = read(() => serviceImageOf(name, node, project.cluster?.pins?.get(id), project));
   const image = chosenImage?.name ?? "";
-  const { entrypoint, entrypointArgs, args = [] } = read(commandOf) ?? {};
+  const { entrypoint, entrypointArgs, args = [] } = read(() => commandOf(node, id, project)) ?? {};
+  const { labels: scaleLabels, ...scale } = read(() => scaleOf(node, id, project)) ?? {};
   const env = read(() => environmentOf(node, project)) ?? new Map<string, string>();
   const mounts = read(() => serviceMountsOf(node, id, project, volumes));
   const lifecycle = lifecycleOf(name, node, project, mounts?.lenders);
@@ -185,7 +186,7 @@ function draftOf(name: string, node: Node, project: Project, volumes: ReadonlyMa
   };
   const app = {
     id,
-    ...read(scaleOf),
+    ...scale,
     args: unlessEmpty(args),
     env: unlessEmpty(Object.fromEntries(env)),
     secrets: unlessEmpty(mounts?.secrets ?? {}),
@@ -199,6 +200,7 @@ function draftOf(name: string, node: Node, project: Project, volumes: ReadonlyMa
     labels: {
       ...labels,
       ...chosenImage?.labels,
+      ...scaleLabels,
       [composeServiceLabel]: name,
       [entrypointArgsLabel]: entrypointArgs ? String(entrypointArgs) : undefined,
       [composeConfigsLabel]: mounts?.configDigest,

@@ -1,4 +1,6 @@
 /** Converts the keys of a service that need no other service. Each function throws `InvalidValue`. */
+import type { App } from "@mesolite/api";
+import { imageIdLabel, isSameJson } from "@mesolite/base";
 import { parseEnvFile } from "./env-file.ts";
 import { pathOf, type Project, readText, variablesAt } from "./load-project.ts";
 import {
@@ -19,7 +21,7 @@ import {
   wordsOf,
 } from "./node-values.ts";
 import type { Node } from "./parse-tree.ts";
-import { InvalidValue, type Problems } from "./problems.ts";
+import { InvalidValue, Problems } from "./problems.ts";
 
 export interface ServiceCommand {
   /** Undefined keeps the image's entrypoint, and an empty string removes it. */
@@ -29,9 +31,23 @@ export interface ServiceCommand {
   readonly args: readonly string[];
 }
 
-export function commandOf(service: Node, problems: Problems): ServiceCommand {
+/** A deployed service keeps the arguments that an earlier release gave it. Cutting them at a `&` could shorten a password. */
+export function commandOf(service: Node, appId: string, { cluster, problems }: Project): ServiceCommand {
+  const { args }: Partial<App> = cluster?.apps.get(appId) ?? {};
+  const [current, legacy] = [false, true].map(
+    (isLegacy) => args && new Problems().attempt(() => splitCommand(service, undefined, isLegacy)),
+  );
+  if (!legacy || !isSameJson(legacy.args, args) || isSameJson(current?.args, args)) return splitCommand(service, problems, false);
+  problems.warn(
+    field(service, "command") ?? service,
+    "the service keeps its deployed arguments, although Compose reads backslashes and the characters ;&|<> differently; write the command as a list",
+  );
+  return legacy;
+}
+
+function splitCommand(service: Node, problems: Problems | undefined, isLegacy: boolean): ServiceCommand {
   const [entrypoint, args = []] = ["entrypoint", "command"].map((key) =>
-    optionalField(service, key, (node) => wordsOf(node, problems)),
+    optionalField(service, key, (node) => wordsOf(node, problems, isLegacy)),
   );
   const leading = entrypoint?.slice(1) ?? [];
   return { entrypoint: entrypoint && (entrypoint[0] ?? ""), entrypointArgs: leading.length, args: [...leading, ...args] };
@@ -116,17 +132,45 @@ function gpusOf(requests: readonly Node[], problems: Problems): number {
   return total;
 }
 
-/** The request of a service without reservations. */
-const [defaultCpus, defaultMemMiB] = [0.1, 128];
+/** Marks a service that an earlier release deployed without the GPUs in its file. The cluster may have none. */
+const withoutGpusLabel = "MESOLITE_COMPOSE_WITHOUT_GPUS";
+
+function ignoresGpus(service: Node, { gpus, labels = {}, container }: Partial<App>): boolean {
+  if (!container?.docker || gpus || field(field(service, "x-mesolite"), "gpus")) return false;
+  // Those releases did not pin images.
+  return withoutGpusLabel in labels || !(imageIdLabel in labels || container.docker.image.includes("@"));
+}
+
+/** The request of a service without reservations. The services of a large project share `total`, so that it fits on a small machine. */
+const defaultRequests = { cpus: { max: 0.1, min: 0.01, total: 1 }, mem: { max: 128, min: 32, total: 2048 } };
+
+function defaultRequest(name: "cpus" | "mem", service: Node, deployed: Partial<App>, { cluster, services }: Project): number {
+  const { max, min, total } = defaultRequests[name];
+  // The targets of autoscaling are relative to the request. The output of `convert` may replace a deployed project.
+  if (!cluster || field(field(service, "x-mesolite"), "autoscale")) return max;
+  // Another request would restart the service whenever the project grows.
+  const current = deployed[name];
+  if (current !== undefined && current >= min && current <= max) return current;
+  return Math.min(max, Math.max(min, Number((Math.floor(total / min / services.size) * min).toFixed(2))));
+}
 
 /** Returns the app fields for the number of instances and their resources. As in Compose, usage is unlimited by default. */
-export function scaleOf(service: Node, problems: Problems): object {
+export function scaleOf(service: Node, appId: string, project: Project): { readonly labels?: object } & Record<string, unknown> {
+  const { cluster, problems } = project;
+  const deployed: Partial<App> = cluster?.apps.get(appId) ?? {};
   const deploy = field(service, "deploy");
   const resources = field(deploy, "resources");
   const [limits, reservations] = [field(resources, "limits"), field(resources, "reservations")];
   // Only Swarm uses these keys, so ignoring them is no difference from Compose.
   const ofSwarm = ["endpoint_mode", "rollback_config", "update_config"];
   warnOfOtherKeys(deploy, ["mode", "replicas", "resources", "labels", "restart_policy", "placement", ...ofSwarm], problems);
+  const onFailure = field(field(deploy, "update_config"), "failure_action");
+  if (
+    onFailure &&
+    textOf(onFailure) === "rollback" &&
+    !["x-mesolite", "upgradeStrategy", "deadlineSeconds"].reduce<Node | undefined>(field, service)
+  )
+    problems.warn(onFailure, "ignored, as in Compose; for an automatic rollback, set x-mesolite.upgradeStrategy.deadlineSeconds");
   const placement = field(deploy, "placement");
   if (placement && entriesOf(placement).length > 0) problems.warn(placement, `${ignoredText}; set x-mesolite.constraints`);
   warnOfOtherKeys(resources, ["limits", "reservations"], problems);
@@ -139,11 +183,18 @@ export function scaleOf(service: Node, problems: Problems): object {
   const maxMem = optionalField(limits, "memory", mibOf) || optionalField(service, "mem_limit", mibOf) || undefined;
   const mem = optionalField(reservations, "memory", mibOf) || optionalField(service, "mem_reservation", mibOf);
   const instances = optionalField(deploy, "replicas", countOf) ?? optionalField(service, "scale", countOf);
+  const devices = [...itemsOf(field(service, "gpus")), ...itemsOf(field(reservations, "devices"))];
+  const ignored = ignoresGpus(service, deployed) ? devices[0] : undefined;
+  if (ignored)
+    problems.warn(ignored, "ignored, because the service was deployed without GPUs; to give it some, set x-mesolite.gpus");
   return {
+    ...(ignored && { labels: { [withoutGpusLabel]: "true" } }),
     ...(mode && textOf(mode) === "global" ? { onEveryAgent: true } : { instances }),
-    cpus: optionalField(reservations, "cpus", numberOf) || Math.min(defaultCpus, maxCpus ?? Infinity),
-    mem: mem || Math.min(defaultMemMiB, maxMem ?? Infinity),
-    gpus: gpusOf([...itemsOf(field(service, "gpus")), ...itemsOf(field(reservations, "devices"))], problems) || undefined,
+    cpus:
+      optionalField(reservations, "cpus", numberOf) ||
+      Math.min(defaultRequest("cpus", service, deployed, project), maxCpus ?? Infinity),
+    mem: mem || Math.min(defaultRequest("mem", service, deployed, project), maxMem ?? Infinity),
+    gpus: gpusOf(ignored ? [] : devices, problems) || undefined,
     resourceLimits: { cpus: maxCpus ?? "unlimited", mem: maxMem ?? "unlimited" },
   };
 }
