@@ -136,6 +136,24 @@ describe("followServices", () => {
     expect(restarted.follower.frameworkId).toBe("marathon-framework");
   });
 
+  it("opens the cache file of a release that had only TCP listeners", async () => {
+    const cacheFile = cachePath();
+    const definition =
+      '{"id":"/db","dnsName":"db.mesolite.internal","ports":[{"protocols":["tcp"],"vips":[]}],"routes":[],"listeners":[{"port":5432,"mode":"tcp","portIndex":0,"groups":["external"],"sticky":false,"redirectToHttps":false,"hsts":false}]}';
+    const endpoint =
+      '{"id":"c","instanceId":"i","state":"serving","weight":1,"agentId":"a","host":"10.0.0.1","ports":[{"hostPort":31000}]}';
+    const line = `{"id":"/db","definition":${definition},"endpoints":[${endpoint}],"removedEndpoints":[]}`;
+    writeFileSync(cacheFile, `{"format":1,"frameworkId":"old"}\n${line}\n`);
+    const feed = await FakeServiceFeed.start([]);
+    await feed.close();
+    const { follower, changes } = follow(feed, { cacheFile });
+    await poll(() => changes).toEqual(["/db"]);
+    expect(follower.services.get("/db")).toEqual({
+      ...JSON.parse(definition),
+      endpoints: new Map([["c", JSON.parse(endpoint)]]),
+    });
+  });
+
   it.each(["{", "null\n", '{"format":1}\n{"id":3}\n'])("replaces the damaged cache file %j", async (content) => {
     const cacheFile = cachePath();
     writeFileSync(cacheFile, content);
