@@ -2,7 +2,7 @@ import type { PlannedPort } from "@mesolite/api";
 import { expect, test } from "vitest";
 import { converted, type Surroundings } from "../test/compose.ts";
 import { problemLine } from "./problems.ts";
-import { withPlannedPorts } from "./published-ports.ts";
+import { portRequestsOf, withPlannedPorts } from "./published-ports.ts";
 
 const convert = (ports: string, more: Surroundings = {}) =>
   converted(
@@ -67,4 +67,20 @@ test("warns of a mail server behind the proxies, and of a web server on their po
     [{ line: 4, message: expect.stringContaining("proxy.port") }],
     [],
   ]);
+});
+
+test("mail ports, port 53 and ports with mode: host bypass the proxies", () => {
+  const ports = '["25:25", "53:53/udp", { target: 1, published: 7000, mode: host }, "127.0.0.1:143:143", "81:81"]';
+  const { project } = converted(`services:\n  web: { image: a, ports: ${ports} }`, { network: {} });
+  expect(portRequestsOf(project!).map(({ direct }) => direct)).toEqual([true, true, true, undefined, undefined]);
+  expect(planned("[::]:25:25", [{ listen: "25", direct: true }])).toEqual([
+    [{ listen: "25", direct: true, port: "port-25" }],
+    [],
+  ]);
+});
+
+test("a mail port that is deployed on all machines stays there, with a warning", () => {
+  const apps = new Map([["/shop/web", { ...convert("25:25").project!.group.apps[0], expose: [{ listenPort: 25 }] } as never]]);
+  const cluster = { apps, volumes: [], images: new Map(), isOlderRelease: false };
+  expect(planned("25:25", [{ listen: "25" }], { cluster })[1]).toEqual([expect.stringContaining('add "mode: host"')]);
 });

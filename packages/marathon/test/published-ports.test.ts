@@ -87,6 +87,50 @@ it("gives an older proxy neither a loopback port nor the port of a daemon", () =
   expect(put(c, "/b", "9090").status).toBe(422);
 });
 
+it("recovers a proxy that an earlier release has stored", () => {
+  const c = cluster(1);
+  const stored = '{"id":"p","kind":"proxy","host":"old","port":80,"httpsPort":443,"groups":["external"],"reservedPorts":[22]}';
+  c.store.set("watchers/p", new TextEncoder().encode(stored));
+  c.restart();
+  put(c, "/a", "7000", "514/udp");
+  expect(service(c).addresses).toMatchObject([{ address: "old:7000" }, { unserved: true }]);
+  expect(plan(c, "22").listen).toBe("20022");
+});
+
+describe("a direct port", () => {
+  const putDirect = (c: FakeCluster, listen: string, instances = 1) =>
+    c.http("PUT", "/v2/apps/a?force=true", sleepApp("/a", instances, { ...onNetwork, expose: { listen, direct: true } }));
+  const published = (c: FakeCluster) =>
+    c.running("/a").flatMap(({ info }) => info.container!.docker!.parameters!.filter(({ key }) => key === "publish"));
+
+  it("opens on the agent of one instance, which a change replaces", () => {
+    const c = start();
+    putDirect(c, "25");
+    c.advance(10_000);
+    expect(published(c)).toMatchObject([{ value: "0.0.0.0:25:60000/tcp" }]);
+    expect(service(c)).toMatchObject({ listeners: [], addresses: [{ address: `${c.agents[0]!.hostname}:25` }] });
+    expect(put(c, "/b", "25").text).toContain("already claimed by /a");
+    c.afterEach = () => expect(c.running("/a").length).toBeLessThan(2);
+    for (const instances of [1, 2]) {
+      putDirect(c, "26/udp", instances);
+      c.advance(60_000);
+      expect(published(c)).toMatchObject([{ value: "0.0.0.0:26:60000/udp" }]);
+    }
+  });
+
+  it.each(["22", "53/udp", "80", "443", "127.0.0.1:25", "[::]:25", "25-26"])("cannot be %s", (listen) => {
+    const c = start();
+    put(c, "/a", "443");
+    expect(putDirect(c, listen).status).toBe(422);
+  });
+
+  it("is planned unless the proxies share the port, or all clients are local", () => {
+    const direct = (listen: string, proxy = current) => plan(start([proxy]), listen, { direct: true }).direct;
+    expect(["25", "10.0.0.1:25", "443", "10.0.0.9:25"].map((one) => direct(one))).toEqual([true, true, undefined, undefined]);
+    expect(direct("25", { ...current, ip: "127.0.0.1" })).toBe(false);
+  });
+});
+
 describe("the plan of ports", () => {
   it.each([
     ...["80", "443", "443/udp", "8080", "9090", "127.0.0.1:8443", "10.0.0.1:7000", "[::1]:7000"].map((same) => [same, same]),
