@@ -38,6 +38,8 @@ export function emptyTableScript(range: Ipv4Range): string {
   const destination = "ip daddr . meta l4proto . th dport";
   const backendMap = (protocol: Protocol): string =>
     `map ${protocol}_backends { typeof ip daddr . ${protocol} dport . numgen random mod 1 : ip daddr . ${protocol} dport; }`;
+  // The range is local, so Docker would send the clients of a service without instances to a container that publishes the same port.
+  const keepUnserved = `ip daddr ${range.text} ip daddr != ${resolverAddress(range)} dnat to ip daddr`;
   // The NAT chains run just before Docker's. Containers are recognized by their bridge, so other machines cannot use this one as
   // a relay. Masquerading makes responses return through this machine, also between two containers on one bridge.
   // It does not apply to backends on the cluster network, whose own table has already chosen the source.
@@ -62,11 +64,13 @@ export function emptyTableScript(range: Ipv4Range): string {
     meta skuid 0 meta skgid 0 ${destination} @outside_range jump from_root
     ${destination} vmap @services
     ip daddr vmap @all_ports
+    ${keepUnserved}
   }
   chain nat_prerouting {
     type nat hook prerouting priority -110;
     meta iifkind "bridge" iifname != @uplinks ${destination} vmap @services
     meta iifkind "bridge" iifname != @uplinks ip daddr vmap @all_ports
+    ${keepUnserved}
   }
   chain local_backend {
     meta l4proto udp ct status dnat ct original ip daddr ${range.text} snat to ip daddr
