@@ -11,6 +11,7 @@ import type { Node } from "./parse-tree.ts";
 import { InvalidValue } from "./problems.ts";
 import { type ProjectVolume, projectVolumeOf, sharedVolumeOf, teamVolumeOf } from "./project-volumes.ts";
 import { declarationOf, isAnonymous, localKeyOf, type Mount, readMounts, volumesFromOf } from "./read-mounts.ts";
+import { appsOnSameMachine, isDockerSocket, sameMachineVolume } from "./same-machine.ts";
 import type { Parameter } from "./service-keys.ts";
 
 /** A value that `apply` stores as a secret before it deploys the project. */
@@ -52,6 +53,7 @@ const maxSecretBytes = 64 * 1024;
 interface ProjectMounts {
   readonly byApp: ReadonlyMap<string, readonly Mount[]>;
   readonly localPaths: LocalPaths | undefined;
+  readonly together: ReadonlySet<string>;
 }
 
 /** Cached because the mounts of each service depend on those of all others. */
@@ -61,7 +63,11 @@ function projectMountsOf(project: Project): ProjectMounts {
   const known = knownMounts.get(project);
   if (known) return known;
   const [byApp, { localFiles }] = [readMounts(project), project];
-  const mounts = { byApp, localPaths: typeof localFiles === "object" ? new LocalPaths(byApp, localFiles, project) : undefined };
+  const mounts = {
+    byApp,
+    together: appsOnSameMachine(byApp, project),
+    localPaths: typeof localFiles === "object" ? new LocalPaths(byApp, localFiles, project) : undefined,
+  };
   knownMounts.set(project, mounts);
   return mounts;
 }
@@ -107,7 +113,7 @@ export function serviceMountsOf(
   localVolumes: ReadonlyMap<string, ProjectVolume>,
 ): ServiceMounts {
   const { problems } = project;
-  const { byApp, localPaths } = projectMountsOf(project);
+  const { byApp, localPaths, together } = projectMountsOf(project);
   const mounts = byApp.get(appId) ?? [];
   const pathOfMount = ({ target }: Mount): string => posix.resolve("/", target);
   const anonymous = new Map(mounts.filter(isAnonymous).map((one) => [pathOfMount(one), one]));
@@ -171,8 +177,11 @@ export function serviceMountsOf(
       parameters.push(["tmpfs", tmpfsOptions ? `${containerPath}:${tmpfsOptions}` : containerPath, node]);
     else if (type === "local") addLocal(mount);
     else if (type === "bind") {
-      if (source.endsWith("/docker.sock"))
-        problems.warn(node, "the socket shows only the containers of one machine, and not under their Compose names");
+      if (isDockerSocket(mount))
+        problems.warn(
+          node,
+          `the Docker socket shows only the containers of one machine, without their Compose names and labels${together.has(appId) ? ". The project therefore runs on one machine" : ""}`,
+        );
       volumes.push({ containerPath, hostPath: source, mode });
     } else if (type === "shared")
       volumes.push({ containerPath, named: { name: sharedAnonymousName(source, containerPath), copyImage: !isNoCopy }, mode });
@@ -222,6 +231,10 @@ export function serviceMountsOf(
     volumeNodes.push(node, node);
   }
   localPaths?.adviseReadOnly(appId, volumes);
+  if (together.has(appId)) {
+    volumes.push(sameMachineVolume);
+    volumeNodes.push(service);
+  }
   const digest = configs.reduce((hash, value) => hash.update(`${value.length}:`).update(value), createHash("sha256"));
   return {
     volumes,
