@@ -36,6 +36,9 @@ const exposure = object(
     )
       .max(64)
       .optional(),
+    direct: boolean(
+      "Whether the container engine opens `listen` on each instance's agent, instead of the proxies, so that the app sees the addresses of its clients. An agent then runs one instance, and a change restarts the tasks.",
+    ).optional("`false`"),
     mode: enumOf(["tcp", "http"], "Whether `listenPort` balances connections or HTTP requests.", anyCase).optional("`tcp`"),
   },
   "A route through the proxies to one port. Set one of `host`, `listenPort` and `listen`.",

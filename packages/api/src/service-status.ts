@@ -141,6 +141,7 @@ const portRequest = object({
   appId: string("The app that publishes the port. It does not have to exist.").max(1024),
   port: string("The name of the app's port.").max(63),
   listen: string("The wanted ports, as in `expose`. `80` asks for the route of the host `*`.").max(64),
+  direct: boolean("Whether the port should bypass the proxies, as in `expose`.").optional(),
   anyPort: boolean("If true, Marathon chooses the number.").optional(),
   lastChoice: integer("The ports up to this one are as good as the wanted one.").max(65_535).optional(),
 });
@@ -155,6 +156,9 @@ export const portPlanRequestSchema = object(
 
 const plannedPort = object({
   listen: string("The ports at which clients will reach the app. Absent if none is available.").optional(),
+  direct: boolean(
+    "True if the port can bypass the proxies, and false if that is unnecessary because all clients are local.",
+  ).optional(),
   isRoute: boolean("True if this is the proxies' HTTP port, so that the app needs the route of the host `*`.").optional(),
   conflict: string("Why the wanted port is not available, or not on every address, and how to change that.").optional(),
 });

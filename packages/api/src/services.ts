@@ -102,6 +102,7 @@ const listener = object(
     lastPort: integer("The last port of a range.").optional(),
     address: string("The only address that the proxies listen on.").optional(),
     mode: enumOf(["http", "tcp", "udp"], "Whether the proxy balances requests, connections or UDP sessions."),
+    direct: boolean("Set in `directListeners`.").optional(),
     passesTls: boolean(
       "If the port is a proxy's HTTPS port, the service gets the connections for hosts without a route.",
     ).optional(),
@@ -150,6 +151,7 @@ const serviceFields = {
     listener,
     "The listeners with UDP, a range or an address. An older proxy ignores this list, and so never opens a loopback port publicly.",
   ).optional(),
+  directListeners: array(listener, "The ports that open on the agents of the instances. Proxies ignore them.").optional(),
   awaitsListening: boolean(
     "Whether the proxies keep using a draining instance until another one listens on its ports.",
   ).optional(),

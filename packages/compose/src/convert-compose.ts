@@ -237,7 +237,7 @@ function appOf(draft: Draft, drafts: readonly Draft[], networks: readonly object
   };
   const { portMappings, expose = [] } =
     problems.attempt(() =>
-      servicePortsOf(node, { appId, image, references: referencesTo(draft, drafts), onNetwork }, problems),
+      servicePortsOf(node, { appId, cluster, image, references: referencesTo(draft, drafts), onNetwork }, problems),
     ) ?? {};
   return merged(merged(app, { container: { portMappings }, expose: unlessEmpty(expose) }), extension);
 }

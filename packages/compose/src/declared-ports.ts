@@ -17,7 +17,7 @@ export interface DeclaredPort extends Port {
   readonly anyPort: boolean;
   /** The end of a range of host ports, of which the entry needs one. */
   readonly lastChoice: number | undefined;
-  /** Whether the port is published on the instance's own agent, instead of the proxies. */
+  /** Whether the entry has `mode: host`. */
   readonly isOnHost: boolean;
 }
 
@@ -51,9 +51,9 @@ function portsOfEntry(node: Node, key: "ports" | "expose", isOnNetwork: boolean,
   const anyPort = published === "" || published === "0";
   const host = anyPort ? { first, count } : rangeOf(node, published);
   const address = addressOf(node, text.hostIp ?? "");
-  // An agent cannot restrict a host port to an address, so the proxies open such a port.
-  const isOnHost = text.isOnHost && !anyPort && (address === undefined || address === "::");
-  const isRange = isOnNetwork && key === "ports" && !isOnHost && count > maxSeparatePorts;
+  const { isOnHost } = text;
+  const isRange =
+    isOnNetwork && key === "ports" && !(isOnHost && !anyPort && (address ?? "::") === "::") && count > maxSeparatePorts;
   if (isOnNetwork && key === "expose" && count > maxPorts) return [];
   if (count > (isRange ? maxRangePorts : maxPorts)) {
     const limit = isRange ? maxRangePorts : `${maxPorts} ${isOnHost ? 'with "mode: host"' : "without the cluster network"}`;

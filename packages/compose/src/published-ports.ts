@@ -13,6 +13,7 @@ import {
 } from "@mesolite/api";
 import { type DeclaredPort, declaredPortsOf, portName } from "./declared-ports.ts";
 import type { ServiceSource } from "./field-positions.ts";
+import { isOfferedPort, needsClientAddress, type PortOwner, wantsDirect } from "./host-ports.ts";
 import type { ComposeInput } from "./load-project.ts";
 import { field, optionalField, textOf } from "./node-values.ts";
 import { InvalidValue, type Position, type Problem, Problems } from "./problems.ts";
@@ -26,17 +27,21 @@ interface Converted {
   readonly input: ComposeInput;
 }
 
-type PublishedPort = DeclaredPort & { readonly appId: string };
+type PublishedPort = DeclaredPort & { readonly appId: string; readonly direct: boolean };
 
 /** The limit of `expose`. */
 const maxEntries = 100;
 
-/** Returns the ports that the proxies open, without those that another entry includes. @throws InvalidValue */
-export function proxyPortsOf(declared: readonly DeclaredPort[], problems: Problems): DeclaredPort[] {
+/** Returns the ports that `expose` lists, without those that another entry includes. @throws InvalidValue */
+export function exposedPortsOf(declared: readonly DeclaredPort[], owner: PortOwner, problems: Problems): DeclaredPort[] {
   const ports = declared.flatMap((port): DeclaredPort[] => {
-    if (port.isOnHost) return [];
+    if (isOfferedPort(port, owner)) return [];
     if (port.listen.address !== "::") return [port];
     const ipv4 = { ...port, listen: { ...port.listen, address: undefined } };
+    if (wantsDirect(ipv4, owner)) {
+      problems.warn(port.node, "published only on IPv4, because the service could not see the addresses of IPv6 clients");
+      return [ipv4];
+    }
     if (!["80", "443"].includes(listenText(ipv4.listen))) return [ipv4, port];
     problems.warn(port.node, "this port is shared with the proxies, which listen on IPv6 only with --ip=::");
     return [ipv4];
@@ -55,13 +60,19 @@ export function proxyPortsOf(declared: readonly DeclaredPort[], problems: Proble
   return distinct.filter((port) => !distinct.some((other) => includes(other, port)));
 }
 
-/** Port 80 is the proxies' own HTTP port, so the service gets the route that matches every host. */
-export function exposureOf(listen: ListenPorts, target: number, isRoute = listenText(listen) === "80"): Exposure {
+/** Returns the plan for a cluster that is not known. Port 80 is the proxies' own, so the service gets the route for every host. */
+export function usualPlanOf(port: DeclaredPort, owner: PortOwner): PlannedPort {
+  const listen = listenText(port.listen);
+  return { isRoute: listen === "80", direct: wantsDirect(port, owner) && /^(?!80$|443$)\d+(\/udp)?$/.test(listen) };
+}
+
+export function exposureOf(listen: ListenPorts, target: number, { isRoute, direct }: PlannedPort): Exposure {
+  if (direct) return { listen: listenText(listen), direct, port: portName(target) };
   const entry = isRoute ? { host: "*" } : isPlainPort(listen) ? { listenPort: listen.port } : { listen: listenText(listen) };
   return { ...entry, port: portName(target) };
 }
 
-function publishedPortsOf({ group, sources }: Converted): PublishedPort[] {
+function publishedPortsOf({ group, sources, input: { cluster } }: Converted): PublishedPort[] {
   const reported = new Problems();
   return group.apps.flatMap((app) => {
     const { id: appId = "", container, networks } = app as Partial<App>;
@@ -69,17 +80,22 @@ function publishedPortsOf({ group, sources }: Converted): PublishedPort[] {
     if (!service || app["schedule"] || !container?.portMappings?.length || field(field(service, "x-mesolite"), "expose"))
       return [];
     const declared = declaredPortsOf(service, "ports", networks?.[0]?.mode !== "container/bridge", reported);
-    return proxyPortsOf(declared, reported).map((port) => ({ ...port, appId }));
+    return exposedPortsOf(declared, { appId, cluster }, reported).map((port) => ({
+      ...port,
+      appId,
+      direct: wantsDirect(port, { appId, cluster }),
+    }));
   });
 }
 
 export function portRequestsOf(project: Converted): PortRequest[] {
-  return publishedPortsOf(project).map(({ appId, target, listen, anyPort, lastChoice }) => ({
+  return publishedPortsOf(project).map(({ appId, target, listen, anyPort, lastChoice, direct }) => ({
     appId,
     port: portName(target),
     listen: listenText(listen),
     anyPort,
     lastChoice,
+    ...(direct && { direct }),
   }));
 }
 
@@ -111,12 +127,10 @@ export function withPlannedPorts(
     const { appId, node, target, protocol } = port;
     const planned = keptPrivate(port, project) ?? plan?.[i] ?? withoutPlan(port);
     const listen = planned.listen === undefined ? undefined : parseListen(planned.listen);
-    exposures.set(appId, [
-      ...(exposures.get(appId) ?? []),
-      ...(listen ? [exposureOf(listen, target, planned.isRoute === true)] : []),
-    ]);
+    exposures.set(appId, [...(exposures.get(appId) ?? []), ...(listen ? [exposureOf(listen, target, planned)] : [])]);
     const [wanted, { conflict }] = [listenText(port.listen), planned];
-    if (listen && !isLoopbackAddress(listen.address) && target === 25) problems.warn(node, mailWarning);
+    if (listen && !isLoopbackAddress(listen.address) && needsClientAddress(port) && planned.direct === undefined)
+      problems.warn(node, hiddenClientText(port, port.direct));
     if (conflict === undefined) continue;
     const forward = protocol === "tcp" ? ` ("mesolite port-forward ${appId} ${target}" reaches it)` : "";
     if (!listen) problems.warn(node, `${wanted} is not published${forward}, because ${conflict}`);
@@ -133,15 +147,23 @@ export function withPlannedPorts(
   return { apps, problems: problems.sorted() };
 }
 
-const mailWarning =
-  'all mail arrives from the private address of a proxy, so SPF checks fail, and a server that trusts private networks is an open relay. To keep the addresses of the senders, use "network_mode: host"';
+function hiddenClientText({ target, listen, isOnHost }: DeclaredPort, isImpossible: boolean): string {
+  const risk = target === 25 ? ", so SPF checks fail, and a server that trusts private networks is an open relay" : "";
+  const effect = `the service sees the private address of a proxy instead of its clients${risk}`;
+  if (!isImpossible) return `${effect}. To open the port only on the service's machine, add "mode: host"`;
+  if (isOnHost && [80, 443].includes(listen.port))
+    return `${effect}, because the proxies have this port. An administrator can free it with "mesolite config set ${proxyPortSettings}"`;
+  return `${effect}. To avoid that, publish a single port without an address, on a cluster of this release`;
+}
+
+const proxyPortSettings = "proxy.port=8880 proxy.https_port=8843";
 
 /** Images that usually listen on the ports of a daemon, with the settings that move the daemon. */
 const rivalsOfDaemons = [
   {
     images: /(^|\/)(caddy|nginx|traefik|httpd|haproxy|swag)(-[\w-]+)?([:@]|$)/,
     holder: "the proxy has ports 80 and 443",
-    settings: "proxy.port=8880 proxy.https_port=8843",
+    settings: proxyPortSettings,
   },
   {
     images: /(^|\/)(pihole|adguardhome|unbound|coredns|dnsmasq|bind9)([:@]|$)/,
@@ -158,7 +180,7 @@ function warnOfHostNetwork({ sources }: Converted, problems: Problems): void {
     if (mode && rival)
       problems.warn(
         mode,
-        `on a cluster from "mesolite init", ${rival.holder} on every machine, so this service cannot listen there. Replace this line with "ports", or have an administrator run "mesolite config set ${rival.settings}"`,
+        `on a cluster from "mesolite init", ${rival.holder} on every machine by default. If this service needs to listen there, replace this line with "ports" and connect to other services by name, or have an administrator run "mesolite config set ${rival.settings}"`,
       );
   }
 }

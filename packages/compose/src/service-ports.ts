@@ -4,13 +4,14 @@
  */
 import { publishedProtocolLabel } from "@mesolite/api";
 import { declaredPortsOf, maxPorts, type Port, portName } from "./declared-ports.ts";
+import { isOfferedPort, type PortOwner } from "./host-ports.ts";
 import { imagePortsOf } from "./image-ports.ts";
 import type { DeployedApp } from "./load-project.ts";
 import { field } from "./node-values.ts";
 import type { Node } from "./parse-tree.ts";
 import type { PortUse } from "./port-uses.ts";
 import { InvalidValue, type Problems } from "./problems.ts";
-import { exposureOf, proxyPortsOf } from "./published-ports.ts";
+import { exposedPortsOf, exposureOf, usualPlanOf } from "./published-ports.ts";
 import type { References } from "./references.ts";
 
 interface ServicePorts {
@@ -18,8 +19,7 @@ interface ServicePorts {
   readonly expose: readonly object[];
 }
 
-interface PortSources {
-  readonly appId: string;
+interface PortSources extends PortOwner {
   readonly image: string;
   readonly references: References;
   /** Present if the service is on the cluster network. */
@@ -46,7 +46,7 @@ export function servicePortsOf(service: Node, sources: PortSources, problems: Pr
 
   const hostPorts = new Map<number, number>();
   const hostProtocols = new Map<number, Set<string>>();
-  for (const { node, target, protocol, listen } of published.filter(({ isOnHost }) => isOnHost)) {
+  for (const { node, target, protocol, listen } of published.filter((port) => isOfferedPort(port, sources))) {
     hostPorts.set(target, listen.port);
     hostProtocols.set(target, (hostProtocols.get(target) ?? new Set<string>()).add(protocol));
     if (listen.port < 31_000 || listen.port > 32_000)
@@ -71,8 +71,8 @@ export function servicePortsOf(service: Node, sources: PortSources, problems: Pr
         ...(Object.keys(labels).length > 0 && { labels }),
       };
     }),
-    expose: proxyPortsOf(published, problems).flatMap(({ listen, target, anyPort }) =>
-      anyPort ? [] : exposureOf(listen, target),
+    expose: exposedPortsOf(published, sources, problems).flatMap((port) =>
+      port.anyPort ? [] : exposureOf(port.listen, port.target, usualPlanOf(port, sources)),
     ),
   };
 }

@@ -44,19 +44,21 @@ export async function projectLines(
     return lineAt(listener.portIndex, listenText(listener), problem.text + (needsForward ? forwardText(listener.portIndex) : ""));
   };
 
-  const results = await Promise.all(service.addresses.map(reaches));
+  // Without a proxy in front of it, a port refuses connections until the service has started.
+  const isProxied = ({ portIndex }: ServiceAddress): boolean => listenersOf(service).some((one) => one.portIndex === portIndex);
+  const results = await Promise.all(service.addresses.map((one) => reaches(one, !isProxied(one))));
   const lines = appliedLines({ ...service, addresses: service.addresses.filter((_, i) => results[i]) }, warningOf);
   const blocked = service.addresses.filter((_, i) => !results[i]);
   const warnings = [...new Set(blocked.map(({ portIndex }) => portIndex))].map((portIndex) => {
     const addresses = blocked.filter((one) => one.portIndex === portIndex).map(({ address }) => address);
-    const message = `the proxies have opened the port, but this computer cannot connect to ${addresses.join(", ")}: allow it in the firewalls of the machines and of their network`;
+    const message = `the port is open, but this computer cannot connect to ${addresses.join(", ")}: allow it in the firewalls of the machines and of their network`;
     return cleanText(lineAt(portIndex, addresses[0]!, message + forwardText(portIndex)));
   });
   return { addresses: lines.addresses, warnings: [...lines.warnings, ...warnings] };
 }
 
 /** A proxy cannot see the firewalls between a client and its machine. Only a TCP port on an IP address other than loopback is tested. */
-function isReachable({ kind, address, unserved }: ServiceAddress): Promise<boolean> {
+function isReachable({ kind, address, unserved }: ServiceAddress, mayRefuse: boolean): Promise<boolean> {
   const listen = kind === "tcp" && !unserved ? parseListen(address) : undefined;
   if (listen?.address === undefined || isLoopbackAddress(listen.address)) return Promise.resolve(true);
   const socket = connect({ host: listen.address, port: listen.port, timeout: connectTimeoutMs });
@@ -64,6 +66,6 @@ function isReachable({ kind, address, unserved }: ServiceAddress): Promise<boole
     socket
       .on("connect", () => resolve(true))
       .on("timeout", () => resolve(false))
-      .on("error", () => resolve(false));
+      .on("error", ({ code }: NodeJS.ErrnoException) => resolve(mayRefuse && code === "ECONNREFUSED"));
   }).finally(() => socket.destroy());
 }

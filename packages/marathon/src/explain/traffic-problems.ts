@@ -3,6 +3,7 @@ import {
   listenersOf,
   listenText,
   proxyGroupRank,
+  type ServiceAddress,
   type ServiceDefinition,
   type ServiceProblem,
   type ServiceStatus,
@@ -18,6 +19,7 @@ import type { App } from "../runspec/app/app.ts";
 import { claimedGroups, claimsOf, lostClaimsOf, servedDefinitionOf } from "../runspec/service/claims.ts";
 import { tlsCatchAlls } from "../runspec/service/rival-claimants.ts";
 import { derivedServiceOf } from "../runspec/service/service-definition.ts";
+import { maxPerRoute } from "../services/port-status.ts";
 import { addressesOf, type Watchers, watchersOf } from "../services/service-addresses.ts";
 import { certificateId } from "../state/certificate-state.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
@@ -57,9 +59,30 @@ export function diagnoseTraffic(
     derivedServiceOf(app).labelIssues.map((issue): Problem => ({ code: "ignoredLabel", ...issue })),
   ];
   return {
-    addresses: addressesOf(service, revision, watchers, state.config.frameworkName, onNetwork),
+    addresses: [
+      ...agentAddresses(state, app, service),
+      ...addressesOf(service, revision, watchers, state.config.frameworkName, onNetwork),
+    ],
     problems: problems.flatMap((list) => list.slice(0, maxPerCode)).map(renderServiceProblem),
   };
+}
+
+/** Returns the addresses of the ports that bypass the proxies. A container runs only if its engine has opened them. */
+function agentAddresses({ instances }: MarathonState, app: App, service: ServiceDefinition): ServiceAddress[] {
+  const ports = service.directListeners ?? [];
+  if (ports.length === 0) return [];
+  const running = instances.ofApp(app.id).filter((instance) => instance.condition === "Running" && isNew(app, instance));
+  const hosts = running
+    .flatMap(({ agent }) => agent?.host ?? [])
+    .sort()
+    .slice(0, maxPerRoute);
+  return ports.flatMap((listen) =>
+    hosts.map((address): ServiceAddress => ({
+      kind: listen.mode === "udp" ? "udp" : "tcp",
+      address: listenText({ ...listen, address }),
+      portIndex: listen.portIndex,
+    })),
+  );
 }
 
 /** Only a running task shows whether a bare name has selected a Docker network of its agent instead. */

@@ -1,4 +1,4 @@
-import { composeServiceLabel } from "@mesolite/api";
+import { composeServiceLabel, isLoopbackAddress } from "@mesolite/api";
 import type { ContainerInfo, ContainerInfo_DockerInfo, Image, Secret, Volume as WireVolume } from "@mesolite/wire";
 import type { MarathonConfig } from "../config.ts";
 import type { App, Container, DockerImage, Volume } from "../runspec/app/app.ts";
@@ -7,6 +7,7 @@ import { wireLinuxInfo } from "../runspec/linux-info.ts";
 import { wireExternal } from "../runspec/app/external-volumes.ts";
 import { isLocalVolume } from "../runspec/app/resident.ts";
 import { secretName } from "../runspec/secret-uses.ts";
+import { serviceDefinitionOf } from "../runspec/service/service-definition.ts";
 import { secretReference } from "../secrets/secret-values.ts";
 import type { TaskPlacement } from "./environment.ts";
 import { networkInfos, searchDomainOf } from "./network-infos.ts";
@@ -29,7 +30,7 @@ export function containerInfo(app: App, place: TaskPlacement, config: MarathonCo
   const ports = (network?: string): readonly BoundPort[] => boundPorts(container, place, network);
   if (container.type === "DOCKER") {
     const network_infos = networkInfos(app, () => [], config).filter((info) => info.name !== config.mesosBridgeName);
-    const docker = dockerInfo(app, container, ports(), place.taskId);
+    const docker = dockerInfo(app, container, ports(), place, config);
     // DockerInfo has no field for the pull config.
     const mesos = container.docker?.pullConfig && { image: imageOf(container.docker, app.secrets) };
     return { type: "DOCKER", volumes, docker, mesos, linux_info, network_infos, tty_info };
@@ -52,16 +53,41 @@ export function secretOf(secrets: App["secrets"], key: string): Secret {
   return secretReference(secretName(secrets, key) ?? key);
 }
 
-function dockerInfo(app: App, container: Container, ports: readonly BoundPort[], taskId: string): ContainerInfo_DockerInfo {
+function dockerInfo(
+  app: App,
+  container: Container,
+  ports: readonly BoundPort[],
+  place: TaskPlacement,
+  config: MarathonConfig,
+): ContainerInfo_DockerInfo {
   const docker = container.docker;
   return {
     image: docker?.image ?? "",
     network: dockerNetwork(app),
     port_mappings: ports,
     privileged: docker?.privileged ?? false,
-    parameters: [...searchDomain(app), ...(docker?.parameters ?? []), { key: "label", value: `MESOS_TASK_ID=${taskId}` }],
+    parameters: [
+      ...searchDomain(app),
+      ...directPorts(app, place, config),
+      ...(docker?.parameters ?? []),
+      { key: "label", value: `MESOS_TASK_ID=${place.taskId}` },
+    ],
     force_pull_image: docker?.forcePullImage ?? false,
   };
+}
+
+/** These are parameters, because an agent accepts a port mapping only for a port that it has offered. */
+function directPorts(
+  app: App,
+  { agentIp }: TaskPlacement,
+  { daemonPorts }: MarathonConfig,
+): readonly { readonly key: string; readonly value: string }[] {
+  return (serviceDefinitionOf(app).directListeners ?? []).map(({ address, port, mode, portIndex }) => {
+    // The resolver of the tasks, or a daemon, has the port on another address. A local cluster stays private.
+    const needsOneAddress = port === 53 || daemonPorts.includes(port) || isLoopbackAddress(agentIp);
+    const host = address ?? (needsOneAddress ? agentIp : undefined) ?? "0.0.0.0";
+    return { key: "publish", value: `${host}:${port}:${app.container?.portMappings?.[portIndex]?.containerPort}/${mode}` };
+  });
 }
 
 /** Lets a container in a Compose project resolve the apps of its group by their bare names, also outside the cluster network. */

@@ -10,6 +10,7 @@ import { secretReference } from "../secrets/secret-values.ts";
 export interface TaskPlacement {
   readonly taskId: string;
   readonly host: string;
+  readonly agentIp?: string | undefined;
   /** In the order of the app's ports. An entry is undefined if the port is not mapped to the host. */
   readonly hostPorts: readonly (number | undefined)[];
   /** The effective container ports, with 0 replaced by an actual port. Same order and length as `hostPorts`. */

@@ -2,6 +2,7 @@ import { hasLiveTask, type Instance } from "../model/instance.ts";
 import type { App } from "../runspec/app/app.ts";
 import { evacuationOf } from "../state/evacuation-state.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
+import { directExposuresOf } from "../runspec/service/direct-ports.ts";
 
 /** The part of a placed instance that constraints need. */
 export type PlacedInstance = Pick<Instance, "agent">;
@@ -12,11 +13,14 @@ export type PlacedInstance = Pick<Instance, "agent">;
  */
 export function placedInstances(state: MarathonState, app: App): Instance[] {
   const config = app.versionInfo.lastConfigChangeAt;
+  const holdsPorts = directExposuresOf(app).length > 0; // An instance of an older version has them too.
   return state.instances
     .ofApp(app.id)
     .filter(
       (instance) =>
         instance.reservation ||
-        (hasLiveTask(instance) && instance.configVersion === config && !evacuationOf(state.evacuations, instance)),
+        (hasLiveTask(instance) &&
+          (holdsPorts || instance.configVersion === config) &&
+          !evacuationOf(state.evacuations, instance)),
     );
 }

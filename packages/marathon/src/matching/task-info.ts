@@ -29,7 +29,13 @@ export function taskInfo(
   const containerPorts = portsOf(app).map(
     (port, i) => port.containerPort || match.hostPorts[i] || fixed[i] || 1025 + random.int(65_535 - 1024),
   );
-  const place: TaskPlacement = { taskId, host: offer.hostname, hostPorts: match.hostPorts, containerPorts };
+  const place: TaskPlacement = {
+    taskId,
+    host: offer.hostname,
+    agentIp: offer.url?.address.ip,
+    hostPorts: match.hostPorts,
+    containerPorts,
+  };
   const environment = environmentOf(app, place, config.envVarsPrefix, enforceGroupRole);
   const container = containerInfo(app, place, config);
   const kill_policy =

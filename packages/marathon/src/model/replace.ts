@@ -5,6 +5,7 @@ import { hasExternalVolume } from "../runspec/app/external-volumes.ts";
 import { staysWithHostData } from "../runspec/app/host-data.ts";
 import { writesNamedVolume } from "../runspec/app/named-mounts.ts";
 import type { Instance } from "./instance.ts";
+import { directExposuresOf } from "../runspec/service/direct-ports.ts";
 
 export interface ReplaceCounts {
   /** The target number of new instances. */
@@ -55,7 +56,7 @@ export function capacityBounds(wanted: number, strategy: Strategy, healthy: numb
   return strategy.isResident ? { minHealthy: minHealthy - 1, maxCapacity } : { minHealthy, maxCapacity: maxCapacity + 1 };
 }
 
-type Sizes = Pick<App, "container" | "upgradeStrategy" | "instanceNumbers" | "onEveryAgent" | "labels">;
+type Sizes = Pick<App, "container" | "upgradeStrategy" | "instanceNumbers" | "onEveryAgent" | "labels" | "expose">;
 
 /**
  * Returns the effective upgrade strategy. An external volume can be attached to only one instance, so the old instance is stopped
@@ -64,8 +65,9 @@ type Sizes = Pick<App, "container" | "upgradeStrategy" | "instanceNumbers" | "on
 export function strategyOf(app: Sizes): Strategy {
   const { container, upgradeStrategy, instanceNumbers, onEveryAgent } = app;
   if (container && hasExternalVolume(container)) return { minimumHealthCapacity: 0, maximumOverCapacity: 0 };
-  // The replacement needs the instance number or the agent of the old instance, so it cannot start until the old instance is gone.
-  if (instanceNumbers || onEveryAgent) return { ...upgradeStrategy, maximumOverCapacity: 0, isResident: true };
+  // The replacement needs the instance number, the agent or the ports of the old instance, so it cannot start until that is gone.
+  if (instanceNumbers || onEveryAgent || directExposuresOf(app).length > 0)
+    return { ...upgradeStrategy, maximumOverCapacity: 0, isResident: true };
   // As with Docker Compose, two versions of a service do not write to the same directory, unless the service has its own strategy.
   const { minimumHealthCapacity, maximumOverCapacity, canary } = upgradeStrategy;
   const isDefault = minimumHealthCapacity === 1 && maximumOverCapacity === 1 && !canary;

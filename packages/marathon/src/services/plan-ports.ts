@@ -20,6 +20,7 @@ import type { CanView } from "../permissions/permissions.ts";
 import { isWithin } from "../runspec/path-id.ts";
 import type { Root } from "../runspec/root.ts";
 import { claimedGroups } from "../runspec/service/claims.ts";
+import { canBeDirect } from "../runspec/service/direct-ports.ts";
 import { rangeConflict, ReservedPorts } from "../runspec/service/reserved-ports.ts";
 import { rivalClaimants } from "../runspec/service/rival-claimants.ts";
 import { type Claim, claimKeyOf, claimOf, serviceDefinitionOf } from "../runspec/service/service-definition.ts";
@@ -78,8 +79,24 @@ class Planner {
   }
 
   *plan(wanted: WantedPort): Sliced<PlannedPort> {
+    // A machine that is down must not put its port behind the proxies.
+    const isKept = this.#deployed(wanted).some(({ direct, port }) => direct && port === wanted.listen.port);
+    const direct = wanted.direct ? isKept || this.#bypassesProxies(wanted.listen) : undefined;
+    return { ...(yield* this.#choose({ ...wanted, direct })), direct };
+  }
+
+  /** Returns `PlannedPort.direct`. */
+  #bypassesProxies(listen: ListenPorts): boolean | undefined {
+    const proxies = this.#proxies.map(({ identity }) => identity);
+    if (proxies.length > 0 && proxies.every(({ ip }) => isLoopbackAddress(ip))) return false;
+    const isShared = listen.mode === "tcp" && proxies.some(({ port, httpsPort }) => [port, httpsPort].includes(listen.port));
+    const hasAgent = listen.address === undefined || proxies.some(({ host }) => host === listen.address);
+    return (canBeDirect(listen) && !isShared && hasAgent) || undefined;
+  }
+
+  *#choose(wanted: WantedPort): Sliced<PlannedPort> {
     const { appId, listen } = wanted;
-    if (isFixed(wanted) && listenText(listen) === this.#routePort) {
+    if (!wanted.direct && isFixed(wanted) && listenText(listen) === this.#routePort) {
       const conflict = yield* this.#conflictOf(appId, claimOf({ host: "*" }, 0)!);
       if (conflict) return { listen: yield* this.#alternative(wanted), conflict };
       const moved = listen.port === this.#httpPort ? undefined : `the proxies serve HTTP on port ${this.#httpPort}`;
@@ -91,7 +108,7 @@ class Planner {
       const conflict = `no proxy listens on ${listen.address}. Use the address of a machine, or remove it to publish on all machines`;
       return { listen: yield* this.#alternative(local), conflict };
     }
-    const conflict = yield* this.#conflictOf(appId, listenerOf(listen));
+    const conflict = yield* this.#conflictOf(appId, listenerOf(listen, wanted.direct));
     if (isFixed(wanted) && !conflict) return { listen: listenText(listen), conflict: this.#loopbackNote(listen) };
     const other = yield* this.#alternative(wanted);
     return { listen: other, conflict: isFixed(wanted) || other === undefined ? (conflict ?? "no port is free") : undefined };
@@ -112,7 +129,7 @@ class Planner {
     const app = this.#root.apps.get(appId);
     if (!app) return [];
     const service = serviceDefinitionOf(app);
-    return listenersOf(service).filter(
+    return [...listenersOf(service), ...(service.directListeners ?? [])].filter(
       (one) => service.ports[one.portIndex]?.name === port && listenText(one) === listenText(movedTo(listen, one.port)),
     );
   }
@@ -185,8 +202,8 @@ function isFixed({ anyPort, lastChoice }: WantedPort): boolean {
   return !anyPort && lastChoice === undefined;
 }
 
-function listenerOf(listen: ListenPorts): ServiceListener {
-  return claimOf({ listen: listenText(listen) }, 0) as ServiceListener;
+function listenerOf(listen: ListenPorts, direct?: boolean): ServiceListener {
+  return claimOf({ listen: listenText(listen), direct }, 0) as ServiceListener;
 }
 
 function movedTo(listen: ListenPorts, port: number): ListenPorts {

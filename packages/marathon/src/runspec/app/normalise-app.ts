@@ -15,6 +15,7 @@ import { normaliseExpose } from "../service/exposures.ts";
 import { isResident, normaliseResidency, residentRole } from "./resident.ts";
 import { hasExternalVolume } from "./external-volumes.ts";
 import { withImpliedFields } from "./sidecar-settings.ts";
+import { directConstraintsOf } from "../service/direct-ports.ts";
 
 export interface AppDefaults extends NetworkDefaults {
   readonly role: string;
@@ -44,7 +45,9 @@ export function normaliseApp(given: RawApp, base: string, defaults: AppDefaults,
     id,
     lifecycle: raw.lifecycle === "service" ? undefined : raw.lifecycle,
     executorResources: executorResources(raw),
-    constraints: uniqueBy((raw.constraints ?? []).map(withoutEmptyValue), (constraint) => constraint.join("\u0000")),
+    constraints: uniqueBy([...(raw.constraints ?? []), ...directConstraintsOf(raw)].map(withoutEmptyValue), (constraint) =>
+      constraint.join("\u0000"),
+    ),
     fetch: raw.fetch?.length
       ? raw.fetch.map(toArtifact)
       : (raw.uris ?? []).map((uri) => toArtifact({ uri, extract: archive.test(uri) })),

@@ -4,6 +4,7 @@ import { runsSameTasks } from "../fields.ts";
 import type { Pod } from "../pod/pod.ts";
 import { portsOf } from "./app-ports.ts";
 import type { App, UpgradeStrategy } from "./app.ts";
+import { directExposuresOf } from "../service/direct-ports.ts";
 
 /**
  * Returns true if two definitions differ at most in their version and in the settings that Marathon applies to running tasks. A
@@ -11,6 +12,7 @@ import type { App, UpgradeStrategy } from "./app.ts";
  */
 export function isSameConfig(a: App, b: App): boolean {
   if (a.pod && b.pod) return runsSameTasks(podFields, podWithoutLiveSettings(a.pod), podWithoutLiveSettings(b.pod));
+  if (!isSameJson(directExposuresOf(a), directExposuresOf(b))) return false;
   return a.pod === b.pod && runsSameTasks(appFields, appWithoutLiveSettings(a), appWithoutLiveSettings(b));
 }
 

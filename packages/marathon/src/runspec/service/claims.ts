@@ -48,8 +48,11 @@ export function claimedGroups(app: App, key: string): readonly string[] {
 /** Returns the claims of `app`, each with only the proxy groups in which `previous` did not have it. */
 export function newClaimsOf(previous: App | null | undefined, app: App): readonly Claim[] {
   const existing = previous ? claimsOf(previous) : noClaims;
+  // Other rules apply to a direct port: for example, it cannot share port 443 with the proxies.
+  const alike = (key: string, { value }: Claim): readonly Claim[] =>
+    existing.get(key)?.filter((one) => "direct" in one.value === "direct" in value) ?? [];
   return [...claimsOf(app)].flatMap(([key, claims]) =>
-    claims.flatMap((claim) => outsideGroupsOf(existing.get(key) ?? [], claim) ?? []),
+    claims.flatMap((claim) => outsideGroupsOf(alike(key, claim), claim) ?? []),
   );
 }
 

@@ -82,7 +82,9 @@ function derive(app: App): DerivedService {
     if (rest && !labelled.restrictedPorts.has(claim.value.portIndex)) claims.set(key, [...earlier, rest]);
   }
   const values = [...claims.values()].flat().map(({ value }) => value);
-  const listeners = values.filter((value) => "port" in value);
+  const claimedPorts = values.filter((value) => "port" in value);
+  const listeners = claimedPorts.filter(({ direct }) => !direct);
+  const directListeners = claimedPorts.filter(({ direct }) => direct);
   const extendedListeners = listeners.filter((listener) => !isPlainPort(listener));
   const isComposeService = app.labels[composeServiceLabel] !== undefined;
   const hasChecks = app.healthChecks.length + app.readinessChecks.length > 0;
@@ -95,7 +97,8 @@ function derive(app: App): DerivedService {
     routes: values.filter((value) => "host" in value),
     listeners: listeners.filter(isPlainPort),
     ...(extendedListeners.length > 0 && { extendedListeners }),
-    ...(isComposeService && !hasChecks && values.length > 0 && { awaitsListening: true }),
+    ...(directListeners.length > 0 && { directListeners }),
+    ...(isComposeService && !hasChecks && values.length > directListeners.length && { awaitsListening: true }),
     ...(networks.length > 0 && { networks }),
     ...(publishedPorts.length > 0 && { publishedPorts }),
     ...(app.autoscale?.requestsPerSecond !== undefined && { countsRequests: true }),
@@ -133,6 +136,7 @@ export function claimOf(exposure: Exposure, portIndex: number): ServiceRoute | S
   const options = { portIndex, groups: [exposure.group ?? defaultProxyGroup], sticky, redirectToHttps, hsts };
   if (host === undefined) {
     const listen = listenOf(exposure);
+    if (exposure.direct) return listen && { ...listen, ...options, direct: true };
     const passesTls = listen?.mode === "tcp" && listenText(listen) === "443";
     return listen && { ...listen, ...options, ...(passesTls && { passesTls }) };
   }

@@ -5,6 +5,7 @@ import { type AppPort, portsOf } from "../app/app-ports.ts";
 import type { App } from "../app/app.ts";
 import { nested, violation, type Violation } from "../failure.ts";
 import { secretNameProblem } from "../secret-uses.ts";
+import { canBeDirect } from "./direct-ports.ts";
 import { certificateSecretOf, exposedPort, exposurePath, exposuresOf, listenOf, protocolOf } from "./exposures.ts";
 import {
   isIpv4Address,
@@ -25,6 +26,7 @@ export function validateService(app: App): readonly Violation[] {
       ...validateTarget(exposure),
       ...validatePort(exposure, ports),
       ...validateListen(exposure, app, ports),
+      ...validateDirect(exposure, app, ports),
       ...validateTls(exposure),
       ...validateAgainstEarlier(exposure, exposures.slice(0, i)),
     ]),
@@ -70,6 +72,16 @@ function validateListen(exposure: Exposure, app: App, ports: readonly AppPort[])
   if (!first || namedNetworksOf(app).length === 0)
     return [violation("/listen", 'a range requires a container on the cluster network, and a port with a "containerPort"')];
   return first + count - 1 > 65_535 ? [violation("/listen", `${count} ports from the container port ${first} exceed 65535`)] : [];
+}
+
+function validateDirect(exposure: Exposure, app: App, ports: readonly AppPort[]): Violation[] {
+  if (!exposure.direct) return [];
+  const listen = exposure.listen === undefined ? undefined : listenOf(exposure);
+  if (!listen || !canBeDirect(listen) || exposure.group !== undefined)
+    return [violation("/direct", 'requires "listen" with one TCP or UDP port, no loopback or IPv6 address, and no "group"')];
+  if (app.pod || app.container?.type !== "DOCKER" || !exposedPort(exposure, ports)?.containerPort)
+    return [violation("/direct", 'requires an app with a container of type DOCKER, and a port with a "containerPort"')];
+  return [];
 }
 
 function hostError(host: string): string {
