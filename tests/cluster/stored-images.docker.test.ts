@@ -143,7 +143,16 @@ test("a team needs its own password for an image that another team has pulled", 
   const options = { file: `${dir}/pulled.json`, headroom: 0, intervalMs: Infinity, excludedImages: [], onRemoved: log };
   const gc = new ImageGc(engine, new RemoveLater(engine, 0, log), options, log);
   onTestFinished(() => gc.close());
-  const inspector = new ImageInspector(engine, new ImagePuller(engine, () => ({}), gc));
+  let isIsolated = true;
+  const inspector = new ImageInspector(
+    engine,
+    new ImagePuller(
+      engine,
+      () => ({}),
+      gc,
+      () => isIsolated,
+    ),
+  );
   const inspect = async (query) => {
     const report = await inspector.inspect({ image, pull: "never", isConfined: true, ...query });
     return report.state === "pending" ? inspect(query) : report;
@@ -157,4 +166,6 @@ test("a team needs its own password for an image that another team has pulled", 
   expect(await inspect({}), "after the team has also stored the image").toEqual({ state: "missing" });
   expect(await inspect({ pull: "missing" })).toMatchObject({ state: "failed" });
   expect(await inspect({ isConfined: false })).toMatchObject({ state: "found" });
+  isIsolated = false;
+  expect(await inspect({}), "in a cluster from an earlier release").toMatchObject({ state: "found" });
 });

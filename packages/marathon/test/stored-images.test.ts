@@ -52,3 +52,13 @@ test("explain names an older agent and another architecture", () => {
   expect(text).toContain("runs an older release");
   expect(text).toContain("built for linux/arm64, but the agent is linux/amd64");
 });
+
+test("marks the images that the next rollback needs", () => {
+  const c = clusterOf("linux/arm64");
+  for (const digit of "1234") {
+    c.http("POST", "/v2/apply", [{ id: "/shop", apps: [{ ...app(`${tagged}@sha256:${digit.repeat(64)}`), id: "web" }] }]);
+    c.advance(60_000);
+  }
+  const needed = [...contentUses(c.marathon.state)].filter(({ isCurrent, isPrevious }) => isCurrent || isPrevious);
+  expect(new Set(needed.map(({ images }) => images[0]?.id?.[0]))).toEqual(new Set("34"));
+});

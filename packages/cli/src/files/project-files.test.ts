@@ -22,6 +22,10 @@ function checkout(files: Files, mode = 0o644): string {
   return root;
 }
 
+function ownedBy(uid: number | undefined): typeof diskFiles {
+  return { ...diskFiles, ownerOf: () => uid };
+}
+
 /** Converts a project in a new directory. A list stands for the volumes of a service. */
 function convert(
   services: Record<string, object>,
@@ -41,7 +45,7 @@ function convert(
     environment: { PWD: root, HOME: `${root}/home` },
     readFile: (path) => (texts[path] === undefined ? undefined : ok(Buffer.from(texts[path]))),
     network: {},
-    localFiles: diskFiles,
+    localFiles: ownedBy(undefined),
     ...input,
   });
   const apps = (project?.group.apps ?? []) as unknown as DeployedApp[];
@@ -212,4 +216,17 @@ test("reports a deployed path only in a full plan, and does not repeat its warni
 
 test("rejects a very deep path", () => {
   expect(convert({ web: [`./${"a/".repeat(200)}:/a`] }, {}).problems).toContain("100 levels");
+});
+
+test("records the owner of each path that exists, and keeps it on another computer", () => {
+  const services = { web: [...web, "./missing:/m"] };
+  const first = convert(services, files, { localFiles: ownedBy(1000) });
+  expect(first.mounts.map((mount) => mount.files?.uid)).toEqual([1000, 1000, 1000, 1000, undefined]);
+  for (const { deployed, apps } of [first, convert(services, files)])
+    expect(convert(services, files, { ...deployed({ state: "uploaded" }), localFiles: ownedBy(1001) }).apps).toEqual(apps);
+});
+
+test("does not suggest replacing data with an empty directory", () => {
+  const state = convert({ web }, files).deployed({ state: "written", path: "index" });
+  expect(convert({ web }, { "site/.gitkeep": "" }, state).paths[2]?.description).toMatch(/^data in the volume \S+$/);
 });

@@ -1,6 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { buffer } from "node:stream/consumers";
-import { storedImageId } from "@mesolite/base";
+import type { ImageInspection } from "@mesolite/api";
+import { imageDetailsOf, storedImageId } from "@mesolite/base";
 import { convertCompose, type DeployedApp } from "@mesolite/compose";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { savedArchive } from "../../test/saved-image.ts";
@@ -24,7 +25,7 @@ case "$*" in
 esac`;
 
 /** An ARM laptop whose engine has one image under every name, and a cluster that cannot pull. */
-async function setUp() {
+async function setUp(inspection: ImageInspection = { state: "failed" }, team = "eng") {
   const engine = serviceBuild({ calls: "" }).context;
   writeFileSync(`${engine}/docker`, program, { mode: 0o755 });
   vi.stubEnv("MESOLITE_ENGINE", `${engine}/docker`).stubEnv("DOCKER_BUILDKIT", "");
@@ -37,15 +38,23 @@ async function setUp() {
   };
   await setImage(["base", "v1"]);
   const [blobs, images]: [string[], object[]] = [[], []];
-  const platforms = [{ platform: "linux/amd64" }];
+  const platforms = [{ platform: "linux/amd64", agents: 2 }];
   const respond = (url: string, body: string): object => {
     if (url.endsWith("::missing")) return { paths: JSON.parse(body).paths.filter((path: string) => !blobs.includes(path)) };
     if (url.startsWith("/v2/artifacts/")) blobs.push(url.replace("/v2/artifacts", ""));
     const [, name, tag] = /^\/v2\/images\/(.*):(.*)/.exec(url) ?? [];
     const { configs, source } = name ? JSON.parse(body) : { configs: [], source: "" };
     if (name)
-      images.unshift({ name, tags: [tag], id: storedImageId(configs.map(sha256), sha256), sources: [source], isComplete: true });
-    return { images, platforms, teams: [{ name: "eng" }] };
+      images.unshift({
+        name,
+        tags: [tag],
+        id: storedImageId(configs.map(sha256), sha256),
+        sources: [source],
+        isComplete: true,
+        state: "inUse",
+        platforms: platforms.map(({ platform }) => platform),
+      });
+    return { images, platforms, teams: [{ name: team }] };
   };
   const marathon = await serve((request, response) => {
     void buffer(request).then((body) => response.end(JSON.stringify(respond(decodeURIComponent(request.url!), body.toString()))));
@@ -59,11 +68,7 @@ async function setUp() {
       environment: {},
       readFile: () => undefined,
     });
-    const chosen = await chooseImages(
-      project!,
-      { marathon, apps, inspectorOf: () => async () => ({ state: "failed" }) },
-      options,
-    );
+    const chosen = await chooseImages(project!, { marathon, apps, inspectorOf: () => async () => inspection }, options);
     for (const upload of new Set([...chosen.values()].flatMap((one) => one.upload ?? []))) await uploadImage(upload, marathon);
     for (const [id, { reference }] of chosen)
       apps.set(id, { container: { docker: { image: reference } }, labels: {} } as DeployedApp);
@@ -165,4 +170,35 @@ test("a pushed image is saved once, and has its short name only in its group", a
   expect(names).toEqual(["shop/app", "shop/app", "library/app", "app"]);
   await setImage(["arm"], "arm64");
   await expect(push("app:2", "/shop")).rejects.toThrow("--platform linux/amd64");
+});
+
+test("a build keeps a platform whose machines are down", async () => {
+  const { apply, platforms, calls } = await setUp();
+  const first = await apply("web: { build: . }");
+  platforms[0] = { platform: "linux/arm64", agents: 1 };
+  expect(await apply("web: { build: ., platform: linux/amd64 }")).toEqual(first);
+  // The engine of this test cannot produce the second platform.
+  await expect(apply("web: { build: . }")).rejects.toThrow("the machines run linux/arm64");
+  expect(calls("buildx build").map((call) => call.includes("--platform=linux/amd64"))).toEqual([true, true, false]);
+});
+
+test.each([
+  ["sha256:other", /^mesolite.internal\/shop\/local\/app:1@/],
+  [undefined, /^app:1$/],
+])("the local image is pushed only if the agents' copies differ (%s)", async (other, reference) => {
+  const id = `sha256:${sha256("base,v1")}`;
+  const copies = [
+    { host: "a", id },
+    { host: "b", id: other ?? id },
+  ];
+  const { apply } = await setUp({ state: "found", image: imageDetailsOf(id, {}), copies });
+  expect(await apply("web: { image: 'app:1' }")).toEqual([expect.stringMatching(reference)]);
+});
+
+test("a team named library does not replace the images of other apps", async () => {
+  const { push, marathon } = await setUp(undefined, "library");
+  await push("app:1", "/library");
+  const text = JSON.stringify({ id: "/blog/web", container: { docker: { image: "app:1" } } });
+  expect(await withPushedImages(text, marathon)).toBe(text);
+  await expect(push("app:1", "/")).rejects.toThrow("belongs to a team");
 });

@@ -100,6 +100,7 @@ test.each([
   ["a", "a", "9"],
   ["a", "a", undefined],
   ["a-wal", "a", "commit"],
+  ["a-wal", "a", ""],
   ["added", "added", "own"],
   ["old/own", "old/own", "own"],
 ])("changes nothing after a task has written %s", async (file, path, content) => {

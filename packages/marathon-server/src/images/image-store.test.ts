@@ -27,7 +27,15 @@ const secrets = SecretBox.ofThisProcess();
 const sha = (content: string): string => hash("sha256", content);
 const all = (): boolean => true;
 const name = "shop/web";
-const use = (parts: Partial<ContentUse>): ContentUse => ({ id: "/shop/web", isCurrent: true, images: [], blobs: [], ...parts });
+const use = (parts: Partial<ContentUse>): ContentUse => ({
+  id: "/shop/web",
+  versionMs: Date.now(),
+  isPrevious: false,
+  isCurrent: true,
+  images: [],
+  blobs: [],
+  ...parts,
+});
 const configOf = (layers: readonly string[], architecture = "amd64"): string =>
   JSON.stringify({ os: "linux", architecture, rootfs: { diff_ids: layers.map((layer) => `sha256:${sha(layer)}`) } });
 
@@ -197,4 +205,33 @@ test("a rebuilt cluster has its configs, and reports a lost image until it is pu
   ]);
   await push("1", ["a"]);
   expect(await problems()).toEqual([undefined]);
+});
+
+test.each(["maxTeamBytes", "maxBytes"])("at %s, the oldest versions make space for a release", async (limit) => {
+  const { push, file, uses, collectAfter, list, store } = await lead();
+  const large = (): string => randomBytes(75_000).toString("base64");
+  Object.assign(store.limits, { [limit]: 750_000 });
+  const release = async (tag: number): Promise<void> => {
+    const next = use({ images: [await push(`${tag}`, ["base", large()])], blobs: [await file(large())] });
+    uses.push(next, ...uses.splice(0).map((one) => ({ ...one, isCurrent: false, isPrevious: one.isCurrent })));
+    await collectAfter(0.01);
+  };
+  const complete = () => list().flatMap(({ tags, isComplete }) => (isComplete ? tags : []));
+  for (let tag = 0; tag < 6; tag++) await release(tag);
+  expect(complete()).toEqual(["5", "4", "3", "2"]);
+
+  // An apply that returns to old files has checked them, and now sends too much.
+  await store.missingBlobs(uses[3]!.blobs);
+  await expect(file(large().repeat(7))).rejects.toMatchObject({ status: 507 });
+  expect(complete()).toEqual(["5", "4"]);
+  expect(uses.map(({ blobs }) => store.copiesOf(blobs[0]!))).toEqual([1, 1, 0, 1, 0, 0]);
+});
+
+test("a team at its own limit takes no space from another team", async () => {
+  const { push, uses, save, list, store } = await lead();
+  uses.push(use({ images: [await push("1", ["a"])], isCurrent: false }));
+  Object.assign(store.limits, { maxTeamBytes: 1000 });
+  await save("/blog/a", randomBytes(600));
+  await expect(save("/blog/b", randomBytes(600))).rejects.toMatchObject({ status: 507 });
+  expect(list()).toHaveLength(1);
 });
