@@ -140,7 +140,12 @@ export class DockerContainerizer implements Containerizer {
       engine: this.#engine,
       socketPath: resolve(options.socketPath),
       defaultLogDriver: async () => (this.#defaultLogDriver ??= (await this.#info()).LoggingDriver),
-      puller: new ImagePuller(this.#engine, () => (dockerConfig ? { config: dockerConfig } : readHomeConfig()), this.#imageGc),
+      puller: new ImagePuller(
+        this.#engine,
+        () => (dockerConfig ? { config: dockerConfig } : readHomeConfig()),
+        this.#imageGc,
+        () => options.clusterNetwork?.current?.isolation === true,
+      ),
       loader: options.storedImages && new ImageLoader(this.#engine, options.storedImages, this.#imageGc),
       files: this.#files,
       attachments: new Attachments(this.#engine, options),

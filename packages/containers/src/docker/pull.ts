@@ -30,15 +30,20 @@ export class ImagePuller {
   readonly #engine: Engine;
   readonly #agentConfig: () => SandboxConfig;
   readonly #gc: ImageGc | undefined;
+  readonly #isIsolated: () => boolean;
   readonly #lookups = new SharedCalls<ImageResponse>();
   readonly #privatePulls = new Set<ImageName>();
   readonly #pulls = new SharedCalls<Result<void>>();
 
-  /** @param agentConfig returns the credentials for tasks that have none of their own */
-  constructor(engine: Engine, agentConfig: () => SandboxConfig, gc?: ImageGc) {
+  /**
+   * @param agentConfig returns the credentials for tasks that have none of their own
+   * @param isIsolated whether a team needs its own password for a pulled image. Earlier releases shared all images.
+   */
+  constructor(engine: Engine, agentConfig: () => SandboxConfig, gc?: ImageGc, isIsolated = (): boolean => false) {
     this.#engine = engine;
     this.#agentConfig = agentConfig;
     this.#gc = gc;
+    this.#isIsolated = isIsolated;
   }
 
   /** Inspects the image, which counts as a use of it. @throws EngineError */
@@ -63,7 +68,7 @@ export class ImagePuller {
     const names = [...(found.RepoTags ?? []), ...(found.RepoDigests ?? [])];
     const isOwnName = (name: string): boolean => !isStoredImage(name) && shortName(name) === shortName(image.full);
     if (names.some(isStoredImage) && !names.some(isOwnName)) return undefined;
-    if (confinedTo) {
+    if (confinedTo && this.#isIsolated()) {
       const logins = this.#gc?.recordOf(found.Id)?.logins;
       if (logins ? !logins.includes(loginOf(image, confinedTo()) ?? "") : this.#isPullingPrivately(found.Id, image))
         return undefined;
