@@ -8,6 +8,7 @@ import { planReport } from "../plan/plan-report.ts";
 import { CommandError } from "../report.ts";
 import { type Listing, table } from "../terminal/listing.ts";
 import { print } from "../terminal/print.ts";
+import { missingContent } from "./missing-content.ts";
 
 function fetchReleases(id: string, marathon: string): Promise<ReleaseList> {
   return required(marathonAt(marathon).releases.list(id), ({ code, body }) =>
@@ -67,7 +68,7 @@ export async function rollBackGroup(id: string, options: Options & { readonly to
   );
   for (const name of new Set(releases.flatMap(({ number, secrets }) => (number > Number(to) ? secrets : []))))
     await print(`Secret ${name} keeps its current value\n`);
-  const outages = force ? [] : outageErrors(planned);
+  const outages = force ? [] : [...outageErrors(planned), ...(await missingContent(planned, marathon))];
   if (outages.length > 0) throw new CommandError(outages.join("\n"));
   if (!force && planned.apps.some(({ waiting }) => waiting) && planned.apps.some((app) => app.change === "remove"))
     await print("The removed apps stop last. To free their resources first, repeat the command with --force\n");

@@ -12,6 +12,7 @@ import { outageErrors } from "../plan/outage-errors.ts";
 import { planReport } from "../plan/plan-report.ts";
 import { CommandError } from "../report.ts";
 import { legacyRollBack } from "./legacy-rollback.ts";
+import { missingContent } from "./missing-content.ts";
 import { releaseListing, rollBackGroup } from "./releases.ts";
 
 /** Promotes the canaries of one app or pod. */
@@ -39,7 +40,7 @@ export async function rollBack(name: string, options: Options & { readonly to?: 
   });
   if (!planned) return legacyRollBack(id, deployment, to, options);
   await print(planReport({ ...planned, deployments: [] }));
-  const outages = options.force ? [] : outageErrors(planned);
+  const outages = options.force ? [] : [...outageErrors(planned), ...(await missingContent(planned, marathon))];
   if (outages.length > 0) throw new CommandError(outages.join("\n"));
   const deploymentId = await startDeployment(id, client[kind].rollBack(id, { version: to }));
   const differences = planned.apps.flatMap((app) => app.differences);

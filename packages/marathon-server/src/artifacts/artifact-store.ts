@@ -6,13 +6,13 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import { parseBlobPath } from "@mesolite/base";
 import type { Log } from "@mesolite/runtime";
 import { ArtifactProblem } from "./artifact-problem.ts";
-import { type ArtifactRecord, type Catalog, removalOf } from "./catalog.ts";
+import { type ArtifactRecord, type Catalog, type CatalogChange, removalOf } from "./catalog.ts";
 import { Leases } from "./leases.ts";
 import type { Replicas } from "./open-replicas.ts";
 import { repeat } from "./repeat.ts";
 import type { Content, PlainFile } from "./replica.ts";
 import { type ReplicaState, Replication } from "./replication.ts";
-import { maxFiles, requireCapacity, type SizeLimits } from "./size-limits.ts";
+import { maxFiles, requireCapacity, type SizeLimits, StoreFull } from "./size-limits.ts";
 import { verifiedLayer } from "./verified-layer.ts";
 
 /** Content that has neither a name nor a release gets a name here. No team can have this group. */
@@ -56,6 +56,8 @@ export class ArtifactStore {
   currentBlobs: ReadonlySet<string> = new Set();
   /** Why the backup repository may lack those blobs. */
   backupProblem: string | undefined;
+  /** Removes something dispensable from the group of a `StoreFull`. Returns false if there is nothing. */
+  makeSpace: ((group: string) => Promise<boolean>) | undefined;
   readonly #parts: ArtifactStoreParts;
   readonly #stop = new AbortController();
   /** The content of the uploads that are being replicated or committed. */
@@ -138,6 +140,17 @@ export class ArtifactStore {
     );
   }
 
+  /** Repeats work that exceeds a limit, for as long as space can be made. */
+  async withSpace<T>(work: () => T | Promise<T>): Promise<T> {
+    for (;;) {
+      try {
+        return await work();
+      } catch (error) {
+        if (!(error instanceof StoreFull && (await this.makeSpace?.(error.group)))) throw error;
+      }
+    }
+  }
+
   async #save({ path, data, expected = {}, principal }: Upload, diffId?: string): Promise<Saved> {
     const { catalog, limits } = this;
     const check = ({ sizeBytes = 0, sha256 = "" }: Partial<Content>): void => {
@@ -145,6 +158,7 @@ export class ArtifactStore {
       if (conflict !== undefined) throw new ArtifactProblem(409, conflict);
       requireCapacity(catalog, limits, path, sizeBytes, sha256);
     };
+    const fit = (content: Partial<Content>): Promise<void> => this.withSpace(() => check(content));
     async function* limited(): AsyncGenerator<Uint8Array> {
       const [known] = catalog.total.names.get(expected.sha256 ?? "") ?? [];
       let [bytes, checkedBytes] = [0, 0];
@@ -152,33 +166,34 @@ export class ArtifactStore {
         bytes += chunk.length;
         if (bytes - checkedBytes > 2 ** 20) {
           checkedBytes = bytes;
-          check(known && bytes <= known.sizeBytes ? known : { sizeBytes: bytes });
+          await fit(known && bytes <= known.sizeBytes ? known : { sizeBytes: bytes });
         }
         yield chunk;
       }
     }
     await this.#parts.replicas.local.rejectLinks(path);
     await this.find(path);
-    check(expected);
+    await fit(expected);
     const draft = await this.#parts.replicas.local.receive(limited(), expected.sizeBytes ?? 0);
     const { sha256, sizeBytes } = draft;
     const unpin = this.#pin(sha256);
     try {
       if ((expected.sha256 ?? sha256) !== sha256)
         throw new ArtifactProblem(400, `The uploaded content has the SHA-256 hash ${sha256}, not ${expected.sha256}`);
-      check(draft);
+      await fit(draft);
       // If the upload fails from here on, this release lets any leader delete its copies.
       const unfinished = { sha256, atMs: Date.now() };
       await catalog.change(() => ({ release: [unfinished] }));
       await draft.keep();
       await this.replication.spread(draft, this.#pin(sha256));
-      const { remove = [] } = await catalog.change(() => {
+      const addition = (): CatalogChange => {
         check(draft);
         const add = { path, sha256, sizeBytes, uploadedAtMs: Date.now(), uploadedBy: principal, diffId };
         if (parseBlobPath(path)) this.leases.renew([path]);
         const replaced = [...new Set([path, `${lostAndFound}/${sha256}`])].flatMap((each) => catalog.get(each) ?? []);
         return { ...removalOf(replaced.filter((old) => old.sha256 !== sha256)), remove: replaced, add, forget: [unfinished] };
-      });
+      };
+      const { remove = [] } = await this.withSpace(() => catalog.change(addition));
       return { sha256, isNew: !remove.some((old) => old.path === path) };
     } finally {
       unpin();

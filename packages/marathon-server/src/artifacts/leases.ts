@@ -10,6 +10,7 @@ const longUploadMs = 60_000;
 export class Leases {
   readonly #startMs = performance.now();
   readonly #times = new Map<string, number>();
+  readonly #useTimes = new Map<string, number>();
   readonly #uploads = new Set<{ readonly group: string; readonly startMs: number }>();
   /** The end of each group's last long upload. */
   readonly #groupTimes = new Map<string, number>();
@@ -19,19 +20,28 @@ export class Leases {
     for (const path of paths) this.#times.set(path, nowMs);
   }
 
+  /** Records that a definition uses the content. Unlike `renew`, it does not mean that a client is about to deploy it. */
+  noteUse(path: string): void {
+    this.#useTimes.set(path, performance.now());
+  }
+
   forget(path: string): void {
+    this.#useTimes.delete(path);
     this.#times.delete(path);
   }
 
   renewedAtMs(path: string): number {
-    return this.#times.get(path) ?? this.#startMs;
+    return this.#times.get(path) ?? -Infinity;
   }
 
   /** The time of a slow upload does not count, because its client still needs the blobs that it checked before. */
   hasExpired(path: string, beforeMs: number): boolean {
     const [group, nowMs] = [topGroupOf(path), performance.now()];
     const isUploading = [...this.#uploads].some((one) => one.group === group && nowMs - one.startMs > longUploadMs);
-    return !isUploading && Math.max(this.renewedAtMs(path), this.#groupTimes.get(group) ?? 0) < beforeMs;
+    return (
+      !isUploading &&
+      Math.max(this.renewedAtMs(path), this.#useTimes.get(path) ?? this.#startMs, this.#groupTimes.get(group) ?? 0) < beforeMs
+    );
   }
 
   async during<T>(path: string, upload: () => Promise<T>): Promise<T> {

@@ -14,6 +14,17 @@ export interface SizeLimits {
   readonly belongsToTeam: (path: string) => boolean;
 }
 
+/** A limit is reached, and removing other content would help. */
+export class StoreFull extends ArtifactProblem {
+  /** The top-level group whose limit it is, or "" for the whole store. */
+  readonly group: string;
+
+  constructor(group: string, message: string) {
+    super(507, message);
+    this.group = group;
+  }
+}
+
 /** Whether the store, or the team of a path, has used half of one of its limits. */
 export function isHalfFull({ total, groups }: Catalog, limits: SizeLimits, path: string): boolean {
   const exceeds = (usage: Usage | undefined, fileLimit: number, limit = Infinity): boolean =>
@@ -29,15 +40,15 @@ export function isHalfFull({ total, groups }: Catalog, limits: SizeLimits, path:
 export function requireCapacity(catalog: Catalog, limits: SizeLimits, path: string, sizeBytes: number, sha256: string): void {
   const replaced = catalog.get(path);
   const remedy = parseBlobPath(path) ? "Remove files or old images (see `mesolite image list`)" : "Remove files";
-  const check = ({ bytes, files, names }: Usage, subject: string, flag: string, fileLimit: number, limit = Infinity): void => {
+  const check = (usage: Usage, subject: string, flag: string, fileLimit: number, limit = Infinity): void => {
+    const { bytes, files, names } = usage;
+    const scope = usage === catalog.total ? "" : topGroupOf(path);
     if (!replaced && files >= fileLimit)
-      throw new ArtifactProblem(507, `${subject} has reached the limit of ${fileLimit} files. ${remedy}, or upload archives`);
+      throw new StoreFull(scope, `${subject} has reached the limit of ${fileLimit} files. ${remedy}, or upload archives`);
     const freed = replaced && names.get(replaced.sha256)?.size === 1 ? replaced.sizeBytes : 0;
     if (names.has(sha256) || sizeBytes <= freed || bytes - freed + sizeBytes <= limit) return;
-    throw new ArtifactProblem(
-      sizeBytes > limit ? 413 : 507,
-      `The file does not fit. ${subject} uses ${artifactSizeText(bytes)} of ${artifactSizeText(limit)}. ${remedy}, or ask an administrator to raise Marathon's ${flag}`,
-    );
+    const message = `The file does not fit. ${subject} uses ${artifactSizeText(bytes)} of ${artifactSizeText(limit)}. ${remedy}, or ask an administrator to raise Marathon's ${flag}`;
+    throw sizeBytes > limit ? new ArtifactProblem(413, message) : new StoreFull(scope, message);
   };
   const group = topGroupOf(path);
   if (limits.belongsToTeam(path))

@@ -6,10 +6,10 @@ import type { Sliced } from "@mesolite/marathon";
 import type { ContentUse } from "@mesolite/marathon/stored-content";
 import type { Log } from "@mesolite/runtime";
 import type { ArtifactStore } from "../artifacts/artifact-store.ts";
-import { removalOf } from "../artifacts/catalog.ts";
+import { type CatalogChange, removalOf } from "../artifacts/catalog.ts";
 import { isHalfFull } from "../artifacts/size-limits.ts";
 import { inSlices } from "../in-slices.ts";
-import type { EmbeddedBlobs } from "./embedded-blobs.ts";
+import { type EmbeddedBlobs, maxEmbeddedBytes } from "./embedded-blobs.ts";
 import { blobsOf, type ImageCatalog, imagePathOf, type ImageRecord } from "./image-catalog.ts";
 
 /** The delay in a store that is filling up. It still covers the time from an upload to its deployment. */
@@ -34,6 +34,10 @@ export interface Users {
   readonly earlier: ReadonlyMap<string, ReadonlySet<string>>;
   /** The paths of the images that were pushed by hand, and that stay without a user. */
   readonly kept: ReadonlySet<string>;
+  /** The paths that a rollback without a target needs. */
+  readonly previous: ReadonlySet<string>;
+  /** The time of the newest version that uses each path, and of the newest version with each ID. */
+  readonly versionTimes: ReadonlyMap<string, number>;
 }
 
 export class ContentCollector {
@@ -46,10 +50,13 @@ export class ContentCollector {
   *users(): Sliced<Users> {
     const { images, uses } = this.#parts;
     const [current, earlier] = [new Map<string, Set<string>>(), new Map<string, Set<string>>()];
+    const [previous, versionTimes] = [new Set<string>(), new Map<string, number>()];
     for (const use of uses()) {
       const users = use.isCurrent ? current : earlier;
-      for (const path of [...use.blobs, ...use.images.map((name) => imagePathOf(images.find(name) ?? name))])
-        users.set(path, (users.get(path) ?? new Set<string>()).add(use.id));
+      const paths = [...use.blobs, ...use.images.map((name) => imagePathOf(images.find(name) ?? name))];
+      for (const path of paths) users.set(path, (users.get(path) ?? new Set<string>()).add(use.id));
+      if (use.isPrevious) for (const path of paths) previous.add(path);
+      for (const key of [use.id, ...paths]) versionTimes.set(key, Math.max(versionTimes.get(key) ?? 0, use.versionMs));
       yield 0.2;
     }
     // The newest tag of a name stays even after its apps are gone, because frameworks and later runs may rely on it.
@@ -59,7 +66,7 @@ export class ContentCollector {
       if (!image.wasDeployed || !names.has(image.name)) kept.add(imagePathOf(image));
       names.add(image.name);
     }
-    return { current, earlier, kept };
+    return { current, earlier, kept, previous, versionTimes };
   }
 
   stateOf(image: ImageRecord, { current, earlier, kept }: Users): StoredImage["state"] {
@@ -114,7 +121,7 @@ export class ContentCollector {
     for (const [index, record] of blobs.entries()) {
       const { path } = record;
       if (index % 200 === 0) await nextTurn();
-      if (isUsed(path)) leases.renew([path]);
+      if (isUsed(path)) leases.noteUse(path);
       else if (!ofImages.has(path) && parseBlobPath(path) && !this.isHeld(record.uploadedAtMs))
         await catalog.change(() =>
           catalog.get(path) === record && hasExpired(path)
@@ -130,11 +137,58 @@ export class ContentCollector {
     for (const path of users.current.keys()) if (store.copiesOf(path) > 0) await embedded.add(path);
   }
 
+  /**
+   * Removes the oldest image or large upload that only a rollback by several versions needs.
+   * @param group "" for all groups
+   * @returns false if there is none
+   */
+  async removeOldest(group: string): Promise<boolean> {
+    const { store, images, delayMs, log } = this.#parts;
+    const { catalog, leases } = store;
+    const users = await inSlices(this.users());
+    const byPath = new Map(images.list().map((image) => [imagePathOf(image), image]));
+    const timeOf = (key: string): number => users.versionTimes.get(key) ?? 0;
+    // A lease from before an app's newest version belongs to a client that has finished.
+    const finishedAtMs = (path: string): number =>
+      [...(users.earlier.get(path) ?? [])].reduce((ms, id) => Math.max(ms, timeOf(id) - Date.now()), -delayMs) +
+      performance.now();
+    const isDispensable = (path: string): boolean =>
+      path.startsWith(`${group}/`) &&
+      (byPath.has(path) || (catalog.get(path)?.sizeBytes ?? 0) > maxEmbeddedBytes) &&
+      ![users.current, users.previous, users.kept].some((paths) => paths.has(path)) &&
+      leases.renewedAtMs(path) <= finishedAtMs(path);
+    const path = [...users.earlier.keys()].sort((a, b) => timeOf(a) - timeOf(b)).find(isDispensable);
+    if (path === undefined) return false;
+    const image = byPath.get(path);
+    const ofOthers = await inSlices(this.blobsOfImages((other) => other !== image));
+    const { remove } = await catalog.change(() => {
+      if (!isDispensable(path) || (image && images.find(image) !== image)) return {};
+      if (image) return this.removalOfImage(image, users, ofOthers, finishedAtMs(path));
+      leases.forget(path);
+      return removalOf([catalog.get(path) ?? []].flat());
+    });
+    if (remove) log.info(`Removed ${path} of an old version, to make space for an upload`);
+    return true;
+  }
+
+  /**
+   * @param ofOthers the blobs of all other images
+   * @param neededAtMs a layer with a later lease belongs to a push in progress
+   */
+  removalOfImage(image: ImageRecord, users: Users, ofOthers: ReadonlySet<string>, neededAtMs: number): CatalogChange {
+    const { store, images } = this.#parts;
+    const isFree = (blob: string): boolean =>
+      ![ofOthers, users.current, users.earlier].some((used) => used.has(blob)) && store.leases.renewedAtMs(blob) <= neededAtMs;
+    const freed = blobsOf(image).filter(isFree);
+    for (const path of [imagePathOf(image), ...freed]) store.leases.forget(path);
+    return { ...removalOf(freed.flatMap((blob) => store.catalog.get(blob) ?? [])), ...images.changeOf([], [image]) };
+  }
+
   async #collectImage(image: ImageRecord, state: StoredImage["state"], hasExpired: (path: string) => boolean): Promise<void> {
     const { store, images, log } = this.#parts;
     const path = imagePathOf(image);
     if (state === "kept") return;
-    if (state !== "unused") store.leases.renew([path]);
+    if (state !== "unused") store.leases.noteUse(path);
     const { puts } = await store.catalog.change(() => {
       if (images.find(image) !== image) return {};
       if (state === "unused") return hasExpired(path) ? images.changeOf([], [image]) : {};

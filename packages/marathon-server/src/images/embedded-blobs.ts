@@ -12,7 +12,7 @@ import { topGroupOf } from "../artifacts/catalog.ts";
 import type { MarathonOptions } from "../marathon-options.ts";
 
 /** The archive of a file that is as large as the largest secret. */
-const maxBlobBytes = 96 * 1024;
+export const maxEmbeddedBytes = 96 * 1024;
 /** A restore accepts 60 MiB of state. Each copy counts as at least `minCopyBytes`, which also limits their number. */
 const maxBytes = 2 ** 24;
 const maxGroupBytes = 2 ** 22;
@@ -52,7 +52,8 @@ export class EmbeddedBlobs {
   async add(path: string): Promise<void> {
     const { catalog, replication } = this.#store;
     const record = this.#store.blob(path);
-    if (!this.#box || !record || record.sizeBytes > maxBlobBytes || this.#copies.has(path) || this.#fullness(path) >= 1) return;
+    if (!this.#box || !record || record.sizeBytes > maxEmbeddedBytes || this.#copies.has(path) || this.#fullness(path) >= 1)
+      return;
     const content = deflateSync(await buffer(await replication.read(record.sha256)));
     const copy = { path, sealed: Buffer.from(this.#box.encrypt(content, path)).toString("base64") };
     const puts = [{ key: keyOf(path), value: Buffer.from(JSON.stringify(copy)) }];

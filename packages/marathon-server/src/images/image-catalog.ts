@@ -2,8 +2,8 @@
 import { hash } from "node:crypto";
 import { blobPath, layerPath, type StoredImageName } from "@mesolite/base";
 import { type Sliced, storeKeys } from "@mesolite/marathon";
-import { ArtifactProblem } from "../artifacts/artifact-problem.ts";
 import type { CatalogChange } from "../artifacts/catalog.ts";
+import { StoreFull } from "../artifacts/size-limits.ts";
 import type { ImageVariant } from "./image-config.ts";
 
 export interface ImageRecord {
@@ -54,8 +54,9 @@ export class ImageCatalog {
     const old = this.find(image);
     const exceeds = (key: string, limit: number): boolean =>
       (this.#bytes.get(key) ?? 0) + sizeOf(image) - (old ? sizeOf(old) : 0) > limit;
-    const subject = exceeds(groupOf(image), maxGroupBytes) ? `The group ${groupOf(image)}` : exceeds("", maxBytes) && "The store";
-    if (subject) throw new ArtifactProblem(507, `${subject} has too many images. Remove some with \`mesolite image remove\``);
+    const [group, problem] = [groupOf(image), "has too many images. Remove some with `mesolite image remove`"];
+    if (exceeds(group, maxGroupBytes)) throw new StoreFull(`/${group}`, `The group ${group} ${problem}`);
+    if (exceeds("", maxBytes)) throw new StoreFull("", `The store ${problem}`);
   }
 
   changeOf(saved: readonly ImageRecord[], removed: readonly ImageRecord[] = []): CatalogChange {

@@ -16,7 +16,7 @@ import {
 import { type CanView, type Sliced, storeKeys } from "@mesolite/marathon";
 import { ArtifactProblem } from "../artifacts/artifact-problem.ts";
 import type { ArtifactStore } from "../artifacts/artifact-store.ts";
-import { removalOf } from "../artifacts/catalog.ts";
+import type { CatalogChange } from "../artifacts/catalog.ts";
 import type { Content } from "../artifacts/replica.ts";
 import { inSlices } from "../in-slices.ts";
 import type { MarathonOptions } from "../marathon-options.ts";
@@ -47,6 +47,7 @@ export class ImageStore {
     this.embedded = new EmbeddedBlobs(parts.store, parts.secrets);
     this.collector = new ContentCollector({ ...parts, images: this.catalog, embedded: this.embedded, restoredAtMs });
     this.#delayMs = parts.delayMs;
+    parts.store.makeSpace = (group) => this.collector.removeOldest(group);
   }
 
   static async open(parts: Parts, records: ReadonlyMap<string, Uint8Array>): Promise<ImageStore> {
@@ -92,7 +93,7 @@ export class ImageStore {
       (text) => hash("sha256", text),
     );
     let image!: ImageRecord;
-    await artifacts.catalog.change(() => {
+    const addition = (): CatalogChange => {
       for (const path of paths) if (!artifacts.blob(path)) throw lacking(path);
       const old = catalog.find({ name, id });
       image = {
@@ -110,7 +111,8 @@ export class ImageStore {
       artifacts.leases.renew([...paths, imagePathOf(image)]);
       const previous = catalog.list(name).filter((other) => other.id !== id && other.tags.includes(tag));
       return catalog.changeOf([image, ...previous.map((other) => withoutTag(other, tag))]);
-    });
+    };
+    await artifacts.withSpace(() => artifacts.catalog.change(addition));
     return image;
   }
 
@@ -120,7 +122,6 @@ export class ImageStore {
     const image = catalog.find(name);
     if (!image) throw notFound(name);
     const [path, startMs] = [imagePathOf(image), performance.now()];
-    const neededAtMs = artifacts.leases.renewedAtMs(path);
     const users = await inSlices(collector.users());
     const ofOthers = await inSlices(collector.blobsOfImages((other) => other !== image));
     await artifacts.catalog.change(() => {
@@ -134,13 +135,7 @@ export class ImageStore {
         throw new ArtifactProblem(409, `${subject} is needed to roll back ${who}. To remove it anyway, use --force`);
       if (artifacts.leases.renewedAtMs(path) > startMs)
         throw new ArtifactProblem(409, `${subject} has just been used. Retry later`);
-      // A later lease belongs to a push in progress.
-      const isFree = (blob: string): boolean =>
-        ![ofOthers, users.current, users.earlier].some((used) => used.has(blob)) &&
-        artifacts.leases.renewedAtMs(blob) <= neededAtMs;
-      const freed = blobsOf(image).filter(isFree);
-      for (const each of [path, ...freed]) artifacts.leases.forget(each);
-      return { ...removalOf(freed.flatMap((blob) => artifacts.catalog.get(blob) ?? [])), ...catalog.changeOf([], [image]) };
+      return collector.removalOfImage(image, users, ofOthers, artifacts.leases.renewedAtMs(path));
     });
   }
 

@@ -1,5 +1,7 @@
 import type { StoredImageName } from "@mesolite/base";
+import { previousWorking } from "../deployments/rollback-target.ts";
 import { aclIdOf } from "../permissions/permissions.ts";
+import { releasesOf, rollbackTargetOf } from "../releases/release-history.ts";
 import type { App } from "../runspec/app/app.ts";
 import { fileBlobsOf } from "../runspec/app/file-blobs.ts";
 import { jobPath, runSpecOf } from "../runspec/job/run-spec.ts";
@@ -13,6 +15,9 @@ export interface ContentUse {
   readonly id: string;
   /** False if the definition may be needed only for a rollback. */
   readonly isCurrent: boolean;
+  /** Whether a rollback without a target returns to the definition. */
+  readonly isPrevious: boolean;
+  readonly versionMs: number;
   readonly images: readonly StoredImageName[];
   readonly blobs: readonly string[];
 }
@@ -25,10 +30,18 @@ export function* contentUses(state: MarathonState): Generator<ContentUse> {
   const isNeeded = ({ id }: App): boolean => !oneOff.has(id) || root.apps.has(id);
   for (const spec of currentSpecs(state)) if (isNeeded(spec)) yield useOf(spec, true);
   for (const spec of keptSpecs(state)) if (isNeeded(spec)) yield useOf(spec, false);
+  for (const spec of previousSpecs(state)) yield { ...useOf(spec, false), isPrevious: true };
 }
 
 function useOf(spec: App, isCurrent: boolean): ContentUse {
-  return { id: aclIdOf(spec.id), isCurrent, images: storedImagesOf(spec), blobs: fileBlobsOf(spec) };
+  return {
+    id: aclIdOf(spec.id),
+    isCurrent,
+    isPrevious: false,
+    versionMs: Date.parse(spec.version),
+    images: storedImagesOf(spec),
+    blobs: fileBlobsOf(spec),
+  };
 }
 
 function* currentSpecs({ root, jobs, deployments, config }: MarathonState): Generator<App> {
@@ -40,4 +53,10 @@ function* currentSpecs({ root, jobs, deployments, config }: MarathonState): Gene
   }
   for (const job of jobs.jobs.values()) yield runSpecOf(job, jobPath(job.id), config, root.version);
   for (const { spec } of jobs.runs.all()) yield spec;
+}
+
+function* previousSpecs(state: MarathonState): Generator<App> {
+  for (const app of state.root.apps.values()) yield previousWorking({ state }, app, app.version) ?? app;
+  for (const groupId of new Set(Array.from(state.releases.all(), (release) => release.groupId)))
+    yield* rollbackTargetOf(releasesOf(state, groupId))?.content.apps ?? [];
 }

@@ -59,7 +59,7 @@ export function lastPromoted({ change, proven, unmigrated }: DeploymentPlan, app
  * current configuration never worked and the app was scaled after that configuration was deployed, the result keeps the current
  * instance count.
  */
-export function previousWorking({ state }: ReadContext, app: App, version: string): App | undefined {
+export function previousWorking({ state }: Pick<ReadContext, "state">, app: App, version: string): App | undefined {
   const stored = [...(state.versions.get(app.id)?.values() ?? [])].sort((a, b) => (a.version < b.version ? 1 : -1));
   const candidates = [...healthyVersionsOf(state, app.id), ...stored.filter((one) => healthOf(state, one) === "unknown")];
   const target = candidates.find(
