@@ -1,10 +1,11 @@
 import { path } from "./definition-parts.ts";
-import { array, boolean, object, string } from "./schema.ts";
+import { array, boolean, integer, object, string } from "./schema.ts";
 
 export const uploadedFiles = object(
   {
     source: path("The local file or directory. `mesolite apply` uploads it if `sha256` is absent.").optional(),
     sha256: string("The hash of the upload, which belongs to the definition's top-level group.", { pattern: /^[0-9a-f]{64}$/ }),
+    uid: integer("The user that gets the files if the container starts as root.").optional(),
   },
   "Uploaded files for a container with an image. Each container gets its own copy. Together with `named`, they are placed in that volume instead, and are replaced there until a task changes one of them. Mesolite only.",
 ).named("UploadedFiles");

@@ -119,6 +119,8 @@ export interface UploadSource {
   readonly uri: string;
   /** Earlier uploads to the same volume, by which an agent recognizes a moved or restored copy. */
   readonly earlier?: readonly string[] | undefined;
+  /** The user that gets the files if the container starts as root. */
+  readonly uid?: number | undefined;
   readonly owner: FetchOwner;
 }
 

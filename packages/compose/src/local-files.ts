@@ -25,6 +25,8 @@ export interface Upload {
 export interface LocalFiles {
   /** Returns undefined if nothing exists at the path. */
   typeOf(path: string): "file" | "directory" | undefined;
+  /** Returns the uid that a local container would see, unless that is root or the path is missing. */
+  ownerOf(path: string): number | undefined;
   /** @param excluded relative to `path` */
   list(path: string, projectDirectory: string, excluded: readonly string[]): Listing;
   pack(entries: readonly LocalEntry[]): Upload;
@@ -46,7 +48,7 @@ export interface ProjectPath {
   readonly description: string;
   /** The full name of its volume. */
   readonly volume?: string | undefined;
-  /** Set for data that is already deployed, and has never had an upload. */
+  /** Set for data that is already deployed, and that ignores no local files. */
   readonly isSettled?: boolean;
   readonly upload?: Upload | undefined;
   readonly deployedSha256?: string | undefined;

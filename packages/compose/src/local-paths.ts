@@ -7,7 +7,7 @@ import type { AppVolume } from "@mesolite/api";
 import { isUploadContent } from "@mesolite/base";
 import { DeployedPaths, type PathVolume } from "./deployed-paths.ts";
 import type { Project } from "./load-project.ts";
-import type { Listing, LocalEntry, LocalFiles, ProjectPath } from "./local-files.ts";
+import type { Listing, LocalEntry, LocalFiles, ProjectPath, Upload } from "./local-files.ts";
 import { entriesOf, field, textOf } from "./node-values.ts";
 import type { Node } from "./parse-tree.ts";
 import { InvalidValue } from "./problems.ts";
@@ -186,7 +186,7 @@ export class LocalPaths {
     if (entries.length === 0 && wasSecret) throw new InvalidValue(node, `${source} does not exist`);
     const upload = this.#local.pack(entries.length === 0 ? [emptyDirectory] : entries);
     const description = entries.length === 0 ? "configuration; missing here, so it is an empty directory" : "configuration";
-    return { source, files: { source, sha256: upload.sha256 }, description, upload, deployedSha256: deployed?.sha256 };
+    return { source, files: this.#filesOf(source, upload, deployed), description, upload, deployedSha256: deployed?.sha256 };
   }
 
   #volumeContent({ key: source, node }: Root, { name, isFile, isKnown, isData, files, status }: PathVolume): Content {
@@ -202,6 +202,7 @@ export class LocalPaths {
     // Without an upload, there would be no file to mount.
     if (!this.#uses.has(source) || (isDeclared && (isKnown || !isFile))) return kept;
     if (isData && status?.path !== undefined) {
+      if (!this.#hasContent(source)) return { ...kept, isSettled: true };
       const tar = isFile ? `${posix.dirname(source)} ${posix.basename(source)}` : `${source} .`;
       const remedy = `To replace it: tar -cf - -C ${tar} | mesolite volumes import --yes ${volume}`;
       return {
@@ -228,15 +229,24 @@ export class LocalPaths {
     if (isFile && first?.type === "directory" && entries.length > 1)
       throw new InvalidValue(node, `${source} is a directory, but the volume ${volume} holds it as a file; rename the directory`);
     const hasContent = entries.some(isUploadContent);
-    const hasStructure = entries.some(
-      ({ path, type, mode, uid }) => type === "directory" && (path !== "" || uid !== undefined || (mode & 0o002) !== 0),
-    );
+    const hasStructure =
+      this.#local.ownerOf(this.#absolute(source)) !== undefined ||
+      entries.some(
+        ({ path, type, mode, uid }) => type === "directory" && (path !== "" || uid !== undefined || (mode & 0o002) !== 0),
+      );
     if (!hasContent && files) return { ...kept, description: `the volume ${volume} keeps its files; there are none to upload` };
     if (!first || (!hasContent && (isKnown || !hasStructure))) return kept;
     const upload = this.#local.pack(isFile ? [emptyDirectory, { ...first, path: posix.basename(source) }] : entries);
     const description =
       hasContent && !isDeclared ? `configuration in the volume ${volume}, until a service changes it` : kept.description;
-    return { source, volume, files: { source, sha256: upload.sha256 }, description, upload, deployedSha256: files?.sha256 };
+    return { source, volume, files: this.#filesOf(source, upload, files), description, upload, deployedSha256: files?.sha256 };
+  }
+
+  /** The first owner stays, so that applying the project as another user changes nothing. */
+  #filesOf(source: string, { sha256, entries }: Upload, deployed: AppVolume["files"]): AppVolume["files"] {
+    const isOwn = entries[0]?.uid === undefined;
+    const uid = deployed ? deployed.uid : isOwn ? this.#local.ownerOf(this.#absolute(source)) : undefined;
+    return { source, sha256, ...(uid !== undefined && { uid }) };
   }
 
   #readable(key: string, node: Node, excluded: readonly string[]): readonly LocalEntry[] {

@@ -5,6 +5,7 @@ import { containerVolumes } from "./docker-spec.ts";
 interface Listed {
   readonly uri: string;
   readonly earlier?: readonly string[];
+  readonly uid?: number;
   readonly path?: string;
 }
 
@@ -30,21 +31,23 @@ export function uploadedVolumes(
   const listed = parsed(labels?.labels?.findLast(({ key }) => key === uploadsLabel)?.value);
   const volumes: ContainerVolume[] = [];
   for (const { container_path, mode } of wanted) {
-    const { uri, earlier, path } = listed.get(container_path) ?? {};
+    const { uri, earlier, uid, path } = listed.get(container_path) ?? {};
     if (uri === undefined) return err(`Volume ${container_path}: the label ${uploadsLabel} does not name its files`);
     const source = path === undefined ? undefined : ({ type: "SANDBOX_PATH", sandbox_path: { type: "SELF", path } } as const);
     const mounts = source
       ? containerVolumes([{ container_path, mode, source }], { persistent, sharedDir: undefined, around: undefined })
       : ok([{ containerPath: container_path, readOnly: mode === "RO" }]);
     if (!mounts.ok) return mounts;
-    volumes.push(...mounts.value.map((mount) => ({ ...mount, files: { uri, earlier, owner } })));
+    volumes.push(...mounts.value.map((mount) => ({ ...mount, files: { uri, earlier, uid, owner } })));
   }
   return ok(volumes);
 }
 
 /** Leaves out invalid entries. The agent uses the hashes in file names. */
 function parsed(text = "{}"): ReadonlyMap<string, Listed> {
-  const isValid = ({ uri, earlier = [], path = "" }: Listed): boolean =>
+  const isValid = ({ uri, earlier = [], uid = 0, path = "" }: Listed): boolean =>
+    Number.isInteger(uid) &&
+    uid >= 0 &&
     [uri, path, ...earlier].every((value) => typeof value === "string") &&
     /^(artifact|https?):\/\/.*\/[0-9a-f]{64}$/.test(uri) &&
     earlier.length <= maxEarlier &&

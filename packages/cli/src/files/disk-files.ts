@@ -27,6 +27,8 @@ export const diskFiles: LocalFiles = {
     const stats = statOf(path);
     return stats && (stats.isFile() ? "file" : "directory");
   },
+  // On other systems, the engine runs in a virtual machine, which hides the owners.
+  ownerOf: (path) => (process.platform === "linux" && statOf(path)?.uid) || undefined,
   list,
   pack(listed): Upload {
     const entries = listed.map((entry) =>

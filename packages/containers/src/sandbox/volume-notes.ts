@@ -5,8 +5,11 @@
 import { existsSync, mkdirSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 
-/** `keeps-mode`: the mode comes from an image. `replaces-ID`: the data comes from that container's anonymous volume. */
-type Note = "keeps-mode" | `replaces-${string}`;
+/**
+ * `keeps-mode`: the mode comes from an image. `replaces-ID`: the data comes from that container's anonymous volume.
+ * `has-owner`: the uploaded files have been given to a user.
+ */
+type Note = "keeps-mode" | "has-owner" | `replaces-${string}`;
 
 /** Notes outlive their volume, so that the volume after a wipe does not get the data of the same old container again. */
 const minAgeMs = 7 * 24 * 3_600_000;

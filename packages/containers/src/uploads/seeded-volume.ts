@@ -9,7 +9,7 @@ import { dirname } from "node:path";
 import { promisify } from "node:util";
 import { isSameUploadEntry, isUploadContent, type UploadEntry, type UploadIndex, type UploadStatus } from "@mesolite/base";
 import { systemPath } from "../process/system-program.ts";
-import { addVolumeNote, notesOf } from "../sandbox/volume-notes.ts";
+import { addVolumeNote, hasVolumeNote, notesOf } from "../sandbox/volume-notes.ts";
 import {
   archivedEntries,
   atEntry,
@@ -87,13 +87,18 @@ export class SeededVolume {
     );
   }
 
-  /** Gives the uploaded files to the first user other than root that mounts them writable. */
-  async giveTo(uid: number): Promise<void> {
-    if ((await stat(this.#directory)).uid !== 0) return;
+  /**
+   * Gives the uploaded files to the first user other than root that mounts them writable.
+   * @param localUid replaces root, but only once, because such a container may take the files for itself
+   */
+  async giveTo(containerUid: number, localUid = 0): Promise<void> {
+    const uid = containerUid || (hasVolumeNote(this.#directory, "has-owner") ? 0 : localUid);
+    if (uid === 0 || (await stat(this.#directory)).uid !== 0) return;
     const paths = new Set(["", ...(await this.#entries((await this.#record())?.sha256)).keys()]);
     // An import has replaced the upload.
     if (paths.size === 1) await findEntry(this.#directory, "", ({ path }) => !paths.add(path));
     await giveEntries(this.#directory, [...paths], uid);
+    addVolumeNote(this.#directory, "has-owner");
   }
 
   async #replace(record: SeedRecord, sha256: string, file: string, signal: AbortSignal): Promise<string | undefined> {

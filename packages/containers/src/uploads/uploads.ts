@@ -63,7 +63,10 @@ export class Uploads {
       if (files && persistentRoot === undefined) {
         const base = `${this.#root}/${spec.containerId}`;
         const paths = await this.#copy(files, base, `${i}`, signal).catch(fail);
-        gives.push((uid) => giveEntries(base, paths, uid));
+        gives.push(async (uid) => {
+          const owner = uid || files.uid;
+          if (owner) await giveEntries(base, paths, owner);
+        });
         (HostConfig.Mounts ??= []).push({ Type: "bind", Source: `${base}/${i}`, Target: containerPath, ReadOnly: readOnly });
         placed.push({ ...volume, hostPath: `${base}/${i}` });
       } else placed.push(volume);
@@ -74,11 +77,11 @@ export class Uploads {
           spec.sandboxDir,
           `The files at ${containerPath} were not updated, because a task has written ${JSON.stringify(written)}`,
         );
-      if (!readOnly) gives.push((uid) => this.#inTurn(persistentRoot, (seeded) => seeded.giveTo(uid)));
+      if (!readOnly) gives.push((uid) => this.#inTurn(persistentRoot, (seeded) => seeded.giveTo(uid, files.uid)));
     }
     await makeMountPoints(placed, spec.docker?.parameters ?? []);
     return async (uid) => {
-      if (uid !== 0 && process.getuid?.() === 0) for (const give of gives) await give(uid);
+      if (process.getuid?.() === 0) for (const give of gives) await give(uid);
     };
   }
 

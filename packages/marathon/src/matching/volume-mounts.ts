@@ -37,7 +37,7 @@ export function uploadLabels(
     if (!files) return [];
     const uri = artifactUrl(`artifact://${blobPath(id, files.sha256)}`, config);
     const earlier = named && earlierUploads?.get(fullVolumeName(named.name, id))?.filter((hash) => hash !== files.sha256);
-    return [[containerPath, { uri, earlier, path: named && mountedPath(id, named) }] as const];
+    return [[containerPath, { uri, earlier, uid: files.uid, path: named && mountedPath(id, named) }] as const];
   });
   return entries.length === 0 ? {} : { [uploadsLabel]: JSON.stringify(Object.fromEntries(entries)) };
 }

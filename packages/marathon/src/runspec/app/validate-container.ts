@@ -42,6 +42,7 @@ function validateFiles({ executor }: App, { docker, volumes }: Container): Viola
     if (!files) return [];
     if (!docker || !["", "//cmd"].includes(executor))
       return at("files", 'needs an image and the default executor. Use "fetch" to put files in the sandbox');
+    if ((files.uid ?? 0) < 0) return at("files/uid", "must not be negative");
     if (!containerPath.startsWith("/")) return at("containerPath", "must be absolute in a volume with files");
     if (volumes.some((other, j) => j !== i && other.containerPath === containerPath))
       return at("containerPath", "is also the path of another volume");
