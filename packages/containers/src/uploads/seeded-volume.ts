@@ -42,6 +42,8 @@ export type WithArchive = <T>(sha256: string, use: (file: string) => Promise<T>)
 const maxSingleFlushes = 100;
 /** Limits the downloads that can delay the first launch after a move. */
 const maxRecognizedBytes = 256 * 2 ** 20;
+/** Each index is held in memory. The files of a forgotten upload count as those of a task. */
+const maxPending = 4;
 /** File times come from a clock that lags by up to one tick. */
 const clockSlackMs = 50;
 
@@ -114,7 +116,7 @@ export class SeededVolume {
       return conflict;
     }
     await this.#keepIndex(sha256, file, index);
-    await this.#save({ sha256: record.sha256, pending: [...new Set([...(record.pending ?? []), sha256])] });
+    await this.#save({ sha256: record.sha256, pending: [...new Set([...(record.pending ?? []), sha256])].slice(-maxPending) });
     for (const entries of known.toReversed())
       for (const entry of [...entries.values()].reverse()) {
         if (wanted.get(entry.path)?.type === entry.type || !(await hasEntry(root, entry))) continue;
@@ -138,8 +140,8 @@ export class SeededVolume {
     const [current, pending] = [[...(await this.#entries(record.sha256)).values()], await this.#pending(record)];
     if (pending.length === 0 && !current.some(isUploadContent)) return this.#firstContent();
     const isIntact = async (entry: UploadEntry): Promise<boolean> => {
-      // SQLite keeps committed changes beside a database file that is still unchanged.
-      if ((await statOf(root, `${entry.path}-wal`).catch(() => undefined))?.size) return false;
+      // SQLite keeps committed changes beside a database file that is still unchanged. An empty log means that it is open.
+      if (await statOf(root, `${entry.path}-wal`).catch(() => undefined)) return false;
       if (await hasEntry(root, entry, verifiedAtMs)) return true;
       const wasChanging = pending.some((entries) => !isSameUploadEntry(entry, entries.get(entry.path)));
       return wasChanging && this.#isReplaceable(entry.path, pending);

@@ -20,6 +20,8 @@ const maxReportWaitMs = 900;
 /** Launches on the same volume wait for this long at most. */
 const restoreTimeoutMs = 5 * 60_000;
 const statusTtlMs = 5 * 60_000;
+/** Each check holds an index of up to 32 MiB in memory. */
+const concurrentChecks = 4;
 
 type Give = (uid: number) => Promise<void>;
 
@@ -36,6 +38,7 @@ export class Uploads {
   readonly #queues = new Map<string, Promise<unknown>>();
   /** The volumes of the containers with uploaded files, in the order of their launches. */
   readonly #mounts = new Map<string, readonly ContainerVolume[]>();
+  readonly #runningChecks = new Set<Promise<unknown>>();
   #checks = new Map<string, Check>();
 
   constructor(workDir: string, fetcher: Pick<Fetcher, "withBlob">) {
@@ -105,12 +108,21 @@ export class Uploads {
     this.#checks = checks;
     const running = [...checks].flatMap(([path, check]) => {
       if (!isFresh && performance.now() - check.atMs < statusTtlMs) return [];
-      return (check.running ??= this.#inTurn(path, (volume) => volume.status())
-        .catch(() => undefined)
-        .then((status) => void Object.assign(check, { status, running: undefined, atMs: performance.now() })));
+      return (check.running ??= this.#statusOf(path).then(
+        (status) => void Object.assign(check, { status, running: undefined, atMs: performance.now() }),
+      ));
     });
     await Promise.race([Promise.all(running), sleep(maxReportWaitMs, undefined, { ref: false })]);
     return new Map([...checks].map(([path, { status }]) => [path, status]));
+  }
+
+  async #statusOf(directory: string): Promise<UploadStatus | undefined> {
+    await this.#queues.get(directory); // A download to one volume must not delay the checks of others.
+    const running = this.#runningChecks;
+    while (running.size >= concurrentChecks) await Promise.race(running);
+    const status = this.#inTurn(directory, (volume) => volume.status()).catch(() => undefined);
+    running.add(status);
+    return status.finally(() => running.delete(status));
   }
 
   /** A rollback does not restart the containers that a failed update has not reached, so they get their files back here. */
