@@ -6,7 +6,7 @@ import { CommandError } from "../report.ts";
 import { type ListingOptions, showListing, table } from "../terminal/listing.ts";
 import { withProgress } from "../terminal/progress.ts";
 import { basePlatform, findEngine, inspectLocal, type LocalImage, noEngineText } from "./local-engine.ts";
-import { imageRequest, imagesAt, targetOf } from "./stored-images.ts";
+import { hasTeam, imageRequest, imagesAt, sharedGroup, targetOf } from "./stored-images.ts";
 import { saveImage, sourceOfLocal, uploadImage } from "./upload-image.ts";
 
 type Server = Pick<Addresses, "marathon">;
@@ -42,7 +42,12 @@ export function platformProblem(name: string, { platform }: LocalImage, { platfo
 /** @returns the text to print @throws CommandError */
 export async function pushImage(name: string, group: () => Promise<string>, { marathon }: Server): Promise<string> {
   const full = parseStoredImage(name);
-  const target = full ? { name: full.name, tag: full.tag ?? "latest" } : targetOf(await group(), name);
+  const owner = full ? "" : await group();
+  if (owner === "/" && (await hasTeam(marathon, [sharedGroup])))
+    throw new CommandError(
+      `The group /${sharedGroup} belongs to a team. Use --team with the group of the apps that need ${name}`,
+    );
+  const target = full ? { name: full.name, tag: full.tag ?? "latest" } : targetOf(owner, name);
   const reference = storedImageText(target);
   if (/@|^(sha256:)?[0-9a-f]{12,64}$/.test(name) || !parseStoredImage(reference))
     throw new CommandError(`"${name}" is not of the form NAME or NAME:TAG. Name the image with "docker tag"`);

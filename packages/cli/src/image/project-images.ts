@@ -39,7 +39,7 @@ export async function chooseImages(
 ): Promise<ReadonlyMap<string, ChosenImage>> {
   const pushed = new PushedImages(cluster.marathon);
   const [store] = await Promise.all([pushed.list(project.group.id), pushed.list("/")]);
-  const platforms = store?.platforms.map(({ platform }) => platform) ?? [];
+  const platforms = store ? platformsFor(project.group.id, store) : [];
   const stop = new AbortController();
   return withProgress("Inspecting the images", (show) => {
     const builds = new ProjectBuilds([...project.images.values()], platforms, show, stop.signal);
@@ -47,6 +47,12 @@ export async function chooseImages(
   })
     .catch(failOnFile)
     .finally(() => stop.abort());
+}
+
+/** Includes the platforms of the deployed builds, whose machines may be down. */
+function platformsFor(group: string, { platforms, images }: ImageList): readonly string[] {
+  const deployed = images.filter(({ name, state }) => state === "inUse" && `/${name}`.startsWith(`${group}/build/`));
+  return [...new Set([...platforms.map(({ platform }) => platform), ...deployed.flatMap((image) => image.platforms)])];
 }
 
 /** @param project the result of `fitToCluster` @throws CommandError */
@@ -179,10 +185,20 @@ class ImageChooser {
     if (!local || !pin.inspection) return pin;
     const { image: found, copies = [] } = pin.inspection;
     if (!found) return pin.reference.includes("@") || pin.labels?.[imageIdLabel] ? pin : this.#copy(image, local, target);
-    if ([found, ...copies].some(({ id }) => id === local.id)) return pin;
+    if ([found, ...copies].some(({ id }) => id === local.id))
+      return this.#shouldUnify(appId, pin) ? this.#copy(image, local, target) : pin;
     if (policy === "never") return this.#copy(image, local, target);
     const warning = `the cluster's ${name} differs from the one that was built on this computer; to deploy that one, run "mesolite image push ${name}"`;
     return local.isBuiltHere && policy !== "always" ? { warning, ...pin } : pin;
+  }
+
+  /** Whether an update would run different images under one name, although all those agents could run the same stored one. */
+  #shouldUnify(appId: string, { labels, inspection }: PinnedImage): boolean {
+    const { apps, store } = this.#parts;
+    const [label, copies] = [labels?.[imageIdLabel], inspection?.copies ?? []];
+    const [platform, other] = store?.platforms ?? [];
+    const isUpdate = label !== undefined && label !== apps.get(appId)?.labels[imageIdLabel];
+    return isUpdate && new Set(copies.map(({ id }) => id)).size > 1 && !other && (platform?.agents ?? 0) >= copies.length;
   }
 
   #copy(image: ServiceImage, local: LocalImage, target: ImageTarget): Promise<ChosenImage> {

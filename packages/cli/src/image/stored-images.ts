@@ -6,7 +6,7 @@ import { artifactTimeoutMs } from "../artifact/artifacts-api.ts";
 import { bestEffort, marathonAt, required } from "../cluster/request.ts";
 
 /** The group of the images that an administrator pushes for the apps outside all teams. */
-const sharedGroup = "library";
+export const sharedGroup = "library";
 
 export const noStoreText = "this Marathon cannot store images: upgrade the cluster, and enable its artifact store";
 
@@ -72,13 +72,15 @@ export class PushedImages {
     for (let depth = segments.length; depth >= 0; depth--) {
       const target = targetOf(segments.slice(0, depth).join("/"), image);
       const found = images.find(({ name, tags }) => name === target.name && tags.includes(target.tag));
-      if (found && (depth > 0 || !(await this.#isTeam(segments[0])))) return storedImageText({ ...target, id: found.id });
+      if (found && (depth > 0 || !(await hasTeam(this.#marathon, [segments[0], sharedGroup]))))
+        return storedImageText({ ...target, id: found.id });
     }
     return undefined;
   }
+}
 
-  async #isTeam(group: string | undefined): Promise<boolean> {
-    const request = marathonAt(this.#marathon).connection.get<{ teams?: readonly Team[] }>(`${clusterApiPath}/teams`);
-    return (await bestEffort(request))?.teams?.some(({ name }) => name === group) === true;
-  }
+/** Whether one of these top-level groups belongs to a team. */
+export async function hasTeam(marathon: string, groups: readonly (string | undefined)[]): Promise<boolean> {
+  const request = marathonAt(marathon).connection.get<{ teams?: readonly Team[] }>(`${clusterApiPath}/teams`);
+  return (await bestEffort(request))?.teams?.some(({ name }) => groups.includes(name)) === true;
 }
