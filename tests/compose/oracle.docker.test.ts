@@ -35,7 +35,10 @@ function importAll(socket: string): void {
   importImages(socket);
   importBoxImage(socket);
   importZooKeeperImage(socket);
-  importImage(socket, "dnsmasq:debian", { programs: ["/usr/sbin/dnsmasq"], changes: ['ENTRYPOINT ["/usr/sbin/dnsmasq", "-d", "--user=root"]'] });
+  importImage(socket, "dnsmasq:debian", {
+    programs: ["/usr/sbin/dnsmasq"],
+    changes: ['ENTRYPOINT ["/usr/sbin/dnsmasq", "-d", "--user=root"]'],
+  });
   importImage(socket, "prometheus:debian", {
     programs: ["/usr/bin/prometheus"],
     changes: ['ENTRYPOINT ["/usr/bin/prometheus"]', "USER 65534"],

@@ -43,9 +43,9 @@ async function startMarathon(jobs: readonly object[] = []) {
     void text(request).then((body) => {
       const [path = "", query = ""] = request.url?.split("?") ?? [];
       if (query.includes("dryRun")) return response.end('{"steps":[],"apps":[],"deployments":[]}');
-      if (request.method !== "PUT") return response.end(JSON.stringify(responses[path] ?? []));
-      sent.push(JSON.parse(body) as Group);
-      responses[path] = { apps: sent.at(-1)?.apps.map(withDefaults) };
+      if (request.method !== "PUT" && path !== "/v2/releases") return response.end(JSON.stringify(responses[path] ?? []));
+      sent.push(path === "/v2/releases" ? JSON.parse(body).definitions[0] : JSON.parse(body));
+      responses["/v2/groups/shop"] = { apps: sent.at(-1)?.apps.map(withDefaults) };
       return response.end('{"deploymentId":"d"}');
     });
   });

@@ -50,6 +50,7 @@ test.each(services)("every setting of $name is a valid flag, and the operator's 
   for (const file of [layout.zk, layout.zkOfMaster, layout.zkOfMarathon]) writeFileSync(file, "zk://10.0.0.5:2281/mesos");
   writeFileSync(layout.acls, "{}");
   writeFileSync(layout.daemonPorts, "5050,5051");
+  writeFileSync(layout.daemonAddresses, "10.0.0.5:5050");
   writeFileSync(layout.marathons, "https://10.0.0.5:8443");
   const flags = machineFlags("init", ["--attributes=rack:a", "--agent_ping_timeout=9secs"]);
   const identity = { id: "0123456789", name: "a", role: "master", ip: "127.0.0.71", ports: defaultPorts } as const;

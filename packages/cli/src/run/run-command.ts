@@ -10,7 +10,7 @@ import { withPushedImages } from "../image/with-pushed-images.ts";
 import { queueRequest } from "../job/jobs-api.ts";
 import { note } from "../logs/note.ts";
 import { CommandError, report } from "../report.ts";
-import { cleanText, print } from "../terminal/print.ts";
+import { cleanText, print, writeOut } from "../terminal/print.ts";
 import { appOfRun, checkSupport } from "./app-of-run.ts";
 import { followRun, throughFailover } from "./follow-run.ts";
 import { withLocalFiles } from "./local-files.ts";
@@ -112,7 +112,7 @@ async function run(args: readonly string[], options: RunOptions, command: Comman
   const hint = exitStatus === 0 || exitStatus === noExitStatus ? undefined : await projectHint(job, options.marathon);
   if (hint !== undefined) note(hint);
   process.exitCode = exitStatus;
-  if (input) process.stdout.write("", () => process.exit()); // Do not wait for standard input to close.
+  if (input) writeOut("", () => process.exit()); // Do not wait for standard input to close.
 }
 
 /** @throws CommandError */

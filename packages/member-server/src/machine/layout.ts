@@ -64,8 +64,8 @@ export function layoutOf(dir: string) {
     network: config("network.json"),
     /** The same for Marathon, which places containers even if its machine has no subnet. The file then names another's. */
     networkOfMarathon: config("network-marathon.json"),
-    /** The ports of this machine's daemons, separated by commas. */
     daemonAddresses: config("daemon-addresses"),
+    /** The ports of this machine's daemons, separated by commas. */
     daemonPorts: config("daemon-ports"),
     /** Marathon's password for the master. Only on masters. */
     marathonSecret: config("marathon-secret"),

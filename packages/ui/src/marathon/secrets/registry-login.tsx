@@ -5,6 +5,8 @@ import { useAction } from "../use-action.ts";
 import { messages } from "./messages.ts";
 import { setSecret } from "./secrets.ts";
 
+const exampleHost = "registry.example.com";
+
 const keys = ["registry", "group", "username", "password"] as const;
 
 /** A dialog that stores the same secret as `mesolite registry login`. */
@@ -34,7 +36,7 @@ export function RegistryLogin({ login, close }: { readonly login?: Login | undef
               id={id + key}
               type={key === "password" ? "password" : undefined}
               value={values[key]}
-              placeholder={key === "registry" ? "registry.example.com" : undefined}
+              placeholder={key === "registry" ? exampleHost : undefined}
               required={key !== "group"}
               spellCheck={false}
               autoComplete={key === "password" ? "new-password" : "off"}
