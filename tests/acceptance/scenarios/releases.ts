@@ -113,7 +113,7 @@ export function releases(): void {
     expect(await asPaula(`run --image ${image} -- cat /app/migrate.sql`)).toContain("create table");
     const refused = await on.laptop.attempt(`mesolite run --context rita --image ${image} -- cat /app/migrate.sql`);
     expect(refused.status).not.toBe(0);
-    expect(refused.output).toContain("team");
+    expect(refused.output).toContain("belongs to the group /press");
     await asPaula("remove -r /press/blog");
   });
 }
