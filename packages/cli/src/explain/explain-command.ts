@@ -4,7 +4,6 @@ import { exitOnBrokenPipe, print } from "../terminal/print.ts";
 import { CommandError, report } from "../report.ts";
 import { appReport } from "./app-report.ts";
 import { connectionReport, explainConnection } from "./explain-connection.ts";
-import { groupHasProblem, groupReport } from "./explain-group.ts";
 import { hasProblem } from "./has-problem.ts";
 import { findExplanation } from "./find-explanation.ts";
 import { frameworksReport } from "./role-report.ts";
@@ -43,8 +42,9 @@ async function explain(name: string, { json, exitCode, ...addresses }: Options):
   if (exitCode && found.kind === "frameworks")
     throw new CommandError(`--exit-code applies only to apps, pods and jobs, and ${name} is a framework, a role or a task`);
   if (exitCode && found.kind === "app" && hasProblem(found.explanation)) process.exitCode = problemExitStatus;
-  if (exitCode && found.kind === "group" && groupHasProblem(found.explanation)) process.exitCode = problemExitStatus;
-  await print(json === true ? `${JSON.stringify(found.explanation, null, 2)}\n` : textOf(found));
+  if (exitCode && found.kind === "group" && (await import("./explain-group.ts")).groupHasProblem(found.explanation))
+    process.exitCode = problemExitStatus;
+  await print(json === true ? `${JSON.stringify(found.explanation, null, 2)}\n` : await textOf(found));
 }
 
 async function testConnection(from: string, to: string, { json, exitCode, marathon }: Options): Promise<void> {
@@ -53,7 +53,7 @@ async function testConnection(from: string, to: string, { json, exitCode, marath
   await print(json === true ? `${JSON.stringify(explanation, null, 2)}\n` : connectionReport(explanation));
 }
 
-function textOf(found: Awaited<ReturnType<typeof findExplanation>>): string {
-  if (found.kind === "group") return groupReport(found.explanation, Date.now());
+async function textOf(found: Awaited<ReturnType<typeof findExplanation>>): Promise<string> {
+  if (found.kind === "group") return (await import("./explain-group.ts")).groupReport(found.explanation, Date.now());
   return found.kind === "app" ? appReport(found.explanation, Date.now()) : frameworksReport(found.explanation);
 }

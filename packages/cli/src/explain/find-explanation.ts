@@ -4,7 +4,7 @@ import type { Addresses } from "../cluster/addresses.ts";
 import { standaloneContainers } from "../cluster/standalone-containers.ts";
 import { attempt, marathonAt, masterAt, optional } from "../cluster/request.ts";
 import { CommandError } from "../report.ts";
-import { explainGroup, type GroupExplanation } from "./explain-group.ts";
+import type { GroupExplanation } from "./explain-group.ts";
 
 export type Found =
   | { readonly kind: "group"; readonly explanation: GroupExplanation }
@@ -21,7 +21,10 @@ export async function findExplanation(name: string, { marathon, master }: Addres
   const job = await attempt(marathonAt(marathon).jobs.explain(name));
   if (job.kind === "found") return { kind: "app", explanation: job.value };
   if (name.startsWith("/")) {
-    const group = app.kind === "notFound" || app.isForbidden ? await explainGroup(name, marathon) : undefined;
+    const group =
+      app.kind === "notFound" || app.isForbidden
+        ? await (await import("./explain-group.ts")).explainGroup(name, marathon)
+        : undefined;
     if (group) return { kind: "group", explanation: group };
     if (app.kind === "failed") throw new CommandError(app.message);
     throw new CommandError(`Marathon at ${shown(marathon)} has no app ${name}. Run "mesolite apps" to list the apps`);
