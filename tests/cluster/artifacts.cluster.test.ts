@@ -1,3 +1,4 @@
+// @module-tag slow
 // Uploads a file to Marathon and runs an app that fetches it.
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { afterAll, beforeAll, expect, test } from "vitest";

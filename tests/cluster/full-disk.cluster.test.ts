@@ -1,3 +1,4 @@
+// @module-tag slow
 // Tests daemons on a full disk. They keep working from their disk reserve. Without a reserve they keep responding, acknowledge
 // nothing that they could not store, and resume when space is freed.
 import { execFileSync } from "node:child_process";

@@ -116,7 +116,7 @@ test("a stopped run can clean up, and finishes when its task exits", async () =>
   expect((await runProgram("/bin/cat", [marks])).output).toBe("begun\ncleaning\nclean\n");
 });
 
-test("a schedule survives a cluster restart", async () => {
+test("a schedule survives a cluster restart", { tags: ["slow"] }, async () => {
   await up.stop();
   await startUp();
   await eventually("a scheduled run succeeds", async () => (await cli("job", "tick")).output.includes("succeeded"), 90_000);

@@ -1,3 +1,4 @@
+// @module-tag slow
 // Tests backup and restore through DELETE /v2/leader while Marathon's tasks keep running.
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { startCluster, type TestCluster } from "../support/cluster.ts";

@@ -1,3 +1,4 @@
+// @module-tag slow
 // Tests a server whose data directory is restored from an older copy, as after a disk failure, while its clients have seen newer
 // state.
 import { cpSync, rmSync } from "node:fs";

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { readdirSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { clusterApiPath } from "@mesolite/client";
