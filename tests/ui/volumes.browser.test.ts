@@ -31,7 +31,7 @@ test("a retained volume is listed, named in a plan and deleted; destroying an ap
   await put(cluster, "groups/old", { apps: [] });
 
   const retained = rowOf(page, shortId(orders));
-  await retained.getByText("A rollback or a group update removed the app or pod that owned this volume").waitFor();
+  await retained.getByText("a rollback or a group update removed it").waitFor();
   expect(await retained.innerText()).toMatch(/\/old\/orders.*data.*10 MiB.*Retained.*ago/s);
   expect(
     await rowOf(page, shortId(db)).getByRole("button", { name: "Delete" }).count(),
