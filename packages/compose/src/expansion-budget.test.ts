@@ -29,5 +29,6 @@ test.each<[string, string, Record<string, string>?]>([
 
 test("a message quotes only the start of a long value", () => {
   const { problems } = converted("services: { a: { image: a, scale: $V4 } }", { files: { ".env": dotEnv } });
+  expect(problems).toEqual([expect.stringContaining("scale")]);
   expect(problems.join("").length).toBeLessThan(2000);
 });

@@ -75,7 +75,7 @@ test("mail ports, port 53 and ports with mode: host bypass the proxies", () => {
   expect(portRequestsOf(project!).map(({ direct }) => direct)).toEqual([true, true, true, undefined, undefined]);
   expect(planned("[::]:25:25", [{ listen: "25", direct: true }])).toEqual([
     [{ listen: "25", direct: true, port: "port-25" }],
-    [],
+    [expect.stringContaining("a host firewall such as ufw does not close")],
   ]);
 });
 

@@ -227,11 +227,11 @@ test.each(["maxTeamBytes", "maxBytes"])("at %s, the oldest versions make space f
   expect(uses.map(({ blobs }) => store.copiesOf(blobs[0]!))).toEqual([1, 1, 0, 1, 0, 0]);
 });
 
-test("a team at its own limit takes no space from another team", async () => {
+test.each(["maxTeamBytes", "maxBytes"])("an upload that exceeds %s takes no space from another team", async (limit) => {
   const { push, uses, save, list, store } = await lead();
   uses.push(use({ images: [await push("1", ["a"])], isCurrent: false }));
-  Object.assign(store.limits, { maxTeamBytes: 1000 });
+  Object.assign(store.limits, { [limit]: store.catalog.total.bytes + 1000 });
   await save("/blog/a", randomBytes(600));
-  await expect(save("/blog/b", randomBytes(600))).rejects.toMatchObject({ status: 507 });
+  await expect(save("/blog/b", randomBytes(store.catalog.total.bytes))).rejects.toMatchObject({ status: 507 });
   expect(list()).toHaveLength(1);
 });
