@@ -16,7 +16,7 @@ export interface SizeLimits {
 
 /** A limit is reached, and removing other content would help. */
 export class StoreFull extends ArtifactProblem {
-  /** The top-level group whose limit it is, or "" for the whole store. */
+  /** The top-level group of the upload. Only its content may be removed, even if the limit is the whole store's. */
   readonly group: string;
 
   constructor(group: string, message: string) {
@@ -39,18 +39,17 @@ export function isHalfFull({ total, groups }: Catalog, limits: SizeLimits, path:
  */
 export function requireCapacity(catalog: Catalog, limits: SizeLimits, path: string, sizeBytes: number, sha256: string): void {
   const replaced = catalog.get(path);
+  const group = topGroupOf(path);
   const remedy = parseBlobPath(path) ? "Remove files or old images (see `mesolite image list`)" : "Remove files";
   const check = (usage: Usage, subject: string, flag: string, fileLimit: number, limit = Infinity): void => {
     const { bytes, files, names } = usage;
-    const scope = usage === catalog.total ? "" : topGroupOf(path);
     if (!replaced && files >= fileLimit)
-      throw new StoreFull(scope, `${subject} has reached the limit of ${fileLimit} files. ${remedy}, or upload archives`);
+      throw new StoreFull(group, `${subject} has reached the limit of ${fileLimit} files. ${remedy}, or upload archives`);
     const freed = replaced && names.get(replaced.sha256)?.size === 1 ? replaced.sizeBytes : 0;
     if (names.has(sha256) || sizeBytes <= freed || bytes - freed + sizeBytes <= limit) return;
     const message = `The file does not fit. ${subject} uses ${artifactSizeText(bytes)} of ${artifactSizeText(limit)}. ${remedy}, or ask an administrator to raise Marathon's ${flag}`;
-    throw sizeBytes > limit ? new ArtifactProblem(413, message) : new StoreFull(scope, message);
+    throw sizeBytes > limit ? new ArtifactProblem(413, message) : new StoreFull(group, message);
   };
-  const group = topGroupOf(path);
   if (limits.belongsToTeam(path))
     check(
       catalog.groups.get(group) ?? new Usage(),

@@ -6,7 +6,7 @@ import type { Sliced } from "@mesolite/marathon";
 import type { ContentUse } from "@mesolite/marathon/stored-content";
 import type { Log } from "@mesolite/runtime";
 import type { ArtifactStore } from "../artifacts/artifact-store.ts";
-import { type CatalogChange, removalOf } from "../artifacts/catalog.ts";
+import { type CatalogChange, removalOf, topGroupOf } from "../artifacts/catalog.ts";
 import { isHalfFull } from "../artifacts/size-limits.ts";
 import { inSlices } from "../in-slices.ts";
 import { type EmbeddedBlobs, maxEmbeddedBytes } from "./embedded-blobs.ts";
@@ -107,7 +107,7 @@ export class ContentCollector {
     const { catalog, leases } = store;
     const blobs = [...catalog.groups.keys()].flatMap((group) => catalog.below(`${group}/_blobs`));
     if (blobs.length + embedded.paths.length + images.list().length === 0) return;
-    // Whatever a client touches from here on is safe, even if the search below misses its new user.
+    // Content whose lease is renewed after this time stays, even if the search below misses its new user.
     const startMs = performance.now();
     const hasExpired = (path: string): boolean =>
       leases.hasExpired(path, startMs - (isHalfFull(catalog, store.limits, path) ? Math.min(delayMs, shortDelayMs) : delayMs));
@@ -138,8 +138,7 @@ export class ContentCollector {
   }
 
   /**
-   * Removes the oldest image or large upload that only a rollback by several versions needs.
-   * @param group "" for all groups
+   * Removes a top-level group's oldest image or large upload that only a rollback by several versions needs.
    * @returns false if there is none
    */
   async removeOldest(group: string): Promise<boolean> {
@@ -153,7 +152,7 @@ export class ContentCollector {
       [...(users.earlier.get(path) ?? [])].reduce((ms, id) => Math.max(ms, timeOf(id) - Date.now()), -delayMs) +
       performance.now();
     const isDispensable = (path: string): boolean =>
-      path.startsWith(`${group}/`) &&
+      topGroupOf(path) === group &&
       (byPath.has(path) || (catalog.get(path)?.sizeBytes ?? 0) > maxEmbeddedBytes) &&
       ![users.current, users.previous, users.kept].some((paths) => paths.has(path)) &&
       leases.renewedAtMs(path) <= finishedAtMs(path);

@@ -56,7 +56,7 @@ export class ImageCatalog {
       (this.#bytes.get(key) ?? 0) + sizeOf(image) - (old ? sizeOf(old) : 0) > limit;
     const [group, problem] = [groupOf(image), "has too many images. Remove some with `mesolite image remove`"];
     if (exceeds(group, maxGroupBytes)) throw new StoreFull(`/${group}`, `The group ${group} ${problem}`);
-    if (exceeds("", maxBytes)) throw new StoreFull("", `The store ${problem}`);
+    if (exceeds("", maxBytes)) throw new StoreFull(`/${group}`, `The store ${problem}`);
   }
 
   changeOf(saved: readonly ImageRecord[], removed: readonly ImageRecord[] = []): CatalogChange {
