@@ -131,6 +131,8 @@ export function withPlannedPorts(
     const [wanted, { conflict }] = [listenText(port.listen), planned];
     if (listen && !isLoopbackAddress(listen.address) && needsClientAddress(port) && planned.direct === undefined)
       problems.warn(node, hiddenClientText(port, port.direct));
+    if (listen && planned.direct)
+      problems.warn(node, `a host firewall such as ufw does not close ${planned.listen}, because Docker opens this port`);
     if (conflict === undefined) continue;
     const forward = protocol === "tcp" ? ` ("mesolite port-forward ${appId} ${target}" reaches it)` : "";
     if (!listen) problems.warn(node, `${wanted} is not published${forward}, because ${conflict}`);
