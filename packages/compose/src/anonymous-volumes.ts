@@ -45,7 +45,7 @@ interface ServicePaths {
   readonly listed: readonly string[];
   /** The targets of the other mounts. */
   readonly mounted: readonly string[];
-  /** Those of `mounted` that get the data of the anonymous volume. */
+  /** The paths in `mounted` that receive the data of the anonymous volume. */
   readonly shared: readonly string[];
 }
 

@@ -137,7 +137,7 @@ const withoutGpusLabel = "MESOLITE_COMPOSE_WITHOUT_GPUS";
 
 function ignoresGpus(service: Node, { gpus, labels = {}, container }: Partial<App>): boolean {
   if (!container?.docker || gpus || field(field(service, "x-mesolite"), "gpus")) return false;
-  // Those releases did not pin images.
+  // An unpinned image shows that the service was deployed by a release that ignored GPUs.
   return withoutGpusLabel in labels || !(imageIdLabel in labels || container.docker.image.includes("@"));
 }
 

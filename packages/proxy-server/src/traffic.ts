@@ -1,7 +1,7 @@
 import type { Reason } from "./reasons.ts";
 import type { Claim, Instance } from "./routing/balancer.ts";
 
-/** What the access log and the metrics record about one request, TCP connection or UDP session. It is filled in as the request proceeds. */
+/** The record of one request, TCP connection or UDP session, for the access log and the metrics. It is filled in incrementally. */
 export class Traffic {
   readonly startMs = performance.now();
   readonly client: string;

@@ -188,7 +188,11 @@ export function sandboxDiskMiB(resources: readonly Resource[]): number | undefin
   return diskMiB;
 }
 
-function fetchOwnerOf({ framework, frameworkId, executorId }: SpecContext): FetchOwner {
+export function fetchOwnerOf({
+  framework,
+  frameworkId,
+  executorId,
+}: Pick<SpecContext, "framework" | "frameworkId" | "executorId">): FetchOwner {
   const roles = framework.roles?.length ? framework.roles : [framework.role ?? "*"];
   return { frameworkId, executorId, roles, principal: framework.principal };
 }

@@ -1,5 +1,6 @@
 import { type ContainerSpec, type DockerSpec, imageIdLabel, isStoredImage } from "@mesolite/base";
 import type { FrameworkInfo, TaskInfo } from "@mesolite/wire";
+import { fetchOwnerOf } from "./container-spec.ts";
 
 /** The label has an ID for each agent that Marathon asks about an image. */
 const maxImageIds = 50;
@@ -13,10 +14,7 @@ export function withImageSettings(
   const { docker, frameworkId, executorId } = spec;
   if (!docker) return spec;
   const added = (settings: Partial<DockerSpec>): ContainerSpec => ({ ...spec, docker: { ...docker, ...settings } });
-  if (isStoredImage(docker.image)) {
-    const roles = framework.roles?.length ? framework.roles : [framework.role ?? "*"];
-    return added({ owner: { frameworkId, executorId, roles, principal: framework.principal } });
-  }
+  if (isStoredImage(docker.image)) return added({ owner: fetchOwnerOf({ framework, frameworkId, executorId }) });
   const ids = labels?.labels?.find(({ key }) => key === imageIdLabel)?.value?.match(/sha256:[0-9a-f]{64}/g);
   return ids ? added({ imageIds: [...new Set(ids)].slice(0, maxImageIds) }) : spec;
 }

@@ -44,7 +44,7 @@ export function validateSchedule(app: App): Violation[] {
   for (const key of ["onEveryAgent", "autoscale", "expose"] as const)
     if (app[key]) found.push(violation(`/${key}`, "cannot be combined with schedule"));
   if (app.lifecycle === "once") found.push(violation("/lifecycle", "a migration cannot have a schedule"));
-  // Those of a Compose service stand for anonymous volumes, which `docker compose run` does not keep either.
+  // A Compose service's persistent volumes are its anonymous volumes. As with `docker compose run`, runs do not share them.
   if (isResident(app) && app.labels[composeServiceLabel] === undefined)
     found.push(violation("/container/volumes", "a scheduled app has no instance to own a persistent volume; use a named volume"));
   return found;

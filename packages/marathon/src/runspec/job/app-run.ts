@@ -1,4 +1,4 @@
-/** What a job with `run.app` takes from its app. */
+/** Derives the settings of a job with `run.app` from its app. */
 import type { JobDefinition as Job } from "@mesolite/api";
 import { entrypointArgsLabel, networkLabels } from "@mesolite/base";
 import type { App, Container } from "../app/app.ts";
