@@ -87,9 +87,11 @@ export async function forCluster(
 /** Fixes the pushed images and the local files of a definition that is not a project. */
 async function withHashes({ file, text: given, route }: Definition, marathon: string): Promise<Definition> {
   let text = given;
-  if (text.includes(composeServiceLabel))
-    await (await import("../compose/choose-network.ts")).warnOfFallback(file, text, marathon);
   if (text.includes('"image"')) text = await (await import("../image/with-pushed-images.ts")).withPushedImages(text, marathon);
+  if (text.includes(composeServiceLabel)) {
+    await (await import("../compose/choose-network.ts")).warnOfFallback(file, text, marathon);
+    text = await (await import("../compose/keep-pins.ts")).keepPins(text, marathon);
+  }
   const definition = { file, text, route };
   return text.includes('"files"') ? (await import("../files/defined-files.ts")).withHashedFiles(definition) : definition;
 }

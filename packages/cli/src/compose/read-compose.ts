@@ -98,6 +98,9 @@ function convert(found: ProjectFiles, options: ProjectOptions, target: NetworkTa
     // Every file that is valid without the cluster network is also valid with it.
     network: target === "bridge" ? undefined : {},
   };
+  // The default output of `convert` must run on any cluster, so it uses uploads only if secrets cannot hold the files.
+  const portable = { ...input, localFiles: undefined };
+  if (target === "bridge" && convertCompose(portable).project) return convertReporting(portable, false);
   return convertReporting(input, target === "undecided");
 }
 

@@ -27,7 +27,7 @@ export function addConvertCommand(program: Command): void {
       "after",
       `
 This command does not contact a cluster, so the output lacks the volumes that the images declare.
-Without --cluster-network, the output runs on any cluster, but uses host ports and ignores "networks".
+Without --cluster-network, the output uses host ports and ignores "networks".
 Each unsupported key is reported with its line on standard error.
 
 Examples

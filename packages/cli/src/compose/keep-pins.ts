@@ -1,0 +1,22 @@
+import { type AppInput, composeServiceLabel } from "@mesolite/api";
+import { imageIdLabel } from "@mesolite/base";
+import { bestEffort, marathonAt } from "../cluster/request.ts";
+
+/**
+ * Adds the deployed image pins to the output of `convert`, so that applying it does not restart unchanged services.
+ * @param text a definition as valid JSON, which Marathon has not validated yet
+ */
+export async function keepPins(text: string, marathon: string): Promise<string> {
+  const group = JSON.parse(text) as { readonly id?: unknown; readonly apps?: unknown };
+  if (typeof group.id !== "string" || !Array.isArray(group.apps)) return text;
+  const deployed = (await bestEffort(marathonAt(marathon).groups.get(group.id)))?.apps ?? [];
+  const given = group.apps as readonly (AppInput | null)[];
+  const apps = given.map((app) => {
+    const [docker, current] = [app?.container?.docker, deployed.find(({ id }) => id === app?.id)];
+    if (!app?.labels?.[composeServiceLabel] || typeof docker?.image !== "string" || docker.forcePullImage) return app;
+    const [image, imageId] = [current?.container?.docker?.image, current?.labels?.[imageIdLabel]];
+    if (image?.startsWith(`${docker.image}@`)) return { ...app, container: { ...app.container, docker: { ...docker, image } } };
+    return imageId && image === docker.image ? { ...app, labels: { [imageIdLabel]: imageId, ...app.labels } } : app;
+  });
+  return apps.some((app, index) => app !== given[index]) ? JSON.stringify({ ...group, apps }) : text;
+}
