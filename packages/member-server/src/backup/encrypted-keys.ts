@@ -4,7 +4,7 @@ import { clusterKeysSchema } from "@mesolite/api";
 import { validate } from "@mesolite/membership";
 import { SecretBox } from "@mesolite/service";
 import { derivedKey, derivedPassword } from "../machine/derived-secrets.ts";
-import type { ClusterKeys } from "../machine/machine-config.ts";
+import type { ClusterKeys, RootKeys } from "../machine/machine-config.ts";
 import { type Backup, encodeArchive } from "./archive.ts";
 import { BackupError } from "./backup-error.ts";
 
@@ -13,7 +13,7 @@ const cost = { N: 2 ** 16, r: 8, p: 2, maxmem: 128 * 2 ** 20 };
 const saltBytes = 16;
 
 /** Returns the passphrase of the backups that masters keep. It is the same on all masters, and reveals nothing about the keys. */
-export function recoveryPassphrase(keys: ClusterKeys): string {
+export function recoveryPassphrase(keys: RootKeys): string {
   return derivedPassword(keys, "backups").slice(0, 40);
 }
 

@@ -24,15 +24,35 @@ export interface MachineConfig extends Pick<Machine, "id" | "name" | "role" | "i
   readonly restoredFrom?: { readonly path: string; readonly createdAtMs: number };
 }
 
-/** The keys that all master machines share. */
-export interface ClusterKeys {
-  readonly ca: { readonly certificate: string; readonly key: string };
-  /** Signs only the certificates of ZooKeeper's quorum, so that an agent's certificate cannot join the ensemble. */
-  readonly quorumCa: { readonly certificate: string; readonly key: string };
+export interface Authority {
+  readonly certificate: string;
+  readonly key: string;
+  /** The certificates that link this CA to its predecessors, newest first. Servers send them after their own. */
+  readonly links?: readonly string[] | undefined;
+}
+
+export interface RootKeys {
   /** 32 random bytes in base64. The passwords of machines, Marathon and ZooKeeper, and the secret key, are derived from them. */
   readonly rootKey: string;
   /** The secret key of an adopted Marathon, in base64. It replaces the derived one. */
   readonly secretKey?: string | undefined;
+}
+
+/** The keys that a rotation replaces. */
+export interface KeyGeneration extends RootKeys {
+  readonly ca: Authority;
+  /** Signs only the certificates of ZooKeeper's quorum, so that an agent's certificate cannot join the ensemble. */
+  readonly quorumCa: Authority;
+}
+
+/** The keys that all master machines share. */
+export interface ClusterKeys extends KeyGeneration {
   /** `USER:PASSWORD` for an existing ZooKeeper ensemble, if the operator gave one. */
   readonly externalZooKeeperLogin?: string;
+  /** During a rotation: accepted, but not used yet. */
+  readonly next?: KeyGeneration | undefined;
+  /** During a rotation: no longer used, but still accepted. */
+  readonly previous?: KeyGeneration | undefined;
+  /** All earlier generations including `previous`, oldest first. They open old backups, and grant no access. */
+  readonly retired?: readonly (RootKeys & { readonly caCertificate?: string | undefined })[] | undefined;
 }

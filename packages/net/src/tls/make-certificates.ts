@@ -69,12 +69,33 @@ const sha256WithRsa = "1.2.840.113549.1.1.11";
 /** Creates a CA that can sign certificates but not intermediate CAs. */
 export function makeCa(options: CertificateOptions): KeyPair {
   const { privateKey, publicKey } = generateKeys(options);
-  const usage = KeyUsageFlags.keyCertSign | KeyUsageFlags.cRLSign;
-  const certificate = make(options, publicKey, { key: pemOf(privateKey) }, [
+  const key = pemOf(privateKey);
+  return { certificate: make(options, publicKey, { key }, caExtensions()), key };
+}
+
+/**
+ * Creates the CA that replaces one from {@link makeCa}. `link` certifies the new key with the old one, so a client that trusts only
+ * the old CA accepts a server that sends it. The name stays, because only such a link is exempt from the path length (RFC 5280).
+ */
+export function makeSuccessorCa(
+  previous: KeyPair,
+  privateKey: KeyObject,
+  validity: Pick<CertificateOptions, "from" | "until">,
+): KeyPair & { readonly link: string } {
+  const options = { ...validity, name: String(new X509Certificate(previous.certificate).toLegacyObject().subject.CN) };
+  const [key, publicKey] = [pemOf(privateKey), createPublicKey(privateKey)];
+  return {
+    key,
+    certificate: make(options, publicKey, { key }, caExtensions()),
+    link: make(options, publicKey, previous, caExtensions()),
+  };
+}
+
+function caExtensions(): Extension[] {
+  return [
     extension(id_ce_basicConstraints, new BasicConstraints({ cA: true, pathLenConstraint: 0 }), true),
-    extension(id_ce_keyUsage, new KeyUsage(usage), true),
-  ]);
-  return { certificate, key: pemOf(privateKey) };
+    extension(id_ce_keyUsage, new KeyUsage(KeyUsageFlags.keyCertSign | KeyUsageFlags.cRLSign), true),
+  ];
 }
 
 /**
