@@ -22,7 +22,7 @@ export interface ZkSessionsOptions {
   readonly log: (message: string) => void;
 }
 
-export type ZkSecurity = Pick<ZooKeeperOptions, "sasl" | "tls">;
+export type ZkSecurity = Pick<ZooKeeperOptions, "digests" | "sasl" | "tls">;
 
 /** An outage is only logged after this long, so that failing over to another server is not reported. */
 const logOutageAfterMs = 3_000;

@@ -35,6 +35,11 @@ export interface ZooKeeperOptions {
    * be larger than the size limit for requests.
    */
   readonly maxReplyBytes?: number;
+  /**
+   * Returns the current digest identities as `user:password`, and is called before each request. Unless the list is empty, the
+   * session has all of them, and `creatorAcl` stands for the first one only, because a connection cannot lose an old identity.
+   */
+  readonly digests?: (() => readonly string[]) | undefined;
   /** Authenticates with SASL DIGEST-MD5, as `sasl:USER` in ACLs. The servers need a DigestLoginModule in their jaas.conf. */
   readonly sasl?: SaslLogin | undefined;
   /**

@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { unreachable } from "@mesolite/base";
 import { ZooKeeperError } from "../errors.ts";
-import { type Acl, openAcl } from "../protocol/acl.ts";
+import { type Acl, openAcl, withCreator } from "../protocol/acl.ts";
 import {
   configPath,
   type EnsembleConfig,
@@ -54,6 +54,8 @@ export class ZooKeeper {
   #state: SessionState = { kind: "connecting" };
   #key: SessionKey | undefined;
   #lastId = 0;
+  readonly #latestDigests: ZooKeeperOptions["digests"];
+  #digests: readonly string[] = [];
 
   /**
    * @param address `zk://user:password@host1:port1,host2:port2/path`, or its parsed form
@@ -67,6 +69,7 @@ export class ZooKeeper {
     this.#requestTimeoutMs = requestTimeoutMs;
     this.#monotonicMs = monotonicMs;
     this.#key = options.resume;
+    this.#latestDigests = options.digests;
     const prove = sasl && ((challenge: string) => answerChallenge(challenge, sasl, randomBytes(16).toString("hex")));
     const config = { ...limits, servers: where.servers, timeoutMs: sessionTimeoutMs, sasl: prove };
     this.#driver = new Driver(config, { maxReplyBytes, tls }, monotonicMs, {
@@ -293,12 +296,23 @@ export class ZooKeeper {
     const watchId = watch ? id : undefined;
     if (watch) this.#watchers.set(id, watch);
     const deadlineMs = this.#monotonicMs() + (options.timeoutMs ?? this.#requestTimeoutMs);
-    const request = { id, operation, watchId, deadlineMs, onConnectionLoss: options.onConnectionLoss ?? "wait" } as const;
+    const [creator] = this.#refreshDigests();
+    const sent = creator === undefined ? operation : createdBy(creator, operation);
+    const request = { id, operation: sent, watchId, deadlineMs, onConnectionLoss: options.onConnectionLoss ?? "wait" } as const;
     return new Promise<Answers[K]>((resolve, reject) => {
       // The cast is safe because the session decodes the response according to the operation's kind.
       this.#waiting.set(id, { resolve: resolve as (answer: Answer) => void, reject, watchId });
       this.#driver.feed({ kind: "submitted", request });
     });
+  }
+
+  #refreshDigests(): readonly string[] {
+    const digests = this.#latestDigests?.() ?? this.#digests;
+    if (digests.length !== this.#digests.length || digests.some((digest, index) => digest !== this.#digests[index])) {
+      this.#digests = [...digests];
+      this.#driver.feed({ kind: "digestsChanged", digests: this.#digests });
+    }
+    return digests;
   }
 
   #take(id: number): Waiting | undefined {
@@ -353,6 +367,15 @@ export class ZooKeeper {
         return unreachable(kind);
     }
   }
+}
+
+function createdBy(creator: string, operation: Operation): Operation {
+  if ("acl" in operation) return { ...operation, acl: withCreator(operation.acl, creator) };
+  if (operation.kind !== "multi") return operation;
+  const changes = operation.changes.map((change) =>
+    "acl" in change ? { ...change, acl: withCreator(change.acl, creator) } : change,
+  );
+  return { ...operation, changes };
 }
 
 function parsed(text: string): ZooKeeperAddress {

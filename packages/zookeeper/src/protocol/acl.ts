@@ -29,6 +29,12 @@ export function digestAcl(user: string, password: string, permissions: number = 
   return { permissions, scheme: "digest", id: `${user}:${digest}` };
 }
 
+/** Replaces the entries for the connection's identities with entries for `creator`, which is `user:password`. */
+export function withCreator(acl: readonly Acl[], creator: string): readonly Acl[] {
+  const [user = "", ...password] = creator.split(":");
+  return acl.map((entry) => (entry.scheme === "auth" ? digestAcl(user, password.join(":"), entry.permissions) : entry));
+}
+
 export function writeAcl(writer: JuteWriter, acl: readonly Acl[]): void {
   writer.list(acl, (entry) => {
     writer.int(entry.permissions);

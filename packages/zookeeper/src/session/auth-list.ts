@@ -13,7 +13,10 @@ export const maxCredentials = 64;
 export class AuthList {
   readonly #all: Credential[] = [];
   #sent = 0;
-  #answered = 0;
+  #digests: readonly Buffer[] = [];
+  #areDigestsSent = false;
+  /** One item for each frame that awaits its response. It is undefined for a digest, for which no caller waits. */
+  #unanswered: (Credential | undefined)[] = [];
 
   get size(): number {
     return this.#all.length;
@@ -23,17 +26,26 @@ export class AuthList {
     this.#all.push({ id, frame: encodeAuth(scheme, auth), accepted: false });
   }
 
+  setDigests(digests: readonly string[]): void {
+    this.#digests = digests.map((digest) => encodeAuth("digest", new TextEncoder().encode(digest)));
+    this.#areDigestsSent = false;
+  }
+
   /** Marks all credentials as unsent, for a new connection. */
   reset(): void {
     this.#sent = 0;
-    this.#answered = 0;
+    this.#areDigestsSent = false;
+    this.#unanswered = [];
   }
 
   /** Returns the frames that have not been sent on this connection yet, and marks them as sent. */
   unsent(): Buffer[] {
-    const frames = this.#all.slice(this.#sent).map((credential) => credential.frame);
+    const added = this.#all.slice(this.#sent);
+    const digests = this.#areDigestsSent ? [] : this.#digests;
     this.#sent = this.#all.length;
-    return frames;
+    this.#areDigestsSent = true;
+    this.#unanswered.push(...added, ...digests.map(() => undefined));
+    return [...added.map(({ frame }) => frame), ...digests];
   }
 
   /**
@@ -41,8 +53,7 @@ export class AuthList {
    * @returns the credential's ID, or undefined if it was already accepted on an earlier connection
    */
   accepted(): number | undefined {
-    const credential = this.#all[this.#answered];
-    this.#answered += 1;
+    const credential = this.#unanswered.shift();
     if (!credential || credential.accepted) return undefined;
     credential.accepted = true;
     return credential.id;

@@ -50,6 +50,8 @@ export type SessionEvent =
   | { readonly kind: "submitted"; readonly request: Request }
   /** The credential lasts for the session and is resent on every new connection. */
   | { readonly kind: "authAdded"; readonly id: number; readonly scheme: string; readonly auth: Uint8Array }
+  /** Replaces the identities of the previous such event. The current connection keeps those too. */
+  | { readonly kind: "digestsChanged"; readonly digests: readonly string[] }
   /** With `endSession`, the server closes the session now. Otherwise it remains until it expires or another client resumes it. */
   | { readonly kind: "closeAsked"; readonly endSession: boolean }
   /** The servers for future connections. The list is not empty. */

@@ -142,6 +142,9 @@ export class Session {
         return this.#submit(event.request, nowMs);
       case "authAdded":
         return this.#addAuth(event.id, event.scheme, event.auth);
+      case "digestsChanged":
+        this.#auths.setDigests(event.digests);
+        return this.#sendAuths();
       case "closeAsked":
         return this.#close(event.endSession);
       case "serversChanged":
@@ -364,6 +367,10 @@ export class Session {
       return void this.#effects.push({ kind: "fail", id, error });
     }
     this.#auths.add(id, scheme, auth);
+    this.#sendAuths();
+  }
+
+  #sendAuths(): void {
     if (this.#link.kind !== "online") return;
     for (const bytes of this.#auths.unsent()) this.#send(bytes);
   }
