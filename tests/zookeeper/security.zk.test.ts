@@ -1,9 +1,10 @@
 // Tests authentication and access control against a server with TLS and SASL, configured as the ZooKeeper documentation
 // describes.
 import { readFileSync, writeFileSync } from "node:fs";
-import { afterAll, beforeEach, describe, expect, test } from "vitest";
+import { afterAll, beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import { ZkSessions } from "@mesolite/coordination";
-import { creatorAcl, readAcl, ZooKeeper, type ZooKeeperOptions } from "@mesolite/zookeeper";
+import { creatorAcl, digestAcl, readAcl, ZooKeeper, type ZooKeeperOptions } from "@mesolite/zookeeper";
+import * as daemons from "../../packages/cluster/test/start.ts";
 import { eventually } from "../support/eventually.ts";
 import { need } from "../support/needs.ts";
 import { start } from "../support/program.ts";
@@ -82,6 +83,68 @@ describe("SASL", () => {
     await ensemble.restart(0);
     await eventually("the client has reconnected", async () => (await zk.getData("/again").catch(() => undefined)) !== undefined);
     await zk.close();
+  });
+});
+
+describe("changing digests", () => {
+  test("a session follows any number of changes, and new nodes admit only the first identity", async () => {
+    let digests: string[] = [];
+    const zk = await connected({ digests: () => digests }, ensemble.servers[0]?.port);
+    onTestFinished(() => zk.close());
+    for (let round = 1; round <= 70; round++) {
+      digests = [`u:${round}`, `u:${round - 1}`];
+      await (round === 1 ? zk.create("/turns", undefined, { acl: creatorAcl }) : zk.setAcl("/turns", creatorAcl));
+    }
+    await zk.multi([{ kind: "create", path: "/turns/a", acl: creatorAcl }]);
+    for (const path of ["/turns", "/turns/a"]) expect((await zk.getAcl(path)).acl).toEqual([digestAcl("u", "70")]);
+  });
+
+  test("a master and Marathon wait for the right password, and keep leading while it changes", async () => {
+    const port = ensemble.servers[0]?.port;
+    const zk = await connected({ digests: () => ["u:old", "u:new"] }, port);
+    onTestFinished(() => zk.close());
+    await zk.create("/keys", undefined, { acl: creatorAcl });
+    const write = (password: string, digests: string): void => {
+      writeFileSync(`${scratch.path}/digests`, digests, { mode: 0o600 });
+      for (const name of ["mesos", "marathon"])
+        writeFileSync(`${scratch.path}/zk-${name}`, `zk://u:${password}@127.0.0.1:${port}/keys/${name}`);
+    };
+    const flagsOf = (name: string): string[] => [
+      `--zk=file://${scratch.path}/zk-${name}`,
+      `--zk_digests_file=${scratch.path}/digests`,
+    ];
+    const below = async (path: string): Promise<string[]> => [
+      path,
+      ...(await Promise.all((await zk.getChildren(path)).map((name) => below(`${path}/${name}`)))).flat(),
+    ];
+    write("outdated", "");
+    const master = await daemons.master(...flagsOf("mesos"), "--zk_session_timeout=4secs");
+    onTestFinished(() => master.stop());
+    write("old", "u:old\nu:new\n");
+    const marathon = await daemons.marathon(`${scratch.path}/keys`, master, ...flagsOf("marathon"));
+    onTestFinished(() => marathon.stop());
+    await eventually("Marathon has registered", async () =>
+      /"frameworkId":"/.test(await (await fetch(`${marathon.url}/v2/info`)).text()),
+    );
+
+    const before = await below("/keys");
+    for (const path of before) await zk.setAcl(path, [digestAcl("u", "new")]);
+    write("new", "");
+    let apps = 0;
+    await eventually("new nodes admit only the new password", async () => {
+      const id = `app-${++apps}`;
+      const body = JSON.stringify({ id, cmd: "true", instances: 0 });
+      const { status } = await fetch(`${marathon.url}/v2/apps`, {
+        method: "POST",
+        headers: { "Content-Type": "application/json" },
+        body,
+      });
+      const path = (await below("/keys")).find((each) => each.includes(id));
+      return status === 201 && (await zk.getAcl(path)).acl.every((entry) => entry.id === digestAcl("u", "new").id);
+    });
+    const candidates = before.filter((path) => /\d{10}$/.test(path));
+    expect(candidates).toHaveLength(2);
+    for (const path of candidates) expect(await zk.exists(path)).toBeDefined();
   });
 });
 

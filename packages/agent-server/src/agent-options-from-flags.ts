@@ -10,7 +10,7 @@ import {
   aclsFlag,
   coordinationAddress,
   reloadingAddress,
-  credentialFlag,
+  reloadingCredentialFlag,
   credentialsFlag,
   disabledEndpoints,
   domainFlag,
@@ -74,7 +74,7 @@ export async function agentOptionsFromFlags(flags: AgentServerFlags, log: Logger
   const configured = infoOf(flags, address, workDir);
   const gpus = await openGpus(flags, configured.resources ?? [], log);
   const info = { ...configured, resources: gpus.resources };
-  const credential = credentialFlag("agent", "credential", flags, log);
+  const credential = reloadingCredentialFlag("agent", "credential", flags, log);
   const httpCredentials = credentialsFlag("agent", "http_credentials", flags, log);
   const tokens = executorTokens(flags, log);
   const operatorAuth = authConfigFromFlags("agent", flags, httpCredentials, operatorTokens("agent", flags, log), log);
@@ -282,10 +282,10 @@ function pidsLimitOf(flags: AgentServerFlags): number {
 }
 
 function artifactClientOf(flags: AgentServerFlags, log: Logger): ArtifactClient {
-  const credential = credentialFlag("agent", "marathon_credential", flags, log);
+  const credential = reloadingCredentialFlag("agent", "marathon_credential", flags, log);
   return new ArtifactClient({
     urls: marathonUrlsFlag("agent", "marathon", flags, missingEncryption("agent") === undefined ? "https" : "http", log),
-    authorization: credential && basicAuthorization(credential),
+    authorization: credential && (() => basicAuthorization(credential)),
     retryForMs: flags.fetcher_stall_timeout,
   });
 }

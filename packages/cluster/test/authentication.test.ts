@@ -3,7 +3,7 @@ import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { operatorToken } from "@mesolite/http-api";
-import { fetchText } from "@mesolite/net";
+import { clusterPassword, fetchText } from "@mesolite/net";
 import { createLogger } from "@mesolite/runtime";
 import type { Daemon } from "@mesolite/service";
 import { FakeZooKeeper } from "@mesolite/zookeeper/testing";
@@ -224,4 +224,54 @@ test("warns about secret files that other users can read, without revealing thei
   expect(lines).toEqual([
     `--credentials=${secrets}: the file contains secrets and is readable by all users; restrict it with \`chmod o= ${secrets}\``,
   ]);
+});
+
+test("an agent and Marathon follow their secret files", async () => {
+  const write = (name: string, text: string): string => {
+    writeFileSync(join(dir, name), text, { mode: 0o600 });
+    return join(dir, name);
+  };
+  const accept = (secret: string, ...other_secrets: string[]): string =>
+    write(
+      "accepted",
+      JSON.stringify([
+        { principal: "m", secret, other_secrets },
+        { principal: "ann", secret: "pw" },
+      ]),
+    );
+  const use = (secret: string): string[] => [write("own-credential", `m ${secret}`), write("own-secret", secret)];
+  const [old, next] = [clusterPassword(), "next"];
+  const [accepted, credential, secretFile] = [accept(old), ...use("outdated")];
+  const master = await start.master(
+    ...authFlags,
+    "--authenticate_agents",
+    "--authenticate_http_frameworks",
+    `--credentials=${accepted}`,
+  );
+  onTestFinished(() => master.stop());
+  const ofAgent = [`--http_credentials=${accepted}`, `--credential=${credential}`, "--authentication_timeout_min=1secs"];
+  const agent = await start.agent(join(dir, "rotating-agent"), master, ...authFlags, ...ofAgent);
+  onTestFinished(() => agent.stop());
+  const login = ["--mesos_authentication_principal", "m", "--mesos_authentication_secret_file", secretFile];
+  const marathon = await start.marathon(join(dir, "rotating-marathon"), master, ...login);
+  onTestFinished(() => marathon.stop());
+  const state = async () => (await start.ask(`${master.url}/state`, "ann:pw")).json();
+
+  use(old);
+  await expect.poll(state).toMatchObject({ slaves: [{ active: true }], frameworks: [{ active: true }] });
+  const { slaves, frameworks } = await state();
+  const statistics = async () => (await start.ask(`${marathon.url}/agents/${slaves[0].id}/monitor/statistics`)).status;
+  accept(next, old);
+  use(next);
+  await expect.poll(statistics, { interval: 300 }).toBe(200);
+  const subscribedAt = async () => (await state()).frameworks[0].reregistered_time;
+  expect(await subscribedAt()).toBe(frameworks[0].reregistered_time);
+
+  accept(next);
+  await expect.poll(subscribedAt).not.toBe(frameworks[0].reregistered_time);
+  expect(await statistics()).toBe(200);
+  expect(await state()).toMatchObject({
+    slaves: [{ id: slaves[0].id, active: true }],
+    frameworks: [{ id: frameworks[0].id, active: true }],
+  });
 });

@@ -3,7 +3,7 @@ import { daemons } from "@mesolite/base/daemons";
 import type { FlagMeaning } from "@mesolite/base/flags";
 import { marathonCoreFlags } from "@mesolite/marathon/core-flags";
 import { coreFlagTable, flag, type Flags, inRange, oneOf } from "@mesolite/runtime";
-import { auditLogFlag, clusterNetworkFlag, tokenFlags, zookeeperFlags } from "@mesolite/service/common-flags";
+import { auditLogFlag, clusterNetworkFlag, tokenFlags, zkDigestsFlag, zookeeperFlags } from "@mesolite/service/common-flags";
 import { ignoredFlags } from "./ignored-flags.ts";
 
 function matching(pattern: RegExp, expected: string): FlagMeaning<string, string> {
@@ -14,6 +14,7 @@ export const marathonFlags = [
   auditLogFlag,
   ...tokenFlags,
   ...zookeeperFlags,
+  zkDigestsFlag,
   clusterNetworkFlag,
   flag("help", "bool", undefined, "Print this help and exit"),
   flag("version", "bool", undefined, "Print the version and exit"),

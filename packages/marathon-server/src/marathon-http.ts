@@ -71,8 +71,8 @@ export interface MarathonHttpParts extends CertificateRouteParts, ContentRoutePa
   readonly agentAddress: (agentId: string) => Promise<string | undefined>;
   /** Returns the `host:port` of each Marathon that takes part in the election. */
   readonly marathons: () => readonly string[];
-  /** The `Authorization` header for the master and agents. */
-  readonly authorization?: string | undefined;
+  /** Returns the current `Authorization` header for the master and agents. */
+  readonly authorization?: (() => string) | undefined;
   readonly authenticator: HttpAuthenticator;
 }
 
@@ -128,7 +128,14 @@ export function marathonHttp(parts: MarathonHttpParts): RequestListener {
   const { authorization } = parts;
   // Forward the caller's credentials to agents only if Marathon has no credentials of its own and does not authenticate its
   // callers. Passwords for Marathon must never reach an agent.
-  const own = authorization === undefined && options.credentials === undefined ? undefined : { authorization };
+  const own =
+    authorization === undefined && options.credentials === undefined
+      ? undefined
+      : {
+          get authorization() {
+            return authorization?.();
+          },
+        };
   const { files, statistics } = agentHandlers({ state: parts.state, caller, agentAddress: parts.agentAddress, own });
   const forwarded = ({ headers }: HttpRequest): string | undefined => (own ?? headers).authorization;
   const usage = new UsageRoutes({ state: parts.state, nowMs: parts.nowMs, caller, authorization: forwarded });
@@ -203,7 +210,7 @@ async function handleApiRequest(
   await parts.volumeWatch?.refreshFor(request.method, decodePath(request.path), request.query, body);
   const result = handleApi(
     parts.state(),
-    await withDrainFacts(parts.state(), parts.authorization, {
+    await withDrainFacts(parts.state(), parts.authorization?.(), {
       requestId,
       method: request.method,
       path: decodePath(request.path),
@@ -229,13 +236,13 @@ async function handleApiRequest(
     return toResponse({ ...reply, headers: { ...result.headers, ...reply.headers } });
   }
   if (result.kind === "dryRun")
-    return toResponse(await dryRunWithCluster(await inSlices(result.work), parts.state(), parts.authorization));
+    return toResponse(await dryRunWithCluster(await inSlices(result.work), parts.state(), parts.authorization?.()));
   if (result.kind === "response") return toResponse(result.response);
   return toResponse(
     await explainWithCluster(result, {
       masterUrl: parts.state().masterUrl,
       agentAddress: parts.agentAddress,
-      authorization: parts.authorization,
+      authorization: parts.authorization?.(),
     }),
   );
 }

@@ -12,6 +12,10 @@ import {
   coordinationAddress,
   type CoordinationOptions,
   reloadingAddress,
+  reloadingCredential,
+  reloadingDigests,
+  reloadingFile,
+  type Reloading,
   credentialsFlag,
   derivedFrom,
   isCoordinationUrl,
@@ -51,7 +55,8 @@ export function marathonOptionsFromFlags(flags: MarathonServerFlags, log: Logger
     log.info(`--zk is not set: storing state in the embedded store in ${dataDir} (--data_dir)`);
   }
   const usesZooKeeper = zk !== undefined || isCoordinationUrl(master);
-  const security = usesZooKeeper ? zookeeperSecurity("marathon", flags, log, invalidFlag) : {};
+  const digests = reloadingDigests("marathon", flags.zk_digests_file, log, invalidFlag);
+  const security = usesZooKeeper ? { ...zookeeperSecurity("marathon", flags, log, invalidFlag), digests } : {};
   const session = { sessionTimeoutMs: flags.zk_session_timeout, security };
   const port = flags.http_port;
   const https = httpsOf(flags);
@@ -222,14 +227,18 @@ function masterCredentialOf(flags: MarathonServerFlags, log: Logger): MarathonOp
   const secret = masterSecretOf(flags, log);
   const isWanted = flags.isSet("mesos_authentication") ? flags.mesos_authentication : secret !== undefined;
   if (!isWanted) return undefined;
-  if (principal !== undefined && secret !== undefined) return { principal, secret };
+  if (principal !== undefined && secret !== undefined) return reloadingCredential(principal, secret);
   const missing = principal === undefined ? "principal=NAME" : "secret_file=PATH";
   throw new StartError(`marathon: --mesos_authentication: --mesos_authentication_${missing} is missing`, invalidFlag);
 }
 
-function masterSecretOf(flags: MarathonServerFlags, log: Logger): string | undefined {
+function masterSecretOf(flags: MarathonServerFlags, log: Logger): Reloading<string> | undefined {
   const [given, path] = [flags.mesos_authentication_secret, flags.mesos_authentication_secret_file];
-  if (given !== undefined || path === undefined) return given;
+  if (given !== undefined) return { current: given };
+  return path === undefined ? undefined : reloadingFile(path, () => readMasterSecret(path, log), log);
+}
+
+function readMasterSecret(path: string, log: Logger): string {
   try {
     const secret = readSecretFile(path).replace(/\r?\n$/, ""); // Editors add a trailing line break.
     if (canOthersRead(path)) log.warn(worldReadableWarning("mesos_authentication_secret_file", path));

@@ -162,13 +162,14 @@ export class MarathonTerm implements Term {
     });
     this.#runner = this.#drive();
     const { masterCredential } = options;
-    const authorization = masterCredential && basicAuthorization(masterCredential);
+    const authorization = masterCredential && (() => basicAuthorization(masterCredential));
     this.#probes = new Probes(options.network?.sourceFor);
     this.#network =
       options.network &&
       new NetworkWatch({
         file: options.network,
-        listAgents: async () => (this.#client.masterUrl ? listReservations(this.#client.masterUrl, authorization) : undefined),
+        listAgents: async () =>
+          this.#client.masterUrl ? listReservations(this.#client.masterUrl, authorization?.()) : undefined,
         feed: (event) => this.#feed(event),
       });
     this.#missingAgents = new MissingAgentsWatch({
@@ -177,7 +178,7 @@ export class MarathonTerm implements Term {
       feed: (event) => this.#feed(event),
     });
     const agentAddress = async (agentId: string): Promise<string | undefined> =>
-      (await getAgent(this.#client.masterUrl, agentId, authorization))?.pid.split("@")[1];
+      (await getAgent(this.#client.masterUrl, agentId, authorization?.()))?.pid.split("@")[1];
     this.#usageCollector = new UsageCollector({
       agentAddress,
       authorization,

@@ -12,7 +12,7 @@ import {
   oneOf,
   positiveDuration,
 } from "@mesolite/runtime";
-import { auditLogFlag, loggingFlags, tokenFlags, zookeeperFlags } from "@mesolite/service/common-flags";
+import { auditLogFlag, loggingFlags, tokenFlags, zkDigestsFlag, zookeeperFlags } from "@mesolite/service/common-flags";
 import { ignoredFlags } from "./ignored-flags.ts";
 
 /**
@@ -49,6 +49,7 @@ export const masterFlags = [
   auditLogFlag,
   ...tokenFlags,
   ...zookeeperFlags,
+  zkDigestsFlag,
 
   // Network
   flag("ip", "string", undefined, "IP address to listen on. With 0.0.0.0, the master advertises the address of the host", {

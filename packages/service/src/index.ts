@@ -5,7 +5,7 @@ export { disabledEndpoints, firewall, guards } from "./auth/firewall.ts";
 export { guardedApp, type RowHandler } from "./auth/guarded-app.ts";
 export { HttpAuthenticator } from "./auth/http-authenticator.ts";
 export { operatorTokens } from "./auth/operator-tokens.ts";
-export { derivedFrom, type Reloading, watchSetting } from "./auth/reloading.ts";
+export { derivedFrom, type Reloading, reloadingFile, watchSetting } from "./auth/reloading.ts";
 export { reloadingSecrets } from "./auth/reloading-secrets.ts";
 export { missingEncryption, orStartError, requiresTls } from "./auth/tls.ts";
 export { openRepository, type RepositorySettings, repositorySettings } from "./backup/open-repository.ts";
@@ -19,13 +19,15 @@ export { coordinationAddress, firstServer, isCoordinationUrl, watchMasters } fro
 export type { CoordinationOptions, Coordinator, ReadNodes } from "./coordination/coordinator.ts";
 export { isFromOwnPage, LeaderProxy } from "./coordination/leader-proxy.ts";
 export { type Candidacy, Leadership, type Term, type TermStart } from "./coordination/leadership.ts";
+export { reloadingDigests } from "./coordination/zookeeper/reloading-digests.ts";
 export { zookeeperSecurity, zookeeperSecurityOfTools } from "./coordination/zookeeper/zookeeper-security.ts";
 export { aclsFlag } from "./flags/acls-flag.ts";
 export { authConfigFromFlags } from "./flags/auth-from-flags.ts";
 export { type ClusterNetworkFile, clusterNetworkFile, readMachineNetwork } from "./flags/cluster-network-flag.ts";
 export {
   canOthersRead,
-  credentialFlag,
+  reloadingCredential,
+  reloadingCredentialFlag,
   credentialsFlag,
   missingCredentials,
   worldReadableWarning,

@@ -29,7 +29,7 @@ class FinalError extends Error {
 
 interface ArtifactClientOptions {
   readonly urls: () => readonly string[];
-  readonly authorization: string | undefined;
+  readonly authorization: (() => string) | undefined;
   /** For how long failed requests are retried. It must cover an election. */
   readonly retryForMs: number;
   readonly retryDelayMs?: number;
@@ -132,10 +132,11 @@ export class ArtifactClient implements ArtifactSource {
     signal: AbortSignal,
     read: (response: IncomingMessage) => Promise<T>,
   ): Promise<T> {
-    const { urls, authorization, retryForMs, retryDelayMs = 500 } = this.#options;
+    const { urls, retryForMs, retryDelayMs = 500 } = this.#options;
     let sinceMs = performance.now();
     for (let index = this.#preferred, interruptions = 0; ; index++) {
       const url = urls()[index % urls().length] ?? "";
+      const authorization = this.#options.authorization?.();
       let response: IncomingMessage | undefined;
       try {
         response = await openUrl(url.replace(/\/$/, "") + target, { method, authorization, signal, silenceMs, maxRedirects: 0 });

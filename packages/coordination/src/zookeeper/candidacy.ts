@@ -3,7 +3,7 @@ import { isZooKeeperError, type ZooKeeper } from "@mesolite/zookeeper";
 import { StoreError } from "../interfaces.ts";
 import { register, type Registration, type RegistrationOptions, withdraw } from "./registration.ts";
 import { GroupWatch } from "./group-watch.ts";
-import { describeError, isSessionEnd, isTransient } from "./errors.ts";
+import { describeError, isSessionEnd } from "./errors.ts";
 import { withRetry, retryIdempotent } from "./retry.ts";
 
 /** The retry delay after ZooKeeper rejects a request, which gives an operator time to fix the ACL. */
@@ -86,9 +86,9 @@ export class Candidacy {
         if (isSessionEnd(error)) await this.#nextSession(client);
         else {
           const message = describeError(`cannot join the leader election in ${group}`, error, sessions.user);
-          if (!isTransient(error) && refused(new StoreError("io", message, { cause: error }))) return;
+          if (!sessions.mayRecoverFrom(error) && refused(new StoreError("io", message, { cause: error }))) return;
           sessions.logThrottled(message);
-          await this.#pause(isTransient(error) ? transientRetryMs : rejectedRetryMs);
+          await this.#pause(sessions.mayRecoverFrom(error) ? transientRetryMs : rejectedRetryMs);
         }
       }
     }

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { sameBytes } from "@mesolite/base";
 import { type ChangeRequest, isZooKeeperError, type ZooKeeper, type ZooKeeperErrorCode } from "@mesolite/zookeeper";
 import { StoreError } from "../interfaces.ts";
-import { describeError, isSessionEnd, isTransient, isRetryable } from "./errors.ts";
+import { describeError, isSessionEnd, isRetryable } from "./errors.ts";
 import { privateMark, writesPath } from "./store-layout.ts";
 import type { ZkSessions } from "./zk-sessions.ts";
 
@@ -113,7 +113,7 @@ export class FencedWriter {
     if (isSessionEnd(error)) return fenced("the ZooKeeper session has expired or was closed", error);
     if (isZooKeeperError(error, "NoNode") && error.path === node)
       return fenced(`this process is no longer the leader (${node} was deleted)`, error);
-    const fault = isZooKeeperError(error, "QuotaExceeded") ? "full" : isTransient(error) ? "unavailable" : "io";
+    const fault = isZooKeeperError(error, "QuotaExceeded") ? "full" : sessions.mayRecoverFrom(error) ? "unavailable" : "io";
     return new StoreError(fault, describeError(`the store in ZooKeeper at ${root}`, error, sessions.user), { cause: error });
   }
 

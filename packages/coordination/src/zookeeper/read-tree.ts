@@ -1,7 +1,7 @@
 import { isZooKeeperError } from "@mesolite/zookeeper";
 import { StoreError } from "../interfaces.ts";
 import { pooled } from "./pooled.ts";
-import { describeError, isTransient } from "./errors.ts";
+import { describeError } from "./errors.ts";
 import { bucketNames, keyOf } from "./store-layout.ts";
 import { withRetry } from "./retry.ts";
 import type { ZkSessions } from "./zk-sessions.ts";
@@ -49,10 +49,14 @@ export async function keysOfZkStore(sessions: ZkSessions, root: string): Promise
   }
 }
 
-function unreadable({ user }: ZkSessions, root: string, cause: unknown): StoreError {
-  return new StoreError(isTransient(cause) ? "unavailable" : "io", describeError(`cannot read ${root}`, cause, user), {
-    cause,
-  });
+function unreadable(sessions: ZkSessions, root: string, cause: unknown): StoreError {
+  return new StoreError(
+    sessions.mayRecoverFrom(cause) ? "unavailable" : "io",
+    describeError(`cannot read ${root}`, cause, sessions.user),
+    {
+      cause,
+    },
+  );
 }
 
 async function childrenOf(sessions: ZkSessions, path: string): Promise<readonly string[]> {

@@ -3,7 +3,7 @@ import { isZooKeeperError, type ZooKeeper } from "@mesolite/zookeeper";
 import type { Membership } from "../interfaces.ts";
 import { GroupWatch } from "./group-watch.ts";
 import type { Candidate } from "./rank-candidates.ts";
-import { describeError, isSessionEnd, isTransient } from "./errors.ts";
+import { describeError, isSessionEnd } from "./errors.ts";
 import { withRetry } from "./retry.ts";
 import type { ZkSessions } from "./zk-sessions.ts";
 
@@ -89,7 +89,7 @@ class Follower {
         this.#notify(undefined, undefined);
         if (isSessionEnd(error)) return;
         this.#sessions.logThrottled(describeError(`cannot watch the leader in ${this.#group}`, error, this.#sessions.user));
-        await sleep(isTransient(error) ? transientRetryMs : rejectedRetryMs, undefined, { ref: false });
+        await sleep(this.#sessions.mayRecoverFrom(error) ? transientRetryMs : rejectedRetryMs, undefined, { ref: false });
       }
     }
   }

@@ -1,6 +1,7 @@
 import {
   type Acl,
   creatorAcl,
+  isZooKeeperError,
   openAcl,
   parseZooKeeperAddress,
   readAcl,
@@ -10,6 +11,7 @@ import {
   type ZooKeeperOptions,
 } from "@mesolite/zookeeper";
 import { StoreError } from "../interfaces.ts";
+import { isTransient } from "./errors.ts";
 
 export interface ZkSessionsOptions {
   /** `zk://user:password@host1:port1,host2:port2/path` */
@@ -68,7 +70,8 @@ export class ZkSessions {
     this.#address = { ...address.value, path: "/" };
     this.path = address.value.path;
     this.#security = options.security ?? {};
-    this.user = address.value.credentials?.replace(/:.*$/s, "") ?? options.security?.sasl?.user;
+    this.user =
+      (address.value.credentials ?? this.#security.digests?.()[0])?.replace(/:.*$/s, "") ?? options.security?.sasl?.user;
     this.acl = this.user === undefined ? openAcl : [...creatorAcl, ...readAcl];
     this.storeAcl = this.user === undefined ? openAcl : creatorAcl;
     this.sessionTimeoutMs = options.sessionTimeoutMs ?? 10_000;
@@ -86,14 +89,19 @@ export class ZkSessions {
   }
 
   /**
-   * Uses the servers in `address` for future connections, and keeps the current session.
+   * Uses the servers and the password in `address` from now on, and keeps the current session.
    * @throws StoreError "io" if the address is invalid
    */
-  useServersOf(address: string): void {
+  useAddress(address: string): void {
     const parsed = parseZooKeeperAddress(address);
     if (!parsed.ok) throw new StoreError("io", parsed.error);
-    this.#address = { ...this.#address, servers: parsed.value.servers };
+    this.#address = { ...parsed.value, path: "/" };
     this.#client.setServers(parsed.value.servers);
+  }
+
+  /** Whether a retry can succeed. If the identities are reloaded, that includes a rejection by an ACL. */
+  mayRecoverFrom(error: unknown): boolean {
+    return isTransient(error) || (this.#security.digests !== undefined && isZooKeeperError(error, "NoAuth"));
   }
 
   /** Logs a message about an operation that is being retried. The same message is logged at most once a minute. */
@@ -130,8 +138,23 @@ export class ZkSessions {
     else await this.#client.detach();
   }
 
+  /**
+   * Returns the source of a new session's identities. Once the session has had a second identity, an empty list stands for the
+   * password in the address. Otherwise new nodes would also admit the old passwords that the connection still has.
+   */
+  #digestsOfSession(): () => readonly string[] {
+    const first = this.#address.credentials;
+    let hasOthers = false;
+    return () => {
+      const [listed, { credentials }] = [this.#security.digests?.() ?? [], this.#address];
+      hasOthers ||= listed.length > 0 || credentials !== first;
+      return listed.length === 0 && hasOthers && credentials !== undefined ? [credentials] : listed;
+    };
+  }
+
   #connect(): ZooKeeper {
-    const client = new ZooKeeper(this.#address, { ...this.#security, sessionTimeoutMs: this.sessionTimeoutMs });
+    const digests = this.#security.digests && this.#digestsOfSession();
+    const client = new ZooKeeper(this.#address, { ...this.#security, digests, sessionTimeoutMs: this.sessionTimeoutMs });
     client.onState((state) => this.#stateChanged(client, state));
     this.#outageBegins();
     return client;

@@ -5,7 +5,7 @@ import { type Log, readTextFile } from "@mesolite/runtime";
 import {
   coordinationAddress,
   reloadingAddress,
-  credentialFlag,
+  reloadingCredentialFlag,
   isCoordinationUrl,
   makeDir,
   missingEncryption,
@@ -240,8 +240,8 @@ function mastersOf(flags: DnsFlags, config: MesosDnsConfig, log: Log): MasterSou
 }
 
 function credentialOf(flags: DnsFlags, config: MesosDnsConfig, log: Log): MasterSource["credential"] {
-  const fromFlag = credentialFlag("dns", "credential", flags, log);
-  if (fromFlag) return { principal: fromFlag.principal, secret: fromFlag.secret ?? "" };
+  const fromFlag = reloadingCredentialFlag("dns", "credential", flags, log);
+  if (fromFlag) return fromFlag;
   const { MesosAuthentication: value, MesosCredentials: fields = {} } = config;
   if (value === undefined) return undefined;
   if (value !== "basic") throw invalid({ value, source: `--config=${flags.config}: mesosAuthentication` }, "basic");

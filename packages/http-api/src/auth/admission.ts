@@ -5,7 +5,7 @@ import { type HttpReply, textReply } from "../http-reply.ts";
 import type { Realm } from "../table.ts";
 import { constantTimeEqual } from "./constant-time-equal.ts";
 import { parseBasicLogin } from "./basic-login.ts";
-import type { AgentKey, Credentials } from "./credentials.ts";
+import { type AgentKey, type Credentials, plainSecretsOf } from "./credentials.ts";
 import { areExecutorClaims, type ExecutorIdentity } from "./executor-token.ts";
 import { parseToken } from "./json-web-token.ts";
 
@@ -43,14 +43,12 @@ export function secretsOf(
   verify?: (secret: Uint8Array, key: AgentKey) => boolean,
 ): Secrets {
   const known = new Map(
-    [...credentials].flatMap(([principal, secret]) => {
-      const isHashed = typeof secret !== "string";
-      if (isHashed && "publicKey" in secret) return [];
-      const second = isHashed && secret.frameworkSecret !== undefined ? encodeUtf8(secret.frameworkSecret) : undefined;
-      return [[principal, { isHashed, second, bytes: encodeUtf8(isHashed ? secret.sha256 : secret) }] as const];
+    [...credentials].map(([principal, secret]) => {
+      const hashes = typeof secret === "object" && "sha256" in secret ? [secret.sha256, ...(secret.sessions ?? [])] : [];
+      return [principal, { hashes: hashes.map(encodeUtf8), plain: plainSecretsOf(secret).map(encodeUtf8) }] as const;
     }),
   );
-  const hasHashes = [...known.values()].some(({ isHashed }) => isHashed);
+  const hasHashes = [...known.values()].some(({ hashes }) => hashes.length > 0);
   return {
     accepts(principal, secret) {
       const key = credentials.get(principal);
@@ -58,14 +56,14 @@ export function secretsOf(
         return [key.publicKey, ...(key.sessions ?? [])].some((publicKey) => verify?.(secret, { ...key, publicKey }));
       // The work is the same for an unknown principal, so that the response time does not reveal which principals exist.
       const hash = hasHashes && sha256 ? encodeUtf8(sha256(secret)) : undefined;
-      if (hash && typeof key === "object" && key.sessions?.some((session) => constantTimeEqual(hash, encodeUtf8(session))))
-        return true;
       const expected = known.get(principal);
-      if (constantTimeEqual(secret, expected?.second ?? dummySecret) && expected?.second !== undefined) return true;
-      const given = expected?.isHashed ? hash : secret;
-      return given !== undefined && constantTimeEqual(given, expected?.bytes ?? dummySecret) && expected !== undefined;
+      return isOneOf(secret, expected?.plain) || (hash !== undefined && isOneOf(hash, expected?.hashes));
     },
   };
+}
+
+function isOneOf(given: Uint8Array, accepted: readonly Uint8Array[] = []): boolean {
+  return (accepted.length > 0 ? accepted : [dummySecret]).some((one) => constantTimeEqual(given, one)) && accepted.length > 0;
 }
 
 export interface Refused {

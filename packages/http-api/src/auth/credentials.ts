@@ -6,11 +6,19 @@ export interface Credential {
   readonly secret: string;
 }
 
+/** The secrets of a principal whose secret is being replaced. */
+interface PlainSecrets {
+  readonly plain: string;
+  readonly otherSecrets: readonly string[];
+}
+
 /** The SHA-256 hash of a secret, in lowercase hexadecimal. It can verify an HTTP password, but not a CRAM-MD5 response. */
 export interface HashedSecret {
   readonly sha256: string;
   /** A second secret of the principal, which also works with CRAM-MD5. */
   readonly frameworkSecret?: string;
+  /** Further secrets in plain text. */
+  readonly otherSecrets?: readonly string[];
   /** The hashes of further passwords. */
   readonly sessions?: readonly string[];
 }
@@ -31,13 +39,14 @@ export type Credentials = ReadonlyMap<string, Entry["secret"]>;
 
 interface Entry {
   readonly principal: string;
-  readonly secret: string | HashedSecret | AgentKey;
+  readonly secret: string | PlainSecrets | HashedSecret | AgentKey;
 }
 
 /**
  * Parses a credentials file: `{"credentials": [{"principal": …, "secret": …}]}`, or one `PRINCIPAL SECRET` line per principal.
  * A JSON entry may have `secret_sha256`, or `public_key`, `ip` and `not_before`, instead of `secret`. An entry with
- * `secret_sha256` may add a `framework_secret`. `sessions` lists further hashes or keys.
+ * `secret_sha256` may add a `framework_secret`. `sessions` lists further hashes or keys, and `other_secrets` further
+ * secrets in plain text.
  * @returns the credentials, or an error message that never contains a secret
  */
 export function parseCredentials(text: string): Result<Credentials> {
@@ -59,14 +68,17 @@ export function parseCredential(text: string): Result<Credential> {
   if (!all.ok) return all;
   const [[principal, secret] = ["", ""], ...others] = all.value;
   if (others.length > 0) return err(`expected one credential, found ${all.value.size}`);
+  if (typeof secret === "object" && "plain" in secret) return ok({ principal, secret: secret.plain });
   if (typeof secret !== "string") return err('a client needs the "secret" itself, not "secret_sha256"');
   return ok({ principal, secret });
 }
 
-/** Returns the secret of an entry that is available in plain text. */
-export function plainSecretOf(secret: Entry["secret"] | undefined): string | undefined {
-  if (typeof secret !== "object") return secret;
-  return "sha256" in secret ? secret.frameworkSecret : undefined;
+/** Returns the secrets of an entry that are available in plain text. */
+export function plainSecretsOf(secret: Entry["secret"] | undefined): readonly string[] {
+  if (typeof secret === "string") return [secret];
+  if (secret === undefined || "publicKey" in secret) return [];
+  const first = "plain" in secret ? secret.plain : secret.frameworkSecret;
+  return [...(first === undefined ? [] : [first]), ...(secret.otherSecrets ?? [])];
 }
 
 function looksLikeJson(text: string): boolean {
@@ -81,15 +93,25 @@ function credentialsOfJson(text: string): Result<readonly Entry[]> {
   for (const [index, one] of (Array.isArray(listed) ? listed : [listed]).entries()) {
     const principal = memberOf(one, "principal");
     if (typeof principal !== "string" || principal === "") return err(`credential ${index + 1} has no string field "principal"`);
-    const secret = secretOf(one);
+    const primary = secretOf(one);
+    const secret = primary.ok ? withOtherSecrets(primary.value, memberOf(one, "other_secrets")) : primary;
     if (!secret.ok) return err(`the credential of "${principal}" ${secret.error}`);
     const sessions = memberOf(one, "sessions");
-    if (sessions === undefined || typeof secret.value === "string") found.push({ principal, secret: secret.value });
+    if (sessions === undefined || typeof secret.value === "string" || "plain" in secret.value)
+      found.push({ principal, secret: secret.value });
     else if (isListOf(sessions, "sha256" in secret.value ? /^[\da-f]{64}$/ : /^[\w-]{43}$/))
       found.push({ principal, secret: { ...secret.value, sessions } });
     else return err(`the credential of "${principal}" has invalid "sessions": expected a list of hashes or keys`);
   }
   return ok(found);
+}
+
+function withOtherSecrets(secret: Entry["secret"], otherSecrets: unknown): Result<Entry["secret"]> {
+  if (otherSecrets === undefined) return ok(secret);
+  if (!isListOf(otherSecrets, /./s)) return err('has invalid "other_secrets": expected a list of non-empty strings');
+  if (otherSecrets.length === 0) return ok(secret);
+  if (typeof secret === "string") return ok({ plain: secret, otherSecrets });
+  return "publicKey" in secret ? err('has both "public_key" and "other_secrets"') : ok({ ...secret, otherSecrets });
 }
 
 function isListOf(value: unknown, pattern: RegExp): value is string[] {

@@ -10,7 +10,7 @@ import { type ProbingAgents, testConnection } from "./test-connection.ts";
 interface ConnectionRouteParts {
   readonly state: () => MarathonState;
   readonly agentAddress: (agentId: string) => Promise<string | undefined>;
-  readonly authorization?: string | undefined;
+  readonly authorization?: (() => string) | undefined;
 }
 
 /** The whole test must fit into the default `--leader_proxy_read_timeout`. */
@@ -78,7 +78,7 @@ function agentsOf({ state, agentAddress, authorization }: ConnectionRouteParts):
         const url = `${clusterUrl(address)}/network/probe`;
         const { status, text } = await fetchText(url, {
           json: JSON.stringify({ ...probe, taskId, frameworkId: state().frameworkId ?? "" } satisfies NetworkProbe),
-          authorization: agentAuthorization(authorization, url),
+          authorization: agentAuthorization(authorization?.(), url),
           deadlineMs: within(probeMs),
           maxBytes,
           maxRedirects: 0,

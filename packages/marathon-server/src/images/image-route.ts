@@ -32,7 +32,7 @@ export async function inspectImage(parts: ImageRouteParts, request: HttpRequest,
   if (isStoredImage(image)) return inspectStored(parts, caller, image);
   // Only a caller with access to the files of all teams may see what another team's password has pulled.
   const isConfined = forbiddenArtifact(state, caller, "read", "/") !== undefined;
-  const offers = await activeAgents(state, role, parts.authorization);
+  const offers = await activeAgents(state, role, parts.authorization?.());
   if (!offers) return jsonResponse({ state: "failed", message: "Marathon cannot get the list of agents from the master" });
   const sealed = state.secrets.get(pullSecret)?.sealed;
   const secret = sealed === undefined ? undefined : parts.options.secrets?.decrypt(Buffer.from(sealed, "base64"), pullSecret);
@@ -60,7 +60,7 @@ async function askAgent(parts: ImageRouteParts, agentId: string, query: ImageQue
     const address = await parts.agentAddress(agentId);
     if (address === undefined) throw new Error("the agent is not registered");
     const url = `${clusterUrl(address)}/images/inspect`;
-    const authorization = agentAuthorization(parts.authorization, url);
+    const authorization = agentAuthorization(parts.authorization?.(), url);
     const { status, text } = await fetchText(url, {
       json: JSON.stringify(query),
       authorization,

@@ -25,7 +25,7 @@ export interface StoredImageParts {
   /** Undefined if the artifact store is disabled. */
   readonly images?: ImageStore | undefined;
   readonly state: () => MarathonState;
-  readonly authorization?: string | undefined;
+  readonly authorization?: (() => string) | undefined;
 }
 
 /** The configuration of an image has a few kilobytes. */
@@ -131,7 +131,7 @@ async function readBody<S extends AnySchema>(request: HttpRequest, schema: S): P
 }
 
 async function agentPlatforms({ state, authorization }: StoredImageParts): Promise<ImageList["platforms"]> {
-  const offers = (await activeAgents(state(), state().config.mesosRole, authorization)) ?? [];
+  const offers = (await activeAgents(state(), state().config.mesosRole, authorization?.())) ?? [];
   const counts = new Map<string, number>();
   for (const platform of offers.flatMap((offer) => platformOf(offer) ?? []))
     counts.set(platform, (counts.get(platform) ?? 0) + 1);

@@ -19,7 +19,7 @@ interface MissingResponse {
 export interface MissingAgentsWatchParts {
   /** Returns the leading master, or undefined while Marathon is not connected. */
   readonly masterUrl: () => string | undefined;
-  readonly authorization: string | undefined;
+  readonly authorization: (() => string) | undefined;
   /** Called only when the list has changed. */
   readonly feed: (event: Listed) => void;
 }
@@ -64,7 +64,10 @@ export class MissingAgentsWatch {
   async #list(url: string): Promise<Listed | undefined> {
     if (this.#unsupported?.url === url && performance.now() < this.#unsupported.untilMs) return none;
     const { authorization } = this.#parts;
-    const { status, text } = await fetchText(`${url}/slaves?view=missing`, { deadlineMs: timeoutMs, authorization });
+    const { status, text } = await fetchText(`${url}/slaves?view=missing`, {
+      deadlineMs: timeoutMs,
+      authorization: authorization?.(),
+    });
     if (status !== 200 && (status < 400 || status >= 500)) return undefined;
     // The full list of a large cluster is not parsed, because that would block the event loop.
     const isSupported = status === 200 && text.startsWith('{"missing_agents":');

@@ -11,7 +11,7 @@ export interface NoticeReporterParts {
   /** Returns the leading master, or undefined while Marathon is not connected. */
   readonly masterUrl: () => string | undefined;
   readonly frameworkId: () => string | undefined;
-  readonly authorization: string | undefined;
+  readonly authorization: (() => string) | undefined;
   readonly list: () => Promise<NoticeReport>;
 }
 
@@ -52,7 +52,11 @@ export class NoticeReporter {
     if (this.#rejected?.url === url && performance.now() < this.#rejected.untilMs) return;
     const report = await list();
     if (this.#isStopped || (report.notices.length === 0 && !this.#hasReported)) return;
-    const { status } = await fetchText(url, { json: JSON.stringify(report), deadlineMs: timeoutMs, authorization });
+    const { status } = await fetchText(url, {
+      json: JSON.stringify(report),
+      deadlineMs: timeoutMs,
+      authorization: authorization?.(),
+    });
     if (status === 204) this.#hasReported = report.notices.length > 0;
     else if (rejections.has(status)) this.#rejected = { url, untilMs: performance.now() + rejectedRetryMs };
   }

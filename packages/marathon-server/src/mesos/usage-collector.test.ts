@@ -13,7 +13,7 @@ async function measure(status: number, body: unknown): Promise<UsageMeasuredEven
   onTestFinished(() => void server.close().closeAllConnections());
   const agentAddress = async (): Promise<string> => `127.0.0.1:${(server.address() as AddressInfo).port}`;
   return new Promise((feed) => {
-    new UsageCollector({ agentAddress, authorization: "Basic bTpw", frameworkId: () => "F1", feed }).measure(["S1"]);
+    new UsageCollector({ agentAddress, authorization: () => "Basic bTpw", frameworkId: () => "F1", feed }).measure(["S1"]);
   });
 }
 

@@ -10,7 +10,7 @@ const maxResponseBytes = 3 * 2 ** 20;
 export interface UsageCollectorParts {
   /** Asks the master for the `host:port` of an agent. Returns undefined if the agent is not registered. */
   readonly agentAddress: (agentId: string) => Promise<string | undefined>;
-  readonly authorization: string | undefined;
+  readonly authorization: (() => string) | undefined;
   readonly frameworkId: () => string | undefined;
   readonly feed: (event: UsageMeasuredEvent) => void;
 }
@@ -77,7 +77,7 @@ export class UsageCollector {
     const { status, text } = await fetchText(url, {
       deadlineMs: timeoutMs,
       maxBytes: maxResponseBytes,
-      authorization: agentAuthorization(authorization, url),
+      authorization: agentAuthorization(authorization?.(), url),
     });
     if (status !== 200) throw new Error(`/monitor/statistics returned HTTP status ${status}`);
     const containers: unknown = JSON.parse(text);

@@ -22,7 +22,7 @@ export interface VolumeWatchParts {
   readonly unmarked: (agentId: string) => readonly string[];
   readonly agentAddress: (agentId: string) => Promise<string | undefined>;
   readonly masterUrl: () => string | undefined;
-  readonly authorization: string | undefined;
+  readonly authorization: (() => string) | undefined;
   readonly feed: (event: VolumesMeasuredEvent) => void;
   /** Resolves when the core has processed its events. */
   readonly idle: () => Promise<void>;
@@ -105,7 +105,11 @@ export class VolumeWatch {
     // The master has the agent, even if Marathon cannot reach it.
     if (known(agentId) === "gone") this.#report(agentId, []);
     const url = `${clusterUrl(address)}/monitor/volumes?fresh=${isFresh}`;
-    const options = { deadlineMs: timeoutMs, maxBytes: maxResponseBytes, authorization: agentAuthorization(authorization, url) };
+    const options = {
+      deadlineMs: timeoutMs,
+      maxBytes: maxResponseBytes,
+      authorization: agentAuthorization(authorization?.(), url),
+    };
     const { status, text } = await fetchText(url, options);
     // An older agent has no such endpoint.
     const body = (status === 404 ? { agentId, volumes: [] } : JSON.parse(text)) as { agentId?: unknown; volumes: Listed[] };
@@ -123,7 +127,7 @@ export class VolumeWatch {
       await fetchText(url, {
         method: "PUT",
         deadlineMs: timeoutMs,
-        authorization: agentAuthorization(this.#parts.authorization, url),
+        authorization: agentAuthorization(this.#parts.authorization?.(), url),
       });
     }
   }
@@ -133,7 +137,9 @@ export class VolumeWatch {
     const master = masterUrl();
     if (master === undefined) return false;
     const url = `${master}/explain?${new URLSearchParams({ role: "*", agent_id: agentId })}`;
-    const code = (await fetchText(url, { deadlineMs: timeoutMs, authorization })).headers["mesolite-error-code"];
+    const code = (await fetchText(url, { deadlineMs: timeoutMs, authorization: authorization?.() })).headers[
+      "mesolite-error-code"
+    ];
     return code === "agentGone" || code === "agentNotFound";
   }
 }

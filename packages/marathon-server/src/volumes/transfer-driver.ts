@@ -10,7 +10,7 @@ type OpenUrlOptions = NonNullable<Parameters<typeof openUrl>[1]>;
 export interface TransferDriverParts {
   /** Resolves to the agent's `host:port`, or to undefined if it is not registered. */
   readonly agentAddress: (agentId: string) => Promise<string | undefined>;
-  readonly authorization: string | undefined;
+  readonly authorization: (() => string) | undefined;
   readonly repository: () => Promise<BackupRepository>;
   /** Runs beside a backup, which is done only when this has resolved. The result is a warning. */
   readonly saveCluster?: (tags: readonly string[], signal: AbortSignal) => Promise<string | undefined>;
@@ -165,7 +165,7 @@ export class TransferDriver {
   }
 
   #open(url: string, options: OpenUrlOptions): Promise<IncomingMessage> {
-    return openUrl(url, { ...options, maxRedirects: 0, authorization: agentAuthorization(this.#parts.authorization, url) });
+    return openUrl(url, { ...options, maxRedirects: 0, authorization: agentAuthorization(this.#parts.authorization?.(), url) });
   }
 }
 

@@ -84,6 +84,10 @@ class Client implements SchedulerClient {
   #connection: ApiConnection<scheduler.Call> | undefined;
   #streamId: string | undefined;
   #isSubscribed = false;
+  /** The secret with which the stream was opened. The secret of a credential can change. */
+  #streamSecret: string | undefined;
+  /** Keeps the leader known while the client subscribes again with a new secret. */
+  #renewingUrl: string | undefined;
   /** Whether the locator has started and reports leader changes. */
   #isLocatorStarted = false;
   readonly #waiting = { acknowledgements: 0, others: 0 };
@@ -103,7 +107,7 @@ class Client implements SchedulerClient {
   }
 
   get masterUrl(): string | undefined {
-    return this.#isSubscribed ? this.#connection?.url : undefined;
+    return this.#isSubscribed ? this.#connection?.url : this.#renewingUrl;
   }
 
   subscribe(subscription: Subscription): void {
@@ -179,6 +183,7 @@ class Client implements SchedulerClient {
       this.#options.responseTimeoutMs,
     );
     this.#connection = connection;
+    this.#streamSecret = credential?.secret;
     void connection.subscribe(this.#subscribeCall(this.#subscription)).then((outcome) => {
       if (this.#connection === connection) this.#onSubscribeOutcome(connection, outcome);
     });
@@ -187,7 +192,7 @@ class Client implements SchedulerClient {
   #login(): StreamApi<scheduler.Call>["headers"] {
     const { credential, token } = this.#options;
     if (token) return () => ({ Authorization: `Bearer ${token()}` });
-    return credential && { Authorization: basicAuthorization(credential) };
+    return credential && (() => ({ Authorization: basicAuthorization(credential) }));
   }
 
   #subscribeCall({ frameworkInfo, suppressedRoles }: Subscription): scheduler.Call {
@@ -255,8 +260,11 @@ class Client implements SchedulerClient {
   #failed(reason: string, rejection?: { readonly status: number; readonly message: string }): void {
     if (this.#ended) return;
     const wasSubscribed = this.#isSubscribed;
+    const url = this.#connection?.url;
     this.#drop();
-    const waitMs = this.#backoffMs * (0.5 + (this.#options.random ?? Math.random)() / 2);
+    const hasNewSecret = wasSubscribed && this.#streamSecret !== this.#options.credential?.secret;
+    if (hasNewSecret) this.#renewingUrl = url;
+    const waitMs = hasNewSecret ? 0 : this.#backoffMs * (0.5 + (this.#options.random ?? Math.random)() / 2);
     this.#backoffMs = Math.min(this.#backoffMs * 2, this.#options.maxBackoffMs ?? 15_000);
     clearTimeout(this.#retry);
     this.#retry = setTimeout(() => this.#attempt(), waitMs);
@@ -266,7 +274,7 @@ class Client implements SchedulerClient {
   #drop(): void {
     clearTimeout(this.#watchdog);
     this.#isSubscribed = false;
-    this.#streamId = undefined;
+    this.#streamId = this.#renewingUrl = undefined;
     const connection = this.#connection;
     this.#connection = undefined;
     connection?.close();

@@ -1,4 +1,5 @@
 import { execFile } from "node:child_process";
+import { generateKeyPairSync } from "node:crypto";
 import { copyFileSync, readFileSync } from "node:fs";
 import { connect, createServer, type Socket } from "node:net";
 import { authentication } from "@mesolite/wire";
@@ -12,7 +13,7 @@ import { connectTo } from "./connect-to.ts";
 import { openAcceptor } from "./acceptor.ts";
 import { agentUnit, frameworkUnit } from "./peer-certificate.ts";
 import { Tls, tlsFrom, useClusterTls } from "./tls.ts";
-import { makeCa } from "./make-certificates.ts";
+import { makeCa, makeSuccessorCa } from "./make-certificates.ts";
 
 const here = ["127.0.0.1", "localhost"];
 const login = "mesos.internal.AuthenticateMessage";
@@ -372,4 +373,37 @@ test("a client that disconnects during the handshake is closed immediately, and 
   await vi.waitFor(() => expect(entered.map(({ allowHalfOpen }) => allowHalfOpen)).toEqual([true]), 5_000);
   entered[0]?.destroy();
   cancel();
+});
+
+test("cross certificates admit clients with an earlier CA, without making that CA trusted", async () => {
+  const lab = openLab();
+  const validity = { from: new Date(Date.now() - 60_000), until: new Date(Date.now() + 3_600_000) };
+  const cas = [{ ...lab.authority, link: "" }];
+  while (cas.length < 4)
+    cas.unshift(makeSuccessorCa(cas[0], generateKeyPairSync("ec", { namedCurve: "P-256" }).privateKey, validity));
+  let files = 0;
+  /** The numbers count generations back from the newest CA. */
+  const machine = (signer: number, trusted: number[], isTrusted = false): Tls => {
+    const env = lab.env(here, { signer: cas[signer] });
+    const [leaf, key] = [env.LIBPROCESS_SSL_CERT_FILE, env.LIBPROCESS_SSL_KEY_FILE].map((path) => readFileSync(path, "utf8"));
+    const file = {
+      option: "keystore",
+      path: lab.write(`keystore-${++files}`, [leaf, ...cas.slice(signer).map(({ link }) => link), key].join("")),
+    };
+    const ca = lab.write(`ca-${files}`, trusted.map((age) => cas[age].certificate).join(""));
+    const { settings } = tlsOf(env, { LIBPROCESS_SSL_CA_FILE: ca, LIBPROCESS_SSL_VERIFY_SENDERS: "1" });
+    return new Tls(settings, undefined, { certificate: file, key: file, isTrusted });
+  };
+  const send = async (client: Tls, server: Tls): Promise<number> => {
+    const { address } = (await node(server)).node;
+    useTls(client);
+    return (await fetchText(`https://${address}/x/y`, { json: "", headers: { "Libprocess-From": "master@127.0.0.1:1" } })).status;
+  };
+  for (const isKeystore of [false, true]) {
+    for (const trusted of [[0], [1], [3], [0, 1], [1, 0]])
+      expect(await send(machine(0, trusted, isKeystore), machine(0, trusted, isKeystore))).toBe(202);
+    expect(await send(machine(1, [0, 1], isKeystore), machine(1, [1, 0], isKeystore))).toBe(202);
+    expect(await send(machine(1, [1]), machine(0, [0], isKeystore))).toBe(403);
+    await expect(send(machine(0, [0], isKeystore), machine(1, [1]))).rejects.toThrow(/certificate/);
+  }
 });

@@ -47,7 +47,10 @@ function materialOf(settings: TlsSettings, identity: Identity | undefined, isTru
   const isOld = versions.includes("TLSv1") || versions.includes("TLSv1.1");
   const list = ciphers ?? (isOld ? "DEFAULT" : undefined);
   const own = isTrusted ? [identity?.options.cert, identity?.certificate] : [];
-  const ca = [...trusted(settings), ...own.flatMap((text) => (text === undefined ? [] : [String(text)]))];
+  const ca = [
+    ...trusted(settings),
+    ...own.flatMap((text) => (text === undefined ? [] : [withoutCrossCertificates(String(text))])),
+  ];
   const options: SecureContextOptions = {
     ...identity?.options,
     ca,
@@ -68,6 +71,23 @@ function materialOf(settings: TlsSettings, identity: Identity | undefined, isTru
       throw new TlsProblem(`LIBPROCESS_SSL_ECDH_CURVES=${curves}: OpenSSL does not support these curves`);
     throw new TlsProblem(`cannot use the certificates: ${message}`);
   }
+}
+
+/**
+ * Removes the certificates with which a CA's previous key certifies its next one. OpenSSL could choose such a certificate instead
+ * of the trusted CA with the same name and key, and then fail because the previous CA is no longer trusted.
+ */
+function withoutCrossCertificates(pem: string): string {
+  return pem.replace(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g, (text) => {
+    try {
+      const certificate = new X509Certificate(text);
+      return certificate.ca && certificate.subject === certificate.issuer && !certificate.verify(certificate.publicKey)
+        ? ""
+        : text;
+    } catch {
+      return text; // Creating the context reports the invalid certificate.
+    }
+  });
 }
 
 /**

@@ -6,7 +6,6 @@ import {
   basicAuthorization,
   type ExecutorIdentity,
   LoginThrottle,
-  parseBasicLogin,
   type Realm,
   type Refused,
 } from "@mesolite/http-api";
@@ -65,17 +64,14 @@ export class HttpAuthenticator {
     if (name !== undefined) this.#audit?.recordPrincipal(request, name);
     const isOperator = !entry.refusal && !executor && (realm === "readonly" || realm === "readwrite");
     if (principal !== undefined || isOperator)
-      this.#connections?.add(request.socket, principal, realm === "scheduler", this.#recheckOf(request));
+      this.#connections?.add(request.socket, principal, realm === "scheduler", this.#recheckOf(request, realm));
     return entry;
   }
 
-  /** A user has a generated password for each session, and the end of one must not close the connections of the others. */
-  #recheckOf({ headers: { authorization } }: IncomingMessage): (() => boolean) | undefined {
-    if (!hasGeneratedPassword(authorization)) return undefined;
-    return () => {
-      const login = parseBasicLogin(authorization);
-      return login !== undefined && this.#auth?.secrets.accepts(login.principal, login.secret) === true;
-    };
+  /** A principal can have several passwords, and the removal of one must not close the connections that used another. */
+  #recheckOf({ headers: { authorization } }: IncomingMessage, realm: Realm): (() => boolean) | undefined {
+    const auth = this.#auth;
+    return auth && (() => admit(auth, realm, authorization).kind === "admitted");
   }
 
   #authenticate(request: IncomingMessage, realm: Realm): Entry {

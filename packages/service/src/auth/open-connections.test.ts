@@ -21,7 +21,7 @@ test("a change of permissions closes a principal's connections, except those of 
   expect(sockets.map(({ destroyed }) => destroyed)).toEqual([false, true, true, true]);
 });
 
-test("the end of a session closes only its own connections, and a new password closes all", () => {
+test("a changed entry closes only the connections whose password is no longer accepted", () => {
   vi.useFakeTimers();
   const entry = (sha256, ...sessions) => new Map([["ann", { sha256, sessions }]]);
   const credentials = { current: entry("old", "ended", "kept") };
@@ -30,7 +30,8 @@ test("the end of a session closes only its own connections, and a new password c
     connections.stop();
     vi.useRealTimers();
   });
-  const sockets = [() => false, () => true, undefined].map((recheck) => {
+  const sockets = ["ended", "kept", "old"].map((used) => {
+    const recheck = () => Object.values(credentials.current.get("ann")).flat().includes(used);
     const socket = new Socket();
     connections.add(socket, "ann", false, recheck);
     return socket;
@@ -41,5 +42,6 @@ test("the end of a session closes only its own connections, and a new password c
     return sockets.map(({ destroyed }) => destroyed);
   };
   expect(closedAfter(entry("old", "kept", "new"))).toEqual([true, false, false]);
+  expect(closedAfter(entry("new", "kept", "old"))).toEqual([true, false, false]);
   expect(closedAfter(entry("new"))).toEqual([true, true, true]);
 });

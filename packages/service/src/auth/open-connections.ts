@@ -10,8 +10,9 @@ export interface AccessSettings {
 }
 
 /**
- * Closes a principal's connections when its password or its permissions change. A request is authorized only when it starts, so
- * an event stream or a terminal would otherwise outlive the account. A client that is still allowed reconnects.
+ * Closes a principal's connections when its permissions change, or the password that they used is no longer accepted. A request
+ * is authorized only when it starts, so an event stream or a terminal would otherwise outlive the account. A client that is still
+ * allowed reconnects.
  */
 export class OpenConnections {
   /** The principal of the latest request on each connection. It is undefined for an unauthenticated client. */
@@ -49,7 +50,6 @@ export class OpenConnections {
   }
 
   #closeRevoked(before: Credentials, after: Credentials): void {
-    this.#close(changedSecrets(before, after, "sessions"));
     this.#close(changedSecrets(before, after), (socket) => this.#rechecks.get(socket)?.() ?? true);
   }
 
@@ -59,12 +59,6 @@ export class OpenConnections {
   }
 }
 
-function changedSecrets(
-  before: Credentials,
-  after: Credentials,
-  ignoredField?: string,
-): (principal: string | undefined) => boolean {
-  const textOf = (entry: unknown): string =>
-    JSON.stringify(entry, (field, value: unknown) => (field === ignoredField ? undefined : value));
-  return (principal) => principal !== undefined && textOf(before.get(principal)) !== textOf(after.get(principal));
+function changedSecrets(before: Credentials, after: Credentials): (principal: string | undefined) => boolean {
+  return (principal) => principal !== undefined && JSON.stringify(before.get(principal)) !== JSON.stringify(after.get(principal));
 }

@@ -49,7 +49,7 @@ export interface CoordinationBackend {
    */
   parseAddress(address: string): Result<{ readonly firstHost: string | undefined }>;
   /** Whether two valid addresses have the same path and credentials. */
-  differsOnlyInServers(a: string, b: string): boolean;
+  differsOnlyInServers(a: string, b: string, ignoresPassword: boolean): boolean;
   /** Opens the election and the store. The store must reject writes from a daemon that is not the leader. */
   openCoordinator(options: CoordinationOptions, paths: CoordinationPaths, warn: (message: string) => void): Coordinator;
   /** Follows the leading master without being a candidate. */

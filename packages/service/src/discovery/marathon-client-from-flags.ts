@@ -4,7 +4,7 @@ import { nodeTransport } from "@mesolite/client/node";
 import type { Tls } from "@mesolite/net";
 import { type FlagValues, type Log, silentLog } from "@mesolite/runtime";
 import type { marathonClientFlags } from "../flags/common-flags.ts";
-import { credentialFlag } from "../flags/credentials-flag.ts";
+import { reloadingCredentialFlag } from "../flags/credentials-flag.ts";
 import { marathonUrlsFlag } from "../flags/marathon-urls-flag.ts";
 import type { FileFlags } from "../flags/reloading-flag.ts";
 
@@ -21,11 +21,11 @@ export function marathonClientFromFlags(
 ): MarathonClient {
   const scheme = tls.settings.isEnabled ? "https" : "http";
   const urls = marathonUrlsFlag(program, "marathon", flags, scheme, log);
-  const credential = credentialFlag(program, "marathon_credential", flags, log);
+  const credential = reloadingCredentialFlag(program, "marathon_credential", flags, log);
   return new MarathonClient({
     url: urls(),
     latestUrls: urls,
-    credential: credential && { principal: credential.principal, secret: credential.secret ?? "" },
+    credential,
     timeoutMs: watchProtocol.idleTimeoutMs,
     transport: nodeTransport,
   });

@@ -60,6 +60,13 @@ export const zookeeperFlags = [
   ),
 ] as const;
 
+export const zkDigestsFlag = flag(
+  "zk_digests_file",
+  "path",
+  undefined,
+  "File with ZooKeeper identities, one USER:PASSWORD per line, for changing the password without a restart. New nodes belong to the first one. The file may be empty, and is reloaded when it changes",
+);
+
 /** How a DNS server or a proxy connects to Marathon. */
 export const marathonClientFlags = [
   flag(

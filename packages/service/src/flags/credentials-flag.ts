@@ -37,6 +37,38 @@ export function credentialFlag<Name extends string>(
   return secretsIn(program, name, given, log, parseCredential, "one line PRINCIPAL SECRET", exitStatus);
 }
 
+/** Like `credentialFlag`, but `secret` follows the file. Read it for each request, and do not copy it. */
+export function reloadingCredentialFlag<Name extends string>(
+  program: string,
+  name: Name,
+  flags: Readonly<Record<NoInfer<Name>, string | undefined>>,
+  log: Log,
+): Credential | undefined {
+  const given = flags[name];
+  if (given === undefined) return undefined;
+  let principal = "";
+  const read = (): string => {
+    const found = secretsIn(program, name, given, log, parseCredential, "one line PRINCIPAL SECRET");
+    principal ||= found.principal;
+    if (found.principal === principal) return found.secret;
+    throw new StartError(
+      `${program}: --${name}=${given}: only the secret can change; restart the daemon to change the principal`,
+    );
+  };
+  const secret = reloadingFile(pathOf(given), read, log);
+  return reloadingCredential(principal, secret);
+}
+
+/** Returns a credential whose `secret` is always the current one. */
+export function reloadingCredential(principal: string, secret: Reloading<string>): Credential {
+  return {
+    principal,
+    get secret() {
+      return secret.current;
+    },
+  };
+}
+
 function pathOf(given: string): string {
   return given.replace(/^file:\/\//, "");
 }

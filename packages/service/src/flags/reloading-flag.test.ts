@@ -11,6 +11,7 @@ import { watchMasters } from "../coordination/backends.ts";
 import { reloadingAddress } from "../coordination/reloading-address.ts";
 import { marathonClientFromFlags } from "../discovery/marathon-client-from-flags.ts";
 import { marathonClientFlags } from "./common-flags.ts";
+import { reloadingCredentialFlag } from "./credentials-flag.ts";
 
 const specs = [flag("zk", "string", "", "ZooKeeper URL"), ...marathonClientFlags] as const;
 
@@ -88,4 +89,13 @@ test("the Marathon client follows the file of --marathon, and ignores an empty f
   await expect.poll(async () => [await client.leader(), errors.length]).toEqual([{ leader: "first" }, 1]);
   write(await start("second"));
   await expect.poll(() => client.leader()).toEqual({ leader: "second" });
+});
+
+test("a credential follows the secret in its file, but not the principal", async () => {
+  const { flags, write, errors, log } = flagInFile("marathon_credential", "dns old");
+  const credential = reloadingCredentialFlag("dns", "marathon_credential", flags, log);
+  write("proxy new");
+  await expect.poll(() => [credential?.secret, errors.join()]).toEqual(["old", expect.stringContaining("only the secret")]);
+  write("dns new");
+  await expect.poll(() => credential?.secret).toBe("new");
 });

@@ -1,6 +1,6 @@
 import { unreachable } from "@mesolite/base";
 import { decodeUtf8 } from "@mesolite/wire";
-import { type Credentials, plainSecretOf } from "../credentials.ts";
+import { type Credentials, plainSecretsOf } from "../credentials.ts";
 import { type AuthenticateeMessage, type AuthenticatorMessage, cramMd5, excerpt, type HmacMd5 } from "./messages.ts";
 
 /**
@@ -77,10 +77,10 @@ function verify(given: Uint8Array, response: Uint8Array, { credentials, hmacMd5 
   const end = text.lastIndexOf(" ");
   if (end < 0) return fail("The response does not consist of a principal and a digest");
   const principal = text.slice(0, end);
-  const secret = plainSecretOf(credentials.get(principal)); // A hash cannot verify the digest.
+  const secrets = plainSecretsOf(credentials.get(principal)); // A hash cannot verify the digest.
   // Compute the digest even for an unknown principal, so that timing does not reveal which principals exist.
-  const matches = sameDigest(hmacMd5(secret ?? "", given), text.slice(end + 1));
-  if (secret === undefined || !matches) {
+  const matches = (secrets.length > 0 ? secrets : [""]).some((secret) => sameDigest(hmacMd5(secret, given), text.slice(end + 1)));
+  if (secrets.length === 0 || !matches) {
     return {
       session: { phase: "refused", principal: excerpt(principal) },
       reply: { name: "mesos.internal.AuthenticationFailedMessage", body: {} },

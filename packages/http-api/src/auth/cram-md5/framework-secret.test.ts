@@ -11,12 +11,18 @@ test.for([
   ["etl", "second", true, "completed"],
   ["etl", "password", true, "refused"],
   ["etl", secret_sha256, false, "refused"],
+  ["etl", "third", true, "completed"],
+  ["agent", "new", true, "completed"],
+  ["agent", "old", true, "completed"],
+  ["agent", "third", false, "refused"],
+  ["viewer", "the secret of nobody", false, "refused"],
   ["viewer", "second", false, "refused"],
   ["viewer", "", false, "refused"],
 ] as const)("%s with the secret '%s': HTTP %s, CRAM-MD5 %s", ([principal, secret, isAccepted, phase]) => {
   const parsed = parseCredentials(
     JSON.stringify([
-      { principal: "etl", secret_sha256, framework_secret: "second" },
+      { principal: "etl", secret_sha256, framework_secret: "second", other_secrets: ["third"] },
+      { principal: "agent", secret: "new", other_secrets: ["old"] },
       { principal: "viewer", secret_sha256 },
     ]),
   );
@@ -29,4 +35,9 @@ test.for([
     { credentials: parsed.value, hmacMd5: (key) => `digest-${key}` },
   );
   expect(session.phase).toBe(phase);
+});
+
+test.for(["old", [""], [1]].map((value) => ({ value })))("rejects other_secrets: $value", ({ value }) => {
+  const parsed = parseCredentials(JSON.stringify({ principal: "a", secret: "new", other_secrets: value }));
+  expect(parsed).toMatchObject({ error: expect.stringContaining('invalid "other_secrets"') });
 });

@@ -15,9 +15,15 @@ export const zookeeperBackend: CoordinationBackend = {
     return ok({ firstHost: parsed.value.servers[0]?.host });
   },
 
-  differsOnlyInServers(a, b) {
+  differsOnlyInServers(a, b, ignoresPassword) {
     const [one, other] = [parseZooKeeperAddress(a), parseZooKeeperAddress(b)];
-    return one.ok && other.ok && one.value.path === other.value.path && one.value.credentials === other.value.credentials;
+    const compared = (login: string | undefined): string | undefined => (ignoresPassword ? login?.split(":")[0] : login);
+    return (
+      one.ok &&
+      other.ok &&
+      one.value.path === other.value.path &&
+      compared(one.value.credentials) === compared(other.value.credentials)
+    );
   },
 
   openCoordinator(options, { group, label, state }, log) {
@@ -43,7 +49,7 @@ export const zookeeperBackend: CoordinationBackend = {
 
 function openSessions({ latestAddress, ...options }: CoordinationOptions, log: (message: string) => void) {
   const sessions = new ZkSessions({ ...options, address: latestAddress?.current ?? options.address, log });
-  const stopWatching = latestAddress && watchSetting(latestAddress, (address) => sessions.useServersOf(address));
+  const stopWatching = latestAddress && watchSetting(latestAddress, (address) => sessions.useAddress(address));
   const close = (): Promise<void> => {
     stopWatching?.();
     return sessions.close();
