@@ -103,7 +103,7 @@ describe("changing digests", () => {
     const port = ensemble.servers[0]?.port;
     const zk = await connected({ digests: () => ["u:old", "u:new"] }, port);
     onTestFinished(() => zk.close());
-    await zk.create("/keys", undefined, { acl: creatorAcl });
+    await zk.ensurePath("/keys", { acl: creatorAcl });
     const write = (password: string, digests: string): void => {
       writeFileSync(`${scratch.path}/digests`, digests, { mode: 0o600 });
       for (const name of ["mesos", "marathon"])

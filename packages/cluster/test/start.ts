@@ -11,6 +11,7 @@ import {
   type Logger,
   parseMarathonFlags,
   parseStoutFlags,
+  readTextFile,
 } from "@mesolite/runtime";
 import { agentFlags } from "@mesolite/agent-server/flags";
 import { marathonFlags } from "@mesolite/marathon-server/flags";
@@ -20,7 +21,7 @@ import type { MarathonOptions } from "../../marathon-server/src/marathon-options
 
 const quiet = createLogger({ program: "test", quiet: true });
 const here = ["--ip=127.0.0.1", "--no-hostname_lookup", "--port=0"];
-const rest = { program: "test", env: {}, readFile: () => "", version: "1" };
+const rest = { program: "test", env: {}, readFile: readTextFile, version: "1" };
 
 function given<Table extends FlagTable>(outcome: FlagsOutcome<Table>): Flags<Table> {
   if (outcome.kind !== "flags") throw new Error(JSON.stringify(outcome));
