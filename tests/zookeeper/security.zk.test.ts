@@ -99,7 +99,7 @@ describe("changing digests", () => {
     for (const path of ["/turns", "/turns/a"]) expect((await zk.getAcl(path)).acl).toEqual([digestAcl("u", "70")]);
   });
 
-  test("a master and Marathon wait for the right password, and keep leading while it changes", async () => {
+  test("a master and Marathon wait for the right password, and keep leading while it changes", { tags: ["slow"] }, async () => {
     const port = ensemble.servers[0]?.port;
     const zk = await connected({ digests: () => ["u:old", "u:new"] }, port);
     onTestFinished(() => zk.close());
