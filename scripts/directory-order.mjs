@@ -268,7 +268,6 @@ export const directoryOrder = {
     "flags.ts",
     "heap-tuning.ts",
     "reasons.ts",
-    "ssh-ports.ts",
     "web-ui-relay.ts",
     "backends/",
     "routing/",

@@ -25,3 +25,9 @@ interface DaemonRow {
 }
 
 export const daemonNames = Object.keys(daemons) as readonly (keyof typeof daemons)[];
+
+/**
+ * The user and group ID of each daemon that gives up root on a machine from `init` or `join`. No task can request these IDs, because
+ * the agent and Docker accept none above 2^31 - 1. They need no account, and are the same on every machine.
+ */
+export const daemonUids = { proxy: 2_200_000_001, zookeeper: 2_200_000_002 } as const;

@@ -162,6 +162,7 @@ async function open({ dir, log, ...options }: MemberOptions, cleanup: Cleanup): 
         ...warnings,
         ...(lossRecovery?.warnings() ?? []),
         ...repairedFileWarnings(layout),
+        ...(runner.warnings?.() ?? []),
         ...sync.warnings(),
         ...settings.warnings(),
         ...upgrades.loops.warnings(),

@@ -24,12 +24,12 @@ import { adminListener } from "./monitoring/admin-server.ts";
 import { RequestRates } from "./monitoring/request-rates.ts";
 import { RouteMetrics } from "./monitoring/route-metrics.ts";
 import { DedicatedPorts } from "./ports/dedicated-ports.ts";
+import { openHostReader } from "./ports/host-reader.ts";
 import { listenTcp } from "./ports/listen.ts";
 import { lowestPermittedPort } from "./ports/machine-limits.ts";
 import type { Limits, ProxyContext } from "./proxy-context.ts";
 import { reasons } from "./reasons.ts";
 import { RouteTable } from "./routing/route-table.ts";
-import { SshPorts } from "./ssh-ports.ts";
 import { openTlsExtension } from "./tls/tls-extension.ts";
 import { traefikExtension } from "./traefik/traefik-extension.ts";
 import type { Traffic } from "./traffic.ts";
@@ -63,9 +63,11 @@ export function startProxy(flags: ProxyFlags, log: Log, moreExtensions: readonly
 
     const listensEverywhere = ["0.0.0.0", "::"].includes(flags.ip);
     const host = flags.hostname ?? (listensEverywhere ? hostname() : flags.ip);
+    const hostReader = openHostReader(log);
     const dedicatedPorts: DedicatedPorts = new DedicatedPorts({
       ip: flags.ip || "::",
       host,
+      hostReader,
       log,
       reservations: () => reservations,
       listenerOf: (listen) => routes.atPort(listen)?.primary?.rule as ServiceListener | undefined,
@@ -142,7 +144,6 @@ export function startProxy(flags: ProxyFlags, log: Log, moreExtensions: readonly
     const httpsPort = flags.https ? await listen("https_port", (socket) => frontend.acceptHttps(socket)) : undefined;
     context.httpsPort = httpsPort;
 
-    const ssh = new SshPorts();
     let sshPorts: readonly number[] = [];
     const reservations = {
       ip: flags.ip || "::",
@@ -156,7 +157,7 @@ export function startProxy(flags: ProxyFlags, log: Log, moreExtensions: readonly
       },
     };
     const refresh = async (): Promise<void> => {
-      sshPorts = await ssh.read();
+      sshPorts = await hostReader.sshPorts();
       dedicatedPorts.refresh();
     };
     await refresh();

@@ -22,8 +22,8 @@ export interface ReplaceOptions<Prepared = void | Promise<void>> {
   readonly draft?: string;
   /** Fails if the draft exists, and so never follows a symbolic link that another user has put there. */
   readonly isExclusive?: boolean;
-  /** Runs while the draft is still empty, for example to set its owner. */
-  readonly prepare?: (draft: string) => Prepared;
+  /** Runs while the draft is still empty, for example to set its owner. Unlike the path, the descriptor cannot be redirected. */
+  readonly prepare?: (draft: string, descriptor: number) => Prepared;
 }
 
 /** Windows cannot synchronize a directory. */
@@ -38,7 +38,7 @@ export async function replaceFile(
   const file = await open(draft, isExclusive ? "wx" : "w", mode);
   try {
     try {
-      await prepare?.(draft);
+      await prepare?.(draft, file.fd);
       await file.writeFile(content as Chunk); // Its declaration omits iterables, which Node.js accepts.
       if (durability !== "none") await file.sync();
     } finally {
@@ -61,7 +61,7 @@ export function replaceFileSync(
   const file = openSync(draft, isExclusive ? "wx" : "w", mode);
   try {
     closeAfter(file, () => {
-      prepare?.(draft);
+      prepare?.(draft, file);
       for (const chunk of typeof content === "string" || content instanceof Uint8Array ? [content] : content)
         writeFileSync(file, chunk);
       if (durability !== "none") fsyncSync(file);

@@ -76,3 +76,5 @@ export { diskShortage } from "./storage/disk-space.ts";
 export { InUseError, memoryStore, openStore } from "./storage/open-store.ts";
 export { linkEcho, linkEchoAddress, reachesOverLink } from "./link-echo.ts";
 export { readTokenUses, tokenUsesSuffix } from "./audit/token-uses.ts";
+export { type HostFacts, hostFactsVariable, readFirewallRules } from "./host/host-facts.ts";
+export { SshPorts } from "./host/ssh-ports.ts";

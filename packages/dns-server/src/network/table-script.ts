@@ -5,6 +5,7 @@
  * that a change also applies to open connections.
  */
 import { daemonAddress, gatewayAddress, parseRange } from "@mesolite/base";
+import { daemonUids } from "@mesolite/base/daemons";
 import { deleteTablesScript, filteredMark, type NetworkLayout, verifiedMark } from "./network-layout.ts";
 
 /** The bit of the connection mark by which the table of virtual IPs lets root reach a declared port. */
@@ -187,6 +188,7 @@ function ipTable({ table, network, gateway, daemon }: NetworkLayout, resolver: s
   }
   chain from_daemon {
     meta skuid 0 accept
+    meta skuid ${daemonUids.proxy} accept
     meta skuid != 0 drop
     ct state new drop
   }

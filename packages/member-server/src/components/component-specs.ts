@@ -38,7 +38,7 @@ export function componentSpecs(machine: Machine): ComponentSpecs {
     env: {
       ...heapVariables(name),
       ...(name === "agent" && adoptedAgent(layout) && { [adopterVariable]: "true" }),
-      ...tlsVariables(layout, name === "master" || name === "agent"),
+      ...tlsVariables(layout, name),
       ...asVariables(name === "marathon" ? "MARATHON" : "MESOS", settings),
       ...(reservationFlagsOf(name, config).length > 0 && { MESOLITE_DNS_FLAGS: reservationFlagsOf(name, config).join(" ") }),
     },
@@ -125,15 +125,15 @@ function heapVariables(name: ServiceComponent): Record<string, string> {
   return limitMiB === undefined ? {} : { NODE_OPTIONS: `--max-old-space-size=${limitMiB}` };
 }
 
-function tlsVariables(layout: Layout, verifiesSenders: boolean): Record<string, string> {
+function tlsVariables(layout: Layout, name: ServiceComponent): Record<string, string> {
   return asVariables("LIBPROCESS_SSL", {
     enabled: true,
-    cert_file: layout.certificate,
-    key_file: layout.key,
+    // The proxy is only a client of Marathon, and authenticates with a password.
+    ...(name !== "proxy" && { cert_file: layout.certificate, key_file: layout.key }),
     ca_file: layout.ca,
     verify_server_cert: true,
     verify_ipadd: true,
-    verify_senders: verifiesSenders || undefined,
+    verify_senders: name === "master" || name === "agent" || undefined,
     hostname_validation_scheme: "openssl",
   });
 }

@@ -5,6 +5,8 @@ export interface ProcessSpec {
   /** Other users of the machine can see the arguments and a unit's variables, so secrets belong in files. */
   readonly args: readonly string[];
   readonly env: Readonly<Record<string, string>>;
+  /** Whether the daemon may listen on a port below 1024 after it has given up root. */
+  readonly bindsLowPorts?: boolean;
   /** Runs before every start and restart. If it fails, the start has failed. */
   readonly check?: Pick<ProcessSpec, "command" | "args">;
 }

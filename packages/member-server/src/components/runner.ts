@@ -1,4 +1,4 @@
-import type { ComponentName, ComponentStatus } from "@mesolite/api";
+import type { ClusterWarning, ComponentName, ComponentStatus } from "@mesolite/api";
 import type { Log } from "@mesolite/runtime";
 import type { Layout } from "../machine/layout.ts";
 import type { MachineConfig } from "../machine/machine-config.ts";
@@ -15,6 +15,9 @@ export interface Runner {
   stopAgentAndTasks(agent: Address): Promise<void>;
   /** The daemons that have been started with `ensure` and not stopped. */
   status(): ComponentStatus[];
+  /** Passes changed configuration files on to the daemons that read copies of them. `ensure` does that too. */
+  refreshFiles?(): Promise<void>;
+  warnings?(): ClusterWarning[];
   /** Stops child processes. systemd units keep running, so that the member daemon can restart alone. */
   close(): Promise<void>;
 }

@@ -86,6 +86,8 @@ export function layoutOf(dir: string) {
     fetcherCache: join(dir, "fetch"),
     /** The files that matter only while the daemons or their tasks are running. */
     run: join(dir, "run"),
+    /** Copies of the files that the proxy reads, if it runs with its own user ID. */
+    proxyInputs: join(dir, "run", "proxy"),
     /** Identifies the running process of a daemon, or of an `init`, `join` or `leave` command. */
     pidFile: (name: ComponentName | "member" | "setup"): string => join(dir, "run", `${name}.pid`),
     /** The work directory of a daemon. */

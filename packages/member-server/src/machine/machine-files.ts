@@ -1,10 +1,13 @@
 /** Reads and writes the files in a machine's directory. */
 import { randomUUID } from "node:crypto";
-import { chmod, mkdir, readFile } from "node:fs/promises";
+import { constants, fchmod, fchown } from "node:fs";
+import { chmod, type FileHandle, mkdir, open, readFile, stat } from "node:fs/promises";
 import { dirname } from "node:path";
+import { promisify } from "node:util";
 import { type AnySchema, clusterKeysSchema, machineSchema } from "@mesolite/api";
 import { array, boolean, enumOf, integer, literal, object, record, string } from "@mesolite/api/schema";
 import { errorMessage, parseJsonText, type Result } from "@mesolite/base";
+import { daemonUids } from "@mesolite/base/daemons";
 import { type DiskLock, LockHeldError, nodeDisk } from "@mesolite/coordination";
 import { validate } from "@mesolite/membership";
 import { makeDirectory, StartError } from "@mesolite/runtime";
@@ -41,21 +44,58 @@ export async function makeMachineDirectories(layout: Layout): Promise<void> {
   }
 }
 
-/** Replaces a file atomically and durably. By default, only the owner can read it. */
+/**
+ * Replaces a file atomically and durably. By default, only the owner can read it. In the directory of a daemon that has
+ * its own user ID, that daemon becomes the owner.
+ */
 export async function writeFileAtomically(path: string, content: string | Uint8Array, mode = 0o600): Promise<void> {
+  const uid = await daemonUidFor(path);
   await replaceFile(path, content, {
     durability: "full",
     mode,
     draft: `${path}.${randomUUID()}.draft`,
     isExclusive: true,
-    prepare: (draft) => chmod(draft, mode), // The umask may have removed permissions.
+    async prepare(_, descriptor) {
+      await promisify(fchmod)(descriptor, mode); // The umask may have removed permissions.
+      if (uid !== undefined) await promisify(fchown)(descriptor, uid, uid);
+    },
   });
 }
 
 /** Leaves a file alone if it already has the content, so that no daemon reloads it needlessly. */
 export async function writeIfChanged(path: string, content: string | Uint8Array, mode?: number): Promise<void> {
-  const before = await nodeDisk().readFile(path);
+  const isShared = (await daemonUidFor(path)) !== undefined;
+  const before = await (isShared ? readRegularFile(path).catch(() => undefined) : nodeDisk().readFile(path));
   if (before === undefined || !Buffer.from(content).equals(before)) await writeFileAtomically(path, content, mode);
+}
+
+/** The group of a directory shows which daemon its files are for. */
+async function daemonUidFor(path: string): Promise<number | undefined> {
+  const { gid } = await stat(dirname(path));
+  return Object.values(daemonUids).find((id) => id === gid);
+}
+
+/** Opens a file that a daemon without root could have replaced with a link or a pipe. */
+export async function openRegularFile(path: string, flags = constants.O_RDONLY): Promise<FileHandle> {
+  const file = await open(path, flags | constants.O_NOFOLLOW | constants.O_NONBLOCK).catch((error: NodeJS.ErrnoException) => {
+    if (error.code !== "ELOOP") throw error;
+  });
+  if (file && (await file.stat()).isFile()) return file;
+  await file?.close();
+  throw new Error(`${path} is not a regular file. Remove or replace it`);
+}
+
+const maxReadBytes = 16 * 2 ** 20;
+
+/** Reads a small file with `openRegularFile`. */
+export async function readRegularFile(path: string): Promise<Buffer> {
+  const file = await openRegularFile(path);
+  try {
+    if ((await file.stat()).size > maxReadBytes) throw new Error(`${path} is too large. Remove or replace it`);
+    return await file.readFile();
+  } finally {
+    await file.close();
+  }
 }
 
 export function writeJson(path: string, value: unknown): Promise<void> {

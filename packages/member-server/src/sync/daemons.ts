@@ -72,6 +72,7 @@ export class Daemons {
       const untilMs = nextExpiryMs(view.users, Date.now());
       await this.#replica.save();
       await writeConfigFiles(this.#identity, this.#replica);
+      await this.#runner.refreshFiles?.();
       await saveSpareCopies(this.#identity.layout);
       this.#writtenView = view;
       this.#writtenFlags = flags;

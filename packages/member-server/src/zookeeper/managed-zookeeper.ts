@@ -109,7 +109,9 @@ export class ManagedZooKeeper {
     if (!hasData && existsSync(layout.seed)) await this.#createEnsemble(await this.#freshEpoch());
     else await this.#refreshConfig(masters, hasData);
     const check = { command: nodePath(), args: [checkProgram, resolve(layout.dir), String(this.#own.id)] };
-    return { ...serverProcess(this.#installation, files, this.#flags, await files.revision()), check };
+    const ports = Object.entries(config.ports).flatMap(([name, port]) => (name.startsWith("zookeeper") ? [port] : []));
+    const bindsLowPorts = [...ports, this.#flags.plainPort].some((port) => port !== undefined && port < 1024);
+    return { ...serverProcess(this.#installation, files, this.#flags, await files.revision()), check, bindsLowPorts };
   }
 
   /** Records the server's last transaction, which the check before its next start must find in its files. Call this regularly. */

@@ -1,8 +1,8 @@
 import { randomBytes } from "node:crypto";
-import { cp, mkdir, readdir, readFile, rename, rm } from "node:fs/promises";
+import { cp, mkdir, readdir, rename, rm } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { type EnsembleConfig, formatEnsembleServer, parseEnsembleConfig } from "@mesolite/zookeeper";
-import { writeIfChanged } from "../machine/machine-files.ts";
+import { readRegularFile, writeIfChanged } from "../machine/machine-files.ts";
 import type { Epochs } from "./damage/plan-repair.ts";
 
 export type Settings = Readonly<Record<string, string | number | boolean>>;
@@ -114,7 +114,7 @@ export function timeSuffix(): string {
 
 export async function readOptional(path: string): Promise<string | undefined> {
   try {
-    return await readFile(path, "latin1");
+    return (await readRegularFile(path)).toString("latin1");
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === "ENOENT") return undefined;
     throw error;

@@ -13,13 +13,14 @@ import {
 } from "@mesolite/api";
 import type { Log } from "@mesolite/runtime";
 import { TimeSlices } from "@mesolite/service/discovery";
-import { type IsBlocked, readFirewall } from "./firewall.ts";
+import { blockedBy, type IsBlocked } from "./firewall.ts";
+import type { HostReader } from "./host-reader.ts";
 import { listenTcp, listenUdp, type Receive } from "./listen.ts";
 import { machineAddresses, socketLimit } from "./machine-limits.ts";
 
 const retryIntervalMs = 1_000;
-/** Reading the rules starts a process. They are read more often while a port is blocked, to notice the fix. */
-const firewallIntervalMs = { usual: 60_000, blocked: 2_000 };
+/** Reading the rules may start a process. They are read more often while a port is blocked, to notice the fix. */
+const firewallIntervalMs = { long: 60_000, short: 2_000 };
 
 /**
  * Node.js does not report which address a datagram was sent to, so replies have the right source only with a socket for each address.
@@ -41,6 +42,7 @@ export interface DedicatedPortOptions {
   /** The `--ip` of the proxy, and the name or address at which clients reach it. */
   readonly ip: string;
   readonly host: string;
+  readonly hostReader: HostReader;
   readonly log: Log;
   readonly reservations: () => PortReservations;
   readonly listenerOf: (listen: string) => ServiceListener | undefined;
@@ -175,9 +177,10 @@ export class DedicatedPorts {
   }
 
   async #checkFirewall(): Promise<void> {
-    this.#isBlocked = await readFirewall();
+    const { hostReader } = this.#options;
+    this.#isBlocked = blockedBy(await hostReader.firewallRules());
     const isAnyBlocked = [...this.#entries.values()].some((entry) => this.#failureOf(entry)?.reason === "firewall");
-    this.#firewallDueMs = performance.now() + firewallIntervalMs[isAnyBlocked ? "blocked" : "usual"];
+    this.#firewallDueMs = performance.now() + firewallIntervalMs[isAnyBlocked || !hostReader.isExpensive ? "short" : "long"];
   }
 
   async #update(entry: Entry): Promise<void> {

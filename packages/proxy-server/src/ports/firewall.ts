@@ -1,18 +1,7 @@
 /** Detects the ports that ufw or iptables blocks for every client. The proxy never changes the administrator's rules. */
-import { execFile } from "node:child_process";
 import type { ListenPorts } from "@mesolite/api";
 
 export type IsBlocked = (listen: ListenPorts) => boolean;
-
-/** Without iptables or the permission to run it, no port counts as blocked. */
-export function readFirewall(): Promise<IsBlocked> {
-  const options = { env: { PATH: `${process.env["PATH"]}:/usr/sbin:/sbin` }, timeout: 2_000 };
-  return new Promise<string>((resolve) =>
-    execFile("iptables", ["-w", "-S"], options, (error, text) => resolve(error ? "" : text)),
-  )
-    .catch(() => "")
-    .then(blockedBy);
-}
 
 /** @param listing the output of `iptables -S`. A rule with conditions that are not understood counts as allowing the port. */
 export function blockedBy(listing: string): IsBlocked {

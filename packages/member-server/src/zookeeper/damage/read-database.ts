@@ -1,8 +1,8 @@
 /** Verifies the checksums in a server's snapshots and transaction logs, without decoding the nodes. */
-import { createReadStream } from "node:fs";
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { adler32 } from "@mesolite/zookeeper";
+import { openRegularFile } from "../../machine/machine-files.ts";
 
 export interface DataFile {
   readonly name: string;
@@ -127,8 +127,8 @@ function isZero(bytes: Buffer): boolean {
   return bytes.equals(Buffer.alloc(bytes.length));
 }
 
-function chunksOf(path: string): AsyncIterable<Buffer> {
-  return createReadStream(path, { highWaterMark: chunkBytes });
+async function* chunksOf(path: string): AsyncIterable<Buffer> {
+  yield* (await openRegularFile(path)).createReadStream({ highWaterMark: chunkBytes });
 }
 
 /** Other errors, such as a missing permission, say nothing about the content of the file. */

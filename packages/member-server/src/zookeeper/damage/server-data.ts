@@ -1,7 +1,8 @@
-import { copyFile, mkdir, readdir, rename, rm, stat, statfs, truncate } from "node:fs/promises";
+import { constants } from "node:fs";
+import { mkdir, readdir, rename, rm, stat, statfs, unlink, writeFile } from "node:fs/promises";
 import { basename, dirname, join, resolve } from "node:path";
 import type { Layout } from "../../machine/layout.ts";
-import { writeIfChanged, writeJson } from "../../machine/machine-files.ts";
+import { openRegularFile, writeIfChanged, writeJson } from "../../machine/machine-files.ts";
 import { readOptional, ServerFiles, timeSuffix } from "../server-files.ts";
 import { counterOf, epochOf, type History, planRepair, type Repair, repairedEpochs } from "./plan-repair.ts";
 import { readDatabase } from "./read-database.ts";
@@ -113,7 +114,7 @@ export class ServerData {
 
   /** Empties a server whose data the other servers have. Returns the directory with its previous files. */
   async discard(): Promise<string> {
-    await keepNewest(`${this.#files.dir}.damaged-`, maxKeptDatabases - 1);
+    await keepNewest(`${this.#files.dir}.damaged-`, maxKeptDatabases - 1, (old) => rm(old, { recursive: true, force: true }));
     const target = await this.setAside("damaged");
     await this.resetHistory();
     return target;
@@ -146,8 +147,10 @@ export class ServerData {
     const path = join(this.#files.database, name);
     const [{ size }, { bavail, bsize }] = [await stat(path), await statfs(path)];
     if (bavail * bsize < size + reservedBytes) return;
-    await keepNewest(prefix, maxKeptFiles - 1);
-    await copyFile(path, `${prefix}${timeSuffix()}-${name}`).catch(() => {});
+    await keepNewest(prefix, maxKeptFiles - 1, (old) => unlink(old).catch(() => {}));
+    const [source, copy] = [await openRegularFile(path), `${prefix}${timeSuffix()}-${name}`];
+    await writeFile(copy, source.createReadStream(), { flag: "wx", mode: 0o600 }).catch(() => {});
+    await source.close();
   }
 
   async #fingerprint(): Promise<string> {
@@ -176,6 +179,11 @@ export class ServerData {
   }
 }
 
+async function truncate(path: string, length: number): Promise<void> {
+  const file = await openRegularFile(path, constants.O_WRONLY);
+  await file.truncate(length).finally(() => file.close());
+}
+
 interface StoredHistory {
   readonly committed: readonly string[];
   readonly origin: { readonly zxid: string; readonly snapshot: string } | undefined;
@@ -192,8 +200,8 @@ async function readRecord<T>(path: string, decode: (value: never) => T): Promise
 }
 
 /** @param prefix the part of the paths before their times */
-async function keepNewest(prefix: string, count: number): Promise<void> {
+async function keepNewest(prefix: string, count: number, remove: (path: string) => Promise<void>): Promise<void> {
   const dir = dirname(prefix);
   const names = (await readdir(dir)).filter((name) => name.split(/\d{8}T\d{6}/)[0] === basename(prefix)).sort();
-  for (const name of names.slice(0, -count)) await rm(join(dir, name), { recursive: true, force: true });
+  for (const name of names.slice(0, -count)) await remove(join(dir, name));
 }
