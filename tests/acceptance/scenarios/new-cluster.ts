@@ -2,6 +2,7 @@ import { expect } from "vitest";
 import { parseInitOutput } from "../../support/machines/cluster-machines.ts";
 import { laterPackage } from "../../support/machines/later-package.ts";
 import { addUser, asAdmin, logIn, on, poll, provision, runningIds, step, warnings } from "../cluster.ts";
+import { expectDaemonsWithoutRoot } from "../daemon-users.ts";
 import { composeFile, expectPrivate } from "../shop.ts";
 
 /** The shared cluster comes from the last release, so one more machine runs the current `init`. */
@@ -26,6 +27,7 @@ export function newCluster(): void {
     await asSam("apply compose.yaml --timeout 150secs");
     await poll(() => asSam("exec /shop/client -- pg_isready -h db")).toContain("accepting connections");
     await expectPrivate(on.solo);
+    await expectDaemonsWithoutRoot(on.solo);
     expect((await on.solo.attempt("pg_isready -t 2 -h $(dig +short @198.18.0.1 db.shop.mesolite.internal)")).output).toMatch(
       /^198\.18\..* no response/,
     );

@@ -19,6 +19,7 @@ import {
   warnings,
   welcome,
 } from "../cluster.ts";
+import { expectDaemonsWithoutRoot } from "../daemon-users.ts";
 import { unixUser } from "../images.ts";
 import {
   addBatch,
@@ -81,6 +82,7 @@ export function upgrade(): void {
     const { gitSha } = JSON.parse(readFileSync(`${repository}/dist/build.json`, "utf8"));
     expect(await commits()).toEqual(Array(3).fill(gitSha.slice(0, 8)));
     await poll(others).toEqual(before);
+    await expectDaemonsWithoutRoot(on.a);
     await expectServed("b", "a", "b", "c");
   });
 

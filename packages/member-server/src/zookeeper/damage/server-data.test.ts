@@ -136,7 +136,7 @@ test("a file that cannot be opened is not treated as damaged", async () => {
   const { data, database } = server({});
   rmSync(join(database, lastLog));
   mkdirSync(join(database, lastLog));
-  await expect(data.check(ignore)).rejects.toThrow("EISDIR");
+  await expect(data.check(ignore)).rejects.toThrow("not a regular file");
   expect(await data.loss()).toBeUndefined();
 });
 
