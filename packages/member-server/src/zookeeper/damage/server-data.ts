@@ -181,7 +181,11 @@ export class ServerData {
 
 async function truncate(path: string, length: number): Promise<void> {
   const file = await openRegularFile(path, constants.O_WRONLY);
-  await file.truncate(length).finally(() => file.close());
+  try {
+    await file.truncate(length);
+  } finally {
+    await file.close();
+  }
 }
 
 interface StoredHistory {
