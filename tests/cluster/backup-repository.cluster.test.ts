@@ -146,3 +146,55 @@ test(
     expect([await locksAfter(keeper, 0), await locksAfter(keeper, 5), await locksAfter(keeper, 2)]).toEqual([1, 1, 0]);
   },
 );
+
+test(
+  "a key rotation replaces the repository's keys, and no passphrase restores a stale backup by default",
+  long,
+  async (context) => {
+    need(context, "restic");
+    const scratch = scratchDir("repository");
+    onTestFinished(scratch.remove);
+    const location = `${scratch.path}/repository`;
+    const rotated = {
+      ...keys,
+      rootKey: `${keys.rootKey.startsWith("a") ? "b" : "a"}${keys.rootKey.slice(1)}`,
+      retired: [{ rootKey: keys.rootKey }],
+    };
+    const [old, next] = [recoveryPassphrase(keys), recoveryPassphrase(rotated)];
+    const settingsFor = (text: string) => {
+      const values: Record<string, string> = { repository: location, recovery_passphrase: text };
+      return must(
+        repositorySettings((name) => values[name]),
+        "the repository",
+      );
+    };
+    const [c, { store }] = [cluster(1, { backupRepository: location }), await backupCluster()];
+    const latestRepository = { current: settingsFor(old) };
+    const options = { latestRepository, dataDir: scratch.path, log: silentLog };
+    const lead = () => new RepositoryKeeper({ options, state: () => c.marathon.state, feed: (event) => c.dispatch(event) });
+    const keeper = lead();
+    const upload = async (under: typeof keys, createdAtMs: number) => {
+      const repository = { ...latestRepository.current, ...(await keeper.repository()), ownPassphrase: "my own" };
+      const snapshot = { createdAtMs, state: store.current, marathon: c.store, master: new Map() };
+      await uploadBackup(repository, under, snapshot, { recent: 5, days: 0 });
+    };
+    const keysAfter = async (leader: RepositoryKeeper): Promise<number> => {
+      await leader.check();
+      await leader.check();
+      return readdirSync(`${location}/keys`).length;
+    };
+    const seed = (passphrase: string, suffix = "") => seedFromRepository(location + suffix, passphrase, [marathonService], {});
+    await upload(keys, 1);
+    const [first] = await listSnapshots(await keeper.repository());
+    latestRepository.current = settingsFor(`${next}\n${old}\n`);
+    expect(await keysAfter(keeper)).toBe(4);
+    await upload(rotated, 2);
+    await expect(seed(old)).rejects.toThrow("has another recovery passphrase");
+    expect(await keysAfter(lead())).toBe(2);
+    await expect(seed(old)).rejects.toThrow("The passphrase is wrong");
+    await runRestic(await keeper.repository(), ["key", "add"], { input: "my own\n" });
+    for (const passphrase of [next, "my own"]) expect((await seed(passphrase)).createdAtMs).toBe(2);
+    expect((await seed(next, `#${first?.id}`)).createdAtMs).toBe(1);
+    expect(await listSnapshots(settingsFor(old))).toHaveLength(2);
+  },
+);

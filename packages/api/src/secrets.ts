@@ -1,6 +1,6 @@
 /** The schemas for secrets. No response contains the value of a secret. */
 import { timestamp } from "./definition-parts.ts";
-import { array, type Infer, type Input, object, string } from "./schema.ts";
+import { array, type Infer, type Input, integer, object, string } from "./schema.ts";
 
 export {
   registryHostOf,
@@ -27,7 +27,16 @@ export const secretSchema = object(
 ).named("Secret");
 
 export const secretListSchema = object(
-  { secrets: array(secretSchema, "The secrets, sorted by name.") },
+  {
+    secrets: array(secretSchema, "The secrets, sorted by name."),
+    encryption: object(
+      {
+        keyId: string("Identifies the key that encrypts new values."),
+        pending: integer("The number of stored records that Marathon has yet to re-encrypt with that key."),
+      },
+      "The progress of a key rotation. Absent if Marathon has no key.",
+    ).optional(),
+  },
   "A list of secrets.",
 ).named("SecretList");
 

@@ -154,7 +154,7 @@ export const marathonFlags = [
     "secret_key_file",
     "path",
     undefined,
-    "File with the 32-byte key that encrypts secrets. All Marathon instances that share a ZooKeeper path need the same key",
+    "File with the 32-byte key that encrypts secrets, or with several keys in JSON. It is reloaded when it changes. All Marathon instances that share a ZooKeeper path need the same key",
   ),
 
   // Certificates for the proxies
@@ -377,7 +377,7 @@ export const marathonFlags = [
     "backup_recovery_passphrase",
     "string",
     undefined,
-    "The cluster's recovery passphrase, which also opens the backup repository. Set by mesolite init and join",
+    "The cluster's recovery passphrase, which also opens the backup repository, and earlier ones on further lines. A file is reloaded when it changes. Set by mesolite init and join",
   ),
   flag("backup_s3_access_key", "string", undefined, "Access key ID for an S3 backup repository"),
   flag("backup_s3_secret_key", "string", undefined, "Secret access key for an S3 backup repository"),

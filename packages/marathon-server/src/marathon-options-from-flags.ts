@@ -27,13 +27,13 @@ import {
   loadOrCreateSecretKey,
   pagesDir,
   readSecretFile,
-  readSecretKey,
+  reloadingSecretKey,
   type SecretBox,
   StartError,
   withoutCredentials,
   zookeeperSecurity,
 } from "@mesolite/service";
-import { repositoryFromFlags } from "./backup/repository-options.ts";
+import { reloadingRepository, repositoryFromFlags } from "./backup/repository-options.ts";
 import { acmeOptionsFromFlags } from "./acme-options.ts";
 import type { MarathonOptions } from "./marathon-options.ts";
 import type { MarathonServerFlags } from "./flags.ts";
@@ -83,6 +83,7 @@ export function marathonOptionsFromFlags(flags: MarathonServerFlags, log: Logger
     secrets,
     acme: acmeOptionsFromFlags(flags, secrets !== undefined),
     repository: repositoryFromFlags(flags, zk === undefined ? dataDir : undefined, log),
+    latestRepository: reloadingRepository(flags, log),
     proxyTimeouts: {
       connectTimeoutMs: flags.leader_proxy_connection_timeout,
       readTimeoutMs: flags.leader_proxy_read_timeout,
@@ -211,7 +212,7 @@ function secretsOf(flags: MarathonServerFlags, dataDir: string | undefined, log:
   const given = flags.secret_key_file;
   if (given === undefined && dataDir === undefined) return undefined;
   try {
-    return given === undefined ? loadOrCreateSecretKey(`${dataDir}/secret.key`, log) : readSecretKey(given, log);
+    return given === undefined ? loadOrCreateSecretKey(`${dataDir}/secret.key`, log) : reloadingSecretKey(given, log);
   } catch (error) {
     const source = given === undefined ? `--data_dir=${dataDir}: secret.key` : `--secret_key_file=${given}`;
     throw new StartError(`marathon: ${source}: ${errorMessage(error)}`, invalidFlag);

@@ -67,6 +67,8 @@ export interface MarathonOptions {
   readonly acme?: AcmeOptions | undefined;
   /** The repository for backups of volumes. */
   readonly repository?: RepositorySettings | undefined;
+  /** Takes precedence over `repository`. */
+  readonly latestRepository?: Reloading<RepositorySettings | undefined> | undefined;
   /** Origins whose pages may call the API, or `*`. */
   readonly allowOrigins: readonly string[];
   /** The connection counts as lost after this many missed heartbeats from the master. Default 5. */

@@ -3,7 +3,6 @@ import type { RequestListener } from "node:http";
 import { errorMessage, ok } from "@mesolite/base";
 import { type Acls, basicAuthorization } from "@mesolite/http-api";
 import {
-  type AcmeChange,
   agentsWithVolumes,
   unmarkedOldCopies,
   listNotices,
@@ -13,6 +12,7 @@ import {
   type MarathonEvent,
   type ProbeEffect,
   withAcls,
+  withSecretKeys,
   withSecretValues,
 } from "@mesolite/marathon";
 import { contentUses } from "@mesolite/marathon/stored-content";
@@ -62,6 +62,7 @@ import { NetworkWatch } from "./mesos/network-watch.ts";
 import { NoticeReporter } from "./mesos/notice-reporter.ts";
 import { UsageCollector } from "./mesos/usage-collector.ts";
 import { VolumeWatch } from "./mesos/volume-watch.ts";
+import { Reencryptor } from "./reencryptor.ts";
 import { ServiceFeed } from "./services/service-feed.ts";
 import { reserveOnMaster } from "./volumes/reserve-on-master.ts";
 import { TransferDriver } from "./volumes/transfer-driver.ts";
@@ -105,6 +106,7 @@ export class MarathonTerm implements Term {
   readonly #services: ServiceFeed;
   readonly #callbacks: Webhooks | undefined;
   readonly #certificates: CertificateManager;
+  readonly #reencryptor: Reencryptor | undefined;
   readonly #missingAgents: MissingAgentsWatch;
   readonly #usageCollector: UsageCollector;
   readonly #backups: RepositoryKeeper;
@@ -156,10 +158,20 @@ export class MarathonTerm implements Term {
       state: () => this.#core.state,
       box: options.secrets,
       acme: options.acme,
-      store: (change) => this.#storeAcmeChange(change),
+      store: (change) => this.#store({ kind: "acmeRecordChanged", requestId: randomUUID(), change }),
       report: (changed, removed) => this.#feed({ kind: "certificatesChecked", changed, removed }),
       log,
     });
+    this.#reencryptor =
+      options.secrets &&
+      new Reencryptor({
+        box: options.secrets,
+        state: () => this.#core.state,
+        embedded: images?.embedded,
+        onKeysChanged: (keyIds) => this.#feed({ kind: "secretKeysChanged", keyIds }),
+        store: (records) => this.#store({ kind: "recordsReencrypted", requestId: randomUUID(), records }),
+        log,
+      });
     this.#runner = this.#drive();
     const { masterCredential } = options;
     const authorization = masterCredential && (() => basicAuthorization(masterCredential));
@@ -234,6 +246,7 @@ export class MarathonTerm implements Term {
       authorization,
       authenticator: parts.authenticator,
       certificates: this.#certificates,
+      reencryptor: this.#reencryptor,
       transfers: this.#transfers,
       audit: parts.audit,
       artifacts: this.#artifacts,
@@ -269,12 +282,13 @@ export class MarathonTerm implements Term {
       kind: "started",
       seed: nodeEnv().randomInt(2 ** 32),
       recovered,
-      config: { ...config, imagePlatforms: images?.platforms() },
+      config: { ...withSecretKeys(config, parts.options.secrets?.keyIds ?? []), imagePlatforms: images?.platforms() },
     });
     await term.#runner.idleOrFull();
     // Otherwise the first request that needs the claims would index all of them in one step.
     await inSlices(term.#core.indexClaims());
     term.#certificates.start();
+    term.#reencryptor?.start();
     term.#missingAgents.start();
     term.#notices.start();
     term.#backups.start();
@@ -303,6 +317,7 @@ export class MarathonTerm implements Term {
     this.#stopAclsWatch?.();
     this.#network?.stop();
     this.#certificates.stop();
+    this.#reencryptor?.stop();
     this.#artifacts?.stop();
     this.#missingAgents.stop();
     this.#usageCollector.stop();
@@ -394,11 +409,9 @@ export class MarathonTerm implements Term {
   }
 
   /** Resolves when the change is durable. @throws if the term has ended or the core is overloaded */
-  async #storeAcmeChange(change: AcmeChange): Promise<void> {
-    const requestId = randomUUID();
-    const dispatch = (): boolean => this.#runner.dispatch({ kind: "acmeRecordChanged", requestId, change });
-    const { status } = await this.#pending.request(requestId, undefined, dispatch, true);
-    if (status !== 204) throw new Error("Marathon could not store the state of the order");
+  async #store(event: Extract<MarathonEvent, { kind: "acmeRecordChanged" | "recordsReencrypted" }>): Promise<void> {
+    const { status } = await this.#pending.request(event.requestId, undefined, () => this.#runner.dispatch(event), true);
+    if (status !== 204) throw new Error("Marathon could not write to its store");
   }
 
   async #checkAgent({ agentId, checkId, call }: Extract<MarathonEffect, { kind: "checkAgent" }>): Promise<void> {

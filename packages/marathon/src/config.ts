@@ -23,8 +23,10 @@ export interface MarathonConfig extends CoreFlagValues<typeof marathonCoreFlags>
   readonly principal?: string;
   /** The ACLs of the REST API. If absent, every request is allowed. */
   readonly acls?: Acls | undefined;
-  /** Identifies the key that decrypts secrets, without revealing it. Absent if no key is configured. */
+  /** Identifies the key that encrypts secrets, without revealing it. Absent if no key is configured. */
   readonly secretKeyId?: string | undefined;
+  /** The further keys that decrypt secrets. */
+  readonly otherSecretKeyIds?: readonly string[] | undefined;
   /** Whether the agents resolve `artifact:` URIs themselves. */
   readonly keepsArtifactUris?: boolean | undefined;
   readonly frameworkName: string;
@@ -161,4 +163,8 @@ export function withAcls(config: MarathonConfig, acls: Acls): MarathonConfig {
   const { acls_limit_groups: _, ...marathon } = config.info.marathon;
   const limit = limitedGroups(acls).length > 0 ? { acls_limit_groups: true } : {};
   return { ...config, acls, info: { ...config.info, marathon: { ...marathon, ...limit } } };
+}
+
+export function withSecretKeys(config: MarathonConfig, [secretKeyId, ...otherSecretKeyIds]: readonly string[]): MarathonConfig {
+  return { ...config, secretKeyId, otherSecretKeyIds };
 }

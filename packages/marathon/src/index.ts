@@ -3,7 +3,7 @@ export * from "./messages.ts";
 export * from "./marathon.ts";
 export * from "./state/marathon-state.ts";
 export { withSecretValues } from "./secrets/secret-values.ts";
-export type { SecretSeal, StoredSecret } from "./model/stored-secret.ts";
+export type { Reencryption, SecretSeal, StoredSecret } from "./model/stored-secret.ts";
 export type * from "./model/acme-records.ts";
 export { maxEntriesPerKind } from "./state/app-histories.ts";
 export { certificateId } from "./state/certificate-state.ts";

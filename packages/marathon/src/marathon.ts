@@ -1,6 +1,7 @@
 import { must, unreachable, type Core } from "@mesolite/base";
 import { type ChangeState, newChangeState } from "./api/change-state.ts";
 import { continueChange, performWrite, resumeAfterAgentList, rollBackOverdue } from "./api/perform-change.ts";
+import { onSecretKeysChanged, storeReencryption } from "./api/rotate-secret-keys.ts";
 import { recordUsage } from "./autoscale/instance-usage.ts";
 import { recordRequestRates } from "./autoscale/request-rates.ts";
 import { makeAutoscaleDecisions, startAutoscaleRound, updateAutoscaler } from "./autoscale/run-autoscalers.ts";
@@ -151,6 +152,11 @@ function handle(turn: Turn, event: Exclude<MarathonEvent, StartedEvent>, changes
       return void turn.state.agents.revision++;
     case "acmeRecordChanged":
       storeAcmeChange(turn, event.change);
+      return void turn.effects.push({ kind: "reply", requestId: event.requestId, status: 204 });
+    case "secretKeysChanged":
+      return onSecretKeysChanged(turn, event.keyIds);
+    case "recordsReencrypted":
+      for (const record of event.records) storeReencryption(turn, record);
       return void turn.effects.push({ kind: "reply", requestId: event.requestId, status: 204 });
     case "certificatesChecked":
       return onCertificatesChecked(turn, event.changed, event.removed);

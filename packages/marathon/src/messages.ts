@@ -6,6 +6,7 @@ import type { FrameworkInfo, master, Resource, scheduler } from "@mesolite/wire"
 import type { MarathonConfig } from "./config.ts";
 import type { PublishedEvent } from "./events/event-types.ts";
 import type { AcmeChange } from "./model/acme-records.ts";
+import type { Reencryption } from "./model/stored-secret.ts";
 import type { AgentCheckedEvent, CheckAgentEffect, DrainFacts } from "./model/agent-check.ts";
 import type { AgentInfo } from "./model/instance.ts";
 import type { BackupsCheckedEvent } from "./model/volume-backup.ts";
@@ -51,6 +52,10 @@ export type MarathonEvent =
   | { readonly kind: "networkChanged"; readonly network: MachineNetwork | null }
   /** An image has been stored or removed. */
   | { readonly kind: "imagesChanged"; readonly platforms: MarathonConfig["imagePlatforms"] }
+  /** The --secret_key_file has changed. The first key encrypts. */
+  | { readonly kind: "secretKeysChanged"; readonly keyIds: readonly string[] }
+  /** The `reply` effect for `requestId` confirms that the records are durable. */
+  | { readonly kind: "recordsReencrypted"; readonly requestId: string; readonly records: readonly Reencryption[] }
   /** Stores an ACME record. The `reply` effect for `requestId` confirms that the record is durable. */
   | { readonly kind: "acmeRecordChanged"; readonly requestId: string; readonly change: AcmeChange }
   /** The server process has checked the certificates that routes use. `removed` lists values of `certificateId`. */

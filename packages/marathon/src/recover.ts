@@ -97,6 +97,7 @@ export function recoverState(
       read(storeKeys.repositoryCleaner) as string | undefined,
     ),
     jobs: recoverJobs(all, config),
+    reencryptions: new Map(),
     secrets: new Map(all<StoredSecret>("secrets/").map((secret) => [secret.name, secret])),
     certificates: newCertificateState(read(storeKeys.acmeAccount) as AcmeAccount | undefined, all(storeKeys.acmeHost(""))),
     deployments: recoverDeployments(all<DeploymentPlan>("deployments/").map(upgradeChange).map(upgradeProven)),

@@ -8,7 +8,13 @@ export { operatorTokens } from "./auth/operator-tokens.ts";
 export { derivedFrom, type Reloading, reloadingFile, watchSetting } from "./auth/reloading.ts";
 export { reloadingSecrets } from "./auth/reloading-secrets.ts";
 export { missingEncryption, orStartError, requiresTls } from "./auth/tls.ts";
-export { openRepository, type RepositorySettings, repositorySettings } from "./backup/open-repository.ts";
+export {
+  archiveKeyId,
+  openRepository,
+  removeEarlierKeys,
+  type RepositorySettings,
+  repositorySettings,
+} from "./backup/open-repository.ts";
 export { parseRepositoryLocation, repositorySyntax } from "./backup/repository-location.ts";
 export { ClusterBackupRequests } from "./backup/cluster-backup-requests.ts";
 export { watchRepository } from "./backup/watch-repository.ts";
@@ -70,7 +76,7 @@ export { releasedFile } from "./release/released-file.ts";
 export { type ResticCommand, resticCommand, ResticError, resticError } from "./restic.ts";
 export { readSecretFile } from "./secrets/read-secret-file.ts";
 export { SecretBox } from "./secrets/secret-box.ts";
-export { loadOrCreateSecretKey, readSecretKey } from "./secrets/secret-key-file.ts";
+export { loadOrCreateSecretKey, parseSecretKeys, reloadingSecretKey } from "./secrets/secret-key-file.ts";
 export { type ServerContext, startServer } from "./server-context.ts";
 export { diskShortage } from "./storage/disk-space.ts";
 export { InUseError, memoryStore, openStore } from "./storage/open-store.ts";

@@ -22,6 +22,8 @@ interface Copy {
   readonly path: string;
   /** Compressed, encrypted, and in Base64. */
   readonly sealed: string;
+  /** Absent in the records of earlier releases. */
+  readonly keyId?: string | undefined;
 }
 
 export class EmbeddedBlobs {
@@ -48,6 +50,21 @@ export class EmbeddedBlobs {
     return [...this.#copies.keys()];
   }
 
+  get copies(): Iterable<Copy> {
+    return this.#copies.values();
+  }
+
+  async reencrypt(old: Copy): Promise<void> {
+    await this.#store.catalog.change(() => {
+      const { path } = old;
+      const sealed = this.#copies.get(path) === old && this.#box?.reencrypt(old.sealed, path);
+      if (!sealed) return {};
+      const copy = { path, keyId: this.#box?.keyId, sealed };
+      const puts = [{ key: keyOf(path), value: Buffer.from(JSON.stringify(copy)) }];
+      return { puts, onCommitted: () => void this.#copies.set(path, copy) };
+    });
+  }
+
   /** Copies a stored blob, if it is small and there is space. */
   async add(path: string): Promise<void> {
     const { catalog, replication } = this.#store;
@@ -55,7 +72,7 @@ export class EmbeddedBlobs {
     if (!this.#box || !record || record.sizeBytes > maxEmbeddedBytes || this.#copies.has(path) || this.#fullness(path) >= 1)
       return;
     const content = deflateSync(await buffer(await replication.read(record.sha256)));
-    const copy = { path, sealed: Buffer.from(this.#box.encrypt(content, path)).toString("base64") };
+    const copy = { path, keyId: this.#box.keyId, sealed: Buffer.from(this.#box.encrypt(content, path)).toString("base64") };
     const puts = [{ key: keyOf(path), value: Buffer.from(JSON.stringify(copy)) }];
     await catalog.change(() => (this.#copies.has(path) ? {} : { puts, onCommitted: () => this.#count(copy, 1) }));
   }

@@ -10,9 +10,19 @@ import {
   repositoryProblem,
   type SavedBackup,
   savedBackupOf,
+  tagValues,
 } from "@mesolite/marathon/volume-backups";
 import type { Log } from "@mesolite/runtime";
-import { listSnapshots, openRepository, ResticError, type ResticSnapshot, runRestic } from "@mesolite/service";
+import {
+  archiveKeyId,
+  listSnapshots,
+  openRepository,
+  removeEarlierKeys,
+  type RepositorySettings,
+  ResticError,
+  type ResticSnapshot,
+  runRestic,
+} from "@mesolite/service";
 import { inSlices } from "../in-slices.ts";
 import type { MarathonOptions } from "../marathon-options.ts";
 import { AbandonedLock } from "./abandoned-lock.ts";
@@ -33,7 +43,7 @@ const unfinishedAgeMs = 86_400_000;
 const maxForgotten = 1_000;
 
 interface Parts {
-  readonly options: Pick<MarathonOptions, "repository" | "dataDir"> & { readonly log: Log };
+  readonly options: Pick<MarathonOptions, "repository" | "latestRepository" | "dataDir"> & { readonly log: Log };
   readonly content?: ContentBackup | undefined;
   readonly state: () => MarathonState;
   readonly feed: (event: BackupsCheckedEvent) => void;
@@ -45,6 +55,10 @@ export class RepositoryKeeper {
   readonly #stopped = new AbortController();
   readonly #restic: { readonly cacheDir: string; readonly signal: AbortSignal };
   #timer: NodeJS.Timeout | undefined;
+  #settings: RepositorySettings | undefined;
+  #reloadedAtMs = performance.now();
+  /** The earlier recovery passphrases that may still have keys in the repository. */
+  #earlier: readonly string[] = [];
   #opened: Promise<BackupRepository> | undefined;
   /** Never rejects. While it is pending, restic may hold the repository's exclusive lock. */
   #cleaning: Promise<void> | undefined;
@@ -101,8 +115,10 @@ export class RepositoryKeeper {
     if (this.#isWorking) return;
     this.#isWorking = true;
     const { recorded } = this.#parts.state().backups;
+    this.#reloadSettings();
+    const isRotating = this.#earlier.length > 0 && performance.now() - this.#reloadedAtMs < listIntervalMs;
     const isOutdated =
-      recorded !== this.#listed.recorded || this.#problems.problem !== undefined || this.#abandoned !== undefined;
+      isRotating || recorded !== this.#listed.recorded || this.#problems.problem !== undefined || this.#abandoned !== undefined;
     try {
       if (performance.now() - this.#listed.atMs >= (isOutdated ? minListIntervalMs : listIntervalMs)) await this.#list(recorded);
       else if (this.#unchecked) await this.#applyRetention(this.#unchecked);
@@ -134,8 +150,20 @@ export class RepositoryKeeper {
       }));
   }
 
+  #reloadSettings(): void {
+    const { latestRepository, repository } = this.#parts.options;
+    const settings = latestRepository?.current ?? repository;
+    if (settings === this.#settings) return;
+    this.#settings = settings;
+    this.#reloadedAtMs = performance.now();
+    this.#earlier = settings?.earlierPassphrases ?? [];
+    this.#opened = undefined;
+    this.#listed = { ...this.#listed, atMs: -Infinity };
+  }
+
   async #open(): Promise<BackupRepository> {
-    const [settings, state] = [this.#parts.options.repository, this.#parts.state()];
+    this.#reloadSettings();
+    const [settings, state] = [this.#settings, this.#parts.state()];
     if (!settings) throw new Error(repositoryProblem(state));
     this.#opened ??= openRepository(settings, {
       ...this.#restic,
@@ -174,13 +202,16 @@ export class RepositoryKeeper {
     const isBusy = [...state.volumeOperations.active.values()].some(
       ({ kind, order }) => order && (kind === "backup" || kind === "restore"),
     );
-    this.#waitingSinceMs = isBusy && expired.length > 0 ? (this.#waitingSinceMs ?? performance.now()) : undefined;
+    const hasWork = expired.length + this.#obsoletePassphrases(snapshots).length > 0;
+    this.#waitingSinceMs = isBusy && hasWork ? (this.#waitingSinceMs ?? performance.now()) : undefined;
     if (isBusy || this.#syncing) return;
     this.#unchecked = undefined;
-    this.#cleaning = this.#clean(repository, expired.slice(-maxForgotten)).catch((error: unknown) => {
-      // A cluster backup or another cluster is using the repository. The next listing leads to another attempt.
-      if (!(error instanceof ResticError && error.isRetryable)) this.#setProblem("retentionProblem", error);
-    });
+    this.#cleaning = this.#clean(repository, expired.slice(-maxForgotten))
+      .then(() => this.#removeEarlierKeys(repository, snapshots))
+      .catch((error: unknown) => {
+        // A cluster backup or another cluster is using the repository. The next listing leads to another attempt.
+        if (!(error instanceof ResticError && error.isRetryable)) this.#setProblem("retentionProblem", error);
+      });
     await this.#cleaning;
   }
 
@@ -202,6 +233,22 @@ export class RepositoryKeeper {
       this.#needsPrune = false;
     }
     this.#problems.retentionProblem = undefined;
+  }
+
+  /** A rebuild needs the passphrase of the cluster's latest backup, so that one is not obsolete until there is a newer backup. */
+  #obsoletePassphrases(snapshots: readonly ResticSnapshot[]): readonly string[] {
+    if (this.#earlier.length === 0) return [];
+    const ids = new Set([this.#settings?.recoveryPassphrase ?? "", ...this.#earlier].map(archiveKeyId));
+    const latest = snapshots.find(({ tags }) => tagValues(tags, "key").some((id) => ids.has(id)));
+    return this.#earlier.filter((one) => !latest?.tags.includes(`key=${archiveKeyId(one)}`));
+  }
+
+  async #removeEarlierKeys(repository: BackupRepository, snapshots: readonly ResticSnapshot[]): Promise<void> {
+    const [settings, obsolete] = [this.#settings, this.#obsoletePassphrases(snapshots)];
+    if (obsolete.length === 0 || settings?.passphrase !== repository.passphrase) return;
+    const run = (args: readonly string[]): Promise<void> => this.#runExclusive(repository, args);
+    await removeEarlierKeys(repository, { ...settings, earlierPassphrases: obsolete }, run, this.#restic);
+    this.#earlier = this.#earlier.filter((one) => !obsolete.includes(one));
   }
 
   async #runExclusive(repository: BackupRepository, args: readonly string[], timeoutMs?: number): Promise<void> {

@@ -1,12 +1,15 @@
 import { randomBytes } from "node:crypto";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
+import { err, ok, type Result } from "@mesolite/base";
 import { errorMessage } from "@mesolite/base/error-message";
 import { backupScheduleProblem } from "@mesolite/marathon/volume-backups";
 import { type Log, readTextFile } from "@mesolite/runtime";
 import { replaceFileSync } from "@mesolite/runtime/replace-file";
 import {
   parseRepositoryLocation,
+  type Reloading,
+  reloadingFlag,
   type RepositorySettings,
   repositorySettings,
   repositorySyntax,
@@ -48,4 +51,13 @@ export function repositoryFromFlags(
   } catch (error) {
     throw invalid(`cannot keep the passphrase of the backup repository in ${path}: ${errorMessage(error)}`);
   }
+}
+
+/** Follows the file of `--backup_recovery_passphrase`, which changes when the cluster's keys are rotated. */
+export function reloadingRepository(flags: MarathonServerFlags, log: Log): Reloading<RepositorySettings | undefined> | undefined {
+  const parse = (text: string): Result<RepositorySettings | undefined> =>
+    text === ""
+      ? err("the file is empty")
+      : ok(repositorySettings((name) => (name === "recovery_passphrase" ? text : flags[`backup_${name}`])));
+  return reloadingFlag(flags, "backup_recovery_passphrase", parse, log);
 }

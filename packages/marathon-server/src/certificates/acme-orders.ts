@@ -29,7 +29,7 @@ export class AcmeOrders {
   readonly #parts: AcmeOrdersParts;
   readonly #accountKey: string;
   readonly #running = new Set<string>();
-  #account: AcmeAccount;
+  #orderTimesMs: readonly number[];
   #connection: Promise<AcmeConnection> | undefined;
   /** The JWK thumbprint (RFC 7638) of the account key. It is public, and proxies need it to respond to challenges. */
   readonly thumbprint: string;
@@ -39,7 +39,7 @@ export class AcmeOrders {
     this.#parts = parts;
     const { box, account } = parts;
     this.#accountKey = (account && decryptText(box, account.key, acmeLabels.account)) ?? newKey();
-    this.#account = { key: encryptText(box, this.#accountKey, acmeLabels.account), orderTimesMs: account?.orderTimesMs ?? [] };
+    this.#orderTimesMs = account?.orderTimesMs ?? [];
     this.thumbprint = thumbprintOf(this.#accountKey);
   }
 
@@ -49,7 +49,7 @@ export class AcmeOrders {
 
   /** The earliest time at which the account's rate limit allows a new order. */
   get freeAtMs(): number {
-    return accountFreeAtMs(this.#account.orderTimesMs);
+    return accountFreeAtMs(this.#orderTimesMs);
   }
 
   /** Starts or resumes an order, unless a limit is reached. */
@@ -101,8 +101,9 @@ export class AcmeOrders {
   }
 
   async #createOrder(host: string): Promise<string> {
-    this.#account = { ...this.#account, orderTimesMs: withOrderAt(this.#account.orderTimesMs, Date.now()) };
-    await this.#parts.store({ kind: "account", account: this.#account });
+    const key = encryptText(this.#parts.box, this.#accountKey, acmeLabels.account);
+    this.#orderTimesMs = withOrderAt(this.#orderTimesMs, Date.now());
+    await this.#parts.store({ kind: "account", account: { key, orderTimesMs: this.#orderTimesMs } });
     return createOrder(await this.#connect(), host);
   }
 

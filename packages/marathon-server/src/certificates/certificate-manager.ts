@@ -65,7 +65,9 @@ export class CertificateManager {
   webCertificate: string | undefined;
   readonly #routes = new TlsRoutes();
   readonly #stop = new AbortController();
-  readonly #parsed = new WeakMap<Encrypted, Result<ParsedCertificate> | undefined>();
+  readonly #parsed = new WeakMap<Encrypted, Result<ParsedCertificate>>();
+  /** The keys that failed to decrypt a value. */
+  readonly #triedKeys = new WeakMap<Encrypted, readonly string[] | undefined>();
   #orders: AcmeOrders | undefined;
   #uses: CertificateUses = { secrets: new Map(), acme: new Map() };
   #statuses: ReadonlyMap<string, string> = new Map();
@@ -292,14 +294,15 @@ export class CertificateManager {
   }
 
   #needsParsing(value: Encrypted | undefined): boolean {
-    return value !== undefined && !this.#parsed.has(value);
+    return value !== undefined && !this.#parsed.has(value) && this.#triedKeys.get(value) !== this.#parts.box?.keyIds;
   }
 
   /** Returns undefined if the value cannot be decrypted. */
   #parse(value: Encrypted, label: string): Result<ParsedCertificate> | undefined {
     if (this.#needsParsing(value)) {
       const text = decryptText(this.#parts.box, value, label);
-      this.#parsed.set(value, text === undefined ? undefined : parseCertificate(text));
+      if (text === undefined) this.#triedKeys.set(value, this.#parts.box?.keyIds);
+      else this.#parsed.set(value, parseCertificate(text));
     }
     return this.#parsed.get(value);
   }

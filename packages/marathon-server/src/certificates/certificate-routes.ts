@@ -17,6 +17,7 @@ export interface CertificateRouteParts {
   readonly state: () => MarathonState;
   readonly certificates: CertificateManager;
   readonly options: Pick<MarathonOptions, "proxyPrincipals">;
+  readonly reencryptor?: { countPending(): number } | undefined;
   readonly audit?: AuditLog | undefined;
 }
 
@@ -53,9 +54,12 @@ function denialOf({ state, options }: CertificateRouteParts, caller: Caller, gro
  * Returns the encryption for the secrets in a caller's request, which also validates certificates. The validation is skipped if the
  * core is going to deny the request, because its error message names hosts.
  */
-export function sealFor({ state, certificates }: CertificateRouteParts, box: SecretBox, caller: Caller): SecretSeal {
+export function sealFor({ state, certificates, reencryptor }: CertificateRouteParts, box: SecretBox, caller: Caller): SecretSeal {
   return {
-    keyId: box.keyId,
+    get keyId() {
+      return box.keyId;
+    },
+    countPending: () => reencryptor?.countPending() ?? 0,
     encrypt: (value, name) => box.encrypt(value, name),
     matches: (sealed, value, name) => {
       const stored = box.decrypt(Buffer.from(sealed, "base64"), name);

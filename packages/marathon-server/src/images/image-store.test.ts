@@ -235,3 +235,23 @@ test.each(["maxTeamBytes", "maxBytes"])("an upload that exceeds %s takes no spac
   await expect(save("/blog/b", randomBytes(store.catalog.total.bytes))).rejects.toMatchObject({ status: 507 });
   expect(list()).toHaveLength(1);
 });
+
+test("an embedded file without a key ID is re-encrypted, and is then recovered without the old key", async () => {
+  const [oldKey, newKey] = [randomBytes(32), randomBytes(32)];
+  secrets.useKeysOf(new SecretBox(oldKey));
+  const first = await lead();
+  const path = await first.file("password");
+  const withoutKeyId = (value: Uint8Array): Buffer =>
+    Buffer.from(
+      Buffer.from(value)
+        .toString()
+        .replace(/"keyId":"\w+",/, ""),
+    );
+  const { images, records } = await lead(new Map([...first.records].map(([key, value]) => [key, withoutKeyId(value)])));
+  secrets.useKeysOf(new SecretBox(newKey, [oldKey]));
+  for (const copy of images.embedded.copies) await images.embedded.reencrypt(copy);
+  secrets.useKeysOf(new SecretBox(newKey));
+  const last = await lead(records);
+  await last.images.embedded.recover(path);
+  expect(last.filesOnDisk()).toBe(1);
+});

@@ -7,7 +7,7 @@ import { composeServiceLabel, err, ok, type Result } from "@mesolite/base";
 import { decodeBase64, encodeBase64, encodeUtf8 } from "@mesolite/wire";
 import { deadlineSeconds } from "../deployments/deployment-timers.ts";
 import type { ApiResponse } from "../messages.ts";
-import { canDecrypt, type SealedValue, type SecretSeal, type StoredSecret } from "../model/stored-secret.ts";
+import { canDecrypt, reencrypted, type SealedValue, type SecretSeal, type StoredSecret } from "../model/stored-secret.ts";
 import { invalid, type Refusal } from "../refusal.ts";
 import { forbidden, secretPath, viewOf, type Caller } from "../permissions/permissions.ts";
 import type { App } from "../runspec/app/app.ts";
@@ -62,7 +62,8 @@ export function sealValue(
   if (unusable !== undefined) return err(invalid([violation("/", unusable)]));
   const sealed = encodeBase64(seal.encrypt(value.value, name));
   const stored = state.secrets.get(name);
-  const known = stored?.keyId === seal.keyId ? [stored.sealed, ...(stored.rotatedOut ?? [])] : [];
+  const known =
+    stored && (stored.keyId === seal.keyId || canDecrypt(state, stored)) ? [stored.sealed, ...(stored.rotatedOut ?? [])] : [];
   const sameAs = known.find((one) => one.length === sealed.length && (one === sealed || seal.matches?.(one, value.value, name)));
   return ok({ sealed, keyId: seal.keyId, sameAs });
 }
@@ -88,7 +89,12 @@ function readValue(body: unknown): Result<Uint8Array, Refusal> {
 export const listSecrets: Read = (state, _params, request) => {
   const names = [...state.secrets.keys()].filter((name) => !forbidden(state, request, "view_apps", secretPath(name))).sort();
   const users = usersBySecret(state, request);
-  return json<SecretList>({ secrets: names.map((name) => secretJson(state, state.secrets.get(name)!, users.get(name))) });
+  const { seal } = request;
+  const encryption = seal?.countPending && { keyId: seal.keyId, pending: seal.countPending() };
+  return json<SecretList>({
+    secrets: names.map((name) => secretJson(state, state.secrets.get(name)!, users.get(name))),
+    encryption,
+  });
 };
 
 export const putSecret: Write = (turn, [name = ""], request) => {
@@ -103,7 +109,8 @@ export const putSecret: Write = (turn, [name = ""], request) => {
 
 function withValue({ state, timestamp, principal }: Turn, name: string, { sealed, keyId, sameAs }: SealedValue): StoredSecret {
   const old = state.secrets.get(name);
-  if (old && old.sealed === sameAs) return { ...old, changedAt: timestamp, valueSince: old.valueSince ?? old.changedAt };
+  if (old && old.sealed === reencrypted(state.reencryptions.get(name), sameAs))
+    return { ...old, changedAt: timestamp, valueSince: old.valueSince ?? old.changedAt };
   const isInProject = (app: App): boolean => composeServiceLabel in app.labels && namedSecrets(app).includes(name);
   const replaced = old && [...state.root.apps.values()].some(isInProject) ? [...(old.rotatedOut ?? []), old.sealed] : undefined;
   const rotatedOut = replaced?.toSpliced(1, replaced.length - maxRotatedOut);
@@ -135,6 +142,7 @@ export const deleteSecret: Write = (turn, [name = ""], request) => {
     return refusalResponse({ kind: "conflict", code: "inUse", message });
   }
   state.secrets.delete(name);
+  state.reencryptions.delete(name);
   state.certificates.revision++;
   turn.persist(storeKeys.secret(name), undefined);
   return { status: 204 };
@@ -226,7 +234,7 @@ function rollbackTargets(state: MarathonState): readonly App[] {
 /**
  * Unblocks the launches of apps and jobs that were waiting for the secrets. Running tasks keep the value that they started with.
  */
-function wakeUsers(turn: Turn, names: ReadonlySet<string>): void {
+export function wakeUsers(turn: Turn, names: ReadonlySet<string>): void {
   const specs = [...definitionsInUse(turn.state), ...[...turn.state.jobs.runs.all()].map(({ spec }) => spec)];
   for (const app of specs) {
     if (!namedSecrets(app).some((name) => names.has(name))) continue;

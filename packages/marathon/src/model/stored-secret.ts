@@ -28,6 +28,20 @@ export interface SealedValue extends Pick<StoredSecret, "sealed" | "keyId"> {
   readonly sameAs?: string | undefined;
 }
 
+/** New ciphertexts for the unchanged values of a stored record. */
+export interface Reencryption {
+  readonly kind: "secret" | "acmeHost" | "acmeAccount";
+  /** The name of the secret, or the host. */
+  readonly name: string;
+  readonly keyId: string;
+  readonly ciphertexts: readonly { readonly before: string; readonly after: string }[];
+}
+
+/** Returns the ciphertext that replaces this one, or else the same. */
+export function reencrypted<T extends string | undefined>(change: Reencryption | undefined, sealed: T): T | string {
+  return change?.ciphertexts.find(({ before }) => before === sealed)?.after ?? sealed;
+}
+
 /** Encrypts secret values. The server process implements this, because the core has no key. */
 export interface SecretSeal {
   readonly keyId: string;
@@ -35,6 +49,8 @@ export interface SecretSeal {
   readonly encrypt: (value: Uint8Array, name: string) => Uint8Array;
   /** Whether a ciphertext has this value. Not needed if equal values have equal ciphertexts. */
   readonly matches?: ((sealed: string, value: Uint8Array, name: string) => boolean) | undefined;
+  /** Returns the number of stored records that are still to be converted to this key. */
+  readonly countPending?: (() => number) | undefined;
   /** Returns an error message if routes use the secret as a certificate and the value cannot serve them. */
   readonly certificateProblem?: ((value: Uint8Array, name: string) => string | undefined) | undefined;
 }
@@ -42,12 +58,12 @@ export interface SecretSeal {
 export type UnavailableSecrets = WithoutText<Extract<Cause, { kind: "waitsForSecrets" }>>;
 
 interface SecretsView {
-  readonly config: Pick<MarathonConfig, "secretKeyId">;
+  readonly config: Pick<MarathonConfig, "secretKeyId" | "otherSecretKeyIds">;
   readonly secrets: ReadonlyMap<string, StoredSecret>;
 }
 
 export function canDecrypt({ config }: Pick<SecretsView, "config">, { keyId }: StoredSecret): boolean {
-  return keyId === config.secretKeyId;
+  return keyId === config.secretKeyId || config.otherSecretKeyIds?.includes(keyId) === true;
 }
 
 /** Returns the secrets that block an app's launch because they are missing or cannot be decrypted. */

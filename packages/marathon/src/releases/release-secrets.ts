@@ -2,7 +2,7 @@
 import type { SecretPlan } from "@mesolite/api";
 import { markRestart } from "../deployments/update-root.ts";
 import { counts, hasLiveTask, isNew } from "../model/instance.ts";
-import type { SealedValue } from "../model/stored-secret.ts";
+import { reencrypted, type SealedValue } from "../model/stored-secret.ts";
 import type { CanView } from "../permissions/permissions.ts";
 import type { App } from "../runspec/app/app.ts";
 import type { RootDraft } from "../runspec/root.ts";
@@ -20,12 +20,13 @@ export function isWritten({ change }: Pick<SecretPlan, "change">): boolean {
   return change === "create" || change === "update";
 }
 
-export function secretChangeOf({ secrets }: MarathonState, { name, value }: SentSecret): SecretPlan["change"] {
+export function secretChangeOf({ secrets, reencryptions }: MarathonState, { name, value }: SentSecret): SecretPlan["change"] {
   const stored = secrets.get(name);
   if (!value) return "refresh";
   if (!stored) return "create";
-  if (value.sameAs === stored.sealed) return "refresh";
-  return stored.rotatedOut?.some((sealed) => sealed === value.sameAs) ? "keep" : "update";
+  const sameAs = reencrypted(reencryptions.get(name), value.sameAs);
+  if (sameAs === stored.sealed) return "refresh";
+  return stored.rotatedOut?.some((sealed) => sealed === sameAs) ? "keep" : "update";
 }
 
 /** Restarts the apps of the request that do not have the latest values. @returns the secrets that there is something to say about */

@@ -7,12 +7,12 @@ import type { Turn } from "../turn.ts";
 
 export function storeAcmeChange(turn: Turn, change: AcmeChange): void {
   const { certificates } = turn.state;
+  certificates.revision++;
   if (change.kind === "account") {
     certificates.acmeAccount = change.account;
     turn.persist(storeKeys.acmeAccount, change.account);
     return;
   }
-  certificates.revision++;
   if (change.record) certificates.acmeHosts.set(change.host, change.record);
   else certificates.acmeHosts.delete(change.host);
   turn.persist(storeKeys.acmeHost(change.host), change.record);

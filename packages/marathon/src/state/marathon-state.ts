@@ -3,7 +3,7 @@ import type { Random } from "@mesolite/base";
 import type { Offer } from "@mesolite/wire";
 import type { MarathonConfig } from "../config.ts";
 import type { Instance } from "../model/instance.ts";
-import type { StoredSecret } from "../model/stored-secret.ts";
+import type { Reencryption, StoredSecret } from "../model/stored-secret.ts";
 import type { App } from "../runspec/app/app.ts";
 import type { Root, RootChange } from "../runspec/root.ts";
 import type { AppHistories } from "./app-histories.ts";
@@ -65,6 +65,8 @@ export interface MarathonState {
   readonly jobs: JobState;
   /** Keyed by secret name. */
   readonly secrets: Map<string, StoredSecret>;
+  /** The last re-encryption of each secret in this term. The `sameAs` of a request in progress may predate it. */
+  readonly reencryptions: Map<string, Reencryption>;
   readonly certificates: CertificateState;
   readonly deployments: DeploymentIndex;
   readonly evacuations: Evacuations;

@@ -14,3 +14,10 @@ test("changes name pods, secrets and groups, and show no values", async () => {
     { kind: "secret", id: "db", action: "update", detail: "value" },
   ]);
 });
+
+test("a secret that was only re-encrypted is no change", async () => {
+  const under = (keyId: string, changedAt: string) =>
+    storeOf({ "secrets/db": { sealed: keyId, keyId, rotatedOut: [keyId], changedAt } });
+  expect(await marathonChanges(under("new", "1"), under("old", "1"))).toEqual([]);
+  expect(await marathonChanges(under("new", "2"), under("old", "1"))).toMatchObject([{ id: "db" }]);
+});

@@ -31,6 +31,9 @@ export async function marathonChanges(current: Contents, backup: Contents): Prom
     const fields = differingFields(now ?? {}, then ?? {});
     // A group gets a new version whenever one of its apps does.
     if (kind === "group" && fields.length === 0) return;
+    // Setting a value changes `changedAt`, and re-encrypting it does not.
+    if (kind === "secret" && now?.["changedAt"] && fields.every((name) => ["sealed", "keyId", "rotatedOut"].includes(name)))
+      return;
     changes.push({ kind, id, action: "update", detail: kind === "secret" ? "value" : fields.join(", ") || "version" });
   };
   await forEachPaced(backup.keys(), compare);

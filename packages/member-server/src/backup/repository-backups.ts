@@ -6,11 +6,11 @@ import { createHmac, randomBytes, subtle, type webcrypto } from "node:crypto";
 import type { BackupRepository } from "@mesolite/base";
 import { storeKeys } from "@mesolite/marathon";
 import { clusterBackupTag, tagValues } from "@mesolite/marathon/volume-backups";
-import { listSnapshots, type RepositorySettings, runRestic } from "@mesolite/service";
+import { archiveKeyId, listSnapshots, type RepositorySettings, type ResticSnapshot, runRestic } from "@mesolite/service";
 import type { ClusterKeys } from "../machine/machine-config.ts";
-import { countDefinitions } from "./archive.ts";
+import { countDefinitions, decodeArchive } from "./archive.ts";
 import { BackupError } from "./backup-error.ts";
-import { decryptText, encryptText, recoveryPassphrase, signedArchive } from "./encrypted-keys.ts";
+import { decryptKeys, decryptText, encryptText, recoveryPassphrase, signedArchive } from "./encrypted-keys.ts";
 import type { Retention } from "../settings/backup-flags.ts";
 import type { Snapshot } from "./stores.ts";
 
@@ -19,25 +19,23 @@ const nonceBytes = 12;
 /** Each attempt with the operator's own passphrase runs scrypt. */
 const maxClusters = 20;
 
-function derive(recovery: string, purpose: "archive" | "archive-id"): Buffer<ArrayBuffer> {
-  return Buffer.from(createHmac("sha256", recovery).update(purpose).digest());
-}
-
-function keyIdOf(recovery: string): string {
-  return derive(recovery, "archive-id").toString("hex", 0, 8);
+interface ReadableBackup extends ResticSnapshot {
+  readonly recovery: string;
 }
 
 function keyOf(recovery: string): Promise<webcrypto.CryptoKey> {
-  return subtle.importKey("raw", derive(recovery, "archive"), "AES-GCM", false, ["encrypt", "decrypt"]);
+  const key = Buffer.from(createHmac("sha256", recovery).update("archive").digest());
+  return subtle.importKey("raw", key, "AES-GCM", false, ["encrypt", "decrypt"]);
 }
 
 /** Marathon applies the retention, because it knows when no other backup is running. */
 export async function uploadBackup(
   repository: RepositorySettings,
-  keys: ClusterKeys,
+  liveKeys: ClusterKeys,
   snapshot: Snapshot,
   { recent, days, ...options }: Retention & Parameters<typeof runRestic>[2],
 ): Promise<void> {
+  const keys = { ...liveKeys }; // A rotation updates the object in place.
   const [recovery, iv] = [recoveryPassphrase(keys), randomBytes(nonceBytes)];
   const archive = await signedArchive(snapshot, keys);
   const encrypted = await subtle.encrypt({ name: "AES-GCM", iv }, await keyOf(recovery), archive as Uint8Array<ArrayBuffer>);
@@ -47,13 +45,16 @@ export async function uploadBackup(
       .toString()
       .replaceAll('"', ""),
     name: encodeURIComponent(snapshot.state.name),
-    key: keyIdOf(recovery),
+    key: archiveKeyId(recovery),
     definitions: await countDefinitions(snapshot.marathon),
     "keep-last": recent,
     "keep-daily": days,
     ...(own !== undefined && { recovery: await encryptText(recovery, clusterBackupTag, own) }),
   };
-  const tags = [clusterBackupTag, ...Object.entries(values).map((entry) => entry.join("="))].map((tag) => `--tag=${tag}`);
+  const retired = (keys.retired ?? []).map((one) => `retired-key=${archiveKeyId(recoveryPassphrase(one))}`);
+  const tags = [clusterBackupTag, ...retired, ...Object.entries(values).map((entry) => entry.join("="))].map(
+    (tag) => `--tag=${tag}`,
+  );
   const args = ["backup", "--quiet", "--force", "--host=mesolite", "--stdin", `--stdin-filename=${fileName}`, ...tags];
   await runRestic(repository, args, { ...options, input: Buffer.concat([iv, Buffer.from(encrypted)]) });
 }
@@ -65,37 +66,77 @@ export async function uploadBackup(
  */
 export async function downloadBackup(repository: BackupRepository, id = ""): Promise<{ archive: Uint8Array; recovery: string }> {
   const { location, passphrase } = repository;
-  const snapshots = (await listSnapshots(repository)).filter(
-    (one) => one.tags.includes(clusterBackupTag) && one.id.startsWith(id),
-  );
-  if (snapshots.length === 0)
-    throw new BackupError("notFound", `${location} has no backup of a cluster${id && ` with the ID ${id}`}`);
-  const latest = new Map(snapshots.toReversed().map((one) => [tagValues(one.tags, "key")[0], one]));
-  const direct = latest.get(keyIdOf(passphrase));
+  const all = (await listSnapshots(repository)).filter(({ tags }) => tags.includes(clusterBackupTag));
+  const snapshots = all.filter((one) => one.id.startsWith(id));
+  if (!snapshots[0]) throw new BackupError("notFound", `${location} has no backup of a cluster${id && ` with the ID ${id}`}`);
+  const found = await readableBackups(snapshots, passphrase);
+  const chosen = found[0] ?? (id === "" ? undefined : await withRetiredKey(repository, snapshots[0], all));
+  if (!chosen)
+    throw new BackupError(
+      "wrongPassphrase",
+      `The passphrase opens ${location}, but none of its cluster backups. Use the cluster's recovery passphrase, or the previous one if no backup has followed a key rotation`,
+    );
+  const describe = (one: ResticSnapshot): string =>
+    `${location}#${one.id.slice(0, 8)} for ${tagValues(one.tags, "name").join()} at ${new Date(one.timeMs).toISOString()}`;
+  if (found.length > 1)
+    throw new BackupError(
+      "invalidBackup",
+      `The repository has backups of several clusters. Use ${found.map(describe).join(", or ")}`,
+    );
+  const latest = snapshots.find((one) => isSameCluster(one, chosen)) ?? chosen;
+  if (latest.id !== chosen.id)
+    throw new BackupError(
+      "wrongPassphrase",
+      `The cluster's keys have changed, and its latest backup, ${describe(latest)}, has another recovery passphrase. Use that passphrase, or accept an older state with ${describe(chosen)}`,
+    );
+  return { archive: await readArchive(repository, chosen), recovery: chosen.recovery };
+}
+
+function keyIdOf({ tags }: ResticSnapshot): string | undefined {
+  return tagValues(tags, "key")[0];
+}
+
+function isSameCluster(a: ResticSnapshot, b: ResticSnapshot): boolean {
+  const idsOf = (one: ResticSnapshot): unknown[] => [keyIdOf(one), ...tagValues(one.tags, "retired-key")];
+  const ids = new Set(idsOf(a));
+  return idsOf(b).some((id) => ids.has(id));
+}
+
+/** Returns the latest backup of each cluster among those that the passphrase decrypts. @param snapshots newest first */
+async function readableBackups(snapshots: readonly ResticSnapshot[], passphrase: string): Promise<readonly ReadableBackup[]> {
+  const latest = new Map(snapshots.toReversed().map((one) => [keyIdOf(one), one]));
+  const direct = latest.get(archiveKeyId(passphrase));
   const found = direct ? [{ ...direct, recovery: passphrase }] : [];
-  for (const snapshot of direct ? [] : [...latest.values()].slice(-maxClusters)) {
+  for (const snapshot of direct ? [] : snapshots.filter((one) => latest.get(keyIdOf(one)) === one).slice(0, maxClusters)) {
+    if (found.some((one) => isSameCluster(one, snapshot))) continue;
     const [encrypted] = tagValues(snapshot.tags, "recovery");
     const recovery = encrypted && (await decryptText(encrypted, clusterBackupTag, passphrase));
     if (recovery) found.push({ ...snapshot, recovery });
   }
-  const [chosen, another] = found;
-  if (!chosen)
-    throw new BackupError(
-      "wrongPassphrase",
-      `The passphrase opens ${location}, but none of its cluster backups. Use the cluster's recovery passphrase`,
-    );
-  if (another) {
-    const choices = found.map(
-      (one) =>
-        `${location}#${one.id.slice(0, 8)} for ${tagValues(one.tags, "name").join()} at ${new Date(one.timeMs).toISOString()}`,
-    );
-    throw new BackupError("invalidBackup", `The repository has backups of several clusters. Use ${choices.join(", or ")}`);
-  }
-  const file = Buffer.from(await runRestic(repository, ["dump", "--no-lock", chosen.id, `/${fileName}`]));
+  return found;
+}
+
+/** Finds the passphrase of a backup from before a key rotation, among the keys in a later backup. */
+async function withRetiredKey(
+  repository: BackupRepository,
+  snapshot: ResticSnapshot,
+  all: readonly ResticSnapshot[],
+): Promise<ReadableBackup | undefined> {
+  const keyId = keyIdOf(snapshot);
+  const successors = all.filter(({ tags }) => tags.includes(`retired-key=${keyId}`));
+  const [later] = await readableBackups(successors, repository.passphrase);
+  if (!later) return undefined;
+  const { retired = [] } = await decryptKeys(await decodeArchive(await readArchive(repository, later)), later.recovery);
+  const recovery = retired.map((one) => recoveryPassphrase(one)).find((one) => archiveKeyId(one) === keyId);
+  return recovery === undefined ? undefined : { ...snapshot, recovery };
+}
+
+async function readArchive(repository: BackupRepository, { id, recovery }: ReadableBackup): Promise<Uint8Array> {
+  const file = Buffer.from(await runRestic(repository, ["dump", "--no-lock", id, `/${fileName}`]));
   const algorithm = { name: "AES-GCM", iv: file.subarray(0, nonceBytes) };
-  const archive = await subtle.decrypt(algorithm, await keyOf(chosen.recovery), file.subarray(nonceBytes)).catch(() => {
-    const advice = `Choose another from \`restic snapshots --tag ${clusterBackupTag}\`, as ${location}#ID`;
-    throw new BackupError("invalidBackup", `The backup ${chosen.id.slice(0, 8)} is damaged. ${advice}`);
+  const archive = await subtle.decrypt(algorithm, await keyOf(recovery), file.subarray(nonceBytes)).catch(() => {
+    const advice = `Choose another from \`restic snapshots --tag ${clusterBackupTag}\`, as ${repository.location}#ID`;
+    throw new BackupError("invalidBackup", `The backup ${id.slice(0, 8)} is damaged. ${advice}`);
   });
-  return { archive: Buffer.from(archive), recovery: chosen.recovery };
+  return Buffer.from(archive);
 }

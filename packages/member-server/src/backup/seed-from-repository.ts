@@ -1,6 +1,6 @@
 import { settingsOf } from "@mesolite/membership";
 import { StartError } from "@mesolite/runtime";
-import { repositorySettings, ResticError } from "@mesolite/service";
+import { openRepository, repositorySettings, ResticError } from "@mesolite/service";
 import { Catalog, type SettingsSection } from "../settings/catalog.ts";
 import { encodeValues } from "../settings/encrypted-values.ts";
 import { type Flags, valuesOfFlags } from "../settings/machine-flags.ts";
@@ -42,11 +42,17 @@ export async function seedFromRepository(
     if (!(error instanceof ResticError)) throw error;
     if (error.code === "wrongPassphrase")
       throw new StartError(
-        `The passphrase is wrong. ${location} needs the output of \`mesolite backup --show-passphrase\`, or the value of backup.passphrase`,
+        `The passphrase is wrong. ${location} needs the output of \`mesolite backup --show-passphrase\`, or the value of backup.passphrase. A key rotation replaces the recovery passphrase`,
       );
     throw new StartError(error.message.replaceAll(/ backup\.(?=s3_|ssh_|ca_)/g, " the daemon flag --backup_"));
   });
   const restored = await seedFromBackup(archive, recovery);
+  // A backup from before a key rotation brings back a passphrase that no longer opens the repository.
+  const access = repositorySettings((name) => (name === "recovery_passphrase" ? recovery : given[`backup.${name}`]));
+  if (access && id !== undefined && recovery !== passphrase)
+    await openRepository({ ...access, ownPassphrase: passphrase }, { mayCreate: false }).catch(({ message }: Error) => {
+      throw new StartError(`Cannot add the keys of the restored cluster to ${location}: ${message}`);
+    });
   const settings = settingsOf(restored.state);
   const values = { ...settings.values, ...encodeValues(restored.keys, given) };
   return { ...restored, state: { ...restored.state, settings: { ...settings, values } } };

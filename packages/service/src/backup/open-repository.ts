@@ -23,6 +23,8 @@ type SettingName = keyof typeof variables | "repository" | "passphrase" | "recov
 export interface RepositorySettings extends BackupRepository {
   readonly ownPassphrase: string | undefined;
   readonly recoveryPassphrase: string | undefined;
+  /** The recovery passphrases from before key rotations, newest first. */
+  readonly earlierPassphrases: readonly string[];
 }
 
 interface OpenOptions extends ResticOptions {
@@ -44,15 +46,36 @@ const commandTimeoutMs = 45_000;
 export function repositorySettings(setting: (name: SettingName) => string | undefined): RepositorySettings | undefined {
   const location = setting("repository");
   if (location === undefined) return undefined;
-  const [ownPassphrase, recoveryPassphrase] = [setting("passphrase") || undefined, setting("recovery_passphrase")];
+  const ownPassphrase = setting("passphrase") || undefined;
+  const [recoveryPassphrase, ...lines] = setting("recovery_passphrase")?.split(/\r?\n/) ?? [];
+  const earlierPassphrases = lines.filter((line) => line !== "" && line !== recoveryPassphrase);
   const values = Object.entries(variables).map(([name, variable]) => [variable, setting(name as SettingName) ?? ""] as const);
   const environment = Object.fromEntries(values.filter(([, value]) => value !== ""));
   const passphrase = recoveryPassphrase === undefined ? (ownPassphrase ?? "") : derive(recoveryPassphrase, "daemons");
-  return { location, environment, passphrase, ownPassphrase, recoveryPassphrase };
+  return { location, environment, passphrase, ownPassphrase, recoveryPassphrase, earlierPassphrases };
 }
 
 function derive(passphrase: string, purpose: string): string {
   return createHmac("sha256", passphrase).update(purpose).digest("hex");
+}
+
+/** Returns the value of the `key` tag of the cluster backups that a recovery passphrase decrypts. */
+export function archiveKeyId(recovery: string): string {
+  return derive(recovery, "archive-id").slice(0, 16);
+}
+
+function recoveryKeyName(recovery: string): string {
+  return `mesolite-recovery-${derive(recovery, "name").slice(0, 8)}`;
+}
+
+async function keysOf(repository: BackupRepository, options: ResticOptions): Promise<readonly Key[]> {
+  const output = await runRestic(repository, ["key", "list", "--json", "--no-lock"], { timeoutMs: commandTimeoutMs, ...options });
+  return JSON.parse(String(output)) as Key[];
+}
+
+function ifWrongPassphrase(error: unknown): undefined {
+  if (error instanceof ResticError && error.code === "wrongPassphrase") return undefined;
+  throw error;
 }
 
 /** Finishes an interrupted earlier call. The result contains only what agents may know. @throws ResticError */
@@ -63,8 +86,7 @@ export async function openRepository(settings: RepositorySettings, options: Open
     throw new ResticError("invalid", "backup.ssh_key must be the content of a private key file");
   const run = (using: string, args: readonly string[], input?: string): Promise<Buffer> =>
     runRestic({ location, environment, passphrase: using }, args, { timeoutMs: commandTimeoutMs, ...options, input });
-  const listKeys = async (using: string): Promise<readonly Key[]> =>
-    JSON.parse(String(await run(using, ["key", "list", "--json", "--no-lock"]))) as Key[];
+  const listKeys = (using: string): Promise<readonly Key[]> => keysOf({ location, environment, passphrase: using }, options);
   const addKey = (using: string, added: string, name: string): Promise<Buffer> =>
     run(using, ["key", "add", `--user=${name}`], `${added}\n`);
 
@@ -77,13 +99,17 @@ export async function openRepository(settings: RepositorySettings, options: Open
       await run(first, ["init"]);
       if (location.startsWith("/") && process.getuid?.() !== 0) await shareWithRoot(location);
       if (first !== passphrase) await addKey(first, passphrase, "mesolite-daemons");
-    } else if (code === "wrongPassphrase" && recovery !== undefined)
-      await addKey(own ?? recovery, passphrase, "mesolite-daemons");
-    else throw error;
+    } else if (code === "wrongPassphrase" && recovery !== undefined) {
+      const earlier = settings.earlierPassphrases.flatMap((one) => [derive(one, "daemons"), one]);
+      // Each attempt takes seconds, so the likeliest passphrases come first.
+      for (const using of new Set([...earlier.slice(0, 1), own ?? recovery, recovery, ...earlier]))
+        if (await addKey(using, passphrase, "mesolite-daemons").catch(ifWrongPassphrase)) return listKeys(passphrase);
+      throw error;
+    } else throw error;
     return listKeys(passphrase);
   });
   if (!keys) return { location, passphrase, environment };
-  const recoveryName = `mesolite-recovery-${derive(recovery ?? "", "name").slice(0, 8)}`;
+  const recoveryName = recoveryKeyName(recovery ?? "");
   if (recovery !== undefined && !keys.some(({ userName }) => userName === recoveryName))
     await addKey(passphrase, recovery, recoveryName);
   if (own !== undefined && options.unknownPassphrase)
@@ -97,6 +123,35 @@ export async function openRepository(settings: RepositorySettings, options: Open
     passphrase,
     environment: { ...environment, RESTIC_KEY_HINT: keys.find(({ current }) => current)?.id ?? "" },
   };
+}
+
+/**
+ * Removes the keys of earlier recovery passphrases, which no running backup or restore may still use.
+ * @param repository opened with the current passphrase
+ * @param runExclusive runs a restic command that takes the exclusive lock
+ * @throws ResticError
+ */
+export async function removeEarlierKeys(
+  repository: BackupRepository,
+  { earlierPassphrases, ownPassphrase }: Pick<RepositorySettings, "earlierPassphrases" | "ownPassphrase">,
+  runExclusive: (args: readonly string[]) => Promise<void>,
+  options: ResticOptions,
+): Promise<void> {
+  const keys = await keysOf(repository, options);
+  const environment = { ...repository.environment, RESTIC_KEY_HINT: "" };
+  for (const earlier of earlierPassphrases) {
+    const named = keys.filter(({ userName }) => userName === recoveryKeyName(earlier));
+    if (named.length === 0) continue;
+    // Only its passphrase identifies a key of the daemons. Two daemons may each have added one.
+    const daemons = { ...repository, environment, passphrase: derive(earlier, "daemons") };
+    for (let left = keys.length; left > 0; left--) {
+      const key = (await keysOf(daemons, options).catch(ifWrongPassphrase))?.find(({ current }) => current);
+      if (!key) break;
+      await runExclusive(["key", "remove", key.id]);
+    }
+    // These go last, so that the next call finishes an interrupted one.
+    if (earlier !== ownPassphrase) for (const { id } of named) await runExclusive(["key", "remove", id]);
+  }
 }
 
 /**

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { SecretBox } from "./secret-box.ts";
-import { loadOrCreateSecretKey, readSecretKey } from "./secret-key-file.ts";
+import { loadOrCreateSecretKey, parseSecretKeys, readSecretKey, reloadingSecretKey } from "./secret-key-file.ts";
 
 const value = Buffer.from("correct horse");
 
@@ -48,4 +48,24 @@ test("rejects a key file of the wrong length", () => {
   const path = join(directory(), "key");
   writeFileSync(path, "hunter2");
   expect(() => readSecretKey(path, logged().log)).toThrow(/^the key must be 32 bytes long, but the file has 7 bytes\./);
+});
+
+test("follows a rotation in the key file, and never drops the key in use", async () => {
+  const path = join(directory(), "key");
+  const [oldKey, newKey] = [Buffer.alloc(32, "{"), Buffer.alloc(32, 2)];
+  const [old, next, a, b] = [new SecretBox(oldKey), new SecretBox(newKey), oldKey.toString("base64"), newKey.toString("base64")];
+  const { log, warnings } = logged();
+  writeFileSync(path, oldKey, { mode: 0o600 });
+  const box = reloadingSecretKey(path, { ...log, error: log.warn });
+  const status = () => [box.keyId, box.verify("x", old.sign("x")), box.verify("x", next.sign("x"))];
+  writeFileSync(path, JSON.stringify({ keys: [b] }));
+  await expect.poll(() => warnings).toEqual([expect.stringContaining("the key in use")]);
+  expect(status()).toEqual([old.keyId, true, false]);
+  writeFileSync(path, JSON.stringify({ keys: [a, b] }));
+  await expect.poll(status).toEqual([old.keyId, true, true]);
+  writeFileSync(path, JSON.stringify({ keys: [b], retired: [a] }));
+  await expect.poll(status).toEqual([next.keyId, false, true]);
+  expect([box.decrypt(old.encrypt(value)), next.decrypt(box.encrypt(value))]).toEqual([value, value]);
+  for (const text of ["{}", '{"keys":[]}', '{"keys":["x"]}', `{"keys":[${a}]}`, `{"keys":["${a}"],"retierd":[]}`])
+    expect(() => parseSecretKeys(Buffer.from(text))).toThrow(/^expected .* Base64$/);
 });

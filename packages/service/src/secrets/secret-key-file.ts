@@ -2,19 +2,68 @@ import { randomBytes } from "node:crypto";
 import { existsSync, linkSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { errorMessage, isOutOfSpace } from "@mesolite/base";
 import type { Log } from "@mesolite/runtime";
+import { reloadingFile, watchSetting } from "../auth/reloading.ts";
 import { canOthersRead } from "../flags/credentials-flag.ts";
 import { SecretBox, secretKeyBytes } from "./secret-box.ts";
 
 /** @throws an error that describes the problem without revealing the file's contents */
 export function readSecretKey(path: string, log: Log): SecretBox {
-  const key = readFileSync(path);
-  if (key.length !== secretKeyBytes) {
-    const example = `Generate a key with \`head -c ${secretKeyBytes} /dev/urandom > FILE\``;
-    throw new Error(`the key must be ${secretKeyBytes} bytes long, but the file has ${key.length} bytes. ${example}`);
-  }
+  const box = parseSecretKeys(readFileSync(path));
+  warnIfReadable(path, log);
+  return box;
+}
+
+/** Like `readSecretKey`, but the keys follow the file. That happens on a timer, so that an idle standby sees each step of a rotation. */
+export function reloadingSecretKey(path: string, log: Log): SecretBox {
+  let keyIdInUse: string | undefined;
+  const read = (): SecretBox => {
+    try {
+      const next = parseSecretKeys(readFileSync(path));
+      if (keyIdInUse !== undefined && !next.keyIds.includes(keyIdInUse))
+        throw new Error(`the key in use (ID ${keyIdInUse}) is missing; keep it in "keys" or "retired"`);
+      warnIfReadable(path, log);
+      keyIdInUse = next.keyId;
+      return next;
+    } catch (error) {
+      throw keyIdInUse === undefined ? error : new Error(`${path}: ${errorMessage(error)}`);
+    }
+  };
+  const file = reloadingFile(path, read, log);
+  const box = file.current;
+  watchSetting(file, (next) => box.useKeysOf(next));
+  return box;
+}
+
+function warnIfReadable(path: string, log: Log): void {
   if (canOthersRead(path))
     log.warn(`${path}: every user of this machine can read the key that decrypts all secrets; run \`chmod 600 ${path}\``);
-  return new SecretBox(key);
+}
+
+/** Parses the content of a key file: one raw key, or several in JSON. @throws an error that does not quote the content */
+export function parseSecretKeys(content: Buffer): SecretBox {
+  if (content.length === secretKeyBytes) return new SecretBox(content);
+  const text = content.toString().trim();
+  if (!text.startsWith("{")) {
+    const example = `Generate a key with \`head -c ${secretKeyBytes} /dev/urandom > FILE\``;
+    throw new Error(`the key must be ${secretKeyBytes} bytes long, but the file has ${content.length} bytes. ${example}`);
+  }
+  const invalid = new Error(
+    `expected {"keys": [KEY, ...], "retired": [KEY, ...]}, where KEY is ${secretKeyBytes} bytes in Base64`,
+  );
+  const decode = (list: unknown): Buffer[] => {
+    if (!Array.isArray(list) || !list.every((one) => typeof one === "string" && /^[\w+/-]{43}=?$/.test(one))) throw invalid;
+    return list.map((one: string) => Buffer.from(one, "base64"));
+  };
+  let fields: Record<string, unknown>;
+  try {
+    fields = JSON.parse(text) as typeof fields;
+  } catch {
+    throw invalid;
+  }
+  const { keys, retired = [], ...unknown } = fields;
+  const [key, ...others] = decode(keys);
+  if (!key || Object.keys(unknown).length > 0) throw invalid;
+  return new SecretBox(key, others, decode(retired));
 }
 
 /** Reads the key file. If it does not exist, creates it atomically and makes it readable only by the current user. */

@@ -169,6 +169,8 @@ export const marathonEvents = all<MarathonKind | Exclude<scheduler.Event_Type, "
   clockSet: true,
   networkChanged: true,
   imagesChanged: true,
+  secretKeysChanged: true,
+  recordsReencrypted: true,
   eventStreamAttached: true,
   eventStreamDetached: true,
   healthCheck: true,

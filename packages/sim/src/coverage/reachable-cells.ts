@@ -225,7 +225,7 @@ export const machines: Readonly<Record<string, Machine>> = {
       ),
       rule(
         "ScaleApplication|RestartApplication|StopApplication",
-        "networkChanged imagesChanged",
+        "networkChanged imagesChanged secretKeysChanged recordsReencrypted",
         "randomly drawn clusters have no cluster network and no artifact store",
       ),
       rule("ScaleApplication|RestartApplication|StopApplication", "missingAgentsListed", "Marathon only displays this list"),
