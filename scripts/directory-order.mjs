@@ -225,6 +225,7 @@ export const directoryOrder = {
     "backup/",
     "marathon-options-from-flags.ts",
     "certificates/",
+    "reencryptor.ts",
     "events/",
     "explain/",
     "images/",

@@ -220,12 +220,12 @@ export const machines: Readonly<Record<string, Machine>> = {
       ),
       rule(
         "ScaleApplication|RestartApplication|StopApplication",
-        "aclsChanged acmeRecordChanged certificatesChecked clockSet eventStreamAttached eventStreamDetached readinessCheck",
-        "the simulation has no ACL changes, certificates, clock changes, event streams or readiness checks",
+        "aclsChanged acmeRecordChanged certificatesChecked clockSet eventStreamAttached eventStreamDetached readinessCheck secretKeysChanged recordsReencrypted",
+        "the simulation has no ACL changes, certificates, clock changes, key rotations, event streams or readiness checks",
       ),
       rule(
         "ScaleApplication|RestartApplication|StopApplication",
-        "networkChanged imagesChanged secretKeysChanged recordsReencrypted",
+        "networkChanged imagesChanged",
         "randomly drawn clusters have no cluster network and no artifact store",
       ),
       rule("ScaleApplication|RestartApplication|StopApplication", "missingAgentsListed", "Marathon only displays this list"),
