@@ -116,3 +116,35 @@ it("shows problems, apps and the secrets of certificates only to those who may v
   expect(metrics(false)).not.toContain("shop");
   expect(runToCompletion(listNotices(c.marathon.state, c.nowMs, () => false)).notices).toEqual([]);
 });
+
+it.each([
+  ["/v2/apps/shop/web", "releaseFailed /shop/web 0"],
+  ["/v2/groups/shop", "releaseFailed /shop 2"],
+])("reports an automatic rollback of %s once, until the next release succeeds", (path, notice) => {
+  const c = cluster();
+  const release = (cpus: number): void => {
+    const app = sleepApp("/shop/web", 1, { cpus, upgradeStrategy: { deadlineSeconds: 60 } });
+    change(c, "PUT", path, path.includes("groups") ? { apps: [app] } : app, 180_000);
+  };
+  release(0.1);
+  release(999);
+  expect([c.http("GET", "/v2/apps/shop/web").json.app.cpus, listed(c)]).toEqual([0.1, [notice]]);
+  release(0.2);
+  expect(listed(c)).toEqual([]);
+});
+
+it("reports neither a rollback on request nor a failed one-off run", () => {
+  const c = cluster();
+  change(c, "POST", "/v1/runs", { id: "try", run: { cmd: "false", cpus: 0.1, mem: 32, disk: 0 } });
+  fail(c);
+  for (const cpus of [0.1, 999]) change(c, "PUT", "/v2/apps/web", sleepApp("/web", 1, { cpus }), 180_000);
+  change(c, "DELETE", `/v2/deployments/${c.http("GET", "/v2/deployments").json[0].id}`);
+  expect(listed(c)).toEqual([]);
+});
+
+it("escapes the labels of metrics", () => {
+  const { marathon, nowMs } = cluster();
+  marathon.state.certificates.statuses.set("id", { host: 'a"', secret: "b\n", services: ["/c\\"], status: "failed" });
+  const text = [...appMetrics(marathon.state, nowMs, () => true)].join("");
+  for (const labels of [String.raw`id="/c\\"}`, String.raw`{host="a\"",source="secret:b\n"}`]) expect(text).toContain(labels);
+});

@@ -261,3 +261,25 @@ it("Metronome's /info, /leader and /v1/metrics need the same permissions as Mara
   expect(as(c, "olga", "GET", "/leader").json).toEqual({ leader: "localhost:8080" });
   expect(as(c, "olga", "GET", "/v1/metrics").json).toEqual(as(c, "olga", "GET", "/metrics").json);
 });
+
+it("shows the response to a readiness check only to callers that may read logs", () => {
+  const c = clusterWithAcls({ access_sandboxes: [{ principals: { values: ["ann"] }, users: { type: "NONE" } }] });
+  const readinessChecks = [{ name: "up", portName: "http", intervalSeconds: 5, timeoutSeconds: 2, preserveLastResponse: true }];
+  c.probe = () => ({ kind: "http", status: 503, contentType: "text/plain", body: "SECRET" });
+  const { version } = c.http("PUT", "/v2/apps/eng/web", { portDefinitions: [{ port: 0, name: "http" }], readinessChecks }).json;
+  c.advance(12_000);
+  for (const path of [
+    "deployments",
+    "apps",
+    "apps/eng/web",
+    "apps/eng/*",
+    "groups",
+    "groups/eng/apps",
+    `groups/eng/versions/${version}`,
+  ]) {
+    const shownTo = (name: string): string => JSON.stringify(as(c, name, "GET", `/v2/${path}?embed=apps.readiness`).json);
+    expect(shownTo("olga"), path).toContain("SECRET");
+    expect(shownTo("ann"), path).toContain('{"name":"up","ready":false,"taskId"');
+  }
+  expect(JSON.stringify(c.events)).not.toContain("SECRET");
+});

@@ -52,3 +52,29 @@ test("a backup with an edited user is rejected, also without its signature", asy
     await expect(decodeArchive(archive).then((one) => checkBackup(context, one))).rejects.toThrow(problem);
   }
 });
+
+test("revoking a session revokes its tokens and lists the remaining access, and a logout keeps them", async () => {
+  const { a } = await withFakeZooKeeper();
+  const root = a.client();
+  const ann = a.client({ principal: "ann", secret: (await root.addUser({ name: "ann", role: "admin" })).password });
+  await root.addUser({ name: "dana", role: "deployer", groups: ["/shop"] });
+  async function sessionWithToken(name: string) {
+    const { id, secret } = await ann.call("POST /sessions", { body: { client: "cli" } });
+    const client = a.client({ principal: "ann", secret });
+    const { token } = await client.call("POST /tokens", { body: { name, team: "shop" } });
+    return { id, client, token: a.client({ principal: `token/${name}`, secret: token.replace(`token_${name}_`, "") }) };
+  }
+  const [own, stolen] = [await sessionWithToken("own"), await sessionWithToken("stolen")];
+  await own.client.call("DELETE /sessions/{id}", { params: { id: "current" } });
+  const join = await stolen.client.call("POST /join-tokens", { body: { role: "master" } });
+  await stolen.client.addUser({ name: "eve", role: "admin" });
+  await stolen.client.resetPassword("dana");
+  const result = await root.call("DELETE /sessions/{id}", { params: { id: stolen.id } });
+  await expect(stolen.token.whoami()).rejects.toMatchObject({ status: 401 });
+  expect(await own.token.whoami()).toMatchObject({ teams: ["shop"] });
+  expect(JSON.stringify(await root.call("GET /join-tokens"))).not.toContain(join.id);
+  expect([result.revoked, result.remaining].map((list) => list.map(({ kind, name }) => `${kind} ${name}`))).toEqual([
+    ["token stolen", `joinToken ${join.id}`],
+    ["user dana", "user eve", "token own"],
+  ]);
+});
