@@ -43,7 +43,7 @@ export const sessionRoutes = {
   async startSso(request, _caller, context) {
     const { origin, challenge, port } = await readJsonBody(request, ssoRequestSchema);
     const { authorizationUrl } = await import("./sso-provider.ts");
-    return jsonResponse({ url: await authorizationUrl(settingIn(context), origin, challenge, port) });
+    return jsonResponse({ url: await authorizationUrl(settingIn(context), origin, challenge, port, clientAddress(request.raw)) });
   },
 
   finishSso({ query }) {
@@ -112,7 +112,7 @@ async function ssoAccount(
   sso: NonNullable<SessionRequest["sso"]>,
 ): Promise<Account> {
   const setting = settingIn(context);
-  const identity = await (await import("./sso-provider.ts")).identityOf(setting, sso);
+  const identity = await (await import("./sso-provider.ts")).identityOf(setting, sso, clientAddress(raw));
   context.audit.recordSubjects(raw, [identity.name]);
   const roles = parseSsoRoles(setting("roles") ?? "") ?? [];
   const { users } = await context.store.change((state) => withSsoUser(state, roles, identity, verifiersOf(clusterPassword())));

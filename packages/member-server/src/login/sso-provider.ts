@@ -16,17 +16,19 @@ export type LoginSetting = (name: (typeof loginFlags)[number]["name"]) => string
 
 const timeoutSeconds = 8;
 const maxResponseSize = 2 ** 20;
-/** These requests need no credentials. */
-const maxConcurrent = 20;
-let inProgress = 0;
+/** These requests need no credentials. Beyond `shared`, each client gets only one, so a few clients cannot use up the total. */
+const concurrency = { perClient: 20, shared: 40, total: 250 };
+/** The client's address for each request in progress. */
+const inProgress: string[] = [];
 
 export function authorizationUrl(
   setting: LoginSetting,
   origin: string,
   challenge: string,
   port: number | undefined,
+  client: string,
 ): Promise<string> {
-  return withProvider(setting, async (config) => {
+  return withProvider(setting, client, async (config) => {
     const hasGroups = config.serverMetadata().scopes_supported?.includes("groups");
     return oidc.buildAuthorizationUrl(config, {
       redirect_uri: callbackUrl(origin),
@@ -42,8 +44,9 @@ export function authorizationUrl(
 export function identityOf(
   setting: LoginSetting,
   { origin, response, verifier }: NonNullable<SessionRequest["sso"]>,
+  client: string,
 ): Promise<SsoIdentity> {
-  return withProvider(setting, async (config) => {
+  return withProvider(setting, client, async (config) => {
     const [url, challenge] = [
       new URL(`${callbackUrl(origin)}?${response}`),
       createHash("sha256").update(verifier).digest("base64url"),
@@ -78,10 +81,19 @@ function callbackUrl(origin: string): string {
   return `${origin}${clusterApiPath}/sso/callback`;
 }
 
-async function withProvider<T>(setting: LoginSetting, work: (config: oidc.Configuration) => Promise<T>): Promise<T> {
+function isAtLimit(client: string): boolean {
+  const allowed = inProgress.length < concurrency.shared ? concurrency.perClient : 1;
+  return inProgress.length >= concurrency.total || inProgress.filter((one) => one === client).length >= allowed;
+}
+
+async function withProvider<T>(
+  setting: LoginSetting,
+  client: string,
+  work: (config: oidc.Configuration) => Promise<T>,
+): Promise<T> {
   const [issuer, secret, ca] = [setting("issuer"), setting("client_secret"), setting("issuer_ca")];
   if (issuer === undefined) throw new ClusterError("notFound", "This cluster has no single sign-on. Log in with a password");
-  if (inProgress >= maxConcurrent) throw new ClusterError("tooManyRequests", "Too many logins are in progress. Retry later");
+  if (isAtLimit(client)) throw new ClusterError("tooManyRequests", "Too many logins are in progress. Retry later");
   const dispatcher = new Agent({ maxResponseSize, connect: ca === undefined ? {} : { ca } });
   const authenticate: oidc.ClientAuth = (server, ...rest) => {
     const isBasic = server.token_endpoint_auth_methods_supported?.includes("client_secret_basic") ?? true;
@@ -90,7 +102,7 @@ async function withProvider<T>(setting: LoginSetting, work: (config: oidc.Config
       ...rest,
     );
   };
-  inProgress++;
+  inProgress.push(client);
   try {
     const config = await oidc.discovery(new URL(issuer), setting("client_id") ?? "", undefined, authenticate, {
       timeout: timeoutSeconds,
@@ -115,7 +127,7 @@ async function withProvider<T>(setting: LoginSetting, work: (config: oidc.Config
       `Single sign-on at ${new URL(issuer).origin} failed: ${reason}. Accounts with a password can still log in`,
     );
   } finally {
-    inProgress--;
+    inProgress.splice(inProgress.indexOf(client), 1);
     await dispatcher.destroy();
   }
 }
