@@ -1,5 +1,5 @@
-/** The Prometheus series of single apps, jobs and certificates. Label values need no escaping, because they are validated. */
-import type { Notice } from "@mesolite/http-api";
+/** The Prometheus series of single apps, jobs and certificates. */
+import { type Notice, prometheusLabelValue as escaped } from "@mesolite/http-api";
 import type { CanView } from "../permissions/permissions.ts";
 import type { App } from "../runspec/app/app.ts";
 import { jobPath } from "../runspec/job/run-spec.ts";
@@ -12,17 +12,18 @@ export function* appMetrics(state: MarathonState, nowMs: number, canView: CanVie
   const apps: App[] = [];
   const problems = new Set<string>();
   const add = (notice: Notice | undefined): void =>
-    void (notice && problems.add(`marathon_problem{kind="${notice.kind}",id="${notice.id}"} 1\n`));
+    void (notice && problems.add(`marathon_problem{kind="${notice.kind}",id="${escaped(notice.id)}"} 1\n`));
   yield "# TYPE marathon_app_instances_wanted gauge\n";
   for (const app of state.root.apps.values()) {
     if (!canView(app.id)) continue;
     apps.push(app);
     appNotices(state, app, nowMs).forEach(add);
     const wanted = Math.max(0, instancesOf(state, app) - (completionOf(state, app)?.complete ?? 0));
-    yield `marathon_app_instances_wanted{app_id="${app.id}"} ${wanted}\n`;
+    yield `marathon_app_instances_wanted{app_id="${escaped(app.id)}"} ${wanted}\n`;
   }
   yield "# TYPE marathon_app_instances_running gauge\n";
-  for (const { id } of apps) yield `marathon_app_instances_running{app_id="${id}"} ${state.instances.tallyOf(id).running}\n`;
+  for (const { id } of apps)
+    yield `marathon_app_instances_running{app_id="${escaped(id)}"} ${state.instances.tallyOf(id).running}\n`;
   for (const [outcome, field] of [
     ["success", "lastSuccessAtMs"],
     ["failure", "lastFailureAtMs"],
@@ -30,7 +31,7 @@ export function* appMetrics(state: MarathonState, nowMs: number, canView: CanVie
     const name = `marathon_job_last_${outcome}_timestamp_seconds`;
     yield `# TYPE ${name} gauge\n`;
     for (const id of state.jobs.jobs.keys())
-      if (canView(jobPath(id))) yield `${name}{job_id="${id}"} ${(state.jobs.histories.get(id)?.[field] ?? 0) / 1000}\n`;
+      if (canView(jobPath(id))) yield `${name}{job_id="${escaped(id)}"} ${(state.jobs.histories.get(id)?.[field] ?? 0) / 1000}\n`;
   }
   for (const notice of otherNotices(state, nowMs, canView)) add(notice);
   yield "# TYPE marathon_problem gauge\n";
@@ -45,6 +46,6 @@ function* certificateExpiries({ certificates: { statuses } }: MarathonState, can
   for (const { host, secret, expiresAt, services } of statuses.values()) {
     const seconds = expiresAt === undefined ? 0 : Date.parse(expiresAt) / 1000;
     if (services.some(canView))
-      yield `${name}{host="${host}",source="${secret === undefined ? "acme" : `secret:${secret}`}"} ${seconds}\n`;
+      yield `${name}{host="${escaped(host)}",source="${secret === undefined ? "acme" : `secret:${escaped(secret)}`}"} ${seconds}\n`;
   }
 }

@@ -1,7 +1,7 @@
 import { randomBytes } from "node:crypto";
 import { channelRequestSchema } from "@mesolite/api";
 import { must, ok, oneLine } from "@mesolite/base";
-import { prometheusType } from "@mesolite/http-api";
+import { prometheusLabelValue, prometheusType } from "@mesolite/http-api";
 import {
   addChannel,
   type ChannelRecord,
@@ -33,7 +33,7 @@ export const notificationRoutes = {
 
   async getProblemMetrics(_request, _caller, { notifier }) {
     const lines = (await notifier.problems()).map(
-      ({ kind, subject = "" }) => `mesolite_problem{kind="${kind}",id="${subject}"} 1\n`,
+      ({ kind, subject = "" }) => `mesolite_problem{kind="${kind}",id="${prometheusLabelValue(subject)}"} 1\n`,
     );
     return { status: 200, contentType: prometheusType, body: `# TYPE mesolite_problem gauge\n${lines.join("")}` };
   },
