@@ -122,7 +122,7 @@ export const readinessCheckResults = array(
       ready: boolean("Whether the task has passed the check."),
       lastResponse: object(
         { status: integer("The HTTP status."), contentType: string("The content type."), body: string("The body.") },
-        "The task's last HTTP response to the check. Present only if the check sets `preserveLastResponse`.",
+        "The task's last HTTP response to the check. Present only if the check sets `preserveLastResponse`, and the caller may read logs.",
       ).optional(),
       taskId: string("The task ID.").optional(),
     },

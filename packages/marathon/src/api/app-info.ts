@@ -14,6 +14,7 @@ export type AppEmbed =
   | "counts"
   | "deployments"
   | "readiness"
+  | "readinessResponses"
   | "lastTaskFailure"
   | "taskStats"
   | "unreachable"
@@ -34,13 +35,14 @@ const names: Readonly<Record<string, readonly AppEmbed[]>> = {
 };
 
 /** Parses the values of `?embed=`. Each name must start with one of `prefixes`, such as "apps.". Unknown values are ignored. */
-export function parseAppEmbed(values: readonly string[], prefixes: readonly string[]): Set<AppEmbed> {
+export function parseAppEmbed(values: readonly string[], prefixes: readonly string[], showsOutput: boolean): Set<AppEmbed> {
   const found = new Set<AppEmbed>();
   for (const value of values) {
     const prefix = prefixes.find((candidate) => value.startsWith(candidate));
     if (prefix === undefined) continue;
     for (const embed of names[value.slice(prefix.length)] ?? []) found.add(embed);
   }
+  if (showsOutput && found.has("readiness")) found.add("readinessResponses");
   return found;
 }
 
@@ -116,7 +118,7 @@ export function embedded(state: MarathonState, app: App, embed: ReadonlySet<AppE
   if (completion) fields.ended = { complete: completion.complete, failed: completion.failed };
   if (embed.has("rollout")) fields.rollout = rolloutOf(state, app.id);
   if (embed.has("deployments")) fields.deployments = deploymentsOf(state, app.id);
-  if (embed.has("readiness")) fields.readinessCheckResults = readinessResults(state, app.id);
+  if (embed.has("readiness")) fields.readinessCheckResults = readinessResults(state, app.id, embed.has("readinessResponses"));
   if (embed.has("lastTaskFailure")) fields.lastTaskFailure = state.failures.get(app.id);
   if (embed.has("tasks")) fields.tasks = tasksOf(state, app.id);
   if (embed.has("taskStats")) Object.assign(fields, statsFields(state, app, nowMs));
@@ -140,12 +142,12 @@ function deploymentsOf(state: MarathonState, appId: string): readonly { id: stri
   return state.deployments.ofApp(appId).map(({ plan }) => ({ id: plan.id }));
 }
 
-export function readinessResults(state: MarathonState, appId: string): readonly ReadinessCheckResult[] {
+export function readinessResults(state: MarathonState, appId: string, showsOutput: boolean): readonly ReadinessCheckResult[] {
   return state.instances.ofApp(appId).flatMap((instance) => {
     return [...(state.health.readiness.get(instance.id)?.values() ?? [])].map(({ name, ready, lastResponse }) => ({
       name,
       ready,
-      lastResponse,
+      lastResponse: showsOutput ? lastResponse : undefined,
       taskId: instance.task?.id,
     }));
   });

@@ -1,5 +1,6 @@
 import type { AppList, AppResponse, AppWildcardResponse, VersionList } from "@mesolite/api";
 import { viewOf, type Caller } from "../permissions/permissions.ts";
+import { canViewOutput } from "../permissions/agent-files.ts";
 import { appToJson } from "../runspec/app/app-json.ts";
 import type { App } from "../runspec/app/app.ts";
 import { appAt, appsOf, isPod, podAt } from "../runspec/kinds.ts";
@@ -32,7 +33,7 @@ export const listApps: Read = (state, _params, request, nowMs) => {
   const [cmd = "", id = ""] = [query["cmd"], query["id"]].map((values) => values?.[0]?.toLowerCase());
   const matches = (app: App): boolean =>
     contains(app.cmd ?? "", cmd) && contains(app.id, id) && (predicate?.value(app.labels) ?? true);
-  const embed = parseAppEmbed(query["embed"] ?? [], prefixes)
+  const embed = parseAppEmbed(query["embed"] ?? [], prefixes, canViewOutput(state, request))
     .add("counts")
     .add("deployments");
   const canView = viewOf(state, request);
@@ -68,7 +69,7 @@ function contains(value: string, wanted: string): boolean {
 export const getApp: Read = (state, [path = ""], request, nowMs) => {
   const id = absoluteId(path);
   const { query } = request;
-  const embed = parseAppEmbed(query["embed"] ?? [], prefixes)
+  const embed = parseAppEmbed(query["embed"] ?? [], prefixes, canViewOutput(state, request))
     .add("counts")
     .add("deployments")
     .add("lastTaskFailure")

@@ -7,6 +7,7 @@ import { actionJson, affectedApps, affectedPods, type Deployment, isPaused, step
 import type { Forbidden } from "../refusal.ts";
 import { forbiddenMember, type Requester } from "../permissions/conceal.ts";
 import { forbidden, type CanView, viewOf } from "../permissions/permissions.ts";
+import { canViewOutput } from "../permissions/agent-files.ts";
 import { absoluteId } from "../runspec/path-id.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { deploymentStarted, flag, json, refusalResponse } from "./responses.ts";
@@ -25,7 +26,7 @@ export const listDeployments: Read = (state, _params, request) => {
   const deployments = [...state.deployments.values()].filter(({ plan }) => affectedApps(plan).some(canView));
   return json(
     deployments.map((deployment): DeploymentJson => ({
-      ...deploymentJson(state, deployment, canView),
+      ...deploymentJson(state, deployment, canView, canViewOutput(state, request)),
       ...(embedsWaitsFor &&
         ({
           isPaused: isPaused(deployment),
@@ -44,6 +45,7 @@ function deploymentJson(
   state: MarathonState,
   { plan, stepIndex, open, early, lastSteps }: Deployment,
   canView: CanView,
+  showsOutput: boolean,
 ): DeploymentJson {
   const steps = state.config.acls
     ? plan.steps.map(({ actions }) => ({ actions: actions.filter(({ app }) => canView(app)) }))
@@ -59,7 +61,7 @@ function deploymentJson(
     steps: steps.map(stepJson),
     currentActions: actions.map((action) => ({
       ...actionJson(action),
-      readinessCheckResults: readinessResults(state, action.app),
+      readinessCheckResults: readinessResults(state, action.app, showsOutput),
     })),
     currentStep: stepIndex + 1,
     totalSteps: plan.steps.length,

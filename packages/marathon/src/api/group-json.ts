@@ -19,8 +19,8 @@ export interface GroupEmbed {
  * Parses `?embed=` for a group. By default, the response includes apps, groups and pods. If the client lists embeds, the response
  * includes exactly those.
  */
-export function parseGroupEmbed(values: readonly string[]): GroupEmbed {
-  const app = parseAppEmbed(values, ["group.apps.", "apps.", "app."]);
+export function parseGroupEmbed(values: readonly string[], showsOutput: boolean): GroupEmbed {
+  const app = parseAppEmbed(values, ["group.apps.", "apps.", "app."], showsOutput);
   const named = (name: string): boolean => values.includes(`group.${name}`);
   const isDefault = !named("apps") && !named("groups") && !named("pods") && app.size === 0;
   return {

@@ -3,6 +3,7 @@ import { err, ok, type Result } from "@mesolite/base";
 import { rootAt } from "../deployments/old-root.ts";
 import type { Refusal } from "../refusal.ts";
 import { forbidden, visibleRoot, type Caller } from "../permissions/permissions.ts";
+import { canViewOutput } from "../permissions/agent-files.ts";
 import { appsOf } from "../runspec/kinds.ts";
 import { absoluteId, isWithin } from "../runspec/path-id.ts";
 import type { Root } from "../runspec/root.ts";
@@ -17,7 +18,8 @@ export const getGroup: Read = (state, [path = "/"], request, nowMs) => {
   const id = absoluteId(path);
   const visible = visibleRootWith(state, state.root, id, request);
   if (!visible.ok) return refusalResponse(visible.error);
-  return { status: 200, body: groupPieces(state, visible.value, id, parseGroupEmbed(request.query["embed"] ?? []), nowMs) };
+  const embed = parseGroupEmbed(request.query["embed"] ?? [], canViewOutput(state, request));
+  return { status: 200, body: groupPieces(state, visible.value, id, embed, nowMs) };
 };
 
 /**
@@ -41,7 +43,7 @@ export const listGroupApps: Read = (state, [path = "/"], request, nowMs) => {
   const id = absoluteId(path);
   const visible = visibleRootWith(state, state.root, id, request);
   if (!visible.ok) return refusalResponse(visible.error);
-  const embed = parseAppEmbed(request.query["embed"] ?? [], ["group.apps.", "apps.", "app."])
+  const embed = parseAppEmbed(request.query["embed"] ?? [], ["group.apps.", "apps.", "app."], canViewOutput(state, request))
     .add("counts")
     .add("deployments");
   const apps = appsOf(visible.value).filter((app) => isWithin(app.id, id));
@@ -72,5 +74,6 @@ export const getGroupVersion: Read = (state, [path = "/", text = ""], request, n
   const version = read.value;
   const visible = visibleRootWith(state, rootAt(state, version), id, request, version);
   if (!visible.ok) return refusalResponse(visible.error);
-  return { status: 200, body: groupPieces(state, visible.value, id, parseGroupEmbed(request.query["embed"] ?? []), nowMs) };
+  const embed = parseGroupEmbed(request.query["embed"] ?? [], canViewOutput(state, request));
+  return { status: 200, body: groupPieces(state, visible.value, id, embed, nowMs) };
 };

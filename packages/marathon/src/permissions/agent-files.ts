@@ -45,3 +45,8 @@ export function canViewStatistics(state: AclState, caller: Caller): (frameworkId
   const canView = viewOf(state, caller);
   return (frameworkId, executorId) => frameworkId === state.frameworkId && canView(appIdOfExecutor(state, executorId));
 }
+
+/** A task's response to a check can reveal as much as its logs, so it needs the same permission. */
+export function canViewOutput(state: Pick<AclState, "config">, caller: Caller): boolean {
+  return forbiddenSandboxes(state, caller) === undefined;
+}
