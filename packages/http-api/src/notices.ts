@@ -22,7 +22,7 @@ export interface Notice {
   readonly id: string;
   /**
    * The number of restarts of a crashing app, or of failed, unhealthy or waiting instances, the used percentage of a volume, the
-   * number of a release, or the remaining days of a certificate. 0 for the other kinds.
+   * number of a group's release (0 for a single app), or the remaining days of a certificate. 0 for the other kinds.
    */
   readonly count: number;
   /** When the problem began, if that is known. */

@@ -129,6 +129,7 @@ it.each([
   release(0.1);
   release(999);
   expect([c.http("GET", "/v2/apps/shop/web").json.app.cpus, listed(c)]).toEqual([0.1, [notice]]);
+  expect(report(c).notices[0]?.cause).toMatch(/deadline, and was rolled back|did not finish within 60 s/);
   release(0.2);
   expect(listed(c)).toEqual([]);
 });

@@ -7,6 +7,7 @@ import type { CanView } from "../permissions/permissions.ts";
 import { releasesOf } from "../releases/release-history.ts";
 import type { App } from "../runspec/app/app.ts";
 import { jobPath } from "../runspec/job/run-spec.ts";
+import { ancestorsOf } from "../runspec/path-id.ts";
 import { timestampOf } from "../runspec/timestamp.ts";
 import { delayLeftMs } from "../scaling/launch-backoff.ts";
 import type { Sliced } from "../slices.ts";
@@ -52,7 +53,11 @@ export function* listNotices(state: MarathonState, nowMs: number, canView: CanVi
 export function appNotices(state: MarathonState, app: App, nowMs: number): Notice[] {
   const ofVolume = volumeNotice(state, app, nowMs);
   // Lost data is the reason why the app waits.
-  const problems = [ofVolume, ofVolume?.kind === "dataLost" ? undefined : problemOf(state, app, nowMs)];
+  const problems = [
+    ofVolume,
+    ofVolume?.kind === "dataLost" ? undefined : problemOf(state, app, nowMs),
+    rolloutNotice(state, app, nowMs),
+  ];
   return problems.flatMap((problem) => (problem ? { ...problem, id: app.id, user: userOf(app) } : []));
 }
 
@@ -79,6 +84,8 @@ function jobNotice({ jobs }: MarathonState, id: string): Notice | undefined {
     jobs.jobs.get(id),
     jobs.histories.get(id),
   ];
+  // `mesolite run` reports the failure of a one-off job to the user who started it.
+  if (jobs.marks.get(id)?.isOneOff) return undefined;
   if (sinceMs <= lastSuccessAtMs || failed[0]?.ends === "stopped") return undefined;
   const untilMs = job?.schedules.some(({ enabled }) => enabled) ? undefined : sinceMs + pastFailureMs;
   return { kind: "jobFailed", id, count: 0, sinceMs, untilMs, user: job?.run.user };
@@ -91,6 +98,24 @@ function releaseNotice(state: MarathonState, id: string): Notice | undefined {
   if (last?.outcome !== "failed") return undefined;
   const [sinceMs, cause] = [Date.parse(last.version), oneLine(last.reason ?? "", maxCauseLength)];
   return { kind: "releaseFailed", id, count: last.number, sinceMs, untilMs: sinceMs + pastFailureMs, cause };
+}
+
+/** A failed update of a single app or pod. Its rollback restores the service, but only the next update resolves the failure. */
+function rolloutNotice(state: MarathonState, { id }: App, nowMs: number): Omit<Notice, "id"> | undefined {
+  const entries = state.history.of(id);
+  const failure = entries.findLast(({ code, reason }) => code === "deploymentStopped" && reason === "deadlineExceeded");
+  if (!failure || nowMs >= failure.atMs + pastFailureMs) return undefined;
+  const rollbacks = new Set(entries.filter(({ code }) => code === "rolledBack").map(({ deploymentId }) => deploymentId));
+  const later = entries.slice(entries.indexOf(failure) + 1);
+  const isResolved = later.some(
+    ({ code, deploymentId }) => code === "deleted" || (code === "deployed" && !rollbacks.has(deploymentId)),
+  );
+  const hasGroupNotice = ancestorsOf(id).some((group) =>
+    state.releases.of(group).some(({ version, outcome }) => outcome === "failed" && version === failure.version),
+  );
+  if (isResolved || hasGroupNotice) return undefined;
+  const cause = `The deployment exceeded its deadline${later.some(({ code }) => code === "rolledBack") ? ", and was rolled back" : ""}`;
+  return { kind: "releaseFailed", count: 0, sinceMs: failure.atMs, untilMs: failure.atMs + pastFailureMs, cause };
 }
 
 function* backupNotices(state: MarathonState, canView: CanView): Generator<Notice | undefined> {

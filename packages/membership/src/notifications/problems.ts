@@ -72,7 +72,7 @@ const noticeRules: Readonly<Record<Notice["kind"], readonly [topic: string, titl
   volumeFull: ["volume", (id, percent) => `A volume of ${id} is ${percent}% full`],
   waiting: ["app", (id) => `Instances of ${id} cannot start`],
   jobFailed: ["job", (id) => `The job ${id} has failed`],
-  releaseFailed: ["release", (id, number) => `Release ${number} of ${id} has failed`],
+  releaseFailed: ["release", (id, number) => `${number > 0 ? `Release ${number}` : "A release"} of ${id} has failed`],
   backupFailed: ["backup", (id) => `The backup of ${id} has failed`],
   certificate: [
     "certificate",
@@ -88,7 +88,7 @@ export function noticeProblems(notices: NoticeList["notices"]): Problem[] {
     const [topic, title] = noticeRules[kind as Notice["kind"]] ?? [kind, () => `${id} needs attention`];
     const places: Readonly<Record<string, readonly [string, string]>> = {
       job: ["/jobs/", "explain"],
-      release: ["/releases/", "versions"],
+      release: count > 0 ? ["/releases/", "versions"] : ["/apps/", "history"],
       backup: ["/volumes?app=", "volumes backup"],
     };
     const [page, command] = places[topic] ?? ["/apps/", "explain"];

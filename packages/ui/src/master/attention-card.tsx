@@ -133,7 +133,7 @@ function lineOf(item: Attention, nowMs: number): Line {
       const { notice, webUi } = item;
       const pages: Partial<Record<Notice["kind"], string>> = {
         jobFailed: "/jobs/$id",
-        releaseFailed: "/releases/$id",
+        releaseFailed: notice.count > 0 ? "/releases/$id" : "/apps/$id",
         backupFailed: "/volumes",
       };
       const to = pages[notice.kind] ?? (notice.id === "/" ? "/settings" : "/apps/$id");

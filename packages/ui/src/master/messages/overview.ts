@@ -24,7 +24,7 @@ export const overviewMessages = catalogue({
     matchesNoAgent: (id: string) => `${id} matches no agent`,
     failedJob: (id: string, time: string) => `The last run of job ${id} failed ${time} ago`,
     failedApp: (id: string) => `${id} has failed, and is not restarted`,
-    failedRelease: (id: string, number: number) => `Release ${number} of ${id} has failed`,
+    failedRelease: (id: string, number: number) => `${number > 0 ? `Release ${number}` : "A release"} of ${id} has failed`,
     failedBackup: (id: string) => `The backup of ${id} has failed`,
     certificate: "Certificate",
     expiringCertificate: (id: string, days: number) =>
@@ -75,7 +75,7 @@ export const overviewMessages = catalogue({
     matchesNoAgent: (id: string) => `${id} 没有匹配的代理节点`,
     failedJob: (id: string, time: string) => `作业 ${id} 的最近一次运行在 ${time}前失败`,
     failedApp: (id: string) => `${id} 已失败，且不会重启`,
-    failedRelease: (id: string, number: number) => `${id} 的第 ${number} 次发布失败`,
+    failedRelease: (id: string, number: number) => `${id} 的${number > 0 ? `第 ${number} 次` : ""}发布失败`,
     failedBackup: (id: string) => `${id} 的备份失败`,
     certificate: "证书",
     expiringCertificate: (id: string, days: number) =>
