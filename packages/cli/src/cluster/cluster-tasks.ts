@@ -1,8 +1,7 @@
 import { oneLine } from "@mesolite/base";
 import { displayUrl } from "@mesolite/net";
-import { CommandError } from "../report.ts";
 import type { Addresses } from "./addresses.ts";
-import { attempt, masterAt } from "./request.ts";
+import { attempt, errorOf, masterAt } from "./request.ts";
 import { marathonTasks } from "./marathon-tasks.ts";
 import { tasksOf } from "./master-tasks.ts";
 import type { Task } from "./task.ts";
@@ -33,7 +32,7 @@ export async function clusterTasks(addresses: Addresses): Promise<ClusterTasks> 
       ? outcome.message
       : `${displayUrl(addresses.master)} is not a Mesos master. Set the address with --master http://HOST:PORT`;
   const marathon = await marathonTasks(addresses);
-  if (marathon === undefined) throw new CommandError(problem);
+  if (marathon === undefined) throw errorOf(outcome, problem);
   return { tasks: marathon.tasks, problem };
 }
 

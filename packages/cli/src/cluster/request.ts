@@ -9,7 +9,7 @@ import { nodeTransport } from "@mesolite/client/node";
 import { layoutOf } from "@mesolite/member-server/layout";
 import { displayUrl } from "@mesolite/net";
 import { machineDirOf } from "../contexts/machine-context.ts";
-import { CommandError } from "../report.ts";
+import { CommandError, CredentialsError } from "../report.ts";
 import { problemText } from "./error-text.ts";
 import { contextOfUrl, serverGroupOf } from "./server-group.ts";
 import { withMachinesLoaded } from "./load-addresses.ts";
@@ -29,7 +29,7 @@ export function agentAt(url: string, timeoutMs?: number): AgentClient {
 export type Outcome<T> =
   | { readonly kind: "found"; readonly value: T }
   | { readonly kind: "notFound" }
-  | { readonly kind: "failed"; readonly message: string; readonly isForbidden: boolean };
+  | { readonly kind: "failed"; readonly message: string; readonly isForbidden: boolean; readonly isUnauthenticated?: true };
 
 /** Waits for a read that is allowed to fail. */
 export async function attempt<T>(request: Promise<T>): Promise<Outcome<T>> {
@@ -38,14 +38,23 @@ export async function attempt<T>(request: Promise<T>): Promise<Outcome<T>> {
   } catch (error) {
     if (!(error instanceof ClientError)) throw error;
     if (error.status === 404) return { kind: "notFound" };
-    return { kind: "failed", message: readErrorText(error), isForbidden: error.code === "forbidden" };
+    return {
+      kind: "failed",
+      message: readErrorText(error),
+      isForbidden: error.code === "forbidden",
+      ...(error.status === 401 && { isUnauthenticated: true }),
+    };
   }
+}
+
+export function errorOf(outcome: Outcome<unknown>, message: string): CommandError {
+  return outcome.kind === "failed" && outcome.isUnauthenticated ? new CredentialsError(message) : new CommandError(message);
 }
 
 /** Waits for a read. Returns undefined if the resource or its route does not exist. @throws CommandError for any other failure */
 export async function optional<T>(request: Promise<T>): Promise<T | undefined> {
   const outcome = await attempt(request);
-  if (outcome.kind === "failed") throw new CommandError(outcome.message);
+  if (outcome.kind === "failed") throw errorOf(outcome, outcome.message);
   return outcome.kind === "found" ? outcome.value : undefined;
 }
 
@@ -73,6 +82,7 @@ export async function required<T>(request: Promise<T>, rejectionText: (error: Cl
   } catch (error) {
     if (!(error instanceof ClientError)) throw error;
     const message = accessErrorText(error, error.server) ?? rejectionText(error);
+    if (error.status === 401) throw new CredentialsError(message);
     throw isMissingRoute(error) ? new MissingRouteError(message) : new CommandError(message);
   }
 }

@@ -3,7 +3,7 @@ import { type History, type HistoryEntry, type HistoryKind, maxHistoryLimit } fr
 import type { Addresses } from "../cluster/addresses.ts";
 import { problemText } from "../cluster/error-text.ts";
 import { marathonAt, required } from "../cluster/request.ts";
-import { CommandError } from "../report.ts";
+import { CommandError, CredentialsError } from "../report.ts";
 import type { ListingIo, ListingOptions } from "../terminal/listing.ts";
 import { print } from "../terminal/print.ts";
 import { HistoryTable, restartsText } from "./history-table.ts";
@@ -57,7 +57,7 @@ async function follow(
       await print(format(history.entries), io.stdout);
       [lastId, hasMore, isFailing] = [history.entries.at(-1)?.id ?? lastId, history.hasMore, false];
     } catch (error) {
-      if (!(error instanceof CommandError)) throw error;
+      if (!(error instanceof CommandError) || error instanceof CredentialsError) throw error;
       if (!isFailing) await print(`${error.message}\nRetrying.\n`, io.stderr);
       [hasMore, isFailing] = [false, true];
     }

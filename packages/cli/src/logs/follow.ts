@@ -1,6 +1,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { clusterTasks } from "../cluster/cluster-tasks.ts";
 import type { Task } from "../cluster/task.ts";
+import { CredentialsError } from "../report.ts";
 import type { Target } from "./find-tasks.ts";
 import { LogProblem } from "./log-file.ts";
 import { endText, note } from "./note.ts";
@@ -69,12 +70,15 @@ async function followTask(one: OpenedTask, state: () => Task | undefined, timeli
   if (ended) note(endText(ended, Date.now()));
 }
 
-/** Polls the cluster's tasks, and keeps retrying if the master does not respond. */
+/** Polls the cluster's tasks, and keeps retrying if the master does not respond. @throws CredentialsError */
 async function* listings(options: LogChoice): AsyncGenerator<readonly Task[]> {
   let problem: string | undefined;
   for (;;) {
     const requestedAtMs = performance.now();
-    const result = await clusterTasks(options).catch((error: Error) => error.message);
+    const result = await clusterTasks(options).catch((error: Error) => {
+      if (error instanceof CredentialsError) throw error;
+      return error.message;
+    });
     if (typeof result !== "string") yield result.tasks;
     else if (result !== problem) note(`${result.trimEnd()}. Retrying`);
     problem = typeof result === "string" ? result : undefined;

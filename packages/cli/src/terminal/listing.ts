@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { escapeControls } from "@mesolite/base/one-line";
 import type { Command } from "commander";
-import { CommandError } from "../report.ts";
+import { CommandError, CredentialsError } from "../report.ts";
 import { columns } from "./columns.ts";
 import { cleanText, exitOnBrokenPipe, print } from "./print.ts";
 
@@ -75,7 +75,7 @@ export async function showListing(options: ListingOptions, query: () => Promise<
     try {
       listing = await query();
     } catch (error) {
-      if (!(error instanceof CommandError)) throw error;
+      if (!(error instanceof CommandError) || error instanceof CredentialsError) throw error;
       failure = `${error.message}\nThe output may be out of date. Retrying.`;
     }
     await update(listing, failure);
