@@ -13,6 +13,22 @@ export const sessionFields = {
 const sessionSchema = object({ ...sessionFields, user: string("The user name.") }, "A login that expires.");
 export type Session = Infer<typeof sessionSchema>;
 
+const accessSchema = object(
+  { kind: enumOf(["token", "joinToken", "user", "channel"], "What gives the access."), name: string("Its name or ID.") },
+  "Access that can outlast a session.",
+);
+const endedSessionSchema = object(
+  {
+    revoked: array(accessSchema, "The tokens and join tokens that the session created."),
+    remaining: array(
+      accessSchema,
+      "The users whose password the session set, and its user's channels, other tokens and other join tokens.",
+    ),
+  },
+  "The effect on other access. Both lists are empty after a logout.",
+);
+export type EndedSession = Infer<typeof endedSessionSchema>;
+
 const webOrigin = string("The origin at which the browser reaches the web UI.", { pattern: /^https:\/\/[\w.:[\]-]{1,260}$/ });
 const pkceValue = { pattern: /^[\w-]{43}$/ };
 
@@ -113,7 +129,8 @@ export const loginOperations = {
     path: "/sessions/{id}",
     access: "principal",
     summary: "End a session; only for administrators and its user",
-    params: { id: "The ID of the session, or `current`." },
+    params: { id: "The ID of the session, or `current` for a logout, which keeps the session's tokens." },
+    response: endedSessionSchema,
     errors: ["notFound"],
   },
   listTokens: {

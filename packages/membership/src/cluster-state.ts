@@ -91,6 +91,8 @@ export interface UserRecord extends StoredUser, PasswordVerifiers {
   readonly token?: Omit<NamedToken, "name" | "team"> | undefined;
   /** The issuer and the subject, if single sign-on has created the user. Its password is then unknown. */
   readonly ssoSubject?: string | undefined;
+  /** The session that has received the password or token. */
+  readonly issuedToSession?: string | undefined;
 }
 
 export interface SessionRecord extends Omit<Session, "user">, PasswordVerifiers {}
@@ -114,6 +116,7 @@ export interface JoinTokenRecord extends JoinTokenInfo {
   readonly secretSha256: string;
   /** Revoked and expired tokens are kept for a while, so that `join` can report why it was rejected. */
   readonly isRevoked?: boolean;
+  readonly issuedToSession?: string | undefined;
 }
 
 /** The part of the state that every machine keeps on disk, and from which it writes its daemons' configuration files. */

@@ -2,10 +2,12 @@ import { expect, test } from "vitest";
 import {
   addSession,
   addToken,
+  changeInSession,
   namedTokens,
   nextExpiryMs,
   parseSsoRoles,
   removeUser,
+  revokeSession,
   sessionsFor,
   setPassword,
   unexpired,
@@ -62,4 +64,15 @@ test("a user keeps its ten latest sessions, until they expire or its password is
       .join();
   expect([ids(state, 20), ids(state, 110), ids(state, 20, "vera")]).toEqual(["2,3,4,5,6,7,8,9,10,11", "11", ""]);
   expect(ids(setPassword(state, "admin", password).value, 20)).toBe("");
+});
+
+test("a token outlasts the expiry of its session, and a revoked session cannot finish creating one", () => {
+  const user = token.createdBy;
+  const create = (state) =>
+    changeInSession(state, "s", (one) => addToken(one, { ...token, name: "new" }, { passwordSha256: "new" }));
+  const created = create(addSession(withToken, user, { id: "s", createdAtMs: 0, expiresAtMs: 5 })).value;
+  expect(namedTokens(addSession(created, user, { id: "next", createdAtMs: 9, expiresAtMs: 20 }))).toHaveLength(2);
+  const { state, ended } = revokeSession(created, { id: "s", user }, 1);
+  expect(ended).toEqual({ revoked: [{ kind: "token", name: "new" }], remaining: [{ kind: "token", name: "ci" }] });
+  expect(create(state).error.code).toBe("forbidden");
 });

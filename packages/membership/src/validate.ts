@@ -53,6 +53,7 @@ const stateSchema = object({
       sessions: array(object({ ...sessionFields, passwordSha256: sha256, publicKey })).optional(),
       token: object(tokenFields).optional(),
       ssoSubject: string().optional(),
+      issuedToSession: string().optional(),
     }),
   ),
   signsAllBackups: literal(true).optional(),
@@ -64,7 +65,9 @@ const stateSchema = object({
   droppedMachines: array(machineRecordSchema).optional(),
   adoption: object({ id: string(), atMs: integer(), masters: array(object({ ip: string(), port: integer() })) }).optional(),
   returnedAgentIds: array(string()).optional(),
-  joinTokens: array(joinTokenSchema.extend({ secretSha256: sha256, isRevoked: boolean().optional() })),
+  joinTokens: array(
+    joinTokenSchema.extend({ secretSha256: sha256, isRevoked: boolean().optional(), issuedToSession: string().optional() }),
+  ),
   settings: settingsStateSchema.optional(),
   network: networkStateSchema.optional(),
   upgrade: upgradeRecordSchema.optional(),

@@ -1,3 +1,4 @@
+import type { EndedSession } from "@mesolite/api";
 import { spanText } from "@mesolite/base";
 import type { Command } from "commander";
 import { addAddresses } from "../cluster/addresses.ts";
@@ -17,13 +18,32 @@ export function addSessionCommand(program: Command): void {
     .description("list your sessions; an administrator sees those of all users")
     .action((_options: unknown, command: Command) => report(() => listSessions(command)));
   addAddresses(session.command("revoke <id>"))
-    .description("end a session, and close its open streams and terminals")
+    .description("end a session, revoke the tokens that it created, and close its open streams and terminals")
     .action((id: string, _options: unknown, command: Command) =>
       report(async () => {
-        await clusterRequest(clusterClientOf(command).call("DELETE /sessions/{id}", { params: { id } }));
-        await print(`Ended the session ${id}.\n`);
+        const ended = await clusterRequest(clusterClientOf(command).call("DELETE /sessions/{id}", { params: { id } }));
+        await print(`Ended the session ${id}.\n${accessText(ended)}`);
       }),
     );
+}
+
+const accessKinds = {
+  token: { noun: "token", remedy: "token revoke" },
+  joinToken: { noun: "join token", remedy: "join-token revoke" },
+  user: { noun: "password of", remedy: "user reset" },
+  channel: { noun: "channel", remedy: "notify remove" },
+};
+
+function accessText({ revoked, remaining }: EndedSession): string {
+  const rows = remaining.map(({ kind, name }) => [
+    `  ${accessKinds[kind].noun} ${name}`,
+    `mesolite ${accessKinds[kind].remedy} ${name}`,
+  ]);
+  return [
+    ...revoked.map(({ kind, name }) => `Revoked the ${accessKinds[kind].noun} ${name}, which the session created.\n`),
+    rows.length > 0 ? `Its user also created the following, which still work:\n${columns(rows)}` : "",
+    "If the session was stolen, check the audit log for changed apps and settings, joined machines, and downloaded credentials.\n",
+  ].join("");
 }
 
 function listSessions(command: Command): Promise<void> {

@@ -14,6 +14,7 @@ import { jsonResponse } from "@mesolite/net";
 import type { AuditLog } from "@mesolite/service";
 import { certificateSha256, sha256 } from "../machine/certificates.ts";
 import type { MemberContext } from "../member-context.ts";
+import { accessChanger } from "./access-changer.ts";
 import { readJsonBody, type Routes } from "./route.ts";
 
 const defaultLifetimeSeconds = 86_400;
@@ -21,12 +22,14 @@ const defaultLifetimeSeconds = 86_400;
 export const joinTokenRoutes = {
   listJoinTokens: async (_request, _caller, { store }) =>
     jsonResponse({ joinTokens: validJoinTokens(await store.read(), Date.now()) }),
-  async createJoinToken(request, { principal }, { store, keys, config, audit }) {
+  async createJoinToken(request, { principal }, context) {
+    const { keys, config, audit } = context;
+    const change = accessChanger(request, context);
     const { role, lifetimeSeconds = defaultLifetimeSeconds } = await readJsonBody(request, joinTokenRequestSchema);
     const [id, secret] = [randomBytes(5).toString("hex"), randomBytes(16).toString("hex")];
     const info = { id, role, expiresAtMs: Date.now() + lifetimeSeconds * 1_000, createdBy: principal };
     audit.recordSubjects(request.raw, [`${role} token ${id}`]);
-    const state = await store.change((before) => {
+    const state = await change((before) => {
       const added = addJoinToken(before, { ...info, secretSha256: sha256(secret) }, Date.now());
       // The caller may have been removed since it was authenticated.
       return added.ok ? ok(withoutOrphanedAccess(added.value)) : added;

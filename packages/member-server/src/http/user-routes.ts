@@ -7,6 +7,7 @@ import { ClusterError } from "../cluster-error.ts";
 import { newPassword } from "../frameworks/framework-secret.ts";
 import { verifiersOf } from "../machine/passwords.ts";
 import type { MasterContext } from "../masters/open-master.ts";
+import { accessChanger } from "./access-changer.ts";
 import { awaitReload } from "./await-reload.ts";
 import { readJsonBody, type Routes } from "./route.ts";
 
@@ -22,10 +23,11 @@ export const userRoutes = {
   listUsers: async (_request, _caller, { store }) =>
     jsonResponse({ users: (await store.read()).users.filter(({ token }) => !token).map(userOf) }),
   async addUser(request, caller, context) {
+    const change = accessChanger(request, context);
     const user = await readJsonBody(request, userRequestSchema);
     context.audit.recordSubjects(request.raw, [user.name]);
     const { password, passwordSalt } = newPassword(context.keys, user.role);
-    const state = await context.store.change((current) => addUser(current, user, { ...verifiersOf(password), passwordSalt }));
+    const state = await change((current) => addUser(current, user, { ...verifiersOf(password), passwordSalt }));
     context.log.info(`${caller.principal} added the user ${user.name} with the role ${user.role}`);
     await awaitReload(context);
     return passwordResponse(201, state, user.name, password);
@@ -36,12 +38,14 @@ export const userRoutes = {
     await awaitReload(context);
     return { status: 204 };
   },
-  async resetPassword({ params: { name = "" } }, caller, context) {
+  async resetPassword(request, caller, context) {
+    const { name = "" } = request.params;
+    const change = accessChanger(request, context);
     if (caller.role !== "admin" && caller.principal !== name)
       throw new ClusterError("forbidden", "Only an administrator can reset the password of another user");
     const user = (await context.store.read()).users.map(userOf).find((one) => one.name === name);
     const { password, passwordSalt } = newPassword(context.keys, user?.role ?? "viewer");
-    const state = await context.store.change((current) => setPassword(current, name, { ...verifiersOf(password), passwordSalt }));
+    const state = await change((current) => setPassword(current, name, { ...verifiersOf(password), passwordSalt }));
     context.log.info(`${caller.principal} reset the password of the user ${name}`);
     await awaitReload(context);
     return passwordResponse(200, state, name, password);

@@ -1,11 +1,11 @@
 import { randomBytes } from "node:crypto";
-import { type SessionRequest, sessionRequestSchema, ssoRequestSchema } from "@mesolite/api";
+import { type EndedSession, type SessionRequest, sessionRequestSchema, ssoRequestSchema } from "@mesolite/api";
 import { ok, oneLine } from "@mesolite/base";
-import { parseBasicLogin } from "@mesolite/http-api";
 import {
   addSession,
   parseSsoRoles,
   refuse,
+  revokeSession,
   sessionsFor,
   settingsOf,
   type UserRecord,
@@ -22,9 +22,9 @@ import {
 } from "@mesolite/net";
 import type { AuditLog } from "@mesolite/service";
 import { ClusterError } from "../cluster-error.ts";
+import { passwordHashOf } from "../http/access-changer.ts";
 import { awaitReload } from "../http/await-reload.ts";
 import { type Caller, readJsonBody, type Routes } from "../http/route.ts";
-import { sha256 } from "../machine/certificates.ts";
 import { verifiersOf } from "../machine/passwords.ts";
 import { decodeValue } from "../settings/encrypted-values.ts";
 import type { SettingsContext } from "../settings/survey-settings.ts";
@@ -84,14 +84,21 @@ export const sessionRoutes = {
     if (!found && wanted !== "current")
       throw new ClusterError("notFound", "You have no such session. `mesolite session list` shows yours");
     context.audit.recordSubjects(request.raw, [found?.user ?? caller.principal]);
-    const hash = passwordHashOf(request);
-    await context.store.change((state) =>
-      ok(withoutSessions(state, ({ id, passwordSha256 }) => (found ? id === wanted : passwordSha256 === hash))),
-    );
-    // Marathon closes the connections of the session, so the response to a logout must come first.
-    if (!found) return { status: 204, headers: { "Set-Cookie": endedSessionCookie } };
+    let ended: EndedSession = { revoked: [], remaining: [] };
+    if (!found) {
+      const hash = passwordHashOf(request);
+      await context.store.change((state) => ok(withoutSessions(state, ({ passwordSha256 }) => passwordSha256 === hash)));
+      // Marathon closes the connections of the session, so the response to a logout must come first.
+      return { ...jsonResponse(ended), headers: { "Set-Cookie": endedSessionCookie } };
+    }
+    await context.store.change((state) => {
+      const result = revokeSession(state, found, Date.now());
+      ended = result.ended;
+      return ok(result.state);
+    });
+    context.audit.recordSubjects(request.raw, [found.user, ...ended.revoked.map(({ kind, name }) => `${kind}/${name}`)]);
     await awaitReload(context);
-    return { status: 204 };
+    return jsonResponse(ended);
   },
 } satisfies Routes<SessionContext>;
 
@@ -100,10 +107,6 @@ function settingIn({ store, keys, catalog }: SettingsContext): LoginSetting {
     const stored = settingsOf(store.current).values[`login.${name}`];
     return stored ? decodeValue(keys, stored) : catalog.specs.get(`login.${name}`)?.default;
   };
-}
-
-function passwordHashOf({ raw }: HttpRequest): string {
-  return sha256(parseBasicLogin(raw.headers.authorization)?.secret ?? "");
 }
 
 async function ssoAccount(

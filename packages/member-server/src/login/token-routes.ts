@@ -4,6 +4,7 @@ import { addToken, type ClusterState, isTokenName, mayActForTeam, namedTokens, r
 import { clusterPassword, jsonResponse } from "@mesolite/net";
 import type { AuditLog } from "@mesolite/service";
 import { ClusterError } from "../cluster-error.ts";
+import { accessChanger } from "../http/access-changer.ts";
 import { awaitReload } from "../http/await-reload.ts";
 import { type Caller, chosenTeam, readJsonBody, type Routes } from "../http/route.ts";
 import { verifiersOf } from "../machine/passwords.ts";
@@ -19,13 +20,14 @@ export const tokenRoutes = {
   },
 
   async createToken(request, caller, context) {
+    const change = accessChanger(request, context);
     const { name, team: wanted, lifetimeSeconds = defaultLifetimeSeconds } = await readJsonBody(request, tokenRequestSchema);
     context.audit.recordSubjects(request.raw, [tokenPrincipalPrefix + name]);
     const team = chosenTeam(caller, wanted, "token");
     if (team === undefined) throw new ClusterError("invalidField", "A token belongs to one team. Name it with --team");
     const [password, createdAtMs] = [clusterPassword(), Date.now()];
     const token = { name, team, createdBy: caller.principal, createdAtMs, expiresAtMs: createdAtMs + lifetimeSeconds * 1_000 };
-    await context.store.change((state) => addToken(state, token, verifiersOf(password)));
+    await change((state) => addToken(state, token, verifiersOf(password)));
     await awaitReload(context);
     return jsonResponse({ ...token, token: formatNamedToken(name, password) }, 201);
   },

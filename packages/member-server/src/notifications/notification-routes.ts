@@ -13,6 +13,7 @@ import {
 import { jsonResponse } from "@mesolite/net";
 import type { AuditLog } from "@mesolite/service";
 import { ClusterError } from "../cluster-error.ts";
+import { accessChanger } from "../http/access-changer.ts";
 import { type Caller, chosenTeam, readJsonBody, type Routes } from "../http/route.ts";
 import type { MemberContext } from "../member-context.ts";
 import { encryptValue } from "../settings/encrypted-values.ts";
@@ -42,7 +43,8 @@ export const notificationRoutes = {
     jsonResponse({ channels: channelsFor(await store.read(), caller).map(publicChannel) }),
 
   async addChannel(request, caller, context) {
-    const { store, keys, notifier, audit } = context;
+    const { keys, notifier, audit } = context;
+    const change = accessChanger(request, context);
     const body = await readJsonBody(request, channelRequestSchema);
     const team = chosenTeam(caller, body.team, "channel");
     const { url, format, target } = parseChannelUrl(body);
@@ -64,7 +66,7 @@ export const notificationRoutes = {
       createdAtMs: Date.now(),
       ...secrets,
     };
-    const { channels } = notificationsOf(await store.change((state) => addChannel(state, record)));
+    const { channels } = notificationsOf(await change((state) => addChannel(state, record)));
     const channel = publicChannel(
       must(
         channels.find((one) => one.id === id),

@@ -1,6 +1,6 @@
-import type { NamedToken, Session } from "@mesolite/api";
+import type { EndedSession, NamedToken, Session } from "@mesolite/api";
 import { useQuery } from "@tanstack/react-query";
-import { type ReactNode, useState } from "react";
+import { type ReactNode, useMemo, useState } from "react";
 import { Ago } from "../../shared/ago.tsx";
 import { Button } from "../../shared/button.tsx";
 import { DataTable } from "../../shared/data-table.tsx";
@@ -34,6 +34,12 @@ const texts = catalogue({
     loggedIn: "Logged in",
     revokeOf: (name: string) => `Revoke ${name}`,
     revokePlan: "It stops working immediately, and its open streams and terminals are closed.",
+    sessionPlan: "The tokens and join tokens that it created are revoked too.",
+    ended:
+      "The session has ended. If it was stolen, check the audit log for changed apps and settings, joined machines, and downloaded credentials.",
+    revoked: "Also revoked:",
+    remaining: "Created by its user, and still working:",
+    kinds: { token: "token", joinToken: "join token", user: "password of", channel: "channel" },
   },
   zh: {
     tokens: "令牌",
@@ -52,6 +58,11 @@ const texts = catalogue({
     loggedIn: "登录时间",
     revokeOf: (name: string) => `吊销 ${name}`,
     revokePlan: "它将立即失效，其打开的事件流和终端会被关闭。",
+    sessionPlan: "它创建的令牌和加入令牌也会被吊销。",
+    ended: "会话已结束。如果它曾被盗用，请在审计日志中检查被更改的应用和设置、新加入的机器以及被下载的凭据。",
+    revoked: "同时吊销：",
+    remaining: "由该用户创建且仍然有效：",
+    kinds: { token: "令牌", joinToken: "加入令牌", user: "用户密码", channel: "通知渠道" },
   },
 });
 
@@ -68,6 +79,8 @@ export function AccessPage(): ReactNode {
     refetchInterval: listPollMs,
   });
   const [isCreating, setCreating] = useState(false);
+  const [ended, setEnded] = useState<EndedSession>();
+  const sessionColumns = useMemo(() => sessionColumnsWith(setEnded), []);
   return (
     <>
       <div className="bar">
@@ -93,6 +106,7 @@ export function AccessPage(): ReactNode {
           />
         )}
       </Section>
+      {ended && <EndedNote ended={ended} />}
       <Section title={texts.sessions} query={sessions}>
         {(data) => (
           <DataTable
@@ -106,6 +120,22 @@ export function AccessPage(): ReactNode {
       </Section>
       {isCreating && <CreateToken ownTeam={caller?.teams?.[0] ?? ""} close={() => setCreating(false)} />}
     </>
+  );
+}
+
+function EndedNote({ ended }: { ended: EndedSession }): ReactNode {
+  const lists = (["revoked", "remaining"] as const).filter((list) => ended[list].length > 0);
+  return (
+    <div className="banner" role="status">
+      <div>
+        {texts.ended}
+        {lists.map((list) => (
+          <div key={list}>
+            <b>{texts[list]}</b> {ended[list].map(({ kind, name }) => `${texts.kinds[kind]} ${name}`).join(", ")}
+          </div>
+        ))}
+      </div>
+    </div>
   );
 }
 
@@ -128,6 +158,7 @@ function lastColumns<Row extends Session | NamedToken>(
       cell: (row) => (
         <RemoveButton title={texts.revokeOf(nameOf(row))} confirm={messages.revoke} send={() => revoke(row)}>
           <p>{texts.revokePlan}</p>
+          {"client" in row && <p>{texts.sessionPlan}</p>}
         </RemoveButton>
       ),
     },
@@ -151,7 +182,7 @@ const tokenColumns: CellColumn<NamedToken>[] = [
   ),
 ];
 
-const sessionColumns: CellColumn<Session>[] = [
+const sessionColumnsWith = (onEnded: (ended: EndedSession) => void): CellColumn<Session>[] => [
   { key: "user", title: texts.user, value: ({ user }) => user, cell: ({ user }) => <b>{user}</b> },
   { key: "client", title: texts.client, value: ({ client }) => texts.clients[client] },
   { key: "from", title: messages.address, isOptional: true, value: ({ from }) => from },
@@ -164,7 +195,7 @@ const sessionColumns: CellColumn<Session>[] = [
   },
   ...lastColumns<Session>(
     ({ id, user }) => `${user} (${id})`,
-    ({ id }) => cluster.call("DELETE /sessions/{id}", { params: { id } }),
+    ({ id }) => cluster.call("DELETE /sessions/{id}", { params: { id } }).then(onEnded),
   ),
 ];
 
