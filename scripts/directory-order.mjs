@@ -338,6 +338,7 @@ export const directoryOrder = {
     "run-backlog.ts",
     "run-networks.ts",
     "run-migrations.ts",
+    "run-notifications.ts",
     "run-releases.ts",
     "run-transfers.ts",
     "batch.ts",
