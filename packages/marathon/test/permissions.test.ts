@@ -273,7 +273,7 @@ it("shows the response to a readiness check only to callers that may read logs",
     "apps",
     "apps/eng/web",
     "apps/eng/*",
-    "groups",
+    "groups/eng",
     "groups/eng/apps",
     `groups/eng/versions/${version}`,
   ]) {

@@ -2,7 +2,7 @@ import { parseBasicLogin } from "@mesolite/http-api";
 import { type AccessChange, changeInSession, type ClusterState } from "@mesolite/membership";
 import type { HttpRequest } from "@mesolite/net";
 import { sha256 } from "../machine/certificates.ts";
-import type { MemberContext } from "../member-context.ts";
+import type { MasterContext } from "../masters/open-master.ts";
 
 /**
  * Returns the function with which a request stores new access on behalf of its session. Call this before the handler's first
@@ -10,7 +10,7 @@ import type { MemberContext } from "../member-context.ts";
  */
 export function accessChanger(
   request: HttpRequest,
-  { replica, store }: MemberContext,
+  { replica, store }: MasterContext,
 ): (change: AccessChange) => Promise<ClusterState> {
   const hash = passwordHashOf(request);
   const session = replica.state.users.flatMap(({ sessions = [] }) => sessions).find((one) => one.passwordSha256 === hash);

@@ -13,7 +13,7 @@ import {
 import { jsonResponse } from "@mesolite/net";
 import type { AuditLog } from "@mesolite/service";
 import { certificateSha256, sha256 } from "../machine/certificates.ts";
-import type { MemberContext } from "../member-context.ts";
+import type { MasterContext } from "../masters/open-master.ts";
 import { accessChanger } from "./access-changer.ts";
 import { readJsonBody, type Routes } from "./route.ts";
 
@@ -45,4 +45,4 @@ export const joinTokenRoutes = {
     await store.change((state) => revokeJoinToken(state, params.id ?? ""));
     return { status: 204 };
   },
-} satisfies Routes<MemberContext & { readonly audit: AuditLog }>;
+} satisfies Routes<MasterContext & { readonly audit: AuditLog }>;

@@ -15,14 +15,14 @@ import type { AuditLog } from "@mesolite/service";
 import { ClusterError } from "../cluster-error.ts";
 import { accessChanger } from "../http/access-changer.ts";
 import { type Caller, chosenTeam, readJsonBody, type Routes } from "../http/route.ts";
-import type { MemberContext } from "../member-context.ts";
+import type { MasterContext } from "../masters/open-master.ts";
 import { encryptValue } from "../settings/encrypted-values.ts";
 import { hostOfUrl, parseChannelUrl } from "./channel-url.ts";
 import { InternalAddressError, resolveDestination } from "./destination.ts";
 import type { Notifier } from "./notifier.ts";
 import { secretPrefix } from "./send-message.ts";
 
-interface NotificationContext extends MemberContext {
+interface NotificationContext extends MasterContext {
   readonly notifier: Notifier;
   readonly audit: AuditLog;
   /** The principals whose request is waiting for a channel's server or name. */
@@ -89,7 +89,7 @@ export const notificationRoutes = {
   },
 } satisfies Routes<NotificationContext>;
 
-async function channelNamed({ store }: MemberContext, caller: Caller, name: string): Promise<ChannelRecord> {
+async function channelNamed({ store }: MasterContext, caller: Caller, name: string): Promise<ChannelRecord> {
   const channel = channelsFor(await store.read(), caller).find((one) => one.name === name);
   if (channel) return channel;
   throw new ClusterError("notFound", `You have no channel named ${oneLine(name, 100)}. \`mesolite notify list\` shows yours`);

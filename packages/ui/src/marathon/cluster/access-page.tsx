@@ -2,6 +2,7 @@ import type { EndedSession, NamedToken, Session } from "@mesolite/api";
 import { useQuery } from "@tanstack/react-query";
 import { type ReactNode, useMemo, useState } from "react";
 import { Ago } from "../../shared/ago.tsx";
+import { Banner } from "../../shared/banner.tsx";
 import { Button } from "../../shared/button.tsx";
 import { DataTable } from "../../shared/data-table.tsx";
 import { catalogue } from "../../shared/language.ts";
@@ -126,7 +127,7 @@ export function AccessPage(): ReactNode {
 function EndedNote({ ended }: { ended: EndedSession }): ReactNode {
   const lists = (["revoked", "remaining"] as const).filter((list) => ended[list].length > 0);
   return (
-    <div className="banner" role="status">
+    <Banner>
       <div>
         {texts.ended}
         {lists.map((list) => (
@@ -135,7 +136,7 @@ function EndedNote({ ended }: { ended: EndedSession }): ReactNode {
           </div>
         ))}
       </div>
-    </div>
+    </Banner>
   );
 }
 
