@@ -86,15 +86,17 @@ async function start(options: MarathonOptions, server: ServerContext): Promise<P
   const gateway = hasLogins ? new WebGateway({ options, authenticator, term: () => leadership.term, certificate }) : undefined;
   server.onStop(() => gateway?.close());
   const handleRequest: RequestListener = (request, response) => {
+    gateway?.clients.restore(request);
     if (gateway) applyBrowserSession(request);
     if (gateway?.serves(request)) return gateway.listener(request, response);
     if (replicas?.listener && isPeerRequest(request)) return replicas.listener(request, response);
     if (isClusterApiRequest(request)) return clusterApi.listener(request, response);
     const leading = own();
     if (leading) return leading(request, response);
-    // Authenticate on the standby before forwarding. The leader cannot throttle password guessing per client, because all
-    // forwarded requests come from the standby's address.
+    // Authenticate on the standby before forwarding. Without a gateway, the leader cannot throttle password guessing per client,
+    // because all forwarded requests come from the standby's address.
     const { refusal } = request.method === "OPTIONS" ? {} : authenticator.enter(request, wholeApi);
+    gateway?.clients.sign(request);
     if (refusal) writeResponse(request, response, refusal, plainOptions);
     else if (proxy) proxy.listener(request, response);
     else writeResponse(request, response, errorResponse(503, "unavailable", "Marathon is starting; retry later"), plainOptions);

@@ -5,11 +5,21 @@
 import { readFile } from "node:fs/promises";
 import type { IncomingMessage, RequestListener } from "node:http";
 import { join } from "node:path";
-import { clusterUrl, createHttpApp, type Handler, rejectCrossOrigin, sessionHeader, staticFiles, taken } from "@mesolite/net";
+import {
+  clientAddress,
+  clusterUrl,
+  createHttpApp,
+  type Handler,
+  rejectCrossOrigin,
+  sessionHeader,
+  staticFiles,
+  taken,
+} from "@mesolite/net";
 import { forwardedHeaders, type HttpAuthenticator, LeaderProxy, pageHeaders } from "@mesolite/service";
 import { wholeApi } from "../auth/marathon-auth.ts";
 import { errorPage } from "../http/error-response.ts";
 import type { MarathonOptions } from "../marathon-options.ts";
+import { ClientAddresses, relayedConnectionsPath } from "./client-addresses.ts";
 import { certificatePath, type WebCertificate } from "./web-certificate.ts";
 
 /** Marathon connects with the machine's certificate, so the headers of a libprocess message must not pass. */
@@ -25,11 +35,13 @@ export interface WebGatewayParts {
 
 export class WebGateway {
   readonly listener: RequestListener;
+  readonly clients: ClientAddresses;
   readonly #term: WebGatewayParts["term"];
   readonly #master: LeaderProxy;
 
   constructor({ options, authenticator, term, certificate }: WebGatewayParts) {
     const leader = (): string | undefined => term()?.masterUrl?.replace(/^\w+:\/\/|\/$/g, "");
+    this.clients = new ClientAddresses(options);
     this.#term = term;
     this.#master = new LeaderProxy({
       self: "marathon",
@@ -60,11 +72,14 @@ export class WebGateway {
     for (const path of ["/", "/ui"]) app.route(["GET", "HEAD"], path, () => ({ status: 302, headers: { Location: "/ui/" } }));
     app.route(["GET", "HEAD"], "/ui/*", page);
     app.route("GET", certificatePath, () => ({ status: 200, contentType: "text/plain", body: certificate?.sealed ?? "" }));
+    app.route("POST", relayedConnectionsPath, (request) =>
+      this.clients.announce(request, authenticator.enter(request.raw, wholeApi).principal),
+    );
     app.route("*", "/mesos/*", ({ raw, response }) => {
       const { url = "", headers } = raw;
       this.#master.forward(raw, response, {
         path: url.slice("/mesos".length),
-        headers: forwardedHeaders(headers, masterHeaders),
+        headers: { ...forwardedHeaders(headers, masterHeaders), "x-forwarded-for": clientAddress(raw) },
       });
       return taken;
     });
@@ -74,7 +89,8 @@ export class WebGateway {
   /** Only the leading Marathon knows the leading master. */
   serves(request: IncomingMessage): boolean {
     const { url = "" } = request;
-    return isPage(request) || (this.#term() !== undefined && (url.startsWith("/mesos/") || url === certificatePath));
+    if (isPage(request) || url.startsWith(`${relayedConnectionsPath}?`)) return true;
+    return this.#term() !== undefined && (url.startsWith("/mesos/") || url === certificatePath);
   }
 
   close(): Promise<void> {

@@ -27,7 +27,7 @@ const terminalInput = /^\/terminals\/./;
  * Matches the reports that each DNS server and proxy sends to Marathon, and Marathon to the master, every few seconds. They are not
  * logged.
  */
-const periodicReport = /^\/(v2\/services::watch|notices)\/[^/]+$/;
+const periodicReport = /^\/((v2\/services::watch|notices)\/[^/]+|relayed-connections)$/;
 
 /** @param path the value of --audit_log, or undefined to disable the audit log */
 export function openAuditLog(program: string, path: string | undefined, log: Log, cleanup: Cleanup): AuditLog | undefined {
@@ -78,6 +78,7 @@ export class AuditLog {
       const origin = { time: new Date().toISOString(), at: this.#program, from: clientAddress(request) };
       response.once("close", () => this.#record(request, origin, response.statusCode));
       inner(request, response);
+      origin.from = clientAddress(request) || origin.from; // The listener may have verified a forwarded address.
     };
   }
 
