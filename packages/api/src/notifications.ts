@@ -19,6 +19,7 @@ export const noticeListSchema = object(
       "The problems, most severe first.",
     ),
     omitted: integer("The number of further problems."),
+    unsettled: array(string(), "The apps and pods that run no instance yet, or whose state is unknown.").optional(),
     leadsMs: number("How long this Marathon has led. A new leader needs some time to find all problems again."),
     appsByAgent: record(array(string()), "The apps and pods that have an instance on each of the requested agents."),
   },

@@ -14,7 +14,7 @@ export * from "./runspec/timestamp.ts";
 export * from "./model/mismatch.ts";
 export { withCommonHeaders } from "./api/find-route.ts";
 export { imageLookup } from "./api/image-lookup.ts";
-export { listNotices } from "./api/list-notices.ts";
+export { listNotices, unsettledApps } from "./api/list-notices.ts";
 export { type ApiResult, handleApi } from "./api/handle-api.ts";
 export type { DryRun, DryRunResponse } from "./api/dry-run.ts";
 export type { AvailableCapacity } from "./dry-run/available-capacity.ts";

@@ -1,5 +1,5 @@
 import { Random } from "@mesolite/base";
-import { listNotices } from "@mesolite/marathon";
+import { listNotices, unsettledApps } from "@mesolite/marathon";
 import { noticeProblems, type ProblemSurvey } from "@mesolite/membership";
 import { type Fault, faultKinds, runFaultPhase } from "./faults/fault-phase.ts";
 import { NotifierNode } from "./nodes/notifier-node.ts";
@@ -68,7 +68,10 @@ function surveyOf({ leadingMarathon }: World): ProblemSurvey {
   const state = leadingMarathon?.marathon?.state;
   if (!state) return { problems: [] };
   const { nowMs } = leadingMarathon.process;
-  const slices = listNotices(state, nowMs);
-  for (let slice = slices.next(); ; slice = slices.next())
-    if (slice.done) return { problems: noticeProblems(slice.value.notices), marathonLeadsMs: nowMs - state.startedAtMs };
+  const problems = noticeProblems(completed(listNotices(state, nowMs)).notices);
+  return { problems, unsettled: completed(unsettledApps(state)), marathonLeadsMs: nowMs - state.startedAtMs };
+}
+
+function completed<T>(slices: Iterator<unknown, T>): T {
+  for (let slice = slices.next(); ; slice = slices.next()) if (slice.done) return slice.value;
 }

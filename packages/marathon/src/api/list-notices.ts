@@ -50,6 +50,18 @@ export function* listNotices(state: MarathonState, nowMs: number, canView: CanVi
   return { notices: all.slice(0, maxNotices), omitted: Math.max(0, all.length - maxNotices) };
 }
 
+/** Lists the apps for which the lack of a notice does not prove a recovery. A slow launch, for example, interrupts a crash loop. */
+export function* unsettledApps(state: MarathonState, canView: CanView = () => true): Sliced<string[]> {
+  const ids: string[] = [];
+  for (const id of state.root.apps.keys()) {
+    const { running, scheduled, staged, unreachable } = state.instances.tallyOf(id);
+    const isDown = running === 0 && scheduled + staged + unreachable > 0;
+    if ((isDown || !state.isSubscribed || state.instances.unconfirmedCountOf(id) > 0) && canView(id)) ids.push(id);
+    yield workPerApp;
+  }
+  return ids;
+}
+
 export function appNotices(state: MarathonState, app: App, nowMs: number): Notice[] {
   const ofVolume = volumeNotice(state, app, nowMs);
   // Lost data is the reason why the app waits.

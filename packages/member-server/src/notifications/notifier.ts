@@ -159,6 +159,7 @@ export class Notifier {
     );
     return {
       problems: [...ofCluster, ...noticeProblems(list?.notices ?? [])],
+      unsettled: list?.unsettled,
       marathonLeadsMs: list?.omitted === 0 ? list.leadsMs : undefined,
     };
   }

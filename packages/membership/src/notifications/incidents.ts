@@ -32,6 +32,8 @@ export interface ProblemSurvey {
   readonly problems: readonly Problem[];
   /** How long Marathon has led. Undefined if it has not listed all its problems. */
   readonly marathonLeadsMs?: number | undefined;
+  /** The apps that are not known to run. */
+  readonly unsettled?: readonly string[] | undefined;
 }
 
 /** By key: since when a problem without an incident has been present, or that of an incident has been absent. */
@@ -81,10 +83,11 @@ function symptomsOf(missing: readonly Problem[]): (problem: Problem) => boolean 
 }
 
 /** A problem has not ended just because its source is silent. */
-function isObservable(incident: Incident, { marathonLeadsMs }: ProblemSurvey, missing: readonly Problem[]): boolean {
+function isObservable(incident: Incident, { marathonLeadsMs, unsettled }: ProblemSurvey, missing: readonly Problem[]): boolean {
   const topic = topicOf(incident);
   if (topic === "missing" || topic === "channel") return true;
   if (missing.some(({ subject = "", apps = [] }) => [subject, ...apps].includes(incident.subject ?? "/"))) return false;
+  if (topic === "app" && unsettled?.includes(incident.subject ?? "")) return false;
   if (!isNotice(incident) && topic !== "backups" && topic !== "more") return true;
   return (marathonLeadsMs ?? -1) >= (topic === "job" || topic === "release" ? 0 : warmUpMs);
 }
