@@ -1,5 +1,5 @@
 import { Random } from "@mesolite/base";
-import { listNotices, unsettledApps } from "@mesolite/marathon";
+import { listNotices, runToCompletion, unsettledApps } from "@mesolite/marathon";
 import { noticeProblems, type ProblemSurvey } from "@mesolite/membership";
 import { type Fault, faultKinds, runFaultPhase } from "./faults/fault-phase.ts";
 import { NotifierNode } from "./nodes/notifier-node.ts";
@@ -29,7 +29,14 @@ export function runNotifications(seed: number): number {
   const notifier = new NotifierNode(new Random(seed ^ 0x5e2de2), "shop");
   const receivers = [...notifier.receivers.values()];
 
+  let isRepaired = false;
+
   function check(): void {
+    // While an agent's updates are held up, Marathon cannot know that a task has crashed again.
+    const state = world.leadingMarathon?.marathon?.state;
+    for (const id of Object.keys(defects))
+      if (!isRepaired && state?.isSubscribed && state.instances.tallyOf(id).running > 0)
+        for (const receiver of receivers) receiver.seemsToRun(id, queue.nowMs);
     notifier.check(surveyOf(world), queue.nowMs);
     queue.after(checkIntervalMs, check);
   }
@@ -59,6 +66,7 @@ export function runNotifications(seed: number): number {
   runFaultPhase(world, draw, faultPhaseMs, Object.fromEntries(faultKinds.map((kind) => [kind, 0])) as Record<Fault, number>);
   world.heal();
   settle("problem");
+  isRepaired = true;
   for (const id of Object.keys(defects)) deploy(id, working);
   settle("problem", "resolved");
   return receivers.flatMap(({ received }) => received).length;
@@ -68,10 +76,6 @@ function surveyOf({ leadingMarathon }: World): ProblemSurvey {
   const state = leadingMarathon?.marathon?.state;
   if (!state) return { problems: [] };
   const { nowMs } = leadingMarathon.process;
-  const problems = noticeProblems(completed(listNotices(state, nowMs)).notices);
-  return { problems, unsettled: completed(unsettledApps(state)), marathonLeadsMs: nowMs - state.startedAtMs };
-}
-
-function completed<T>(slices: Iterator<unknown, T>): T {
-  for (let slice = slices.next(); ; slice = slices.next()) if (slice.done) return slice.value;
+  const problems = noticeProblems(runToCompletion(listNotices(state, nowMs)).notices);
+  return { problems, unsettled: runToCompletion(unsettledApps(state)), marathonLeadsMs: nowMs - state.startedAtMs };
 }

@@ -117,3 +117,15 @@ test("a message has no log text, credential or mention", () => {
   expect(JSON.stringify(sent)).not.toContain("SECRET");
   expect(slackText(sent[0])).toContain("Cause: &lt;!channel&gt; https://files/a failed");
 });
+
+test("an app's problem does not end while its next instance is still starting", () => {
+  const incidents = [{ ...notice("crashing", "/web"), startedAtMs: 0, announcedTo: [], resolvedTo: [] }];
+  const endWith = (unsettled: string[]) =>
+    advanceIncidents(
+      { channels: [], incidents },
+      new Map([["app:/web", 0]]),
+      { problems: [], marathonLeadsMs: 1e9, unsettled },
+      60_000,
+    ).incidents[0].endedAtMs;
+  expect([endWith(["/web"]), endWith(["/other"])]).toEqual([undefined, 60_000]);
+});
