@@ -94,7 +94,12 @@ describe("one cluster", { retry: 0, timeout: 300_000 }, () => {
     await page.getByRole("dialog").getByLabel("Team").fill("shop");
     await page.getByRole("button", { name: "Create", exact: true }).click();
     await page.getByRole("button", { name: "Done" }).click();
-    problems.push(...(await checkAppearance(page, "access", page.getByText("nightly"))));
+    const other = await a.json<{ id: string }>(
+      `curl -ks -u admin:${password} --json '{"client":"cli"}' ${url}/v2/cluster/sessions`,
+    );
+    await page.getByRole("button", { name: other.id }).click();
+    await page.getByRole("dialog").getByRole("button", { name: "Revoke" }).click();
+    problems.push(...(await checkAppearance(page, "access", page.getByText("still working: token nightly"))));
     await follow("Overview");
     problems.push(...(await checkAppearance(page, "one-overview", page.getByText("Notifications to cluster-json are failing"))));
     await follow("Machines");
@@ -105,7 +110,7 @@ describe("one cluster", { retry: 0, timeout: 300_000 }, () => {
     const [{ name, value }] = await page.context().cookies(url);
     expect(await statusOf(`-b '${name}=${value}' -H 'X-Mesolite-Session: none'`)).toBe("401");
     const [{ id }] = await a.json<{ id: string }[]>("mesolite session list --json");
-    await a.run(`mesolite session revoke ${id}`);
+    expect(await a.run(`mesolite session revoke ${id}`)).toMatch(/Revoked the token nightly.*notify remove cluster-json/s);
     await page.getByText("Your session has ended").waitFor();
     await fillLogin(page, "admin", password);
     await page.getByRole("button", { name: "Log out" }).click();
