@@ -3,7 +3,6 @@
  * tasks share it. A proxy cannot add a header to a connection that it does not decrypt, so it announces the connection with the
  * credential of its machine. A standby signs the address.
  */
-import { timingSafeEqual } from "node:crypto";
 import type { IncomingMessage } from "node:http";
 import { isIP, type Socket } from "node:net";
 import type { TLSSocket } from "node:tls";
@@ -54,19 +53,14 @@ export class ClientAddresses {
 
   /** Prepares a request that a standby forwards to the leader. */
   sign(request: IncomingMessage): void {
-    request.headers[signedHeader] = this.#signed(clientAddress(request));
-  }
-
-  #signed(client: string): string | undefined {
-    const { secrets } = this.#options;
-    return secrets && `${client} ${secrets.sign(`client address ${client}`)}`;
+    const [client, { secrets }] = [clientAddress(request), this.#options];
+    request.headers[signedHeader] = secrets && `${client} ${secrets.sign(`client address ${client}`)}`;
   }
 
   #signedClient({ headers: { [signedHeader]: header } }: IncomingMessage): string | undefined {
-    if (typeof header !== "string" || header === "") return undefined;
-    const [client = ""] = header.split(" ", 1);
-    const [given, expected] = [Buffer.from(header), Buffer.from(this.#signed(client) ?? "")];
-    return given.length === expected.length && timingSafeEqual(given, expected) ? client : undefined;
+    if (typeof header !== "string") return undefined;
+    const [client = "", signature = ""] = header.split(" ", 2);
+    return this.#options.secrets?.verify(`client address ${client}`, signature) ? client : undefined;
   }
 
   #relayedClient(socket: Socket): string | undefined {
