@@ -107,16 +107,18 @@ export function AccessPage(): ReactNode {
           />
         )}
       </Section>
-      {ended && <EndedNote ended={ended} />}
       <Section title={texts.sessions} query={sessions}>
         {(data) => (
-          <DataTable
-            label={texts.sessions}
-            rows={data.sessions}
-            columns={sessionColumns}
-            rowKey={({ id }) => id}
-            empty={texts.noSession}
-          />
+          <>
+            {ended && <EndedNote ended={ended} />}
+            <DataTable
+              label={texts.sessions}
+              rows={data.sessions}
+              columns={sessionColumns}
+              rowKey={({ id }) => id}
+              empty={texts.noSession}
+            />
+          </>
         )}
       </Section>
       {isCreating && <CreateToken ownTeam={caller?.teams?.[0] ?? ""} close={() => setCreating(false)} />}
