@@ -51,6 +51,7 @@ export const clusterApiOperations = {
     path: "/ca",
     access: "public",
     summary: "Get the CA certificate",
+    query: { sha256: string("Returns the earlier CA with this hash instead, if the cluster has had it.").optional() },
     response: string("The certificate, in PEM format."),
   },
   getWhoami: {
@@ -340,6 +341,7 @@ export const clusterApiOperations = {
   },
 
   ...cluster.upgradeOperations,
+  ...cluster.keyOperations,
 
   ...teamOperations,
 

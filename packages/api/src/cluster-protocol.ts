@@ -1,6 +1,6 @@
 /** The messages between member daemons, and between `mesolite join` and a master. */
 import { machineSchema, usedRangesSchema } from "./cluster.ts";
-import { boolean, type Infer, integer, object, record, string, unknown } from "./schema.ts";
+import { array, boolean, type Infer, integer, object, record, string, unknown } from "./schema.ts";
 
 const { id, name, role, ip, ports } = machineSchema.fields;
 const publicKey = string("The machine's public key, in PEM format.").max(2_000);
@@ -11,15 +11,28 @@ const state = unknown("The whole cluster state, only for masters. The format is 
 const keyPairSchema = object({
   certificate: string("The certificate, in PEM format."),
   key: string("The private key, in PEM format."),
+  links: array(string(), "The certificates that link this CA to its predecessors, newest first.").optional(),
 });
 
-export const clusterKeysSchema = object(
+const rootKeysSchema = object({
+  rootKey: string("The key from which passwords are derived, in Base64.").min(44),
+  secretKey: string("The key of an adopted Marathon's secrets, in Base64.").optional(),
+});
+
+const generationSchema = rootKeysSchema.extend({
+  ca: keyPairSchema.describe("The cluster's CA."),
+  quorumCa: keyPairSchema.describe("The CA of the connections between ZooKeeper servers."),
+});
+
+export const clusterKeysSchema = generationSchema.extend(
   {
-    ca: keyPairSchema.describe("The cluster's CA."),
-    quorumCa: keyPairSchema.describe("The CA of the connections between ZooKeeper servers."),
-    rootKey: string("The key from which passwords are derived, in Base64.").min(44),
-    secretKey: string("The key of an adopted Marathon's secrets, in Base64.").optional(),
     externalZooKeeperLogin: string("`USER:PASSWORD` for an existing ZooKeeper ensemble.").optional(),
+    next: generationSchema.describe("The keys that a rotation is distributing.").optional(),
+    previous: generationSchema.describe("The keys that a rotation has yet to retire.").optional(),
+    retired: array(
+      rootKeysSchema.extend({ caCertificate: string("The CA certificate, in PEM format.").optional() }),
+      "The keys of old backups, oldest first.",
+    ).optional(),
   },
   "The keys that only master machines have.",
 );

@@ -5,6 +5,7 @@ import { evacuationSchema } from "./evacuations.ts";
 import { array, boolean, enumOf, type Infer, integer, object, string } from "./schema.ts";
 
 export * from "./cluster-link.ts";
+export * from "./cluster-keys.ts";
 export * from "./cluster-upgrade.ts";
 export * from "./teams.ts";
 
@@ -100,6 +101,8 @@ export const clusterAddressesSchema = object(
     marathon: array(string(), "The URLs of all Marathon instances."),
     master: array(string(), "The URLs of all masters."),
     zookeeper: string("The zk:// address of the masters, without credentials."),
+    ca: string("After a key rotation: the CA certificates that a client should trust, in PEM format.").optional(),
+    caHashes: array(string(), "After a key rotation: the SHA-256 hashes of all CAs that the cluster has had.").optional(),
     machines: array(
       object({
         name: string("The name of the machine."),
@@ -146,6 +149,7 @@ export const machineReportSchema = object(
     machineId: string("The ID of the machine."),
     isReady: boolean("Whether the machine has joined, and the member daemon has started all daemons."),
     writtenRevision: integer("The revision of the cluster state from which the daemons' files were written.").optional(),
+    keysRevision: integer("The revision that began the last step of a key rotation that the machine has completed.").optional(),
     certificateExpiresAtMs: integer("The expiry time of the machine's certificate, in milliseconds since the epoch."),
     nowMs: integer("The time on the machine's clock, in milliseconds since the epoch."),
     components: array(componentSchema, "The machine's daemons."),

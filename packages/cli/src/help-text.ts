@@ -132,6 +132,7 @@ Machines of a cluster from init
                       change a setting of all machines; also: config list, config get, config unset
   cluster upgrade FILE
                       install a new version on one machine at a time
+  cluster rotate-keys replace the CA, the secrets key and the internal passwords
   cluster remove NAME remove a dead machine, and revoke its identity
   cluster recover     restore the quorum from one surviving master
 

@@ -140,15 +140,21 @@ async function open({ dir, log, ...options }: MemberOptions, cleanup: Cleanup): 
   const notifications = openNotifications(identity, replica, master ? { ...master, catalog } : link, log);
   cleanup.add(() => notifications.stop());
 
+  const rotation = openRotation({ identity, replica, link, certificate, daemons, log }, master);
+  cleanup.add(() => rotation.loops.stop());
+
   const containers = new ContainerNetwork(settings.identity.config);
   const release = releaseInfo();
   const report = async (): Promise<MachineReport> => {
+    // The state of ZooKeeper must not be from before the restart that this revision confirms.
+    const keysRevision = rotation.follower.revision;
     const [{ components, warnings }, zookeeper] = await Promise.all([monitor.report(), master?.ensemble?.status()]);
     return {
       ...release,
       machineId: config.id,
       isReady: sync.isReady,
       writtenRevision: daemons.writtenRevision,
+      keysRevision,
       certificateExpiresAtMs: certificate.expiresAtMs,
       components,
       zookeeper: zookeeper?.state,
@@ -166,6 +172,7 @@ async function open({ dir, log, ...options }: MemberOptions, cleanup: Cleanup): 
         ...sync.warnings(),
         ...settings.warnings(),
         ...upgrades.loops.warnings(),
+        ...rotation.loops.warnings(),
         ...notifications.loops.warnings(),
         ...containers.warnings(),
         ...network.warnings(),
@@ -206,13 +213,15 @@ async function open({ dir, log, ...options }: MemberOptions, cleanup: Cleanup): 
       ...bindRoutes(upgradeRoutes, { ...context, packages: upgrades.packages }),
       ...bindRoutes(notificationRoutes, { ...context, notifier, waiting: new Set<string>() }),
       ...bindRoutes({ ...joinTokenRoutes, ...evacuationRoutes, ...userRoutes, ...frameworkRoutes, ...teamRoutes }, context),
-      ...bindRoutes({ ...sessionRoutes, ...tokenRoutes }, context),
+      ...bindRoutes({ ...sessionRoutes, ...tokenRoutes, ...rotationRoutes }, context),
     });
   } else api.serveAgent(local, config.name);
   const server = await listen(identity, api, log);
   cleanup.add(() => server.close());
   // Closing the store ends the requests that the loops are waiting for.
-  cleanup.add(async () => void (await Promise.all([sync.stop(), upgrades.loops.stop(), master?.store.close()])));
+  cleanup.add(
+    async () => void (await Promise.all([sync.stop(), upgrades.loops.stop(), rotation.loops.stop(), master?.store.close()])),
+  );
   cleanup.add(() => notifications.stop()); // A delivery in progress is recorded first.
 
   const retire = async (): Promise<Failure> => {

@@ -10,8 +10,9 @@ import {
   parseCredentials,
 } from "@mesolite/http-api";
 import { expect, test } from "vitest";
-import { renderAcls, renderHttpCredentials, renderMasterCredentials } from "./access.ts";
+import { renderAcls } from "./access.ts";
 import { defaultPorts, type MachineView, type UserRecord } from "./cluster-state.ts";
+import { renderHttpCredentials, renderMasterCredentials } from "./credential-files.ts";
 
 const hash = (digit: string): string => digit.repeat(64);
 
@@ -27,7 +28,7 @@ const view: Pick<MachineView, "masters"> & Parameters<typeof renderHttpCredentia
     user("bob", "deployer", ["/shop/api", "/shop-2"], ["api", "web"]),
   ],
   masters: [{ id: "1", name: "a", role: "master", ip: "10.0.0.1", ports: defaultPorts, state: "member", joinedAtMs: 0 }],
-  serviceHashes: { marathon: hash("2"), "root@a": hash("3") },
+  serviceHashes: { marathon: [hash("2")], "root@a": [hash("3")] },
 };
 
 function parsedAcls(): Acls {
@@ -87,13 +88,13 @@ test("every ID that a deployer can change has a policy with only that deployer's
 });
 
 test("only the master's credentials contain plain secrets", () => {
-  const ofMaster = parseCredentials(renderMasterCredentials(view, { "machine/a": "plain", marathon: "also" }));
+  const ofMaster = parseCredentials(renderMasterCredentials(view, { "machine/a": ["plain"], marathon: ["also"] }));
   expect(ofMaster.ok && Object.fromEntries(ofMaster.value)).toMatchObject({
     "machine/a": "plain",
     marathon: "also",
     ann: { sha256: hash("1") },
   });
-  const ofMarathon = parseCredentials(renderHttpCredentials(view, { "machine/a": hash("4") }));
+  const ofMarathon = parseCredentials(renderHttpCredentials(view, { "machine/a": [hash("4")] }));
   expect(ofMarathon.ok && Object.fromEntries(ofMarathon.value)).toMatchObject({
     "machine/a": { sha256: hash("4") },
     marathon: { sha256: hash("2") },

@@ -1,9 +1,8 @@
 /** Converts the cluster's users and roles to the ACL and credentials files of its daemons. */
-import type { Machine, User } from "@mesolite/api";
+import type { User } from "@mesolite/api";
 import { type AclAction, aclActionNames, aclActions, type AclEntity } from "@mesolite/http-api";
 import { userOf } from "./accounts.ts";
-import { machinePrincipal, type MachineView, marathonPrincipal, rootPrincipal, type UserRecord } from "./cluster-state.ts";
-import { maxClockSkewMs } from "./machines.ts";
+import { machinePrincipal, type MachineView, marathonPrincipal, rootPrincipal } from "./cluster-state.ts";
 import { appPoliciesOf, patternsOf, teamNamesOf, teamsOf } from "./team-groups.ts";
 
 /** The objects on which each action is allowed. */
@@ -134,72 +133,4 @@ export function renderAcls(view: Pick<MachineView, "users" | "teams" | "masters"
     });
   const rules = Object.fromEntries(aclActionNames.map((action) => [action, rulesOf(action)]));
   return `${JSON.stringify({ permissive: false, app_policies: teams.flatMap(appPoliciesOf), ...rules })}\n`;
-}
-
-interface Accounts {
-  readonly users: readonly UserRecord[];
-  /** The password hashes of Marathon and of the masters' local administrators. */
-  readonly serviceHashes: ByPrincipal;
-}
-
-/** Values by principal. */
-type ByPrincipal = Readonly<Record<string, string>>;
-
-/**
- * Returns the credentials file of a machine's agent, which accepts only the agent passwords for its address.
- * @param machineKey the public key of the agent's own machine
- */
-export function renderAgentCredentials(
-  { users, serviceKeys }: Pick<MachineView, "users" | "serviceKeys">,
-  machineKey: ByPrincipal,
-  { ip, joinedAtMs }: Pick<Machine, "ip" | "joinedAtMs">,
-): string {
-  const scope = { ip, not_before: Math.floor((joinedAtMs - maxClockSkewMs) / 1_000) };
-  const keys = [...users.map(({ name, publicKey }) => [name, publicKey]), ...Object.entries({ ...serviceKeys, ...machineKey })];
-  const sessions = new Map(users.map((user) => [user.name, user.sessions?.map(({ publicKey }) => publicKey)]));
-  const credentials = keys.flatMap(([principal = "", key]) =>
-    key === undefined ? [] : [{ principal, public_key: key, sessions: sessions.get(principal), ...scope }],
-  );
-  return `${JSON.stringify({ credentials }, undefined, 2)}\n`;
-}
-
-/**
- * Returns the credentials file of Marathon, which contains only hashes.
- * @param machineHashes the password hashes of all machines, whose DNS servers and proxies call Marathon
- */
-export function renderHttpCredentials(view: Accounts, machineHashes: ByPrincipal = {}): string {
-  return renderCredentials({ ...view, serviceHashes: { ...view.serviceHashes, ...machineHashes } }, {});
-}
-
-/**
- * Returns the credentials file of the master.
- * @param plainSecrets the passwords of all machines. CRAM-MD5, with which agents authenticate, cannot use a hash
- * @param frameworkSecrets the CRAM-MD5 secrets of the users that can register frameworks
- */
-export function renderMasterCredentials(
-  view: Accounts,
-  plainSecrets: ByPrincipal,
-  frameworkSecrets?: ReadonlyMap<string, string>,
-): string {
-  return renderCredentials(view, plainSecrets, frameworkSecrets);
-}
-
-function hashesOf({ users, serviceHashes }: Accounts): ByPrincipal {
-  return { ...Object.fromEntries(users.map(({ name, passwordSha256 }) => [name, passwordSha256])), ...serviceHashes };
-}
-
-function renderCredentials(view: Accounts, secrets: ByPrincipal, frameworkSecrets?: ReadonlyMap<string, string>): string {
-  const sessions = new Map(view.users.map((user) => [user.name, user.sessions?.map(({ passwordSha256 }) => passwordSha256)]));
-  const credentials = [
-    ...Object.entries(secrets).map(([principal, secret]) => ({ principal, secret })),
-    ...Object.entries(hashesOf(view))
-      .filter(([principal]) => !Object.hasOwn(secrets, principal))
-      .map(([principal, hash]) => ({
-        principal,
-        secret_sha256: hash,
-        sessions: sessions.get(principal),
-        framework_secret: frameworkSecrets?.get(principal),
-      })),
-  ];
-  return `${JSON.stringify({ credentials }, undefined, 2)}\n`;
 }

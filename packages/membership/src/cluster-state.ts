@@ -2,6 +2,7 @@ import type { JoinTokenInfo, Machine, MachinePorts, NamedToken, Session, Team, U
 import { daemons } from "@mesolite/base/daemons";
 import type { LinkRecord, NetworkState, NetworkView } from "./network/network-state.ts";
 import type { NotificationState, QuorumDuty } from "./notifications/notification-state.ts";
+import type { RotationRecord } from "./rotation/rotation-state.ts";
 import type { MachineSettings, SettingsState } from "./settings/settings-state.ts";
 import type { UpgradeRecord, UpgradeTurn } from "./upgrade/upgrade-state.ts";
 
@@ -58,6 +59,8 @@ export interface ClusterState {
   readonly signsAllBackups?: true | undefined;
   /** Read it with `notificationsOf`. */
   readonly notifications?: NotificationState | undefined;
+  /** The last rotation of the keys. */
+  readonly rotation?: RotationRecord | undefined;
 }
 
 export interface MachineRecord extends Machine {
@@ -120,7 +123,7 @@ export interface JoinTokenRecord extends JoinTokenInfo {
 }
 
 /** The part of the state that every machine keeps on disk, and from which it writes its daemons' configuration files. */
-export interface MachineView extends Pick<ClusterState, "revision" | "clusterId" | "name" | "externalZooKeeper"> {
+export interface MachineView extends Pick<ClusterState, "revision" | "clusterId" | "name" | "externalZooKeeper" | "rotation"> {
   readonly users: readonly ViewedUser[];
   /** Absent in a view from a master of an earlier release. */
   readonly teams?: readonly TeamRecord[];
@@ -130,6 +133,8 @@ export interface MachineView extends Pick<ClusterState, "revision" | "clusterId"
   readonly addresses?: readonly string[];
   /** The public keys of Marathon and of the masters' local administrators, by principal. */
   readonly serviceKeys: Readonly<Record<string, string>>;
+  /** The same for the second passwords that they have during a key rotation. */
+  readonly otherServiceKeys?: Readonly<Record<string, string>> | undefined;
   /** The settings of the machine that receives or stores the view. They may contain secrets. */
   readonly settings?: MachineSettings | undefined;
   /** Absent in a view from a master of an earlier release. */

@@ -1,6 +1,7 @@
 export * from "./access.ts";
 export * from "./accounts.ts";
 export * from "./cluster-state.ts";
+export * from "./credential-files.ts";
 export * from "./addresses.ts";
 export * from "./join-token.ts";
 export * from "./machine-health.ts";
@@ -10,6 +11,7 @@ export * from "./refusal.ts";
 export * from "./rejoin.ts";
 export * from "./removal.ts";
 export * from "./repair-plan.ts";
+export * from "./rotation/index.ts";
 export * from "./standing.ts";
 export { isWithinGroup, mayActForTeam, teamNameOf, teamNamesOf, teamsOf } from "./team-groups.ts";
 export * from "./teams.ts";

@@ -16,6 +16,8 @@ export const addressChangeProtocol = 2;
 export const adoptionProtocol = 2;
 /** The first version whose masters sign their backups. */
 export const signedBackupProtocol = 2;
+/** The first version whose masters know the keys from before a rotation. */
+export const keyRotationProtocol = 2;
 /** The oldest protocol version that this release works with. */
 export const minProtocolVersion = 1;
 

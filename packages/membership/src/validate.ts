@@ -18,6 +18,7 @@ import type { ClusterState, MachineView } from "./cluster-state.ts";
 import { parseNetworkRange } from "./network/network-range.ts";
 import { linkRecordSchema, networkStateSchema, networkViewSchema } from "./network/network-state.ts";
 import { notificationStateSchema, quorumDutySchema } from "./notifications/notification-state.ts";
+import { rotationRecordSchema } from "./rotation/rotation-state.ts";
 import { machineSettingsSchema, settingsStateSchema } from "./settings/settings-state.ts";
 import { upgradeRecordSchema, upgradeTurnSchema } from "./upgrade/upgrade-state.ts";
 
@@ -29,6 +30,7 @@ const commonFields = {
   clusterId: string().min(1),
   name: string().min(1),
   externalZooKeeper: string(undefined, { pattern: /^zk:\/\/[^@]+$/ }).optional(),
+  rotation: rotationRecordSchema.optional(),
   teams: array(teamSchema.extend({ pending: array(string()).optional() })).optional(),
 };
 
@@ -85,6 +87,7 @@ const viewSchema = object({
   masters: array(machineSchema).min(1),
   addresses: array(string()).optional(),
   serviceKeys: record(publicKey),
+  otherServiceKeys: record(publicKey).optional(),
   settings: machineSettingsSchema.optional(),
   network: networkViewSchema.optional(),
   upgrade: upgradeTurnSchema.optional(),

@@ -147,7 +147,12 @@ function versionWarnings({ machines }: Pick<ClusterStatus, "machines">): Cluster
 
 function caWarnings({ caExpiresAtMs }: Pick<ClusterStatus, "caExpiresAtMs">, nowMs: number): ClusterWarning[] {
   if (caExpiresAtMs - nowMs > caWarningMs) return [];
-  return [{ code: "caExpiry", text: `The cluster's CA certificate expires on ${dayOf(caExpiresAtMs)}, and cannot be renewed` }];
+  return [
+    {
+      code: "caExpiry",
+      text: `The cluster's CA certificate expires on ${dayOf(caExpiresAtMs)}. Run \`mesolite cluster rotate-keys\``,
+    },
+  ];
 }
 
 function machineWarnings(machine: Machine, report: MachineReport | undefined, skewMs: number, nowMs: number): ClusterWarning[] {

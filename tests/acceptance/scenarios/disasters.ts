@@ -103,8 +103,36 @@ export function disasters(): void {
     await removeWebhook();
   });
 
-  step("a restore brings back a deleted app, secret and user, and a truncated backup is rejected", async () => {
-    await on.laptop.run(`${withPassphrase}; mesolite backup first.backup`);
+  step("the keys are rotated under load with no failed request, and those of the removed master stop working", async () => {
+    await on.laptop.run(`${withPassphrase}; mesolite backup first.backup; mesolite context show --ca > old-ca.pem`);
+    const oldLogin = (await on.b.run(`jq -r '.principal + ":" + .secret' ${on.b.dir}/private/context.json`)).trim();
+    const curl = "curl -sSL --location-trusted --max-time 30 --cacert old-ca.pem -o /dev/null -w '%{http_code}\\n'";
+    const codes = (login: string): string =>
+      ["5050/state", "8443/v2/apps", "8444/v2/cluster/whoami"]
+        .map((path) => `${curl} -u ${login} https://${on.b.ip}:${path} || true`)
+        .join("; ");
+    expect(await on.laptop.run(codes(oldLogin))).toBe("200\n".repeat(3));
+    const stableIds = async (): Promise<string[]> => (await runningIds()).filter((id) => !id.startsWith("shop_web"));
+    const before = await stableIds();
+    const load = await startLoad("web.test", "b", "c", "replacement", "worker");
+    const api = on.laptop.start(`for i in $(seq 1000); do ${codes(`admin:${welcome.password}`)}; sleep 0.5; done`);
+    const startedMs = Date.now();
+    const output = await asAdmin("cluster rotate-keys --yes --ignore-frameworks").finally(() =>
+      Promise.all([load.stop(), api.stop()]),
+    );
+    printTime(`The rotation, with ${requestsOf(load).length} requests to apps`, startedMs);
+    expect(output).toContain("Rotated the keys");
+    expect(requestsOf(load).filter(({ outcome }) => outcome !== "200")).toEqual([]);
+    expect(new Set(api.output().match(/^\d{3}$/gm))).toEqual(new Set(["200"]));
+    expect(await stableIds()).toEqual(before);
+    expect(await on.laptop.run(codes(oldLogin))).toBe("401\n".repeat(3));
+    await expectMembers(["b", "c", "replacement"], ["worker"]);
+    const ca = await on.worker.run(`cat ${on.worker.dir}/ca.pem`);
+    expect(ca).not.toContain(await on.laptop.run("cat old-ca.pem"));
+    expect(await asAdmin("context show --ca")).toBe(ca);
+  });
+
+  step("a backup from before that brings back a deleted app, secret and user, and a truncated one is rejected", async () => {
     await on.laptop.run("mesolite remove /web; mesolite secret remove greeting; mesolite user remove vera");
     const truncated = await on.laptop.attempt("head -c 1000 first.backup > cut.backup; mesolite restore cut.backup --yes");
     expect(truncated).toEqual({ status: 1, output: expect.stringContaining("Nothing was changed") });
@@ -142,7 +170,10 @@ export function disasters(): void {
     await poll(() => runningIds("/db")).toEqual(dbTasks);
   });
 
-  step("a master that cluster recover left out returns with PostgreSQL and every committed row", async () => {
+  step("a master that cluster recover left out misses a key rotation, and returns with every committed row", async () => {
+    expect(await on.c.run("mesolite cluster rotate-keys --yes --ignore-frameworks")).toMatch(
+      /are down.*\bb\b[^]*Rotated the keys/,
+    );
     await powerOn(on.b);
     await on.b.setUp("join");
     await poll(() => healthyHosts("/shop/db")).toEqual(ipsOf("b"));
@@ -167,7 +198,7 @@ export function disasters(): void {
 
     const startedMs = Date.now();
     await on.rescue.setUp(restore);
-    // The CA and the administrator's password are those of the lost cluster.
+    // The hash of the first CA and the administrator's password still work.
     await logIn(`${welcome.login.replace(on.a.ip, on.rescue.ip)} --name rescued`, "admin", welcome.password);
     await expectMembers(["rescue"], ["worker"]);
     await poll(() => runningIds("/db")).toEqual(dbTasks);

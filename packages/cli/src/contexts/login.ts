@@ -18,6 +18,7 @@ import { type Context, contextProblem, isBuiltIn } from "./context.ts";
 import { type ContextFile, freeName, readContextFile, updateContextFile, withContext } from "./context-file.ts";
 import { type CaOptions, verifyServer } from "./server-ca.ts";
 import { singleSignOn } from "./single-sign-on.ts";
+import { type ClusterCas, withCurrentCa } from "./update-context.ts";
 
 export interface LoginOptions extends CaOptions, TypedLogin {
   readonly name?: string;
@@ -71,11 +72,13 @@ export async function logIn(address: string | undefined, options: LoginOptions):
   );
   if (login) checkEncrypted(found.context.master);
   const credentials = login?.principal === "" ? { token: login.secret } : login;
+  const trusted = withCurrentCa(ca, found.cas ?? {});
+  const mayBePublic = hasClusterApi && (trusted === undefined || trusted !== found.cas?.ca);
   const context: Context = {
     ...found.context,
-    ca,
+    ca: trusted,
     ...credentials,
-    ...(hasClusterApi && (await publicHostFields(url, ca, found.context))),
+    ...(mayBePublic && (await publicHostFields(url, trusted, found.context))),
   };
   const problem = contextProblem(context);
   if (problem !== undefined) throw new CommandError(`${url} returned invalid addresses: ${problem}`);
@@ -188,15 +191,16 @@ interface Found {
   /** The default name of the context. */
   readonly name: string;
   readonly user?: string;
+  readonly cas?: ClusterCas;
 }
 
 async function fromClusterApi(url: string, login: Login | undefined): Promise<Found> {
   const client = new ClusterClient({ url: withLogin(url, login), timeoutMs, transport: nodeTransport });
   const { principal, role } = await client.whoami();
-  const { clusterId, name, cluster, marathon, master, zookeeper } = await client.addresses();
+  const { clusterId, name, cluster, marathon, master, zookeeper, ...cas } = await client.addresses();
   const context = { clusterId, cluster, marathon, master, zookeeper };
   const isReachable = contextProblem(context) !== undefined || marathon.includes(url) || (await firstListening(marathon));
-  return { context: { ...context, loginUrl: isReachable ? undefined : url }, name, user: `${principal} (${role})` };
+  return { context: { ...context, loginUrl: isReachable ? undefined : url }, name, cas, user: `${principal} (${role})` };
 }
 
 async function fromMarathon(

@@ -1,4 +1,6 @@
 /** Keeps a stored context up to date while commands use it. A failure here never fails the command. */
+import { hash } from "node:crypto";
+import type { ClusterAddresses } from "@mesolite/api";
 import { displayUrl } from "@mesolite/net";
 import { withLogin } from "../cluster/credentials.ts";
 import { loadAddresses } from "../cluster/load-addresses.ts";
@@ -23,7 +25,16 @@ export function contextUpdater({ name, context, machineDir }: SelectedContext): 
   };
 }
 
-type Addresses = Pick<Context, "marathon" | "master" | "cluster" | "zookeeper">;
+type Addresses = Pick<Context, "marathon" | "master" | "cluster" | "zookeeper"> & ClusterCas;
+export type ClusterCas = Pick<ClusterAddresses, "ca" | "caHashes">;
+
+/** After a key rotation, replaces the cluster's earlier CAs among the trusted ones. That of a public host name stays. */
+export function withCurrentCa(trusted: string | undefined, { ca, caHashes }: ClusterCas): string | undefined {
+  if (ca === undefined || !Array.isArray(caHashes)) return trusted;
+  const all = [...(trusted ?? "").matchAll(/-----BEGIN CERTIFICATE-----([^-]+)-----END CERTIFICATE-----\n?/g)];
+  const others = all.filter(([, base64 = ""]) => !caHashes.includes(hash("sha256", Buffer.from(base64, "base64"))));
+  return others.length === all.length ? trusted : ca + others.map(([pem]) => pem).join("");
+}
 
 function fetchAddresses(context: Context, server: string): Promise<Addresses | undefined> {
   const isOnSameHost = (url: string): boolean => new URL(url).hostname === new URL(server).hostname;
@@ -32,7 +43,7 @@ function fetchAddresses(context: Context, server: string): Promise<Addresses | u
 }
 
 /** Replaces the addresses. Those that remain keep their order. */
-function withAddresses(stored: Context, { marathon, master, cluster = [], zookeeper }: Addresses): Context {
+function withAddresses(stored: Context, { marathon, master, cluster = [], zookeeper, ...cas }: Addresses): Context {
   const merged = (old: readonly string[], urls: readonly string[]): readonly string[] => [
     ...new Set([...old.filter((url) => urls.includes(url)), ...urls]),
   ];
@@ -42,6 +53,7 @@ function withAddresses(stored: Context, { marathon, master, cluster = [], zookee
     master: merged(stored.master, master),
     cluster: merged(stored.cluster ?? [], cluster),
     zookeeper,
+    ca: withCurrentCa(stored.ca, cas),
   };
 }
 

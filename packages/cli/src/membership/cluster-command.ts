@@ -6,6 +6,7 @@ import { addListingOptions, type ListingOptions, showListing } from "../terminal
 import { exitOnBrokenPipe } from "../terminal/print.ts";
 import { clusterRequest } from "./cluster-request.ts";
 import { recoverCluster, type RecoverOptions, removeMachine, type RemoveOptions } from "./removal.ts";
+import type { RotateKeysOptions } from "./rotate-keys.ts";
 import { statusText } from "./status-text.ts";
 import type { UpgradeOptions } from "./upgrade.ts";
 
@@ -15,7 +16,7 @@ const yesHelp = "do not ask for confirmation (required without a terminal)";
 export function addClusterCommand(program: Command): void {
   const cluster = program
     .command("cluster")
-    .usage("[status] | upgrade FILE... | remove NAME | recover")
+    .usage("[status] | upgrade FILE... | rotate-keys | remove NAME | recover")
     .description("Show, upgrade and repair a cluster from mesolite init")
     .hook("preSubcommand", exitOnBrokenPipe);
   addListingOptions(addAddresses(cluster.command("status", { isDefault: true })))
@@ -46,6 +47,15 @@ that fails returns to its previous version, and the upgrade stops. Run the comma
     )
     .action((files: string[], options: UpgradeOptions, command: Command) =>
       report(async () => (await import("./upgrade.ts")).upgradeCluster(files, options, command)),
+    );
+  addAddresses(cluster.command("rotate-keys"))
+    .description("replace the CA, the secrets key and the internal passwords; tasks keep running")
+    .option("--dry-run", "only show the consequences")
+    .option("--status", "only follow or show the last rotation")
+    .option("--ignore-frameworks", "do not pause for frameworks other than Marathon, or end that pause")
+    .option("-y, --yes", yesHelp)
+    .action((options: RotateKeysOptions, command: Command) =>
+      report(async () => (await import("./rotate-keys.ts")).rotateKeys(options, command)),
     );
   addAddresses(cluster.command("remove <name>").alias("rm"))
     .description("remove a dead machine, revoke its identity, and mark its agent as gone")

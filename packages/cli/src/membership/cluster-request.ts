@@ -1,3 +1,4 @@
+import { ClientError } from "@mesolite/client";
 import { required } from "../cluster/request.ts";
 import { cleanText } from "../terminal/print.ts";
 
@@ -8,4 +9,10 @@ export function clusterRequest<T>(request: Promise<T>): Promise<T> {
       ? `${server} has no cluster API. This command needs a cluster from "mesolite init", with a recent version on its masters`
       : cleanText(message),
   );
+}
+
+/** Rethrows an error, unless it is of the kind that a restart of the masters causes. */
+export function unlessTransient(error: unknown): undefined {
+  if (error instanceof ClientError && (error.status < 400 || error.status >= 500)) return undefined;
+  throw error;
 }

@@ -5,7 +5,7 @@ import { stat } from "node:fs/promises";
 import { setTimeout as sleep } from "node:timers/promises";
 import { maxPackageBytes, maxUpgradePackages, type Upgrade, type UpgradePlan } from "@mesolite/api";
 import { errorMessage, spanText } from "@mesolite/base";
-import { ClientError, type ClusterClient, type Transport } from "@mesolite/client";
+import { type ClusterClient, type Transport } from "@mesolite/client";
 import { manualUpgradeSteps, upgradeText } from "@mesolite/membership";
 import { openUrl } from "@mesolite/net";
 import type { Command } from "commander";
@@ -17,7 +17,7 @@ import { columns } from "../terminal/columns.ts";
 import { type ConfirmOptions, requireConfirmation } from "../terminal/confirm.ts";
 import { typedDurationMs } from "../terminal/parse-duration.ts";
 import { cleanText, writeErr, writeOut } from "../terminal/print.ts";
-import { clusterRequest } from "./cluster-request.ts";
+import { clusterRequest, unlessTransient } from "./cluster-request.ts";
 
 export interface UpgradeOptions extends ConfirmOptions {
   readonly dryRun?: true;
@@ -151,12 +151,7 @@ async function poll(client: ClusterClient, { id, timeoutMs }: Upgrade): Promise<
   const maxSilenceMs = 2 * timeoutMs + 240_000;
   for (const deadlineMs = performance.now() + maxSilenceMs; performance.now() < deadlineMs;) {
     await sleep(pollIntervalMs);
-    const response = await clusterRequest(
-      client.call("GET /upgrade").catch((error: unknown) => {
-        if (error instanceof ClientError && (error.status < 400 || error.status >= 500)) return undefined;
-        throw error;
-      }),
-    );
+    const response = await clusterRequest(client.call("GET /upgrade").catch(unlessTransient));
     if (response?.upgrade?.id === id) return response.upgrade;
     if (response) throw new CommandError('Another upgrade or a restore has replaced this one. See "mesolite cluster status"');
   }

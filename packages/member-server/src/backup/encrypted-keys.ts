@@ -17,6 +17,11 @@ export function recoveryPassphrase(keys: RootKeys): string {
   return derivedPassword(keys, "backups").slice(0, 40);
 }
 
+/** Returns the recovery passphrase and its predecessors, one on each line. */
+export function recoveryPassphrases(keys: ClusterKeys): string {
+  return [keys, ...(keys.retired ?? []).toReversed()].map(recoveryPassphrase).join("\n");
+}
+
 export const unsignedWarning =
   "This backup has no signature, as those before version 0.4.0, so changes to the file cannot be detected. Check its users and apps";
 /** Follows the JSON of the keys, where earlier releases ignore it. It shows that a signature was removed. */
@@ -25,7 +30,7 @@ const signedMark = "\n";
 /** @param passphrase the default is the recovery passphrase */
 export async function signedArchive(
   snapshot: Omit<Backup, "encryptedKeys" | "hasRecoveryPassphrase">,
-  keys: ClusterKeys,
+  { ...keys }: ClusterKeys,
   passphrase?: string,
 ): Promise<Buffer> {
   const encryptedKeys = await encryptText(
@@ -39,16 +44,30 @@ export async function signedArchive(
 }
 
 /** @param isRequired whether the backup is known to have had a signature @throws BackupError `invalidBackup` */
-export function checkSignature({ signature }: Backup, keys: ClusterKeys, isRequired: boolean): void {
-  const [given, expected] = [Buffer.from(signature?.mac ?? ""), Buffer.from(signature ? macOf(keys, signature.digest) : "")];
-  if (signature ? given.length === expected.length && timingSafeEqual(given, expected) : !isRequired) return;
+export function checkSignature(backup: Backup, keys: ClusterKeys, isRequired: boolean): void {
+  const { signature } = backup;
+  if (signature ? knownKeys(keys).some((one) => isSignedWith(backup, one)) : !isRequired) return;
   throw new BackupError(
     "invalidBackup",
     `The backup was changed after it was made: its signature ${signature ? "does not match" : "is missing"}. Use another copy`,
   );
 }
 
-function macOf(keys: ClusterKeys, digest: Buffer): string {
+/** Returns the warnings about a backup that has passed {@link checkSignature}. */
+export function signatureWarnings(backup: Backup, keys: ClusterKeys): string[] {
+  if (!backup.signature) return [unsignedWarning];
+  const text =
+    "This backup is from before a key rotation, so a holder of the old keys could have changed it. Check its users and apps";
+  return isSignedWith(backup, keys) ? [] : [text];
+}
+
+function isSignedWith({ signature }: Backup, keys: RootKeys): boolean {
+  if (!signature) return false;
+  const [given, expected] = [Buffer.from(signature.mac), Buffer.from(macOf(keys, signature.digest))];
+  return given.length === expected.length && timingSafeEqual(given, expected);
+}
+
+function macOf(keys: RootKeys, digest: Buffer): string {
   return createHmac("sha256", derivedKey(keys, "backup-signatures")).update(digest).digest("hex");
 }
 
@@ -71,7 +90,7 @@ export async function decryptKeys(backup: Backup, passphrase: string): Promise<C
   const text = await decryptText(backup.encryptedKeys, backup.state.clusterId, passphrase);
   if (!text) {
     const expected = backup.hasRecoveryPassphrase
-      ? "the cluster's recovery passphrase: the output of `mesolite backup --show-passphrase`, or the file private/backup-passphrase in a master's directory"
+      ? "the cluster's recovery passphrase: the output of `mesolite backup --show-passphrase`, or the file private/backup-passphrase in a master's directory. Those from before a key rotation are in private/backup-passphrases"
       : "the passphrase that was given to `mesolite backup`";
     throw new BackupError("wrongPassphrase", `The passphrase is wrong. This backup needs ${expected}`);
   }

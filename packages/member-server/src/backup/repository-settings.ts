@@ -9,7 +9,7 @@ import { ClusterError } from "../cluster-error.ts";
 import type { ClusterKeys } from "../machine/machine-config.ts";
 import { type Catalog, namesFile } from "../settings/catalog.ts";
 import { decodeValue } from "../settings/encrypted-values.ts";
-import { recoveryPassphrase } from "./encrypted-keys.ts";
+import { recoveryPassphrases } from "./encrypted-keys.ts";
 
 /** Returns the `backup.*` settings, with the content of the files that they name. @throws ClusterError */
 export function backupValues(catalog: Catalog, values: SettingValues): SettingValues {
@@ -25,7 +25,7 @@ export function backupValues(catalog: Catalog, values: SettingValues): SettingVa
 
 export function repositoryOf(catalog: Catalog, keys: ClusterKeys, values: SettingValues): RepositorySettings | undefined {
   const resolved = backupValues(catalog, values);
-  return repositorySettings((name) => (name === "recovery_passphrase" ? recoveryPassphrase(keys) : resolved[`backup.${name}`]));
+  return repositorySettings((name) => (name === "recovery_passphrase" ? recoveryPassphrases(keys) : resolved[`backup.${name}`]));
 }
 
 /**

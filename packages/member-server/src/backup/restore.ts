@@ -6,7 +6,7 @@ import type { Json } from "@mesolite/client";
 import { startRollout, type UserRecord, withoutOrphanedAccess } from "@mesolite/membership";
 import { master } from "@mesolite/wire";
 import type { MemberContext } from "../member-context.ts";
-import { checkSignature, unsignedWarning } from "./encrypted-keys.ts";
+import { checkSignature } from "./encrypted-keys.ts";
 import { teamChanges } from "./team-changes.ts";
 import type { Backup } from "./archive.ts";
 import { BackupError } from "./backup-error.ts";
@@ -31,7 +31,7 @@ interface Plan {
 /** Reports what a restore would change. @param caller the principal whose account is left unchanged */
 export async function previewRestore(context: MemberContext, backup: Backup, caller: string): Promise<RestoreReport> {
   checkBackup(context, backup);
-  return (await planOf(await takeSnapshot(context), backup, caller)).report;
+  return (await planOf(context, await takeSnapshot(context), backup, caller)).report;
 }
 
 /** Reports what a restore would create after ZooKeeper has lost its data. */
@@ -44,7 +44,7 @@ export async function previewRebuild(context: MemberContext, backup: Backup): Pr
     ...masterPlan(new Map(), backup.master).changes,
   ];
   const notes = [
-    ...(backup.signature ? [] : [unsignedWarning]),
+    ...signatureWarnings(backup, context.keys),
     "The backup replaces the damaged data of ZooKeeper, whose files are kept. Machines, users and settings stay as they are",
     "Tasks that were launched since the backup are killed. No persistent volume is destroyed; see `mesolite volumes`",
   ];
@@ -62,7 +62,7 @@ export async function restore(context: MemberContext, backup: Backup, caller: st
   const session = await RestoreSession.open(context);
   try {
     const current = await takeSnapshot(context);
-    const plan = await planOf(current, backup, caller);
+    const plan = await planOf(context, current, backup, caller);
     if (plan.report.changes.length === 0) return plan.report;
     if (planId !== undefined && planId !== plan.report.planId)
       throw new BackupError(
@@ -118,7 +118,7 @@ async function apply(context: MemberContext, session: RestoreSession, { backup, 
       ok(
         withoutOrphanedAccess({
           ...state,
-          users: restoredUsers(state.users, backup.state.users, caller),
+          users: restoredUsers(state.users, backup.state.users, caller).map((user) => withoutRetiredPassword(context.keys, user)),
           teams: backup.state.teams ?? [],
         }),
       ),
@@ -140,14 +140,14 @@ export function checkBackup({ store: { current }, keys }: MemberContext, backup:
   );
 }
 
-async function planOf(current: Snapshot, backup: Backup, caller: string): Promise<Plan> {
+async function planOf({ keys }: MemberContext, current: Snapshot, backup: Backup, caller: string): Promise<Plan> {
   const marathon = await marathonChanges(current.marathon, backup.marathon);
   const settings = masterPlan(current.master, backup.master);
   const userChanges = (wanted: readonly UserRecord[]): RestoreChange[] =>
     compare("user", byName(current.state.users), byName(wanted), userText);
   const users = userChanges(restoredUsers(current.state.users, backup.state.users, caller));
-  const config = settingsPlan(current.state, backup.state);
-  const notes = [...(backup.signature ? [] : [unsignedWarning]), ...settings.notes, ...config.notes];
+  const config = settingsPlan(reencrypted(keys, current.state), reencrypted(keys, backup.state));
+  const notes = [...signatureWarnings(backup, keys), ...settings.notes, ...config.notes];
   if (marathon.some(({ kind, action }) => (kind === "app" || kind === "pod") && action !== "create"))
     notes.push("No persistent volume is destroyed. Volumes that lose their instance are retained; see `mesolite volumes`");
   if (users.some(({ action }) => action === "create")) notes.push("Users that are created again get their old passwords back");

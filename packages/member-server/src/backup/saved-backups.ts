@@ -27,7 +27,6 @@ const beforeDeletionRetention: Retention = { recent: 10, days: 0 };
 export async function saveBackup(context: MemberContext, snapshot: Snapshot, kind: Kind, retention: Retention): Promise<string> {
   const { layout, keys } = context;
   const name = `${kind}-${new Date(snapshot.createdAtMs).toISOString().replaceAll(/[-:]/g, "")}.backup`;
-  const passphrase = recoveryPassphrase(keys);
   const archive = await signedArchive(snapshot, keys);
   await mkdir(layout.backups, { recursive: true, mode: 0o700 });
   await deleteDrafts(layout);
@@ -35,7 +34,7 @@ export async function saveBackup(context: MemberContext, snapshot: Snapshot, kin
   await deleteExpired(layout, kind, retention);
   await checkSpace(layout, archive.length + (retention.reservedBytes ?? 0));
   if (kind === "scheduled") await keepPreviousIfEmptied(context, snapshot);
-  await writeIfChanged(layout.backupPassphrase, `${passphrase}\n`);
+  await writeIfChanged(layout.backupPassphrase, `${recoveryPassphrase(keys)}\n`);
   await writeFileAtomically(join(layout.backups, name), archive);
   await deleteExpired(layout, kind, retention, name);
   return name;

@@ -32,7 +32,10 @@ export function scheduleBackups(context: MemberContext, settings: () => BackupSe
     const { intervalMs, ...retention } = settings();
     if (intervalMs === 0) return;
     const nowMs = Date.now();
-    const isRecent = (createdAtMs: number): boolean => createdAtMs <= nowMs && nowMs - createdAtMs < intervalMs;
+    // The agents would not trust a cluster that is rebuilt from a backup with the old keys.
+    const rotatedAtMs = context.store.current.rotation?.finishedAtMs ?? 0;
+    const sinceMs = Math.max(nowMs - intervalMs, rotatedAtMs <= nowMs ? rotatedAtMs : 0);
+    const isRecent = (createdAtMs: number): boolean => createdAtMs <= nowMs && createdAtMs > sinceMs;
     if ((await listBackups(layout)).some(({ kind, createdAtMs }) => kind === "scheduled" && isRecent(createdAtMs))) return;
     const snapshot = await takeSnapshot(context);
     if (stopped.signal.aborted) return;

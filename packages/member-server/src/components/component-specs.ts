@@ -43,11 +43,12 @@ export function componentSpecs(machine: Machine): ComponentSpecs {
       ...(reservationFlagsOf(name, config).length > 0 && { MESOLITE_DNS_FLAGS: reservationFlagsOf(name, config).join(" ") }),
     },
   });
-  // After an upgrade on a full disk, the daemons must start without the file.
+  // After an upgrade on a full disk, the daemons must start without these files.
   const network = (path: string): Settings => ({ cluster_network: existsSync(path) ? path : undefined });
+  const digests: Settings = { zk_digests_file: existsSync(layout.zkDigests) ? layout.zkDigests : undefined };
   return {
-    master: spec("master", { ...masterSettings(machine), ...zookeeper, cluster: view.name }),
-    marathon: spec("marathon", { ...marathonSettings(machine), ...zookeeper, ...network(layout.networkOfMarathon) }),
+    master: spec("master", { ...masterSettings(machine), ...zookeeper, ...digests, cluster: view.name }),
+    marathon: spec("marathon", { ...marathonSettings(machine), ...zookeeper, ...digests, ...network(layout.networkOfMarathon) }),
     dns: spec("dns", { ...dnsSettings(machine), ...zookeeper, ...network(layout.network) }),
     proxy: spec("proxy", { ...proxySettings(machine), ...network(layout.network) }),
     agent: spec("agent", { ...agentSettings(machine), ...zookeeper, ...network(layout.network) }),
@@ -187,7 +188,8 @@ function marathonSettings({ layout, config }: Machine): Settings {
     web_host: operatorFlag(config.flags, "proxy", "web_host"),
     secret_key_file: layout.secretKey,
     backup_recovery_passphrase:
-      operatorFlag(config.flags, "marathon", "backup_repository") && `file://${layout.backupPassphrase}`,
+      operatorFlag(config.flags, "marathon", "backup_repository") &&
+      `file://${existsSync(layout.backupPassphrases) ? layout.backupPassphrases : layout.backupPassphrase}`,
     cluster_api: `https://${ip}:${ports.cluster}`,
     daemon_ports: `file://${layout.daemonPorts}`,
     artifact_store: `file://${join(layout.workDir("marathon"), "artifacts")}`,

@@ -3,7 +3,7 @@ import { addFirstMaster, type ClusterState, mastersOf, newNetwork } from "@mesol
 import { assert } from "@mesolite/base";
 import { clusterPassword } from "@mesolite/net";
 import { ClusterError, orThrow } from "../cluster-error.ts";
-import { backdateMs, dayMs, issueCertificate, keySha256, loadOrCreateKey } from "../machine/certificates.ts";
+import { caValidity, issueCertificate, keySha256, loadOrCreateKey } from "../machine/certificates.ts";
 import { derivedPassword } from "../machine/derived-secrets.ts";
 import { layoutOf } from "../machine/layout.ts";
 import type { ClusterKeys } from "../machine/machine-config.ts";
@@ -13,8 +13,6 @@ import { verifiersOf } from "../machine/passwords.ts";
 import { loginOf } from "../store/zookeeper-access.ts";
 import { checkedMachine, type Enrollment, type EnrollmentOptions, existingConfig, saveAdmission } from "./enrollment.ts";
 import { checkEnsemble, parseEnsemble } from "./existing-ensemble.ts";
-
-const caLifetimeMs = 20 * 365 * dayMs;
 
 export interface CreateClusterOptions extends EnrollmentOptions {
   /** The default is `mesolite`. */
@@ -72,7 +70,7 @@ export async function createCluster(options: CreateClusterOptions): Promise<Enro
 /** Generating the CAs' keys blocks the event loop, which is acceptable because no daemon is running yet. */
 async function newKeys(clusterName: string): Promise<ClusterKeys> {
   const { makeCa } = await import("@mesolite/net/make-certificates");
-  const validity = { from: new Date(Date.now() - backdateMs), until: new Date(Date.now() + caLifetimeMs) };
+  const validity = caValidity();
   // The suffix keeps the CAs of two clusters apart in a trust store. A common name has at most 64 characters.
   const suffix = `${clusterName.slice(0, 30)} ${randomBytes(4).toString("hex")}`;
   return {

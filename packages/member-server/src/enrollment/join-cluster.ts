@@ -9,7 +9,7 @@ import {
   type MachineRole,
 } from "@mesolite/api";
 import type { Result } from "@mesolite/base";
-import { ClientError, ClusterClient } from "@mesolite/client";
+import { ClientError, clusterApiPath, ClusterClient } from "@mesolite/client";
 import {
   hostAndPort,
   type JoinToken,
@@ -24,7 +24,7 @@ import { clusterTransport, fetchCa } from "../machine/cluster-transport.ts";
 import { machineCredential } from "../machine/identity.ts";
 import { type Layout, layoutOf } from "../machine/layout.ts";
 import type { MachineConfig } from "../machine/machine-config.ts";
-import { makeMachineDirectories, readTextIfExists, required, writeJson } from "../machine/machine-files.ts";
+import { makeMachineDirectories, writeJson } from "../machine/machine-files.ts";
 import { type NetworkHost, networkHost } from "../network/network-host.ts";
 import { usedRanges } from "../network/used-ranges.ts";
 import {
@@ -102,7 +102,8 @@ export async function checkAdoption(text: string, agentId: string | undefined): 
 
 /** A cluster forgets a machine whose join has timed out, or that joined after the backup from which the cluster was restored. */
 async function isStillKnown(layout: Layout, config: MachineConfig, token: JoinToken, role: MachineRole): Promise<boolean> {
-  if (certificateSha256(required(layout.ca, await readTextIfExists(layout.ca))) !== token.caSha256)
+  const identity = await readIdentity(layout, config);
+  if (!(await isOwnCa(identity, token)))
     throw new ClusterError("conflict", "This machine belongs to another cluster than the join token");
   if (config.role !== role)
     throw new ClusterError("conflict", `This machine has already joined with the role ${config.role}, not ${role}`);
@@ -110,7 +111,7 @@ async function isStillKnown(layout: Layout, config: MachineConfig, token: JoinTo
     const response = await askMasters(token, (url, ca) => {
       const client = new ClusterClient({
         url,
-        credential: machineCredential(config),
+        credential: machineCredential(identity),
         transport: clusterTransport({ ca }),
         timeoutMs: requestTimeoutMs,
       });
@@ -125,6 +126,21 @@ async function isStillKnown(layout: Layout, config: MachineConfig, token: JoinTo
   }
 }
 
+/** Whether a token is for the machine's cluster. Either of the two may be from before a key rotation. */
+export async function isOwnCa({ access }: Identity, token: JoinToken): Promise<boolean> {
+  if (access.caHashes.includes(token.caSha256)) return true;
+  const transport = clusterTransport({ ca: access.ca });
+  const probe = (url: string) =>
+    transport({
+      method: "GET",
+      url: `${url}${clusterApiPath}/ca`,
+      headers: {},
+      signal: AbortSignal.timeout(5_000),
+      timeoutMs: 5_000,
+    });
+  return askMasters(token, probe).then(Boolean, () => false);
+}
+
 /** Tries the token's addresses in turn. Nothing secret is sent to a server before its CA has been matched with the token. */
 async function askMasters<T>(token: JoinToken, ask: (url: string, ca: string) => Promise<T>): Promise<T> {
   const unreachable: string[] = [];
@@ -134,7 +150,8 @@ async function askMasters<T>(token: JoinToken, ask: (url: string, ca: string) =>
     const fetched = await fetchCa(url).catch((error: Error) => void unreachable.push(`${url}: ${error.message}`));
     if (!fetched) continue;
     if (certificateSha256(fetched.ca) !== token.caSha256) {
-      const causes = "The token is for another cluster, or another host has this address. The token's secret was not sent";
+      const causes =
+        "The token is for another cluster or from before a key rotation, or another host has this address. The token's secret was not sent";
       rejection ??= new ClusterError("caMismatch", `The CA of ${url} does not match the hash in the join token. ${causes}`);
       continue;
     }

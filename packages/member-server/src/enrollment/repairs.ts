@@ -8,6 +8,7 @@ import { assert, errorMessage } from "@mesolite/base";
 import { ClientError, ClusterClient } from "@mesolite/client";
 import { nodeDisk } from "@mesolite/coordination";
 import {
+  canServe,
   type ClusterState,
   recoverAt,
   type Repair,
@@ -40,6 +41,8 @@ const requestTimeoutMs = 25_000;
 
 const masterSecrets = [
   "backupPassphrase",
+  "backupPassphrases",
+  "zkDigests",
   "masterCredentials",
   "httpCredentials",
   "zkOfMaster",
@@ -70,10 +73,14 @@ export async function runRepair<R extends Repair>(
 
 /** Asks the masters to list this machine at the target's address. @throws ClusterError */
 export async function rejoinCluster(identity: Identity, target: Target, masterUrls: readonly string[]): Promise<void> {
-  const { layout, ca, keys } = identity;
+  const { layout, access, keys } = identity;
   const response = understood(validate(rejoinResponseSchema, await requestRejoin(identity, target, masterUrls)));
   const { machine, certificate } = response;
   const view = understood(validateMachineView(response.view));
+  // A dropped master gets new keys only now that it is listed again.
+  if (view.rotation) await useLatestKeys(identity, masterUrls);
+  if (view.rotation && !canServe(access, view.rotation))
+    throw new ClusterError("unavailable", "Cannot get the cluster's new keys from a master. Run the command again");
   const isMaster = machine.role === "master";
   const master = isMaster
     ? { keys: required(layout.clusterKeys, keys), state: understood(validateClusterState(response.state)), isFirst: false }
@@ -82,13 +89,13 @@ export async function rejoinCluster(identity: Identity, target: Target, masterUr
     setZooKeeperAside: () => setZooKeeperAside(layout),
     saveState: async () => {
       for (const file of ["seedStores", ...(isMaster ? [] : masterSecrets)] as const) await rm(layout[file], { force: true });
-      await saveClusterFiles(layout, { ca, certificate, view, master });
+      await saveClusterFiles(layout, { ca: access.ca, certificate, view, master });
     },
   });
 }
 
 async function requestRejoin(
-  { config, ca, key }: Identity,
+  { config, access: { ca }, key }: Identity,
   { name, role, ip }: Target,
   urls: readonly string[],
 ): Promise<unknown> {
@@ -157,7 +164,9 @@ export async function restoreInPlace(
   const { revision, externalZooKeeper } = await storedView(identity);
   const own = { ...config, ip: target.ip, keySha256: keySha256(createPublicKey(key)) };
   const state = orThrow(restoreOn({ ...restored, state: { ...restored.state, externalZooKeeper } }, own, revision));
-  const files = await filesOfOnlyMaster(identity, identity.keys ?? restored.keys, state, true);
+  // The agents trust only the latest keys, which also open older backups.
+  const keys = identity.keys && identity.access.stage >= positionOf(restored.keys).stage ? identity.keys : restored.keys;
+  const files = await filesOfOnlyMaster(identity, keys, state, true);
   await runRepair(
     "restore",
     identity,
@@ -171,7 +180,7 @@ export async function restoreInPlace(
 }
 
 async function filesOfOnlyMaster(
-  { ca, key }: Identity,
+  { key }: Identity,
   keys: ClusterKeys,
   state: ClusterState,
   isFirst: boolean,
@@ -180,7 +189,7 @@ async function filesOfOnlyMaster(
   const [machine] = view.masters;
   assert(machine !== undefined && view.masters.length === 1, "this machine is the only master");
   const certificate = await issueCertificate(keys, machine, createPublicKey(key));
-  return { machine, ca, certificate, view, master: { keys, state, isFirst } };
+  return { machine, ca: trustedCas(keys), certificate, view, master: { keys, state, isFirst } };
 }
 
 function settingsOf({ name, role, ip, zookeeperId }: Machine, { flags }: Target): Partial<MachineConfig> {

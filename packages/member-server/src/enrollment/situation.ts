@@ -84,15 +84,19 @@ export async function storedView({ layout, keys }: Identity): Promise<MachineVie
   return keys && state ? viewOf(state, keys) : required(layout.view, await readJsonFile(layout.view, validateMachineView));
 }
 
-async function askMaster({ config, ca }: Identity, url: string, after: number): Promise<Report> {
+async function askMaster(identity: Identity, url: string, after: number): Promise<Report> {
+  const { config, access } = identity;
+  const { ca, stage } = access;
   const { id, ip, zookeeperId } = config;
   const transport = clusterTransport({ ca });
-  const client = new ClusterClient({ url, credential: machineCredential(config), transport, timeoutMs });
+  const client = new ClusterClient({ url, credential: machineCredential(identity), transport, timeoutMs });
   try {
     const { hasQuorum } = await client.call("GET /view", { query: { id, ip, zookeeperId, after } });
     return { url, standing: "listed", hasQuorum };
   } catch (error) {
     if (!(error instanceof ClientError)) throw error;
+    if (error.code === "unauthenticated") await useLatestKeys(identity, [url]);
+    if (access.stage > stage) return askMaster(identity, url, after);
     // Without a server ID, an interrupted return under another name shows only in the rejection of the previous name.
     const isRenamed = error.code === "unauthenticated" && config.role === "master" && zookeeperId === undefined;
     return { url, standing: isRenamed ? "moved" : standingOfCode(error.code), hasQuorum: false };

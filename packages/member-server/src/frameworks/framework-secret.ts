@@ -3,6 +3,7 @@
  * framework secret from the cluster's root key. It changes with the user's password.
  */
 import { randomBytes } from "node:crypto";
+import type { PasswordVerifiers, UserRecord } from "@mesolite/membership";
 import { clusterPassword } from "@mesolite/net";
 import { sha256 } from "../machine/certificates.ts";
 import { derivedKey } from "../machine/derived-secrets.ts";
@@ -10,13 +11,23 @@ import type { ClusterKeys } from "../machine/machine-config.ts";
 
 type RootKey = Pick<ClusterKeys, "rootKey">;
 
-export function frameworkSecret(
-  keys: RootKey,
-  user: { readonly passwordSha256: string; readonly passwordSalt?: string | undefined },
-): string {
+/** @param generation during a key rotation, a user has a secret for each of two */
+export function frameworkSecret(keys: ClusterKeys, user: PasswordVerifiers, generation: RootKey = keys): string {
   // A master of an earlier release keeps the old salt when it resets a password.
-  const password = user.passwordSalt && secretOf(keys, user.passwordSalt);
-  return password && sha256(password) === user.passwordSha256 ? password : secretOf(keys, user.passwordSha256);
+  return secretOf(generation, saltUnder(knownKeys(keys), user) ?? user.passwordSha256);
+}
+
+/** Replaces the password of a framework account if it can be derived from keys that a rotation has retired. */
+export function withoutRetiredPassword(keys: ClusterKeys, user: UserRecord): UserRecord {
+  const salt = saltUnder(acceptedKeys(keys), user) === undefined ? saltUnder(knownKeys(keys), user) : undefined;
+  return salt === undefined ? user : { ...user, ...verifiersOf(secretOf(keys, salt)), sessions: undefined };
+}
+
+/** Returns the user's salt if the password is derived from it and one of the generations. */
+function saltUnder(generations: readonly RootKey[], { passwordSalt, passwordSha256 }: PasswordVerifiers): string | undefined {
+  return passwordSalt && generations.some((one) => sha256(secretOf(one, passwordSalt)) === passwordSha256)
+    ? passwordSalt
+    : undefined;
 }
 
 /** The password of an account with the role `framework` is its framework secret. Store the salt with the account. */

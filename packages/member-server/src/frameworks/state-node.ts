@@ -3,7 +3,6 @@ import { creatorAcl, digestAcl, isZooKeeperError, parseZooKeeperAddress, permiss
 import { ClusterError } from "../cluster-error.ts";
 import { derivedPassword } from "../machine/derived-secrets.ts";
 import type { MasterContext } from "../masters/open-master.ts";
-import { superuserLogin } from "../zookeeper/logins.ts";
 
 /** Far more than a team needs. It stops a script that uses a new name for each run from filling ZooKeeper. */
 const maxFrameworksPerTeam = 200;
@@ -26,18 +25,21 @@ export async function ensureStateNode(
   const address = parseZooKeeperAddress(master);
   assert(address.ok, "the ZooKeeper address was validated");
   const user = team === undefined ? "administrators" : `team-${team}`;
-  const password = derivedPassword(context.keys, `framework/zookeeper/${user}`).slice(0, 32);
+  const { keys, ensemble } = context;
+  // A key rotation cannot move the nodes, and can change their ACLs only as the superuser.
+  const firstKeys = keys.retired?.[0] ?? keys;
+  const password = passwordOf(ensemble ? keys : firstKeys, user);
   const root = address.value.path.replace(/mesos$/, "frameworks");
-  const parent = `${root}/${user}-${derivedPassword(context.keys, `framework/path/${user}`).slice(0, 32)}`;
+  const parent = `${root}/${user}-${derivedPassword(firstKeys, `framework/path/${user}`).slice(0, 32)}`;
   const path = `${parent}/${name}`;
   const acl = [...creatorAcl, digestAcl(user, password, permission.all & ~permission.admin)];
   // Only the superuser can set a quota.
-  const login = context.ensemble && { credentials: superuserLogin(context.keys) };
-  const client = new ZooKeeper({ ...address.value, ...login, path: "/" }, { ...security, sessionTimeoutMs: timeoutMs });
+  const login = ensemble && { digests: () => superuserLogins(keys) };
+  const client = new ZooKeeper({ ...address.value, path: "/" }, { ...security, ...login, sessionTimeoutMs: timeoutMs });
   try {
     await client.ensurePath(root, { acl: creatorAcl, timeoutMs });
     await client.ensurePath(parent, { acl, timeoutMs });
-    if (context.ensemble) await ensureQuota(client, parent);
+    if (ensemble) await ensureQuota(client, parent);
     const names = await client.getChildren(parent, { timeoutMs });
     if (!names.includes(name)) {
       if (names.length >= maxFrameworksPerTeam)

@@ -1,12 +1,12 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { createSecureContext } from "node:tls";
 import type { ClusterWarning, ComponentName, ComponentStatus, MachineReport } from "@mesolite/api";
 import { parseJsonText, spanText } from "@mesolite/base";
 import type { Log } from "@mesolite/runtime";
 import { dockerSocketOf, operatorFlag } from "../components/operator-flags.ts";
 import { stopOrder } from "../components/runner.ts";
+import { trusting } from "../machine/cluster-transport.ts";
 import type { Identity } from "../machine/identity.ts";
 import { listenersOf } from "../components/ports.ts";
 import { Loops } from "../loops.ts";
@@ -31,7 +31,7 @@ const probes: Readonly<Record<ComponentName, Pick<ProbeTarget, "send"> & { reado
   proxy: { flag: "admin_port", send: health },
 };
 
-type Machine = Pick<Identity, "layout" | "config" | "ca">;
+type Machine = Pick<Identity, "layout" | "config" | "access">;
 
 /** Checks that the daemons, the Docker Engine and the disks of this machine work. It only reports, and restarts nothing. */
 export class HealthMonitor {
@@ -49,7 +49,7 @@ export class HealthMonitor {
   constructor(machine: Machine, components: () => readonly ComponentStatus[], log: Log) {
     this.#machine = machine;
     this.#components = components;
-    this.#secureContext = createSecureContext({ ca: machine.ca });
+    this.#secureContext = trusting(() => machine.access.ca);
     this.#loops = new Loops(log);
     const pauseMs = (history: DaemonHistory | undefined): number => (history?.isResponding ? intervalMs : retryIntervalMs);
     for (const name of stopOrder)
@@ -127,7 +127,7 @@ export class HealthMonitor {
       const component = this.#components().find((one) => one.name === name);
       if (!component) return void this.#histories.delete(name);
       const [history, address, { send, hasTls }] = [this.#historyOf(component), this.#addressOf(name), probes[name]];
-      if (address) await this.#probe(history, { address, send, secureContext: hasTls && this.#secureContext });
+      if (address) await this.#probe(history, { address, send, secureContext: hasTls && this.#secureContext() });
       else history.responded(undefined, performance.now());
     });
   }

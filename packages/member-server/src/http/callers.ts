@@ -1,14 +1,6 @@
 import { timingSafeEqual } from "node:crypto";
 import type { Secrets } from "@mesolite/http-api";
-import {
-  machinePrincipal,
-  marathonPrincipal,
-  rootPrincipal,
-  teamNamesOf,
-  unexpired,
-  userOf,
-  type UserRecord,
-} from "@mesolite/membership";
+import { machinePrincipal, marathonPrincipal, rootPrincipal, teamNamesOf, unexpired, userOf } from "@mesolite/membership";
 import { sha256 } from "../machine/certificates.ts";
 import { derivedPassword } from "../machine/derived-secrets.ts";
 import type { Identity } from "../machine/identity.ts";
@@ -28,10 +20,8 @@ export class Callers implements Secrets {
   }
 
   accepts(principal: string, secret: Uint8Array): boolean {
-    const [given, { hash = noHash, sessions = [] } = {}] = [Buffer.from(sha256(secret)), this.#find(principal)];
-    return [hash, ...sessions.map(({ passwordSha256 }) => passwordSha256)].some((one) =>
-      timingSafeEqual(given, Buffer.from(one)),
-    );
+    const [given, { hashes = [noHash] } = {}] = [Buffer.from(sha256(secret)), this.#find(principal)];
+    return hashes.some((one) => timingSafeEqual(given, Buffer.from(one)));
   }
 
   callerOf(principal: string): Caller | undefined {
@@ -40,22 +30,21 @@ export class Callers implements Secrets {
     return found && { principal, role: found.role, groups, teams: teamNamesOf({ groups }) };
   }
 
-  #find(
-    principal: string,
-  ): (Pick<Caller, "role"> & Partial<Caller> & Pick<UserRecord, "sessions"> & { readonly hash: string }) | undefined {
-    const { config, keys } = this.#identity;
-    if (principal === machinePrincipal(config.name)) return { role: "machine", hash: sha256(config.secret) };
+  #find(principal: string): (Pick<Caller, "role"> & Partial<Caller> & { readonly hashes: readonly string[] }) | undefined {
+    const { config, access, keys } = this.#identity;
+    if (principal === machinePrincipal(config.name)) return { role: "machine", hashes: access.secrets.map(sha256) };
     if (!keys) return undefined; // No other password may be sent to an agent machine.
+    const hashesOf = (purpose: Purpose): string[] => acceptedKeys(keys).map((one) => sha256(derivedPassword(one, purpose)));
     const { machines, users } = this.#replica.state;
-    if (principal === marathonPrincipal) return { role: "machine", hash: sha256(derivedPassword(keys, "marathon")) };
+    if (principal === marathonPrincipal) return { role: "machine", hashes: hashesOf("marathon") };
     const master = this.#replica.view.masters.find(({ name }) => rootPrincipal(name) === principal);
-    if (master) return { role: "admin", hash: sha256(derivedPassword(keys, `root/${master.id}`)) };
+    if (master) return { role: "admin", hashes: hashesOf(`root/${master.id}`) };
     const machine = machines.find(({ name }) => machinePrincipal(name) === principal);
-    if (machine) return { role: "machine", hash: sha256(derivedPassword(keys, `machine/${machine.id}`)) };
+    if (machine) return { role: "machine", hashes: hashesOf(`machine/${machine.id}`) };
     const [user] = unexpired(
       users.filter(({ name }) => name === principal),
       Date.now(),
     );
-    return user && { ...userOf(user), hash: user.passwordSha256, sessions: user.sessions };
+    return user && { ...userOf(user), hashes: [user, ...(user.sessions ?? [])].map(({ passwordSha256 }) => passwordSha256) };
   }
 }

@@ -28,7 +28,7 @@ export const frameworkRoutes = {
     const body = await readJsonBody(request, frameworkOperations.createFrameworkConfig.body, 4_096);
     const { keys, store, replica, ensemble, log } = context;
     const { account, team } = frameworkAccount(await store.read(), caller, body);
-    const ca = keys.ca.certificate;
+    const ca = trustedCas(keys);
     const { master: masters, zookeeper } = addressesOf(replica.view);
     const [, servers = ""] = zookeeper.split(/\/+/);
     const plainServers = plainServersOf(context, servers);

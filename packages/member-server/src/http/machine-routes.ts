@@ -17,6 +17,7 @@ import {
   checkNetworkJoin,
   type ClusterState,
   joinMachine,
+  keyRotationProtocol,
   machinePrincipal,
   type MachineRecord,
   markMember,
@@ -59,7 +60,10 @@ export interface MachineRoutesContext extends MasterContext {
 
 export const machineRoutes = {
   ...adoptionRoutes,
-  getCa: (_request, _caller, { keys }) => textResponse(200, keys.ca.certificate),
+  getCa({ query }, _caller, { keys }) {
+    const candidates = query.has("sha256") ? pastAndCurrentCas(keys).slice(-maxCaLinks - 1) : [];
+    return textResponse(200, candidates.find((ca) => certificateSha256(ca) === query.get("sha256")) ?? keys.ca.certificate);
+  },
   joinMachine: (request, _caller, context) => join(request, context),
   rejoinMachine: (request, _caller, context) => rejoinRoute(request, context),
   // A removed machine has no valid credentials, but must learn of its removal. The handler authenticates all other requests.
@@ -100,7 +104,8 @@ async function join(request: HttpRequest, context: MasterContext): Promise<HttpR
   const token = { id: body.tokenId, secretSha256: sha256(body.tokenSecret) };
   // Checking the token first keeps requests without a valid token out of the queue of changes.
   orThrow(checkJoinToken(await store.read(), token, role, Date.now()));
-  if (role === "master" && keys.secretKey !== undefined && body.protocol < adoptionProtocol)
+  const neededProtocol = knownKeys(keys).length > 1 ? keyRotationProtocol : keys.secretKey === undefined ? 0 : adoptionProtocol;
+  if (role === "master" && body.protocol < neededProtocol)
     throw new ClusterError(
       "versionTooOld",
       "Mesolite on this machine is too old to read this cluster's secrets. Upgrade it, and join again",

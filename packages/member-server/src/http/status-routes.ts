@@ -16,6 +16,7 @@ import {
   networkStatusOf,
   pauseWarnings,
   publicMachine,
+  rotationWarnings,
   subnetOf,
   validate,
   withUpgrade,
@@ -43,10 +44,16 @@ const inProgress = new WeakMap<SettingsContext["store"], Promise<ClusterStatus>>
 export const statusRoutes = {
   getOpenApi: () => jsonResponse(clusterOpenApiDocument(releaseInfo().version)),
   getWhoami: (_request, caller) => jsonResponse(caller),
-  getAddresses(request, _caller, { replica }) {
+  getAddresses(request, _caller, { replica, keys }) {
     const isListed = booleanParameter(request, "machines");
     const machines = isListed ? replica.state.machines.map(({ name, ip, agentId }) => ({ name, ip, agentId })) : undefined;
-    return jsonResponse({ ...addressesOf(replica.view), machines });
+    const trust = keys.retired && {
+      ca: trustedCas({ ...keys, next: undefined }),
+      caHashes: pastAndCurrentCas(keys)
+        .slice(-maxCaLinks - 2)
+        .map(certificateSha256),
+    };
+    return jsonResponse({ ...addressesOf(replica.view), ...trust, machines });
   },
   getStatus: async (_request, _caller, context) => jsonResponse(await sharedStatus(context)),
   async checkContainers({ params: { name = "" } }, _caller, { store, machines }) {
@@ -136,7 +143,7 @@ export async function clusterStatus(context: SettingsContext, records = context.
   const warnings = [...diagnosed.warnings, ...pauseWarnings(survey?.pause), ...droppedWarnings(droppedMachines, volumes)];
   warnings.push(...settingsWarnings(context.catalog, store.current, flags), ...artifacts, ...backups);
   if (store.current.settings?.values["backup.repository"]) warnings.push(...resticWarnings(machines));
-  warnings.push(...(await adoptionWarnings(current, survey?.awaited)), ...channelWarnings(current));
+  warnings.push(...(await adoptionWarnings(current, survey?.awaited)), ...channelWarnings(current), ...rotationWarnings(current));
   if (info && !survey)
     warnings.push({
       code: "agentsUnknown",

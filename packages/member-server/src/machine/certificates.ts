@@ -5,13 +5,15 @@ import type { Machine } from "@mesolite/api";
 import { agentUnit } from "@mesolite/net";
 import { ClusterError } from "../cluster-error.ts";
 import type { Layout } from "./layout.ts";
-import type { ClusterKeys } from "./machine-config.ts";
+import type { Authority, ClusterKeys } from "./machine-config.ts";
 import { readTextIfExists, writeFileAtomically } from "./machine-files.ts";
 
 export const dayMs = 86_400_000;
 const lifetimeMs = 90 * dayMs;
 /** Certificates are valid from the past, so that a machine whose clock is behind accepts them. */
 export const backdateMs = 3_600_000;
+/** A client can miss this many key rotations. libmesos accepts no longer chain by default. */
+export const maxCaLinks = 3;
 /** The organizational unit in the certificates of master machines. A machine cannot choose it. */
 export const masterUnit = "masters";
 
@@ -63,7 +65,7 @@ export async function issueCertificate(
   nowMs = Date.now(),
 ): Promise<string> {
   const { signCertificate } = await import("@mesolite/net/make-certificates");
-  return signCertificate(ca, {
+  const certificate = signCertificate(ca, {
     // An agent machine chooses its own name, which could be the name by which clients reach the masters. Clients fall back to the
     // common name, so the name is omitted there too.
     ...(role === "master" ? { name, unit: masterUnit, hosts: [ip, name] } : { name: ip, unit: agentUnit, hosts: [ip] }),
@@ -71,6 +73,21 @@ export async function issueCertificate(
     from: new Date(nowMs - backdateMs),
     until: new Date(nowMs + lifetimeMs),
   });
+  return withLinks(certificate, ca);
+}
+
+/** Appends the certificates with which a client that trusts an earlier CA accepts this one. */
+export function withLinks(certificate: string, { links = [] }: Authority): string {
+  return certificate + links.join("");
+}
+
+export function isIssuedBy(certificate: string, ca: string): boolean {
+  return new X509Certificate(certificate).verify(new X509Certificate(ca).publicKey);
+}
+
+/** The validity of a new CA. */
+export function caValidity(): { readonly from: Date; readonly until: Date } {
+  return { from: new Date(Date.now() - backdateMs), until: new Date(Date.now() + 20 * 365 * dayMs) };
 }
 
 export function expiryMs(pem: string): number {

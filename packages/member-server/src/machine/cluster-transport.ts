@@ -2,13 +2,13 @@
 import { X509Certificate } from "node:crypto";
 import type { IncomingMessage } from "node:http";
 import { type Agent, request, type RequestOptions } from "node:https";
-import { checkServerIdentity, createSecureContext, type PeerCertificate } from "node:tls";
+import { checkServerIdentity, createSecureContext, type PeerCertificate, type SecureContext } from "node:tls";
 import { clusterApiPath, type Transport } from "@mesolite/client";
 import { masterUnit } from "./certificates.ts";
 
 export interface ClusterTransportOptions {
-  /** The only trusted CA, in PEM format. */
-  readonly ca: string;
+  /** The only trusted CAs, in PEM format. A transport that may outlive a key rotation needs a function. */
+  readonly ca: string | (() => string);
   /** Whether agent machines are accepted as servers. By default, nothing is sent unless the certificate is a master's. */
   readonly allowsAgents?: boolean;
   readonly maxResponseBytes?: number;
@@ -25,15 +25,25 @@ export function clusterTransport(options: ClusterTransportOptions): Transport {
     (allowsAgents || certificate.subject.OU === masterUnit
       ? undefined
       : Object.assign(new Error("the server's certificate is not that of a master"), { name: "TlsProblem" }));
-  const secureContext = createSecureContext({ ca });
-  const tls = { secureContext, localAddress, agent: agent ?? false, rejectUnauthorized: true, checkServerIdentity: check };
+  const secureContext = trusting(typeof ca === "string" ? () => ca : ca);
+  const tls = { localAddress, agent: agent ?? false, rejectUnauthorized: true, checkServerIdentity: check };
   return async ({ method, url, headers, body, signal }) => {
-    const response = await send(url, { ...tls, method, headers, signal }, body);
+    const response = await send(url, { ...tls, secureContext: secureContext(), method, headers, signal }, body);
     return {
       status: response.statusCode ?? 0,
       headers: Object.fromEntries(Object.entries(response.headers).map(([name, value]) => [name, value?.toString()])),
       body: limited(response, options.maxResponseBytes ?? Infinity),
     };
+  };
+}
+
+/** Returns a function that returns the TLS context for the current CAs. */
+export function trusting(currentCa: () => string): () => SecureContext {
+  let cached: { readonly ca: string; readonly context: SecureContext } | undefined;
+  return () => {
+    const ca = currentCa();
+    if (cached?.ca !== ca) cached = { ca, context: createSecureContext({ ca }) };
+    return cached.context;
   };
 }
 

@@ -1,8 +1,8 @@
 import { createHmac } from "node:crypto";
 import { clusterPassword } from "@mesolite/net";
-import type { ClusterKeys } from "./machine-config.ts";
+import type { ClusterKeys, RootKeys } from "./machine-config.ts";
 
-type Purpose =
+export type Purpose =
   | "marathon"
   | "zookeeper"
   | "zookeeper-admin"
@@ -24,4 +24,9 @@ export function derivedKey({ rootKey }: Pick<ClusterKeys, "rootKey">, purpose: P
 export function derivedPassword(keys: Pick<ClusterKeys, "rootKey">, purpose: Purpose): string {
   const key = derivedKey(keys, purpose);
   return /^(marathon$|machine\/|root\/)/.test(purpose) ? clusterPassword(key) : key.toString("hex");
+}
+
+/** Returns the key of Marathon's secrets. */
+export function secretKeyOf(keys: RootKeys): Buffer {
+  return keys.secretKey ? Buffer.from(keys.secretKey, "base64") : derivedKey(keys, "secrets");
 }

@@ -35,6 +35,8 @@ export function layoutOf(dir: string) {
     seedStores: secret("seed.backup"),
     /** The passphrase of the files in `backups`. Only on masters. */
     backupPassphrase: secret("backup-passphrase"),
+    /** That passphrase, and then those from before each key rotation. Only on masters. */
+    backupPassphrases: secret("backup-passphrases"),
     /** The `AdoptedAgent`. Only on a machine that has taken over an agent. */
     adopted: secret("adopted.json"),
     /** The CLI's context on this machine. */
@@ -60,6 +62,8 @@ export function layoutOf(dir: string) {
     zkOfMaster: config("zk-master"),
     /** The address of Marathon's state, with the password. Only on masters. */
     zkOfMarathon: config("zk-marathon"),
+    /** The logins for ZooKeeper. Empty until the first key rotation. Only on masters. */
+    zkDigests: config("zk-digests"),
     /** The URLs of all Marathon instances, separated by commas. */
     marathons: config("marathons"),
     /** The addresses of all machines, which can reach the agent's private ports. */

@@ -1,5 +1,5 @@
 import type { ComponentName, Machine } from "@mesolite/api";
-import type { Suspension } from "@mesolite/membership";
+import type { KeyPosition, Suspension } from "@mesolite/membership";
 
 /** The settings of this machine. */
 export interface MachineConfig extends Pick<Machine, "id" | "name" | "role" | "ip" | "ports" | "zookeeperId" | "joinedAtMs"> {
@@ -7,6 +7,12 @@ export interface MachineConfig extends Pick<Machine, "id" | "name" | "role" | "i
   readonly clusterId: string;
   /** The password of the machine's principal. */
   readonly secret: string;
+  /** Present after a key rotation. `salt` is the first password, on which the names of some files depend. */
+  readonly rotated?: KeyPosition & {
+    readonly caHashes: readonly string[];
+    readonly otherSecrets: readonly string[];
+    readonly salt: string;
+  };
   /** Whether systemd or the member daemon restarts the other daemons. */
   readonly supervisor: "systemd" | "foreground";
   /** Whether a Docker Engine has responded in any run of `init` or `join`. */

@@ -27,6 +27,13 @@ const configSchema = object({
   joinedAtMs,
   clusterId: string(),
   secret: string(),
+  rotated: object({
+    stage: integer(),
+    caSha256: string(),
+    caHashes: array(string()),
+    otherSecrets: array(string()),
+    salt: string(),
+  }).optional(),
   supervisor: enumOf(["systemd", "foreground"]),
   flags: record(array(string())),
   flagsRevision: integer().optional(),

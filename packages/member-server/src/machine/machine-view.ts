@@ -10,12 +10,15 @@ import {
 } from "@mesolite/membership";
 import { publicKeyOf } from "@mesolite/net";
 import { sha256 } from "./certificates.ts";
+import { acceptedKeys, advancedKeys } from "./key-generations.ts";
 import type { ClusterKeys } from "./machine-config.ts";
 import { serviceVerifiers } from "./passwords.ts";
 
 /** Returns the part of the state that agent machines receive. It has no password hashes and no join tokens. */
 export function viewOf(state: ClusterState, keys: ClusterKeys): MachineView {
-  const { revision, clusterId, name, externalZooKeeper, users } = state;
+  const { revision, clusterId, name, externalZooKeeper, users, rotation } = state;
+  // All masters must send the same view for a revision, also one that has yet to save the keys for it.
+  const [current = keys, other] = acceptedKeys(advancedKeys(keys, rotation));
   const masters = mastersOf(state);
   return {
     revision,
@@ -31,7 +34,9 @@ export function viewOf(state: ClusterState, keys: ClusterKeys): MachineView {
     teams: teamsOf(state),
     masters,
     addresses: state.machines.map(({ ip }) => ip),
-    serviceKeys: serviceVerifiers(state, keys, publicKeyOf),
+    serviceKeys: serviceVerifiers(state, current, publicKeyOf),
+    otherServiceKeys: other && serviceVerifiers(state, other, publicKeyOf),
+    rotation,
     network: networkViewOf(state),
     upgrade: upgradeTurnOf(state.upgrade),
   };

@@ -2,7 +2,7 @@ import { type ClusterState, marathonPrincipal, mastersOf, type PasswordVerifiers
 import { publicKeyOf } from "@mesolite/net";
 import { sha256 } from "./certificates.ts";
 import { derivedPassword } from "./derived-secrets.ts";
-import type { ClusterKeys } from "./machine-config.ts";
+import type { RootKeys } from "./machine-config.ts";
 
 export function verifiersOf(password: string): PasswordVerifiers {
   return { passwordSha256: sha256(password), publicKey: publicKeyOf(password) };
@@ -11,7 +11,7 @@ export function verifiersOf(password: string): PasswordVerifiers {
 /** Applies `verifierOf` to the passwords of Marathon and of the masters' local administrators. Returns the results by principal. */
 export function serviceVerifiers(
   state: ClusterState,
-  keys: ClusterKeys,
+  keys: RootKeys,
   verifierOf: (password: string) => string,
 ): Readonly<Record<string, string>> {
   return Object.fromEntries([

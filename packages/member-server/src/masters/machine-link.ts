@@ -31,7 +31,7 @@ export class MachineLink {
   constructor(context: MemberContext) {
     const { keys, config } = context;
     this.#context = context;
-    const options = { ca: keys.ca.certificate, localAddress: config.ip };
+    const options = { ca: () => trustedCas(keys), localAddress: config.ip };
     this.#transport = clusterTransport({ ...options, allowsAgents: true, maxResponseBytes: 64_000 });
   }
 

@@ -22,12 +22,13 @@ export interface MasterContext extends MemberContext {
 }
 
 /** The caller must close the store. */
-export function openMaster({ layout, config, ca }: Identity, keys: ClusterKeys, replica: Replica, log: Log): MasterContext {
+export function openMaster({ layout, config, access }: Identity, keys: ClusterKeys, replica: Replica, log: Log): MasterContext {
   const isManaged = replica.view.externalZooKeeper === undefined;
-  const security = isManaged ? { tls: () => ({ ca }) } : externalSecurity(config.flags, log);
+  const transportSecurity = isManaged ? { tls: () => ({ ca: access.ca }) } : externalSecurity(config.flags, log);
+  const security = { ...transportSecurity, digests: () => digestsOf(keys) };
   const urlOf = (node: "mesos" | "marathon" | "cluster"): string => zookeeperUrl(replica.view, node, loginOf(keys));
   const store = new ZooKeeperStateStore({ replica, security, url: () => urlOf("cluster") });
-  const transport = clusterTransport({ ca });
+  const transport = clusterTransport({ ca: () => access.ca });
   const clientOptions = (daemon: keyof MachinePorts, timeoutMs: number | undefined): ClientOptions => {
     const masters = [config, ...memberMasters(replica.view).filter(({ id }) => id !== config.id)];
     return {

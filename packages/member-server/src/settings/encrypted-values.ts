@@ -1,5 +1,6 @@
 /** Secret settings are encrypted in the cluster state, because ZooKeeper's files and backups are not. */
 import { createCipheriv, createDecipheriv, createHmac } from "node:crypto";
+import type { ClusterState } from "@mesolite/membership";
 import { derivedKey } from "../machine/derived-secrets.ts";
 import type { ClusterKeys } from "../machine/machine-config.ts";
 import { isSecret } from "./key-rules.ts";
@@ -31,10 +32,33 @@ export function encodeValues(keys: ClusterKeys | undefined, values: Readonly<Rec
 
 export function decodeValue(keys: ClusterKeys, stored: string): string {
   if (!stored.startsWith(prefix)) return stored;
+  const value = decrypt(keys, stored);
+  if (value === undefined) throw new Error("a setting is encrypted with a key that this master does not have");
+  return value;
+}
+
+function decrypt(keys: ClusterKeys, stored: string): string | undefined {
   const bytes = Buffer.from(stored.slice(prefix.length), "base64");
-  const decipher = createDecipheriv("aes-256-gcm", derivedKey(keys, "settings"), bytes.subarray(0, nonceBytes));
-  decipher.setAuthTag(bytes.subarray(-tagBytes));
-  return Buffer.concat([decipher.update(bytes.subarray(nonceBytes, -tagBytes)), decipher.final()]).toString();
+  for (const generation of knownKeys(keys)) {
+    try {
+      const decipher = createDecipheriv("aes-256-gcm", derivedKey(generation, "settings"), bytes.subarray(0, nonceBytes));
+      decipher.setAuthTag(bytes.subarray(-tagBytes));
+      return Buffer.concat([decipher.update(bytes.subarray(nonceBytes, -tagBytes)), decipher.final()]).toString();
+    } catch {
+      // The value is from another generation.
+    }
+  }
+  return undefined;
+}
+
+/** Returns the state with all encrypted values under the current key, or `state` itself if they already are. */
+export function reencrypted(keys: ClusterKeys, state: ClusterState): ClusterState {
+  const { settings, notifications } = state;
+  const text = JSON.stringify({ settings, notifications }, (_name, stored: unknown) => {
+    const value = typeof stored === "string" && stored.startsWith(prefix) ? decrypt(keys, stored) : undefined;
+    return value === undefined ? stored : encryptValue(keys, value);
+  });
+  return text === JSON.stringify({ settings, notifications }) ? state : { ...state, ...(JSON.parse(text) as object) };
 }
 
 export function shownValue(stored: string): { readonly value: string; readonly isHidden?: true } {

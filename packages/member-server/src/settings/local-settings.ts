@@ -197,7 +197,11 @@ export class LocalSettings {
       const spec = catalog.specs.get(key);
       const acceptsFile = spec && daemonOfKey(key) && spec.type !== "address" && !namesFile(spec, value);
       if (!acceptsFile || value === "" || !isSecret(key, value)) return value;
-      const digest = createHmac("sha256", identity.config.secret).update(value).digest("hex").slice(0, 16);
+      const { rotated, secret } = identity.config;
+      const digest = createHmac("sha256", rotated?.salt ?? secret)
+        .update(value)
+        .digest("hex")
+        .slice(0, 16);
       const path = join(dirname(identity.layout.credential), secretFilePrefix + digest);
       this.#secrets.set(path, value);
       return `file://${path}`;

@@ -13,7 +13,6 @@ import { parseEnsemble } from "../enrollment/existing-ensemble.ts";
 import { joinCluster } from "../enrollment/join-cluster.ts";
 import { recoverAlone, rejoinCluster, restoreInPlace } from "../enrollment/repairs.ts";
 import { observeSituation, type Situation, storedView } from "../enrollment/situation.ts";
-import { certificateSha256 } from "../machine/certificates.ts";
 import { type Identity, readIdentity } from "../machine/identity.ts";
 import type { MachineConfig } from "../machine/machine-config.ts";
 import { hasAddress, missingAddressError } from "../machine/presence.ts";
@@ -65,8 +64,7 @@ async function checkSameSetup(
   identity: Identity,
   token: JoinToken | undefined,
 ): Promise<void> {
-  if (token && token.caSha256 !== certificateSha256(identity.ca))
-    throw mismatch(identity, "and the token is for another cluster");
+  if (token && !(await isOwnCa(identity, token))) throw mismatch(identity, "and the token is for another cluster");
   if (supervisor !== identity.config.supervisor)
     throw mismatch(identity, supervisor === "systemd" ? "with --foreground" : "without --foreground");
   const difference = goal.command === "init" ? await clusterDifference(goal, identity) : undefined;

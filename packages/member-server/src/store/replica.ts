@@ -1,4 +1,11 @@
-import { type ClusterState, type MachineView, validateClusterState, validateMachineView } from "@mesolite/membership";
+import {
+  canServe,
+  type ClusterState,
+  type MachineView,
+  type RotationRecord,
+  validateClusterState,
+  validateMachineView,
+} from "@mesolite/membership";
 import { assert } from "@mesolite/base";
 import { serialQueue } from "../components/runner.ts";
 import type { Identity } from "../machine/identity.ts";
@@ -10,6 +17,8 @@ import { isCompleteView, viewOf, withKnownNetwork } from "../machine/machine-vie
  * the whole state, and an agent has only the view.
  */
 export class Replica {
+  /** Called when there is a sign that this machine has missed a key rotation. */
+  onOutdatedKeys = (_rotation?: RotationRecord): void => {};
   readonly #identity: Identity;
   readonly #listeners = new Set<() => void>();
   readonly #enqueue = serialQueue();
@@ -64,8 +73,10 @@ export class Replica {
   }
 
   adoptState(state: ClusterState): void {
-    const { keys, config } = this.#identity;
+    const { keys, config, access } = this.#identity;
     if (!keys || !this.#isNewer(state)) return;
+    // Without the keys, this master could neither read the settings nor give the agents a correct view.
+    if (state.rotation && !canServe(access, state.rotation)) return this.onOutdatedKeys(state.rotation);
     this.#state = state;
     this.#view = viewOf(state, keys);
     this.#isRemoved ||= state.removedIds.includes(config.id);

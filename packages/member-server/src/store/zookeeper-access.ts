@@ -10,6 +10,11 @@ export function loginOf(keys: ClusterKeys): string {
   return keys.externalZooKeeperLogin ?? zooKeeperLogin(keys);
 }
 
+/** Returns the logins that a session needs once the keys have been rotated. New nodes belong to the first one. */
+export function digestsOf(keys: ClusterKeys): string[] {
+  return keys.externalZooKeeperLogin !== undefined || knownKeys(keys).length === 1 ? [] : acceptedKeys(keys).map(zooKeeperLogin);
+}
+
 /** Returns the TLS and SASL settings for an existing ensemble, which are those of the master on this machine. @throws StartError */
 export function externalSecurity(flags: MachineConfig["flags"], log: Pick<Log, "warn">): ZkSecurity {
   const flag = (name: string): string | undefined => operatorFlag(flags, "master", name);

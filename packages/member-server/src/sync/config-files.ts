@@ -17,7 +17,7 @@ import { publicKeyOf } from "@mesolite/net";
 import { recoveryPassphrase } from "../backup/encrypted-keys.ts";
 import { frameworkSecret } from "../frameworks/framework-secret.ts";
 import { sha256 } from "../machine/certificates.ts";
-import { derivedKey, derivedPassword } from "../machine/derived-secrets.ts";
+import { derivedPassword } from "../machine/derived-secrets.ts";
 import { type Identity, machineCredential, rootCredential } from "../machine/identity.ts";
 import { writeIfChanged, writeJson } from "../machine/machine-files.ts";
 import { serviceVerifiers } from "../machine/passwords.ts";
@@ -29,36 +29,15 @@ import { loginOf } from "../store/zookeeper-access.ts";
 /** Deriving this many passwords blocks the event loop for about 3 ms. */
 const machinesPerTurn = 200;
 
-export async function writeConfigFiles({ layout, config, ca, keys }: Identity, replica: Replica): Promise<void> {
+export async function writeConfigFiles(identity: Identity, replica: Replica): Promise<void> {
+  const { layout, config } = identity;
   const { view } = replica;
+  const { ca, secrets } = identity.access;
+  const keys = identity.keys && { ...identity.keys };
   const addresses = addressesOf(view);
-  const own = machineCredential(config);
-  if (keys) {
-    const secrets: Record<string, string> = { [marathonPrincipal]: derivedPassword(keys, "marathon") };
-    const hashes: Record<string, string> = {};
-    for (const [index, { id, name }] of replica.state.machines.entries()) {
-      if (index % machinesPerTurn === 0) await nextTurn();
-      const secret = derivedPassword(keys, `machine/${id}`);
-      secrets[machinePrincipal(name)] = secret;
-      hashes[machinePrincipal(name)] = sha256(secret);
-    }
-    const accounts = {
-      users: unexpired(replica.state.users, Date.now()),
-      serviceHashes: serviceVerifiers(replica.state, keys, sha256),
-    };
-    const schedulers = accounts.users.filter(({ role }) => role !== "viewer");
-    const frameworkSecrets = new Map(schedulers.map((user) => [user.name, frameworkSecret(keys, user)]));
-    await writeIfChanged(layout.masterCredentials, renderMasterCredentials(accounts, secrets, frameworkSecrets));
-    await writeIfChanged(layout.httpCredentials, renderHttpCredentials(accounts, hashes));
-    const restarting = replica.state.machines.find(({ id }) => view.upgrade?.mayInstall && id === view.upgrade.machineId);
-    await writeIfChanged(layout.restartingAgents, `${restarting?.agentId ?? ""}\n`);
-    await writeIfChanged(layout.zkOfMaster, zookeeperUrl(view, "mesos", loginOf(keys)));
-    await writeIfChanged(layout.zkOfMarathon, zookeeperUrl(view, "marathon", loginOf(keys)));
-    await writeIfChanged(layout.marathonSecret, derivedPassword(keys, "marathon"));
-    await writeIfChanged(layout.secretKey, keys.secretKey ? Buffer.from(keys.secretKey, "base64") : derivedKey(keys, "secrets"));
-    await writeIfChanged(layout.backupPassphrase, `${recoveryPassphrase(keys)}\n`);
-  }
-  const ownKey = { [own.principal]: publicKeyOf(own.secret) };
+  const own = machineCredential(identity);
+  if (keys) await writeMasterFiles(layout, keys, replica);
+  const ownKey = { [own.principal]: secrets.map(publicKeyOf) };
   await writeIfChanged(
     layout.agentCredentials,
     renderAgentCredentials({ ...view, users: unexpired(view.users, Date.now()) }, ownKey, config),
@@ -79,4 +58,42 @@ export async function writeConfigFiles({ layout, config, ca, keys }: Identity, r
   // The key stays the same, because running executors have tokens that it has signed.
   if (!existsSync(layout.executorKey)) await writeIfChanged(layout.executorKey, randomBytes(32).toString("hex"));
   await writeJson(layout.context, { ...addresses, ca, ...(keys ? rootCredential(config, keys) : own) });
+}
+
+async function writeMasterFiles(layout: Layout, keys: ClusterKeys, { state, view }: Replica): Promise<void> {
+  const accepted = acceptedKeys(keys);
+  const secrets: Record<string, string[]> = { [marathonPrincipal]: accepted.map((one) => derivedPassword(one, "marathon")) };
+  const hashes: Record<string, string[]> = {};
+  for (const [index, { id, name }] of state.machines.entries()) {
+    if (index % machinesPerTurn === 0) await nextTurn();
+    const passwords = accepted.map((one) => derivedPassword(one, `machine/${id}`));
+    secrets[machinePrincipal(name)] = passwords;
+    hashes[machinePrincipal(name)] = passwords.map(sha256);
+  }
+  const serviceHashes: Record<string, string[]> = {};
+  for (const [principal, hash] of accepted.flatMap((one) => Object.entries(serviceVerifiers(state, one, sha256))))
+    (serviceHashes[principal] ??= []).push(hash);
+  const accounts = { users: unexpired(state.users, Date.now()), serviceHashes };
+  const schedulers = accounts.users.filter(({ role }) => role !== "viewer");
+  const frameworkSecrets = new Map(
+    schedulers.map((user) => [user.name, accepted.map((one) => frameworkSecret(keys, user, one))]),
+  );
+  await writeIfChanged(layout.masterCredentials, renderMasterCredentials(accounts, secrets, frameworkSecrets));
+  await writeIfChanged(layout.httpCredentials, renderHttpCredentials(accounts, hashes));
+  const restarting = state.machines.find(({ id }) => view.upgrade?.mayInstall && id === view.upgrade.machineId);
+  await writeIfChanged(layout.restartingAgents, `${restarting?.agentId ?? ""}\n`);
+  await writeIfChanged(layout.zkDigests, digestsOf(keys).join("\n"));
+  await writeIfChanged(layout.zkOfMaster, zookeeperUrl(view, "mesos", loginOf(keys)));
+  await writeIfChanged(layout.zkOfMarathon, zookeeperUrl(view, "marathon", loginOf(keys)));
+  await writeIfChanged(layout.marathonSecret, derivedPassword(keys, "marathon"));
+  await writeIfChanged(layout.secretKey, secretKeyFile(keys));
+  await writeIfChanged(layout.backupPassphrase, `${recoveryPassphrase(keys)}\n`);
+  await writeIfChanged(layout.backupPassphrases, `${recoveryPassphrases(keys)}\n`);
+}
+
+function secretKeyFile(keys: ClusterKeys): string | Buffer {
+  if (knownKeys(keys).length === 1) return secretKeyOf(keys);
+  const textOf = (one: RootKeys): string => secretKeyOf(one).toString("base64");
+  const accepted = acceptedKeys(keys).map(textOf);
+  return JSON.stringify({ keys: accepted, retired: (keys.retired ?? []).map(textOf).filter((key) => !accepted.includes(key)) });
 }

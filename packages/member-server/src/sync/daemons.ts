@@ -27,6 +27,8 @@ export class Daemons {
   #writtenFlags: Identity["config"]["flags"] | undefined;
   /** When a session or a token in the written files expires. */
   #writtenUntilMs = 0;
+  #writtenSecrets: readonly string[] | undefined;
+  #zookeeperRevision = 0;
   #hasStarted = false;
   readonly #enqueueWrite = serialQueue();
   readonly #specs = new Map<ServiceComponent, { readonly words: readonly string[]; readonly spec: ProcessSpec }>();
@@ -60,6 +62,11 @@ export class Daemons {
     return this.#writtenView?.revision ?? 0;
   }
 
+  /** The revision of the cluster state to which the running ZooKeeper server conforms. */
+  get zookeeperRevision(): number {
+    return this.#zookeeperRevision;
+  }
+
   /** Whether `ensure` has been called. */
   get hasStarted(): boolean {
     return this.#hasStarted;
@@ -68,7 +75,9 @@ export class Daemons {
   writeFiles(): Promise<void> {
     return this.#enqueueWrite(async () => {
       const [{ view }, { flags }] = [this.#replica, this.#identity.config];
-      if (view === this.#writtenView && flags === this.#writtenFlags && Date.now() < this.#writtenUntilMs) return;
+      const { secrets } = this.#identity.access;
+      const isSame = view === this.#writtenView && flags === this.#writtenFlags && secrets === this.#writtenSecrets;
+      if (isSame && Date.now() < this.#writtenUntilMs) return;
       const untilMs = nextExpiryMs(view.users, Date.now());
       await this.#replica.save();
       await writeConfigFiles(this.#identity, this.#replica);
@@ -76,6 +85,7 @@ export class Daemons {
       await saveSpareCopies(this.#identity.layout);
       this.#writtenView = view;
       this.#writtenFlags = flags;
+      this.#writtenSecrets = secrets;
       this.#writtenUntilMs = untilMs;
     });
   }
@@ -160,6 +170,9 @@ export class Daemons {
   }
 
   async #ensureZooKeeper(): Promise<void> {
-    if (this.#zookeeper) await this.#runner.ensure("zookeeper", await this.#zookeeper.prepare(this.#replica.view.masters));
+    const [{ keys, config }, { view }] = [this.#identity, this.#replica];
+    if (this.#zookeeper && keys)
+      await this.#runner.ensure("zookeeper", await this.#zookeeper.prepare(view.masters, serverKeys(keys, view, config.id)));
+    this.#zookeeperRevision = view.revision;
   }
 }

@@ -49,6 +49,13 @@ export class MachineCertificate {
     return true;
   }
 
+  /** Replaces a certificate that the current CA has not issued. */
+  async followCa(signal: AbortSignal): Promise<void> {
+    const isCurrent = (): boolean => isIssuedBy(this.#pem, this.#identity.access.ca);
+    if (!isCurrent()) await this.#renew(signal);
+    if (!isCurrent()) throw new Error("the master has issued the certificate with another CA");
+  }
+
   async #renew(signal?: AbortSignal): Promise<void> {
     const { keys, config, key } = this.#identity;
     const pem = keys

@@ -29,7 +29,8 @@ const maxResponseBytes = 4_000_000;
 export class MasterLink {
   readonly #identity: Identity;
   readonly #replica: Replica;
-  readonly #agent = new Agent({ keepAlive: true, maxFreeSockets: 1 });
+  /** A resumed session would skip the check against the current CA. */
+  readonly #agent = new Agent({ keepAlive: true, maxFreeSockets: 1, maxCachedSessions: 0 });
   readonly #transport: Transport;
   /** Selects the master that an agent polls. The random start spreads the agents over the masters. */
   #turn = randomInt(1_000);
@@ -42,7 +43,7 @@ export class MasterLink {
   constructor(identity: Identity, replica: Replica) {
     this.#identity = identity;
     this.#replica = replica;
-    this.#transport = clusterTransport({ ca: identity.ca, agent: this.#agent, maxResponseBytes });
+    this.#transport = clusterTransport({ ca: () => identity.access.ca, agent: this.#agent, maxResponseBytes });
     const { config, keys } = identity;
     if (config.suspension === "moved" || config.suspension === "dropped") this.#dismiss(config.suspension);
     if (!keys) return;
@@ -59,12 +60,12 @@ export class MasterLink {
 
   /** Whether this agent machine has polled each of its masters in vain since it last saw a quorum. */
   get hasLostMasters(): boolean {
-    return this.#misses >= this.#urls().length;
+    return this.#misses >= this.urls().length;
   }
 
   /** Waits for a change at one master. After a failure, or if that master has no quorum, the next call tries another master. */
   async poll(signal: AbortSignal): Promise<void> {
-    const urls = this.#urls();
+    const urls = this.urls();
     try {
       const hasQuorum = await this.fetchView(urls[this.#turn % urls.length] ?? "", this.#isConnected, signal);
       // A master of an earlier release omits fields, so after each wait the next master is asked for the whole view.
@@ -85,7 +86,7 @@ export class MasterLink {
    * was down, or that a recovery has dropped it. Unavailable masters are ignored, because the status reports them.
    */
   async checkPeers(signal: AbortSignal): Promise<void> {
-    await Promise.allSettled(this.#urls().map((url) => this.fetchView(url, false, signal)));
+    await Promise.allSettled(this.urls().map((url) => this.fetchView(url, false, signal)));
   }
 
   /**
@@ -111,6 +112,7 @@ export class MasterLink {
       replica.confirmMembership(isMember);
       return hasQuorum;
     } catch (error) {
+      if (error instanceof ClientError && error.status === 401) replica.onOutdatedKeys();
       const standing = error instanceof ClientError ? standingOfCode(error.code) : undefined;
       if (standing === undefined || standing === "unknown") throw error;
       this.#dismiss(standing);
@@ -121,19 +123,19 @@ export class MasterLink {
   /** This request and that of `certify` are idempotent, so they may be repeated on another master. */
   async reportReady(signal: AbortSignal): Promise<void> {
     const options = { params: { name: this.#identity.config.name }, signal, isReadOnly: true };
-    await this.#connect(this.#urls(), changeTimeoutMs).call("POST /machines/{name}/ready", options);
+    await this.#connect(this.urls(), changeTimeoutMs).call("POST /machines/{name}/ready", options);
     this.#replica.confirmMembership(true);
   }
 
   async certify(publicKey: string, signal?: AbortSignal): Promise<string> {
     const options = { body: { publicKey }, signal, isReadOnly: true };
-    return (await this.#connect(this.#urls(), changeTimeoutMs).call("POST /certificate", options)).certificate;
+    return (await this.#connect(this.urls(), changeTimeoutMs).call("POST /certificate", options)).certificate;
   }
 
   /** Tries each master, because one of an earlier release lacks the route. */
   async registerLink(body: LinkRequest, signal: AbortSignal): Promise<void> {
     const options = { params: { name: this.#identity.config.name }, body, signal };
-    const urls = this.#urls();
+    const urls = this.urls();
     for (const url of urls) {
       try {
         await this.#connect(url, changeTimeoutMs).call("POST /machines/{name}/link", options);
@@ -163,13 +165,14 @@ export class MasterLink {
     this.#replica.markRemoved();
   }
 
-  #urls(): string[] {
+  /** The cluster API of the other masters. */
+  urls(): string[] {
     const others = memberMasters(this.#replica.view).filter(({ id }) => id !== this.#identity.config.id);
     return others.map((master) => machineUrl(master, "cluster"));
   }
 
   #connect(url: string | readonly string[], timeoutMs: number): ClusterClient {
-    const credential = machineCredential(this.#identity.config);
+    const credential = machineCredential(this.#identity);
     return new ClusterClient({ url, credential, timeoutMs, transport: this.#transport });
   }
 }

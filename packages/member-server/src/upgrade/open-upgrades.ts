@@ -57,8 +57,12 @@ export async function openUpgrades(
   return { packages, local, loops };
 }
 
-function sourcesOf({ config, ca }: Identity, { view }: Replica): PackageSource[] {
-  const options = { credential: machineCredential(config), transport: clusterTransport({ ca }), timeoutMs: 20_000 };
+function sourcesOf({ config, access }: Identity, { view }: Replica): PackageSource[] {
+  const options = {
+    credential: machineCredential({ config, access }),
+    transport: clusterTransport({ ca: access.ca }),
+    timeoutMs: 20_000,
+  };
   return memberMasters(view)
     .filter(({ id }) => id !== config.id)
     .map((master) => new ClusterClient({ ...options, url: machineUrl(master, "cluster") }))

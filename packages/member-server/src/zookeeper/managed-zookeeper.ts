@@ -29,7 +29,7 @@ import {
   votersOf,
 } from "./ensemble-plan.ts";
 import { findZooKeeper, type ZooKeeperInstallation } from "./find-zookeeper.ts";
-import { rootAcl, superuserLogin } from "./logins.ts";
+import { rootAcl, superuserLogins } from "./logins.ts";
 import { ensureCertificates } from "./server-certificates.ts";
 import { ServerFiles, type Settings, timeSuffix } from "./server-files.ts";
 import { isServing, readServerState, type ServerMode } from "./server-mode.ts";
@@ -63,7 +63,7 @@ export class ManagedZooKeeper {
   readonly #files: ServerFiles;
   readonly #own: EnsembleServer;
   readonly #flags: ZooKeeperFlags;
-  readonly #settings: Settings;
+  #settings: Settings;
   #installation: ZooKeeperInstallation | undefined;
   #lastProblem: string | undefined;
   #progressAtMs = -Infinity;
@@ -96,9 +96,10 @@ export class ManagedZooKeeper {
    * changes only if the server must restart.
    * @throws if ZooKeeper is not installed, or if the data is lost and no other master can supply it
    */
-  async prepare(masters: readonly Master[]): Promise<ProcessSpec> {
-    const { layout, config, keys } = this.#options;
+  async prepare(masters: readonly Master[], keys = this.#options.keys): Promise<ProcessSpec> {
+    const { layout, config } = this.#options;
     const files = this.#files;
+    this.#settings = serverSettings(files, config, keys, this.#flags);
     if (!this.#installation || !existsSync(this.#installation.java)) this.#installation = await findZooKeeper(layout.dir);
     if (!this.#installation) {
       throw new Error("ZooKeeper or Java is not installed. Run `mesolite init` or `mesolite join` again to install them");
@@ -122,7 +123,7 @@ export class ManagedZooKeeper {
   async #recordProgressNow(): Promise<void> {
     this.#progressAtMs = performance.now();
     const { config, keys, log } = this.#options;
-    const { zxid } = await readServerState(clientAddressOf(config), keys.ca.certificate);
+    const { zxid } = await readServerState(clientAddressOf(config), trustedCas(keys));
     if (zxid === undefined) return;
     // On a full disk, the previous record stays valid.
     await this.data.recordCommitted(zxid).catch((error: Error) => log.debug(error.message));
@@ -249,7 +250,7 @@ export class ManagedZooKeeper {
   /** Uses only the local server, which accepts a session only after it has copied the leader's data. */
   async #reconfigure(readMembership: () => Promise<Membership>): Promise<boolean> {
     if (!isServing(await this.#mode())) return false;
-    const client = this.#connect([clientAddressOf(this.#options.config)], superuserLogin(this.#options.keys));
+    const client = this.#connect([clientAddressOf(this.#options.config)], superuserLogins(this.#options.keys));
     try {
       for (let attempt = 0; attempt < maxReconfigsPerCall; attempt++) {
         await client.sync();
@@ -271,12 +272,12 @@ export class ManagedZooKeeper {
   }
 
   async #mode(): Promise<ServerMode> {
-    return (await readServerState(clientAddressOf(this.#options.config), this.#options.keys.ca.certificate)).mode;
+    return (await readServerState(clientAddressOf(this.#options.config), trustedCas(this.#options.keys))).mode;
   }
 
-  #connect(servers: readonly ServerAddress[], credentials?: string): ZooKeeper {
-    const ca = this.#options.keys.ca.certificate;
-    return new ZooKeeper({ servers, path: "/", credentials }, { tls: () => ({ ca }), requestTimeoutMs });
+  #connect(servers: readonly ServerAddress[], logins: readonly string[] = []): ZooKeeper {
+    const ca = trustedCas(this.#options.keys);
+    return new ZooKeeper({ servers, path: "/" }, { tls: () => ({ ca }), digests: () => logins, requestTimeoutMs });
   }
 }
 

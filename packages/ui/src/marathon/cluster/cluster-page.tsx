@@ -10,12 +10,13 @@ import { whoami } from "../use-read-only.ts";
 import { Backups } from "./backups.tsx";
 import { Frameworks } from "./frameworks.tsx";
 import { JoinTokens } from "./join-tokens.tsx";
+import { Keys } from "./keys.tsx";
 import { machineState, type Member } from "./machine-state.ts";
 import { messages } from "./messages.ts";
 import { listPollMs, status } from "./queries.ts";
 import { Expiry } from "./section.tsx";
 
-/** The machines of a cluster from `mesolite init`. Administrators also see join tokens and backups. */
+/** The machines of a cluster from `mesolite init`. Administrators also see join tokens, keys and backups. */
 export function ClusterPage(): ReactNode {
   const { data, error, dataUpdatedAt } = useQuery(status);
   const caller = useQuery({ ...whoami, refetchInterval: listPollMs }).data;
@@ -52,7 +53,7 @@ export function ClusterPage(): ReactNode {
       {(data ?? error) && caller?.role === "admin" && (
         <>
           <JoinTokens />
-
+          <Keys />
           <Backups />
         </>
       )}

@@ -32,3 +32,9 @@ export const backups = queryOptions({
   queryFn: ({ signal }) => cluster.call("GET /backups", { signal }),
   refetchInterval: listPollMs,
 });
+
+export const keyRotation = queryOptions({
+  queryKey: ["cluster", "key-rotation"],
+  queryFn: ({ signal }) => cluster.call("GET /key-rotation", { signal }),
+  refetchInterval: statusPollMs,
+});
