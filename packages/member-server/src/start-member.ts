@@ -10,6 +10,8 @@ import { tokenRoutes } from "./login/token-routes.ts";
 import { ownAddresses } from "./notifications/destination.ts";
 import { notificationRoutes } from "./notifications/notification-routes.ts";
 import { openNotifications } from "./notifications/open-notifications.ts";
+import { openRotation } from "./rotation/open-rotation.ts";
+import { rotationRoutes } from "./rotation/rotation-routes.ts";
 import { type BackupSettings, parseBackupFlags } from "./settings/backup-flags.ts";
 import { backupRoutes } from "./http/backup-routes.ts";
 import { LossRecovery } from "./backup/loss-recovery.ts";

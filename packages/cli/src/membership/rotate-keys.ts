@@ -5,8 +5,11 @@ import { ClusterClient } from "@mesolite/client";
 import { nodeTransport } from "@mesolite/client/node";
 import { rootPrincipal, rotationStepText } from "@mesolite/membership";
 import type { Command } from "commander";
+import { targetOf } from "../cluster/addresses.ts";
+import { splitLogin } from "../cluster/credentials.ts";
 import { required } from "../cluster/request.ts";
 import { clusterClientOf } from "../contexts/cluster-client.ts";
+import { selectContextOrNone } from "../contexts/select-context.ts";
 import { CommandError } from "../report.ts";
 import { type ConfirmOptions, requireConfirmation } from "../terminal/confirm.ts";
 import { cleanText, writeErr, writeOut } from "../terminal/print.ts";
@@ -82,9 +85,7 @@ async function poll(command: Command): Promise<KeyRotation> {
 /** The password of root on a master machine is among those that change. */
 function currentClient(command: Command): ClusterClient {
   const { login } = splitLogin(targetOf(command).clusterApi);
-  const selected = login?.principal.startsWith(rootPrincipal(""))
-    ? selectContextOrNone(command.optsWithGlobals(), true)
-    : undefined;
+  const selected = login?.principal.startsWith(rootPrincipal("")) ? selectContextOrNone(command.opts(), true) : undefined;
   const { cluster, principal, secret } = selected?.context ?? {};
   if (!cluster || !principal || !secret || principal !== login?.principal) return clusterClientOf(command);
   return new ClusterClient({ url: cluster, credential: { principal, secret }, transport: nodeTransport });

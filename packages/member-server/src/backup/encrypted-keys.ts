@@ -4,6 +4,7 @@ import { clusterKeysSchema } from "@mesolite/api";
 import { validate } from "@mesolite/membership";
 import { SecretBox } from "@mesolite/service";
 import { derivedKey, derivedPassword } from "../machine/derived-secrets.ts";
+import { knownKeys } from "../machine/key-generations.ts";
 import type { ClusterKeys, RootKeys } from "../machine/machine-config.ts";
 import { type Backup, encodeArchive } from "./archive.ts";
 import { BackupError } from "./backup-error.ts";

@@ -21,7 +21,7 @@ import {
 import { ClusterError, orThrow } from "../cluster-error.ts";
 import { certificateSha256, loadOrCreateKey } from "../machine/certificates.ts";
 import { clusterTransport, fetchCa } from "../machine/cluster-transport.ts";
-import { machineCredential } from "../machine/identity.ts";
+import { type Identity, machineCredential, readIdentity } from "../machine/identity.ts";
 import { type Layout, layoutOf } from "../machine/layout.ts";
 import type { MachineConfig } from "../machine/machine-config.ts";
 import { makeMachineDirectories, writeJson } from "../machine/machine-files.ts";
@@ -135,6 +135,7 @@ export async function isOwnCa({ access }: Identity, token: JoinToken): Promise<b
       method: "GET",
       url: `${url}${clusterApiPath}/ca`,
       headers: {},
+      body: undefined,
       signal: AbortSignal.timeout(5_000),
       timeoutMs: 5_000,
     });

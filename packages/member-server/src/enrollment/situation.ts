@@ -21,6 +21,7 @@ import { type Identity, machineCredential, readIdentity } from "../machine/ident
 import type { Layout } from "../machine/layout.ts";
 import type { MachineConfig } from "../machine/machine-config.ts";
 import { readJsonFile, required } from "../machine/machine-files.ts";
+import { useLatestKeys } from "../machine/machine-keys.ts";
 import { viewOf } from "../machine/machine-view.ts";
 import { hasAddress, isRunning } from "../machine/presence.ts";
 

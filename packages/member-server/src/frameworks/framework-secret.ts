@@ -7,7 +7,9 @@ import type { PasswordVerifiers, UserRecord } from "@mesolite/membership";
 import { clusterPassword } from "@mesolite/net";
 import { sha256 } from "../machine/certificates.ts";
 import { derivedKey } from "../machine/derived-secrets.ts";
+import { acceptedKeys, knownKeys } from "../machine/key-generations.ts";
 import type { ClusterKeys } from "../machine/machine-config.ts";
+import { verifiersOf } from "../machine/passwords.ts";
 
 type RootKey = Pick<ClusterKeys, "rootKey">;
 

@@ -3,6 +3,7 @@ import { creatorAcl, digestAcl, isZooKeeperError, parseZooKeeperAddress, permiss
 import { ClusterError } from "../cluster-error.ts";
 import { derivedPassword } from "../machine/derived-secrets.ts";
 import type { MasterContext } from "../masters/open-master.ts";
+import { passwordOf, superuserLogins } from "../zookeeper/logins.ts";
 
 /** Far more than a team needs. It stops a script that uses a new name for each run from filling ZooKeeper. */
 const maxFrameworksPerTeam = 200;

@@ -2,8 +2,9 @@ import { timingSafeEqual } from "node:crypto";
 import type { Secrets } from "@mesolite/http-api";
 import { machinePrincipal, marathonPrincipal, rootPrincipal, teamNamesOf, unexpired, userOf } from "@mesolite/membership";
 import { sha256 } from "../machine/certificates.ts";
-import { derivedPassword } from "../machine/derived-secrets.ts";
+import { derivedPassword, type Purpose } from "../machine/derived-secrets.ts";
 import type { Identity } from "../machine/identity.ts";
+import { acceptedKeys } from "../machine/key-generations.ts";
 import type { Replica } from "../store/replica.ts";
 import type { Caller } from "./route.ts";
 

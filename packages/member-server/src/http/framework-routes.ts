@@ -5,6 +5,7 @@ import { tlsTrusting } from "@mesolite/client/contexts";
 import { addressesOf } from "@mesolite/membership";
 import { findLeader, type HttpRequest, type HttpResponse, jsonResponse } from "@mesolite/net";
 import { ClusterError } from "../cluster-error.ts";
+import { trustedCas } from "../machine/key-generations.ts";
 import { type Caller, readJsonBody } from "./route.ts";
 import type { MasterContext } from "../masters/open-master.ts";
 import { parseZooKeeperFlags } from "../zookeeper/zookeeper-flags.ts";

@@ -34,8 +34,9 @@ import {
 import { type HttpRequest, type HttpResponse, jsonResponse, responseSignal, textResponse } from "@mesolite/net";
 import { ClusterError, orThrow } from "../cluster-error.ts";
 import { checkClock, checkIp, longPollMs, signedBytes } from "../enrollment/protocol.ts";
-import { issueCertificate, keySha256, parsePublicKey, sha256 } from "../machine/certificates.ts";
+import { certificateSha256, issueCertificate, keySha256, maxCaLinks, parsePublicKey, sha256 } from "../machine/certificates.ts";
 import { derivedPassword } from "../machine/derived-secrets.ts";
+import { knownKeys, pastAndCurrentCas } from "../machine/key-generations.ts";
 import { peersDigest, viewOf } from "../machine/machine-view.ts";
 import { surveyUsage } from "../network/advance-network.ts";
 import { decodeValue } from "../settings/encrypted-values.ts";

@@ -26,7 +26,8 @@ import { resticWarnings, volumeBackupWarnings } from "../backup/schedule-uploads
 import { ClusterError } from "../cluster-error.ts";
 import { surveyAgents } from "../health/survey-agents.ts";
 import { surveyMachines } from "../health/survey-machines.ts";
-import { expiryMs } from "../machine/certificates.ts";
+import { certificateSha256, expiryMs, maxCaLinks } from "../machine/certificates.ts";
+import { pastAndCurrentCas, trustedCas } from "../machine/key-generations.ts";
 import { releaseInfo } from "../machine/release-info.ts";
 import { type SettingsContext, settingsWarnings, surveySettings } from "../settings/survey-settings.ts";
 import { lacksRoute } from "../masters/machine-link.ts";

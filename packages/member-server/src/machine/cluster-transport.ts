@@ -78,7 +78,11 @@ export async function fetchCa(url: string, timeoutMs = 5_000): Promise<{ readonl
   }
 }
 
-function send(url: string, options: RequestOptions, body?: string): Promise<IncomingMessage> {
+function send(
+  url: string,
+  options: RequestOptions & { readonly secureContext?: SecureContext },
+  body?: string,
+): Promise<IncomingMessage> {
   return new Promise((resolve, reject) => {
     const sent = request(url, options, (response) => resolve(response.on("error", () => {}))); // Readers of the body still get the error.
     sent.on("error", (error) => {

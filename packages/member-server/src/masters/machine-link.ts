@@ -3,6 +3,7 @@ import { ClientError, ClusterClient, type Transport } from "@mesolite/client";
 import { machinePrincipal, machineUrl, validate } from "@mesolite/membership";
 import { clusterTransport } from "../machine/cluster-transport.ts";
 import { derivedPassword } from "../machine/derived-secrets.ts";
+import { trustedCas } from "../machine/key-generations.ts";
 import type { MemberContext } from "../member-context.ts";
 import { forEachLimited } from "../loops.ts";
 

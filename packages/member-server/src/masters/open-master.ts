@@ -7,7 +7,7 @@ import { type Identity, rootCredential } from "../machine/identity.ts";
 import type { ClusterKeys } from "../machine/machine-config.ts";
 import type { MemberContext } from "../member-context.ts";
 import type { Replica } from "../store/replica.ts";
-import { externalSecurity, loginOf } from "../store/zookeeper-access.ts";
+import { digestsOf, externalSecurity, loginOf } from "../store/zookeeper-access.ts";
 import { ZooKeeperStateStore } from "../store/zookeeper-state-store.ts";
 import { ManagedZooKeeper } from "../zookeeper/managed-zookeeper.ts";
 import { MachineLink } from "./machine-link.ts";

@@ -1,6 +1,15 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { isNewerPosition, isRotating, isUpToDate, restartsZooKeeper, type RotationRecord } from "@mesolite/membership";
 import type { Log } from "@mesolite/runtime";
+import { serialQueue } from "../components/runner.ts";
+import { type Identity, type MachineKeys, saveKeys, useKeys } from "../machine/identity.ts";
+import { accessOf, advancedKeys } from "../machine/key-generations.ts";
+import type { ClusterKeys, KeyGeneration } from "../machine/machine-config.ts";
+import { fetchMachineKeys } from "../machine/machine-keys.ts";
+import type { Replica } from "../store/replica.ts";
+import type { Daemons } from "../sync/daemons.ts";
+import type { MachineCertificate } from "../sync/machine-certificate.ts";
+import type { MasterLink } from "../sync/master-link.ts";
 
 /** The daemons check their files at least every second. */
 const reloadMs = 1_500;

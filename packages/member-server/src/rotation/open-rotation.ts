@@ -1,4 +1,8 @@
 import { isRotating } from "@mesolite/membership";
+import { Loops } from "../loops.ts";
+import type { MasterContext } from "../masters/open-master.ts";
+import { KeyFollower, type KeyFollowerParts } from "./key-follower.ts";
+import { convertState, RotationDriver } from "./rotation-driver.ts";
 
 const busyIntervalMs = 500;
 /** While a rotation waits for the operator, each step surveys all machines in vain. */

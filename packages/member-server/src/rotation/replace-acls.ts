@@ -1,6 +1,11 @@
 import { isDeepStrictEqual } from "node:util";
 import { assert } from "@mesolite/base";
 import { type Acl, digestAcl, isZooKeeperError, parseZooKeeperAddress, ZooKeeper } from "@mesolite/zookeeper";
+import { forEachLimited } from "../loops.ts";
+import { acceptedKeys } from "../machine/key-generations.ts";
+import type { ClusterKeys, RootKeys } from "../machine/machine-config.ts";
+import type { MasterContext } from "../masters/open-master.ts";
+import { isFrameworkUser, passwordOf, superuserLogins } from "../zookeeper/logins.ts";
 
 const maxConcurrentRequests = 64;
 

@@ -17,6 +17,18 @@ import {
   rotationWitnesses,
 } from "@mesolite/membership";
 import { SecretBox } from "@mesolite/service";
+import { withoutRetiredPassword } from "../frameworks/framework-secret.ts";
+import { forEachLimited } from "../loops.ts";
+import { caValidity, certificateSha256, maxCaLinks } from "../machine/certificates.ts";
+import { secretKeyOf } from "../machine/derived-secrets.ts";
+import { positionOf } from "../machine/key-generations.ts";
+import type { Authority, KeyGeneration } from "../machine/machine-config.ts";
+import { isRunning } from "../machine/presence.ts";
+import type { MasterContext } from "../masters/open-master.ts";
+import type { MemberContext } from "../member-context.ts";
+import { reencrypted } from "../settings/encrypted-values.ts";
+import type { KeyFollower } from "./key-follower.ts";
+import { replaceAcls } from "./replace-acls.ts";
 
 /** A shorter wait is a normal part of a step. */
 const reportAfterMs = 20_000;

@@ -2,6 +2,13 @@ import { keyOperations } from "@mesolite/api";
 import { checkNoRollout, isRotating, isUpToDate, refuse, rotationNotes, rotationOf, startRotation } from "@mesolite/membership";
 import { jsonResponse } from "@mesolite/net";
 import type { AuditLog } from "@mesolite/service";
+import { ClusterError, orThrow } from "../cluster-error.ts";
+import { booleanParameter, readJsonBody, type Routes } from "../http/route.ts";
+import { keySha256, parsePublicKey } from "../machine/certificates.ts";
+import { accessOf, positionOf } from "../machine/key-generations.ts";
+import { encryptMachineKeys } from "../machine/machine-keys.ts";
+import type { MasterContext } from "../masters/open-master.ts";
+import { otherFrameworks } from "./rotation-driver.ts";
 
 export const rotationRoutes = {
   async rotateKeys(request, { principal: by }, context) {

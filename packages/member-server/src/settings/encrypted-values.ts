@@ -2,6 +2,7 @@
 import { createCipheriv, createDecipheriv, createHmac } from "node:crypto";
 import type { ClusterState } from "@mesolite/membership";
 import { derivedKey } from "../machine/derived-secrets.ts";
+import { knownKeys } from "../machine/key-generations.ts";
 import type { ClusterKeys } from "../machine/machine-config.ts";
 import { isSecret } from "./key-rules.ts";
 

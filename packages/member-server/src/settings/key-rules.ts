@@ -30,7 +30,7 @@ const refusals: readonly (readonly [RegExp, string])[] = [
     keys(
       "*.master *.marathon *.zk *.daemon_ports master.quorum master.registry master.cluster agent.cluster_members_file",
       "marathon.ha marathon.artifact_peers marathon.cluster_api marathon.disable_http marathon.ssl_keystore_* dns.config",
-      "*.cluster_network proxy.daemon_addresses master.restarting_agents",
+      "*.cluster_network proxy.daemon_addresses master.restarting_agents *.zk_digests_file",
     ),
     "Mesolite connects the daemons itself",
   ],

@@ -10,7 +10,7 @@ import { runningPid } from "../components/pid-file.ts";
 import { stopOrder } from "../components/runner.ts";
 import { memberUnit, unitOf } from "../components/systemd.ts";
 import { parseEnsemble } from "../enrollment/existing-ensemble.ts";
-import { joinCluster } from "../enrollment/join-cluster.ts";
+import { isOwnCa, joinCluster } from "../enrollment/join-cluster.ts";
 import { recoverAlone, rejoinCluster, restoreInPlace } from "../enrollment/repairs.ts";
 import { observeSituation, type Situation, storedView } from "../enrollment/situation.ts";
 import { type Identity, readIdentity } from "../machine/identity.ts";

@@ -2,6 +2,7 @@ import type { ZkSecurity } from "@mesolite/coordination";
 import type { Log } from "@mesolite/runtime";
 import { zookeeperSecurity } from "@mesolite/service";
 import { operatorFlag } from "../components/operator-flags.ts";
+import { acceptedKeys, knownKeys } from "../machine/key-generations.ts";
 import type { ClusterKeys, MachineConfig } from "../machine/machine-config.ts";
 import { zooKeeperLogin } from "../zookeeper/logins.ts";
 

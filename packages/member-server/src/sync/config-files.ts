@@ -14,17 +14,20 @@ import {
   zookeeperUrl,
 } from "@mesolite/membership";
 import { publicKeyOf } from "@mesolite/net";
-import { recoveryPassphrase } from "../backup/encrypted-keys.ts";
+import { recoveryPassphrase, recoveryPassphrases } from "../backup/encrypted-keys.ts";
 import { frameworkSecret } from "../frameworks/framework-secret.ts";
 import { sha256 } from "../machine/certificates.ts";
-import { derivedPassword } from "../machine/derived-secrets.ts";
+import { derivedPassword, secretKeyOf } from "../machine/derived-secrets.ts";
 import { type Identity, machineCredential, rootCredential } from "../machine/identity.ts";
+import { acceptedKeys, knownKeys } from "../machine/key-generations.ts";
+import type { Layout } from "../machine/layout.ts";
+import type { ClusterKeys, RootKeys } from "../machine/machine-config.ts";
 import { writeIfChanged, writeJson } from "../machine/machine-files.ts";
 import { serviceVerifiers } from "../machine/passwords.ts";
 import { writeNetworkFiles } from "../network/network-files.ts";
 import { listenersOf } from "../components/ports.ts";
 import type { Replica } from "../store/replica.ts";
-import { loginOf } from "../store/zookeeper-access.ts";
+import { digestsOf, loginOf } from "../store/zookeeper-access.ts";
 
 /** Deriving this many passwords blocks the event loop for about 3 ms. */
 const machinesPerTurn = 200;

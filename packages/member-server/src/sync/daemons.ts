@@ -12,6 +12,7 @@ import type { Identity } from "../machine/identity.ts";
 import { saveSpareCopies } from "../machine/spare-copies.ts";
 import type { Replica } from "../store/replica.ts";
 import type { ManagedZooKeeper } from "../zookeeper/managed-zookeeper.ts";
+import { serverKeys } from "../zookeeper/server-certificates.ts";
 import { writeConfigFiles } from "./config-files.ts";
 
 /** Keeps the configuration files and the daemons of this machine in line with the replica. */

@@ -1,7 +1,7 @@
 import { createPublicKey, X509Certificate } from "node:crypto";
 import { existsSync } from "node:fs";
 import { StartError } from "@mesolite/runtime";
-import { expiryMs, issueCertificate, needsRenewal, publicPem } from "../machine/certificates.ts";
+import { expiryMs, isIssuedBy, issueCertificate, needsRenewal, publicPem } from "../machine/certificates.ts";
 import type { Identity } from "../machine/identity.ts";
 import { readTextIfExists, writeIfChanged } from "../machine/machine-files.ts";
 import type { MasterLink } from "./master-link.ts";

@@ -1,5 +1,6 @@
 import { type Acl, digestAcl, readAcl } from "@mesolite/zookeeper";
 import { derivedPassword } from "../machine/derived-secrets.ts";
+import { acceptedKeys } from "../machine/key-generations.ts";
 import type { ClusterKeys } from "../machine/machine-config.ts";
 
 type RootKey = Pick<ClusterKeys, "rootKey">;

@@ -14,6 +14,7 @@ import {
 } from "@mesolite/zookeeper";
 import type { ProcessSpec } from "../components/process-spec.ts";
 import { nodePath } from "../components/stable-path.ts";
+import { trustedCas } from "../machine/key-generations.ts";
 import type { Layout } from "../machine/layout.ts";
 import type { ClusterKeys, MachineConfig } from "../machine/machine-config.ts";
 import { counterOf, noDataLoss } from "./damage/plan-repair.ts";
@@ -277,7 +278,10 @@ export class ManagedZooKeeper {
 
   #connect(servers: readonly ServerAddress[], logins: readonly string[] = []): ZooKeeper {
     const ca = trustedCas(this.#options.keys);
-    return new ZooKeeper({ servers, path: "/" }, { tls: () => ({ ca }), digests: () => logins, requestTimeoutMs });
+    return new ZooKeeper(
+      { servers, path: "/", credentials: undefined },
+      { tls: () => ({ ca }), digests: () => logins, requestTimeoutMs },
+    );
   }
 }
 

@@ -1,6 +1,7 @@
 import { X509Certificate } from "node:crypto";
 import { type MachineView, zooKeeperKeysOf } from "@mesolite/membership";
 import { makeCertificate } from "@mesolite/net/make-certificates";
+import { withLinks } from "../machine/certificates.ts";
 import type { ClusterKeys, MachineConfig } from "../machine/machine-config.ts";
 import { writeIfChanged } from "../machine/machine-files.ts";
 import { readOptional, type ServerFiles } from "./server-files.ts";

@@ -15,10 +15,8 @@ export function Keys(): ReactNode {
   const [isOpen, setOpen] = useState(false);
   const { step = "finished", frameworks } = query.data?.rotation ?? {};
   const title = frameworks ? messages.continueRotation : messages.rotateKeys;
-  const send = async (): Promise<void> => {
-    await cluster.call("POST /key-rotation", { query: { ignoreFrameworks: frameworks !== undefined } });
-    await query.refetch();
-  };
+  const send = (): Promise<unknown> =>
+    cluster.call("POST /key-rotation", { query: { ignoreFrameworks: frameworks !== undefined } });
   const action = query.data && (step === "finished" || frameworks) && <Button onClick={() => setOpen(true)}>{title}</Button>;
   return (
     <>
