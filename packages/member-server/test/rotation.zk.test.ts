@@ -62,7 +62,7 @@ test(
     const late = await cluster.add("late", "agent", a);
     await laptop.call("POST /key-rotation", { query: { ignoreFrameworks: true } });
     await until("the end", ({ step }) => step === "finished");
-    expect(a.state.rotation.skipped.toSorted()).toEqual(["c", "e", "moving"]);
+    expect((await laptop.call("GET /key-rotation")).rotation.skipped.toSorted()).toEqual(["c", "e", "moving"]);
 
     for (const credential of [old.root, old.machine, { principal: "spark", secret: password }])
       await expect(a.client(credential).whoami()).rejects.toMatchObject({ status: 401 });

@@ -378,7 +378,6 @@ test("a client that disconnects during the handshake is closed immediately, and 
 test("cross certificates admit clients with an earlier CA, without making that CA trusted", async () => {
   const lab = openLab();
   const validity = { from: new Date(Date.now() - 60_000), until: new Date(Date.now() + 3_600_000) };
-  await import("node:tls"); // In Node 20, `toLegacyObject` breaks this module if it runs first.
   const cas = [{ ...lab.authority, link: "" }];
   while (cas.length < 4)
     cas.unshift(makeSuccessorCa(cas[0], generateKeyPairSync("ec", { namedCurve: "P-256" }).privateKey, validity));

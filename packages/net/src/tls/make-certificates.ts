@@ -82,7 +82,7 @@ export function makeSuccessorCa(
   privateKey: KeyObject,
   validity: Pick<CertificateOptions, "from" | "until">,
 ): KeyPair & { readonly link: string } {
-  const options = { ...validity, name: String(new X509Certificate(previous.certificate).toLegacyObject().subject.CN) };
+  const options = { ...validity, name: String(subjectOf(previous.certificate).at(-1)?.[0]?.value) };
   const [key, publicKey] = [pemOf(privateKey), createPublicKey(privateKey)];
   return {
     key,
