@@ -7,6 +7,7 @@ import { inspectStore, nodeDisk, readZkSnapshot } from "@mesolite/coordination";
 import { pathOfUri } from "@mesolite/marathon";
 import { silentLog, StartError } from "@mesolite/runtime";
 import { replaceFile, syncDirectory } from "@mesolite/runtime/replace-file";
+import { parseSecretKeys } from "@mesolite/service";
 import type { Contents } from "../backup/archive.ts";
 import type { StoreName } from "../backup/stores.ts";
 import { externalSecurity } from "../store/zookeeper-access.ts";
@@ -68,7 +69,8 @@ export function generatedFile(survey: MachineSurvey, name: "secret.key" | "backu
 
 export function oldSecretKey(survey: MachineSurvey): Buffer | undefined {
   const path = oldPath(oldDaemon(survey, "marathon"), "secret_key_file");
-  return path === undefined ? generatedFile(survey, "secret.key") : readFileSync(path);
+  const content = path === undefined ? generatedFile(survey, "secret.key") : readFileSync(path);
+  return content && parseSecretKeys(content)[0];
 }
 
 export function oldArtifactDir(survey: MachineSurvey): string | undefined {

@@ -8,7 +8,7 @@ import { SecretBox, secretKeyBytes } from "./secret-box.ts";
 
 /** @throws an error that describes the problem without revealing the file's contents */
 export function readSecretKey(path: string, log: Log): SecretBox {
-  const box = parseSecretKeys(readFileSync(path));
+  const box = new SecretBox(...parseSecretKeys(readFileSync(path)));
   warnIfReadable(path, log);
   return box;
 }
@@ -18,7 +18,7 @@ export function reloadingSecretKey(path: string, log: Log): SecretBox {
   let keyIdInUse: string | undefined;
   const read = (): SecretBox => {
     try {
-      const next = parseSecretKeys(readFileSync(path));
+      const next = new SecretBox(...parseSecretKeys(readFileSync(path)));
       if (keyIdInUse !== undefined && !next.keyIds.includes(keyIdInUse))
         throw new Error(`the key in use (ID ${keyIdInUse}) is missing; keep it in "keys" or "retired"`);
       warnIfReadable(path, log);
@@ -40,8 +40,8 @@ function warnIfReadable(path: string, log: Log): void {
 }
 
 /** Parses the content of a key file: one raw key, or several in JSON. @throws an error that does not quote the content */
-export function parseSecretKeys(content: Buffer): SecretBox {
-  if (content.length === secretKeyBytes) return new SecretBox(content);
+export function parseSecretKeys(content: Buffer): [key: Buffer, others: Buffer[], retired: Buffer[]] {
+  if (content.length === secretKeyBytes) return [content, [], []];
   const text = content.toString().trim();
   if (!text.startsWith("{")) {
     const example = `Generate a key with \`head -c ${secretKeyBytes} /dev/urandom > FILE\``;
@@ -63,7 +63,7 @@ export function parseSecretKeys(content: Buffer): SecretBox {
   const { keys, retired = [], ...unknown } = fields;
   const [key, ...others] = decode(keys);
   if (!key || Object.keys(unknown).length > 0) throw invalid;
-  return new SecretBox(key, others, decode(retired));
+  return [key, others, decode(retired)];
 }
 
 /** Reads the key file. If it does not exist, creates it atomically and makes it readable only by the current user. */
