@@ -157,6 +157,26 @@ describe("one cluster", { retry: 0, timeout: 300_000 }, () => {
       .toContain("shop_web");
   });
 
+  test("the audit logs have the client's address behind a proxy and a standby, whatever its headers say", async () => {
+    const headers = "-H 'X-Forwarded-For: 203.0.113.7' -H 'X-Mesolite-Client: 203.0.113.7 00'";
+    const curl = `curl -ks -X DELETE -u admin:${password} ${headers}`;
+    for (const [name, way, from] of [
+      ["relayed", "--interface 127.0.0.9", "127.0.0.9"],
+      ["standby", `--connect-to ::${b.ip}:8443`, a.ip],
+    ]) {
+      for (const path of ["v2/apps", "v2/cluster/tokens", "mesos/quota"])
+        await a.run(`${curl} ${way} https://${host}/${path}/${name}`);
+      const logs = await Promise.all([a, b].map((one) => one.run(`cat ${one.dir}/log/*-audit.log`)));
+      const entries = logs
+        .join("\n")
+        .split("\n")
+        .filter((line) => line.includes(`/${name}"`))
+        .map((line) => JSON.parse(line));
+      expect(new Set(entries.map(({ at }) => at)).size).toBe(3);
+      expect(entries.filter((entry) => entry.from !== from)).toEqual([]);
+    }
+  });
+
   test("single sign-on follows the provider's groups, and the administrator logs in without it", async () => {
     await a.run(
       `mesolite config set login.issuer=${issuer} login.client_secret=s3cret login.issuer_ca="$(cat test-ca.pem)" login.roles=developers=/shop,staff=viewer`,

@@ -8,7 +8,15 @@ import {
   messageReceived,
   probeSender,
 } from "@mesolite/master";
-import { attachedFiles, clusterUrl, type LibprocessNode, readMasterInfo, staticFiles } from "@mesolite/net";
+import {
+  attachedFiles,
+  certifiedPeer,
+  clusterUrl,
+  type LibprocessNode,
+  readMasterInfo,
+  staticFiles,
+  trustForwardedAddress,
+} from "@mesolite/net";
 import { mesosVersion, nodeEnv } from "@mesolite/runtime";
 import {
   agentFilesProxy,
@@ -139,7 +147,12 @@ async function start(options: MasterOptions, server: ServerContext): Promise<Pic
     log,
   });
   const node = await server.listenLibprocess<MasterMessage>(options, {
-    listener,
+    listener(request, response) {
+      // Marathon forwards the requests of the web UI with the certificate of a master machine.
+      const peer = "x-forwarded-for" in request.headers && server.tls.settings.verifiesSenders && certifiedPeer(request.socket);
+      if (peer && peer.ips.length > 0 && !peer.isAgentMachine) trustForwardedAddress(request);
+      listener(request, response);
+    },
     isProcess: (id) => id === "master" || id === probeSender || id.startsWith("slave-observer("),
     messageNames,
     isFromFramework: ({ name }) => !ofAgents.has(name),

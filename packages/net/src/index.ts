@@ -49,7 +49,7 @@ export { isTlsProblem, TlsProblem } from "./tls/tls-problem.ts";
 export { FromFiles } from "./tls/from-files.ts";
 export * from "./tokens/token-keys.ts";
 export * from "./tokens/token-signer.ts";
-export { agentUnit, frameworkUnit } from "./tls/peer-certificate.ts";
+export { agentUnit, certifiedPeer, frameworkUnit } from "./tls/peer-certificate.ts";
 export {
   agentAuthorization,
   agentPassword,

@@ -61,7 +61,7 @@ export class Frontend {
     if (!passesTls && !webUi) return this.tls.accept(socket);
     this.tls.accept(socket, (name) => {
       if (name.toLowerCase() === webUi?.host) {
-        void webUi.accept(socket);
+        void webUi.accept(socket, client.address);
         return true;
       }
       if (!passesTls || routes.terminatesTls(name, claim.service)) return false;

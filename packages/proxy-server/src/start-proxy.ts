@@ -6,6 +6,7 @@ import { listenFault, nodeProblem } from "@mesolite/net";
 import type { Log } from "@mesolite/runtime";
 import {
   clusterNetworkFile,
+  credentialFlag,
   type Daemon,
   makeDir,
   marathonUrlsFlag,
@@ -88,7 +89,11 @@ export function startProxy(flags: ProxyFlags, log: Log, moreExtensions: readonly
       routes,
       extensions,
       webUi: flags.web_host
-        ? new WebUiRelay(flags.web_host, marathonUrlsFlag("proxy", "marathon", flags, "https", log))
+        ? new WebUiRelay(
+            flags.web_host,
+            marathonUrlsFlag("proxy", "marathon", flags, "https", log),
+            credentialFlag("proxy", "marathon_credential", flags, log),
+          )
         : undefined,
       httpsPort: undefined,
       isStopping: false,

@@ -1,6 +1,9 @@
 import { once } from "node:events";
 import { connect, type Socket } from "node:net";
 import { pipeline } from "node:stream";
+import { basicAuthorization } from "@mesolite/http-api";
+import { fetchText } from "@mesolite/net";
+import type { credentialFlag } from "@mesolite/service";
 
 const connectTimeoutMs = 2_000;
 const keepAliveMs = 10_000;
@@ -9,14 +12,16 @@ const keepAliveMs = 10_000;
 export class WebUiRelay {
   readonly host: string;
   readonly #urls: () => readonly string[];
+  readonly #authorization: string | undefined;
   #lastWorking: string | undefined;
 
-  constructor(host: string, marathonUrls: () => readonly string[]) {
+  constructor(host: string, marathonUrls: () => readonly string[], credential: ReturnType<typeof credentialFlag>) {
+    this.#authorization = credential && basicAuthorization({ principal: credential.principal, secret: credential.secret ?? "" });
     this.host = host;
     this.#urls = marathonUrls;
   }
 
-  async accept(client: Socket): Promise<void> {
+  async accept(client: Socket, address: string): Promise<void> {
     for (const url of this.#urls().toSorted((a, b) => Number(b === this.#lastWorking) - Number(a === this.#lastWorking))) {
       const { hostname, port } = new URL(url);
       const options = { noDelay: true, keepAlive: true, keepAliveInitialDelay: keepAliveMs };
@@ -26,6 +31,15 @@ export class WebUiRelay {
       );
       try {
         await once(marathon, "connect", { signal: AbortSignal.timeout(connectTimeoutMs) });
+        // If this fails, as with an earlier Marathon, the requests count as this machine's.
+        await fetchText(
+          new URL(`/relayed-connections?port=${marathon.localPort}&client=${encodeURIComponent(address)}`, url).href,
+          {
+            method: "POST",
+            authorization: this.#authorization,
+            deadlineMs: connectTimeoutMs,
+          },
+        ).catch(() => {});
         this.#lastWorking = url;
         return void pipeline(client, marathon, client, () => marathon.destroy());
       } catch {
