@@ -61,9 +61,9 @@ export function upgrade(): void {
   step("the release serves the databases to the laptop, and kills PostgreSQL at 1 GiB", async () => {
     await poll(() => servicesOpenTo(on.laptop)).toEqual(["postgres", "redis"]);
     await whileOrdering(async () => {
-      for (let count = 0; count < 9; count++) await addBatch();
-      // These batches cross the limit, so the kill may interrupt them.
-      for (let count = 0; count < 2; count++) await addBatch().catch(() => {});
+      for (let count = 0; count < 8; count++) await addBatch();
+      // With the write-ahead log, these batches cross the limit, so the kill may interrupt them.
+      for (let count = 0; count < 3; count++) await addBatch().catch(() => {});
       await poll(() => asDeployer("history /shop/db")).toMatch(/limit exceeded/);
     });
   });
@@ -88,7 +88,7 @@ export function upgrade(): void {
 
   step("without another apply, PostgreSQL is back with every row, grows, and is closed to the laptop", async () => {
     await expectEveryRow();
-    for (let count = 0; count < 2; count++) await addBatch();
+    for (let count = 0; count < 3; count++) await addBatch();
     expect(await databaseGiB()).toBeGreaterThan(1);
     await poll(() => servicesOpenTo(on.c)).toEqual(["postgres", "redis"]);
     expect(await servicesOpenTo(on.laptop)).toEqual([]);
