@@ -164,14 +164,16 @@ describe("one cluster", { retry: 0, timeout: 300_000 }, () => {
       ["relayed", "--interface 127.0.0.9", "127.0.0.9"],
       ["standby", `--connect-to ::${b.ip}:8443`, a.ip],
     ]) {
+      const sinceMs = Date.now();
       for (const path of ["v2/apps", "v2/cluster/tokens", "mesos/quota"])
         await a.run(`${curl} ${way} https://${host}/${path}/${name}`);
       const logs = await Promise.all([a, b].map((one) => one.run(`cat ${one.dir}/log/*-audit.log`)));
       const entries = logs
         .join("\n")
         .split("\n")
-        .filter((line) => line.includes(`/${name}"`))
-        .map((line) => JSON.parse(line));
+        .filter((line) => line.includes(`/${name}"`) || line.includes("REMOVE_QUOTA"))
+        .map((line) => JSON.parse(line))
+        .filter(({ time }) => Date.parse(time) >= sinceMs);
       expect(new Set(entries.map(({ at }) => at)).size).toBe(3);
       expect(entries.filter((entry) => entry.from !== from)).toEqual([]);
     }

@@ -51,6 +51,7 @@ export const userSchema = object(
       "The groups in which a deployer may change apps, such as /shop, or those of a framework account's teams.",
     ),
     runAs: array(string(), "The Unix users as which the tasks of those groups may run."),
+    createdBy: string("The administrator who added the user. Only in the list of users, and only if it is known.").optional(),
   },
   "A user account.",
 );

@@ -14,7 +14,13 @@ test("users are added, reset and removed, and every machine follows", { timeout:
   expect(b.read("agentCredentials")).toContain('"ann"');
   expect(b.read("view") + b.read("agentCredentials")).not.toMatch(/sha256/i);
   expect(a.read("state") + a.read("masterCredentials") + a.auditLog).not.toContain(ann.password);
-  expect((await a.client().users())[1]).toEqual({ name: "ann", role: "deployer", groups: ["/shop"], runAs: ["nobody"] });
+  expect((await a.client().users())[1]).toEqual({
+    createdBy: "admin",
+    name: "ann",
+    role: "deployer",
+    groups: ["/shop"],
+    runAs: ["nobody"],
+  });
   await rejects(a.client().addUser({ name: "ann", role: "viewer" }), "alreadyExists");
   await rejects(a.client().removeUser("admin"), "conflict");
 

@@ -79,7 +79,7 @@ export function addToken(
   if (!/^[a-z\d][a-z\d.-]{0,39}$/.test(name))
     return refuse("invalidField", "A token's name consists of up to 40 lowercase letters, digits, dots and hyphens");
   if (!teamsOf(before).some((one) => one.name === team))
-    return refuse("notFound", "The team does not exist. `mesolite team list` shows all teams");
+    return refuse("notFound", "The team does not exist. `mesolite team list` shows all teams, and `mesolite team add` adds one");
   const old = namedTokens(before).find((one) => one.name === name);
   if (old && (old.team !== team || token.createdAtMs < old.expiresAtMs))
     return refuse("alreadyExists", `The token ${name} already exists. Choose another name`);

@@ -6,11 +6,11 @@ import { listenFault, nodeProblem } from "@mesolite/net";
 import type { Log } from "@mesolite/runtime";
 import {
   clusterNetworkFile,
-  credentialFlag,
   type Daemon,
   makeDir,
   marathonUrlsFlag,
   portHolderText,
+  reloadingCredentialFlag,
   type ServerContext,
   StartError,
   startServer,
@@ -92,7 +92,7 @@ export function startProxy(flags: ProxyFlags, log: Log, moreExtensions: readonly
         ? new WebUiRelay(
             flags.web_host,
             marathonUrlsFlag("proxy", "marathon", flags, "https", log),
-            credentialFlag("proxy", "marathon_credential", flags, log),
+            reloadingCredentialFlag("proxy", "marathon_credential", flags, log),
           )
         : undefined,
       httpsPort: undefined,

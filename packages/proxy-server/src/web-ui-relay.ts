@@ -1,9 +1,8 @@
 import { once } from "node:events";
 import { connect, type Socket } from "node:net";
 import { pipeline } from "node:stream";
-import { basicAuthorization } from "@mesolite/http-api";
+import { basicAuthorization, type Credential } from "@mesolite/http-api";
 import { fetchText } from "@mesolite/net";
-import type { credentialFlag } from "@mesolite/service";
 
 const connectTimeoutMs = 2_000;
 const keepAliveMs = 10_000;
@@ -12,11 +11,11 @@ const keepAliveMs = 10_000;
 export class WebUiRelay {
   readonly host: string;
   readonly #urls: () => readonly string[];
-  readonly #authorization: string | undefined;
+  readonly #credential: Credential | undefined;
   #lastWorking: string | undefined;
 
-  constructor(host: string, marathonUrls: () => readonly string[], credential: ReturnType<typeof credentialFlag>) {
-    this.#authorization = credential && basicAuthorization({ principal: credential.principal, secret: credential.secret ?? "" });
+  constructor(host: string, marathonUrls: () => readonly string[], credential: Credential | undefined) {
+    this.#credential = credential;
     this.host = host;
     this.#urls = marathonUrls;
   }
@@ -36,7 +35,7 @@ export class WebUiRelay {
           new URL(`/relayed-connections?port=${marathon.localPort}&client=${encodeURIComponent(address)}`, url).href,
           {
             method: "POST",
-            authorization: this.#authorization,
+            authorization: this.#credential && basicAuthorization(this.#credential),
             deadlineMs: connectTimeoutMs,
           },
         ).catch(() => {});

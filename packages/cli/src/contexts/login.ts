@@ -16,7 +16,7 @@ import { ask, isInteractive } from "../terminal/ask.ts";
 import { writeErr, writeOut } from "../terminal/print.ts";
 import { type Context, contextProblem, isBuiltIn } from "./context.ts";
 import { type ContextFile, freeName, readContextFile, updateContextFile, withContext } from "./context-file.ts";
-import { type CaOptions, verifyServer } from "./server-ca.ts";
+import { caHash, type CaOptions, verifyServer } from "./server-ca.ts";
 import { singleSignOn } from "./single-sign-on.ts";
 import { type ClusterCas, withCurrentCa } from "./update-context.ts";
 
@@ -73,6 +73,8 @@ export async function logIn(address: string | undefined, options: LoginOptions):
   if (login) checkEncrypted(found.context.master);
   const credentials = login?.principal === "" ? { token: login.secret } : login;
   const trusted = withCurrentCa(ca, found.cas ?? {});
+  if (ca && trusted && (options.caHash ?? options.caFile) && caHash(trusted) !== caHash(ca))
+    writeErr(`Warning: the cluster has replaced that CA. Use --ca-hash ${caHash(trusted)} from now on.\n`);
   const mayBePublic = hasClusterApi && (trusted === undefined || trusted !== found.cas?.ca);
   const context: Context = {
     ...found.context,

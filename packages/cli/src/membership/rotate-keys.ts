@@ -69,6 +69,7 @@ async function follow(command: Command, first: KeyRotation): Promise<void> {
     "New backups have a new recovery passphrase. Store it, and take a backup:",
     "  mesolite backup --show-passphrase",
     "  mesolite backup FILE",
+    "Give CI jobs the new --ca-hash. If the old keys have leaked, also replace the values of your secrets, and the backup repository.",
   ];
   writeOut(lines.map((line) => `${cleanText(line)}\n`).join(""));
 }

@@ -34,8 +34,14 @@ function printResult(command: Command, result: unknown, text: string): Promise<v
 export function listUsers(command: Command): Promise<void> {
   return showListing(command.opts(), async () => {
     const users = await clusterRequest(clusterClientOf(command).users());
-    const rows = users.map(({ name, role, groups, runAs }) => [name, role, groups.join(",") || "-", runAs.join(",") || "-"]);
-    return { json: users, isCompact: true, text: () => columns([["NAME", "ROLE", "GROUPS", "RUN AS"], ...rows]) };
+    const rows = users.map(({ name, role, groups, runAs, createdBy = "-" }) => [
+      name,
+      role,
+      groups.join(",") || "-",
+      runAs.join(",") || "-",
+      createdBy,
+    ]);
+    return { json: users, isCompact: true, text: () => columns([["NAME", "ROLE", "GROUPS", "RUN AS", "ADDED BY"], ...rows]) };
   });
 }
 
@@ -58,12 +64,20 @@ export async function printIdentity(command: Command): Promise<void> {
 
 export async function removeUser(command: Command): Promise<void> {
   const [name = ""] = command.args;
+  const users = await clusterClientOf(command)
+    .users()
+    .catch(() => []);
   await applied(clusterClientOf(command).removeUser(name));
   await printResult(
     command,
     { removed: name },
     `Removed the user ${name}, with its sessions, tokens and join tokens. The apps that it deployed keep running.\n`,
   );
+  const added = users.flatMap((user) => (user.createdBy === name ? [user.name] : []));
+  if (added.length > 0)
+    writeErr(`Warning: ${name} added these users, and may know their passwords: ${cleanText(added.join(", "))}.\n`);
+  if (users.some((user) => user.name === name && user.role === "admin"))
+    writeErr(`An administrator may have kept the cluster's keys. To replace them, run "mesolite cluster rotate-keys".\n`);
   // Removing a channel unasked could leave a team without notifications. An earlier release has none.
   const { channels } = await clusterClientOf(command)
     .call("GET /channels")

@@ -21,13 +21,19 @@ function passwordResponse(status: number, { users }: ClusterState, name: string,
 
 export const userRoutes = {
   listUsers: async (_request, _caller, { store }) =>
-    jsonResponse({ users: (await store.read()).users.filter(({ token }) => !token).map(userOf) }),
+    jsonResponse({
+      users: (await store.read()).users
+        .filter(({ token }) => !token)
+        .map((user) => ({ ...userOf(user), createdBy: user.createdBy })),
+    }),
   async addUser(request, caller, context) {
     const change = accessChanger(request, context);
     const user = await readJsonBody(request, userRequestSchema);
     context.audit.recordSubjects(request.raw, [user.name]);
     const { password, passwordSalt } = newPassword(context.keys, user.role);
-    const state = await change((current) => addUser(current, user, { ...verifiersOf(password), passwordSalt }));
+    const state = await change((current) =>
+      addUser(current, user, { ...verifiersOf(password), passwordSalt, createdBy: caller.principal }),
+    );
     context.log.info(`${caller.principal} added the user ${user.name} with the role ${user.role}`);
     await awaitReload(context);
     return passwordResponse(201, state, user.name, password);

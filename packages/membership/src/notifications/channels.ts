@@ -32,7 +32,7 @@ export function addChannel(state: ClusterState, channel: ChannelRecord): Result<
   let name = channel.name || stem;
   for (let i = 2; channel.name === "" && isTaken(name); i++) name = `${stem}-${i}`;
   if (team !== undefined && !teamsOf(state).some((one) => one.name === team))
-    return refuse("notFound", "The team does not exist. `mesolite team list` shows all teams");
+    return refuse("notFound", "The team does not exist. `mesolite team list` shows all teams, and `mesolite team add` adds one");
   if (!/^[a-z\d][\w.-]*$/i.test(name))
     return refuse("invalidField", "A channel's name consists of letters, digits and the characters . _ -");
   if (isTaken(name)) return refuse("alreadyExists", `The channel ${name} already exists. Choose another name`);

@@ -49,7 +49,8 @@ export function rotationNotes(state: ClusterState, { missingIds, frameworks, has
   const absent = [...machines.filter(({ id }) => missingIds.has(id)), ...droppedMachines];
   const keepsQuorum = masters.filter(({ id }) => !missingIds.has(id)).length - 1 > masters.length / 2;
   return [
-    `These masters get the new keys: ${names(masters)}. Remove any machine or user that you do not trust first`,
+    `These masters get the new keys: ${names(masters)}. Remove any that you do not trust first`,
+    `These administrators can download them: ${names(state.users.filter(({ role }) => role === "admin"))}`,
     absent.length > 0 && `These machines are down, and get their new keys when they return: ${names(absent)}`,
     externalZooKeeper === undefined &&
       !keepsQuorum &&

@@ -12,7 +12,7 @@ import { useAction } from "../use-action.ts";
 import { whoami } from "../use-read-only.ts";
 import { Choice, RemoveButton, ShownOnce } from "./dialogs.tsx";
 import { messages } from "./messages.ts";
-import { cluster, listPollMs } from "./queries.ts";
+import { cluster, listPollMs, tokenList } from "./queries.ts";
 import { Expiry, Section } from "./section.tsx";
 import { TextField } from "./text-field.tsx";
 import { Users } from "./users.tsx";
@@ -69,11 +69,7 @@ const texts = catalogue({
 
 export function AccessPage(): ReactNode {
   const caller = useQuery({ ...whoami, refetchInterval: listPollMs }).data;
-  const tokens = useQuery({
-    queryKey: ["cluster", "tokens"],
-    queryFn: ({ signal }) => cluster.call("GET /tokens", { signal }),
-    refetchInterval: listPollMs,
-  });
+  const tokens = useQuery(tokenList);
   const sessions = useQuery({
     queryKey: ["cluster", "sessions"],
     queryFn: ({ signal }) => cluster.call("GET /sessions", { signal }),

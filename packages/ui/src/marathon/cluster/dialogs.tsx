@@ -51,6 +51,7 @@ export function ShownOnce({ title, label, value, close }: ShownOnceProps): React
 interface RemovalProps {
   readonly title: string;
   readonly confirm: string;
+  readonly isDisabled?: boolean;
   readonly send: () => Promise<unknown>;
   readonly close: () => void;
   readonly children: ReactNode;

@@ -15,49 +15,65 @@ export function Keys(): ReactNode {
   const [isOpen, setOpen] = useState(false);
   const { step = "finished", frameworks } = query.data?.rotation ?? {};
   const title = frameworks ? messages.continueRotation : messages.rotateKeys;
-  const send = (): Promise<unknown> =>
-    cluster.call("POST /key-rotation", { query: { ignoreFrameworks: frameworks !== undefined } });
   const action = query.data && (step === "finished" || frameworks) && <Button onClick={() => setOpen(true)}>{title}</Button>;
   return (
     <>
       <Section title={messages.keys} query={query} action={action}>
         {({ rotation }) => (rotation ? <Progress rotation={rotation} /> : <p className="muted">{messages.neverRotated}</p>)}
       </Section>
-      {isOpen && (
-        <ConfirmRemoval title={title} confirm={title} send={send} close={() => setOpen(false)}>
-          {frameworks ? <p>{messages.frameworksLoseAccess(frameworks.join(", "))}</p> : <Consequences />}
-        </ConfirmRemoval>
-      )}
+      {isOpen && <RotateDialog title={title} frameworks={frameworks} close={() => setOpen(false)} />}
     </>
   );
 }
 
-function Progress({ rotation: { by, step, finishedAtMs } }: { rotation: KeyRotation }): ReactNode {
+function Progress({ rotation: { by, step, finishedAtMs, caSha256 } }: { rotation: KeyRotation }): ReactNode {
   if (finishedAtMs === undefined) return <p>{messages.rotating(rotationSteps.indexOf(step) + 1, rotationSteps.length - 1)}</p>;
   return (
     <p className="muted">
       {messages.rotatedBy(by)} <Ago atMs={finishedAtMs} />
       <br />
       {messages.newPassphrase} <code className="mono">mesolite backup --show-passphrase</code>
+      <br />
+      {caSha256 && (
+        <>
+          {messages.newCaHash}{" "}
+          <code className="mono" style={{ overflowWrap: "anywhere" }}>
+            sha256:{caSha256}
+          </code>
+          <br />
+        </>
+      )}
+      {messages.afterLeak}
     </p>
   );
 }
 
-function Consequences(): ReactNode {
-  const { data, error } = useQuery({
+/** @param frameworks those for which a rotation is paused. The dialog then ends the pause */
+function RotateDialog({
+  frameworks,
+  ...props
+}: {
+  title: string;
+  frameworks: KeyRotation["frameworks"];
+  close: () => void;
+}): ReactNode {
+  const { data, error, isPending } = useQuery({
     queryKey: ["key-rotation-plan"],
     queryFn: ({ signal }) => cluster.call("POST /key-rotation", { query: { dryRun: true }, signal }),
     gcTime: 0,
   });
+  const send = (): Promise<unknown> =>
+    cluster.call("POST /key-rotation", { query: { ignoreFrameworks: frameworks !== undefined } });
   return (
-    <>
-      <p>{messages.rotationEffect}</p>
+    <ConfirmRemoval {...props} confirm={props.title} send={send} isDisabled={!data}>
+      <p>{frameworks ? messages.frameworksLoseAccess(frameworks.join(", ")) : messages.rotationEffect}</p>
+      {isPending && <p className="muted">{messages.checkingMachines}</p>}
       <Problem error={error} what={messages.requestFailed} />
       <ul>
         {data?.notes.map((note) => (
           <li key={note}>{note}.</li>
         ))}
       </ul>
-    </>
+    </ConfirmRemoval>
   );
 }

@@ -11,7 +11,7 @@ import { useAction } from "../use-action.ts";
 import { whoami } from "../use-read-only.ts";
 import { Choice, RemoveButton, ShownOnce } from "./dialogs.tsx";
 import { messages } from "./messages.ts";
-import { cluster, listPollMs } from "./queries.ts";
+import { channelList, cluster } from "./queries.ts";
 import { Section } from "./section.tsx";
 import { TextField } from "./text-field.tsx";
 
@@ -61,11 +61,7 @@ const texts = catalogue({
 });
 
 export function NotificationsPage(): ReactNode {
-  const query = useQuery({
-    queryKey: ["cluster", "channels"],
-    queryFn: ({ signal }) => cluster.call("GET /channels", { signal }),
-    refetchInterval: listPollMs,
-  });
+  const query = useQuery(channelList);
   const [isAdding, setAdding] = useState(false);
   return (
     <>
@@ -106,6 +102,7 @@ const columns: CellColumn<Channel>[] = [
   { key: "format", title: texts.format, isOptional: true, value: ({ format }) => texts.formats[format] },
   { key: "team", title: texts.team, isOptional: true, value: ({ team }) => team ?? texts.wholeCluster },
   { key: "target", title: texts.target, isOptional: true, value: ({ target }) => target },
+  { key: "creator", title: messages.createdBy, isOptional: true, value: ({ createdBy }) => createdBy },
   { key: "actions", title: messages.actions, actions: true, value: () => "", cell: (channel) => <Actions {...channel} /> },
 ];
 

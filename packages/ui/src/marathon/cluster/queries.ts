@@ -38,3 +38,15 @@ export const keyRotation = queryOptions({
   queryFn: ({ signal }) => cluster.call("GET /key-rotation", { signal }),
   refetchInterval: statusPollMs,
 });
+
+export const tokenList = queryOptions({
+  queryKey: ["cluster", "tokens"],
+  queryFn: ({ signal }) => cluster.call("GET /tokens", { signal }),
+  refetchInterval: listPollMs,
+});
+
+export const channelList = queryOptions({
+  queryKey: ["cluster", "channels"],
+  queryFn: ({ signal }) => cluster.call("GET /channels", { signal }),
+  refetchInterval: listPollMs,
+});

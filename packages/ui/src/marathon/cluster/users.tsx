@@ -8,7 +8,7 @@ import type { CellColumn } from "../../shared/table-layout.tsx";
 import { useAction } from "../use-action.ts";
 import { Choice, ConfirmRemoval, ShownOnce } from "./dialogs.tsx";
 import { messages } from "./messages.ts";
-import { cluster, users } from "./queries.ts";
+import { channelList, cluster, tokenList, users } from "./queries.ts";
 import { Section } from "./section.tsx";
 import { TextField, wordsOf } from "./text-field.tsx";
 
@@ -40,9 +40,27 @@ export function Users({ self }: { self: string }): ReactNode {
           close={() => remove(undefined)}
         >
           <p>{messages.removeUserPlan}</p>
+          <Leftovers name={removed} all={query.data ?? []} />
           {removed === self && <p className="bad">{messages.removesSelf}</p>}
         </ConfirmRemoval>
       )}
+    </>
+  );
+}
+
+/** What a removal takes with it, and what it leaves for the administrator to decide. */
+function Leftovers({ name, all }: { name: string; all: readonly User[] }): ReactNode {
+  const createdIn = (list: readonly Pick<User, "name" | "createdBy">[] = []): string =>
+    list.flatMap((one) => (one.createdBy === name ? [one.name] : [])).join(", ");
+  const tokens = createdIn(useQuery(tokenList).data?.tokens);
+  const channels = createdIn(useQuery(channelList).data?.channels);
+  const added = createdIn(all);
+  return (
+    <>
+      {tokens && <p>{messages.revokesTokens(tokens)}</p>}
+      {channels && <p className="bad">{messages.leavesChannels(channels)}</p>}
+      {added && <p className="bad">{messages.leavesUsers(added)}</p>}
+      {all.some((user) => user.name === name && user.role === "admin") && <p>{messages.mayHaveKeys}</p>}
     </>
   );
 }
@@ -53,6 +71,7 @@ function columns(remove: (name: string) => void): CellColumn<User>[] {
     { key: "role", title: messages.role, value: ({ role }) => messages.userRoles[role] },
     { key: "groups", title: messages.userGroups, isOptional: true, value: ({ groups }) => groups.join(", ") },
     { key: "runAs", title: messages.runAs, isOptional: true, value: ({ runAs }) => runAs.join(", ") },
+    { key: "creator", title: messages.createdBy, isOptional: true, value: ({ createdBy }) => createdBy ?? "" },
     {
       key: "actions",
       title: messages.actions,
