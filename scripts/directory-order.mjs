@@ -314,6 +314,7 @@ export const directoryOrder = {
     "upgrade/",
     "notifications/",
     "login/",
+    "rotation/",
     "start-member.ts",
     "index.ts",
   ],

@@ -117,9 +117,8 @@ export function disasters(): void {
     const load = await startLoad("web.test", "b", "c", "replacement", "worker");
     const api = on.laptop.start(`for i in $(seq 1000); do ${codes(`admin:${welcome.password}`)}; sleep 0.5; done`);
     const startedMs = Date.now();
-    const output = await asAdmin("cluster rotate-keys --yes --ignore-frameworks").finally(() =>
-      Promise.all([load.stop(), api.stop()]),
-    );
+    const { output } = await on.laptop.attempt("mesolite cluster rotate-keys --yes --ignore-frameworks", 400_000);
+    await Promise.all([load.stop(), api.stop()]);
     printTime(`The rotation, with ${requestsOf(load).length} requests to apps`, startedMs);
     expect(output).toContain("Rotated the keys");
     expect(requestsOf(load).filter(({ outcome }) => outcome !== "200")).toEqual([]);
