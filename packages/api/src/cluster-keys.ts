@@ -1,7 +1,7 @@
 /** The rotation of a cluster's keys. */
 import { array, boolean, enumOf, type Infer, integer, object, string } from "./schema.ts";
 
-export const rotationSteps = ["create", "distribute", "switch", "restart", "convert", "restrict", "retire", "finished"] as const;
+export const rotationSteps = ["create", "distribute", "switch", "restart", "convert", "retire", "finished"] as const;
 
 export const keyRotationSchema = object(
   {

@@ -1,13 +1,16 @@
 // @module-tag slow
 // Rotates the keys of member daemons with real ZooKeeper servers.
 import { generateKeyPairSync } from "node:crypto";
+import { once } from "node:events";
+import { connect } from "node:tls";
+import { makeCertificate } from "@mesolite/net/make-certificates";
 import { SecretBox } from "@mesolite/service";
 import { parseZooKeeperAddress, creatorAcl, ZooKeeper } from "@mesolite/zookeeper";
 import { expect, test } from "vitest";
 import { eventually } from "../../../tests/support/eventually.ts";
 import { need } from "../../../tests/support/needs.ts";
 import { passwordOf } from "../src/zookeeper/logins.ts";
-import { publicPem } from "../src/machine/certificates.ts";
+import { caValidity, publicPem } from "../src/machine/certificates.ts";
 import { secretKeyOf } from "../src/machine/derived-secrets.ts";
 import { decodeValue } from "../src/settings/encrypted-values.ts";
 import { TestCluster } from "./test-cluster.ts";
@@ -18,6 +21,24 @@ async function withZooKeeper(master, credentials, work) {
   const { servers } = parseZooKeeperAddress(master.read("zk")).value;
   const client = new ZooKeeper({ servers, credentials, path: "/" }, { tls: () => ({ ca: master.read("ca") }) });
   return work(client).finally(() => client.close());
+}
+
+function mayVote({ options: { ip, ports } }, ca) {
+  const { certificate: cert, key } = makeCertificate(ca, { name: "ZooKeeper", hosts: [ip], keyType: "ec", ...caValidity() });
+  const socket = connect({
+    host: ip,
+    port: ports.zookeeperElection,
+    cert,
+    key,
+    maxVersion: "TLSv1.2",
+    rejectUnauthorized: false,
+  });
+  return once(socket, "secureConnect")
+    .then(
+      () => true,
+      () => false,
+    )
+    .finally(() => socket.destroy());
 }
 
 test(
@@ -76,6 +97,13 @@ test(
     await expect(cluster.machine("intruder").join(old.token)).rejects.toThrow("before a key rotation");
     const publicKey = publicPem(generateKeyPairSync("rsa", { modulusLength: 2048 }).privateKey);
     await expect(laptop.call("POST /machine-keys", { body: { publicKey } })).rejects.toMatchObject({ code: "machineNotFound" });
+
+    // The servers have not restarted since they trusted both quorum CAs.
+    for (const [keys, isAccepted] of [
+      [keysOf(a), true],
+      [old.keys, false],
+    ])
+      expect(await mayVote(a, keys.quorumCa)).toBe(isAccepted);
 
     const moved = moving.copy();
     await moved.setUpAgain();

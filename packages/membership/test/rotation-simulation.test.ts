@@ -18,7 +18,7 @@ class Simulation {
   constructor(seed) {
     this.#random = new Random(seed);
     this.state = releasedState([1, 3, 5][seed % 3]);
-    const initial = { isOn: true, keys: { stage: 0, caSha256: "first" }, keysRevision: 0, offAtRevision: -1, server: "0 new" };
+    const initial = { isOn: true, keys: { stage: 0, caSha256: "first" }, keysRevision: 0, offAtRevision: -1, server: 0 };
     this.hosts = this.state.machines.map(({ id, role }) => ({ ...initial, id, isMaster: role === "master" }));
   }
 
@@ -43,8 +43,7 @@ class Simulation {
     if (host.isMaster && hasKeysOf(host.keys, rotation)) host.keys = { ...host.keys, stage: wantedStage(rotation) };
     if (!membership.isUpToDate(host.keys, rotation)) return;
     host.keysRevision = rotation.revision;
-    const choice = ["new", "old", membership.zooKeeperKeysOf(rotation, host.id)][host.keys.stage % 3];
-    const server = choice === "old" ? `${rotation.generation - 1} new` : `${rotation.generation} ${choice}`;
+    const server = rotation.generation - (membership.awaitsRestart(rotation, host.id) ? 1 : 0);
     if (host.isMaster && server !== host.server) Object.assign(host, { server, isRestarting: true });
   }
 

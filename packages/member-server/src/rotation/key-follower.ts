@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { isNewerPosition, isRotating, isUpToDate, restartsZooKeeper, type RotationRecord } from "@mesolite/membership";
+import { isNewerPosition, isRotating, isUpToDate, type RotationRecord } from "@mesolite/membership";
 import type { Log } from "@mesolite/runtime";
 import { serialQueue } from "../components/runner.ts";
 import { type Identity, type MachineKeys, saveKeys, useKeys } from "../machine/identity.ts";
@@ -66,7 +66,7 @@ export class KeyFollower {
     if (identity.access.stage > 0) await certificate.followCa(signal);
     await daemons.writeFiles();
     if (!rotation) return;
-    if (restartsZooKeeper(rotation) && identity.keys && daemons.zookeeperRevision < rotation.revision) return;
+    if (rotation.step === "restart" && identity.keys && daemons.zookeeperRevision < rotation.revision) return;
     if (isRotating(rotation)) await sleep(reloadMs, undefined, { signal });
     this.#revision = rotation.revision;
   }

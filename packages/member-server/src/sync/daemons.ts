@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { isDeepStrictEqual } from "node:util";
 import type { ComponentName, ComponentStatus } from "@mesolite/api";
 import { daemonNames, daemons } from "@mesolite/base/daemons";
-import { nextExpiryMs } from "@mesolite/membership";
+import { awaitsRestart, nextExpiryMs } from "@mesolite/membership";
 import type { LossRecovery } from "../backup/loss-recovery.ts";
 import { componentSpecs, reservationFlagsOf, type ServiceComponent } from "../components/component-specs.ts";
 import { operatorFlag } from "../components/operator-flags.ts";
@@ -12,7 +12,6 @@ import type { Identity } from "../machine/identity.ts";
 import { saveSpareCopies } from "../machine/spare-copies.ts";
 import type { Replica } from "../store/replica.ts";
 import type { ManagedZooKeeper } from "../zookeeper/managed-zookeeper.ts";
-import { serverKeys } from "../zookeeper/server-certificates.ts";
 import { writeConfigFiles } from "./config-files.ts";
 
 /** Keeps the configuration files and the daemons of this machine in line with the replica. */
@@ -172,8 +171,13 @@ export class Daemons {
 
   async #ensureZooKeeper(): Promise<void> {
     const [{ keys, config }, { view }] = [this.#identity, this.#replica];
-    if (this.#zookeeper && keys)
-      await this.#runner.ensure("zookeeper", await this.#zookeeper.prepare(view.masters, serverKeys(keys, view, config.id)));
+    const { rotation, masters } = view;
+    if (this.#zookeeper && keys) {
+      const isOwnTurn = rotation?.turns.at(-1) === config.id && this.#zookeeperRevision < rotation.revision;
+      if (isOwnTurn) await this.#zookeeper.handOver(masters, () => this.#runner.stop("zookeeper"));
+      const serverKeys = awaitsRestart(rotation, config.id) ? (keys.previous ?? keys) : keys;
+      await this.#runner.ensure("zookeeper", await this.#zookeeper.prepare(masters, { ...serverKeys }));
+    }
     this.#zookeeperRevision = view.revision;
   }
 }

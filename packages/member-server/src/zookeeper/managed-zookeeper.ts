@@ -1,5 +1,6 @@
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { isDeepStrictEqual } from "node:util";
 import { errorMessage, programBeside } from "@mesolite/base";
@@ -55,6 +56,9 @@ const requestTimeoutMs = 5000;
 /** One removal and one promotion, and retries after concurrent changes by other servers. */
 const maxReconfigsPerCall = 5;
 const progressIntervalMs = 1000;
+const warmUpSessions = 30;
+/** A former leader starts after this time, so that it does not disturb the election and the clients that reconnect. */
+const electionMs = 4_000;
 const checkProgram = fileURLToPath(programBeside(import.meta.url, "check-zookeeper-program"));
 
 /** Configures the ZooKeeper server of a master machine, and keeps the ensemble's voters in line with the cluster's masters. */
@@ -114,6 +118,27 @@ export class ManagedZooKeeper {
     const ports = Object.entries(config.ports).flatMap(([name, port]) => (name.startsWith("zookeeper") ? [port] : []));
     const bindsLowPorts = [...ports, this.#flags.plainPort].some((port) => port !== undefined && port < 1024);
     return { ...serverProcess(this.#installation, files, this.#flags, await files.revision()), check, bindsLowPorts };
+  }
+
+  /**
+   * Stops a leading server so that the election is as short as possible. All clients reconnect after it, and the leading master and
+   * Marathon step down if that takes more than 3 s. Does nothing unless the other servers have a quorum by themselves.
+   */
+  async handOver(masters: readonly Master[], stop: () => Promise<void>): Promise<void> {
+    if ((await this.#mode()) !== "leader") return;
+    const others = masters.filter(({ zookeeperId }) => zookeeperId !== this.#own.id).map(clientAddressOf);
+    const warm = await Promise.allSettled(others.map((server) => this.#warmUp(server)));
+    if (warm.filter(({ status }) => status === "fulfilled").length <= masters.length / 2) return;
+    await stop();
+    await sleep(electionMs);
+  }
+
+  /** A JVM that has just started needs many times as long for its first handshakes and requests. */
+  async #warmUp(server: ServerAddress): Promise<void> {
+    for (let count = 0; count < warmUpSessions; count++) {
+      const client = this.#connect([server], superuserLogins(this.#options.keys));
+      await client.getChildren("/").finally(() => void client.close());
+    }
   }
 
   /** Records the server's last transaction, which the check before its next start must find in its files. Call this regularly. */

@@ -1,5 +1,4 @@
 import { X509Certificate } from "node:crypto";
-import { type MachineView, zooKeeperKeysOf } from "@mesolite/membership";
 import { makeCertificate } from "@mesolite/net/make-certificates";
 import { withLinks } from "../machine/certificates.ts";
 import type { ClusterKeys, MachineConfig } from "../machine/machine-config.ts";
@@ -17,14 +16,6 @@ export function storesOf(files: ServerFiles): { readonly client: Stores; readonl
   return { client: stores("client"), quorum: stores("quorum") };
 }
 
-/** Returns the keys of a machine's server. A change restarts it, so in a rotation they lag behind until the server's turn. */
-export function serverKeys(keys: ClusterKeys, { rotation, masters }: MachineView, machineId: string): ClusterKeys {
-  const choice = zooKeeperKeysOf(rotation, machineId);
-  if (choice === "old" && keys.previous) return keys.previous;
-  // The only server has no peer with an old certificate, and so needs one restart instead of two.
-  return { ...keys, previous: choice === "both" && masters.length > 1 ? keys.previous : undefined };
-}
-
 /**
  * Issues the server's two certificates, unless it already has them. They are valid as long as their CA, because ZooKeeper 3.8
  * cannot reload the certificate of its client port. A shorter lifetime would protect nothing: the CA keys are on the same disk.
@@ -40,9 +31,7 @@ export async function ensureCertificates(
     [quorum, keys.quorumCa, keys.previous?.quorumCa],
   ] as const) {
     const ca = new X509Certificate(authority.certificate);
-    const trusted = authority.certificate + (alsoTrusted?.certificate ?? "");
-    if ((await readOptional(trustStore)) !== trusted) await files.changeRevision();
-    await writeIfChanged(trustStore, trusted);
+    await writeIfChanged(trustStore, authority.certificate + (alsoTrusted?.certificate ?? ""));
     if (isCurrent(await readOptional(keyStore), ca, ip)) continue;
     const validity = { from: new Date(ca.validFrom), until: new Date(ca.validTo) };
     const pair = makeCertificate(authority, { name: "ZooKeeper", hosts: [ip, name], keyType: "ec", ...validity });

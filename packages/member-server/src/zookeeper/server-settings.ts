@@ -49,6 +49,8 @@ export function serverSettings(
     "ssl.keyStore.location": client.keyStore,
     "ssl.trustStore.location": client.trustStore,
     sslQuorum: true,
+    // At the end of a key rotation, the old CA leaves the trust store without a second restart.
+    sslQuorumReloadCertFiles: true,
     "ssl.quorum.clientAuth": "need",
     "ssl.quorum.keyStore.location": quorum.keyStore,
     "ssl.quorum.trustStore.location": quorum.trustStore,

@@ -51,14 +51,7 @@ export function isNewerPosition(offered: KeyPosition, own: KeyPosition, rotation
   return rotation !== undefined && hasKeysOf(offered, rotation) && !hasKeysOf(own, rotation);
 }
 
-export function restartsZooKeeper({ step }: RotationRecord): boolean {
-  return step === "restart" || step === "restrict";
-}
-
-/** The keys of a ZooKeeper server while its machine has two generations. With `both`, it uses the new ones. */
-export function zooKeeperKeysOf(rotation: RotationRecord | undefined, machineId: string): "old" | "both" | "new" {
-  if (!isRotating(rotation)) return "both";
-  const hasHadTurn = (step: RotationStep): boolean =>
-    rotation.step === step ? rotation.turns.includes(machineId) : hasReached(rotation, step);
-  return hasHadTurn("restrict") ? "new" : hasHadTurn("restart") ? "both" : "old";
+/** Whether a master's ZooKeeper server keeps the old keys, because its turn to restart has yet to come. */
+export function awaitsRestart(rotation: RotationRecord | undefined, machineId: string): boolean {
+  return rotation !== undefined && !hasReached(rotation, "convert") && !rotation.turns.includes(machineId);
 }

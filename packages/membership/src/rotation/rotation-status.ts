@@ -9,7 +9,6 @@ const stepTexts: Readonly<Record<RotationStep, string>> = {
   switch: "Switching to the new certificates and passwords",
   restart: "Restarting ZooKeeper with the new keys",
   convert: "Converting the stored data",
-  restrict: "Removing the old CA from ZooKeeper",
   retire: "Rejecting the old keys",
   finished: "Finished",
 };
@@ -54,7 +53,7 @@ export function rotationNotes(state: ClusterState, { missingIds, frameworks, has
     absent.length > 0 && `These machines are down, and get their new keys when they return: ${names(absent)}`,
     externalZooKeeper === undefined &&
       !keepsQuorum &&
-      "Tasks keep running, but the API pauses for a few seconds whenever ZooKeeper restarts, because no master is spare",
+      "Tasks keep running, but the API pauses for a few seconds while ZooKeeper restarts, because no master is spare",
     hasOwnZooKeeperLogin && "The ZooKeeper password that you gave to `mesolite init --zk` stays",
     frameworks.length > 0 && `The rotation pauses until you have reconfigured these frameworks: ${frameworks.join(", ")}`,
     "All join tokens and framework configurations stop working. The passwords, sessions and tokens of users stay valid",

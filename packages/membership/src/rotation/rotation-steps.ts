@@ -4,7 +4,7 @@ import { ok, type Result, unreachable } from "@mesolite/base";
 import type { ClusterState, MachineRecord } from "../cluster-state.ts";
 import type { Refusal } from "../refusal.ts";
 import { checkNoRollout } from "../upgrade/upgrade-turns.ts";
-import { isRotating, restartsZooKeeper, type RotationRecord } from "./rotation-state.ts";
+import { isRotating, type RotationRecord } from "./rotation-state.ts";
 
 /** `silent`: the member daemon does not respond, but the machine is running, and its agent would be locked out. */
 export type RotationWitness = Pick<MachineReport, "keysRevision" | "zookeeper"> | "silent" | "off";
@@ -34,7 +34,7 @@ export function startRotation(
 
 /** Returns the machines that have something to do in the current step. */
 export function rotationWitnesses({ machines }: ClusterState, rotation: RotationRecord): readonly MachineRecord[] {
-  return rotation.step === "create" || restartsZooKeeper(rotation) ? machines.filter(({ role }) => role === "master") : machines;
+  return rotation.step === "create" || rotation.step === "restart" ? machines.filter(({ role }) => role === "master") : machines;
 }
 
 export function judgeRotation(
@@ -53,9 +53,8 @@ export function judgeRotation(
   const running = masters.flatMap(({ id, witness }) => (typeof witness === "object" ? [{ id, ...witness }] : []));
   // Every later quorum then has a master with the new keys.
   if (running.length <= masters.length / 2) return blocked("Most masters must be running. Start them, or remove the dead ones");
-  const waiting = restartsZooKeeper(rotation)
-    ? running.filter(({ id, zookeeper }) => zookeeper && !rotation.turns.includes(id))
-    : [];
+  const waiting =
+    rotation.step === "restart" ? running.filter(({ id, zookeeper }) => zookeeper && !rotation.turns.includes(id)) : [];
   // The leader comes last, which saves elections.
   const next = waiting.find(({ zookeeper }) => zookeeper !== "leader") ?? waiting[0];
   if (next) return { kind: "turnBegan", machineId: next.id };
@@ -67,7 +66,7 @@ function problemOf(witness: RotationWitness, rotation: RotationRecord): string |
   if (witness === "silent") return "is running, but its member daemon does not respond. Start that daemon, or remove the machine";
   if (witness.keysRevision === undefined) return "runs a release that cannot change its keys. Upgrade it";
   if (witness.keysRevision < rotation.revision) return "has not completed this step. See `mesolite cluster status`";
-  const isDown = restartsZooKeeper(rotation) && witness.zookeeper === "down";
+  const isDown = rotation.step === "restart" && witness.zookeeper === "down";
   return isDown ? "has a ZooKeeper server that is not in the quorum. See `mesolite cluster status`" : undefined;
 }
 
