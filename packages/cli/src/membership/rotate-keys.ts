@@ -71,7 +71,7 @@ async function follow(command: Command, first: KeyRotation): Promise<void> {
     "  mesolite backup FILE",
     "Give CI jobs the new --ca-hash. If the old keys have leaked, also replace the values of your secrets, and the backup repository.",
   ];
-  writeOut(lines.map((line) => `${cleanText(line)}\n`).join(""));
+  writeOut(lines.map((line) => `${line.replace(/\S.*/s, (text) => cleanText(text))}\n`).join(""));
 }
 
 async function poll(command: Command): Promise<KeyRotation> {

@@ -82,8 +82,9 @@ export function serverProcess(
       "-XX:+ExitOnOutOfMemoryError",
       "-Dzookeeper.jmx.log4j.disable=true",
       // A follower tries to reach a new leader five times. With the default of 100 ms, it gives up on a leader that is a second
-      // late, and that leader then waits for it until `initLimit` has passed.
-      "-Dzookeeper.leaderConnectDelayDuringRetryMs=1000",
+      // late, and that leader then waits for it until `initLimit` has passed. The first try usually fails, so the delay adds
+      // to every election.
+      "-Dzookeeper.leaderConnectDelayDuringRetryMs=500",
       // Netty then allocates its buffers in chunks of 512 KiB instead of 16 MiB.
       "-Dio.netty.allocator.maxOrder=6",
       ...logging,
