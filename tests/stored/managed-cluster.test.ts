@@ -70,9 +70,9 @@ test("a master's files open, and yield the same passwords and the same key of th
 });
 
 test("an agent's files open, and have its identity and the masters' addresses", async () => {
-  const { config, key, ca, read } = await openMachine(stored.agent);
+  const { config, key, access, read } = await openMachine(stored.agent);
   const certificate = new X509Certificate(read("config/machine.pem"));
-  expect([certificate.checkPrivateKey(key), certificate.verify(new X509Certificate(ca).publicKey)]).toEqual([true, true]);
+  expect([certificate.checkPrivateKey(key), certificate.verify(new X509Certificate(access.ca).publicKey)]).toEqual([true, true]);
   expect(read("config/credential")).toBe(`machine/b ${config.secret}\n`);
   expect([read("config/zk"), read("config/marathons")]).toEqual(["zk://127.0.0.81:2281/mesos", "https://127.0.0.81:8443"]);
 });

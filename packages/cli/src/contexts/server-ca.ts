@@ -33,7 +33,7 @@ export async function verifyServer(url: string, options: CaOptions, known: strin
     const trusted = [known, fromVariable && readCaFile(fromVariable)].filter((ca) => ca !== undefined);
     for (const ca of [...trusted, undefined]) if ((await verificationProblem(url, ca)) === undefined) return ca;
   }
-  const ca = options.caFile === undefined ? await downloadCa(url, expected) : readCaFile(options.caFile);
+  const ca = options.caFile === undefined ? await findCa(url, expected) : readCaFile(options.caFile);
   if (expected !== undefined && caHash(ca) !== expected)
     throw new CommandError(
       `The CA of ${options.caFile ?? url} has the hash ${caHash(ca)}, but --ca-hash is ${expected}. Check the address and the hash. No credentials were sent`,
@@ -88,10 +88,15 @@ function noResponse(url: string, error: unknown): CommandError {
   return new CommandError(`No response from ${url}: ${message || code}`);
 }
 
+/** The hash may be from before a key rotation. That CA still verifies the servers. */
+async function findCa(url: string, hash: string | undefined): Promise<string> {
+  const current = await downloadCa(url);
+  if (hash === undefined || hash === caHash(current)) return current;
+  return downloadCa(url, `?${hash.replace(":", "=")}`).catch(() => current);
+}
+
 /** Returns the CA from the cluster API, or else the self-signed root of the server's chain. The result is not yet trustworthy. */
-async function downloadCa(url: string, hash: string | undefined): Promise<string> {
-  // The hash may be from before a key rotation. That CA still verifies the servers.
-  const query = hash === undefined ? "" : `?${hash.replace(":", "=")}`;
+async function downloadCa(url: string, query = ""): Promise<string> {
   const options = { agent: false, rejectUnauthorized: false, signal: AbortSignal.timeout(timeoutMs) };
   const response = await new Promise<IncomingMessage>((resolve, reject) => {
     get(`${url}/v2/cluster/ca${query}`, options, resolve).on("error", (error) => reject(noResponse(url, error)));
