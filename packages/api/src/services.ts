@@ -3,6 +3,7 @@
  * definitions and the instances. DNS servers and proxies follow them through a stream (ADR 25).
  */
 import { defaultProxyGroup } from "./expose.ts";
+import { routeSettings } from "./route-settings.ts";
 import { array, boolean, enumOf, type Infer, integer, literal, number, object, record, string, union } from "./schema.ts";
 
 export * from "./listen-ports.ts";
@@ -76,6 +77,8 @@ const httpOptions = {
   sticky: boolean("Whether a cookie keeps a client on one instance."),
   redirectToHttps: boolean("Whether plain HTTP requests are redirected to HTTPS."),
   hsts: boolean("Whether HTTPS responses have a `Strict-Transport-Security` header."),
+  hostHeader: string("The `Host` header that instances receive instead of the client's.").optional(),
+  ...routeSettings,
 };
 
 const route = object(
@@ -85,6 +88,7 @@ const route = object(
     portIndex,
     groups,
     ...httpOptions,
+    redirectToHost: string("The host to which the proxy redirects all requests of this route.").optional(),
     tls: object(
       {
         secret: string("The secret that contains the certificate and its key.").optional(),
