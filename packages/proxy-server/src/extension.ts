@@ -14,6 +14,9 @@ export interface Certificates {
 /** Handles `GET` on the admin port. If it throws, the client gets a 500 response. */
 export type AdminHandler = (request: IncomingMessage, response: ServerResponse) => void | Promise<void>;
 
+/** `unavailable`: the proxy does not have the secret's users. `busy`: too many checks are waiting. */
+export type PasswordResult = "accepted" | "rejected" | "unavailable" | "busy";
+
 export interface ProxyExtension {
   readonly certificates?: Certificates;
   /**
@@ -21,6 +24,8 @@ export interface ProxyExtension {
    * undefined or throws, the request is routed as usual, so that an app can run its own ACME client.
    */
   readonly acmeChallenge?: (host: string, token: string) => Promise<string | undefined>;
+  /** Checks an `Authorization` header, which is empty if the client sent none, against the users of a secret. */
+  readonly checkPassword?: (secret: string, authorization: string, client: string) => PasswordResult | Promise<PasswordResult>;
   /** The keys are exact paths, such as `/traefik`. */
   readonly adminRoutes?: Readonly<Record<string, AdminHandler>>;
   /** Returns complete lines in the Prometheus text format, which are appended to `/metrics`. */
