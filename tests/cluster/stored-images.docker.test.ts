@@ -61,7 +61,11 @@ async function startStore() {
     const config = { os: "linux", architecture: machinePlatform.slice(6), rootfs, config: { Volumes: { "/data/": {} } } };
     return send(user, "PUT", `images/${name}`, { configs: [JSON.stringify(config)] });
   };
-  const { images } = new ArtifactClient({ urls: () => [marathon.url], authorization: `Basic ${btoa("agent:p")}`, retryForMs: 0 });
+  const { images } = new ArtifactClient({
+    urls: () => [marathon.url],
+    authorization: () => `Basic ${btoa("agent:p")}`,
+    retryForMs: 0,
+  });
   return { send, push, images };
 }
 

@@ -34,10 +34,10 @@ function replace(path: string, text: string): void {
 }
 
 function writeFiles(users: readonly UserRecord[], machine = "machine/b"): void {
-  const view = { users, masters: [], serviceHashes: { marathon: sha256(passwordOf("marathon")) } };
+  const view = { users, masters: [], serviceHashes: { marathon: [sha256(passwordOf("marathon"))] } };
   replace(files.acls, renderAcls(view));
-  replace(files.ofMaster, renderMasterCredentials(view, { [machine]: passwordOf(machine) }));
-  replace(files.http, renderHttpCredentials(view, { [machine]: sha256(passwordOf(machine)) }));
+  replace(files.ofMaster, renderMasterCredentials(view, { [machine]: [passwordOf(machine)] }));
+  replace(files.http, renderHttpCredentials(view, { [machine]: [sha256(passwordOf(machine))] }));
 }
 
 let master: Daemon, agent: Daemon, marathon: Daemon;

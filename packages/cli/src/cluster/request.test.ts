@@ -10,7 +10,12 @@ test.each([
 ])("status %i with the body %s becomes a one-line message", async (status, body, text) => {
   const url = await serve((_, response) => response.writeHead(status).end(body));
   const outcome = await attempt(masterAt(url).flags());
-  expect(outcome).toEqual({ kind: "failed", isForbidden: status === 403, message: expect.stringMatching(/^[^\n{}]+$/) });
+  expect(outcome).toEqual({
+    kind: "failed",
+    isForbidden: status === 403,
+    ...(status === 401 && { isUnauthenticated: true }),
+    message: expect.stringMatching(/^[^\n{}]+$/),
+  });
   expect(outcome).toMatchObject({ message: expect.stringContaining(text) });
 });
 

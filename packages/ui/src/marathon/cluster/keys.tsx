@@ -9,6 +9,9 @@ import { messages } from "./messages.ts";
 import { cluster, keyRotation } from "./queries.ts";
 import { Section } from "./section.tsx";
 
+const passphraseCommand = "mesolite backup --show-passphrase";
+const hashPrefix = "sha256:";
+
 /** The last rotation of the cluster's keys, and the button for the next one. */
 export function Keys(): ReactNode {
   const query = useQuery(keyRotation);
@@ -32,13 +35,13 @@ function Progress({ rotation: { by, step, finishedAtMs, caSha256 } }: { rotation
     <p className="muted">
       {messages.rotatedBy(by)} <Ago atMs={finishedAtMs} />
       <br />
-      {messages.newPassphrase} <code className="mono">mesolite backup --show-passphrase</code>
+      {messages.newPassphrase} <code className="mono">{passphraseCommand}</code>
       <br />
       {caSha256 && (
         <>
           {messages.newCaHash}{" "}
           <code className="mono" style={{ overflowWrap: "anywhere" }}>
-            sha256:{caSha256}
+            {hashPrefix + caSha256}
           </code>
           <br />
         </>
