@@ -93,7 +93,7 @@ test("calls an isolator from a container's launch to its removal, including acro
     usage: () => ({ netRxBytes: 7 }),
     recover: (spec) => void calls.push(`recover ${spec.taskId}`),
     release: () => void calls.push("release"),
-    limitation: () => ({ reason: "REASON_CONTAINER_LIMITATION_DISK", message: "full" }),
+    limitation: () => (calls.includes("recover t") ? { reason: "REASON_CONTAINER_LIMITATION_DISK", message: "full" } : undefined),
   };
   const world = processWorld({ switchUser: false });
   const first = await world.make([probe]);
