@@ -3,7 +3,7 @@
  * Each one either has a fallback, or is tested at startup by `node-problem.ts`.
  */
 import { type IncomingMessage, type Server, ServerResponse } from "node:http";
-import type { Socket } from "node:net";
+import { Socket } from "node:net";
 import type { SecureContext } from "node:tls";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
@@ -75,6 +75,35 @@ export function isChunked({ chunkedEncoding = false }: Partial<ServerResponse>):
 /** Gives bytes to an HTTP client's parser as if the server had sent them. Fallback: the parser does not receive them. */
 export function feedResponseParser(socket: Socket, bytes: Buffer): void {
   socket.emit("data", bytes);
+}
+
+/**
+ * Keeps a socket open for reading after the peer's reset has failed a write, which then never completes. Fallback: Node.js destroys
+ * the socket with the data that it has not read.
+ */
+export function readAfterWriteError(socket: Socket, onError: (code: string) => void): void {
+  type Callback = (error?: NodeJS.ErrnoException | null) => void;
+  const guarded =
+    (done: Callback): Callback =>
+    (error) =>
+      error?.code === "EPIPE" || error?.code === "ECONNRESET" ? onError(error.code) : done(error);
+  const [write, writev] = [socket._write.bind(socket), socket._writev?.bind(socket)];
+  socket._write = (chunk, encoding, done): void => write(chunk, encoding, guarded(done));
+  if (writev) socket._writev = (chunks, done): void => writev(chunks, guarded(done));
+}
+
+/**
+ * Makes an HTTP server close only its own side after the last response, until the request has arrived. Fallback: a client that is
+ * still sending gets a reset.
+ */
+export function closeAfterRequest(request: IncomingMessage): void {
+  const { socket } = request;
+  const destroySoon = (): void => Socket.prototype.destroySoon.call(socket);
+  socket.destroySoon = (): void => {
+    if (request.complete) return destroySoon();
+    socket.end();
+    request.once("end", destroySoon);
+  };
 }
 
 /** Fallback: the garbage collector frees the context. */

@@ -3,7 +3,7 @@ import { fakeEndpoint } from "../../service/test/fake-service-feed.ts";
 import { route, tcpBackend } from "../test/proxy-lab.ts";
 import { RouteTable } from "./routing/route-table.ts";
 import { Traffic } from "./traffic.ts";
-import { Dialer } from "./dialer.ts";
+import { connections, Dialer } from "./dialer.ts";
 
 test("after a start, a stored container address gets no request while Marathon may still replace it", async () => {
   const [stored, current] = [await tcpBackend(() => {}), await tcpBackend(() => {})];
@@ -16,7 +16,11 @@ test("after a start, a stored container address gets no request while Marathon m
   const timeouts = { connectTimeoutMs: 60_000, instanceTimeoutMs: 60_000, awaitsMarathon: () => isWaiting };
   set("stored", stored);
   const connected = new Promise((onConnected, onDialFailed) => {
-    new Dialer(table.match("shop.test", "/"), timeouts, new Traffic("", "TCP"), { onConnected, onDialFailed }).dial("none");
+    new Dialer(table.match("shop.test", "/"), timeouts, new Traffic("", "TCP"), {
+      connector: connections,
+      onConnected,
+      onDialFailed,
+    }).dial("none");
   });
   set("current", current);
   isWaiting = false;

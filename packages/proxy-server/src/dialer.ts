@@ -1,7 +1,10 @@
 /** Gets a connection to some instance of a route. Nothing has been sent at this stage, so a failure can always be retried. */
 import { backendOf, type Balancer, type Instance } from "./routing/balancer.ts";
 import type { Traffic } from "./traffic.ts";
-import type { Backend, BackendConnection } from "./backends/backend.ts";
+import { type Backend, type BackendConnection, tlsErrorPrefix } from "./backends/backend.ts";
+import { notHttp2Error } from "./backends/http2-pool.ts";
+import { type InstanceTls, instanceTlsOf } from "./backends/instance-tls.ts";
+import type { Reason } from "./reasons.ts";
 
 /** How often a waiting request checks whether its route has an instance. */
 const pollIntervalMs = 25;
@@ -26,26 +29,59 @@ export interface DialTimeouts {
  */
 export type Reuse = "any" | "recent" | "none" | "tunnel";
 
-export interface DialClient {
-  /** May be called synchronously. */
-  onConnected(connection: BackendConnection, instance: Instance): void;
-  onDialFailed(reason: "no_instances" | "connect_failed"): void;
+/** A connection or an HTTP/2 stream. */
+export interface Link {
+  readonly backend: Backend;
+  markLongLived(): void;
+  close(): void;
 }
 
-export class Dialer {
+export interface Connector<L extends Link> {
+  take(backend: Backend, tls: InstanceTls | undefined, reuse: Reuse, nowMs: number): L | undefined;
+  /** Unless the caller closes the link first, `done` is called once, and never synchronously. */
+  open(
+    backend: Backend,
+    tls: InstanceTls | undefined,
+    timeoutMs: number,
+    done: (error: string | undefined) => void,
+    reuse: Reuse,
+  ): L;
+}
+
+export const connections: Connector<BackendConnection> = {
+  take: (backend, tls, reuse, nowMs) =>
+    reuse === "none" || reuse === "tunnel" ? undefined : backend.takeIdle(nowMs, reuse === "any", tls),
+  open: (backend, tls, timeoutMs, done, reuse) => backend.connect(timeoutMs, reuse === "tunnel", done, tls),
+};
+
+export interface DialClient<L extends Link> {
+  readonly connector: Connector<L>;
+  /** May be called synchronously. */
+  onConnected(link: L, instance: Instance): void;
+  onDialFailed(reason: Reason): void;
+}
+
+export class Dialer<L extends Link> {
   readonly #balancer: Balancer;
   readonly #timeouts: DialTimeouts;
   readonly #traffic: Traffic;
-  readonly #client: DialClient;
+  readonly #client: DialClient<L>;
   readonly #cookie: string | undefined;
   readonly #portOffset: number;
   #failed: readonly Backend[] = [];
   #deadlineMs: number | undefined;
-  #connecting: BackendConnection | undefined;
+  #connecting: L | undefined;
   #timer: NodeJS.Timeout | undefined;
 
   /** @param traffic receives the instance, the number of attempts and the last error */
-  constructor(balancer: Balancer, timeouts: DialTimeouts, traffic: Traffic, client: DialClient, cookie?: string, portOffset = 0) {
+  constructor(
+    balancer: Balancer,
+    timeouts: DialTimeouts,
+    traffic: Traffic,
+    client: DialClient<L>,
+    cookie?: string,
+    portOffset = 0,
+  ) {
     this.#portOffset = portOffset;
     this.#balancer = balancer;
     this.#timeouts = timeouts;
@@ -67,16 +103,19 @@ export class Dialer {
     const backend = backendOf(instance);
     this.#traffic.instance = instance;
     this.#traffic.attempts++;
-    const pooled = reuse === "none" || reuse === "tunnel" ? undefined : backend.takeIdle(nowMs, reuse === "any");
+    const { connector } = this.#client;
+    const tls = instanceTlsOf(instance.claim.rule);
+    const pooled = connector.take(backend, tls, reuse, nowMs);
     if (pooled) return this.#client.onConnected(pooled, instance);
-    const connection = backend.connect(this.#timeouts.connectTimeoutMs, reuse === "tunnel", (error) => {
+    const done = (error: string | undefined): void => {
       this.#connecting = undefined;
-      if (error === undefined) return this.#client.onConnected(connection, instance);
+      if (error === undefined) return this.#client.onConnected(link, instance);
       this.#traffic.error = error;
       this.exclude(backend);
       this.#retry(reuse, 0);
-    });
-    this.#connecting = connection;
+    };
+    const link = connector.open(backend, tls, this.#timeouts.connectTimeoutMs, done, reuse);
+    this.#connecting = link;
   }
 
   /** Prefers other backends in further attempts. */
@@ -94,9 +133,16 @@ export class Dialer {
     const nowMs = performance.now();
     this.#deadlineMs ??= nowMs + this.#timeouts.instanceTimeoutMs;
     if (nowMs >= this.#deadlineMs)
-      return this.#client.onDialFailed(this.#balancer.hasInstances && this.#traffic.error ? "connect_failed" : "no_instances");
+      return this.#client.onDialFailed(
+        this.#balancer.hasInstances && this.#traffic.error ? reasonFor(this.#traffic.error) : "no_instances",
+      );
     if (delayMs === 0) return this.dial(reuse);
     this.#failed = [];
     this.#timer = setTimeout(() => this.dial(reuse), Math.min(delayMs, this.#deadlineMs - nowMs));
   }
+}
+
+function reasonFor(error: string): Reason {
+  if (error === notHttp2Error) return "invalid_response";
+  return error.startsWith(tlsErrorPrefix) ? "instance_tls" : "connect_failed";
 }

@@ -72,6 +72,12 @@ export const proxyFlags = [
     undefined,
     "Addresses or CIDR ranges of load balancers in front of this proxy. Only their X-Forwarded-* headers are kept",
   ),
+  flag(
+    "proxy_protocol",
+    "list",
+    undefined,
+    "Addresses or CIDR ranges of TCP load balancers that start each connection with a PROXY protocol header, version 1 or 2",
+  ),
 
   flag("access_log", "bool", "true", "Write one JSON line for each request, TCP connection and UDP session"),
   flag("access_log_file", "path", undefined, "File for the access log. Default: access.log in --work_dir"),

@@ -1,13 +1,15 @@
 /** Accepts the connections of clients on all ports, and hands each one to the code for its protocol. */
-import type { BlockList, Socket } from "node:net";
+import type { Socket } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { TLSSocket } from "node:tls";
 import type { Log } from "@mesolite/runtime";
-import { Clients } from "./clients.ts";
+import { allows } from "./access/address-rules.ts";
+import { type Admission, Clients, type LoadBalancers } from "./clients.ts";
 import { Exchange } from "./http/exchange.ts";
 import { Http1Server, type RequestHandler } from "./http/http1-server.ts";
-import { Http2Server } from "./http/http2-server.ts";
+import { Http2Server, isHttp2Preface, prefaceBytes } from "./http/http2-server.ts";
 import { TlsTerminator } from "./http/tls-terminator.ts";
+import { peek } from "./peek.ts";
 import type { Receive } from "./ports/listen.ts";
 import { UdpSessions } from "./ports/udp-sessions.ts";
 import type { ProxyContext } from "./proxy-context.ts";
@@ -34,56 +36,44 @@ export class Frontend {
   readonly #http2: Http2Server;
 
   /** @param warn a rate-limited log for problems that a client causes */
-  constructor(context: ProxyContext, trusted: BlockList, log: Log, warn: (address: string, line: string) => void) {
-    const handle: RequestHandler = (request, response) => new Exchange(context, this.#tunnels, request, response).start();
+  constructor(context: ProxyContext, balancers: LoadBalancers, log: Log, warn: (address: string, line: string) => void) {
+    const handle: RequestHandler = (request, response) =>
+      new Exchange(context, this.#tunnels, this.clients, request, response).start();
     this.#context = context;
     this.#log = log;
     this.#tunnels = new Tunnels(context);
     this.udp = new UdpSessions(context);
     this.#http1 = new Http1Server(context, handle);
     this.#http2 = new Http2Server(context.limits, handle, warn);
-    this.clients = new Clients(context.limits, trusted, warn);
+    this.clients = new Clients(context.limits, balancers, warn);
     this.tls = new TlsTerminator(context, (socket) => this.#onSecure(socket), log);
   }
 
   acceptHttp(socket: Socket): void {
-    const client = this.clients.admit(socket);
-    if (client) this.#http1.accept(socket, { client, socket, isTls: false, localPort: socket.localPort ?? 0 });
+    this.clients.admit(socket, (admission) => this.#acceptPlain(socket, admission, undefined));
   }
 
   acceptHttps(socket: Socket): void {
     socket.allowHalfOpen = false; // Otherwise a client that leaves during the handshake is noticed only by the timeout.
-    const client = this.clients.admit(socket);
-    if (!client) return;
-    const { routes, httpsPort = 0, webUi } = this.#context;
-    const claim = routes.atPort(String(httpsPort))?.primary;
-    const passesTls = claim !== undefined && "passesTls" in claim.rule;
-    if (!passesTls && !webUi) return this.tls.accept(socket);
-    this.tls.accept(socket, (name) => {
-      if (name.toLowerCase() === webUi?.host) {
-        void webUi.accept(socket, client.address);
-        return true;
-      }
-      if (!passesTls || routes.terminatesTls(name, claim.service)) return false;
-      socket.allowHalfOpen = true;
-      this.#tunnels.accept(socket, client, claim.balancer, httpsPort);
-      return true;
-    });
+    this.clients.admit(socket, (admission) => this.#acceptTls(socket, admission));
   }
 
   acceptDedicated(socket: Socket, listen: string): void {
     const { localPort } = socket;
-    const client = this.clients.admit(socket);
-    const claim = this.#context.routes.atPort(listen)?.primary;
-    if (!client || !claim || localPort === undefined) socket.destroy();
-    else if (modeOf(claim.rule) === "tcp") this.#tunnels.accept(socket, client, claim.balancer, localPort);
-    else this.#http1.accept(socket, { client, socket, isTls: false, localPort, listen });
+    this.clients.admit(socket, (admission) => {
+      const claim = this.#context.routes.atPort(listen)?.primary;
+      if (!claim || localPort === undefined) socket.destroy();
+      else if (modeOf(claim.rule) === "tcp") this.#tunnels.accept(socket, admission.client, claim.balancer, localPort);
+      else this.#acceptPlain(socket, admission, listen);
+    });
   }
 
   receiverOf(listen: string): Receive {
     return (socket, port, datagram, client) => {
       const balancer = this.#context.routes.atPort(listen);
-      if (balancer) this.udp.receive({ balancer, socket, port, client }, datagram);
+      if (!balancer?.primary) return;
+      if (!allows(balancer.primary.rule, client.address)) this.udp.droppedDatagrams++;
+      else this.udp.receive({ balancer, socket, port, client }, datagram);
     };
   }
 
@@ -106,10 +96,39 @@ export class Frontend {
     this.#http1.close();
   }
 
+  #acceptPlain(socket: Socket, { client, localPort }: Admission, listen: string | undefined): void {
+    const connection = { client, socket, isTls: false, localPort, listen };
+    peek(socket, this.#context.limits.headerTimeoutMs, prefaceBytes, (bytes) => {
+      if (!bytes) return;
+      if (isHttp2Preface(bytes)) return this.#http2.accept(socket, connection);
+      this.#http1.accept(socket, connection);
+      socket.resume();
+    });
+  }
+
+  #acceptTls(socket: Socket, admission: Admission): void {
+    const { client } = admission;
+    this.clients.expectTls(socket, admission);
+    const { routes, httpsPort = 0, webUi } = this.#context;
+    const claim = routes.atPort(String(httpsPort))?.primary;
+    const passesTls = claim !== undefined && "passesTls" in claim.rule;
+    if (!passesTls && !webUi) return this.tls.accept(socket);
+    this.tls.accept(socket, (name) => {
+      if (name.toLowerCase() === webUi?.host) {
+        void webUi.accept(socket, client.address);
+        return true;
+      }
+      if (!passesTls || routes.terminatesTls(name, claim.service)) return false;
+      socket.allowHalfOpen = true;
+      this.#tunnels.accept(socket, client, claim.balancer, httpsPort);
+      return true;
+    });
+  }
+
   #onSecure(socket: TLSSocket): void {
-    const client = this.clients.of(socket);
-    if (!client) return void socket.destroy();
-    const connection = { client, socket, isTls: true, localPort: socket.localPort ?? 0 };
+    const admission = this.clients.admissionOf(socket);
+    if (!admission) return void socket.destroy();
+    const connection = { client: admission.client, socket, isTls: true, localPort: admission.localPort, listen: undefined };
     if (socket.alpnProtocol === "h2") this.#http2.accept(socket, connection);
     else this.#http1.accept(socket, connection);
   }

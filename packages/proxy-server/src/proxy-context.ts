@@ -1,3 +1,4 @@
+import type { RateLimiter } from "./access/rate-limiter.ts";
 import type { DialTimeouts } from "./dialer.ts";
 import type { ProxyExtension } from "./extension.ts";
 import type { RouteTable } from "./routing/route-table.ts";
@@ -21,6 +22,7 @@ export interface ProxyContext {
   readonly webUi?: WebUiRelay | undefined;
   readonly limits: Limits;
   readonly routes: RouteTable;
+  readonly rateLimiter: RateLimiter;
   readonly extensions: readonly ProxyExtension[];
   /** Undefined without HTTPS. */
   httpsPort: number | undefined;

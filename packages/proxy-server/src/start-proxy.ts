@@ -16,7 +16,8 @@ import {
   startServer,
 } from "@mesolite/service";
 import { followServices, marathonClientFromFlags, type ServiceFollower } from "@mesolite/service/discovery";
-import { parseTrustedProxies } from "./clients.ts";
+import { AddressRanges } from "./access/addresses.ts";
+import { RateLimiter } from "./access/rate-limiter.ts";
 import type { ProxyExtension } from "./extension.ts";
 import type { ProxyFlags } from "./flags.ts";
 import { Frontend } from "./frontend.ts";
@@ -50,8 +51,7 @@ export function startProxy(flags: ProxyFlags, log: Log, moreExtensions: readonly
   return startServer({ name: "proxy", subject: "The proxy", tls: { listens: false }, log }, async (server) => {
     const unsupported = await nodeProblem("upgrades");
     if (unsupported !== undefined) throw new StartError(`proxy: ${unsupported}`);
-    const trusted = parseTrustedProxies(flags.trusted_proxies);
-    if (!trusted.ok) throw new StartError(`proxy: --trusted_proxies: ${trusted.error} is not an IP address or a CIDR range`);
+    const balancers = { trusted: rangesAt(flags, "trusted_proxies"), proxyProtocol: rangesAt(flags, "proxy_protocol") };
     if (flags.group.length === 0) throw new StartError("proxy: --group is empty: specify a group such as external, or *");
     if (flags.work_dir !== undefined) makeDir("proxy", "work_dir", flags.work_dir);
     else log.warn("--work_dir is not set, so the proxy has no routes if it restarts while Marathon is down");
@@ -87,6 +87,7 @@ export function startProxy(flags: ProxyFlags, log: Log, moreExtensions: readonly
     const context: ProxyContext = {
       limits: limitsOf(flags, () => !follower?.isConnected && performance.now() < awaitMarathonUntilMs),
       routes,
+      rateLimiter: new RateLimiter(),
       extensions,
       webUi: flags.web_host
         ? new WebUiRelay(
@@ -118,7 +119,7 @@ export function startProxy(flags: ProxyFlags, log: Log, moreExtensions: readonly
         ownAddress: () => ({ host: listensEverywhere ? host : flags.ip, port }),
       }),
     );
-    const frontend = new Frontend(context, trusted.value, log, (address, line) => server.peerLog.write(address, line));
+    const frontend = new Frontend(context, balancers, log, (address, line) => server.peerLog.write(address, line));
 
     // The admin port closes last, so that health checks fail while the requests finish.
     const admin = adminListener(
@@ -239,6 +240,12 @@ function limitsOf(flags: ProxyFlags, awaitsMarathon: () => boolean): Limits {
   };
 }
 
+function rangesAt(flags: ProxyFlags, flag: "trusted_proxies" | "proxy_protocol"): AddressRanges {
+  const ranges = new AddressRanges(flags[flag]);
+  if (ranges.invalid === undefined) return ranges;
+  throw new StartError(`proxy: --${flag}: ${ranges.invalid} is not an IP address or a CIDR range`);
+}
+
 function openAccessLog({ access_log, access_log_file, work_dir }: ProxyFlags, log: Log): AccessLog | undefined {
   const path = access_log_file ?? (work_dir === undefined ? undefined : join(work_dir, "access.log"));
   return access_log && path !== undefined ? new AccessLog(path, log) : undefined;
@@ -262,7 +269,7 @@ async function listenAtFlag(
 
 /** Logs the failures that a service or the proxy has caused. Unlike the response, the log names the instance. */
 function logFailure({ peerLog }: ServerContext, { reason, claim, instance, error }: Traffic): void {
-  if (!reason || !claim || reasons[reason].status < 500) return;
+  if (!reason || !claim || reason === "maintenance" || reasons[reason].status < 500) return;
   const { id } = claim.service;
   const where = instance
     ? ` Last attempt: ${instance.endpoint.id} at ${instance.host}:${instance.port}${error ? `, ${error}` : ""}.`

@@ -4,7 +4,7 @@ import type { Claim, Instance } from "./routing/balancer.ts";
 /** The record of one request, TCP connection or UDP session, for the access log and the metrics. It is filled in incrementally. */
 export class Traffic {
   readonly startMs = performance.now();
-  readonly client: string;
+  client: string;
   /** `HTTP/1.0`, `HTTP/1.1`, `HTTP/2`, `TCP` or `UDP`. */
   readonly protocol: string;
   method = "";

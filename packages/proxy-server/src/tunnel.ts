@@ -1,9 +1,10 @@
 /** Long-lived connections: plain TCP, WebSockets after their handshake, and the idle timeout of event streams. */
 import type { Socket } from "node:net";
-import { Dialer } from "./dialer.ts";
+import { allows } from "./access/address-rules.ts";
+import { connections, Dialer } from "./dialer.ts";
 import type { Client } from "./clients.ts";
 import type { ProxyContext } from "./proxy-context.ts";
-import type { Balancer } from "./routing/balancer.ts";
+import { type Balancer, timeoutMsOf } from "./routing/balancer.ts";
 import { Traffic } from "./traffic.ts";
 
 /** Keep-alive probes detect a peer that vanished, and keep the state of firewalls alive. */
@@ -32,11 +33,17 @@ export class Tunnels {
   accept(socket: Socket, client: Client, balancer: Balancer, localPort: number): void {
     const traffic = new Traffic(client.address, "TCP");
     traffic.route = balancer.primary;
+    if (!traffic.route || !allows(traffic.route.rule, client.address)) {
+      traffic.reason = traffic.route ? "address_denied" : "no_route";
+      socket.destroy();
+      return this.#context.record(traffic);
+    }
     const dialer = new Dialer(
       balancer,
       this.#context.limits,
       traffic,
       {
+        connector: connections,
         onConnected: (connection) => this.join(socket, connection.detach(), traffic),
         onDialFailed: (reason) => {
           traffic.reason = reason;
@@ -63,13 +70,14 @@ export class Tunnels {
     copy(client, instance, (chunk) => (traffic.bytesIn += chunk.length));
     copy(instance, client, (chunk) => (traffic.bytesOut += chunk.length));
     const { isStopping, limits } = this.#context;
+    const timeoutMs = timeoutMsOf(traffic.route?.rule) ?? limits.tunnelTimeoutMs;
     const close = (): void => {
       client.destroy();
       instance.destroy();
     };
-    instance.setTimeout(isStopping ? stoppingIdleMs : limits.tunnelTimeoutMs, close);
+    instance.setTimeout(isStopping ? stoppingIdleMs : timeoutMs, close);
     // The client may still have data to read after the instance has closed.
-    client.setTimeout(limits.tunnelTimeoutMs, close);
+    client.setTimeout(timeoutMs, close);
   }
 
   /** An event stream never finishes, so a shutdown would otherwise wait for its full timeout with all ports closed. */

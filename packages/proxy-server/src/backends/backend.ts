@@ -1,10 +1,16 @@
 /** One port of one instance: its pool of connections, its traffic in flight, and its recent failures. */
 import { connect, type Socket } from "node:net";
+import { connect as connectTls } from "node:tls";
+import { readAfterWriteError } from "@mesolite/net/node-internals";
 import { cachedLookup } from "./cached-lookup.ts";
+import type { InstanceTls } from "./instance-tls.ts";
+
+/** Marks the error of a connection attempt that the instance had accepted. */
+export const tlsErrorPrefix = "TLS: ";
 
 /** The limit for all backends together. Beyond it, the least recently used connection is closed. */
 const maxIdleConnections = 2_000;
-const maxIdleMs = 30_000;
+export const maxIdleMs = 30_000;
 
 /** The idle connections of all backends. Each request moves an entry, for which a `Set` would keep reallocating its table. */
 class IdleList {
@@ -142,8 +148,9 @@ export class Backend {
   }
 
   /** @param canRepeat whether the request can be sent again if the server has just closed the connection */
-  takeIdle(nowMs: number, canRepeat: boolean): BackendConnection | undefined {
-    const connection = this.#idle.at(-1);
+  takeIdle(nowMs: number, canRepeat: boolean, tls?: InstanceTls): BackendConnection | undefined {
+    let connection = this.#idle.at(-1);
+    if (connection?.tlsKey !== tls?.key) connection = this.#idle.findLast(({ tlsKey }) => tlsKey === tls?.key);
     if (!connection) return undefined;
     // The caller's new connection replaces this one, so that the pool does not grow.
     if (!canRepeat && nowMs - connection.idleSinceMs >= this.#safeIdleMs(nowMs)) return void connection.close();
@@ -155,10 +162,10 @@ export class Backend {
    * Opens a connection. Unless the caller closes it first, `done` is called once, and never synchronously.
    * @param isTunnel whether the caller may `detach` the connection
    */
-  connect(timeoutMs: number, isTunnel: boolean, done: (error: string | undefined) => void): BackendConnection {
+  connect(timeoutMs: number, isTunnel: boolean, done: (error: string | undefined) => void, tls?: InstanceTls): BackendConnection {
     // While one request finds out whether a failed backend is back, the others keep avoiding it.
     if (this.#avoidMs > 0) this.#avoidUntilMs = performance.now() + timeoutMs;
-    const connection = new BackendConnection(this, isTunnel);
+    const connection = new BackendConnection(this, isTunnel, tls);
     const { reads } = this;
     const settle = (error: string | undefined): void => {
       clearTimeout(timer);
@@ -171,9 +178,15 @@ export class Backend {
       if (error !== undefined) connection.close();
       done(error);
     };
+    let stage = "";
     const timer = setTimeout(() => connection.user?.onBackendClosed("ETIMEDOUT"), timeoutMs).unref();
-    connection.user = { onBackendData() {}, onBackendDrain() {}, onBackendClosed: (error) => settle(error ?? "ECONNRESET") };
-    connection.socket.once("connect", () => settle(undefined));
+    connection.user = {
+      onBackendData() {},
+      onBackendDrain() {},
+      onBackendClosed: (error) => settle(stage + (error ?? "ECONNRESET")),
+    };
+    if (tls) connection.socket.once("connect", () => (stage = tlsErrorPrefix));
+    connection.socket.once(tls ? "secureConnect" : "connect", () => settle(undefined));
     return connection;
   }
 
@@ -222,12 +235,13 @@ export interface ConnectionUser {
   onReview?(nowMs: number): boolean;
 }
 
-type ConnectionState = "request" | "longLived" | "idle" | "closed";
+type ConnectionState = "request" | "longLived" | "idle" | "shared" | "closed";
 
-/** A connection to a backend. Its state is the only source of the backend's counters, on which draining depends. */
+/** A connection to a backend. Its state, or that of its HTTP/2 streams, is the only source of the backend's counters, on which draining depends. */
 export class BackendConnection {
   readonly backend: Backend;
   readonly socket: Socket;
+  readonly tlsKey: string | undefined;
   user: ConnectionUser | undefined;
   isReused = false;
   /** Whether the connection belongs to one client, so that `takeIdle` never returns it. */
@@ -239,17 +253,21 @@ export class BackendConnection {
   olderIdle: BackendConnection | undefined;
   newerIdle: BackendConnection | undefined;
   #state: ConnectionState = "closed";
+  #hasSentBody = false;
+  #writeError: string | undefined;
 
-  constructor(backend: Backend, isTunnel: boolean) {
+  constructor(backend: Backend, isTunnel: boolean, tls: InstanceTls | undefined) {
     const { host, port, localAddress } = backend;
     const options = { host, port, localAddress, noDelay: true, allowHalfOpen: true, lookup: cachedLookup };
     const callback = (length: number): boolean => {
       this.#onData(readBuffer.subarray(0, length));
       return true;
     };
-    const socket = isTunnel
-      ? connect(options).on("data", this.#onData)
-      : connect({ ...options, onread: { buffer: readBuffer, callback } });
+    const socket = tls
+      ? connectTls({ ...options, ...tls.options }).setNoDelay()
+      : connect(isTunnel ? options : { ...options, onread: { buffer: readBuffer, callback } });
+    if (tls || isTunnel) socket.on("data", this.#onData);
+    this.tlsKey = tls?.key;
     this.backend = backend;
     this.socket = socket;
     this.#moveTo("request");
@@ -278,6 +296,19 @@ export class BackendConnection {
 
   markLongLived(): void {
     if (this.#state === "request") this.#moveTo("longLived");
+  }
+
+  /** A server that rejects an upload may respond and close without reading it (RFC 9112, section 9.5). */
+  expectEarlyResponse(): void {
+    if (!this.#hasSentBody) readAfterWriteError(this.socket, (code) => (this.#writeError = code));
+    this.#hasSentBody = true;
+  }
+
+  /** Hands the socket to an HTTP/2 session. Its streams are counted instead of the connection. */
+  share(user: ConnectionUser): Socket {
+    this.#moveTo("shared");
+    this.user = user;
+    return this.socket.off("data", this.#onData);
   }
 
   /** Hands the socket to a tunnel. The connection counts as long-lived until the socket closes. */
@@ -309,7 +340,7 @@ export class BackendConnection {
     else this.#onLost(undefined); // Data on an idle connection would be mistaken for the next response.
   };
 
-  readonly #onEnd = (): void => this.#onLost(undefined);
+  readonly #onEnd = (): void => this.#onLost(this.#writeError);
 
   #onLost(error: string | undefined): void {
     const { user } = this;

@@ -36,6 +36,15 @@ test.for([
   ["HTTP/1.0 200 OK\r\nConnection: keep-alive\r\nContent-Length: 0\r\n\r\n", { isReusable: true }],
   [`${ok}Content-Length: 1\r\n\r\nab`, { body: "a", isDone: true, isReusable: false }],
   [`${ok}\r\nendless`, { body: "endless", isDone: false }],
+  [
+    `\r\n${ok}A :\r\n b\r\n\tc\r\nBad Name: x\r\nContent-Length: 1, 1\r\n\r\na`,
+    { head: { headers: ["A", "b c"] }, isReusable: true },
+  ],
+  [`${ok}Content-Length : 1\r\n\r\na`, { isDone: true, isReusable: false }],
+  [
+    `${ok}Content-Length: 0\r\nTransfer-Encoding: chunked\r\n\r\n1\r\na\r\n0\r\n\r\n`,
+    { head: { contentLength: undefined }, body: "a", isDone: true, isReusable: false },
+  ],
 ] as const)("parses %j, however it is split", ([text, expected]) => {
   for (let chunkBytes = 1; chunkBytes <= text.length; chunkBytes++)
     expect(parse(text, chunkBytes)).toMatchObject({ ...expected, problem: undefined });
@@ -44,15 +53,15 @@ test.for([
 test.for([
   "HTTP/2 200\r\n",
   "HTTP/1.1 2000 OK\r\n",
-  `${ok}A : b\r\n`,
-  `${ok}A: b\r\n folded\r\n`,
+  `${ok} folded\r\n`,
+  `${ok}A: b\r\nContent-Length: 1\r\n 0\r\n`,
+  `${ok}no colon\r\n`,
   `${ok}A: b\rc\r\n`,
   `${ok}A: \0\r\n`,
   `${ok}Content-Length: 1\r\nContent-Length: 2\r\n`,
   `${ok}Content-Length: -1\r\n`,
-  `${ok}Content-Length: 1, 1\r\n`,
+  `${ok}Content-Length: 1, 11\r\n`,
   `${ok}Transfer-Encoding: gzip\r\n`,
-  `${ok}Content-Length: 0\r\nTransfer-Encoding: chunked\r\n\r\n`,
   `${chunked}0x1\r\n`,
   `${chunked}fffffffffffffffff\r\n`,
   `${chunked}1\r\nab\r\n`,

@@ -1,7 +1,7 @@
 /**
- * Parses one HTTP/1.1 response of an instance (RFC 9112). It rejects every response whose length is ambiguous, because the
- * connection is reused for other clients. The proxy has its own parser because Node's HTTP client doubles the CPU time of a
- * request, and because the proxy must control when each connection is used.
+ * Parses one HTTP/1.1 response of an instance (RFC 9112). The proxy writes the headers and the framing again, so it can accept
+ * sloppy syntax. A connection is reused for other clients only if the length of the response was unambiguous. The proxy has its own
+ * parser because Node's HTTP client doubles the CPU time of a request, and because it must control when each connection is used.
  */
 import { unreachable } from "@mesolite/base";
 
@@ -19,6 +19,7 @@ export interface ResponseHead {
 
 export interface ResponseHandler {
   onContinue(): void;
+  onEarlyHints(head: ResponseHead): void;
   onResponseHead(head: ResponseHead): void;
   /** The chunk is a view of the buffer that was pushed. */
   onResponseBody(chunk: Buffer): void;
@@ -27,10 +28,10 @@ export interface ResponseHandler {
 type LineState = "status" | "header" | "chunkSize" | "chunkEnd" | "trailer";
 type State = LineState | "body" | "chunkData" | "untilClose" | "done";
 
-const statusLine = /^HTTP\/1\.[01] [1-5]\d\d(?: |$)/;
+const statusLine = /^HTTP\/1\.[01] [1-9]\d\d(?: |$)/;
 export const token = /^[\w!#$%&'*+.^`|~-]+$/;
 export const invalidValueCharacter = /[^\t\x20-\x7e\x80-\xff]/;
-const chunkSizeLine = /^([\da-f]{1,12})[ \t]*(?:;|$)/i;
+const chunkSizeLine = /^0*([\da-f]{1,12})[ \t]*(?:;|$)/i;
 
 /** Lines are decoded in windows of this size, which is cheaper than one call for each line. */
 const windowBytes = 512;
@@ -38,6 +39,8 @@ const windowBytes = 512;
 export class ResponseParser {
   /** The bytes that followed the response in the last chunk. */
   rest: Buffer | undefined;
+  /** Names and values alternate. */
+  trailers: string[] | undefined;
   readonly #handler: ResponseHandler;
   readonly #isHeadRequest: boolean;
   #state: State = "status";
@@ -49,6 +52,9 @@ export class ResponseParser {
   #headers: string[] = [];
   #contentLength: number | undefined;
   #isChunked = false;
+  #isAmbiguous = false;
+  /** Whether the previous line was the last of `headers`, which a folded line can continue. */
+  #canFold = false;
   #connectionOptions: readonly string[] = [];
 
   constructor(handler: ResponseHandler, isHeadRequest: boolean) {
@@ -66,7 +72,7 @@ export class ResponseParser {
   }
 
   get canReuseConnection(): boolean {
-    return this.isDone && this.#keepsAlive && this.rest === undefined;
+    return this.isDone && this.#keepsAlive && !this.#isAmbiguous && this.rest === undefined;
   }
 
   /** @returns a description of the problem if the response is invalid. The parser must then not be used again. */
@@ -109,6 +115,8 @@ export class ResponseParser {
   #onLine(state: LineState, line: string): string | undefined {
     switch (state) {
       case "status":
+        if (line === "") return undefined;
+        this.#canFold = false;
         if (!statusLine.test(line)) return "invalid status line";
         this.#status = Number(line.slice(9, 12));
         this.#keepsAlive = line[7] === "1";
@@ -129,26 +137,50 @@ export class ResponseParser {
         return line === "" ? undefined : "chunk longer than its size";
       case "trailer":
         if (line === "") this.#state = "done";
+        else this.#onTrailer(line);
         return undefined;
       default:
         return unreachable(state);
     }
   }
 
+  #onTrailer(line: string): void {
+    const name = line.slice(0, Math.max(line.indexOf(":"), 0));
+    if (token.test(name) && !invalidValueCharacter.test(line))
+      (this.trailers ??= []).push(name, trimSpaces(line, name.length + 1));
+  }
+
   #onHeader(line: string): string | undefined {
+    if (invalidValueCharacter.test(line)) return "invalid header";
     const colon = line.indexOf(":");
     const name = line.slice(0, Math.max(colon, 0));
-    if (!token.test(name) || invalidValueCharacter.test(line)) return "invalid header";
-    const value = trimSpaces(line, colon + 1);
+    if (token.test(name)) return this.#onField(name, trimSpaces(line, colon + 1));
+    if (/^\s*(?:content-length|transfer-encoding)/i.test(line)) this.#isAmbiguous = true;
+    if (line[0] === " " || line[0] === "\t") {
+      if (!this.#canFold) return "invalid folded header";
+      const [start, more] = [this.#headers.pop()!, trimSpaces(line, 0)];
+      this.#headers.push(start && more ? `${start} ${more}` : start + more);
+      return undefined;
+    }
+    if (colon < 0) return "invalid header";
+    this.#canFold = false;
+    // No client could use a header whose name is still invalid.
+    return token.test(trimSpaces(name, 0)) ? this.#onField(trimSpaces(name, 0), trimSpaces(line, colon + 1)) : undefined;
+  }
+
+  #onField(name: string, value: string): string | undefined {
+    this.#canFold = false;
     switch (name.toLowerCase()) {
-      case "content-length":
-        if (!/^\d{1,15}$/.test(value) || (this.#contentLength ?? Number(value)) !== Number(value))
-          return "invalid Content-Length";
-        this.#contentLength = Number(value);
+      case "content-length": {
+        const length = Number.parseInt(value, 10);
+        if (!/^(\d{1,15})(?:, *\1)*$/.test(value) || (this.#contentLength ?? length) !== length) return "invalid Content-Length";
+        this.#contentLength = length;
         break;
+      }
       case "transfer-encoding":
-        if (this.#isChunked || value.toLowerCase() !== "chunked") return "unsupported Transfer-Encoding";
-        this.#isChunked = true;
+        if (value.toLowerCase() === "identity") this.#isAmbiguous = true;
+        else if (this.#isChunked || value.toLowerCase() !== "chunked") return "unsupported Transfer-Encoding";
+        else this.#isChunked = true;
         break;
       case "connection":
         this.#connectionOptions = this.#connectionOptions.concat(listItems(value));
@@ -156,15 +188,17 @@ export class ResponseParser {
         break;
       default:
         this.#headers.push(name, value);
+        this.#canFold = true;
     }
     return undefined;
   }
 
   #onHeadEnd(): string | undefined {
     const status = this.#status;
-    const contentLength = this.#contentLength;
+    const contentLength = this.#isChunked ? undefined : this.#contentLength;
     const connectionOptions = this.#connectionOptions;
     if (status < 200 && status !== 101) {
+      if (status === 103) this.#handler.onEarlyHints({ status, headers: this.#headers, contentLength, connectionOptions });
       this.#state = "status";
       this.#headers = [];
       this.#contentLength = undefined;
@@ -173,7 +207,7 @@ export class ResponseParser {
       if (status === 100) this.#handler.onContinue();
       return undefined;
     }
-    if (this.#isChunked && contentLength !== undefined) return "both Content-Length and Transfer-Encoding";
+    if (contentLength !== this.#contentLength) this.#isAmbiguous = true;
     this.#keepsAlive = !connectionOptions.includes("close") && (this.#keepsAlive || connectionOptions.includes("keep-alive"));
     this.#remainingBytes = contentLength ?? 0;
     this.#lineBytes = 0;

@@ -1,11 +1,12 @@
 /** A request and its response, in a form that is the same for HTTP/1.1 and HTTP/2. */
-import type { ServerResponse } from "node:http";
+import type { IncomingMessage, ServerResponse } from "node:http";
 import { constants, type ServerHttp2Stream } from "node:http2";
 import type { Socket } from "node:net";
 import type { Readable } from "node:stream";
-import { closeAfterResponse } from "@mesolite/net/node-internals";
+import { closeAfterRequest, closeAfterResponse } from "@mesolite/net/node-internals";
 import type { SignedInConnections } from "../signed-in-connections.ts";
 import type { Client } from "../clients.ts";
+import { headerLines, headerPairs, http2Headers } from "./header-forms.ts";
 
 export interface ClientConnection {
   readonly client: Client;
@@ -13,7 +14,7 @@ export interface ClientConnection {
   readonly isTls: boolean;
   readonly localPort: number;
   /** The listener, if the port belongs to one service. */
-  readonly listen?: string;
+  readonly listen: string | undefined;
   signedIn?: SignedInConnections;
 }
 
@@ -32,18 +33,22 @@ export interface ClientRequest {
   readonly takeSocket: (() => Socket) | undefined;
 }
 
+/** The last part of a response. HTTP/2 must know it in advance, and gRPC distinguishes an empty body from none. */
+export type LastPart = "headers" | "body" | "trailers";
+
 export interface ClientResponse {
   /** Whether all of the response was handed to the network. */
   readonly isFinished: boolean;
   sendContinue(): void;
+  sendEarlyHints(headers: readonly string[]): void;
   /** @param headers names and values alternate */
-  start(status: number, headers: string[]): void;
+  start(status: number, headers: string[], lastPart?: LastPart): void;
   /** Sends the headers without waiting for the first part of the body. */
   flush(): void;
   /** Returns false if the caller should wait for `onceDrained`. */
   write(chunk: Buffer): boolean;
   /** @param lastChunk bytes in Latin-1 */
-  end(lastChunk?: string): void;
+  end(lastChunk?: string, trailers?: readonly string[]): void;
   /** Ends the response in a way that the client recognizes as a failure. */
   abort(): void;
   onceDrained(listener: () => void): void;
@@ -52,6 +57,20 @@ export interface ClientResponse {
 }
 
 const noBytes = Buffer.alloc(0);
+
+/** After an early response, the rest of an upload is discarded for this long. Many clients read only after they have sent it. */
+const lingerMs = 30_000;
+
+function linger(request: IncomingMessage): void {
+  const { socket } = request;
+  const timer = setTimeout(() => socket.destroy(), lingerMs).unref();
+  const cancel = (): void => {
+    clearTimeout(timer);
+    socket.off("close", cancel);
+  };
+  socket.on("close", cancel);
+  closeAfterRequest(request.once("end", cancel).resume());
+}
 
 export class Http1Response implements ClientResponse {
   readonly #response: ServerResponse;
@@ -72,6 +91,11 @@ export class Http1Response implements ClientResponse {
     this.#response.writeContinue();
   }
 
+  sendEarlyHints(headers: readonly string[]): void {
+    // `writeEarlyHints` throws for many valid links.
+    this.#response.socket?.write(`HTTP/1.1 103 Early Hints\r\n${headerLines(headers)}\r\n`, "latin1");
+  }
+
   start(status: number, headers: string[]): void {
     if (this.#server.isStopping) closeAfterResponse(this.#response);
     this.#response.writeHead(status, headers);
@@ -85,10 +109,12 @@ export class Http1Response implements ClientResponse {
     return this.#response.write(chunk);
   }
 
-  end(lastChunk = ""): void {
+  end(lastChunk = "", trailers?: readonly string[]): void {
     const response = this.#response;
     const { socket } = response;
     if (!socket?.writable) return;
+    if (!response.req.complete && response.statusCode !== 408) linger(response.req);
+    if (trailers) response.addTrailers(headerPairs(trailers));
     this.#isHandedOver = socket.writableLength === 0;
     if (lastChunk === "") return void response.end("", "latin1");
     // `end(lastChunk)` would append an empty chunk, and a write of two chunks costs more CPU time than a write of one.
@@ -112,13 +138,16 @@ export class Http1Response implements ClientResponse {
 
 export class Http2Response implements ClientResponse {
   readonly #stream: ServerHttp2Stream;
+  #trailers: readonly string[] | undefined;
+  /** A gRPC client that is still sending resets the stream after the trailers. */
+  #hasSentTrailers = false;
 
   constructor(stream: ServerHttp2Stream) {
     this.#stream = stream;
   }
 
   get isFinished(): boolean {
-    return !this.#stream.aborted && this.#stream.rstCode === constants.NGHTTP2_NO_ERROR;
+    return this.#hasSentTrailers || (!this.#stream.aborted && this.#stream.rstCode === constants.NGHTTP2_NO_ERROR);
   }
 
   /** A stream that the client has reset throws on most calls, and emits `close` only later. */
@@ -130,25 +159,29 @@ export class Http2Response implements ClientResponse {
     if (this.#isOpen) this.#stream.additionalHeaders({ ":status": 100 });
   }
 
-  start(status: number, headers: string[]): void {
-    // Node.js rejects some repeated headers, so they are joined. Browsers need each cookie and each challenge separately.
-    const joined = new Map<string, string>();
-    const cookies: string[] = [];
-    const challenges: string[] = [];
-    for (let i = 0; i < headers.length; i += 2) {
-      const name = headers[i]!.toLowerCase();
-      const value = headers[i + 1]!;
-      if (name === "set-cookie") cookies.push(value);
-      else if (name === "www-authenticate") challenges.push(value);
-      else joined.set(name, joined.has(name) ? `${joined.get(name)}, ${value}` : value);
+  sendEarlyHints(headers: readonly string[]): void {
+    this.#send(() => this.#stream.additionalHeaders(http2Headers(headers, { ":status": 103 })));
+  }
+
+  start(status: number, headers: string[], lastPart: LastPart = "body"): void {
+    const stream = this.#stream;
+    // Node.js rejects a status above 599, which clients must treat as a server error (RFC 9110, section 15).
+    const fields = http2Headers(headers, { ":status": status > 599 ? 500 : status });
+    this.#send(() => stream.respond(fields, { endStream: lastPart === "headers", waitForTrailers: lastPart === "trailers" }));
+    if (lastPart !== "trailers") return;
+    stream.on("wantTrailers", () => {
+      this.#hasSentTrailers = true;
+      this.#send(() => stream.sendTrailers(http2Headers(this.#trailers ?? [], {})));
+    });
+  }
+
+  /** Which headers Node.js rejects depends on its version. */
+  #send(sendHeaders: () => void): void {
+    try {
+      if (this.#isOpen) sendHeaders();
+    } catch {
+      this.abort();
     }
-    if (this.#isOpen)
-      this.#stream.respond({
-        ":status": status,
-        ...Object.fromEntries(joined),
-        "set-cookie": cookies,
-        "www-authenticate": challenges,
-      });
   }
 
   flush(): void {}
@@ -157,7 +190,8 @@ export class Http2Response implements ClientResponse {
     return !this.#stream.writable || this.#stream.write(chunk);
   }
 
-  end(lastChunk?: string): void {
+  end(lastChunk?: string, trailers?: readonly string[]): void {
+    this.#trailers = trailers;
     if (this.#stream.writable) this.#stream.end(lastChunk ? Buffer.from(lastChunk, "latin1") : undefined);
   }
 

@@ -3,6 +3,8 @@
  * cannot disagree with the proxy about where a request ends.
  */
 import { invalidValueCharacter, listItems, maxConnectionOptions, type ResponseHead, token } from "../backends/response-parser.ts";
+import type { Rule } from "../routing/balancer.ts";
+import { barePrefix, type RequestTarget, withoutPrefix } from "../routing/request-target.ts";
 import { connectionCredentials } from "../signed-in-connections.ts";
 import type { ClientRequest } from "./client-request.ts";
 
@@ -10,7 +12,7 @@ import type { ClientRequest } from "./client-request.ts";
 export const maxRequestHeaders = 256;
 export const maxRequestHeaderBytes = 32 * 1024;
 
-/** These headers describe one connection. `Trailer` is among them because trailers are not forwarded. */
+/** These headers describe one connection. `Trailer` is among them because Node.js rejects it in a response that is not chunked. */
 const hopByHop = new Set(["keep-alive", "proxy-connection", "te", "trailer", "upgrade", "http2-settings"]);
 
 /** CGI and WSGI servers treat an underscore like a hyphen. */
@@ -113,25 +115,53 @@ export function isHttps({ connection }: ClientRequest, { forwarded }: RequestHea
   return protocols === undefined ? connection.isTls : listItems(protocols)[0] === "https";
 }
 
-/** Returns the request line and the headers for the instance. @param prefix the prefix that was removed from the path */
-export function requestHead(request: ClientRequest, headers: RequestHeaders, host: string, url: string, prefix?: string): string {
-  const { method } = request;
-  let head = `${method} ${url} HTTP/1.1\r\nHost: ${host}\r\n${headers.lines}${forwardingLines(request, headers, host, prefix)}`;
-  if (headers.cookie !== undefined) head += `Cookie: ${headers.cookie}\r\n`;
-  if (headers.expectsContinue) head += "Expect: 100-continue\r\n";
+/** Returns the port that the original client used. */
+export function clientPort(request: ClientRequest, headers: RequestHeaders, host: string): number {
+  const { forwarded } = headers;
+  if (!forwarded?.size) return request.connection.localPort;
+  const port = /:(\d{1,5})$/.exec(listItems(forwarded.get("x-forwarded-host") ?? host)[0]!)?.[1];
+  return Number(port ?? (isHttps(request, headers) ? 443 : 80));
+}
+
+/** A request's target as an instance receives it. */
+export interface InstanceTarget {
+  readonly host: string;
+  readonly url: string;
+  /** The end-to-end header lines, with the forwarding headers. */
+  readonly lines: string;
+}
+
+export function instanceTarget(
+  request: ClientRequest,
+  headers: RequestHeaders,
+  target: RequestTarget,
+  rule: Rule,
+): InstanceTarget {
+  const prefix = barePrefix(rule.stripPrefix ?? "");
+  const stripped = withoutPrefix(target.path, prefix);
+  let lines = headers.lines + forwardingLines(request, headers, target.authority, stripped === undefined ? undefined : prefix);
+  if (headers.cookie !== undefined) lines += `Cookie: ${headers.cookie}\r\n`;
+  if (headers.expectsContinue) lines += "Expect: 100-continue\r\n";
+  return { host: rule.hostHeader ?? target.authority, url: (stripped ?? target.path) + target.query, lines };
+}
+
+/** Returns the request line and the headers for the instance. */
+export function requestHead(method: string, headers: RequestHeaders, { host, url, lines }: InstanceTarget): string {
+  let head = `${method} ${url} HTTP/1.1\r\nHost: ${host}\r\n${lines}`;
   if (headers.upgrade !== undefined) head += `Connection: Upgrade\r\nUpgrade: ${headers.upgrade}\r\n`;
   if (headers.isChunked) return `${head}Transfer-Encoding: chunked\r\n\r\n`;
   const length = headers.contentLength ?? (method === "POST" || method === "PUT" || method === "PATCH" ? 0 : undefined);
   return length === undefined ? `${head}\r\n` : `${head}Content-Length: ${length}\r\n\r\n`;
 }
 
-function forwardingLines({ connection }: ClientRequest, { forwarded }: RequestHeaders, host: string, prefix?: string): string {
-  const { client, isTls, localPort } = connection;
+function forwardingLines(request: ClientRequest, headers: RequestHeaders, host: string, prefix?: string): string {
+  const { client, isTls } = request.connection;
+  const { forwarded } = headers;
   const earlierClients = forwarded?.get("x-forwarded-for");
   let lines = `X-Forwarded-For: ${earlierClients === undefined ? "" : `${earlierClients}, `}${client.address}\r\n`;
   if (!forwarded?.has("x-forwarded-proto")) lines += `X-Forwarded-Proto: ${isTls ? "https" : "http"}\r\n`;
   if (!forwarded?.has("x-forwarded-host")) lines += `X-Forwarded-Host: ${host}\r\n`;
-  if (!forwarded?.has("x-forwarded-port")) lines += `X-Forwarded-Port: ${localPort}\r\n`;
+  if (!forwarded?.has("x-forwarded-port")) lines += `X-Forwarded-Port: ${clientPort(request, headers, host)}\r\n`;
   const prefixes = (forwarded?.get("x-forwarded-prefix") ?? "") + (prefix ?? "");
   if (prefixes !== "") lines += `X-Forwarded-Prefix: ${prefixes}\r\n`;
   if (forwarded)
@@ -141,7 +171,7 @@ function forwardingLines({ connection }: ClientRequest, { forwarded }: RequestHe
 }
 
 /** Returns the end-to-end headers of a response, as alternating names and values. */
-export function responseHeaders({ headers, connectionOptions }: ResponseHead): string[] {
+export function responseHeaders({ headers, connectionOptions }: Pick<ResponseHead, "headers" | "connectionOptions">): string[] {
   const kept: string[] = [];
   for (let i = 0; i < headers.length; i += 2) {
     const lowerName = headers[i]!.toLowerCase();
@@ -154,6 +184,17 @@ export function headerValue(headers: readonly string[], lowerName: string): stri
   for (let i = 0; i < headers.length; i += 2)
     if (headers[i]!.length === lowerName.length && headers[i]!.toLowerCase() === lowerName) return headers[i + 1];
   return undefined;
+}
+
+/** The proxy writes these itself. */
+export const framingHeaders: readonly string[] = ["content-length", "transfer-encoding", "connection"];
+
+export function withoutHeaders(headers: readonly string[], lowerNames: readonly string[]): string[] {
+  return responseHeaders({ headers, connectionOptions: lowerNames });
+}
+
+export function isGrpc({ rawHeaders, protocol }: ClientRequest): boolean {
+  return protocol === "HTTP/2" && /^application\/grpc(?!-web)/.test(headerValue(rawHeaders, "content-type") ?? "");
 }
 
 export function cookieNamed(header: string | undefined, name: string): string | undefined {

@@ -1,4 +1,4 @@
-/** Reads HTTP/2 requests from TLS connections. Node.js and nghttp2 limit floods of PING, SETTINGS and empty frames. */
+/** Reads HTTP/2 requests, with or without TLS. Node.js and nghttp2 limit floods of PING, SETTINGS and empty frames. */
 import {
   constants,
   type IncomingHttpHeaders,
@@ -11,12 +11,25 @@ import type { Limits } from "../proxy-context.ts";
 import { type ClientConnection, Http2Response } from "./client-request.ts";
 import { maxRequestHeaderBytes, maxRequestHeaders } from "./headers.ts";
 import type { RequestHandler } from "./http1-server.ts";
+import { connectionWindowBytes, maxWindowBytes, UploadWindows } from "./upload-windows.ts";
+
+/** The start of the connection preface. No request of HTTP/1.1 has this method. */
+const preface = "PRI ";
+
+export function prefaceBytes(): number {
+  return preface.length;
+}
+
+export function isHttp2Preface(bytes: Buffer): boolean {
+  return bytes.toString("latin1", 0, preface.length) === preface;
+}
 
 export const maxConcurrentStreams = 100;
 
 /**
  * A cancelled stream does not count as concurrent, so a client could start requests without limit (CVE-2023-44487). A browser
- * cancels all its streams when the user leaves a page, which this limit allows twice.
+ * cancels all its streams when the user leaves a page, which this limit allows twice. The limit applies neither to a trusted proxy,
+ * which carries many users, nor to a stream whose response has started.
  */
 export const maxCancelledStreams = 2 * maxConcurrentStreams;
 const cancelWindowMs = 10_000;
@@ -29,6 +42,7 @@ export class Http2Server {
   readonly #handle: RequestHandler;
   readonly #warn: (address: string, line: string) => void;
   readonly #sessions = new Set<ServerHttp2Session>();
+  readonly #windows = new UploadWindows();
   #isStopped = false;
 
   constructor(limits: Limits, handle: RequestHandler, warn: (address: string, line: string) => void) {
@@ -42,11 +56,13 @@ export class Http2Server {
   }
 
   accept(socket: Socket, connection: ClientConnection): void {
+    socket.allowHalfOpen = false;
     const session = performServerHandshake(socket, {
-      settings: { maxConcurrentStreams, maxHeaderListSize: maxRequestHeaderBytes },
+      settings: { maxConcurrentStreams, maxHeaderListSize: maxRequestHeaderBytes, initialWindowSize: maxWindowBytes },
       maxHeaderListPairs: maxRequestHeaders,
       maxSessionInvalidFrames: 100,
     });
+    session.once("connect", () => session.destroyed || session.setLocalWindowSize(connectionWindowBytes));
     // Only requests keep a connection open. Pings and headers that never end do not.
     const closeAfter = (timeoutMs: number) => setTimeout(() => session.destroy(), timeoutMs).unref();
     let idleTimer = closeAfter(this.#limits.headerTimeoutMs);
@@ -71,13 +87,15 @@ export class Http2Server {
       stream.on("aborted", () => {
         // After a reset without an error code, Node.js would keep the stream open until its body has been read.
         process.nextTick(() => stream.destroy());
-        onCancelled();
+        if (!connection.client.isTrusted && !stream.headersSent) onCancelled();
       });
+      const hasImplicitBody = !stream.endAfterHeaders;
+      if (hasImplicitBody) this.#windows.add(session, stream);
       stream.on("close", () => {
+        if (hasImplicitBody) this.#windows.remove(session, stream);
         if (--streams === 0 && !session.destroyed) idleTimer = closeAfter(this.#limits.keepAliveTimeoutMs);
       });
       const { ":method": method = "", ":path": url = "" } = headers;
-      const hasImplicitBody = !stream.endAfterHeaders;
       this.#handle(
         { connection, protocol: "HTTP/2", method, url, rawHeaders, body: stream, hasImplicitBody, takeSocket: undefined },
         new Http2Response(stream),

@@ -1,5 +1,6 @@
 /** Chooses an instance for each request of one route or dedicated port. Nothing is computed for a route until it gets traffic. */
 import { createHash } from "node:crypto";
+import { isDeepStrictEqual } from "node:util";
 import type { ServiceEndpoint, ServiceListener, ServiceRoute } from "@mesolite/api";
 import { Backend } from "../backends/backend.ts";
 
@@ -13,6 +14,8 @@ export interface ServiceEntry {
   readonly sourceFor: SourceFor;
   endpoints: ReadonlyMap<string, ServiceEndpoint>;
   claims: readonly Claim[];
+  /** By port index, the claims through which the proxy sends the requests of `forwardAuth`. */
+  authClaims?: Map<number, Claim>;
   /** By endpoint ID, one backend for each port that has received traffic. */
   backends: Map<string, Backend[]> | undefined;
   /** Only with `awaitsListening`: for each draining endpoint, whether it still takes the traffic that the serving ones refuse. */
@@ -69,7 +72,7 @@ export class Balancer {
     this.name = name;
   }
 
-  /** The claim whose options apply before an instance is chosen: the mode, the redirect and stickiness. */
+  /** The claim whose options apply before an instance is chosen: the mode, access, limits, redirects and stickiness. */
   get primary(): Claim | undefined {
     return this.#claims[0];
   }
@@ -190,7 +193,7 @@ export class Balancer {
     const instances: Instance[] = [];
     let weightSum = 0;
     for (const claim of this.#claims) {
-      if (claim.rank !== this.#claims[0]!.rank || modeOf(claim.rule) !== modeOf(this.#claims[0]!.rule)) continue;
+      if (!sharesTraffic(claim, this.#claims[0]!)) continue;
       for (const endpoint of claim.service.endpoints.values()) {
         const instance =
           endpoint.state === "serving" && endpoint.weight > 0 && instanceAt(claim, endpoint, weightSum + endpoint.weight);
@@ -214,6 +217,28 @@ export function instanceAt(claim: Claim, endpoint: ServiceEndpoint, weightSum = 
   if (morePorts > 0 && (!endpoint.networks || address.host !== endpoint.ipAddress || address.port + morePorts > 65_535))
     return undefined;
   return { host: address.host, port: address.port, claim, endpoint, weightSum };
+}
+
+/** Only the primary claim's access rules are checked, so a claim with other rules must get no traffic. */
+function sharesTraffic(claim: Claim, primary: Claim): boolean {
+  const termsOf = ({ rank, rule }: Claim): unknown[] => [rank, modeOf(rule), usesHttp2(rule), "redirectToHost" in rule];
+  const isChecked = (field: (typeof accessFields)[number]): boolean =>
+    !claim.rule[field] || isDeepStrictEqual(claim.rule[field], primary.rule[field]);
+  return claim === primary || (isDeepStrictEqual(termsOf(claim), termsOf(primary)) && accessFields.every(isChecked));
+}
+
+const accessFields = ["allow", "basicAuth", "forwardAuth"] as const;
+
+export function hasAccessRule(rule: Rule): boolean {
+  return accessFields.some((field) => rule[field]);
+}
+
+export function usesHttp2({ protocol }: Rule): boolean {
+  return protocol === "grpc" || protocol === "h2c" || protocol === "h2";
+}
+
+export function timeoutMsOf(rule: Rule | undefined): number | undefined {
+  return rule?.timeoutSeconds === undefined ? undefined : rule.timeoutSeconds * 1_000;
 }
 
 export function modeOf(rule: Rule): ServiceListener["mode"] {

@@ -28,6 +28,7 @@ export class RouteTable {
   readonly #observer: RouteTableObserver;
   readonly #sourceFor: SourceFor;
   readonly #services = new Map<string, ServiceEntry>();
+  readonly #followed = new Map<string, FollowedService>();
   readonly #hosts = new Map<string, HostRoutes>();
   readonly #ports = new Map<string, Balancer>();
 
@@ -55,6 +56,21 @@ export class RouteTable {
     return this.#ports.get(listen);
   }
 
+  /** Returns the balancer for the app of a `forwardAuth`, which needs no route. Returns undefined if the app or its port is missing. */
+  authBalancer({ app, port = 0 }: NonNullable<Rule["forwardAuth"]>): Balancer | undefined {
+    const service = this.#followed.get(app);
+    const portIndex = service?.ports.findIndex(({ name }, index) => port === name || port === index) ?? -1;
+    if (!service || portIndex < 0) return undefined;
+    const entry = this.#services.get(app) ?? this.#add(app, service);
+    const known = entry.authClaims?.get(portIndex);
+    if (known) return known.balancer;
+    const rule = { host: "*", path: "/", portIndex, groups: [], sticky: false, redirectToHttps: false, hsts: false };
+    const claim = { service: entry, balancer: new Balancer(app), rule, rank: "" };
+    (entry.authClaims ??= new Map()).set(portIndex, claim);
+    claim.balancer.put(claim);
+    return claim.balancer;
+  }
+
   /** Whether the proxy must terminate TLS for a host, although the service `passedTo` takes the other TLS connections. */
   terminatesTls(host: string, passedTo: ServiceEntry): boolean {
     const claimsOf = (name: string): Claim[] =>
@@ -70,12 +86,12 @@ export class RouteTable {
    */
   update(id: string, service: FollowedService | undefined, endpointIds?: readonly string[]): void {
     const rules = service ? [...service.routes, ...listenersOf(service)].filter((rule) => this.#serves(rule)) : [];
-    let entry = this.#services.get(id);
-    if (!entry) {
-      if (!service || rules.length === 0) return;
-      entry = { id, sourceFor: this.#sourceFor, endpoints: service.endpoints, claims: [], backends: undefined };
-      this.#services.set(id, entry);
-    }
+    if (service) this.#followed.set(id, service);
+    else this.#followed.delete(id);
+    const entry = this.#services.get(id) ?? (service && rules.length > 0 ? this.#add(id, service) : undefined);
+    if (!entry) return;
+    const isUsed = rules.length > 0 || entry.authClaims !== undefined;
+    for (const claim of entry.authClaims?.values() ?? []) claim.balancer.put(claim);
     entry.endpoints = service?.endpoints ?? new Map();
     this.#updateClaims(entry, rules);
     const standby = (entry.standby = service?.awaitsListening ? (entry.standby ?? new Map<string, boolean>()) : undefined);
@@ -86,10 +102,10 @@ export class RouteTable {
       }
     for (const endpointId of endpointIds ?? entry.backends?.keys() ?? []) {
       const state = entry.endpoints.get(endpointId)?.state;
-      for (const backend of entry.backends?.get(endpointId) ?? []) backend.setPooling(state === "serving" && rules.length > 0);
+      for (const backend of entry.backends?.get(endpointId) ?? []) backend.setPooling(state === "serving" && isUsed);
       if (state === undefined) entry.backends?.delete(endpointId);
     }
-    if (!service || (rules.length === 0 && !entry.backends?.size)) this.#services.delete(id);
+    if (!service || (!isUsed && !entry.backends?.size)) this.#services.delete(id);
   }
 
   /**
@@ -111,6 +127,12 @@ export class RouteTable {
   closeIdleConnections(): void {
     for (const { backends } of this.#services.values())
       for (const ofEndpoint of backends?.values() ?? []) for (const backend of ofEndpoint) backend.setPooling(false);
+  }
+
+  #add(id: string, { endpoints }: FollowedService): ServiceEntry {
+    const entry = { id, sourceFor: this.#sourceFor, endpoints, claims: [], backends: undefined };
+    this.#services.set(id, entry);
+    return entry;
   }
 
   #serves(rule: Rule): boolean {

@@ -4,13 +4,11 @@
  * A server that handles SNI must therefore have no default certificate, and clients without SNI need another server.
  */
 import type { Socket } from "node:net";
+import { peek } from "../peek.ts";
 
 const recordHeaderBytes = 5;
 const handshakeRecord = 22;
 const serverNameExtension = 0;
-
-/** Each chunk costs far more memory than its bytes, so the chunks of a record that arrives byte by byte are joined. */
-const maxChunks = 64;
 
 /**
  * Waits for the first TLS record, and leaves it in the socket's buffer. The socket is destroyed if the record does not arrive in
@@ -21,27 +19,15 @@ export function peekServerName(
   timeoutMs: number,
   onResult: (result: "named" | "unnamed" | "failed", name?: string) => void,
 ): void {
-  const timer = setTimeout(() => socket.destroy(), timeoutMs);
-  const onEnd = (): void => void socket.destroy();
-  const onClose = (): void => {
-    clearTimeout(timer);
-    onResult("failed");
-  };
-  const chunks: Buffer[] = [];
-  let missingBytes = recordHeaderBytes;
-  const onData = (chunk: Buffer): void => {
-    if (chunks.push(chunk) > maxChunks) chunks.push(Buffer.concat(chunks.splice(0)));
-    missingBytes -= chunk.length;
-    if (missingBytes > 0) return;
-    const bytes = Buffer.concat(chunks);
-    missingBytes = bytes[0] === handshakeRecord ? recordHeaderBytes + bytes.readUInt16BE(3) - bytes.length : 0;
-    if (missingBytes > 0) return;
-    clearTimeout(timer);
-    socket.pause().off("data", onData).off("end", onEnd).off("close", onClose).unshift(bytes);
+  peek(socket, timeoutMs, recordBytes, (bytes) => {
+    if (!bytes) return onResult("failed");
     const name = serverNameOf(bytes);
     onResult(name === "" ? "unnamed" : "named", name);
-  };
-  socket.on("data", onData).on("end", onEnd).on("close", onClose).resume();
+  });
+}
+
+function recordBytes(bytes: Buffer): number {
+  return recordHeaderBytes + (bytes.length >= recordHeaderBytes && bytes[0] === handshakeRecord ? bytes.readUInt16BE(3) : 0);
 }
 
 /** Returns the name in a ClientHello (RFC 8446, section 4.1.2), "" if it has none, or undefined if this record does not show that. */

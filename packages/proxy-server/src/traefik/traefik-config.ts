@@ -1,7 +1,7 @@
 /** Translates a route or a dedicated port to the dynamic configuration of Traefik 3. */
 import { createHash } from "node:crypto";
 import { isPlainPort, type ServiceRoute } from "@mesolite/api";
-import { hstsSeconds } from "../http/forwarder.ts";
+import { hstsSeconds } from "../http/response-rules.ts";
 import { type Address, addressOf, type Claim, modeOf, type Rule } from "../routing/balancer.ts";
 
 /** The names that Traefik's static configuration defines. */
