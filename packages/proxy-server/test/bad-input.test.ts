@@ -174,7 +174,7 @@ describe("clients", () => {
 describe("instances", () => {
   test.for([
     "SSH-2.0-OpenSSH\r\n",
-    "HTTP/1.1 200 OK\r\nContent-Length: 1\r\nTransfer-Encoding: chunked\r\n\r\n",
+    "HTTP/1.1 200 OK\r\nContent-Length: 1\r\nContent-Length: 99\r\n\r\n",
     "HTTP/1.1 101 Switching\r\nUpgrade: x\r\n\r\n",
     `HTTP/1.1 200 OK\r\nA: ${"x".repeat(70_000)}`,
   ])("an invalid response is a 502 (%#)", async (sent) => {

@@ -26,7 +26,7 @@ import { type ProxyDaemon, startProxy } from "../src/start-proxy.ts";
 const validity = { from: new Date(Date.now() - 3_600_000), until: new Date(Date.now() + 86_400_000), keyType: "ec" } as const;
 const authority = makeCa({ name: "Test CA", ...validity });
 const pair = makeCertificate(authority, { name: "shop", hosts: ["shop.test", "127.0.0.1"], ...validity });
-const certificate = { cert: pair.certificate, key: pair.key };
+export const certificate = { cert: pair.certificate, key: pair.key };
 export const ca = authority.certificate;
 
 const httpOptions = { portIndex: 0, groups: ["external"], sticky: false, redirectToHttps: false, hsts: false };
@@ -58,7 +58,7 @@ export interface TestBackend {
   kill(): void;
 }
 
-async function listen(server: Server, port: number): Promise<TestBackend> {
+export async function listen(server: Server, port = 0): Promise<TestBackend> {
   const sockets = new Set<Socket>();
   server.on("connection", (socket) => {
     sockets.add(socket.on("error", () => {}).on("close", () => sockets.delete(socket)));

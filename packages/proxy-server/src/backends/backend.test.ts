@@ -1,8 +1,10 @@
 import { expect, onTestFinished, test, vi } from "vitest";
 import { tcpBackend } from "../../test/proxy-lab.ts";
-import { Backend, type BackendConnection } from "./backend.ts";
+import type { BackendConnection } from "./backend.ts";
 
 test("idle connections expire in the order of their last use, across backends", async () => {
+  vi.resetModules(); // An earlier test may have left the module's real timer running.
+  const { Backend } = await import("./backend.ts");
   const { port } = await tcpBackend(() => {});
   const open = () =>
     new Promise<BackendConnection>((resolve) => {

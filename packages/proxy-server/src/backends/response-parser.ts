@@ -108,6 +108,8 @@ export class ResponseParser {
       this.#partialLine = newline < 0 ? line : "";
       const problem = newline < 0 ? undefined : this.#onLine(state, line.endsWith("\r") ? line.slice(0, -1) : line);
       if (problem !== undefined) return problem;
+      // The greeting of an HTTP/2 or TLS server has no line end.
+      if (newline < 0 && state === "status" && !/^[H\r]/.test(line)) return "invalid status line";
     }
     return undefined;
   }

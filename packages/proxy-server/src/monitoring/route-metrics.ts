@@ -67,7 +67,7 @@ export class RouteMetrics {
   add(traffic: Traffic, durationMs: number): void {
     const series = this.#seriesOf(traffic.claim);
     if (traffic.protocol === "UDP") series.udpSessions++;
-    else series.finished[Math.floor(traffic.status / 100)]!++;
+    else series.finished[Math.min(Math.floor(traffic.status / 100), 5)]!++;
     series.retries += Math.max(traffic.attempts - 1, 0);
     series.bytesIn += traffic.bytesIn;
     series.bytesOut += traffic.bytesOut;
