@@ -1,4 +1,4 @@
-/** The settings of a route that have the same form in `expose` and in the services that proxies follow. */
+/** The settings of a route that the proxy enforces. `expose` does not have them, so Marathon never sets them. */
 import { text } from "./definition-parts.ts";
 import { array, boolean, enumOf, integer, number, object, record, string, union } from "./schema.ts";
 

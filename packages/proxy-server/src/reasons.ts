@@ -64,7 +64,7 @@ export const reasons = {
   instance_timeout: {
     status: 504,
     text: "The instance stopped responding.",
-    advice: `${checkLogs}, or raise the route's \`timeoutSeconds\``,
+    advice: checkLogs,
   },
 } as const satisfies Record<string, ReasonText>;
 
