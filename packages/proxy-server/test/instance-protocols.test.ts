@@ -138,7 +138,7 @@ test("an instance does not take a cancelled upload for a complete one", async ()
 });
 
 test("a slow client gets all of a response whose instance has exited", async () => {
-  let sent;
+  let sent!: Promise<unknown>;
   const { lab, backend } = await http2Lab((stream) => {
     stream.respond();
     sent = once(stream.end("x".repeat(230_000)), "close");

@@ -75,8 +75,8 @@ class Compressor implements BodyWriter {
 
   write(chunk: Buffer): boolean {
     // A streamed response must not wait for more data.
-    this.#flush ??= setImmediate(() => {
-      this.#flush = undefined;
+    clearImmediate(this.#flush);
+    this.#flush = setImmediate(() => {
       if (this.#stream.writable) this.#stream.flush(this.#flushKind);
     });
     return this.#stream.write(chunk);
