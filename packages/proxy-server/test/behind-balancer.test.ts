@@ -113,3 +113,14 @@ test("only the listed addresses can use the PROXY protocol, and they must", asyn
     expect(await lab.raw(text).closed).toBe("");
   expect(lab.logged.join("\n")).toContain("--proxy_protocol");
 });
+
+test("a trusted address may have an IPv6 zone", async () => {
+  expect((await (await start(["--trusted_proxies=fe80::1%lo"])).send()).status).toBe(200);
+});
+
+test.for(["", v1("192.0.2.1")])("a large upload that arrives together with %j and its headers stays intact", async (header) => {
+  const lab = await start(header ? ["--proxy_protocol=127.0.0.1"] : []);
+  const body = Array.from({ length: 100_000 }, (_, i) => i).join();
+  const request = `POST / HTTP/1.0\r\nHost: shop.test\r\nContent-Length: ${body.length}\r\n\r\n${body}`;
+  expect((await lab.raw(header + request).closed).includes(body)).toBe(true);
+});

@@ -131,6 +131,13 @@ test("with a stripped prefix, browsers get the trailing slash, and redirects sta
     expect(await locationFor({ to })).toBe(to);
 });
 
+test("a redirect to another service on the same host gets no prefix", async () => {
+  const handler = ({ headers }, response) => response.writeHead(303, { Location: headers.to }).end();
+  const lab = await start({ path: "/api", stripPrefix: "/api" }, { handler, others: [service("/front", [])] });
+  for (const to of ["/", "http://shop.test/account?welcome"])
+    expect((await lab.send("/api/login", { headers: { to } })).headers.location).toBe(to);
+});
+
 test("a route's timeout replaces the proxy's", async () => {
   const responses = {};
   const handler = ({ url }, response) => (responses[url] = response);
