@@ -5,7 +5,7 @@ import { peek } from "./peek.ts";
 import type { Limits } from "./proxy-context.ts";
 import { parseProxyHeader, proxyHeaderBytes } from "./proxy-protocol.ts";
 
-/** What all addresses of one client have in flight. */
+/** The open connections and requests of all addresses of one client. */
 interface Usage {
   readonly network: string;
   connections: number;

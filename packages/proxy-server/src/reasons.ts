@@ -41,7 +41,7 @@ export const reasons = {
   invalid_response: {
     status: 502,
     text: "The response of the instance is not valid HTTP.",
-    advice: `check the route's \`protocol\`, and ${checkLogs}`,
+    advice: `check which protocol the port serves, and ${checkLogs}`,
   },
   instance_tls: {
     status: 502,

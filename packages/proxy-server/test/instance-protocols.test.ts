@@ -172,7 +172,7 @@ test.for([
   expect(results).toEqual([version, version, "instance_tls", "instance_tls", "instance_tls"]);
 });
 
-test("the response to a wrong protocol names the field", async () => {
+test("the response to a wrong protocol names that cause", async () => {
   const [http1, grpc] = [(await echoBackend()).port, await grpcServer(() => {})];
   for (const [port, protocol] of [
     [http1, "grpc"],
@@ -181,6 +181,6 @@ test("the response to a wrong protocol names the field", async () => {
   ])
     expect(await sendHttp2((await start([port], { protocol })).http2())).toMatchObject({
       status: 502,
-      body: expect.stringContaining("`protocol`"),
+      body: expect.stringContaining("protocol"),
     });
 });

@@ -8,7 +8,7 @@ export class AddressRanges {
 
   constructor(entries: readonly string[]) {
     for (const entry of entries) {
-      const [, address = "", bits] = /^([^/%]+)(?:\/(\d+))?$/.exec(entry) ?? [];
+      const [, address = "", bits] = /^([^/]+)(?:\/(\d+))?$/.exec(entry) ?? [];
       const version = isIP(address);
       const maxBits = version === 4 ? 32 : 128;
       if (version === 0 || Number(bits ?? 0) > maxBits) this.invalid ??= entry;

@@ -9,7 +9,7 @@ export const notHttp2Error = "the instance does not speak HTTP/2";
 const maxStreams = 100;
 /** A connection has 2^30 stream IDs. */
 const maxRequests = 1e9;
-/** What the proxy buffers at most for a slow client. */
+/** The maximum number of bytes that the proxy buffers for a slow client. */
 const windowBytes = 256 * 1024;
 /** A busy app sends its settings much later than its kernel accepts the connection. */
 const settingsTimeoutMs = 10_000;

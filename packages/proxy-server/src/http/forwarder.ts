@@ -170,14 +170,12 @@ export abstract class Forwarder<L extends Link = Link> implements DialClient<L> 
   }
 
   protected headersFor(head: ResponseHead): string[] {
-    const { request, traffic } = this.owner;
-    const {
-      claim: { rule },
-      endpoint,
-    } = traffic.instance!;
+    const { context, request, traffic } = this.owner;
+    const { claim, endpoint } = traffic.instance!;
+    const { rule } = claim;
     const isSecure = isHttps(request, this.parsed.headers);
     let headers = responseHeaders(head);
-    if (rule.stripPrefix || rule.hostHeader) rewriteLocations(headers, rule, this.parsed.target, isSecure);
+    if (rule.stripPrefix || rule.hostHeader) rewriteLocations(headers, claim, context.routes, this.parsed.target, isSecure);
     headers = withRouteHeaders(headers, rule, isSecure);
     if (this.parsed.authCookies) headers.push(...this.parsed.authCookies);
     if (this.balancer.primary?.rule.sticky && this.#stickyCookie !== cookieValue(endpoint)) {

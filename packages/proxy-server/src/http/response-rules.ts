@@ -1,7 +1,8 @@
 /** The settings of a route that change the headers of its responses. */
 import { invalidValueCharacter, token } from "../backends/response-parser.ts";
-import type { Rule } from "../routing/balancer.ts";
+import type { Claim, Rule } from "../routing/balancer.ts";
 import { barePrefix, type RequestTarget, withoutPrefix } from "../routing/request-target.ts";
+import type { RouteTable } from "../routing/route-table.ts";
 import { framingHeaders, headerValue, withoutHeaders } from "./headers.ts";
 
 /** Half a year, as in marathon-lb. */
@@ -12,7 +13,7 @@ export function withRouteHeaders(headers: string[], { hsts, responseHeaders }: R
   if (isSecure && hsts && headerValue(headers, "strict-transport-security") === undefined)
     headers.push("Strict-Transport-Security", hstsValue);
   if (!responseHeaders) return headers;
-  // Marathon validates these headers. Node.js would throw for an invalid one from a damaged cache file.
+  // Node.js would throw for an invalid header.
   const entries = Object.entries(responseHeaders).filter(
     ([name, value]) => token.test(name) && !invalidValueCharacter.test(value),
   );
@@ -24,7 +25,13 @@ export function withRouteHeaders(headers: string[], { hsts, responseHeaders }: R
 const ownUrl = /^(?:(?:https?:)?\/\/([^/?#]+)|(?=\/))([^?#]*)(.*)$/i;
 
 /** Points the redirects of an app, which knows neither its prefix nor with `hostHeader` its host, back at the route. */
-export function rewriteLocations(headers: string[], rule: Rule, target: RequestTarget, isSecure: boolean): void {
+export function rewriteLocations(
+  headers: string[],
+  { rule, service }: Claim,
+  routes: RouteTable,
+  target: RequestTarget,
+  isSecure: boolean,
+): void {
   const bare = barePrefix(rule.stripPrefix ?? "");
   const prefix = withoutPrefix(target.path, bare) === undefined ? "" : bare;
   for (let i = 0; i < headers.length; i += 2) {
@@ -34,7 +41,9 @@ export function rewriteLocations(headers: string[], rule: Rule, target: RequestT
     if (path === undefined || !isOwn) continue;
     const scheme = isSecure || /^https:/i.test(headers[i + 1]!) ? "https" : "http";
     const origin = authority === undefined ? "" : `${scheme}://${target.authority}`;
-    // An app that reads `X-Forwarded-Prefix` has added the prefix itself.
-    headers[i + 1] = `${origin}${withoutPrefix(path, prefix) === undefined ? prefix : ""}${path || "/"}${rest}`;
+    // An app may redirect to another service on its host, or add the prefix itself from `X-Forwarded-Prefix`.
+    const owner = routes.match(target.host, path || "/")?.primary?.service ?? service;
+    const needsPrefix = owner === service && withoutPrefix(path, prefix) === undefined;
+    headers[i + 1] = `${origin}${needsPrefix ? prefix : ""}${path || "/"}${rest}`;
   }
 }
