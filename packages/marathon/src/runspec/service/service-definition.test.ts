@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { App } from "../app/app.ts";
 import { normaliseApp } from "../app/normalise-app.ts";
-import { claimsOf } from "./claims.ts";
+import { claimsOf, lostClaimsOf, newClaimsOf } from "./claims.ts";
 import { endpointPortsOf } from "./endpoint-ports.ts";
 import { claimKeyOf, derivedServiceOf, serviceDefinitionOf } from "./service-definition.ts";
 import { withoutClaims } from "./without-claims.ts";
@@ -84,7 +84,7 @@ describe("the labels of marathon-lb", () => {
     ]);
     expect(routes[0]).toMatchObject({ portIndex: 0, sticky: true, redirectToHttps: true, hsts: true, stripPrefix: "/api" });
     expect(listeners).toEqual([
-      { port: 10_000, mode: "http", portIndex: 0, ...plain, sticky: true, stripPrefix: "/api" },
+      { port: 10_000, mode: "http", portIndex: 0, ...plain, sticky: true, stripPrefix: "/api", hostHeader: "a.example.com" },
       { port: 8081, mode: "tcp", portIndex: 1, ...plain, groups: ["internal", "ops"] },
     ]);
     expect(issuesOf(web)).toEqual([]);
@@ -104,6 +104,15 @@ describe("the labels of marathon-lb", () => {
     [{ GROUP: "" }, [], ["HAPROXY_0_VHOST noGroup"]],
     [{ GROUP: "a b" }, [], ["HAPROXY_GROUP invalidValue"]],
     [{ "0_VHOST": "a,http://b" }, ["a/", ":10000", ":10001"], ["HAPROXY_0_VHOST invalidValue"]],
+    [{ "0_VHOST": "a:8080, A, b.:443" }, ["a/", "b/", ":10000", ":10001"], []],
+    [{ "0_VHOST": "a:10000" }, [":10000", ":10001"], []],
+    [{ "0_VHOST": "a:0,b:,c:1:2" }, [":10000", ":10001"], ["HAPROXY_0_VHOST invalidValue"]],
+    [
+      { "0_BIND_ADDR": "::", "0_BIND_OPTIONS": "tfo maxconn 50" },
+      ["a/", ":10000", ":10001"],
+      ["HAPROXY_0_BIND_OPTIONS unsupported"],
+    ],
+    [{ "0_BIND_OPTIONS": "tfo interface eth1" }, ["a/", ":10001"], ["HAPROXY_0_BIND_OPTIONS restrictsListener"]],
     [{ "0_PATH": "admin" }, [":10000", ":10001"], ["HAPROXY_0_PATH invalidValue"]],
     [{ "0_PATH": "-i /admin" }, ["a/admin", ":10000", ":10001"], ["HAPROXY_0_PATH invalidValue"]],
     [{ "0_PORT": "70000" }, ["a/", ":10001"], ["HAPROXY_0_PORT invalidValue"]],
@@ -120,6 +129,63 @@ describe("the labels of marathon-lb", () => {
   ])("%j claims %j and reports %j", (labels, keys, issues) => {
     const web = labelled({ "0_VHOST": "a", ...labels });
     expect([keysOf(web), issuesOf(web)]).toEqual([keys, issues]);
+  });
+
+  it.each([
+    '  http-response set-header X-XSS-Protection "1; mode=block"',
+    "rspadd X-Frame-Options:\\ deny\r\nhttp-request del-header x-auth-user",
+    "# http-request deny\nbalance source # do not block",
+    "option httpchk GET /auth/health\ntimeout tarpit 5s\nerrorfile 403 /deny.http",
+    "backend auth\n  server auth-1 {host_ipv4}:{port}\n  cookie auth insert",
+    "acl auth path_beg /auth\nuse_backend {backend} if host_{cleanedUpHostname} auth",
+    "use_backend {backend} if {{ ssl_fc_sni auth.example.com }}",
+    "redirect prefix https://auth.example.com if !{ ssl_fc }",
+    'reqirep "^([^ :]*)\\ /auth/?(.*)" "\\1\\ /\\2"\nhttp-request set-path /auth%[path]',
+  ])("serve a port with the template %j", (template) => {
+    const web = labelled({ "0_VHOST": "a", "0_BACKEND_HEAD": template });
+    expect([keysOf(web)[0], issuesOf(web)]).toEqual(["a/", ["HAPROXY_0_BACKEND_HEAD rawTemplate"]]);
+  });
+
+  it.each([
+    'http-response set-header A "#"\n\thttp-request\t"deny" if { path_beg /admin }',
+    "option forwardfor\\n http-request deny",
+    "tcp-request content reject unless office",
+    "block if outside",
+    "reqitarpit ^User-Agent:\\ bot",
+    "http-request auth realm shop",
+    "http-request lua.auth-request sso /verify",
+    "acl known http_auth_group(users) admins",
+    "http-request set-var(txn.ok) http_auth(users)",
+    "acl auth hdr(x-token) 1\nuse_backend {backend} if auth",
+    "acl ok path /\nacl ok src 10.0.0.0/8\nredirect location /auth unless ok",
+    'redirect location "/#/auth" unless { req.cook(session) -m found }',
+    "use_backend deny if { path_beg /admin }",
+  ])("do not serve a port with the template %j", (template) => {
+    expect(keysOf(labelled({ "0_VHOST": "a", "0_BACKEND_HEAD": template }))).toEqual([":10001"]);
+  });
+
+  it("do not serve a port whose suspicious templates are too long to parse", () => {
+    const template = "# deny\n".repeat(3000);
+    expect(keysOf(labelled({ "0_BACKEND_HEAD": template, "1_BACKEND_HEAD": template }))).toEqual([":10000"]);
+  });
+
+  it("send the virtual host as Host with PROXYPASS_PATH, unless the glue omits that", () => {
+    const headersOf = (labels: Record<string, string>): unknown[] => {
+      const { routes, listeners } = serviceDefinitionOf(labelled({ "0_VHOST": "a,*.c,b:81", "1_ENABLED": "no", ...labels }));
+      return [...routes, ...listeners].flatMap(({ hostHeader }) => hostHeader ?? []);
+    };
+    expect(headersOf({})).toEqual([]);
+    expect(headersOf({ "0_HTTP_BACKEND_PROXYPASS_PATH": "/" })).toEqual(["a", "b:81", "a"]);
+    expect(headersOf({ "0_HTTP_BACKEND_PROXYPASS_PATH": "/x", "0_HTTP_BACKEND_PROXYPASS_GLUE": "reqirep a b" })).toEqual([]);
+  });
+
+  it("never let a host with a port take the route of the same host without one", () => {
+    expect(serviceDefinitionOf(labelled({ "0_VHOST": "a:81", "1_VHOST": "a" })).routes).toMatchObject([{ portIndex: 1 }]);
+    const all = ["a:81", "a", "a:82"].map((host, i) => labelled({ "0_VHOST": host }, { id: `/app${i}` }));
+    const apps = new Map(all.map((one) => [one.id, one]));
+    const root = { apps, tally: { claims: new Map([["a/", [...apps.keys()]]]) } };
+    expect(all.map((one) => lostClaimsOf(root, one).get("a/")?.get("external"))).toEqual(["/app1", undefined, "/app1"]);
+    expect(newClaimsOf(all[0], all[1]!)).toMatchObject([{ value: { host: "a" } }]);
   });
 
   it("that restrict access also close the expose entries of their port", () => {
@@ -191,7 +257,7 @@ describe("the ports of an endpoint", () => {
 });
 
 it("withoutClaims removes a claim from the expose field and from the labels", () => {
-  const web = labelled({ "0_VHOST": "A, b" }, { expose: [{ host: "a" }, { host: "c" }, { listenPort: 80 }] });
+  const web = labelled({ "0_VHOST": "A, a:81, b" }, { expose: [{ host: "a" }, { host: "c" }, { listenPort: 80 }] });
   expect(keysOf(withoutClaims(web, ({ value }) => ["a/", ":80", ":10001"].includes(claimKeyOf(value))))).toEqual([
     "c/",
     "b/",
