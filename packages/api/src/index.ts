@@ -41,6 +41,7 @@ export type { Amounts, HiddenRole } from "./explain-fields.ts";
 export * from "./file-format.ts";
 export * from "./groups.ts";
 export * from "./history.ts";
+export * from "./hosts-and-paths.ts";
 export * from "./jobs.ts";
 export * from "./networks.ts";
 export * from "./offer-explanation.ts";

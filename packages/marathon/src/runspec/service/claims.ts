@@ -49,11 +49,22 @@ export function claimedGroups(app: App, key: string): readonly string[] {
 export function newClaimsOf(previous: App | null | undefined, app: App): readonly Claim[] {
   const existing = previous ? claimsOf(previous) : noClaims;
   // Other rules apply to a direct port: for example, it cannot share port 443 with the proxies.
-  const alike = (key: string, { value }: Claim): readonly Claim[] =>
-    existing.get(key)?.filter((one) => "direct" in one.value === "direct" in value) ?? [];
+  const alike = (key: string, { value, yields }: Claim): readonly Claim[] =>
+    existing.get(key)?.filter((one) => "direct" in one.value === "direct" in value && (yields || !one.yields)) ?? [];
   return [...claimsOf(app)].flatMap(([key, claims]) =>
     claims.flatMap((claim) => outsideGroupsOf(alike(key, claim), claim) ?? []),
   );
+}
+
+/** Yields the IDs of the apps that have a claim, in order of precedence. */
+function* claimantsOf(root: ClaimIndex, key: string): Generator<string> {
+  const last: string[] = [];
+  for (const id of root.tally.claims.get(key) ?? []) {
+    const [first] = claimsOf(root.apps.get(id)!).get(key) ?? [];
+    if (first?.yields) last.push(id);
+    else yield id;
+  }
+  yield* last;
 }
 
 /** Returns the claims of an app that other apps hold: for each claim key, the ID of the holder by proxy group. */
@@ -61,7 +72,7 @@ export function lostClaimsOf(root: ClaimIndex, app: App): ReadonlyMap<string, Re
   const lost = new Map<string, Map<string, string>>();
   for (const key of claimsOf(app).keys()) {
     let undecided: Set<string> | undefined;
-    for (const id of root.tally.claims.get(key) ?? []) {
+    for (const id of claimantsOf(root, key)) {
       if (id === app.id || undecided?.size === 0) break;
       undecided ??= new Set(claimedGroups(app, key));
       const holder = root.apps.get(id)!;

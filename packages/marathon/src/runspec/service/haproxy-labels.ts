@@ -6,6 +6,7 @@ import type { LabelIssue, ServiceListener, ServiceRoute } from "@mesolite/api";
 import type { AppPort } from "../app/app-ports.ts";
 import type { App } from "../app/app.ts";
 import { isTcp } from "./exposures.ts";
+import { HaproxyTemplates } from "./haproxy-templates.ts";
 import {
   isValidHost,
   isValidProxyGroup,
@@ -19,6 +20,8 @@ import {
 export interface Sourced<T> {
   readonly value: T;
   readonly field: string;
+  /** Set for a virtual host with a port. Routes ignore the port, so a claim of the host without one takes precedence. */
+  readonly yields?: true;
 }
 
 export interface LabelRouting {
@@ -59,8 +62,8 @@ const valueLabels: ReadonlySet<string> = new Set([
 
 const templateName = /FRONTEND|BACKEND|USERLIST|HEAD$/;
 const accessLabel = /^AUTH$|NETWORK_ALLOWED_ACL$|ACL_ALLOW_DENY$/;
-/** HAProxy directives that reject clients. */
-const accessDirective = /\b(deny|reject|tarpit|silent-drop|auth|http_auth|reqi?deny|block)\b/;
+/** The options of `bind` that change neither who can connect nor the protocol. */
+const tuningOptions = /^(\s*(tfo|defer-accept|v4v6|(maxconn|backlog|mss|tcp-ut) \d+[a-z]*)\b){1,10}\s*$/;
 
 export function hasHaproxyLabels({ labels }: App): boolean {
   return Object.keys(labels).some((label) => label.startsWith(prefix));
@@ -75,12 +78,13 @@ export function deploymentGroupOf({ labels }: App): string | undefined {
 export function labelRoutingOf(app: App, ports: readonly AppPort[], issues: LabelIssue[]): LabelRouting {
   const routing: LabelRouting = { routes: [], listeners: [], restrictedPorts: new Set() };
   if (!hasHaproxyLabels(app)) return routing;
+  const templates = new HaproxyTemplates();
   const restrictedListeners = new Set<number>();
   for (const [label, value] of Object.entries(app.labels)) {
     if (!label.startsWith(prefix) || label === "HAPROXY_GROUP" || label.startsWith("HAPROXY_DEPLOYMENT_")) continue;
     const [, index, name] = /^HAPROXY_(0|[1-9]\d*)_(.+)$/.exec(label) ?? [];
     const port = ports[Number(index)];
-    const reason = name === undefined ? "unsupported" : port && isTcp(port) ? issueOf(name, value) : "noSuchPort";
+    const reason = name === undefined ? "unsupported" : port && isTcp(port) ? issueOf(name, value, templates) : "noSuchPort";
     if (reason) issues.push({ label, reason });
     if (reason === "restrictsPort") routing.restrictedPorts.add(Number(index));
     if (reason === "restrictsListener") restrictedListeners.add(Number(index));
@@ -94,22 +98,25 @@ export function labelRoutingOf(app: App, ports: readonly AppPort[], issues: Labe
     if (groups?.length === 0) labels.reportFirst(["VHOST", "PORT", "ENABLED"], "noGroup");
     if (!groups?.length) continue;
     const options = httpOptionsOf(labels, port.index, groups);
-    routing.routes.push(...routesOf(labels, options, maxRoutes - routing.routes.length));
-    if (!restrictedListeners.has(port.index)) routing.listeners.push(...listenersOf(app, port, labels, options));
+    const listeners = listenersOf(app, port, labels, options);
+    routing.routes.push(...routesOf(labels, options, listeners[0]?.value.port, maxRoutes - routing.routes.length));
+    if (!restrictedListeners.has(port.index)) routing.listeners.push(...listeners);
   }
+  routing.routes.sort((a, b) => Number(a.yields ?? false) - Number(b.yields ?? false));
   const [surplus] = routing.listeners.splice(maxListeners);
   if (surplus) issues.push({ label: surplus.field.slice(labelsPath.length), reason: "tooManyRoutes" });
   return routing;
 }
 
-function issueOf(name: string, value: string): LabelIssue["reason"] | undefined {
+function issueOf(name: string, value: string, templates: HaproxyTemplates): LabelIssue["reason"] | undefined {
   if (supported.has(name) || value.trim() === "") return undefined;
   if (accessLabel.test(name)) return "restrictsPort";
   if (name === "BALANCE" && value === "roundrobin") return undefined;
-  if (name === "BIND_ADDR") return value === "*" || value === "0.0.0.0" ? undefined : "restrictsListener";
+  if (name === "BIND_ADDR") return ["*", "0.0.0.0", "::", "[::]"].includes(value.trim()) ? undefined : "restrictsListener";
+  if (name === "BIND_OPTIONS" && tuningOptions.test(value)) return "unsupported";
   if (name === "SSL_CERT" || name === "BIND_OPTIONS") return "restrictsListener";
   if (valueLabels.has(name) || !templateName.test(name)) return "unsupported";
-  return accessDirective.test(value) ? "restrictsPort" : "rawTemplate";
+  return templates.restrictsAccess(value) ? "restrictsPort" : "rawTemplate";
 }
 
 /** The labels `HAPROXY_n_NAME` of one port. An empty label counts as absent, because package templates leave unused ones empty. */
@@ -161,7 +168,7 @@ class PortLabels {
     return `${prefix}${this.index}_${name}`;
   }
 
-  private text(name: string): string {
+  text(name: string): string {
     return this.app.labels[this.label(name)]?.trim() ?? "";
   }
 }
@@ -180,7 +187,12 @@ function httpOptionsOf(labels: PortLabels, portIndex: number, groups: readonly s
   };
 }
 
-function routesOf(labels: PortLabels, options: HttpOptions, limit: number): Sourced<ServiceRoute>[] {
+function routesOf(
+  labels: PortLabels,
+  options: HttpOptions,
+  listenPort: number | undefined,
+  limit: number,
+): Sourced<ServiceRoute>[] {
   if (!labels.has("VHOST")) {
     labels.reportFirst(["PATH", "REDIRECT_TO_HTTPS", "USE_HSTS"], "noHost");
     return [];
@@ -190,19 +202,43 @@ function routesOf(labels: PortLabels, options: HttpOptions, limit: number): Sour
     labels.reportFirst(["VHOST"], "tooManyRoutes");
     return [];
   }
-  const hosts = labels.parseItems("VHOST", hostItems, parseHost);
+  const hosts = labels.parseItems("VHOST", hostItems, parseVirtualHost);
   // An invalid path gives no route. Falling back to `/` would publish more than the definition intends.
   const paths = labels.parseItems("PATH", pathItems, parsePath);
   const field = labels.field("VHOST");
-  return hosts.flatMap((host) => paths.map((path) => ({ value: { host, path, ...options }, field })));
+  const setsHost = rewritesHost(labels);
+  return hosts.flatMap((virtualHost) => {
+    const [host = "", port] = virtualHost.split(":");
+    // The listener serves these requests. A route would also publish the service on ports 80 and 443.
+    if (Number(port) === listenPort && port !== "80" && port !== "443") return [];
+    const route = { host, ...options, ...(setsHost && hostHeaderOf(virtualHost)) };
+    return paths.map((path) => ({ value: { ...route, path }, field, ...(port !== undefined && { yields: true as const }) }));
+  });
+}
+
+/** The default glue template of `PROXYPASS_PATH` sets `Host` to the virtual host. */
+function rewritesHost(labels: PortLabels): boolean {
+  const glue = labels.text("HTTP_BACKEND_PROXYPASS_GLUE");
+  return labels.has("HTTP_BACKEND_PROXYPASS_PATH") && (glue === "" || /set-header\s+host\s+\{hostname\}/i.test(glue));
+}
+
+function hostHeaderOf(virtualHost: string | undefined): Pick<HttpOptions, "hostHeader"> {
+  return virtualHost === undefined || virtualHost.startsWith("*") ? {} : { hostHeader: virtualHost };
 }
 
 function listenersOf(app: App, port: AppPort, labels: PortLabels, options: HttpOptions): Sourced<ServiceListener>[] {
   const mode = labels.read("MODE", parseMode) ?? (labels.has("VHOST") || hasHttpCheck(app, port) ? "http" : "tcp");
   const listenPort = labels.has("PORT") ? labels.read("PORT", parsePort) : port.servicePort;
   if (!listenPort) return [];
+  const [firstHost = ""] = labels.text("VHOST").split(",", 1);
+  const header = mode === "http" && rewritesHost(labels) && hostHeaderOf(parseVirtualHost(firstHost));
   // The redirect and HSTS labels apply to the virtual hosts. A dedicated port has no HTTPS counterpart.
-  return [{ value: { port: listenPort, mode, ...options, redirectToHttps: false, hsts: false }, field: labels.field("PORT") }];
+  return [
+    {
+      value: { port: listenPort, mode, ...options, ...header, redirectToHttps: false, hsts: false },
+      field: labels.field("PORT"),
+    },
+  ];
 }
 
 function hasHttpCheck({ pod, healthChecks }: App, { index, name }: AppPort): boolean {
@@ -229,9 +265,13 @@ function parseGroups(text: string): readonly string[] | undefined {
 /** Each route repeats the list of groups in the watch stream. */
 const maxGroups = 16;
 
-function parseHost(text: string): string | undefined {
-  const host = normaliseHost(text);
-  return isValidHost(host) ? host : undefined;
+/** Returns the normalized `HOST` or `HOST:PORT` of an item in `VHOST`. */
+export function parseVirtualHost(text: string): string | undefined {
+  const [name = "", port, surplus] = text.trim().split(":", 3);
+  const host = normaliseHost(name);
+  if (!isValidHost(host) || surplus !== undefined) return undefined;
+  if (port === undefined) return host;
+  return parsePort(port) === undefined ? undefined : `${host}:${port}`;
 }
 
 function parsePath(text: string): string | undefined {

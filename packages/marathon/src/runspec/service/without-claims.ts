@@ -1,7 +1,7 @@
 import type { App } from "../app/app.ts";
 import { claimsOf } from "./claims.ts";
 import { exposurePath, exposuresOf, normaliseExpose } from "./exposures.ts";
-import { normaliseHost } from "./route-syntax.ts";
+import { parseVirtualHost } from "./haproxy-labels.ts";
 import type { Claim } from "./service-definition.ts";
 
 /**
@@ -20,7 +20,7 @@ export function withoutClaims(app: App, isTaken: (claim: Claim) => boolean): App
     const prefix = `HAPROXY_${value.portIndex}_`;
     if ("host" in value) {
       const hosts = (labels[`${prefix}VHOST`] ?? "").split(",");
-      labels[`${prefix}VHOST`] = hosts.filter((host) => normaliseHost(host.trim()) !== value.host).join(",");
+      labels[`${prefix}VHOST`] = hosts.filter((host) => parseVirtualHost(host)?.split(":")[0] !== value.host).join(",");
     } else labels[`${prefix}ENABLED`] = "false";
   }
   // A label may define the same claim as a removed entry, so repeat until no such claim is left.
