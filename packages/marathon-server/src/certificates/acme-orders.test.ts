@@ -1,6 +1,7 @@
 /** Failures of the CA that Pebble cannot produce. tests/cluster/https.cluster.test.ts has the successful orders. */
 import { once } from "node:events";
 import { createServer } from "node:https";
+import { json } from "node:stream/consumers";
 import { silentLog } from "@mesolite/runtime";
 import { SecretBox } from "@mesolite/service";
 import { expect, onTestFinished, test, vi } from "vitest";
@@ -13,8 +14,10 @@ type Reply = readonly [status: number, body: unknown, headers?: object] | "hang"
 async function setUp(replies: Record<string, Reply | ((url: string) => Reply)>, ca = testCa.certificate) {
   const pem = testPem(["127.0.0.1"]);
   const paths: string[] = [];
-  const server = createServer({ cert: pem, key: pem }, (request, response) => {
+  const newOrders: { replaces?: string }[] = [];
+  const server = createServer({ cert: pem, key: pem }, async (request, response) => {
     paths.push(request.url);
+    if (request.url === "/new") newOrders.push(JSON.parse(Buffer.from((await json(request)).payload, "base64url").toString()));
     const usual = {
       "/dir": [200, { newNonce: `${url}/nonce`, newAccount: `${url}/account`, newOrder: `${url}/new` }],
       "/new": [201, {}, { Location: `${url}/order` }],
@@ -42,7 +45,7 @@ async function setUp(replies: Record<string, Reply | ((url: string) => Reply)>, 
     await vi.waitUntil(() => !orders.isRunning("a.test"), { timeout: 20_000, interval: 5 });
     return records.get("a.test");
   };
-  return { orders, order, paths, stop, records };
+  return { orders, order, paths, stop, records, newOrders, directory: `${url}/dir` };
 }
 
 test("a rate limit delays the next order until its Retry-After, and the certificate is kept", async () => {
@@ -90,4 +93,47 @@ test("four orders run concurrently, and the end of the term cancels them without
   stop.abort();
   await vi.waitUntil(() => !hosts.some((host) => orders.isRunning(host)), 20_000);
   expect([...records.values()].map((record) => Object.keys(record))).toEqual(Array.from({ length: 4 }, () => ["host", "order"]));
+});
+
+const inAnHour = { "Retry-After": "3600" };
+
+test.each<[string, Parameters<typeof setUp>[0]]>([
+  ["an order", { "/order": [200, { status: "processing" }, inAnHour] }],
+  [
+    "an order, as a date on the CA's clock",
+    {
+      "/order": [
+        200,
+        { status: "processing" },
+        { Date: new Date(0).toUTCString(), "Retry-After": new Date(3_600_000).toUTCString() },
+      ],
+    },
+  ],
+  [
+    "a finalization",
+    { "/order": (url) => [200, { status: "ready", finalize: `${url}/csr` }], "/csr": [200, { status: "processing" }, inAnHour] },
+  ],
+  [
+    "a challenge",
+    {
+      "/order": (url) => [200, { status: "pending", authorizations: [`${url}/authz`] }],
+      "/authz": (url) => [200, { status: "pending", challenges: [{ type: "http-01", status: "pending", url: `${url}/start` }] }],
+      "/start": [200, {}, inAnHour],
+    },
+  ],
+])("polling resumes after the Retry-After of %s", async (_, replies) => {
+  const { order, paths } = await setUp(replies);
+  const startMs = Date.now();
+  const record = await order();
+  expect([record.order.url, paths.filter((path) => path === "/order").length]).toEqual([expect.stringMatching(/order$/), 1]);
+  expect(record.failure.retryAtMs).toBeGreaterThanOrEqual(startMs + 3_600_000);
+});
+
+test("an order waits for a short Retry-After", async () => {
+  const times: number[] = [];
+  const { order } = await setUp({
+    "/order": () => [200, { status: times.push(performance.now()) === 1 ? "processing" : "invalid" }, { "Retry-After": "1" }],
+  });
+  await order();
+  expect(times[1] - times[0]).toBeGreaterThan(900);
 });

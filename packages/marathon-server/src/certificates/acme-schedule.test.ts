@@ -29,3 +29,13 @@ test("an account places at most 250 orders in three hours", () => {
   expect([accountFreeAtMs(times), accountFreeAtMs(withOrderAt(times, day + 500))]).toEqual([0, day + 3 * hour]);
   expect(withOrderAt(times, 2 * day)).toEqual([2 * day]);
 });
+
+test("a certificate for less than ten days is renewed halfway, and a backdated one before it expires", () => {
+  expect(renewalTimeMs({ notBeforeMs: 0, expiresAtMs: 160 * hour }, hour)).toBe(80 * hour);
+  expect(renewalTimeMs({ notBeforeMs: 0, expiresAtMs: 70 * minute }, hour)).toBe(65 * minute);
+});
+
+test("the backoff leaves several attempts before the certificate expires", () => {
+  expect([30 * day, 8 * hour, 2 * hour, -1].map((leftMs) => retryDelayMs(6, 0, leftMs) / hour)).toEqual([12, 2, 1, 12]);
+  expect(retryDelayMs(6, day, hour)).toBe(day);
+});
