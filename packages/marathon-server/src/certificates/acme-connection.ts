@@ -21,11 +21,14 @@ export class AcmeError extends Error {
   /** Whether the order cannot succeed any more, so that the next attempt needs a new one. */
   readonly isFinal: boolean;
   readonly retryAfterMs: number | undefined;
+  /** The HTTP status of an error response. */
+  readonly status: number | undefined;
 
-  constructor(message: string, isFinal: boolean, retryAfterMs?: number) {
+  constructor(message: string, isFinal: boolean, retryAfterMs?: number, status?: number) {
     super(message);
     this.isFinal = isFinal;
     this.retryAfterMs = retryAfterMs;
+    this.status = status;
   }
 }
 
@@ -60,6 +63,7 @@ export class AcmeConnection {
   readonly #trusted: SecureContext;
   readonly #signal: AbortSignal;
   #urls = { newNonce: "", newAccount: "", newOrder: "" };
+  #renewalInfoUrl: string | undefined;
   #accountUrl: string | undefined;
   /** The nonce of the last response, until a request uses it. */
   #nonce: string | undefined;
@@ -84,6 +88,15 @@ export class AcmeConnection {
     return this.#urls.newOrder;
   }
 
+  get hasRenewalInfo(): boolean {
+    return this.#renewalInfoUrl !== undefined;
+  }
+
+  /** Returns undefined if the CA does not support RFC 9773. */
+  async renewalInfo(renewalId: string): Promise<AcmeResponse | undefined> {
+    return this.hasRenewalInfo ? successful(await this.#send("GET", `${this.#renewalInfoUrl}/${renewalId}`)) : undefined;
+  }
+
   /**
    * Sends a signed request. Without a payload, the request reads the resource.
    * @throws AcmeError for an error response
@@ -104,10 +117,11 @@ export class AcmeConnection {
   async #register({ directory, email }: AcmeOptions): Promise<void> {
     const response = await this.#send("GET", directory);
     if (response.status >= 400) throw responseError(response, false);
-    const { newNonce, newAccount, newOrder } = jsonOf<Record<string, unknown>>(response);
+    const { newNonce, newAccount, newOrder, renewalInfo } = jsonOf<Record<string, unknown>>(response);
     if (typeof newNonce !== "string" || typeof newAccount !== "string" || typeof newOrder !== "string")
       throw new Error(`${directory} is not an ACME directory; check --acme_directory`);
     this.#urls = { newNonce, newAccount, newOrder };
+    if (typeof renewalInfo === "string") this.#renewalInfoUrl = renewalInfo.replace(/\/$/, "");
     const contact = email === undefined ? undefined : [`mailto:${email}`];
     const account = await this.post(newAccount, { termsOfServiceAgreed: true, contact });
     this.#accountUrl = locationOf(account);
@@ -163,6 +177,13 @@ export function locationOf({ headers: { location } }: AcmeResponse): string {
   return location;
 }
 
+/** A date is compared with the CA's own clock. */
+export function retryAfterMsOf({ headers: { "retry-after": value = "", date = "" } }: AcmeResponse): number | undefined {
+  const nowMs = Number.isNaN(Date.parse(date)) ? Date.now() : Date.parse(date);
+  const delayMs = /^\d+$/.test(value) ? Number(value) * 1000 : Date.parse(value) - nowMs;
+  return delayMs > 0 ? delayMs : undefined;
+}
+
 function nonceOf({ headers }: AcmeResponse): string | undefined {
   return headers["replay-nonce"]?.toString();
 }
@@ -178,8 +199,6 @@ function successful(response: AcmeResponse): AcmeResponse {
 }
 
 function responseError(response: AcmeResponse, isFinal: boolean): AcmeError {
-  const retryAfter = response.headers["retry-after"] ?? "";
-  const retryAfterMs = /^\d+$/.test(retryAfter) ? Number(retryAfter) * 1000 : Date.parse(retryAfter) - Date.now();
   const message = `the CA responded with ${response.status}: ${jsonOf<Problem>(response).detail ?? "no details"}`;
-  return new AcmeError(message, isFinal, retryAfterMs > 0 ? retryAfterMs : undefined);
+  return new AcmeError(message, isFinal, retryAfterMsOf(response), response.status);
 }

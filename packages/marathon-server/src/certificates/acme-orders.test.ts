@@ -7,8 +7,12 @@ import { SecretBox } from "@mesolite/service";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { testCa, testPem } from "../../../../tests/support/test-certificates.ts";
 import { AcmeOrders } from "./acme-orders.ts";
+import { acmeLabels, encryptText } from "./encrypted-text.ts";
+import { parseCertificate } from "./parse-certificate.ts";
 
 type Reply = readonly [status: number, body: unknown, headers?: object] | "hang";
+
+const box = SecretBox.ofThisProcess();
 
 /** Starts a CA that responds to the paths in `replies`, and accepts accounts and orders otherwise. */
 async function setUp(replies: Record<string, Reply | ((url: string) => Reply)>, ca = testCa.certificate) {
@@ -33,7 +37,7 @@ async function setUp(replies: Record<string, Reply | ((url: string) => Reply)>, 
   const records = new Map();
   const orders = new AcmeOrders({
     options: { directory: `${url}/dir`, ca },
-    box: SecretBox.ofThisProcess(),
+    box,
     account: undefined,
     store: async (change) => void (change.kind === "host" && records.set(change.host, change.record)),
     onFinished: () => {},
@@ -136,4 +140,25 @@ test("an order waits for a short Retry-After", async () => {
   });
   await order();
   expect(times[1] - times[0]).toBeGreaterThan(900);
+});
+
+test.each([
+  ["names the certificate that it replaces", { status: 201 }, [true]],
+  ["is repeated without `replaces` if the CA rejects it", { status: 409 }, [true, false]],
+  ["is not repeated after a rate limit", { status: 429 }, [true]],
+  ["has no `replaces` for a CA without renewal information", { status: 201, hasAri: false }, [false]],
+  ["has no `replaces` for the certificate of another CA", { status: 201, issuer: "other" }, [false]],
+])("a renewal %s", async (_, { status, hasAri = true, issuer }, expected) => {
+  const { order, newOrders, directory } = await setUp({
+    "/dir": (url) => [200, { newNonce: url, newAccount: url, newOrder: `${url}/new`, renewalInfo: hasAri ? url : undefined }],
+    "/new": (url) => [status, {}, { Location: `${url}/order` }],
+    "/order": [404, {}],
+  });
+  const pem = testPem(["a.test"]);
+  const { renewalId = "missing" } = parseCertificate(pem).value;
+  await order({
+    host: "a.test",
+    certificate: { directory: issuer ?? directory, pem: encryptText(box, pem, acmeLabels.host("a.test")) },
+  });
+  expect(newOrders.map(({ replaces }) => replaces)).toEqual(expected.map((isNamed) => (isNamed ? renewalId : undefined)));
 });

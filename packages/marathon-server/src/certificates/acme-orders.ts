@@ -8,7 +8,8 @@ import type { AcmeOptions } from "../acme-options.ts";
 import { accountFreeAtMs, renewalTimeMs, retryDelayMs, withOrderAt } from "./acme-schedule.ts";
 import { completeOrder, createOrder } from "./complete-order.ts";
 import { acmeLabels, decryptText, encryptText } from "./encrypted-text.ts";
-import { hostProblem, parseCertificate } from "./parse-certificate.ts";
+import { hostProblem, parseCertificate, type ParsedCertificate } from "./parse-certificate.ts";
+import { RenewalWindows } from "./renewal-windows.ts";
 
 /** Each order sends about one request per second, and Let's Encrypt limits the request rate of a client. */
 const maxConcurrentOrders = 4;
@@ -19,6 +20,7 @@ export interface AcmeOrdersParts {
   readonly account: AcmeAccount | undefined;
   /** Resolves when the change is durable. Rejects if this Marathon is no longer the leader. */
   readonly store: (change: AcmeChange) => Promise<void>;
+  /** Called after an order, and after requests for renewal windows. */
   readonly onFinished: () => void;
   readonly signal: AbortSignal;
   readonly log: Log;
@@ -33,14 +35,21 @@ export class AcmeOrders {
   #connection: Promise<AcmeConnection> | undefined;
   /** The JWK thumbprint (RFC 7638) of the account key. It is public, and proxies need it to respond to challenges. */
   readonly thumbprint: string;
+  readonly windows: RenewalWindows;
 
   /** Generates an account key if none is stored or it cannot be decrypted. The key is stored before the first order. */
   constructor(parts: AcmeOrdersParts) {
     this.#parts = parts;
-    const { box, account } = parts;
+    const { box, account, onFinished, signal, log } = parts;
     this.#accountKey = (account && decryptText(box, account.key, acmeLabels.account)) ?? newKey();
     this.#orderTimesMs = account?.orderTimesMs ?? [];
     this.thumbprint = thumbprintOf(this.#accountKey);
+    this.windows = new RenewalWindows({
+      fetch: async (id) => (await this.#connect()).renewalInfo(id),
+      onChange: onFinished,
+      signal,
+      log,
+    });
   }
 
   isRunning(host: string): boolean {
@@ -75,9 +84,12 @@ export class AcmeOrders {
     try {
       let key = order && decryptText(box, order.key, label);
       if (order === undefined || key === undefined) {
-        log.info(`Ordering a certificate for ${host} from ${directory}`);
         key = newKey();
-        order = { directory, url: await this.#createOrder(host), key: encryptText(box, key, label) };
+        order = {
+          directory,
+          url: await createOrder(await this.#beginOrder(host), host, this.#replaced(stored)?.renewalId),
+          key: encryptText(box, key, label),
+        };
         await save({ ...stored, order });
       } else log.info(`Resuming the order of a certificate for ${host}`);
       const chain = await completeOrder(await this.#connect(), { url: order.url, host, key }, signal);
@@ -93,23 +105,37 @@ export class AcmeOrders {
       this.#connection = undefined; // Register again, in case the CA has lost the account.
       const reported = error instanceof AcmeError ? error : undefined;
       const count = (stored.failure?.directory === directory ? stored.failure.count : 0) + 1;
-      const retryAtMs = Date.now() + retryDelayMs(count, reported?.retryAfterMs);
+      const leftMs = (stored.certificate?.expiresAtMs ?? 0) - Date.now();
+      const retryAtMs = Date.now() + retryDelayMs(count, reported?.retryAfterMs, leftMs);
       const message = oneLine(errorMessage(error), 600);
       log.warn(`Failed to obtain a certificate for ${host}: ${message}. Retrying at ${new Date(retryAtMs).toISOString()}`);
       await save({ ...stored, order: reported?.isFinal ? undefined : order, failure: { directory, message, count, retryAtMs } });
     }
   }
 
-  async #createOrder(host: string): Promise<string> {
+  /** Returns the certificate that an order renews, if the same CA has issued it. */
+  #replaced({ host, certificate }: AcmeHost): ParsedCertificate | undefined {
+    const { box, options } = this.#parts;
+    if (certificate?.directory !== options.directory) return undefined;
+    const parsed = parseCertificate(decryptText(box, certificate.pem, acmeLabels.host(host)) ?? "");
+    return parsed.ok ? parsed.value : undefined;
+  }
+
+  /** Counts a new order towards the rate limit, and registers the account. */
+  async #beginOrder(host: string): Promise<AcmeConnection> {
+    this.#parts.log.info(`Ordering a certificate for ${host} from ${this.#parts.options.directory}`);
     const key = encryptText(this.#parts.box, this.#accountKey, acmeLabels.account);
     this.#orderTimesMs = withOrderAt(this.#orderTimesMs, Date.now());
     await this.#parts.store({ kind: "account", account: { key, orderTimesMs: this.#orderTimesMs } });
-    return createOrder(await this.#connect(), host);
+    return this.#connect();
   }
 
   #connect(): Promise<AcmeConnection> {
     const { options, signal } = this.#parts;
-    this.#connection ??= AcmeConnection.open(options, this.#accountKey, signal);
+    this.#connection ??= AcmeConnection.open(options, this.#accountKey, signal).catch((error: unknown) => {
+      this.#connection = undefined;
+      throw error;
+    });
     return this.#connection;
   }
 }

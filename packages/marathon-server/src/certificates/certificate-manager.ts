@@ -205,10 +205,7 @@ export class CertificateManager {
       acmeThumbprint: this.#acmeOrders()?.thumbprint,
     });
     if (certificate) this.#checkAgainAt(certificate.expiresAtMs, check);
-    this.#addStatus(
-      check,
-      acmeStatus(use, certificate, this.#planOrder(check, use, record, certificate !== undefined), check.nowMs),
-    );
+    this.#addStatus(check, acmeStatus(use, certificate, this.#planOrder(check, use, record, certificate), check.nowMs));
   }
 
   /** Adds the host to `check.due` if its order can start. Returns the time of the next order, and what is wrong. */
@@ -216,7 +213,7 @@ export class CertificateManager {
     check: Check,
     { host, groups }: CertificateUse,
     record: AcmeHost,
-    isUsable: boolean,
+    certificate: ParsedCertificate | undefined,
   ): Parameters<typeof acmeStatus>[2] {
     const { acme } = this.#parts;
     const orders = this.#acmeOrders();
@@ -228,7 +225,10 @@ export class CertificateManager {
     const failure = record.failure?.directory === acme.directory ? record.failure : undefined;
     const problem = failure && `The last ACME order for ${host} failed: ${failure.message}`;
     if (orders.isRunning(host)) return { problem };
-    const dueMs = nextOrderMs(record, acme.directory, isUsable);
+    const isOfThisCa = certificate && record.certificate?.directory === acme.directory;
+    const suggestion = isOfThisCa ? orders.windows.suggestionFor(host, certificate, check.nowMs) : undefined;
+    if (suggestion) this.#checkAgainAt(suggestion.checkAtMs, check);
+    const dueMs = nextOrderMs(record, acme.directory, certificate !== undefined, suggestion?.renewAtMs);
     const atMs = Math.max(dueMs, orders.freeAtMs);
     this.#checkAgainAt(atMs, check);
     if (dueMs > check.nowMs) return { atMs, problem };
@@ -258,7 +258,10 @@ export class CertificateManager {
       (record) => !this.#uses.acme.has(record.host) && !this.#orders?.isRunning(record.host) && keepUntilMs(record) < nowMs,
     );
     // Each deletion triggers another check, which deletes the next records. A deletion fails only when the term has ended.
-    for (const { host } of unused.slice(0, 50)) store({ kind: "host", host, record: undefined }).catch(() => {});
+    for (const { host } of unused.slice(0, 50)) {
+      this.#orders?.windows.delete(host);
+      store({ kind: "host", host, record: undefined }).catch(() => {});
+    }
   }
 
   #addStatus(check: Check, status: Certificate): void {

@@ -1,6 +1,14 @@
 /** The steps of an ACME order for one host (RFC 8555, section 7.4). */
 import { setTimeout as sleep } from "node:timers/promises";
-import { type AcmeConnection, AcmeError, jsonOf, locationOf, type Problem } from "./acme-connection.ts";
+import {
+  type AcmeConnection,
+  AcmeError,
+  type AcmeResponse,
+  jsonOf,
+  locationOf,
+  type Problem,
+  retryAfterMsOf,
+} from "./acme-connection.ts";
 import { certificateRequest } from "./certificate-request.ts";
 
 /** A CA normally completes an order within seconds. A slower order is resumed after the backoff. */
@@ -25,9 +33,20 @@ interface Authorization {
   }[];
 }
 
-/** Returns the URL of a new order. */
-export async function createOrder(ca: AcmeConnection, host: string): Promise<string> {
-  return locationOf(await ca.post(ca.newOrderUrl, { identifiers: [{ type: "dns", value: host }] }));
+/**
+ * Returns the URL of a new order.
+ * @param replaces the renewal ID of the certificate that the order renews
+ */
+export async function createOrder(ca: AcmeConnection, host: string, replaces?: string): Promise<string> {
+  const order = { identifiers: [{ type: "dns", value: host }], replaces: ca.hasRenewalInfo ? replaces : undefined };
+  try {
+    return locationOf(await ca.post(ca.newOrderUrl, order));
+  } catch (error) {
+    // The certificate may be already replaced, unknown to the CA, or from another account. CAs use various statuses for that.
+    const isRejected = error instanceof AcmeError && (error.isFinal || error.status === 500) && error.retryAfterMs === undefined;
+    if (order.replaces !== undefined && isRejected) return createOrder(ca, host);
+    throw error;
+  }
 }
 
 /**
@@ -41,28 +60,38 @@ export async function completeOrder(
 ): Promise<string> {
   const deadlineMs = performance.now() + orderTimeoutMs;
   for (let polls = 0; performance.now() < deadlineMs; polls++) {
-    const order = jsonOf<Order>(await ca.post(url));
+    let response = await ca.post(url);
+    const order = jsonOf<Order>(response);
     const { status, certificate, finalize } = order;
     if (status === "valid" && certificate !== undefined) return (await ca.post(certificate)).text;
     if (status === "invalid") throw new AcmeError(await failureOf(ca, order), true);
     // Some CAs show a challenge as pending while they validate it, so start it only once.
-    if (status === "pending" && polls === 0) await startChallenge(ca, order);
+    const challenge = status === "pending" && polls === 0 ? await startChallenge(ca, order) : undefined;
     if (status === "ready" && finalize !== undefined)
-      await ca.post(finalize, { csr: certificateRequest(host, key).toString("base64url") });
-    await sleep(Math.min(100 * 2 ** polls, maxPollIntervalMs), undefined, { signal });
+      response = await ca.post(finalize, { csr: certificateRequest(host, key).toString("base64url") });
+    const retryAfterMs = Math.max(pollDelayMs(response), pollDelayMs(challenge));
+    if (retryAfterMs > Math.max(0, deadlineMs - performance.now()))
+      throw new AcmeError("the CA needs more time to process the order", false, retryAfterMs);
+    await sleep(Math.max(retryAfterMs, Math.min(100 * 2 ** polls, maxPollIntervalMs)), undefined, { signal });
   }
   throw new Error(`the CA did not complete the order within ${orderTimeoutMs / 1000} s`);
 }
 
-async function startChallenge(ca: AcmeConnection, order: Partial<Order>): Promise<void> {
+function pollDelayMs(response: AcmeResponse | undefined): number {
+  return response && jsonOf<Order>(response).status !== "valid" ? (retryAfterMsOf(response) ?? 0) : 0;
+}
+
+/** Returns undefined if the challenge was already started. */
+async function startChallenge(ca: AcmeConnection, order: Partial<Order>): Promise<AcmeResponse | undefined> {
   const { status, challenges } = await authorizationOf(ca, order);
-  if (status !== "pending") return;
+  if (status !== "pending") return undefined;
   const challenge = challenges?.find(({ type }) => type === "http-01");
   if (!challenge) throw new AcmeError("the CA does not offer the HTTP-01 challenge", true);
-  if (challenge.status !== "pending") return;
-  await ca.post(challenge.url, {}).catch(async (error: unknown) => {
+  if (challenge.status !== "pending") return undefined;
+  return ca.post(challenge.url, {}).catch(async (error: unknown) => {
     // A validation that the previous leader started may have finished just now. Some CAs then reject the request.
     if ((await authorizationOf(ca, order)).status === "pending") throw error;
+    return undefined;
   });
 }
 

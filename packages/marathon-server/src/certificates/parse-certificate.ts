@@ -2,6 +2,7 @@ import { createPrivateKey, type KeyObject, X509Certificate } from "node:crypto";
 import { isIP } from "node:net";
 import { createSecureContext } from "node:tls";
 import { err, errorMessage, ok, oneLine, type Result } from "@mesolite/base";
+import { renewalId } from "./renewal-id.ts";
 
 export interface ParsedCertificate {
   /** The chain and the key. Any other text in the source is left out. */
@@ -9,6 +10,7 @@ export interface ParsedCertificate {
   /** The lowercase DNS names in the subject alternative names. Browsers ignore the common name. */
   readonly names: readonly string[];
   readonly issuer: string;
+  readonly renewalId: string | undefined;
   readonly notBeforeMs: number;
   readonly expiresAtMs: number;
 }
@@ -34,7 +36,13 @@ export function parseCertificate(text: string): Result<ParsedCertificate> {
     if (Number.isNaN(validity.notBeforeMs + validity.expiresAtMs)) return err("the certificate has an invalid validity period");
     // `issuer` is undefined for an empty name, although its type says otherwise.
     const issuer = (leaf.issuer as string | undefined) ?? "";
-    return ok({ pem, names, issuer: oneLine(/^CN=(.*)$/m.exec(issuer)?.[1] ?? issuer, 100), ...validity });
+    return ok({
+      pem,
+      names,
+      issuer: oneLine(/^CN=(.*)$/m.exec(issuer)?.[1] ?? issuer, 100),
+      renewalId: renewalId(leaf.raw),
+      ...validity,
+    });
   } catch (error) {
     return err(`a certificate cannot be loaded (${errorMessage(error)})`);
   }
