@@ -3,11 +3,13 @@
 // `requests`, `requests, TLS`: CPU time of the proxy per request, and the 99th percentile of the latency, with 1 KB responses, 50
 // keep-alive HTTP/1.1 connections and 100 routes of two instances each. Floor: Traefik 3. HAProxy shows the limit. Both are found
 // on PATH, and run without access log and metrics.
+// `HTTP/2`, `gRPC`: the same over TLS with 10 connections of 5 streams. A gRPC call has 1 KB in each direction, and one h2c instance.
+// `upload`: the time for 100 MB over HTTP/2 at a round trip of 100 ms.
 // `10000 routes`: resident memory after the same load. Floor: 100 routes. `allRoutesUsed` is the memory after one more request to
 // every route, which leaves an idle connection for each.
 // `10000 routes, change`: CPU time for each change of a route, at 200 changes a second. Floor: 100 routes.
 //
-//   node bench/proxy.mjs [--full]
+//   node bench/proxy.mjs [--full] [requests] [http2] [grpc] [upload] [routes]
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
@@ -18,6 +20,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { makeCa, makeCertificate } from "../packages/net/dist/tls/make-certificates.js";
 import { firstRound, inTurn, line, median, runDirectly, sized } from "./measure.mjs";
 import { cpuUs, residentMB } from "./process-memory.mjs";
+import { sendStreams, startGrpcBackend, startUploadBackend, upload } from "./proxy-http2.mjs";
 import { hostOf, sendRequests, startBackend } from "./proxy-load.mjs";
 import { eventually, freePorts, startProgram } from "./real-cluster.mjs";
 
@@ -26,7 +29,9 @@ const routeCount = 100;
 export async function* run({ full, words = [] }) {
   const dir = mkdtempSync(join(tmpdir(), "mesolite-bench-"));
   const backends = [await startBackend(), await startBackend()];
-  const setup = { dir, backendPorts: backends.map(({ port }) => port), ...writeCertificate(dir) };
+  const special = { grpc: await startGrpcBackend(), upload: await startUploadBackend() };
+  const wants = (word) => words.length === 0 || words.includes(word);
+  const setup = { dir, special, backendPorts: backends.map(({ port }) => port), ...writeCertificate(dir) };
   const size = { count: sized(full ? 100_000 : 20_000), rounds: sized(full ? 7 : 3, 1) };
   const running = [];
   const start = async (launch, routes = routeCount) => {
@@ -38,28 +43,35 @@ export async function* run({ full, words = [] }) {
     return { ...program, port, httpsPort };
   };
   try {
-    const ours = await start(startMesolite);
-    if (!words.includes("routes")) {
-      const proxies = { ours, traefik: await start(startTraefik), haproxy: await start(startHaproxy) };
+    const { ca } = setup;
+    const pair = { ours: await start(startMesolite), traefik: await start(startTraefik) };
+    if (wants("requests")) {
+      const proxies = { ...pair, haproxy: await start(startHaproxy) };
       yield await requests("requests", proxies, size, undefined);
-      yield await requests("requests, TLS", proxies, size, setup.ca);
+      yield await requests("requests, TLS", proxies, size, ca);
     }
-    if (!words.includes("requests"))
-      yield* manyRoutes(await start(startMesolite, sized(10_000)), await start(startMesolite), size);
+    if (wants("http2")) yield await requests("HTTP/2", pair, size, ca, sendStreams);
+    if (wants("grpc")) yield await requests("gRPC", pair, size, ca, (load) => sendStreams({ ...load, isGrpc: true }));
+    if (wants("upload")) {
+      const through = (proxy) => proxy && (() => upload({ port: proxy.httpsPort, ca, bytes: sized(100e6), roundTripMs: 100 }));
+      const sides = { ours: through(pair.ours), floor: through(pair.traefik) };
+      yield await inTurn({ name: "upload", unit: "ms", rounds: size.rounds, mark: 1, markOf: "ratio", ...sides });
+    }
+    if (wants("routes")) yield* manyRoutes(await start(startMesolite, sized(10_000)), await start(startMesolite), size);
   } finally {
     for (const program of running) await program.stop();
-    for (const backend of backends) backend.close();
+    for (const backend of [...backends, ...Object.values(special)]) backend.close();
     rmSync(dir, { recursive: true, force: true });
   }
 }
 
-async function requests(name, proxies, { count, rounds }, ca) {
+async function requests(name, proxies, { count, rounds }, ca, send = sendRequests) {
   const results = { ours: [], traefik: [], haproxy: [] };
   for (let round = firstRound; round < rounds; round++) {
     for (const [key, proxy] of Object.entries(proxies)) {
       if (!proxy) continue;
       const beforeUs = cpuUs(proxy.pid);
-      const latenciesMs = await sendRequests({ port: ca ? proxy.httpsPort : proxy.port, ca, count, routes: routeCount });
+      const latenciesMs = await send({ port: ca ? proxy.httpsPort : proxy.port, ca, count, routes: routeCount });
       const p99Ms = latenciesMs.sort((a, b) => a - b)[Math.floor(count * 0.99)];
       if (round >= 0) results[key].push({ us: (cpuUs(proxy.pid) - beforeUs) / count, p99Ms });
     }
@@ -77,7 +89,7 @@ async function requests(name, proxies, { count, rounds }, ca) {
       floors: figures("traefik", "us"),
     }),
     traefik: summary("traefik", "us"),
-    haproxy: summary("haproxy", "us"),
+    ...("haproxy" in proxies && { haproxy: summary("haproxy", "us") }),
     p99Ms: Object.fromEntries(Object.keys(proxies).map((key) => [key, summary(key, "p99Ms")])),
   };
 }
@@ -130,7 +142,7 @@ function serviceChange(index, backendPorts, route = index) {
     id,
     dnsName: `app${index}.bench.mesolite.internal`,
     ports: [{ name: "http", protocols: ["tcp"], vips: [] }],
-    routes: [{ host: hostOf(route), path: "/", ...options }],
+    routes: [{ host: hostOf(route), path: "/", ...options, ...(route === "grpc" && { protocol: "grpc" }) }],
     listeners: [],
   };
   const endpoints = backendPorts.map((hostPort, i) => {
@@ -142,7 +154,7 @@ function serviceChange(index, backendPorts, route = index) {
 }
 
 /** Starts the proxy, and a server that stands in for Marathon's watch stream. */
-async function startMesolite({ dir, port, httpsPort, backendPorts, pemFile }, routes) {
+async function startMesolite({ dir, port, httpsPort, backendPorts, special, pemFile }, routes) {
   let stream;
   let revision = 0;
   const send = (event) => stream?.write(`${JSON.stringify(event)}\n`);
@@ -153,6 +165,7 @@ async function startMesolite({ dir, port, httpsPort, backendPorts, pemFile }, ro
     send({ type: "subscribed", watchId: "bench", frameworkId: "bench" });
     for (let first = 0; first < routes; first += 50)
       update(Array.from({ length: 50 }, (_, i) => serviceChange(first + i, backendPorts)));
+    update(Object.entries(special).map(([name, backend], i) => serviceChange(routes + 1 + i, [backend.port], name)));
     send({ type: "synced" });
   });
   await once(marathon.listen(0, "127.0.0.1"), "listening");
@@ -178,14 +191,15 @@ async function startMesolite({ dir, port, httpsPort, backendPorts, pemFile }, ro
   };
 }
 
-function startTraefik({ dir, port, httpsPort, backendPorts, pemFile }, routes) {
+function startTraefik({ dir, port, httpsPort, backendPorts, special, pemFile }, routes) {
   const http = { routers: {}, services: {} };
-  for (let i = 0; i < routes; i++) {
+  for (const i of [...Array(routes).keys(), ...Object.keys(special)]) {
+    const [scheme, ports] = [i === "grpc" ? "h2c" : "http", special[i] ? [special[i].port] : backendPorts];
     const router = { rule: `Host(\`${hostOf(i)}\`)`, service: `app${i}` };
     http.routers[`plain${i}`] = { ...router, entryPoints: ["plain"] };
     http.routers[`secure${i}`] = { ...router, entryPoints: ["secure"], tls: {} };
     http.services[`app${i}`] = {
-      loadBalancer: { servers: backendPorts.map((backend) => ({ url: `http://127.0.0.1:${backend}` })) },
+      loadBalancer: { servers: ports.map((backend) => ({ url: `${scheme}://127.0.0.1:${backend}` })) },
     };
   }
   const file = join(dir, "traefik.yml");

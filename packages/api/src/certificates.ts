@@ -26,11 +26,12 @@ export const certificateListSchema = object(
 
 const certificateKey = object(
   {
-    id: string("`secret:NAME` or `acme:HOST`."),
+    id: string("`secret:NAME`, `acme:HOST`, or `users:NAME` for the secret of a `basicAuth`."),
     hosts: array(string(), "The hosts to serve the certificate for."),
     pem: string(
       "The certificate chain and the private key. If it is absent, the proxy keeps the value that it has for this ID.",
     ).optional(),
+    users: string("The users of a `basicAuth`, as `USER:HASH` lines. If it is absent, the proxy keeps its value.").optional(),
     acmeThumbprint: string(
       "The thumbprint of the ACME account. The proxy responds to HTTP-01 challenges for `hosts` with `TOKEN.THUMBPRINT`.",
     ).optional(),

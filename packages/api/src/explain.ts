@@ -10,7 +10,7 @@ import { linkedCauses } from "./linked-causes.ts";
 import { agentOffersSchema, agentSizeSchema, revocableCpusFields, roleOffersSchema } from "./offer-explanation.ts";
 import { moveReason, moveStatus } from "./rebalance.ts";
 import { array, boolean, enumOf, type Infer, integer, literal, number, object, record, string, union } from "./schema.ts";
-import { serviceAddressSchema, serviceProblemSchema } from "./service-status.ts";
+import { failedRequestsSchema, serviceAddressSchema, serviceProblemSchema } from "./service-status.ts";
 import { drainWaitFields } from "./services.ts";
 import { roleSharingSchema } from "./sharing.ts";
 import { taskFailureSchema } from "./tasks.ts";
@@ -878,6 +878,7 @@ export const appExplanationSchema = object(
     addresses: array(serviceAddressSchema, "The addresses of the app. Absent if there are none.").optional(),
     files: explainedFiles.optional(),
     hostData: object({ ...hostData, text }, "Present if host data keeps the app on its machines.").optional(),
+    failedRequests: failedRequestsSchema,
     trafficProblems: array(serviceProblemSchema, "Why the app receives no traffic. Absent if there is no problem.").optional(),
     autoscale: autoscaleStatusSchema
       .describe("The last autoscaling decision. Present only if the app sets `autoscale`.")

@@ -1,5 +1,6 @@
 /** The fields of apps and pods that control how clients reach them. `services.ts` has the result that Marathon derives from them. */
 import { anyCase, natural, port, text } from "./definition-parts.ts";
+import { routeSettings } from "./route-settings.ts";
 import { array, boolean, enumOf, type Infer, integer, object, string, union } from "./schema.ts";
 
 /** The proxy group of an `expose` entry that names none, and of a proxy without `--group`. */
@@ -29,6 +30,10 @@ const exposure = object(
     sticky: boolean("Whether a cookie keeps each client on one instance.").optional("`false`"),
     redirectToHttps: boolean("Whether the proxy redirects plain HTTP requests to HTTPS.").optional("`true` if `tls` is set"),
     hsts: boolean("Whether HTTPS responses have a `Strict-Transport-Security` header.").optional("`false`"),
+    redirectFrom: array(string().max(253), "Other host names that redirect to `host`, such as `www.example.com`.")
+      .max(20)
+      .optional(),
+    ...routeSettings,
     group: text("The group of proxies that serves this entry.").max(63).optional(`\`${defaultProxyGroup}\``),
     listenPort: port("A port that the proxies open for this entry alone.").min(1).optional(),
     listen: text(

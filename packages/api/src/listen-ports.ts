@@ -29,7 +29,7 @@ export function parseListen(text: string): ListenPorts | undefined {
 }
 
 /** Returns the form of RFC 5952, in which the operating system lists its addresses. */
-function canonicalIpv6(text: string): string | undefined {
+export function canonicalIpv6(text: string): string | undefined {
   const [head = [], tail, ...more] = text.split("::").map((half) => (half === "" ? [] : half.split(":")));
   const zeros = tail ? Array.from({ length: Math.max(1, 8 - head.length - tail.length) }, () => "0") : [];
   const groups = [...head, ...zeros, ...(tail ?? [])];

@@ -1,6 +1,6 @@
-/** The settings of a route that the proxy enforces. `expose` does not have them, so Marathon never sets them. */
+/** The settings of a route that have the same form in `expose` and in the services that proxies follow. */
 import { text } from "./definition-parts.ts";
-import { array, boolean, enumOf, integer, number, object, record, string, union } from "./schema.ts";
+import { array, boolean, enumOf, type Infer, integer, number, object, record, string, union } from "./schema.ts";
 
 const addressRange = string().max(64);
 const headerName = string().max(128);
@@ -18,7 +18,7 @@ export const routeSettings = {
   ).optional(),
   forwardAuth: object(
     {
-      app: text("The ID of the app or pod that decides."),
+      app: text("The ID of the app or pod that decides. A relative ID starts at the group of this app.").max(1024),
       port: union([string(), integer().min(0)], "The name or the index of its port.").optional("the first port"),
       path: text("The path and the query that the proxy requests.").max(1024).optional("`/`"),
       copyHeaders: array(headerName, "The headers of a 2xx response that replace those of the request, such as `Remote-User`.")
@@ -50,6 +50,9 @@ export const routeSettings = {
     },
     "How the proxy verifies the certificates of instances with the protocol `https` or `h2`.",
   ).optional("no verification"),
+  rewriteLocation: boolean("Whether `stripPrefix` adds the prefix to the app's redirects on the same host.").optional(
+    "unless the target is the route of another app",
+  ),
   compress: boolean("Whether the proxy compresses text responses with Brotli or gzip.").optional("`false`"),
   responseHeaders: record(
     string().max(4096),
@@ -68,3 +71,14 @@ export const routeSettings = {
     "Whether the proxy responds with status 503 and a maintenance page.",
   ).optional("`false`"),
 };
+
+export type RouteSettings = { readonly [Name in keyof typeof routeSettings]?: Infer<(typeof routeSettings)[Name]> | undefined };
+
+export const routeSettingNames = Object.keys(routeSettings) as readonly (keyof RouteSettings)[];
+
+/** The settings that decide who reaches an app. */
+export const accessRuleNames = ["allow", "basicAuth", "forwardAuth"] as const;
+
+export function hasAccessRule(settings: RouteSettings): boolean {
+  return accessRuleNames.some((name) => settings[name]);
+}

@@ -3,8 +3,9 @@
  * parameters, and an English `text`.
  */
 import { textSchema as text } from "./explain-fields.ts";
+import { accessRuleNames } from "./route-settings.ts";
 import { array, boolean, enumOf, type Infer, integer, literal, object, record, string, union } from "./schema.ts";
-import { appServiceSchema, portFailureReasons } from "./services.ts";
+import { appServiceSchema, portFailureReasons, requestFailureFields } from "./services.ts";
 
 export const serviceAddressSchema = object(
   {
@@ -17,6 +18,8 @@ export const serviceAddressSchema = object(
     allPorts: boolean("True for a name at which the members of the service's networks reach every TCP and UDP port.").optional(),
     isolated: boolean("Present with `allPorts`. If false, tasks outside the service's networks can reach it too.").optional(),
     loopback: boolean("True if only programs on the proxies' machines can reach the address.").optional(),
+    access: array(enumOf(accessRuleNames), "The access rules that clients must pass.").optional(),
+    redirectsTo: string("The host to which the address redirects.").optional(),
     unserved: boolean(
       "True if no connected proxy serves the address. It then lacks the proxy's port, and has `*` in place of the proxy's host.",
     ).optional(),
@@ -101,6 +104,29 @@ export const serviceProblemSchema = union(
       { code: literal("withdrawnNetwork"), network: string("The ID of the network."), reason: string("The denial."), text },
       "The policy no longer allows a network of the definition, so new tasks start without it.",
     ),
+    object({ code: literal("maintenance"), claim: string("The route or port."), text }, "A route shows its maintenance page."),
+    object(
+      {
+        code: literal("passwordSecret"),
+        secret: string("The name of the secret."),
+        problem: string("What is wrong with its value. Absent if the secret does not exist.").optional(),
+        text,
+      },
+      "The secret of `basicAuth` is unusable, so the route serves nobody.",
+    ),
+    object(
+      {
+        code: literal("authApp"),
+        app: string("The ID in `forwardAuth`."),
+        reason: enumOf(["noSuchApp", "noSuchPort", "notServing"], "What is wrong."),
+        text,
+      },
+      "The app of `forwardAuth` cannot respond, so the route serves nobody.",
+    ),
+    object(
+      { code: literal("olderProxy"), hosts: array(string(), "Up to three of the proxies."), text },
+      "Proxies of an older release do not know the settings of a route.",
+    ),
     object({ code: literal("ignoredLabel"), ...labelIssueFields, text }, "A load balancer label has no effect."),
     object(
       { code: literal("noHostPort"), port: string("The name or index of the port."), text },
@@ -120,11 +146,17 @@ export const serviceProblemSchema = union(
   "A reason why a service receives no traffic, or only a part of it.",
 ).named("ServiceProblem");
 
+export const failedRequestsSchema = array(
+  object({ ...requestFailureFields, text }),
+  "The requests that the proxies have recently rejected or failed to forward. Absent if there are none.",
+).optional();
+
 export const serviceStatusSchema = appServiceSchema
   .extend(
     {
       addresses: array(serviceAddressSchema, "The addresses, with those of the proxies first."),
       problems: array(serviceProblemSchema, "The problems, most important first."),
+      failedRequests: failedRequestsSchema,
     },
     "A service with its addresses and problems.",
   )
@@ -177,3 +209,4 @@ export type ServiceStatus = Infer<typeof serviceStatusSchema>;
 export type ServiceList = Infer<typeof serviceListSchema>;
 export type ServiceResponse = Infer<typeof serviceResponseSchema>;
 export type LabelIssue = Pick<Extract<ServiceProblem, { code: "ignoredLabel" }>, "label" | "reason">;
+export type FailedRequests = NonNullable<ServiceStatus["failedRequests"]>[number];

@@ -3,10 +3,11 @@
  * definitions and the instances. DNS servers and proxies follow them through a stream (ADR 25).
  */
 import { defaultProxyGroup } from "./expose.ts";
-import { routeSettings } from "./route-settings.ts";
+import { hasAccessRule, routeSettings } from "./route-settings.ts";
 import { array, boolean, enumOf, type Infer, integer, literal, number, object, record, string, union } from "./schema.ts";
 
 export * from "./listen-ports.ts";
+export { accessRuleNames, hasAccessRule, routeSettingNames, type RouteSettings } from "./route-settings.ts";
 
 /** The DNS domain of services. The app `/shop/db` is `db.shop.mesolite.internal`. */
 export const serviceDomain = "mesolite.internal";
@@ -38,6 +39,8 @@ export const watchProtocol = {
   maxPortFailures: 1_000,
   /** The maximum number of addresses in a report. */
   maxAddresses: 100,
+  /** The maximum number of `failedRequests` in a report. */
+  maxFailedRequests: 200,
 } as const;
 
 /**
@@ -79,6 +82,9 @@ const httpOptions = {
   hsts: boolean("Whether HTTPS responses have a `Strict-Transport-Security` header."),
   hostHeader: string("The `Host` header that instances receive instead of the client's.").optional(),
   ...routeSettings,
+  guardedPortIndex: integer(
+    "In the watch stream, the port of a rule with an access rule, `maintenance` or `redirectToHost`. `portIndex` is then -1, so that an older proxy, which would ignore these fields, finds no instance.",
+  ).optional(),
 };
 
 const route = object(
@@ -255,6 +261,25 @@ const portFailure = object({
   reason: enumOf(portFailureReasons, "Why clients cannot reach it."),
 });
 
+/** The errors of the proxy that the owner of a service can act on. */
+export const requestFailureReasons = [
+  "connect_failed",
+  "instance_closed",
+  "invalid_response",
+  "instance_tls",
+  "instance_timeout",
+  "auth_unavailable",
+  "overloaded",
+  "address_denied",
+  "rate_limited",
+  "body_too_large",
+] as const;
+
+export const requestFailureFields = {
+  reason: enumOf(requestFailureReasons, "The reason in the `Mesolite-Proxy-Error` header."),
+  count: integer("The number of requests. It starts again after five minutes without one, and when the routes change."),
+};
+
 export const watchReportSchema = object(
   {
     revision: integer("The last update that the watcher has applied."),
@@ -265,6 +290,10 @@ export const watchReportSchema = object(
         failures: array(portFailure, "All other listeners up to `revision` are open, unless they are reserved."),
       },
       "The state of a proxy's ports. Absent if it is the same as in the previous report of the stream.",
+    ).optional(),
+    failedRequests: array(
+      object({ service: string("The ID of the service."), ...requestFailureFields }),
+      "The recent errors of a proxy. Absent if they are the same as in the previous report of the stream.",
     ).optional(),
     requestRates: record(
       number(),
@@ -286,7 +315,13 @@ export type ServiceWatcherList = Infer<typeof serviceWatcherListSchema>;
 export type WatchReport = Infer<typeof watchReportSchema>;
 export type PortReport = NonNullable<Infer<typeof watchReportSchema>["ports"]>;
 export type PortFailure = Infer<typeof portFailure>;
+export type RequestFailure = NonNullable<WatchReport["failedRequests"]>[number];
 
 export function listenersOf({ listeners, extendedListeners }: ServiceDefinition): readonly ServiceListener[] {
   return extendedListeners ? [...listeners, ...extendedListeners] : listeners;
+}
+
+/** Whether a proxy must not serve a rule unless it knows the settings of routes. */
+export function isGuarded(rule: ServiceRoute | ServiceListener): boolean {
+  return hasAccessRule(rule) || Boolean(rule.maintenance) || "redirectToHost" in rule;
 }

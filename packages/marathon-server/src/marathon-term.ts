@@ -159,7 +159,8 @@ export class MarathonTerm implements Term {
       box: options.secrets,
       acme: options.acme,
       store: (change) => this.#store({ kind: "acmeRecordChanged", requestId: randomUUID(), change }),
-      report: (changed, removed) => this.#feed({ kind: "certificatesChecked", changed, removed }),
+      report: (changed, removed, passwordProblems) =>
+        this.#feed({ kind: "certificatesChecked", changed, removed, passwordProblems }),
       log,
     });
     this.#reencryptor =

@@ -159,7 +159,7 @@ function handle(turn: Turn, event: Exclude<MarathonEvent, StartedEvent>, changes
       for (const record of event.records) storeReencryption(turn, record);
       return void turn.effects.push({ kind: "reply", requestId: event.requestId, status: 204 });
     case "certificatesChecked":
-      return onCertificatesChecked(turn, event.changed, event.removed);
+      return onCertificatesChecked(turn, event);
     case "eventStreamAttached":
       return turn.publish("event_stream_attached", { remoteAddress: event.remoteAddress });
     case "eventStreamDetached":

@@ -59,7 +59,13 @@ export type MarathonEvent =
   /** Stores an ACME record. The `reply` effect for `requestId` confirms that the record is durable. */
   | { readonly kind: "acmeRecordChanged"; readonly requestId: string; readonly change: AcmeChange }
   /** The server process has checked the certificates that routes use. `removed` lists values of `certificateId`. */
-  | { readonly kind: "certificatesChecked"; readonly changed: readonly Certificate[]; readonly removed: readonly string[] }
+  | {
+      readonly kind: "certificatesChecked";
+      readonly changed: readonly Certificate[];
+      readonly removed: readonly string[];
+      /** If present, it replaces all earlier problems. */
+      readonly passwordProblems?: readonly (readonly [secret: string, problem: string])[] | undefined;
+    }
   | { readonly kind: "eventStreamAttached"; readonly remoteAddress: string }
   | { readonly kind: "eventStreamDetached"; readonly remoteAddress: string }
   /** A client has opened a service watch stream. `watcher` is absent if the client only observes. */

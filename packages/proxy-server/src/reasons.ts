@@ -1,4 +1,4 @@
-/** Why the proxy itself has rejected or ended a request. The texts are sent to clients, so they contain no addresses. */
+/** Why the proxy itself has rejected or ended a request. The texts are sent to clients, so they contain no address of the cluster. */
 
 export const reasonHeader = "Mesolite-Proxy-Error";
 
@@ -15,7 +15,7 @@ export const reasons = {
   bad_request: { status: 400, text: "The request is not valid HTTP." },
   ambiguous_path: { status: 400, text: "The path contains a . or .. segment, or matches another route once it is normalized." },
   login_required: { status: 401, text: "This site requires a valid user name and password." },
-  address_denied: { status: 403, text: "This site is not available from your address." },
+  address_denied: { status: 403, text: "This site is not available from your address, CLIENT." },
   no_route: {
     status: 404,
     text: "No route matches this host and path.",
@@ -41,7 +41,7 @@ export const reasons = {
   invalid_response: {
     status: 502,
     text: "The response of the instance is not valid HTTP.",
-    advice: `check which protocol the port serves, and ${checkLogs}`,
+    advice: `check the route's \`protocol\`, and ${checkLogs}`,
   },
   instance_tls: {
     status: 502,
@@ -64,13 +64,13 @@ export const reasons = {
   instance_timeout: {
     status: 504,
     text: "The instance stopped responding.",
-    advice: checkLogs,
+    advice: `${checkLogs}, or raise the route's \`timeoutSeconds\``,
   },
 } as const satisfies Record<string, ReasonText>;
 
 export type Reason = keyof typeof reasons;
 
-export function reasonBody(reason: Reason, serviceId = "APP"): string {
+export function reasonBody(reason: Reason, serviceId = "APP", client = ""): string {
   const { status, text, advice }: ReasonText = reasons[reason];
-  return `${status} ${reason}: ${text}\n${advice === undefined ? "" : `Operator: ${advice.replace("APP", serviceId)}.\n`}`;
+  return `${status} ${reason}: ${text.replace("CLIENT", client)}\n${advice === undefined ? "" : `Operator: ${advice.replace("APP", serviceId)}.\n`}`;
 }

@@ -23,6 +23,7 @@ import type { ProxyFlags } from "./flags.ts";
 import { Frontend } from "./frontend.ts";
 import { AccessLog } from "./monitoring/access-log.ts";
 import { adminListener } from "./monitoring/admin-server.ts";
+import { FailedRequests } from "./monitoring/failed-requests.ts";
 import { RequestRates } from "./monitoring/request-rates.ts";
 import { RouteMetrics } from "./monitoring/route-metrics.ts";
 import { DedicatedPorts } from "./ports/dedicated-ports.ts";
@@ -59,6 +60,7 @@ export function startProxy(flags: ProxyFlags, log: Log, moreExtensions: readonly
     const accessLog = openAccessLog(flags, log);
     const metrics = new RouteMetrics(flags.max_route_metrics);
     const requestRates = new RequestRates();
+    const failedRequests = new FailedRequests();
     const extensions = [...moreExtensions];
     let follower: ServiceFollower | undefined;
 
@@ -104,6 +106,7 @@ export function startProxy(flags: ProxyFlags, log: Log, moreExtensions: readonly
         const durationMs = performance.now() - traffic.startMs;
         metrics.add(traffic, durationMs);
         requestRates.add(traffic);
+        if (traffic.reason) failedRequests.add(traffic, performance.now());
         accessLog?.add(traffic, durationMs);
         if (traffic.reason) logFailure(server, traffic);
       },
@@ -195,6 +198,7 @@ export function startProxy(flags: ProxyFlags, log: Log, moreExtensions: readonly
       onChange(id, service, endpointIds) {
         routes.update(id, service, endpointIds);
         requestRates.update(id, service);
+        if (!endpointIds) failedRequests.forget(id);
         for (const extension of extensions) extension.onServiceChange?.(id);
         // Marathon shows the address of a changed listener only after a report, which a promise requests.
         return service && !endpointIds && listenersOf(service).length > 0
@@ -203,6 +207,7 @@ export function startProxy(flags: ProxyFlags, log: Log, moreExtensions: readonly
       },
       ports: () => dedicatedPorts.report,
       takeRequestRates: () => requestRates.take(),
+      failedRequests: () => failedRequests.recent(performance.now()),
       isBusy: ({ id }, endpoint) =>
         extensions.some((extension) => extension.isBusy?.(id, endpoint)) ||
         frontend.udp.isBusy(endpoint) ||

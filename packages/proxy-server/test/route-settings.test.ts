@@ -138,6 +138,16 @@ test("a redirect to another service on the same host gets no prefix", async () =
     expect((await lab.send("/api/login", { headers: { to } })).headers.location).toBe(to);
 });
 
+test.each([
+  [undefined, "/docs/", "/api/docs/"],
+  [true, "/login", "/api/login"],
+  [false, "/docs/", "/docs/"],
+])("with rewriteLocation %s and another service at /, %s becomes %s", async (rewriteLocation, to, expected) => {
+  const handler = (_, response) => response.writeHead(301, { Location: to }).end();
+  const lab = await start({ path: "/api", stripPrefix: "/api", rewriteLocation }, { handler, others: [service("/front", [])] });
+  expect((await lab.send("/api/docs")).headers.location).toBe(expected);
+});
+
 test("a route's timeout replaces the proxy's", async () => {
   const responses = {};
   const handler = ({ url }, response) => (responses[url] = response);

@@ -105,3 +105,13 @@ test("the delay starts when the last Traefik has the change, and a Traefik that 
   expect([7_000, 11_999, 12_000].map((nowMs) => pollers.isBusy(first, 3, nowMs))).toEqual([true, true, false]);
   expect([36_000, 37_000].map((nowMs) => pollers.isBusy(second, 3, nowMs))).toEqual([true, false]);
 });
+
+test("a route with settings leads to the proxy, and a restricted TCP port is omitted", async () => {
+  const allow = ["10.0.0.0/8"];
+  const listeners = [{ ...listener(await closedPort()), allow }];
+  const lab = await ProxyLab.start([service("/web", [1], { routes: [route({ allow, protocol: "grpc" })], listeners })]);
+  const { http, tcp } = await documentOf(lab);
+  expect(tcp).toBeUndefined();
+  expect(http.services["shop-test"].loadBalancer.servers).toEqual([{ url: `h2c://127.0.0.1:${lab.proxy.port}`, weight: 1 }]);
+  expect(http.middlewares[http.routers["shop-test"].middlewares[0]]).toEqual({ ipAllowList: { sourceRange: allow } });
+});

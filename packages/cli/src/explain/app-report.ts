@@ -1,6 +1,7 @@
 import type { AutoscaleDecision, Cause, Explanation, RoleOffers, UnmatchedAgent } from "@mesolite/api";
 import { spanText } from "@mesolite/base/span-text";
 import { machineName } from "@mesolite/client";
+import { addressWithAccess } from "../services/services-report.ts";
 import { shortId } from "../cluster/task.ts";
 import { bullet, details, joined, maxAgents, more } from "./layout.ts";
 import { roleLines, sharingLines, toDo } from "./role-report.ts";
@@ -52,11 +53,12 @@ function autoscaleLines({ autoscale, wanted }: Explanation, nowMs: number): stri
   return ["", `Autoscaling between ${settings.minInstances} and ${settings.maxInstances} instances`, ...lines.flatMap(bullet)];
 }
 
-function trafficLines({ addresses = [], trafficProblems = [] }: Explanation): string[] {
-  const lines = addresses.map(({ address, unserved }) => `  ${address}${unserved ? " (no proxy serves it)" : ""}`);
+function trafficLines({ addresses = [], trafficProblems = [], failedRequests }: Explanation): string[] {
+  const lines = addresses.map((one) => `  ${addressWithAccess(one)}${one.unserved ? " (no proxy serves it)" : ""}`);
   return [
     ...(lines.length > 0 ? ["", "Addresses", ...lines] : []),
     ...(trafficProblems.length > 0 ? ["", "Traffic problems", ...trafficProblems.flatMap(({ text }) => bullet(text))] : []),
+    ...(failedRequests ? ["", "Recently failed requests", ...failedRequests.flatMap(({ text }) => bullet(text))] : []),
   ];
 }
 

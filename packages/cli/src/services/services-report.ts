@@ -6,9 +6,16 @@ import { cleanText } from "../terminal/print.ts";
 /** The number of addresses in a row of the list. The details of a service show all of them. */
 const maxListedAddresses = 3;
 
-function addressText({ address, unserved, allPorts }: ServiceAddress): string {
-  if (allPorts) return `${address} (all ports)`;
-  return unserved ? `${address} (no proxy serves it)` : address;
+const accessTexts = { allow: "listed addresses only", basicAuth: "password", forwardAuth: "forward authentication" } as const;
+
+export function addressWithAccess({ address, access, redirectsTo }: ServiceAddress): string {
+  if (redirectsTo) return `${address} (redirects to ${redirectsTo})`;
+  return access ? `${address} (${access.map((name) => accessTexts[name]).join(", ")})` : address;
+}
+
+function addressText(one: ServiceAddress): string {
+  if (one.allPorts) return `${one.address} (all ports)`;
+  return one.unserved ? `${one.address} (no proxy serves it)` : addressWithAccess(one);
 }
 
 /** Lists services with one row each, followed by their problems. */
@@ -39,8 +46,8 @@ export function serviceDetails(service: ServiceStatus): string {
     `${id}: ${servingText(service)} serving\n${problems.map(({ text }) => `  ${cleanText(withMachineNames(text))}\n`).join("")}`,
     table(
       ["ADDRESS", "PORT", "FROM"],
-      addresses.map(({ kind, address, portIndex, unserved, loopback, allPorts }) => [
-        address,
+      addresses.map(({ kind, portIndex, unserved, loopback, allPorts }, i) => [
+        addressWithAccess(addresses[i]!),
         allPorts ? "all ports" : portName(portIndex),
         kind === "dns"
           ? inside
@@ -51,6 +58,7 @@ export function serviceDetails(service: ServiceStatus): string {
               : "outside, through a proxy",
       ]),
     ),
+    table(["RECENTLY FAILED REQUESTS"], service.failedRequests?.map(({ text }) => [text]) ?? []),
     table(
       ["NETWORK", "NAMES"],
       networks.map((network) => [network.id, network.aliases.join(" ")]),
@@ -104,7 +112,7 @@ export function appliedLines(
     lines.set(key, earlier ? { ...one, address: `${earlier.address} and ${one.address}` } : one);
   }
   return {
-    addresses: [...lines.values()].map((one) => cleanText(`${id} is at ${one.address}${reach(one)}`)),
+    addresses: [...lines.values()].map((one) => cleanText(`${id} is at ${addressWithAccess(one)}${reach(one)}`)),
     // `apply` has already printed the state of the instances, and Marathon's warnings about labels.
     warnings: problems
       .filter(({ code }) => code !== "noServingInstance" && code !== "ignoredLabel")

@@ -21,6 +21,7 @@ import { type CertificateUse, type CertificateUses, TlsRoutes } from "./certific
 import { acmeLabels, decryptText } from "./encrypted-text.ts";
 import { KeyFeed, type KeyRequest, proxyTimeoutMs } from "./key-feed.ts";
 import { hostProblem, parseCertificate, type ParsedCertificate, validityProblem } from "./parse-certificate.ts";
+import { type PasswordProblems, PasswordSecrets } from "./password-secrets.ts";
 
 /** The minimum time between two checks. A poll that finds no change costs a few comparisons. */
 const pollIntervalMs = 100;
@@ -38,7 +39,7 @@ export interface CertificateManagerParts {
   /** Resolves when the change is durable. */
   readonly store: (change: AcmeChange) => Promise<void>;
   /** Reports changed statuses to the core. */
-  readonly report: (changed: readonly Certificate[], removed: readonly string[]) => void;
+  readonly report: (changed: readonly Certificate[], removed: readonly string[], passwordProblems?: PasswordProblems) => void;
   readonly log: Log;
 }
 
@@ -64,6 +65,7 @@ export class CertificateManager {
   /** The certificate and the key of `--web_host`, which the proxies do not get. */
   webCertificate: string | undefined;
   readonly #routes = new TlsRoutes();
+  readonly #passwords: PasswordSecrets;
   readonly #stop = new AbortController();
   readonly #parsed = new WeakMap<Encrypted, Result<ParsedCertificate>>();
   /** The keys that failed to decrypt a value. */
@@ -80,6 +82,9 @@ export class CertificateManager {
 
   constructor(parts: CertificateManagerParts) {
     this.#parts = parts;
+    this.#passwords = new PasswordSecrets(parts.box, (problems) => {
+      if (!this.#stop.signal.aborted) parts.report([], [], problems);
+    });
     setMaxListeners(0, this.#stop.signal);
   }
 
@@ -105,7 +110,7 @@ export class CertificateManager {
    */
   replacementProblem(value: Uint8Array, name: string): string | undefined {
     const uses = this.#uses.secrets.get(name);
-    if (!uses) return undefined;
+    if (!uses) return this.#passwords.replacementProblem(value, name);
     const parsed = parseCertificate(Buffer.from(value).toString());
     const prefix = `the secret ${name} is used as a TLS certificate, and the new value cannot be served`;
     if (!parsed.ok) return `${prefix}: ${parsed.error}`;
@@ -129,6 +134,7 @@ export class CertificateManager {
     try {
       const uses = await inSlices(this.#routes.changedUses(this.#parts.state().root, this.#parts.webHost));
       this.#uses = uses ?? this.#uses;
+      if (await inSlices(this.#passwords.follow(this.#parts.state().root))) this.#requestCheck();
       const { revision } = this.#parts.state().certificates;
       const isDue = uses !== undefined || revision !== this.#revision || Date.now() >= this.#nextCheckMs;
       this.#revision = revision;
@@ -144,6 +150,10 @@ export class CertificateManager {
     this.#nextCheckMs = Infinity;
     this.#isWaitingForProxies = false;
     const check: Check = { nowMs: Date.now(), statuses: new Map(), changed: [], keyIds: new Set(), due: [] };
+    for (const entry of yield* this.#passwords.entries(this.#parts.state().secrets)) {
+      check.keyIds.add(entry.id);
+      this.#feed.set(entry);
+    }
     for (const [name, uses] of this.#uses.secrets) yield* this.#checkSecret(check, name, uses);
     for (const use of this.#uses.acme.values()) yield* this.#checkAcme(check, use);
     if (this.#stop.signal.aborted) return;

@@ -37,7 +37,7 @@ export async function getCertificateKeys(
   const after = query.get("after") ?? undefined;
   const page = await parts.certificates.keys({ groups, after, proxy }, responseSignal(request.response));
   if (!page) return errorResponse(503, "unavailable", "Marathon is loading the certificates; retry later");
-  const ids = page.changed.filter(({ pem }) => pem !== undefined).map(({ id }) => id);
+  const ids = page.changed.filter(({ pem, users }) => (pem ?? users) !== undefined).map(({ id }) => id);
   if (ids.length > 0) parts.audit?.recordAction(request.raw, `GET /v2/certificates/keys (${ids.length}): ${ids.join(", ")}`);
   return { ...jsonResponse(page), headers: { "Cache-Control": "no-store" } };
 }

@@ -164,7 +164,8 @@ function groupsOf(entry: KeyEntry | undefined): string[] {
 }
 
 function isSame(a: KeyEntry, b: KeyEntry): boolean {
-  if (a.pem !== b.pem || a.acmeThumbprint !== b.acmeThumbprint || a.hosts.length !== b.hosts.length) return false;
+  if (a.pem !== b.pem || a.users !== b.users || a.acmeThumbprint !== b.acmeThumbprint || a.hosts.length !== b.hosts.length)
+    return false;
   return a.hosts.every(({ host, groups }, i) => host === b.hosts[i]?.host && String(groups) === String(b.hosts[i].groups));
 }
 

@@ -142,11 +142,15 @@ export class ServiceFeed {
     watch.reportTimer?.refresh();
     const { lastReport } = watch;
     const isRepeated =
-      lastReport?.revision === report.revision && report.busyEndpoints.length === 0 && !report.requestRates && !report.ports;
+      lastReport?.revision === report.revision &&
+      report.busyEndpoints.length === 0 &&
+      !report.requestRates &&
+      !report.ports &&
+      !report.failedRequests;
     if (!isRepeated && !this.#options.dispatch({ kind: "watchReported", watcherId: watch.watcher.id, report }))
       return "overloaded";
     // Only an idle report is kept. The others can be large.
-    watch.lastReport = report.busyEndpoints.length === 0 ? { ...report, requestRates: undefined, ports: undefined } : undefined;
+    watch.lastReport = report.busyEndpoints.length === 0 ? { revision: report.revision, busyEndpoints: [] } : undefined;
     return "accepted";
   }
 

@@ -1,4 +1,11 @@
-import { type PortFailure, portFailureReasons, type PortReport, watchProtocol, type WatchReport } from "@mesolite/api";
+import {
+  type PortFailure,
+  portFailureReasons,
+  type PortReport,
+  type RequestFailure,
+  watchProtocol,
+  type WatchReport,
+} from "@mesolite/api";
 import { err, ok, type Result, unreachable } from "@mesolite/base";
 import { portNumbers } from "@mesolite/base/flags";
 import { type Caller, forbiddenToWatch, type IdentifiedWatcher, type MarathonState } from "@mesolite/marathon";
@@ -82,7 +89,7 @@ export async function reportWatch({ services }: WatchRouteParts, request: HttpRe
   const text = new TextDecoder().decode(await request.readBody(maxReportBytes));
   const report = reportOf(text);
   if (!report) {
-    const expected = `a whole number \`revision\` and at most ${watchProtocol.maxBusyEndpoints} strings in \`busyEndpoints\`, and optionally at most ${watchProtocol.maxRequestRates} non-negative numbers in \`requestRates\` and valid \`ports\``;
+    const expected = `a whole number \`revision\` and at most ${watchProtocol.maxBusyEndpoints} strings in \`busyEndpoints\`, and optionally at most ${watchProtocol.maxRequestRates} non-negative numbers in \`requestRates\` and valid \`ports\` and \`failedRequests\``;
     return errorResponse(422, "invalidField", `Invalid report: expected a JSON object with ${expected}`);
   }
   const outcome = services.report(request.params["watchId"] ?? "", caller.principal, report);
@@ -107,16 +114,18 @@ function reportOf(text: string): WatchReport | undefined {
     watchProtocol.maxBusyEndpoints +
     watchProtocol.maxRequestRates +
     4 * watchProtocol.maxPortFailures +
+    4 * watchProtocol.maxFailedRequests +
     watchProtocol.maxAddresses +
     100;
   for (let count = 0; separators.test(text); count++) if (count > maxValues) return undefined;
   try {
-    const { revision, busyEndpoints, requestRates, ports } = JSON.parse(text) as Record<string, unknown>;
+    const { revision, busyEndpoints, requestRates, ports, failedRequests } = JSON.parse(text) as Record<string, unknown>;
     if (typeof revision !== "number" || !Number.isSafeInteger(revision) || revision < 0) return undefined;
     if (!Array.isArray(busyEndpoints) || busyEndpoints.length > watchProtocol.maxBusyEndpoints) return undefined;
     if (!busyEndpoints.every((id) => typeof id === "string")) return undefined;
     if (ports !== undefined && !isPortReport(ports)) return undefined;
-    const report = { revision, busyEndpoints, ...(ports && { ports }) };
+    if (failedRequests !== undefined && !areFailures(failedRequests)) return undefined;
+    const report = { revision, busyEndpoints, ...(ports && { ports }), ...(failedRequests && { failedRequests }) };
     if (requestRates === undefined) return report;
     return areRates(requestRates) ? { ...report, requestRates } : undefined;
   } catch {
@@ -137,6 +146,13 @@ function isPortReport(value: unknown): value is PortReport {
     failures.length <= watchProtocol.maxPortFailures &&
     failures.every(isFailure)
   );
+}
+
+/** Accepts any reason, because a newer proxy may know more of them. */
+function areFailures(value: unknown): value is RequestFailure[] {
+  const isFailure = (one: RequestFailure | null): boolean =>
+    typeof one?.service === "string" && typeof one.reason === "string" && Number.isSafeInteger(one.count) && one.count > 0;
+  return Array.isArray(value) && value.length <= watchProtocol.maxFailedRequests && value.every(isFailure);
 }
 
 function areRates(value: unknown): value is Record<string, number> {

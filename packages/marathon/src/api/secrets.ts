@@ -14,7 +14,7 @@ import type { App } from "../runspec/app/app.ts";
 import { violation } from "../runspec/failure.ts";
 import { jobPath, runSpecOf } from "../runspec/job/run-spec.ts";
 import { readJson } from "../runspec/read-json.ts";
-import { certificateSecrets, namedSecrets, secretNameProblem } from "../runspec/secret-uses.ts";
+import { routeSecrets, namedSecrets, secretNameProblem } from "../runspec/secret-uses.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { wantRevive } from "../state/revive-state.ts";
 import { definitionOf } from "../state/spec-of.ts";
@@ -186,8 +186,7 @@ function usersBySecret(
   };
   for (const app of definitionsInUse(state)) add("apps", app.id, app.id, namedSecrets(app));
   // The definitions of running instances do not count here, because the proxies serve only the current routes.
-  for (const app of [...state.root.apps.values(), ...rollbackTargets(state)])
-    add("apps", app.id, app.id, certificateSecrets(app));
+  for (const app of [...state.root.apps.values(), ...rollbackTargets(state)]) add("apps", app.id, app.id, routeSecrets(app));
   for (const { run, spec } of state.jobs.runs.all()) add("jobs", run.job.id, jobPath(run.job.id), namedSecrets(spec));
   for (const job of only === undefined ? state.jobs.jobs.values() : state.jobs.bySecret.declaring(only))
     add("jobs", job.id, jobPath(job.id), secretsOfJob(state, job));

@@ -68,6 +68,7 @@ export function diagnoseApp(state: MarathonState, app: App, nowMs: number, mayVi
     frameworkId: state.frameworkId,
     causes: [...definitionCauses(state, app), ...causes.map((cause) => visiblePart(cause, mayView))],
     addresses: traffic?.addresses.length ? traffic.addresses : undefined,
+    failedRequests: traffic?.failedRequests,
     trafficProblems: traffic?.problems.length ? traffic.problems : undefined,
     hostData: causes.some(({ kind }) => kind === "waitsForHostData") ? undefined : describeHostData(state, app),
     files: describeFiles(state, app),

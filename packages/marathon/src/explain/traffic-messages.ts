@@ -1,5 +1,12 @@
 /** The English texts of the problems of services. */
-import { type LabelIssue, parseListen, type ServiceProblem, type WithoutText } from "@mesolite/api";
+import {
+  type FailedRequests,
+  type LabelIssue,
+  parseListen,
+  requestFailureReasons,
+  type ServiceProblem,
+  type WithoutText,
+} from "@mesolite/api";
 import { unreachable } from "@mesolite/base";
 
 export function renderServiceProblem(problem: WithoutText<ServiceProblem>): ServiceProblem {
@@ -34,6 +41,14 @@ function problemText(problem: WithoutText<ServiceProblem>): string {
       return `the port ${problem.listen} is not open on ${problem.hosts.join(", ")}, because ${closedPortText(problem)}`;
     case "withdrawnNetwork":
       return `new tasks start without one of their networks, because ${problem.reason}`;
+    case "maintenance":
+      return `${problem.claim} shows the maintenance page: to serve it again, remove "maintenance" from its route`;
+    case "passwordSecret":
+      return `nobody can log in, because the secret ${problem.secret} of basicAuth ${problem.problem === undefined ? "does not exist" : `is unusable (${problem.problem})`}: store USER:PASSWORD lines with "mesolite secret set ${problem.secret}"`;
+    case "authApp":
+      return `requests get status 503, because the app ${problem.app} of forwardAuth ${authAppTexts[problem.reason]}`;
+    case "olderProxy":
+      return `the proxy on ${problem.hosts.join(", ")} is of an older release, which does not serve restricted routes and ignores the other settings: upgrade it`;
     case "ignoredLabel":
       return labelIssueText(problem);
     case "noHostPort":
@@ -58,6 +73,32 @@ function closedPortText({ listen, port, reason }: WithoutText<Extract<ServicePro
     olderProxy: "the proxy is of an older release: upgrade the machine",
     pending: 'the proxy has not confirmed it yet: check again with "mesolite services"',
   }[reason];
+}
+
+const authAppTexts = {
+  noSuchApp: "does not exist: deploy it, or correct the ID",
+  noSuchPort: "does not have that port: use the name or the index of one of its ports",
+  notServing: 'has no healthy instance: run "mesolite explain" for that app',
+} as const;
+
+const failureTexts: Readonly<Record<FailedRequests["reason"], string>> = {
+  connect_failed: "no instance accepted the connection. Check that the app listens on its port, on all addresses",
+  instance_closed: 'an instance closed the connection too early. See "mesolite logs", and check the "protocol" of the route',
+  invalid_response: 'the response was invalid. If the app serves gRPC or HTTPS, set the "protocol" of the route',
+  instance_tls: 'the TLS handshake with an instance failed. Check "protocol" and "verifyInstances"',
+  instance_timeout: 'an instance sent nothing for too long. For slow requests, raise "timeoutSeconds"',
+  auth_unavailable: 'the secret of "basicAuth" was unusable, or the app of "forwardAuth" did not respond',
+  overloaded: "too many requests were in flight. Add instances",
+  address_denied: 'the client is not in "allow". The response shows the address that the proxy saw',
+  rate_limited: 'a client exceeded "rateLimit"',
+  body_too_large: 'the body exceeded "maxBodyMiB"',
+};
+
+export function renderFailedRequests(counts: ReadonlyMap<string, number>): FailedRequests[] {
+  return requestFailureReasons.flatMap((reason) => {
+    const count = counts.get(reason);
+    return count ? [{ reason, count, text: `${count} with ${reason}: ${failureTexts[reason]}` }] : [];
+  });
 }
 
 const certificateTexts = {

@@ -23,7 +23,8 @@ import { maxPerRoute } from "../services/port-status.ts";
 import { addressesOf, type Watchers, watchersOf } from "../services/service-addresses.ts";
 import { certificateId } from "../state/certificate-state.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
-import { renderServiceProblem } from "./traffic-messages.ts";
+import { routeProblems } from "./route-problems.ts";
+import { renderFailedRequests, renderServiceProblem } from "./traffic-messages.ts";
 
 type Problem = WithoutText<ServiceProblem>;
 
@@ -35,7 +36,7 @@ export function diagnoseTraffic(
   app: App,
   canView: CanView,
   watchers = watchersOf(state.services),
-): Pick<ServiceStatus, "addresses" | "problems"> {
+): Pick<ServiceStatus, "addresses" | "problems" | "failedRequests"> {
   const service = servedDefinitionOf(state.root, app);
   const published = state.services.published.get(app.id);
   const isPublished = published && isSameJson(listenersOf(published.definition), listenersOf(service));
@@ -54,11 +55,14 @@ export function diagnoseTraffic(
     closedPorts(service, revision, watchers),
     missingWatchers(service, watchers),
     missingInstances(state, app, service),
+    routeProblems(state, service, watchers),
     certificateProblems(state, service),
     onNetwork ? [] : unmappedPorts(app, service),
     derivedServiceOf(app).labelIssues.map((issue): Problem => ({ code: "ignoredLabel", ...issue })),
   ];
+  const failures = watchers.failuresOf(app.id);
   return {
+    ...(failures && { failedRequests: renderFailedRequests(failures) }),
     addresses: [
       ...agentAddresses(state, app, service),
       ...addressesOf(service, revision, watchers, state.config.frameworkName, onNetwork),

@@ -8,11 +8,12 @@ import type { GroupNode, RootChange } from "../runspec/root.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { forbiddenByPolicy, policyDenials } from "./app-policies.ts";
 import { concealed, forbiddenMember, type Requester } from "./conceal.ts";
+import { forbiddenAuthApp } from "./forbidden-auth-app.ts";
 import { forbiddenClaim } from "./forbidden-claims.ts";
 import { forbiddenDependency } from "./forbidden-dependency.ts";
 import { forbiddenMount } from "./forbidden-mount.ts";
 import { forbiddenNetwork } from "./forbidden-network.ts";
-import { forbiddenCertificate, forbiddenSecret } from "./forbidden-secrets.ts";
+import { forbiddenRouteSecret, forbiddenSecret } from "./forbidden-secrets.ts";
 import { forbiddenSidecar } from "./forbidden-sidecar.ts";
 import { type MarathonAction, viewOf } from "./permissions.ts";
 import { forbiddenGrowth } from "./within-quota.ts";
@@ -54,7 +55,8 @@ export function forbiddenChange(
     const refusal =
       forbiddenSecret(state, caller, before, after) ??
       forbiddenMount(state, caller, before, after) ??
-      forbiddenCertificate(state, caller, before, after) ??
+      forbiddenRouteSecret(state, caller, before, after) ??
+      forbiddenAuthApp(state, caller, before, after) ??
       withOtherServices(state, caller, apps, id, forbiddenByPolicy(state.config, before, after)) ??
       forbiddenNetwork(state, caller, before, after) ??
       forbiddenSidecar(state, caller, before, after, apps) ??

@@ -1,7 +1,7 @@
 import { isSameJson } from "@mesolite/base";
 import type { Forbidden } from "../refusal.ts";
 import type { App } from "../runspec/app/app.ts";
-import { certificateSecrets, namedSecrets } from "../runspec/secret-uses.ts";
+import { routeSecrets, namedSecrets } from "../runspec/secret-uses.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { forbidden, secretPath, type Caller } from "./permissions.ts";
 import { runsSameCode } from "./runs-same-code.ts";
@@ -26,19 +26,19 @@ export function forbiddenSecret(
   };
 }
 
-/** A caller who controls the routes or the code of an app decides what the proxies serve under its certificates. */
-export function forbiddenCertificate(
+/** A caller who controls the routes or the code of an app decides what the proxies serve under its certificates, and sees its passwords. */
+export function forbiddenRouteSecret(
   state: Pick<MarathonState, "config">,
   caller: Caller,
   before: App | null | undefined,
   after: App | null | undefined,
 ): Forbidden | undefined {
-  const refusal = (after ? certificateSecrets(after) : [])
+  const refusal = (after ? routeSecrets(after) : [])
     .map((name) => forbidden(state, caller, "update_apps", secretPath(name)))
     .find((found) => found);
   if (!refusal || (before && after && isSameJson(before.expose, after.expose) && runsSameCode(before, after))) return undefined;
   return {
     ...refusal,
-    message: `${refusal.message}. This permission is required to change the routes or the code of an app or pod that uses the secret as a certificate`,
+    message: `${refusal.message}. This permission is required to change the routes or the code of an app or pod that uses the secret as a certificate or for basicAuth`,
   };
 }

@@ -1,7 +1,7 @@
 import type { App, EnvValue } from "./app/app.ts";
 import { violation, type Violation } from "./failure.ts";
 import type { Pod } from "./pod/pod.ts";
-import { certificateSecretOf, exposuresOf } from "./service/exposures.ts";
+import { certificateSecretOf, exposuresOf, passwordSecretOf } from "./service/exposures.ts";
 
 /** A field of a definition that refers to an entry of its `secrets`. */
 interface SecretUse {
@@ -29,10 +29,14 @@ function secretsOf(app: App, isSelected: (use: SecretUse) => boolean): readonly 
 }
 
 /** Returns the names of the stored secrets that the proxies use for an app or pod. Its tasks start without them. */
-export function certificateSecrets(app: App): readonly string[] {
+export function routeSecrets(app: App): readonly string[] {
   return app.expose === undefined
     ? none
-    : [...new Set(exposuresOf(app).flatMap((exposure) => certificateSecretOf(exposure) ?? []))];
+    : [
+        ...new Set(
+          exposuresOf(app).flatMap((exposure) => [certificateSecretOf(exposure) ?? [], passwordSecretOf(exposure) ?? []].flat()),
+        ),
+      ];
 }
 
 const none: readonly string[] = [];

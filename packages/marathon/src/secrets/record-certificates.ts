@@ -1,5 +1,5 @@
 /** Handles the events of the server process's certificate manager. */
-import type { Certificate } from "@mesolite/api";
+import type { MarathonEvent } from "../messages.ts";
 import type { AcmeChange } from "../model/acme-records.ts";
 import { certificateId } from "../state/certificate-state.ts";
 import { storeKeys } from "../store-keys.ts";
@@ -18,7 +18,11 @@ export function storeAcmeChange(turn: Turn, change: AcmeChange): void {
   turn.persist(storeKeys.acmeHost(change.host), change.record);
 }
 
-export function onCertificatesChecked(turn: Turn, changed: readonly Certificate[], removed: readonly string[]): void {
+export function onCertificatesChecked(
+  turn: Turn,
+  { changed, removed, passwordProblems }: Extract<MarathonEvent, { kind: "certificatesChecked" }>,
+): void {
+  if (passwordProblems) turn.state.certificates.passwordProblems = new Map(passwordProblems);
   const { statuses } = turn.state.certificates;
   for (const id of removed) statuses.delete(id);
   for (const certificate of changed) statuses.set(certificateId(certificate), certificate);

@@ -9,7 +9,7 @@ import { markEndpointChanged, type PublishedService } from "../state/service-sta
 import { setTimer, type Turn } from "../turn.ts";
 import { endpointOf, weightsOf } from "./endpoints-of.ts";
 import { handOversOf } from "./hand-over.ts";
-import { publishedDefinitionOf } from "./published-definition.ts";
+import { publishedDefinitionOf, withGuardedPorts } from "./published-definition.ts";
 
 /** The work of one step, where an endpoint or a route costs 1. It takes a few milliseconds, and keeps each update small. */
 const maxCost = 500;
@@ -117,7 +117,7 @@ function compareService(turn: Turn, draft: Draft, id: string): void {
   }
   const [definition, weights] = [publishedDefinitionOf(state, app), weightsOf(state, app)];
   if (!isSameJson(before?.definition, definition)) {
-    changeOf(draft, id).definition = definition;
+    changeOf(draft, id).definition = withGuardedPorts(definition);
     draft.cost += definition.routes.length + listenersOf(definition).length;
     // Both sides of a hand-over are in one update, so that the proxies never close the port.
     for (const other of handOversOf(state, app).flatMap(({ from, to }) => [from.id, to.id]))

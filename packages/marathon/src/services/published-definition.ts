@@ -1,4 +1,4 @@
-import type { ServiceDefinition } from "@mesolite/api";
+import { isGuarded, type ServiceDefinition, type ServiceListener, type ServiceRoute } from "@mesolite/api";
 import { joinedNetworks } from "../permissions/joined-networks.ts";
 import type { App } from "../runspec/app/app.ts";
 import { servedDefinitionOf } from "../runspec/service/claims.ts";
@@ -12,4 +12,18 @@ export function publishedDefinitionOf(state: MarathonState, app: App): ServiceDe
   const { networks: _, ...rest } = served;
   const networks = joinedNetworks(state.config, app).map(({ id, aliases }) => ({ id, aliases }));
   return networks.length > 0 ? { ...rest, networks } : rest;
+}
+
+/** An older proxy keeps a guarded route without instances, so that a broader route does not serve its requests either. */
+export function withGuardedPorts(service: ServiceDefinition): ServiceDefinition {
+  const { routes, listeners, extendedListeners } = service;
+  if (!routes.some(isGuarded) && !listeners.some(isGuarded) && !extendedListeners?.some(isGuarded)) return service;
+  const guard = <Rule extends ServiceRoute | ServiceListener>(rule: Rule): Rule =>
+    isGuarded(rule) ? { ...rule, portIndex: -1, guardedPortIndex: rule.portIndex } : rule;
+  return {
+    ...service,
+    routes: routes.map(guard),
+    listeners: listeners.map(guard),
+    ...(extendedListeners && { extendedListeners: extendedListeners.map(guard) }),
+  };
 }

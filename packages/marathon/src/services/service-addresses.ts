@@ -1,4 +1,5 @@
 import {
+  accessRuleNames,
   isLoopbackAddress,
   listenersOf,
   listenText,
@@ -16,6 +17,8 @@ import { maxPerRoute, portStatusAt, type PortStatusOf } from "./port-status.ts";
 /** The DNS servers and proxies that follow the services. A list of services computes this once. */
 export interface Watchers {
   readonly hasDnsServer: boolean;
+  /** Returns the number of failed requests of a service on all proxies, by reason. */
+  readonly failuresOf: (id: string) => ReadonlyMap<string, number> | undefined;
   /** Returns the proxies that serve at least one of the groups, sorted by host. */
   readonly proxiesOf: (groups: readonly string[]) => Proxies;
   /** The distinct `--group` flags of the proxies that serve several groups. */
@@ -50,7 +53,14 @@ export function watchersOf({ watchers }: ServiceState): Watchers {
   };
   const combined = proxies.flatMap(({ identity: { groups = [] } }) => (groups.length > 1 || groups[0] === "*" ? [groups] : []));
   const combinedGroups = [...new Map(combined.map((groups) => [groups.join(), groups])).values()];
-  return { combinedGroups, hasDnsServer: identities.some(({ kind }) => kind === "dns"), proxiesOf };
+  const reports = proxies.flatMap(({ failedRequests }) => (failedRequests?.size ? [failedRequests] : []));
+  const failuresOf = (id: string): Map<string, number> | undefined => {
+    let counts: Map<string, number> | undefined;
+    for (const report of reports)
+      for (const { reason, count } of report.get(id) ?? []) (counts ??= new Map()).set(reason, (counts.get(reason) ?? 0) + count);
+    return counts;
+  };
+  return { combinedGroups, failuresOf, hasDnsServer: identities.some(({ kind }) => kind === "dns"), proxiesOf };
 }
 
 function summarize(proxies: readonly Watcher[]): Proxies {
@@ -79,13 +89,21 @@ export function addressesOf(
     }),
   );
   const all = [
-    ...routes.flatMap((route) => routeAddresses(route, watchers.proxiesOf(route.groups))),
-    ...listenersOf(service).flatMap((listener) => listenerAddresses(listener, revision, watchers.proxiesOf(listener.groups))),
+    ...routes.flatMap((route) => routeAddresses(route, watchers.proxiesOf(route.groups)).map(withAccessOf(route))),
+    ...listenersOf(service).flatMap((listener) =>
+      listenerAddresses(listener, revision, watchers.proxiesOf(listener.groups)).map(withAccessOf(listener)),
+    ),
     ...virtual,
   ];
   if (onNetwork) all.push({ kind: "dns", address: dnsName, allPorts: true, ...onNetwork });
   else if (virtual.length === 0 && watchers.hasDnsServer) all.push({ kind: "dns", address: dnsName });
   return [...new Map(all.map((one) => [`${one.address} ${one.portIndex}`, one])).values()];
+}
+
+function withAccessOf(rule: ServiceRoute | ServiceListener): (address: ServiceAddress) => ServiceAddress {
+  const access = accessRuleNames.filter((name) => rule[name]);
+  const redirectsTo = "host" in rule && rule.redirectToHost;
+  return (address) => ({ ...address, ...(access.length > 0 && { access }), ...(redirectsTo && { redirectsTo }) });
 }
 
 function routeAddresses({ host, path, portIndex, tls, redirectToHttps }: ServiceRoute, proxies: Proxies): ServiceAddress[] {

@@ -1,5 +1,5 @@
 /** The registry of watchers, and the rule that decides when they have released a draining instance. */
-import type { ServiceWatcher, WatchReport } from "@mesolite/api";
+import type { RequestFailure, ServiceWatcher, WatchReport } from "@mesolite/api";
 import { killWithoutDrain } from "../instances/kill-service.ts";
 import type { IdentifiedWatcher } from "../messages.ts";
 import type { Drain } from "../state/kill-state.ts";
@@ -54,12 +54,17 @@ export function onWatcherExpired(turn: Turn, id: string): void {
   killReleased(turn);
 }
 
-export function onWatchReported(turn: Turn, id: string, { revision, busyEndpoints, ports }: WatchReport): void {
+export function onWatchReported(turn: Turn, id: string, { revision, busyEndpoints, ports, failedRequests }: WatchReport): void {
   const { services, kills } = turn.state;
   const watcher = services.watchers.get(id);
   // A revision that Marathon has not sent yet would release endpoints that the watcher has not seen.
   if (!watcher || revision > services.revision) return;
-  services.watchers.set(id, { ...watcher, revision, ...(ports && { ports }) });
+  services.watchers.set(id, {
+    ...watcher,
+    revision,
+    ...(ports && { ports }),
+    ...(failedRequests && { failedRequests: byService(failedRequests) }),
+  });
   if (kills.draining.size === 0) return;
   const busy = new Set(busyEndpoints);
   for (const { endpointId, busyWatchers } of kills.draining.values()) {
@@ -67,6 +72,12 @@ export function onWatchReported(turn: Turn, id: string, { revision, busyEndpoint
     else busyWatchers.delete(id);
   }
   killReleased(turn);
+}
+
+function byService(failures: readonly RequestFailure[]): Map<string, RequestFailure[]> {
+  const found = new Map<string, RequestFailure[]>();
+  for (const one of failures) found.set(one.service, [...(found.get(one.service) ?? []), one]);
+  return found;
 }
 
 export function continueKillingReleased(turn: Turn): void {

@@ -12,10 +12,18 @@ export interface CertificateState {
    * and parse a certificate. They are not stored.
    */
   readonly statuses: Map<string, Certificate>;
+  /** What is wrong with the secrets of `basicAuth`, by secret name. The server process reports this too. */
+  passwordProblems: ReadonlyMap<string, string>;
 }
 
 export function newCertificateState(acmeAccount: AcmeAccount | undefined, hosts: readonly AcmeHost[]): CertificateState {
-  return { revision: 0, acmeAccount, acmeHosts: new Map(hosts.map((record) => [record.host, record])), statuses: new Map() };
+  return {
+    revision: 0,
+    acmeAccount,
+    acmeHosts: new Map(hosts.map((record) => [record.host, record])),
+    statuses: new Map(),
+    passwordProblems: new Map(),
+  };
 }
 
 /** Identifies a host together with the source of its certificate. */

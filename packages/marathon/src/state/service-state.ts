@@ -1,4 +1,4 @@
-import type { PortReport, ServiceDefinition, ServiceEndpoint } from "@mesolite/api";
+import type { PortReport, RequestFailure, ServiceDefinition, ServiceEndpoint } from "@mesolite/api";
 import type { IdentifiedWatcher } from "../messages.ts";
 import type { Instance } from "../model/instance.ts";
 import type { App } from "../runspec/app/app.ts";
@@ -34,6 +34,8 @@ export interface Watcher {
   /** The last revision that the watcher has reported, or 0. */
   readonly revision: number;
   readonly ports?: PortReport | undefined;
+  /** Keyed by service ID. */
+  readonly failedRequests?: ReadonlyMap<string, readonly RequestFailure[]> | undefined;
 }
 
 /** The facts about a task that decide whether it receives traffic, and that a new leader could not otherwise know. */

@@ -43,7 +43,8 @@ export function rewriteLocations(
     const origin = authority === undefined ? "" : `${scheme}://${target.authority}`;
     // An app may redirect to another service on its host, or add the prefix itself from `X-Forwarded-Prefix`.
     const owner = routes.match(target.host, path || "/")?.primary?.service ?? service;
-    const needsPrefix = owner === service && withoutPrefix(path, prefix) === undefined;
+    const addsSlash = `${prefix}${path}` === `${target.path}/`;
+    const needsPrefix = (rule.rewriteLocation ?? (owner === service || addsSlash)) && withoutPrefix(path, prefix) === undefined;
     headers[i + 1] = `${origin}${needsPrefix ? prefix : ""}${path || "/"}${rest}`;
   }
 }

@@ -1,8 +1,9 @@
 /** Checks a request and finds its route. The proxy then either responds itself, or forwards the request. */
+import { hasAccessRule } from "@mesolite/api";
 import type { Client } from "../clients.ts";
 import type { ProxyContext } from "../proxy-context.ts";
 import { type Reason, reasonBody, reasonHeader, reasons } from "../reasons.ts";
-import { type Balancer, hasAccessRule, modeOf, type Rule } from "../routing/balancer.ts";
+import { type Balancer, modeOf, type Rule } from "../routing/balancer.ts";
 import { barePrefix, lenientPath, parseRequestTarget, type RequestTarget } from "../routing/request-target.ts";
 import type { Traffic } from "../traffic.ts";
 import type { ClientRequest } from "./client-request.ts";
@@ -105,10 +106,14 @@ const maintenancePage = `<!doctype html>
 <body style="font-family: system-ui; text-align: center; margin-top: 25vh"><h1>Down for maintenance</h1><p>Please try again later.</p>
 `;
 
-export function errorResponse(reason: Reason, { claim }: Pick<Traffic, "claim">, more: readonly string[]): OwnResponse {
+export function errorResponse(
+  reason: Reason,
+  { claim, client }: Pick<Traffic, "claim" | "client">,
+  more: readonly string[],
+): OwnResponse {
   const { status } = reasons[reason];
   const headers = [reasonHeader, reason, "Cache-Control", "no-store", ...more];
-  if (reason !== "maintenance") return { status, headers, body: reasonBody(reason, claim?.service.id) };
+  if (reason !== "maintenance") return { status, headers, body: reasonBody(reason, claim?.service.id, client) };
   const html = typeof claim?.rule.maintenance === "object" ? claim.rule.maintenance.html : undefined;
   return { status, headers: [...headers, "Content-Type", "text/html; charset=utf-8"], body: html ?? maintenancePage };
 }
@@ -117,9 +122,9 @@ const grpcCodes: Readonly<Record<number, number>> = { 400: 13, 401: 16, 403: 7, 
 const grpcUnavailable = 14;
 
 /** Returns the headers of an error for a gRPC client, which shows no response body. */
-export function grpcError(reason: Reason, { claim }: Pick<Traffic, "claim">): string[] {
+export function grpcError(reason: Reason, { claim, client }: Pick<Traffic, "claim" | "client">): string[] {
   const code = String(grpcCodes[reasons[reason].status] ?? grpcUnavailable);
-  const message = encodeURI(reasonBody(reason, claim?.service.id).trim().replace("\n", " "));
+  const message = encodeURI(reasonBody(reason, claim?.service.id, client).trim().replace("\n", " "));
   return [reasonHeader, reason, "Content-Type", "application/grpc", "grpc-status", code, "grpc-message", message];
 }
 

@@ -4,6 +4,9 @@ import type { Traffic } from "../traffic.ts";
 /** A shorter period would give a noisy rate. It is below the report interval, so that every regular report has rates. */
 const minPeriodMs = watchProtocol.reportIntervalMs - 1_000;
 
+/** More instances would not serve these requests. */
+const rejections = new Set<Traffic["reason"]>(["address_denied", "login_required", "rate_limited", "maintenance"]);
+
 interface Counter {
   requests: number;
   sinceMs: number;
@@ -23,7 +26,8 @@ export class RequestRates {
     else if (!this.#counters.has(id)) this.#counters.set(id, { requests: 0, sinceMs: this.#nowMs() });
   }
 
-  add({ protocol, claim }: Traffic): void {
+  add({ protocol, claim, reason }: Traffic): void {
+    if (reason && rejections.has(reason)) return;
     const counter = claim && protocol !== "TCP" ? this.#counters.get(claim.service.id) : undefined;
     if (counter) counter.requests++;
   }

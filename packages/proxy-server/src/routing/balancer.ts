@@ -1,7 +1,7 @@
 /** Chooses an instance for each request of one route or dedicated port. Nothing is computed for a route until it gets traffic. */
 import { createHash } from "node:crypto";
 import { isDeepStrictEqual } from "node:util";
-import type { ServiceEndpoint, ServiceListener, ServiceRoute } from "@mesolite/api";
+import { accessRuleNames, type ServiceEndpoint, type ServiceListener, type ServiceRoute } from "@mesolite/api";
 import { Backend } from "../backends/backend.ts";
 
 export type Rule = ServiceRoute | ServiceListener;
@@ -222,15 +222,9 @@ export function instanceAt(claim: Claim, endpoint: ServiceEndpoint, weightSum = 
 /** Only the primary claim's access rules are checked, so a claim with other rules must get no traffic. */
 function sharesTraffic(claim: Claim, primary: Claim): boolean {
   const termsOf = ({ rank, rule }: Claim): unknown[] => [rank, modeOf(rule), usesHttp2(rule), "redirectToHost" in rule];
-  const isChecked = (field: (typeof accessFields)[number]): boolean =>
+  const isChecked = (field: (typeof accessRuleNames)[number]): boolean =>
     !claim.rule[field] || isDeepStrictEqual(claim.rule[field], primary.rule[field]);
-  return claim === primary || (isDeepStrictEqual(termsOf(claim), termsOf(primary)) && accessFields.every(isChecked));
-}
-
-const accessFields = ["allow", "basicAuth", "forwardAuth"] as const;
-
-export function hasAccessRule(rule: Rule): boolean {
-  return accessFields.some((field) => rule[field]);
+  return claim === primary || (isDeepStrictEqual(termsOf(claim), termsOf(primary)) && accessRuleNames.every(isChecked));
 }
 
 export function usesHttp2({ protocol }: Rule): boolean {

@@ -85,7 +85,9 @@ export class RouteTable {
    * @param endpointIds if present, only these endpoints have changed
    */
   update(id: string, service: FollowedService | undefined, endpointIds?: readonly string[]): void {
-    const rules = service ? [...service.routes, ...listenersOf(service)].filter((rule) => this.#serves(rule)) : [];
+    const rules = service
+      ? [...service.routes, ...listenersOf(service)].filter((rule) => this.#serves(rule)).map(withRealPort)
+      : [];
     if (service) this.#followed.set(id, service);
     else this.#followed.delete(id);
     const entry = this.#services.get(id) ?? (service && rules.length > 0 ? this.#add(id, service) : undefined);
@@ -200,6 +202,10 @@ export class RouteTable {
     routes?.byPrefix.delete(barePrefix(rule.path));
     if (routes?.byPrefix.size === 0) this.#hosts.delete(rule.host);
   }
+}
+
+function withRealPort(rule: Rule): Rule {
+  return rule.guardedPortIndex === undefined ? rule : { ...rule, portIndex: rule.guardedPortIndex };
 }
 
 /** Whether a draining endpoint may be the only one that listens on a TCP port. Starts the checks that find out. */

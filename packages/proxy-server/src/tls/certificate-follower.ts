@@ -17,7 +17,7 @@ export interface CertificateFollowerParts {
   readonly groups: readonly string[];
   readonly store: CertificateStore;
   readonly cache: CertificateCache | undefined;
-  /** Whether a route of this proxy has `tls`. A proxy without such routes sends no requests, and so needs no permission. */
+  /** Whether a route of this proxy has `tls` or `basicAuth`. A proxy without such routes sends no requests, and so needs no permission. */
   readonly hasTlsRoutes: () => boolean;
   /** Whether the proxy's routes are those of the current Marathon. */
   readonly hasCurrentRoutes: () => boolean;

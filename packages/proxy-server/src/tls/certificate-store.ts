@@ -42,17 +42,17 @@ export class CertificateStore {
 
   get(id: string): CertificateKey | undefined {
     const entry = this.#entries.get(id);
-    return entry && { id, hosts: entry.hosts, pem: entry.pem?.text, acmeThumbprint: entry.acmeThumbprint };
+    return entry && { id, hosts: entry.hosts, pem: entry.pem?.text, acmeThumbprint: entry.acmeThumbprint, users: entry.users };
   }
 
   /** Returns whether anything has changed. A key without `pem` keeps the previous certificate. */
-  set({ id, hosts, pem: newPem, acmeThumbprint }: CertificateKey): boolean {
+  set({ id, hosts, pem: newPem, acmeThumbprint, users: newUsers }: CertificateKey): boolean {
     const previous = this.get(id);
-    const pem = newPem ?? previous?.pem;
-    if (previous && JSON.stringify({ id, hosts, pem, acmeThumbprint }) === JSON.stringify(previous)) return false;
+    const [pem, users] = [newPem ?? previous?.pem, newUsers ?? previous?.users];
+    if (previous && JSON.stringify({ id, hosts, pem, acmeThumbprint, users }) === JSON.stringify(previous)) return false;
     this.delete(id);
     const packed = pem === undefined ? undefined : new PackedPem(pem);
-    const entry = { id, hosts, pem: packed, acmeThumbprint, isUsable: packed !== undefined, expiresAtMs: undefined };
+    const entry = { id, hosts, pem: packed, acmeThumbprint, users, isUsable: packed !== undefined, expiresAtMs: undefined };
     this.#entries.set(id, entry);
     for (const host of hosts) this.#byHost.set(host, this.#byHost.get(host)?.concat(entry) ?? [entry]);
     return true;
@@ -90,6 +90,11 @@ export class CertificateStore {
     if (!entry || !this.#contextOf(entry)) return undefined;
     if (this.#catchAll?.entry !== entry) this.#catchAll = { entry, options: optionsOf(entry) };
     return this.#catchAll.options;
+  }
+
+  /** Returns the entry of a secret of `basicAuth`. It is the same object until it changes. */
+  usersOf(secret: string): Pick<CertificateKey, "users"> | undefined {
+    return this.#entries.get(`users:${secret}`);
   }
 
   /** Returns the response to an HTTP-01 challenge, if Marathon orders the host's certificate. */
@@ -140,6 +145,14 @@ function expiryOf(entry: Entry): number {
 
 /** Checks a value from Marathon or from the cache. */
 export function isCertificateKey(value: unknown): value is CertificateKey {
-  const { id, hosts, pem = "", acmeThumbprint = "" } = (value ?? {}) as Partial<Record<keyof CertificateKey, unknown>>;
-  return Array.isArray(hosts) && [id, pem, acmeThumbprint, ...(hosts as unknown[])].every((text) => typeof text === "string");
+  const {
+    id,
+    hosts,
+    pem = "",
+    acmeThumbprint = "",
+    users = "",
+  } = (value ?? {}) as Partial<Record<keyof CertificateKey, unknown>>;
+  return (
+    Array.isArray(hosts) && [id, pem, acmeThumbprint, users, ...(hosts as unknown[])].every((text) => typeof text === "string")
+  );
 }

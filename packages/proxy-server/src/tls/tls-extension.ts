@@ -5,6 +5,7 @@ import type { MarathonClient } from "@mesolite/client";
 import { FromFiles, readIdentity, validityProblem } from "@mesolite/net";
 import type { Log } from "@mesolite/runtime";
 import { StartError } from "@mesolite/service";
+import { PasswordChecker } from "../access/password-checker.ts";
 import type { ProxyExtension } from "../extension.ts";
 import type { ProxyFlags } from "../flags.ts";
 import type { RouteTable } from "../routing/route-table.ts";
@@ -22,7 +23,7 @@ export interface TlsExtensionParts {
 }
 
 /**
- * Provides the certificates of the HTTPS port and the responses to ACME challenges.
+ * Provides the certificates of the HTTPS port, the responses to ACME challenges and the users of `basicAuth`.
  * @throws StartError if the default certificate is invalid
  */
 export async function openTlsExtension(parts: TlsExtensionParts): Promise<ProxyExtension & { stop(): Promise<void> }> {
@@ -35,14 +36,17 @@ export async function openTlsExtension(parts: TlsExtensionParts): Promise<ProxyE
   const hasTlsRoutes = (): boolean => servicesWithTls.size > 0 || flags.web_host !== undefined;
   const follower = new CertificateFollower({ marathon, groups: flags.group, store, cache, hasTlsRoutes, hasCurrentRoutes, log });
   follower.wake();
+  const passwords = new PasswordChecker(log);
   return {
+    checkPassword: (secret, authorization, client) => passwords.check(store.usersOf(secret), authorization, client),
     certificates: {
       contextFor: (serverName, connection) => store.contextFor(serverName, connection),
       defaultCertificate: () => store.catchAll() ?? fallback?.current,
     },
     acmeChallenge: (host, token) => Promise.resolve(store.challengeResponse(host, token)),
     onServiceChange: (id) => {
-      if (routes.services.get(id)?.claims.some(({ rule }) => "tls" in rule && rule.tls !== undefined)) servicesWithTls.add(id);
+      if (routes.services.get(id)?.claims.some(({ rule }) => rule.basicAuth ?? ("tls" in rule && rule.tls)))
+        servicesWithTls.add(id);
       else servicesWithTls.delete(id);
       follower.wake();
     },

@@ -1,8 +1,8 @@
 /** Translates a route or a dedicated port to the dynamic configuration of Traefik 3. */
 import { createHash } from "node:crypto";
-import { isPlainPort, type ServiceRoute } from "@mesolite/api";
+import { isGuarded, isPlainPort, routeSettingNames, type ServiceRoute } from "@mesolite/api";
 import { hstsSeconds } from "../http/response-rules.ts";
-import { type Address, addressOf, type Claim, modeOf, type Rule } from "../routing/balancer.ts";
+import { type Address, addressOf, type Claim, modeOf, type Rule, usesHttp2 } from "../routing/balancer.ts";
 
 /** The names that Traefik's static configuration defines. */
 export interface TraefikNames {
@@ -27,6 +27,7 @@ const maxWeight = 10_000;
 export function traefikItems(claims: readonly [Claim, ...Claim[]], names: TraefikNames, proxy: Address): ConfigItem[] {
   const [{ rule, balancer }] = claims;
   if ("port" in rule && !isPlainPort(rule)) return []; // An entry point could make a loopback port public.
+  if (modeOf(rule) === "tcp" && rule.allow) return []; // The proxy would check Traefik's address instead of the client's.
   const name = nameOf(balancer.name);
   const active = claims.filter((claim) => modeOf(claim.rule) === modeOf(rule));
   const isRelayed = active.some(needsRelay);
@@ -35,7 +36,7 @@ export function traefikItems(claims: readonly [Claim, ...Claim[]], names: Traefi
   if ("port" in rule && rule.mode === "tcp") return tcpItems(name, `port-${rule.port}`, servers);
   const loadBalancer = {
     passHostHeader: true,
-    servers: servers.map(({ address, weight }) => ({ url: `http://${address}`, weight })),
+    servers: servers.map(({ address, weight }) => ({ url: `${usesHttp2(rule) ? "h2c" : "http"}://${address}`, weight })),
     ...(rule.sticky && !isRelayed && { sticky: { cookie: { name: balancer.cookieName, httpOnly: true } } }),
   };
   return [
@@ -44,8 +45,9 @@ export function traefikItems(claims: readonly [Claim, ...Claim[]], names: Traefi
   ];
 }
 
-/** Only the proxy can reach an isolated port, so Traefik sends the route there. The proxy then balances and removes the prefix. */
+/** Only the proxy can reach an isolated port and apply a route's settings. It then also balances and removes the prefix. */
 function needsRelay({ service, rule }: Claim): boolean {
+  if (isGuarded(rule) || rule.hostHeader || routeSettingNames.some((name) => rule[name])) return true;
   return [...service.endpoints.values()].some(({ networks, ports }) => networks && !ports[rule.portIndex]?.hostPort);
 }
 
@@ -92,6 +94,8 @@ function httpRouters(name: string, rule: Rule, names: TraefikNames): ConfigItem[
     return `${name}-${kind}`;
   };
   const forwarding = [
+    // Without `--trusted_proxies`, the proxy sees only Traefik's address, which may be on the list.
+    ...(rule.allow?.length ? [middleware("allow", { ipAllowList: { sourceRange: rule.allow } })] : []),
     ...(rule.stripPrefix === undefined ? [] : [middleware("strip", { stripPrefix: { prefixes: [rule.stripPrefix] } })]),
     middleware("retry", { retry: { attempts: 3 } }),
   ];

@@ -36,6 +36,7 @@ export interface FollowOptions {
   readonly takeRequestRates?: () => WatchReport["requestRates"];
   /** Returns the state of a proxy's ports. It must include the results of the promises of `onChange`. */
   readonly ports?: () => WatchReport["ports"];
+  readonly failedRequests?: () => WatchReport["failedRequests"];
 }
 
 export interface ServiceFollower {
@@ -177,6 +178,7 @@ class Follower implements ServiceFollower {
           revision: appliedRevision,
           busyEndpoints: this.#busyEndpoints(),
           ports: this.#options.ports?.(),
+          failedRequests: this.#options.failedRequests?.(),
         });
         reporter ??= new WatchReporter(marathon, event.watchId, connection, progress, this.#options.takeRequestRates);
         continue;

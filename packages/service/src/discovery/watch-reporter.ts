@@ -46,8 +46,9 @@ export class WatchReporter {
     let sentAtMs = performance.now();
     let sentBusyCount = 0;
     let sentPorts: WatchReport["ports"];
+    let sentFailures: WatchReport["failedRequests"];
     while (!signal.aborted) {
-      const { ports, ...report } = this.#progress();
+      const { ports, failedRequests, ...report } = this.#progress();
       const busyCount = report.busyEndpoints.length;
       // Between two calls of `reportNow`, the list can only shrink, so its length shows whether it has changed.
       this.#isDue ||= busyCount !== sentBusyCount || performance.now() - sentAtMs >= watchProtocol.reportIntervalMs;
@@ -60,8 +61,13 @@ export class WatchReporter {
         // A truncated list would release busy endpoints. A report of revision 0 releases nothing.
         const progress = busyCount > watchProtocol.maxBusyEndpoints ? { revision: 0, busyEndpoints: [] } : report;
         const requestRates = this.#takeRequestRates?.();
-        await this.#send({ ...progress, ...(requestRates && { requestRates }), ...(!isSameJson(ports, sentPorts) && { ports }) });
-        sentPorts = ports;
+        await this.#send({
+          ...progress,
+          ...(requestRates && { requestRates }),
+          ...(!isSameJson(ports, sentPorts) && { ports }),
+          ...(!isSameJson(failedRequests, sentFailures) && { failedRequests }),
+        });
+        [sentPorts, sentFailures] = [ports, failedRequests];
         [sentAtMs, sentBusyCount] = [performance.now(), busyCount];
         if (busyCount > 0) await this.#pause(busyPollIntervalMs);
       } catch (error) {

@@ -39,3 +39,11 @@ test("a watcher does not keep a deleted service", () => {
   });
   expect(() => watched(table).checkConverged({ root: { apps: new Map() } })).toThrow("still has /a");
 });
+
+test.each([{ portIndex: -1 }, { portIndex: 0, allow: ["::1"] }])("a restricted route is not published as %j", (fields) => {
+  const table = new ServiceTable();
+  const definition = { routes: [{ host: "a", groups: ["external"], ...fields }] };
+  table.apply({ revision: 1, services: [{ id: "/a", definition, endpoints: [], removedEndpoints: [] }], removedServices: [] });
+  const apps = new Map([["/a", { id: "/a", upgradeStrategy: {}, expose: { host: "a", allow: ["::1"] } }]]);
+  expect(() => watched(table).checkConverged({ root: { apps }, instances: { ofApp: () => [] } })).toThrow("wrong access rule");
+});

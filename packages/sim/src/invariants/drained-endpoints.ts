@@ -77,6 +77,18 @@ export class DrainedEndpoints {
       const [missing, extra] = [wanted.find((line) => !known.includes(line)), known.find((line) => !wanted.includes(line))];
       if (missing !== undefined) throw new Violation("watchers converge", `watcher ${id} lacks ${missing}`);
       if (extra !== undefined) throw new Violation("watchers converge", `watcher ${id} still has ${extra}`);
+      checkAccessRules(state, id, table);
+    }
+  }
+}
+
+/** A watcher has the current allow list of each route, in a form that an older proxy does not serve. */
+function checkAccessRules({ root }: MarathonState, watcherId: string, table: ServiceTable): void {
+  for (const { id, expose = [] } of root.apps.values()) {
+    for (const route of table.rows.get(id)?.definition.routes ?? []) {
+      const entry = [expose].flat().find(({ host, group = "external" }) => host === route.host && route.groups.includes(group));
+      if (String(entry?.allow) !== String(route.allow) || (entry?.allow && route.portIndex >= 0))
+        throw new Violation("watchers converge", `watcher ${watcherId} has the wrong access rule for ${route.host} of ${id}`);
     }
   }
 }

@@ -80,7 +80,12 @@ function drawRoutes(random: Random): Record<string, unknown> {
   const [hasRoute, hasPort] = [random.chance(0.5), random.chance(0.5)];
   // These two overlap, although their claim keys differ.
   const port = hasRoute ? { listen: "127.0.0.1:8080" } : { listenPort: 8080 };
-  return { expose: [...(hasRoute ? [{ host }] : []), ...(hasPort ? [port, { host, group: "internal" }] : [])] };
+  return {
+    expose: [
+      ...(hasRoute ? [{ host, ...(hasPort && { allow: ["10.0.0.0/8"] }) }] : []),
+      ...(hasPort ? [port, { host, group: "internal" }] : []),
+    ],
+  };
 }
 
 interface OptionalFeatures {

@@ -1,7 +1,8 @@
 /** Reads the `expose` field, which holds one entry or a list. It is stored as the client sent it. */
-import { type Exposure, type ListenPorts, parseListen } from "@mesolite/api";
-import type { AppPort } from "../app/app-ports.ts";
+import { type Exposure, type ListenPorts, parseListen, routeSettingNames, type RouteSettings } from "@mesolite/api";
+import { type AppPort, portsOf } from "../app/app-ports.ts";
 import type { App } from "../app/app.ts";
+import { absoluteId, parentId } from "../path-id.ts";
 
 export function exposuresOf({ expose }: Pick<App, "expose">): readonly Exposure[] {
   if (expose === undefined) return [];
@@ -42,6 +43,30 @@ export function isTcp({ protocol }: AppPort): boolean {
 /** Returns the name of the stored secret that holds the entry's certificate. The name may be written with a leading slash. */
 export function certificateSecretOf({ tls }: Exposure): string | undefined {
   return typeof tls === "object" ? tls.secret.replace(/^\/+/, "") : undefined;
+}
+
+export function passwordSecretOf({ basicAuth }: Exposure): string | undefined {
+  return basicAuth?.secret.replace(/^\/+/, "");
+}
+
+/** Returns the settings of an entry as the proxies need them. */
+export function settingsOf(exposure: Exposure, appId: string): RouteSettings {
+  const { basicAuth, forwardAuth } = exposure;
+  return {
+    ...Object.fromEntries(routeSettingNames.flatMap((name) => (exposure[name] === undefined ? [] : [[name, exposure[name]]]))),
+    ...(basicAuth && { basicAuth: { ...basicAuth, secret: passwordSecretOf(exposure)! } }),
+    ...(forwardAuth && { forwardAuth: { ...forwardAuth, app: absoluteId(forwardAuth.app, parentId(appId)) } }),
+  };
+}
+
+/** Returns an entry for each host in `redirectFrom`. */
+export function redirectsOf({ redirectFrom = [], path, port, tls, group, redirectToHttps, hsts }: Exposure): Exposure[] {
+  return redirectFrom.map((host) => ({ host, path, port, tls, group, redirectToHttps, hsts }));
+}
+
+/** Returns the port of `target` that a `forwardAuth` names. */
+export function authPortOf({ port = 0 }: NonNullable<Exposure["forwardAuth"]>, target: App): AppPort | undefined {
+  return exposedPort({ port }, portsOf(target));
 }
 
 function isList(expose: App["expose"]): expose is readonly Exposure[] {

@@ -18,7 +18,7 @@ import { namedNetworksOf } from "../app/app-networks.ts";
 import { type AppPort, portsOf } from "../app/app-ports.ts";
 import type { App } from "../app/app.ts";
 import { hostnameOf } from "../path-id.ts";
-import { certificateSecretOf, exposedPort, exposurePath, exposuresOf, listenOf } from "./exposures.ts";
+import { certificateSecretOf, exposedPort, exposurePath, exposuresOf, listenOf, redirectsOf, settingsOf } from "./exposures.ts";
 import { labelRoutingOf, type Sourced } from "./haproxy-labels.ts";
 import { normaliseHost, normaliseRoutePath } from "./route-syntax.ts";
 import { virtualIpsOf } from "./vip-labels.ts";
@@ -127,7 +127,15 @@ function exposedClaims(app: App, ports: readonly AppPort[]): Claim[] {
     const port = exposedPort(exposure, ports);
     const value = port && claimOf(exposure, port.index);
     const name = exposure.host !== undefined ? "host" : exposure.listen === undefined ? "listenPort" : "listen";
-    return value ? [{ value, field: `${exposurePath(app, i)}/${name}` }] : [];
+    if (!value) return [];
+    const redirects =
+      "host" in value
+        ? redirectsOf(exposure).map((one, j) => ({
+            value: { ...claimOf(one, port.index)!, redirectToHost: value.host },
+            field: `${exposurePath(app, i)}/redirectFrom(${j})`,
+          }))
+        : [];
+    return [{ value: { ...value, ...settingsOf(exposure, app.id) }, field: `${exposurePath(app, i)}/${name}` }, ...redirects];
   });
 }
 

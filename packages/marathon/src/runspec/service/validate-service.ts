@@ -6,7 +6,7 @@ import type { App } from "../app/app.ts";
 import { nested, violation, type Violation } from "../failure.ts";
 import { secretNameProblem } from "../secret-uses.ts";
 import { canBeDirect } from "./direct-ports.ts";
-import { certificateSecretOf, exposedPort, exposurePath, exposuresOf, listenOf, protocolOf } from "./exposures.ts";
+import { certificateSecretOf, exposedPort, exposurePath, exposuresOf, listenOf, protocolOf, redirectsOf } from "./exposures.ts";
 import {
   isIpv4Address,
   isValidHost,
@@ -16,11 +16,15 @@ import {
   normaliseRoutePath,
 } from "./route-syntax.ts";
 import { claimKeyOf } from "./service-definition.ts";
+import { validateRouteSettings, validateSettingsSize } from "./validate-route-settings.ts";
 import { virtualIpsOf } from "./vip-labels.ts";
 
 export function validateService(app: App): readonly Violation[] {
   const ports = portsOf(app);
   const exposures = exposuresOf(app);
+  const tooLarge = validateSettingsSize(exposures);
+  if (tooLarge.length > 0) return tooLarge;
+  const before = (i: number): Exposure[] => exposures.slice(0, i).flatMap((one) => [one, ...redirectsOf(one)]);
   const entries = exposures.flatMap((exposure, i) =>
     nested(exposurePath(app, i), [
       ...validateTarget(exposure),
@@ -28,13 +32,15 @@ export function validateService(app: App): readonly Violation[] {
       ...validateListen(exposure, app, ports),
       ...validateDirect(exposure, app, ports),
       ...validateTls(exposure),
-      ...validateAgainstEarlier(exposure, exposures.slice(0, i)),
+      ...validateAgainstEarlier(exposure, before(i)),
+      ...validateRedirects(exposure, before(i)),
+      ...validateRouteSettings(exposure),
     ]),
   );
   return [...entries, ...validateClusterPorts(app, ports)];
 }
 
-const hostOnlyFields = ["path", "tls", "stripPrefix", "redirectToHttps", "hsts"] as const;
+const hostOnlyFields = ["path", "tls", "stripPrefix", "redirectToHttps", "hsts", "redirectFrom"] as const;
 
 function validateTarget(exposure: Exposure): Violation[] {
   const { host, path, listenPort, listen, mode, sticky, group } = exposure;
@@ -117,6 +123,18 @@ function validateTls(exposure: Exposure): Violation[] {
   const secret = certificateSecretOf(exposure);
   const problem = secret === undefined ? undefined : secretNameProblem(secret);
   return problem === undefined ? [] : [violation("/tls/secret", problem)];
+}
+
+function validateRedirects(exposure: Exposure, earlier: readonly Exposure[]): Violation[] {
+  const redirects = redirectsOf(exposure);
+  if (redirects.length > 0 && exposure.host?.startsWith("*"))
+    return [violation("/redirectFrom", 'requires a "host" without a wildcard')];
+  return redirects.flatMap((one, i) => {
+    const [path, host] = [`/redirectFrom(${i})`, one.host!];
+    if (!isValidHost(normaliseHost(host))) return [violation(path, hostError(host))];
+    const found = [...validateTls(one), ...validateAgainstEarlier(one, [...earlier, exposure, ...redirects.slice(0, i)])];
+    return found.map((each) => ({ ...each, path }));
+  });
 }
 
 function validateAgainstEarlier(exposure: Exposure, all: readonly Exposure[]): Violation[] {

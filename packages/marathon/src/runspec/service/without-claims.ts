@@ -11,9 +11,13 @@ import type { Claim } from "./service-definition.ts";
 export function withoutClaims(app: App, isTaken: (claim: Claim) => boolean): App {
   const claims = [...claimsOf(app).values()].flat().filter(isTaken);
   if (claims.length === 0) return app;
-  const isKept = (index: number): boolean => !claims.some(({ field }) => field.startsWith(`${exposurePath(app, index)}/`));
-  const kept = exposuresOf(app).filter((_, index) => isKept(index));
-  const expose = kept.length === exposuresOf(app).length ? app.expose : normaliseExpose(kept);
+  const fields = new Set(claims.map(({ field }) => field));
+  const kept = exposuresOf(app).flatMap((exposure, i) => {
+    const isLost = (name: string): boolean => fields.has(`${exposurePath(app, i)}/${name}`);
+    const redirectFrom = exposure.redirectFrom?.filter((_, j) => !isLost(`redirectFrom(${j})`));
+    return ["host", "listen", "listenPort"].some(isLost) ? [] : [{ ...exposure, ...(redirectFrom && { redirectFrom }) }];
+  });
+  const expose = claims.some(({ field }) => field.startsWith("/expose")) ? normaliseExpose(kept) : app.expose;
   const labels = { ...app.labels };
   for (const { value, field } of claims) {
     if (!field.startsWith("/labels/")) continue;

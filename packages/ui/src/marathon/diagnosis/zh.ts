@@ -382,6 +382,12 @@ export const serviceProblem = renderer<ServiceProblem, "code">("code", {
   conflict: ({ claim, holder }) =>
     `${holder === undefined ? "另一个应用或 Pod" : holder} 也声明了${claim.startsWith(":") ? `监听端口 ${claim.slice(1)}` : ` ${claim}`}，并接收其流量：请删除其中一方的声明`,
   ignoredLabel,
+  maintenance: ({ claim }) => `${claim} 正在显示维护页面：如需恢复服务，请从路由中删除“maintenance”`,
+  passwordSecret: ({ secret, problem }) =>
+    `basicAuth 的密钥 ${secret} ${problem === undefined ? "不存在" : "不可用"}，因此无人能够登录：请用“mesolite secret set ${secret}”保存 USER:PASSWORD 行${quoted("详情", problem)}`,
+  authApp: ({ app, reason }) =>
+    `forwardAuth 的应用 ${app} ${{ noSuchApp: "不存在", noSuchPort: "没有该端口", notServing: "没有健康的实例" }[reason]}，因此请求会收到状态码 503`,
+  olderProxy: ({ hosts }) => `${hosts.join("、")} 上的代理版本较旧，不提供受限路由，并会忽略其他设置：请升级`,
   ...portProblems,
   reservedPort: ({ port, hosts }) =>
     `${hosts.join("、")} 上的代理不会打开监听端口 ${port}，因为该端口保留给 SSH 或守护进程：请选择其他端口`,

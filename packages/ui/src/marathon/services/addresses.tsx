@@ -28,6 +28,14 @@ export function Addresses({ appId }: { appId: string }): ReactNode {
           ))}
         </div>
       )}
+      {service?.failedRequests && (
+        <div className="problem" role="status">
+          <strong>{messages.failedRequests}</strong>
+          {service.failedRequests.map((one) => (
+            <p key={one.reason}>{messages.failure(one)}</p>
+          ))}
+        </div>
+      )}
     </section>
   );
 }
@@ -38,6 +46,8 @@ function Address({
   unserved,
   loopback,
   allPorts,
+  access,
+  redirectsTo,
   isIsolated,
 }: ServiceAddress & { isIsolated: boolean }): ReactNode {
   // A browser cannot open a URL with a wildcard host.
@@ -54,6 +64,8 @@ function Address({
         <span className="mono">{address}</span>
       )}
       {kind !== "url" && <span className="muted"> {kind === "dns" ? reach : messages.addressKinds[kind]}</span>}
+      {access && <span className="muted"> ({access.map((name) => messages.access[name]).join(", ")})</span>}
+      {redirectsTo && <span className="muted"> {messages.redirectsTo(redirectsTo)}</span>}
       {loopback && <span className="muted"> {messages.loopback}</span>}
       {unserved && <span className="muted"> {messages.unserved}</span>}
     </li>

@@ -1,4 +1,18 @@
+import type { FailedRequests } from "@mesolite/api";
 import { catalogue, numberText } from "../../shared/language.ts";
+
+const zhFailures: Readonly<Record<FailedRequests["reason"], string>> = {
+  connect_failed: "没有实例接受连接。请确认应用在所有地址上监听其端口",
+  instance_closed: "实例过早关闭了连接。请查看日志，并检查路由的 protocol",
+  invalid_response: "响应无效。如果应用提供 gRPC 或 HTTPS，请设置路由的 protocol",
+  instance_tls: "与实例的 TLS 握手失败。请检查 protocol 和 verifyInstances",
+  instance_timeout: "实例长时间没有发送数据。如有慢请求，请调高 timeoutSeconds",
+  auth_unavailable: "basicAuth 的密钥不可用，或 forwardAuth 的应用没有响应",
+  overloaded: "正在处理的请求过多。请增加实例",
+  address_denied: "客户端不在 allow 中。响应会显示代理看到的地址",
+  rate_limited: "客户端超过了 rateLimit",
+  body_too_large: "请求体超过了 maxBodyMiB",
+};
 
 /** Texts about addresses and traffic. */
 export const serviceMessages = catalogue({
@@ -12,6 +26,10 @@ export const serviceMessages = catalogue({
     allPorts: (reach: string) => `all ports, ${reach}`,
     containerAddress: "The address of the container",
     unserved: "(no proxy serves it)",
+    access: { allow: "listed addresses only", basicAuth: "password", forwardAuth: "forward authentication" },
+    redirectsTo: (host: string) => `(redirects to ${host})`,
+    failedRequests: "Recently failed requests",
+    failure: ({ text }: FailedRequests) => text,
     traffic: "Traffic",
     share: (percent: number) => `${numberText(percent)} %`,
     noTraffic: {
@@ -36,6 +54,10 @@ export const serviceMessages = catalogue({
     allPorts: (reach) => `所有端口，${reach}`,
     containerAddress: "容器的地址",
     unserved: "（没有代理提供该地址）",
+    access: { allow: "仅限列出的地址", basicAuth: "密码", forwardAuth: "转发认证" },
+    redirectsTo: (host) => `（重定向到 ${host}）`,
+    failedRequests: "最近失败的请求",
+    failure: ({ reason, count }) => `${numberText(count)} 个 ${reason}：${zhFailures[reason]}`,
     traffic: "流量",
     share: (percent) => `${numberText(percent)}%`,
     noTraffic: {

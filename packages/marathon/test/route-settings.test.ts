@@ -1,0 +1,78 @@
+import { expect, test } from "vitest";
+import { cluster } from "./cluster.ts";
+import { sleepApp } from "./fake-cluster.ts";
+import { teams } from "./teams.ts";
+
+const host = "shop.example.com";
+const exposing = (id, expose) => sleepApp(id, 1, { expose });
+
+test.each([
+  [{ host, allow: ["::1", "10.0.0.0/33"] }, "/expose/allow(1)"],
+  [{ host, allow: ["office"] }, "/expose/allow(0)"],
+  [{ host, maintenance: { except: ["1:2"] } }, "/expose/maintenance/except(0)"],
+  [{ listenPort: 7000, basicAuth: { secret: "a" } }, "/expose/basicAuth"],
+  [{ listen: "7000", direct: true, allow: [] }, "/expose/allow"],
+  [{ host, basicAuth: { secret: "a b" } }, "/expose/basicAuth/secret"],
+  [{ host, forwardAuth: { app: "http://auth:9091" } }, "/expose/forwardAuth/app"],
+  [{ host, forwardAuth: { app: "a", path: "/?a\r\nb" } }, "/expose/forwardAuth/path"],
+  [{ host, forwardAuth: { app: "a", copyHeaders: ["Host"] } }, "/expose/forwardAuth/copyHeaders(0)"],
+  [{ host, responseHeaders: { A: "a\r\nb" } }, "/expose/responseHeaders/A"],
+  [{ host, responseHeaders: { "Content-Length": "1" } }, "/expose/responseHeaders/Content-Length"],
+  [{ host, verifyInstances: { serverName: "a" } }, "/expose/verifyInstances"],
+  [{ host, redirectFrom: [host] }, "/expose/redirectFrom(0)"],
+  [{ host, redirectFrom: ["http://a"] }, "/expose/redirectFrom(0)"],
+  [{ host: "*", redirectFrom: ["a"] }, "/expose/redirectFrom"],
+  [[{ host, redirectFrom: ["a"] }, { host: "a" }], "/expose(1)/host"],
+  [Array.from({ length: 9 }, (_, i) => ({ host: `h${i}`, maintenance: { html: "x".repeat(32_000) } })), "/expose"],
+])("rejects invalid settings %#", (expose, path) => {
+  const { json } = cluster().http("POST", "/v2/apps", exposing("/a", expose));
+  expect(json.details.map((one) => one.path)).toContain(path);
+});
+
+test.each([{ expose: { host, basicauth: {} } }, { expose: [{ host, allowList: [] }] }, { expose: { host }, basicAuth: {} }])(
+  "does not publish an app with the lost access rule in %j",
+  (fields) => {
+    const { status, json } = cluster().http("POST", "/v2/apply", [sleepApp("/a", 1, fields)]);
+    expect([status, json.message]).toEqual([422, expect.stringContaining("open to everyone")]);
+  },
+);
+
+test("a redirecting host is claimed like any other", () => {
+  const { ann } = teams({ app_policies: [{ apps: ["/eng/%"], users: ["%"], hosts: ["%.example.com"] }] });
+  const create = (id, expose) => ann("POST", "/v2/apps", exposing(id, expose)).status;
+  expect(create("/eng/a", { host, redirectFrom: ["bank.test"] })).toBe(403);
+  expect(create("/eng/a", { host, redirectFrom: ["www.example.com"] })).toBe(201);
+  expect(create("/eng/b", { host: "www.example.com" })).toBe(422);
+});
+
+test("another team's passwords and private apps cannot be used", () => {
+  const { ann, otto } = teams();
+  const put = (fields) => ann("PUT", "/v2/apps/eng/web?force=true", exposing("/eng/web", { host, ...fields })).status;
+  const forwardAuth = { app: "../ops/login" };
+  expect(put({ basicAuth: { secret: "ops/users" } })).toBe(403);
+  const statuses = [[], { host: "a", allow: [] }, { host: "a", group: "internal" }, { host: "a" }, []].map((expose) => {
+    otto("PUT", "/v2/apps/ops/login?force=true", exposing("/ops/login", expose));
+    return put({ forwardAuth });
+  });
+  expect(statuses).toEqual([403, 403, 403, 201, 200]);
+  expect(put({ forwardAuth: { ...forwardAuth, path: "/admin" } })).toBe(403);
+});
+
+test("a service reports the settings that keep clients away", () => {
+  const c = cluster();
+  const settings = { basicAuth: { secret: "/users" }, forwardAuth: { app: "login", port: "http" }, maintenance: true };
+  c.http("POST", "/v2/apps", exposing("/shop/web", { host, ...settings }));
+  c.advance(10_000);
+  c.dispatch({ kind: "watchOpened", watcher: { id: "p", kind: "proxy", host: "p", groups: ["external"], port: 80 } });
+  const problems = () => c.http("GET", "/v2/services/shop/web").json.service.problems;
+  expect(problems()).toMatchObject([
+    { code: "passwordSecret", secret: "users" },
+    { code: "authApp", app: "/shop/login", reason: "noSuchApp" },
+    { code: "olderProxy", hosts: ["p"] },
+    { code: "maintenance" },
+  ]);
+  c.http("POST", "/v2/apps", sleepApp("/shop/login", 0));
+  expect(problems()[1].reason).toBe("noSuchPort");
+  c.http("PATCH", "/v2/apps/shop/login?force=true", { portDefinitions: [{ name: "http" }] });
+  expect(problems()[1].reason).toBe("notServing");
+});
