@@ -122,11 +122,7 @@ export function disasters(): void {
     printTime(`The rotation, with ${requestsOf(load).length} requests to apps`, startedMs);
     expect(output).toContain("Rotated the keys");
     expect(requestsOf(load).filter(({ outcome }) => outcome !== "200")).toEqual([]);
-    // If ZooKeeper's election takes over 3 s, as on a busy host, the leaders fail over. No key may ever be rejected.
-    const statuses = api.output().match(/^\d{3}$/gm) ?? [];
-    const others = statuses.filter((code) => code !== "502" && code !== "503");
-    console.log(`${statuses.length - others.length} of ${statuses.length} API requests met a failover (target 0)`);
-    expect(new Set(others)).toEqual(new Set(["200"]));
+    expect(new Set(api.output().match(/^\d{3}$/gm))).toEqual(new Set(["200"]));
     expect(await stableIds()).toEqual(before);
     expect(await on.laptop.run(codes(oldLogin))).toBe("401\n".repeat(3));
     await expectMembers(["b", "c", "replacement"], ["worker"]);
