@@ -1,7 +1,7 @@
-import type { RequestListener } from "node:http";
+import type { IncomingMessage, RequestListener } from "node:http";
 import type { MarathonConfig } from "@mesolite/marathon";
 import { applyBrowserSession, clusterTls, writeResponse } from "@mesolite/net";
-import { type Daemon, LeaderProxy, type Leadership, type ServerContext, startServer } from "@mesolite/service";
+import { type Daemon, LeaderProxy, type Leadership, mayHaveBody, type ServerContext, startServer } from "@mesolite/service";
 import { openReplicas } from "./artifacts/open-replicas.ts";
 import { isPeerRequest } from "./artifacts/peer-protocol.ts";
 import { exitStatus } from "./exit-status.ts";
@@ -74,7 +74,6 @@ async function start(options: MarathonOptions, server: ServerContext): Promise<P
   };
   const { credentials } = options;
   const authenticator = server.authenticator(marathonAuthConfig(credentials), { credentials: credentials?.principals, acls });
-  const own = (): RequestListener | undefined => leadership.term?.listener;
   const plainOptions = { gzip: false, headers: {}, onBug: (): void => {} };
   const clusterApi = new ClusterApiProxy(options.clusterApi, server.tls);
   const webHost = options.flags?.web_host;
@@ -85,13 +84,22 @@ async function start(options: MarathonOptions, server: ServerContext): Promise<P
   const hasLogins = options.clusterApi !== undefined && credentials !== undefined && options.https !== undefined;
   const gateway = hasLogins ? new WebGateway({ options, authenticator, term: () => leadership.term, certificate }) : undefined;
   server.onStop(() => gateway?.close());
+  const own = (incoming: IncomingMessage): RequestListener | undefined => {
+    if (gateway?.serves(incoming)) return gateway.listener;
+    if (!mayHaveBody(incoming)) return leadership.termFor("read")?.listener;
+    const term = leadership.termFor("write");
+    if (!term) return undefined;
+    return (request, response) => {
+      leadership.trackWrite(response);
+      term.listener(request, response);
+    };
+  };
   const handleRequest: RequestListener = (request, response) => {
     gateway?.clients.restore(request);
     if (gateway) applyBrowserSession(request);
-    if (gateway?.serves(request)) return gateway.listener(request, response);
     if (replicas?.listener && isPeerRequest(request)) return replicas.listener(request, response);
     if (isClusterApiRequest(request)) return clusterApi.listener(request, response);
-    const leading = own();
+    const leading = own(request);
     if (leading) return leading(request, response);
     // Authenticate on the standby before forwarding. Without a gateway, the leader cannot throttle password guessing per client,
     // because all forwarded requests come from the standby's address.
@@ -101,6 +109,7 @@ async function start(options: MarathonOptions, server: ServerContext): Promise<P
     else if (proxy) proxy.listener(request, response);
     else writeResponse(request, response, errorResponse(503, "unavailable", "Marathon is starting; retry later"), plainOptions);
   };
+  server.onStop(() => proxy?.close());
   const listeners = await openListeners(
     options,
     server,
@@ -110,9 +119,19 @@ async function start(options: MarathonOptions, server: ServerContext): Promise<P
   const config = reachedAt(options.core, listeners);
   self = config.leaderHostPort;
   const { urlOfLeader: urlOf, toLeader } = listeners;
-  const standby = new LeaderProxy({ self, leader: () => leader, urlOf, tls: toLeader, own, ...options.proxyTimeouts });
-  proxy = standby;
-  server.onStop(() => standby.close());
+  proxy = new LeaderProxy({
+    self,
+    leader: () => leader,
+    urlOf,
+    tls: toLeader,
+    own,
+    election: leadership,
+    ...options.proxyTimeouts,
+  });
+  server.onStop(() => {
+    proxy?.closeWatches();
+    gateway?.closeWatches();
+  });
   await server.contend(leadership);
   log.info(`Marathon listens at ${config.leaderUrl}`);
   return { url: config.leaderUrl };

@@ -39,6 +39,7 @@ import {
   inFormat,
   isFromOwnPage,
   joinSlashes,
+  type Leadership,
   readApiRequest,
   readFile,
   type Reloading,
@@ -56,6 +57,7 @@ export interface MasterHttpParts {
   readonly newId: () => string;
   /** Returns the current leadership term, or undefined while this master is a standby. */
   readonly term: () => MasterTerm | undefined;
+  readonly leadership: Leadership<MasterTerm>;
   readonly files: AttachedFiles;
   /** Proxies a browser's file request to an agent. */
   readonly agentFiles: Handler;
@@ -75,6 +77,8 @@ export interface MasterHttpParts {
   readonly viewerOf: (principal: string | undefined) => Viewer;
   readonly log: Log;
 }
+
+const operatorApiPath = /^(\/master)?\/api\/v1\/?$/;
 
 interface PageRoute {
   readonly realm: Realm;
@@ -169,7 +173,8 @@ export function masterHttp(parts: MasterHttpParts): RequestListener {
   const app = guardedApp({ errorPage, guard, onBug }, parts.authenticator, endpointRule(parts.acls, routes));
   for (const { realm, method, path, handler, refusal } of pageRoutes) {
     const handle = handler(parts);
-    app.within(realm).route(method, path, (request) => {
+    app.within(realm).route(method, path, async (request) => {
+      await waitForLeader(parts, request);
       const proxied = proxyToLeader(parts, request);
       if (proxied) return proxied;
       const denial = refusal?.(request, parts.context(request.principal));
@@ -184,13 +189,41 @@ export function masterHttp(parts: MasterHttpParts): RequestListener {
 
 function rowHandler(parts: MasterHttpParts): RowHandler<NonNullable<ReturnType<typeof findRoute>>> {
   return async (request, path, found, identity) => {
+    const sinceMs = performance.now();
+    // Schedulers and the callers of /redirect look for the leader themselves, and try another master after an error.
+    const needsLeader = found.route.gate !== undefined || operatorApiPath.test(path);
+    if (needsLeader) await waitForLeader(parts, request, sinceMs);
     const proxied = proxyToLeader(parts, request);
     if (proxied) return proxied;
     const streamId = request.headers["mesos-stream-id"];
     if (typeof streamId === "string") parts.term()?.streams.keepOpen(streamId, request.raw.socket);
     const apiRequest = await readApiRequest(request, path, parts.newId(), identity);
-    return perform(parts, request, handleRoute(found, apiRequest, parts.context(identity.principal)), identity.principal);
+    const handle = (): ApiResult => handleRoute(found, apiRequest, parts.context(identity.principal));
+    if (needsLeader) await waitForLeader(parts, request, sinceMs); // The term may have ended while the body arrived.
+    let result = handle();
+    if (needsLeader && result.kind === "event") {
+      if (!parts.leadership.termFor("write")) {
+        if (!(await waitForLeader(parts, request, sinceMs, "write"))) return textResponse(503, "No leader elected");
+        result = handle();
+      }
+      parts.leadership.trackWrite(request.response);
+    }
+    return perform(parts, request, result, identity.principal);
   };
+}
+
+/**
+ * Waits until this master can serve a request or knows the leader. A master without a connection to ZooKeeper may know a stale
+ * leader, which would redirect the client back.
+ */
+function waitForLeader(
+  { leadership, leader }: MasterHttpParts,
+  { response }: HttpRequest,
+  sinceMs?: number,
+  access: "read" | "write" = "read",
+): Promise<boolean> {
+  const isReady = (): boolean => leadership.termFor(access) !== undefined || (leadership.isConnected && leader() !== undefined);
+  return leadership.waiting.until(isReady, response, sinceMs);
 }
 
 /** Proxies web UI requests to the leader, so that every master's web UI shows the cluster. */

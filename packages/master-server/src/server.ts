@@ -1,3 +1,4 @@
+import type { RequestListener } from "node:http";
 import { isAuthenticationSession, type Viewer, viewersOf } from "@mesolite/http-api";
 import {
   agentMessageNames,
@@ -92,7 +93,8 @@ async function start(options: MasterOptions, server: ServerContext): Promise<Pic
       self: hostPortOf(node.pid("master")),
       leader: () => leader && hostPortOf(leader.pid ?? ""),
       urlOf: clusterUrl,
-      own: () => undefined,
+      own: () => term() && listener,
+      election: leadership,
       ...proxyTimeouts,
     }));
   const isFollowing = (): boolean =>
@@ -108,7 +110,8 @@ async function start(options: MasterOptions, server: ServerContext): Promise<Pic
   };
   const viewers = derivedFrom(acls, viewersOf);
   const viewerOf = (principal: string | undefined): Viewer => viewers.current(principal);
-  const listener = masterHttp({
+  const listener: RequestListener = masterHttp({
+    leadership,
     leader: () => (isFollowing() ? proxy().listener : undefined),
     context: (principal) => ({
       viewer: viewerOf(principal),
@@ -161,6 +164,7 @@ async function start(options: MasterOptions, server: ServerContext): Promise<Pic
     onAuthenticationMessage: (message) => term()?.onAuthenticationMessage(message),
     onLinkBroken: (pid) => term()?.runner.dispatchFact({ kind: "linkBroken", pid }),
   });
+  server.onStop(() => standby?.closeWatches());
   const url = clusterUrl(`${options.hostname}:${options.advertisePort ?? node.port}`);
   log.info(`master listens at ${url}`);
   await server.contend(leadership);

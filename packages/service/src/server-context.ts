@@ -24,6 +24,9 @@ import { refuseAdopted } from "./storage/adoption-mark.ts";
 import type { DiskSpace } from "./storage/disk-space.ts";
 import { memoryStore, openWatchedStore } from "./storage/open-store.ts";
 
+/** How long a stopping daemon waits for the responses to the requests that it has forwarded to the next leader. */
+const handoverGraceMs = 4_000;
+
 export interface ServerOptions {
   /** The daemon's name, such as `master`. It is the prefix of startup errors and the `at` field of the audit log. */
   readonly name: string;
@@ -89,6 +92,7 @@ export class ServerContext {
   readonly failed: Promise<Failure>;
   readonly #options: ServerOptions;
   readonly #cleanup: Cleanup;
+  #leadership: Leadership<Term> | undefined;
   #fail: (failure: Failure) => void = () => {};
 
   constructor(options: ServerOptions, cleanup: Cleanup, tls: Tls, audit: AuditLog | undefined) {
@@ -179,6 +183,7 @@ export class ServerContext {
   /** Contends for leadership until the daemon stops. @throws StartError if the backend rejects the daemon */
   async contend(leadership: Leadership<Term>): Promise<void> {
     const { name, exitStatus } = this.#options;
+    this.#leadership = leadership;
     this.onStop(() => leadership.stop());
     try {
       await leadership.start();
@@ -190,16 +195,21 @@ export class ServerContext {
 
   /** Adds each request to the audit log, and to the work in progress that a crash message lists. */
   #tracked(listener: RequestListener): RequestListener {
-    return countRequests(this.audit?.listener(listener) ?? listener);
+    const tracked = countRequests(this.audit?.listener(listener) ?? listener);
+    return (request, response) => {
+      // Otherwise the connection could be closed just as the client sends its next request.
+      if (this.#leadership?.hasSuccessor) response.setHeader("Connection", "close");
+      tracked(request, response);
+    };
   }
 
-  async #listen<Listening extends { close(): Promise<void> }>(
+  async #listen<Listening extends { close(graceMs?: number): Promise<void> }>(
     { host = "0.0.0.0", port, flags }: HttpListenOptions,
     open: () => Promise<Listening>,
   ): Promise<Listening> {
     try {
       const listening = await open();
-      this.onStop(() => listening.close());
+      this.onStop(() => listening.close(this.#leadership?.hasSuccessor ? handoverGraceMs : undefined));
       return listening;
     } catch (error) {
       const { name, exitStatus } = this.#options;

@@ -84,6 +84,11 @@ export class ZkSessions {
     return this.#client;
   }
 
+  /** How long no server has been reachable, or undefined while one is connected. */
+  get outageMs(): number | undefined {
+    return this.#outageSinceMs === undefined ? undefined : performance.now() - this.#outageSinceMs;
+  }
+
   get closed(): boolean {
     return this.#closed;
   }

@@ -8,12 +8,13 @@ import {
   Tls,
   writeResponse,
 } from "@mesolite/net";
-import { forwardedHeaders, relayResponse, RequestForwarder } from "@mesolite/service";
+import { forwardedHeaders, isRepeatable, maxWaitMs, relayResponse, RequestForwarder, WaitingRequests } from "@mesolite/service";
 import { errorResponse } from "./error-response.ts";
 
 const connectTimeoutMs = 5_000;
 /** A backup or a restore can take minutes. */
 const readTimeoutMs = 600_000;
+const retryMs = 250;
 
 const requestHeaders = [
   "authorization",
@@ -31,10 +32,14 @@ export function isClusterApiRequest({ url = "" }: IncomingMessage): boolean {
 
 /**
  * Forwards /v2/cluster to the member daemon of this machine. It needs no leader, and leaves authentication to the member daemon.
+ * Requests wait while that daemon restarts.
  */
 export class ClusterApiProxy {
   readonly #origin: string | undefined;
   readonly #tls: Tls;
+  readonly #waiting = new WaitingRequests(() => performance.now() - (this.#downSinceMs ?? Infinity) < maxWaitMs);
+  /** When the member daemon stopped responding. No request waits for a daemon that has never responded. */
+  #downSinceMs: number | undefined = -Infinity;
 
   /** @param origin the value of --cluster_api */
   constructor(origin: string | undefined, { settings }: Tls) {
@@ -66,13 +71,25 @@ export class ClusterApiProxy {
     const forwarder = new RequestForwarder(connectTimeoutMs, this.#tls);
     const signal = responseSignal(response);
     signal.addEventListener("abort", () => void forwarder.close());
-    const upstream = await forwarder.send(request, {
-      origin,
-      headers: { ...forwardedHeaders(request.headers, requestHeaders), "x-forwarded-for": clientAddress(request) },
-      headersTimeout: readTimeoutMs,
-      bodyTimeout: readTimeoutMs,
-      signal,
-    });
-    relayResponse(upstream, response);
+    const sinceMs = performance.now();
+    for (;;) {
+      try {
+        const upstream = await forwarder.send(request, {
+          origin,
+          headers: { ...forwardedHeaders(request.headers, requestHeaders), "x-forwarded-for": clientAddress(request) },
+          headersTimeout: readTimeoutMs,
+          bodyTimeout: readTimeoutMs,
+          signal,
+        });
+        relayResponse(upstream, response);
+        this.#downSinceMs = undefined;
+        return;
+      } catch (error) {
+        if (!isRepeatable(request, error)) throw error;
+        const failedMs = performance.now();
+        this.#downSinceMs ??= failedMs;
+        if (!(await this.#waiting.until(() => performance.now() >= failedMs + retryMs, response, sinceMs))) throw error;
+      }
+    }
   }
 }

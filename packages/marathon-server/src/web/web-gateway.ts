@@ -93,6 +93,10 @@ export class WebGateway {
     return this.#term() !== undefined && (url.startsWith("/mesos/") || url === certificatePath);
   }
 
+  closeWatches(): void {
+    this.#master.closeWatches();
+  }
+
   close(): Promise<void> {
     return this.#master.close();
   }

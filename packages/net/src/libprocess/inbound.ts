@@ -38,6 +38,10 @@ export class Inbound {
   readonly #server: Server;
   readonly #sockets = new Set<Socket>();
   readonly #httpSockets = new Set<Socket>();
+  readonly #peerSockets = new Set<Socket>();
+  /** The value of `#disconnects` when each connection was accepted. The key is `endpointsOf`, because TLS replaces the socket. */
+  readonly #acceptedAt = new Map<string, number>();
+  #disconnects = 0;
   readonly #silent = new SilentConnections((line) => this.#options.onNote?.(line, "idle connections"));
   #acceptor: Acceptor | undefined;
   #verifiesSenders = false;
@@ -53,7 +57,12 @@ export class Inbound {
     });
     this.#server = createServer(
       { allowHalfOpen: true, noDelay: true, keepAlive: true, keepAliveInitialDelay: 10_000 },
-      (socket) => this.#acceptor?.accept(socket),
+      (socket) => {
+        const key = endpointsOf(socket);
+        this.#acceptedAt.set(key, this.#disconnects);
+        socket.once("close", () => this.#acceptedAt.delete(key));
+        this.#acceptor?.accept(socket);
+      },
     );
   }
 
@@ -88,15 +97,19 @@ export class Inbound {
     trackConnections(this.#http);
   }
 
-  /** Closes the connections from peers. Any unread data on them is lost. */
+  /**
+   * Closes the connections from peers. Any unread data on them is lost. A connection that has sent nothing yet may belong to an
+   * HTTP client, so it is closed only when it turns out to be a peer's.
+   */
   disconnect(): void {
-    this.#acceptor?.close();
-    for (const socket of this.#sockets) if (!this.#httpSockets.has(socket)) socket.destroy();
+    this.#disconnects++;
+    for (const socket of this.#peerSockets) socket.destroy();
   }
 
   async close(graceMs: number): Promise<void> {
     const closed = new Promise<void>((resolve) => this.#server.close(() => resolve()));
-    this.disconnect();
+    this.#acceptor?.close();
+    for (const socket of this.#sockets) if (!this.#httpSockets.has(socket)) socket.destroy();
     const deadlineMs = performance.now() + graceMs;
     while (this.#httpSockets.size > 0 && performance.now() < deadlineMs) {
       this.#http.closeIdleConnections();
@@ -108,11 +121,13 @@ export class Inbound {
   }
 
   #accept(socket: Socket): void {
+    const acceptedAt = this.#acceptedAt.get(endpointsOf(socket)) ?? this.#disconnects;
     this.#sockets.add(socket);
     this.#silent.add(socket);
     socket.on("close", () => {
       this.#sockets.delete(socket);
       this.#httpSockets.delete(socket);
+      this.#peerSockets.delete(socket);
     });
     socket.on("error", onQuietError);
     socket.on("end", onQuietEnd);
@@ -125,8 +140,9 @@ export class Inbound {
       socket.off("data", onData);
       socket.setTimeout(0);
       socket.removeAllListeners("timeout");
-      if (kind === "libprocess" && isLibprocessPeer(head)) this.#parse(socket, head);
-      else this.#handOver(socket, head);
+      if (kind !== "libprocess" || !isLibprocessPeer(head)) this.#handOver(socket, head);
+      else if (acceptedAt === this.#disconnects) this.#parse(socket, head);
+      else socket.destroy();
     };
     socket.on("data", onData);
   }
@@ -142,6 +158,7 @@ export class Inbound {
   }
 
   #parse(socket: Socket, head: Buffer): void {
+    this.#peerSockets.add(socket);
     const parser = new MessageParser();
     const onData = (chunk: Buffer): void => {
       const { messages, error } = parser.push(chunk);
@@ -206,6 +223,10 @@ export class Inbound {
     this.#options.onMessage(message);
     finish(202);
   }
+}
+
+function endpointsOf({ localAddress, remoteAddress, remotePort }: Socket): string {
+  return `${localAddress} ${remoteAddress} ${remotePort}`;
 }
 
 function isMessage(request: HttpMessage): boolean {

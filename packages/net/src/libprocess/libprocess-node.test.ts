@@ -176,6 +176,17 @@ test("disconnect closes peer connections in both directions, breaks only the pee
   expect(a.broken).toEqual([]);
 });
 
+test("of the connections that have sent nothing yet, disconnect closes only those of peers", async () => {
+  const a = await rig();
+  const [client, peer] = [connect(a.node.port, "127.0.0.1"), connect(a.node.port, "127.0.0.1")];
+  await fetch(`http://${a.node.address}/slow`); // Connections are accepted in order.
+  a.node.disconnect();
+  client.write("GET /slow HTTP/1.0\r\n\r\n");
+  peer.write("POST /y/m HTTP/1.1\r\nUser-Agent: libprocess/x@127.0.0.1:1\r\nLibprocess-From: x@127.0.0.1:1\r\n\r\n");
+  expect([String(await client.toArray()), await peer.toArray()]).toEqual([expect.stringContaining("200 OK"), []]);
+  expect(a.messages).toEqual([]);
+});
+
 test("after a broken link the next message opens a new connection", async () => {
   const [a, b] = [await rig(), await rig()];
   a.node.link(b.node.pid("x"));

@@ -11,6 +11,8 @@ export interface Coordinator {
   openStore(): Promise<Store>;
   /** Reads other programs' nodes, using the same session as the election. Available only with ZooKeeper. */
   readonly readNodes?: ReadNodes;
+  /** Returns how long the backend has been unreachable, or undefined while it is connected. */
+  readonly outageMs?: () => number | undefined;
   close(): Promise<void>;
 }
 

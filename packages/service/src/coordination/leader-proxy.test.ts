@@ -7,13 +7,13 @@ import { LeaderProxy } from "./leader-proxy.ts";
 
 /** @returns the standby's address */
 async function standbyOf(
-  leader: string | undefined,
+  leader: string | undefined | (() => string),
   own: () => RequestListener | undefined = () => undefined,
   readTimeoutMs = 60_000,
 ): Promise<string> {
   const proxy = new LeaderProxy({
     self: "m1:8080",
-    leader: () => leader,
+    leader: typeof leader === "function" ? leader : () => leader,
     urlOf: (to) => `http://${to}`,
     own,
     connectTimeoutMs: 5_000,
@@ -81,6 +81,34 @@ test.each([undefined, "m1:8080"])(
     expect(await answer.text()).toBe("mine");
   },
 );
+
+test("sends a write with its whole body to the next leader if the previous one refuses the connection", async () => {
+  const next = await serve((request, response) => void request.pipe(response));
+  let polls = 0;
+  const standby = await standbyOf(() => (++polls < 5 ? "127.0.0.1:1" : next));
+  const body = "x".repeat(200_000);
+  expect(await (await fetch(`${standby}/v2/apps`, { method: "POST", body })).text()).toBe(body);
+});
+
+test.each([
+  ["GET", null, 200, 2],
+  ["POST", "{}", 500, 1],
+  ["DELETE", null, 500, 1],
+])("repeats only a read after the leader has closed the connection: %s", async (method, body, status, expectedCount) => {
+  let count = 0;
+  const leader = await serve((_, response) => void (++count === 1 ? response.destroy() : response.end()));
+  const response = await fetch(`${await standbyOf(leader)}/v2/apps`, { method, body });
+  expect([response.status, count]).toEqual([status, expectedCount]);
+});
+
+test("serves a request that the previous leader has sent back, but ends a lasting loop", async () => {
+  let polls = 0;
+  const standby = await standbyOf("127.0.0.1:1", () => (++polls < 3 ? undefined : (_, response) => void response.end("mine")));
+  const afterRounds = async (count: number): Promise<string> =>
+    (await fetch(standby, { headers: { "X-Marathon-Via": Array(count).fill("1.1 m1:8080, 1.1 127.0.0.1:1").join() } })).text();
+  expect(await afterRounds(1)).toBe("mine");
+  expect(await afterRounds(5)).toContain("Detected proxying loop.");
+});
 
 test.each(Object.entries(badResponses))(
   "returns an error or aborts the response for a leader that %s",

@@ -1,7 +1,11 @@
+import type { ServerResponse } from "node:http";
+import { setTimeout as sleep } from "node:timers/promises";
 import { errorMessage } from "@mesolite/base/error-message";
 import { type Store, StoreError } from "@mesolite/coordination";
+import { isResponseClosed } from "@mesolite/net/node-internals";
 import type { Log } from "@mesolite/runtime";
 import type { Coordinator } from "./coordinator.ts";
+import { maxWaitMs, WaitingRequests } from "./waiting-requests.ts";
 
 /** One period of leadership, called a term: the work that a leader does until it loses leadership. */
 export interface Term {
@@ -37,6 +41,13 @@ const whatNext = "The process discards its in-memory state and rejoins the elect
 
 /** The delay before retrying after a failed attempt. */
 const retryMs = 1_000;
+/** A longer outage of the backend is a loss of its quorum rather than an election, so requests no longer wait for its end. */
+const maxElectionMs = 12_000;
+/** How long a leader that steps down lets the writes in progress finish. */
+const drainTimeoutMs = 2_000;
+const drainPollMs = 5;
+/** How long a stopping daemon still accepts requests, because other daemons and redirected clients learn of a new leader late. */
+const lingerMs = 500;
 
 /**
  * Takes part in leader election for as long as the daemon runs. When elected, the daemon begins a term (a period of leadership).
@@ -48,6 +59,8 @@ const retryMs = 1_000;
  * ACL, or a bug in the core.
  */
 export class Leadership<T extends Term> {
+  /** The requests that wait for a leader. */
+  readonly waiting = new WaitingRequests(() => this.#expectsLeader());
   readonly #parts: LeadershipParts<T>;
   #current: { readonly term: T; readonly release: () => Promise<void> } | undefined;
   #retry: NodeJS.Timeout | undefined;
@@ -57,6 +70,10 @@ export class Leadership<T extends Term> {
   #candidates: readonly Uint8Array[] = [];
   #attempt = 0;
   #stopped = false;
+  #isAbdicating = false;
+  #hasSuccessor = false;
+  /** The responses to the writes that the current term is processing. */
+  readonly #writes = new Set<ServerResponse>();
 
   constructor(parts: LeadershipParts<T>) {
     this.#parts = parts;
@@ -72,6 +89,35 @@ export class Leadership<T extends Term> {
     return this.#candidates;
   }
 
+  /** Whether this process is connected to the backend. Otherwise the leader that it knows may be stale. */
+  get isConnected(): boolean {
+    return this.#parts.coordinator.outageMs?.() === undefined;
+  }
+
+  /** Whether another candidate was available when this process began to stop. */
+  get hasSuccessor(): boolean {
+    return this.#hasSuccessor;
+  }
+
+  /**
+   * Returns the term if it can take a new request now. It takes no write while it may be about to end, because the outcome of that
+   * write would be unknown. A write that waits can still go to the next leader.
+   */
+  termFor(access: "read" | "write"): T | undefined {
+    if (this.#isAbdicating) return undefined;
+    if (access === "read") return this.term;
+    // A term that outlasts the wait has a long session, and queues the write itself.
+    const isInterrupted = (this.#parts.coordinator.outageMs?.() ?? Infinity) < maxWaitMs;
+    return this.#stopped || isInterrupted ? undefined : this.term;
+  }
+
+  /** Delays a planned end of the term until the response has been sent. */
+  trackWrite(response: ServerResponse): void {
+    if (isResponseClosed(response)) return;
+    this.#writes.add(response);
+    response.once("close", () => this.#writes.delete(response));
+  }
+
   async start(): Promise<void> {
     const { coordinator, onLeader } = this.#parts;
     this.#watch = await coordinator.membership.watchLeader(onLeader, (candidates) => (this.#candidates = candidates));
@@ -82,17 +128,36 @@ export class Leadership<T extends Term> {
   /** Gives up leadership and rejoins the election behind the waiting candidates. */
   abdicate(): void {
     this.#enqueue(async () => {
-      if (this.#current) await this.#deposed("it stepped down");
+      if (!this.#current) return;
+      this.#isAbdicating = true;
+      await this.#drainWrites();
+      await this.#deposed("it stepped down");
+      this.#isAbdicating = false;
     });
   }
 
+  /** Leaves the election. Requests that arrive meanwhile go to the next leader, if there is another candidate. */
   async stop(): Promise<void> {
     this.#stopped = true;
-    this.#watch?.stop();
+    this.#hasSuccessor = this.#candidates.length > 1 && this.isConnected;
+    if (!this.#hasSuccessor) this.#watch?.stop();
     clearTimeout(this.#retry);
     await this.#queue;
+    await this.#drainWrites();
     await this.#endTerm();
     await this.#resign();
+    if (!this.#hasSuccessor) return;
+    await sleep(lingerMs);
+    this.#watch?.stop();
+  }
+
+  #expectsLeader(): boolean {
+    return (!this.#stopped || this.#hasSuccessor) && (this.#parts.coordinator.outageMs?.() ?? 0) < maxElectionMs;
+  }
+
+  async #drainWrites(): Promise<void> {
+    const deadlineMs = performance.now() + drainTimeoutMs;
+    while (this.#writes.size > 0 && performance.now() < deadlineMs) await sleep(drainPollMs);
   }
 
   async #contend(): Promise<void> {
@@ -173,6 +238,7 @@ export class Leadership<T extends Term> {
   async #endTerm(): Promise<void> {
     const current = this.#current;
     this.#current = undefined;
+    this.#writes.clear();
     if (!current) return;
     await this.#tolerate("shut down the leader's components cleanly", () => current.term.end());
     await current.release();

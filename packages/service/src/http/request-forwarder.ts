@@ -1,6 +1,6 @@
 /** Forwards a request to another daemon. The caller chooses the headers in both directions, and so decides about credentials. */
 import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from "node:http";
-import { pipeline } from "node:stream";
+import { pipeline, Readable } from "node:stream";
 import { type Tls, undiciConnection } from "@mesolite/net";
 import type { Dispatcher } from "undici";
 
@@ -23,6 +23,11 @@ const hopByHop = new Set([
   "expect",
 ]);
 
+const connectErrors = ["ECONNREFUSED", "ETIMEDOUT", "EHOSTUNREACH", "ENETUNREACH", "UND_ERR_CONNECT_TIMEOUT"];
+const connectionErrors = new Set<unknown>([...connectErrors, "ECONNRESET", "EPIPE", "UND_ERR_SOCKET"]);
+/** The writes that may have reached another daemon. */
+const sent = new WeakSet<IncomingMessage>();
+
 export class RequestForwarder {
   readonly #connectTimeoutMs: number;
   readonly #tls: Tls | undefined;
@@ -38,19 +43,45 @@ export class RequestForwarder {
     this.#tls = tls;
   }
 
-  /** Streams the request's body. The caller must pass the result to `relayResponse` or `discardResponse`. */
+  /**
+   * Streams the request's body. The caller must pass the result to `relayResponse` or `discardResponse`. After an error for which
+   * `isRepeatable` is true, the request can be sent again.
+   */
   async send(incoming: IncomingMessage, forwarding: Forwarding): Promise<Dispatcher.ResponseData> {
     // Loaded lazily, because undici makes up half of a master's code and many daemons never forward a request.
     this.#pool ??= import("undici").then(
       ({ Agent }) => new Agent({ connect: undiciConnection(this.#connectTimeoutMs, { tls: this.#tls }) }),
     );
     const { method = "GET", url = "/" } = incoming;
-    return (await this.#pool).request({ method, path: url, body: mayHaveBody(incoming) ? incoming : null, ...forwarding });
+    return (await this.#pool).request({
+      method,
+      path: url,
+      body: mayHaveBody(incoming) ? lazyBody(incoming) : null,
+      ...forwarding,
+    });
   }
 
   async close(): Promise<void> {
     await (await this.#pool)?.destroy();
   }
+}
+
+/** Leaves the request untouched until there is a connection, because undici destroys the body of a request that fails. */
+function lazyBody(incoming: IncomingMessage): Readable {
+  async function* chunks(): AsyncGenerator<Buffer> {
+    sent.add(incoming);
+    yield* incoming;
+  }
+  return Readable.from(chunks(), { objectMode: false });
+}
+
+/** Whether the connection failed, and the request is a read or no byte of it was sent. */
+export function isRepeatable(incoming: IncomingMessage, error: unknown): boolean {
+  return !sent.has(incoming) && connectionErrors.has((error as { code?: unknown }).code);
+}
+
+export function isConnectError(error: unknown): boolean {
+  return connectErrors.includes((error as { code?: string }).code ?? "");
 }
 
 /** Streams a response with backpressure. If either side closes early, the other is closed too, so the client sees a truncation. */

@@ -35,6 +35,7 @@ export const zookeeperBackend: CoordinationBackend = {
       election,
       membership: new ZkMembership({ sessions, group: at(group) }),
       openStore: () => openZkStore({ sessions, root: at(state), fence: () => election.electionNode() }),
+      outageMs: () => sessions.outageMs,
       readNodes: (below) => readZkTree(sessions, at(below)),
       close,
     };
