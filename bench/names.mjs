@@ -7,6 +7,7 @@ export const names = [
   "idle",
   "quota",
   "failover",
+  "handover",
   "state",
   "responsiveness",
   "locks",

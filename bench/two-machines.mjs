@@ -49,8 +49,10 @@ export async function startCluster(flags) {
   const auth = `admin:${password}`;
   const { ca, marathon } = JSON.parse(await sh("cat $(find m0 -name context.json)"));
   return {
+    access: { auth, ca },
     loginCommand: `echo ${password} | ${/mesolite login .*/.exec(output)[0]} --principal admin --password-stdin`,
-    addSecondMachine: () => startMachine(1, ["join", [...output.matchAll(/sudo mesolite join (\S+)/g)][1][1]], []),
+    addSecondMachine: (role = "agent") =>
+      startMachine(1, ["join", [...output.matchAll(/sudo mesolite join (\S+)/g)][role === "master" ? 0 : 1][1]], []),
     agentPids: () => ips.map((_, index) => Number.parseInt(readFileSync(`m${index}/run/agent.pid`, "utf8"))),
     async api(path, body, method = body ? "POST" : "GET") {
       const options = { method, auth, ca, headers: { "Content-Type": "application/json" } };
