@@ -2,6 +2,7 @@
 import { composeServiceLabel } from "@mesolite/api";
 import { composeConfigsLabel, composeLimitedVolumesLabel, entrypointArgsLabel } from "@mesolite/base";
 import { keepKey } from "./anonymous-volumes.ts";
+import { portOfName } from "./declared-ports.ts";
 import type { ServiceSource } from "./field-positions.ts";
 import { appSegmentOf, type ComposeInput, idSegmentOf, loadProject, type Project } from "./load-project.ts";
 import type { ProjectPath } from "./local-files.ts";
@@ -11,6 +12,7 @@ import {
   entriesOf,
   field,
   ignoredText,
+  isMapping,
   jsonOf,
   needsNetworkText,
   optionalField,
@@ -20,9 +22,11 @@ import {
 import type { Node } from "./parse-tree.ts";
 import { portUsesOf } from "./port-uses.ts";
 import { type Problem, Problems } from "./problems.ts";
+import { projectRoutesOf, type ServiceRoutes } from "./project-routes.ts";
 import type { Handover, ProjectVolume } from "./project-volumes.ts";
+import { withLabelRoutes } from "./published-ports.ts";
 import { mentionedHosts, type References } from "./references.ts";
-import { beforeKillOf, commandOf, environmentOf, labelsOf, scaleOf } from "./service-fields.ts";
+import { beforeKillOf, commandOf, environmentOf, type Label, labelsOf, scaleOf } from "./service-fields.ts";
 import { type ServiceImage, serviceImageOf } from "./service-image.ts";
 import { parametersOfKeys } from "./service-keys.ts";
 import { lifecycleOf } from "./service-lifecycle.ts";
@@ -30,6 +34,8 @@ import { localVolumesOf, type ProjectSecret, type ServiceMounts, serviceMountsOf
 import { type NetworkMode, networkModeOf, serviceNetworksOf } from "./service-networks.ts";
 import { servicePortsOf } from "./service-ports.ts";
 import { sidecarFieldsOf } from "./service-sidecar.ts";
+import type { LabelRoutes } from "./traefik-routes.ts";
+import { traefikLabelsKey, translatedLabel } from "./translates-labels.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -40,6 +46,8 @@ export interface ConvertedProject {
   readonly sources: ReadonlyMap<string, ServiceSource>;
   /** By app ID. */
   readonly images: ReadonlyMap<string, ServiceImage>;
+  /** The routes from Traefik's labels, by app ID. */
+  readonly labelRoutes: ReadonlyMap<string, LabelRoutes>;
   readonly paths: readonly ProjectPath[];
   readonly handovers: readonly Handover[];
   /** The IDs of the deployed services whose profile is not active. The group has them as they are deployed. */
@@ -63,6 +71,7 @@ interface Draft {
   readonly image: string;
   readonly chosenImage: ServiceImage | undefined;
   readonly mode: NetworkMode;
+  readonly labels: ReadonlyMap<string, Label>;
   readonly app: Fields;
   readonly source: ServiceSource;
   readonly mounts: ServiceMounts | undefined;
@@ -92,15 +101,21 @@ function convertProject(project: Project): Omit<ConvertedProject, "input"> {
   checkNames(drafts, project);
   if (!project.network) checkWithoutNetwork(drafts, project);
   const networks = project.network && serviceNetworksOf(drafts, project);
+  const routes = projectRoutesOf(drafts, project);
+  const labelRoutes = new Map<string, LabelRoutes>();
   const apps = drafts.map((draft) => {
-    const app = problems.attempt(() => withImageHosts(appOf(draft, drafts, networks?.get(draft.name), project), draft, project));
+    const own = routes.get(draft.name);
+    if (own?.ofLabels) labelRoutes.set(String(draft.app["id"]), own.ofLabels);
+    const app = problems.attempt(() =>
+      withImageHosts(appOf(draft, drafts, networks?.get(draft.name), own, project), draft, project),
+    );
     problems.budget.spendOnJson(draft.node, app);
     return app ?? {};
   });
   const inactive = inactiveAppsOf(project);
   const secrets = new Map<string, ProjectSecret>();
-  for (const { node, mounts } of drafts) {
-    for (const secret of mounts?.stored ?? []) {
+  for (const { name, node, mounts } of drafts) {
+    for (const secret of [...(mounts?.stored ?? []), ...(routes.get(name)?.secrets ?? [])]) {
       if (Buffer.compare(secret.value, secrets.get(secret.name)?.value ?? secret.value) !== 0)
         problems.error(node, `two different files would be stored as the secret ${secret.name}; rename one of them`);
       secrets.set(secret.name, secret);
@@ -109,6 +124,7 @@ function convertProject(project: Project): Omit<ConvertedProject, "input"> {
   const group = {
     ...extensionOf(root, ["apps", "pods", "groups"], problems),
     paths: undefined,
+    [traefikLabelsKey]: undefined,
     id,
     apps: [...apps, ...inactive],
   };
@@ -118,6 +134,7 @@ function convertProject(project: Project): Omit<ConvertedProject, "input"> {
     group: JSON.parse(JSON.stringify(group)) as typeof group,
     secrets: [...secrets.values()],
     sources,
+    labelRoutes,
     images: new Map(drafts.flatMap(({ app, chosenImage }) => (chosenImage ? [[String(app["id"]), chosenImage]] : []))),
     paths: drafts.flatMap(({ mounts }) => mounts?.paths ?? []),
     handovers,
@@ -166,12 +183,13 @@ function draftOf(name: string, node: Node, project: Project, volumes: ReadonlyMa
   const lifecycle = lifecycleOf(name, node, project, mounts?.lenders);
   const { check, dependencies } = lifecycle;
   const mode = read(() => networkModeOf(node, project)) ?? (project.network ? "cluster" : "bridge");
-  const labels = read(() => labelsOf(node, project)) ?? {};
+  const labels = read(() => labelsOf(node, project)) ?? new Map<string, Label>();
+  const labelTexts = Object.fromEntries([...labels].map(([key, { text }]) => [key, text]));
   const parameters = [
     ...(entrypoint === undefined ? [] : [["entrypoint", entrypoint, node] as const]),
     ...ofKeys,
     // Programs that watch the Docker socket read the labels of containers. The agent reserves its own prefix.
-    ...Object.entries(labels)
+    ...Object.entries(labelTexts)
       .filter(([key]) => !key.startsWith("mesolite."))
       .map(([key, value]) => ["label", `${key}=${value}`, node] as const),
     ...lifecycle.parameters,
@@ -198,7 +216,7 @@ function draftOf(name: string, node: Node, project: Project, volumes: ReadonlyMa
     beforeKill: read(beforeKillOf),
     tty: flag("tty"),
     labels: {
-      ...labels,
+      ...labelTexts,
       ...chosenImage?.labels,
       ...scaleLabels,
       [composeServiceLabel]: name,
@@ -213,15 +231,38 @@ function draftOf(name: string, node: Node, project: Project, volumes: ReadonlyMa
   const checked = mentionedHosts({ env: new Map(), texts: [check?.command.value ?? ""] });
   const own = [hosts.get(name.toLowerCase()), checked.get("localhost"), checked.get("127.0.0.1")].flatMap((ports) => ports ?? []);
   const source = { node, parameters: parameters.map(([, , origin]) => origin), volumes: mounts?.volumeNodes ?? [] };
-  return { name, node, image, chosenImage, mode, app, source, mounts, dependencies, hosts: hosts.set(name.toLowerCase(), own) };
+  return {
+    name,
+    node,
+    image,
+    chosenImage,
+    mode,
+    labels,
+    app,
+    source,
+    mounts,
+    dependencies,
+    hosts: hosts.set(name.toLowerCase(), own),
+  };
 }
 
 /** @param networks undefined unless the service is on the cluster network */
-function appOf(draft: Draft, drafts: readonly Draft[], networks: readonly object[] | undefined, project: Project): Fields {
+function appOf(
+  draft: Draft,
+  drafts: readonly Draft[],
+  networks: readonly object[] | undefined,
+  routes: ServiceRoutes | undefined,
+  project: Project,
+): Fields {
   const { cluster, network, problems } = project;
   const { node, image, mode } = draft;
-  const app = networks ? { ...draft.app, networks } : draft.app;
-  const extension = { ...extensionOf(node, ["id"], problems), [keepKey]: undefined };
+  const { explicit, ofLabels, uses = [] } = routes ?? {};
+  const app = merged(draft.app, { ...(networks && { networks }), labels: { [translatedLabel]: ofLabels && "true" } });
+  const extension = {
+    ...extensionOf(node, ["id"], problems),
+    [keepKey]: undefined,
+    ...(explicit !== undefined && { expose: explicit }),
+  };
   if (mode === "shared") return merged(merged(app, { container: { portMappings: [] } }), extension);
   const published = field(node, "ports");
   if (mode === "host" || mode === "none") {
@@ -231,15 +272,20 @@ function appOf(draft: Draft, drafts: readonly Draft[], networks: readonly object
   }
   const appId = String(draft.app["id"]);
   const onNetwork = networks && {
-    uses: portUsesOf(merged(app, extension)),
+    uses: [...portUsesOf(merged(app, extension)), ...uses.filter((use) => portOfName(use) === undefined)],
     deployed: cluster?.apps.get(appId),
     keepsHostPorts: network?.isFirstStep === true && network.isolation === true,
   };
+  const routed = uses.flatMap((use) => portOfName(use) ?? []);
   const { portMappings, expose = [] } =
     problems.attempt(() =>
-      servicePortsOf(node, { appId, cluster, image, references: referencesTo(draft, drafts), onNetwork }, problems),
+      servicePortsOf(node, { appId, cluster, image, references: referencesTo(draft, drafts), routed, onNetwork }, problems),
     ) ?? {};
-  return merged(merged(app, { container: { portMappings }, expose: unlessEmpty(expose) }), extension);
+  if (published && ofLabels?.isProtected && explicit === undefined) {
+    const result = expose.some(({ host }) => host) ? ", so port 80 is not published" : "";
+    problems.warn(published, `the access rules of Traefik's labels do not apply to published ports${result}`);
+  }
+  return merged(merged(app, { container: { portMappings }, expose: unlessEmpty(withLabelRoutes(expose, ofLabels)) }), extension);
 }
 
 /** The first launch creates the volumes, and would tie the service to its agent even if that agent cannot get the image. */
@@ -330,7 +376,6 @@ function extensionOf(node: Node, reserved: readonly string[], problems: Problems
 
 /** Merges mappings by key. Any other value replaces the earlier one. */
 function merged(base: Fields, override: Fields): Fields {
-  const isMapping = (value: unknown): value is Fields => typeof value === "object" && value !== null && !Array.isArray(value);
   const entries = Object.entries(override).map(([key, value]): [string, unknown] => {
     const earlier = base[key];
     return [key, isMapping(earlier) && isMapping(value) ? merged(earlier, value) : value];

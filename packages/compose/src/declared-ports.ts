@@ -31,6 +31,12 @@ export function portName(port: number): string {
   return `port-${port}`;
 }
 
+/** The inverse of `portName`. */
+export function portOfName(name: unknown): number | undefined {
+  const port = Number(typeof name === "string" ? /^port-([1-9]\d*)$/.exec(name)?.[1] : undefined);
+  return port <= 65_535 ? port : undefined;
+}
+
 export function declaredPortsOf(
   service: Node,
   key: "ports" | "expose",

@@ -6,7 +6,7 @@ import type { Position } from "./problems.ts";
 /** The keys of a service that the other fields come from, in order of precedence. */
 const keysOfField: Readonly<Record<string, readonly string[]>> = {
   networks: ["network_mode", "networks"],
-  expose: ["ports"],
+  expose: ["ports", "labels"],
   labels: ["labels"],
   cpus: ["deploy", "cpus"],
   gpus: ["gpus", "deploy"],

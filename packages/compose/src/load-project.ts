@@ -36,7 +36,14 @@ export interface NetworkState {
   readonly granted?: readonly string[];
 }
 
-interface ClusterState {
+export interface RoutingState {
+  /** Whether Marathon predates the access rules of `expose`, and would serve a route without them. */
+  readonly ignoresAccessRules?: boolean;
+  /** The ID of an app outside the project that runs Traefik, and can reach a service with its labels. */
+  readonly traefikApp?: string | undefined;
+}
+
+interface ClusterState extends RoutingState {
   /** The deployed apps of the project, by ID. */
   readonly apps: ReadonlyMap<string, DeployedApp>;
   readonly volumes: readonly Volume[];

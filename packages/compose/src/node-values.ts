@@ -138,6 +138,10 @@ export function jsonOf(node: Node): unknown {
   return node.isPlain && /^(true|false|-?(0|[1-9]\d{0,14})(\.\d+)?)$/.test(node.text) ? JSON.parse(node.text) : node.text;
 }
 
+export function isMapping(json: unknown): json is Readonly<Record<string, unknown>> {
+  return typeof json === "object" && json !== null && !Array.isArray(json);
+}
+
 export const ignoredText = "not supported, and ignored";
 export const needsNetworkText = "ignored without the cluster network";
 

@@ -17,6 +17,7 @@ import { isOfferedPort, needsClientAddress, type PortOwner, wantsDirect } from "
 import type { ComposeInput } from "./load-project.ts";
 import { field, optionalField, textOf } from "./node-values.ts";
 import { InvalidValue, type Position, type Problem, Problems } from "./problems.ts";
+import type { LabelRoutes } from "./traefik-routes.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -24,6 +25,7 @@ type Fields = Readonly<Record<string, unknown>>;
 interface Converted {
   readonly group: { readonly apps: readonly Fields[] };
   readonly sources: ReadonlyMap<string, ServiceSource>;
+  readonly labelRoutes: ReadonlyMap<string, LabelRoutes>;
   readonly input: ComposeInput;
 }
 
@@ -70,6 +72,12 @@ export function exposureOf(listen: ListenPorts, target: number, { isRoute, direc
   if (direct) return { listen: listenText(listen), direct, port: portName(target) };
   const entry = isRoute ? { host: "*" } : isPlainPort(listen) ? { listenPort: listen.port } : { listen: listenText(listen) };
   return { ...entry, port: portName(target) };
+}
+
+/** Omits the route of port 80 if the labels have the same route, or an access rule that it would bypass. */
+export function withLabelRoutes(published: readonly Exposure[], routes: LabelRoutes | undefined): readonly Exposure[] {
+  const isReplaced = routes?.isProtected || routes?.expose.some(({ host, path }) => host === "*" && path === undefined);
+  return [...published.filter(({ host }) => host === undefined || !isReplaced), ...(routes?.expose ?? [])];
 }
 
 function publishedPortsOf({ group, sources, input: { cluster } }: Converted): PublishedPort[] {
@@ -143,7 +151,8 @@ export function withPlannedPorts(
       );
   }
   const apps = project.group.apps.map((app) => {
-    const [{ expose: _, ...rest }, expose] = [app, exposures.get(app["id"])];
+    const [{ expose: _, ...rest }, published] = [app, exposures.get(app["id"])];
+    const expose = published && withLabelRoutes(published, project.labelRoutes.get(String(app["id"])));
     return expose ? { ...rest, ...(expose.length > 0 && { expose }) } : app;
   });
   return { apps, problems: problems.sorted() };

@@ -77,15 +77,22 @@ export function environmentOf(service: Node, project: Project): Map<string, stri
   return env;
 }
 
-export function labelsOf(service: Node, project: Project): Record<string, string> {
-  const labels = new Map<string, string>();
+export function labelsOf(service: Node, project: Project): ReadonlyMap<string, Label> {
+  const texts = new Map<string, string>();
   for (const item of itemsOf(field(service, "label_file"))) {
     const text = readText(project.readFile, pathOf(item), item);
-    parseEnvFile(pathOf(item), text, variablesAt(item, project), project.problems, false, labels);
+    parseEnvFile(pathOf(item), text, variablesAt(item, project), project.problems, false, texts);
   }
+  const position = field(service, "label_file") ?? service;
+  const labels = new Map([...texts].map(([name, text]) => [name, { text, position }]));
   const entries = [service, field(service, "deploy")].flatMap((node) => entriesOf(optionalField(node, "labels", pairsOf)));
-  for (const [name, node] of entries) labels.set(name, node.kind === "null" ? "" : textOf(node));
-  return Object.fromEntries(labels);
+  for (const [name, node] of entries) labels.set(name, { text: node.kind === "null" ? "" : textOf(node), position: node });
+  return labels;
+}
+
+export interface Label {
+  readonly text: string;
+  readonly position: Node;
 }
 
 /** Converts `pre_stop`. */

@@ -284,6 +284,13 @@ function inlineContent(declaration: Node, project: Project): Uint8Array {
   throw new InvalidValue(declaration, 'needs "file", "environment", "content" or "external: true"');
 }
 
+/** Returns undefined if the top-level key `secrets` does not declare the secret. @throws InvalidValue */
+export function declaredSecretOf(key: string, project: Project): StoredFile | undefined {
+  const declaration = field(field(project.root, "secrets"), key);
+  const name = declaration && externalName(declaration, key);
+  return name === undefined ? declaration && storedFile(declaration, "secrets", key, project) : { name };
+}
+
 function storedFile(declaration: Node, type: string, key: string, project: Project): StoredFile {
   const file = field(declaration, "file");
   const value = file ? readBytes(project.readFile, pathOf(file), file) : inlineContent(declaration, project);

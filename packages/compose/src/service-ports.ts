@@ -2,7 +2,7 @@
  * The port mappings of a service. On the cluster network, services reach all of each other's ports without them. Otherwise they
  * reach only the ports that are mapped to a host port and a virtual IP, so ports that the file does not declare are inferred.
  */
-import { publishedProtocolLabel } from "@mesolite/api";
+import { type Exposure, publishedProtocolLabel } from "@mesolite/api";
 import { declaredPortsOf, maxPorts, type Port, portName } from "./declared-ports.ts";
 import { isOfferedPort, type PortOwner } from "./host-ports.ts";
 import { imagePortsOf } from "./image-ports.ts";
@@ -16,12 +16,14 @@ import type { References } from "./references.ts";
 
 interface ServicePorts {
   readonly portMappings: readonly object[];
-  readonly expose: readonly object[];
+  readonly expose: readonly Exposure[];
 }
 
 interface PortSources extends PortOwner {
   readonly image: string;
   readonly references: References;
+  /** The TCP ports that Traefik's labels and `forwardAuth` name. */
+  readonly routed: readonly number[];
   /** Present if the service is on the cluster network. */
   readonly onNetwork:
     | { readonly uses: readonly PortUse[]; readonly deployed: DeployedApp | undefined; readonly keepsHostPorts: boolean }
@@ -39,7 +41,8 @@ export function servicePortsOf(service: Node, sources: PortSources, problems: Pr
   const { onNetwork } = sources;
   const published = declaredPortsOf(service, "ports", onNetwork !== undefined, problems);
   const declared = [...published, ...declaredPortsOf(service, "expose", onNetwork !== undefined, problems)];
-  const wanted = [...declared, ...inferredPorts(service, declared, sources, problems)];
+  const routed = sources.routed.toSorted((a, b) => a - b).map((target) => ({ target, protocol: "tcp" }));
+  const wanted = [...declared, ...inferredPorts(service, declared, sources, problems), ...routed];
   const ofFile = protocolsByPort(wanted);
   if (ofFile.size > maxPorts) throw new InvalidValue(service, `has ${ofFile.size} ports, but the limit is ${maxPorts}`);
   const protocols = protocolsByPort([...wanted, ...keptPorts(onNetwork?.deployed)]);

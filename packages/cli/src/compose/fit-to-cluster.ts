@@ -13,6 +13,7 @@ import { chooseNetwork } from "./choose-network.ts";
 import { requireOwnGroup } from "./deploy-project.ts";
 import { fitPorts } from "./fit-ports.ts";
 import { convertReporting } from "./read-compose.ts";
+import { routingStateOf } from "./routing-state.ts";
 
 /** Enough for an image of several gigabytes on a slow link. */
 const defaultTimeoutMs = 30 * 60_000;
@@ -32,6 +33,7 @@ export async function fitToCluster(
   const apps = new Map((await requireOwnGroup(file, project, marathon))?.apps?.map((app) => [app.id, app]));
   const { network: chosen, notes } = await chooseNetwork(file, project, apps, marathon);
   const network = chosen && project.hasNetworksKey ? { ...chosen, granted: await grantedNetworks(group.id, marathon) } : chosen;
+  const routing = await routingStateOf(file, group, marathon);
   const inspector = new AgentInspector(marathon, timeoutMs);
   const inspectorOf = (id: string): Inspect => {
     const deployed = apps.get(id);
@@ -46,7 +48,7 @@ export async function fitToCluster(
   ]);
   if (!isSecondStep) for (const note of notes) writeErr(`${file}: ${note}\n`);
   const fitted = convertReporting(
-    { ...input, ...mounts, network, cluster: { apps, volumes, images, pins, isOlderRelease } },
+    { ...input, ...mounts, network, cluster: { apps, volumes, images, pins, isOlderRelease, ...routing } },
     isSecondStep,
   );
   for (const { from, to } of fitted.handovers)
