@@ -23,7 +23,10 @@ export function matchesOfRule(rule: string): readonly RuleMatch[] {
   let isValid = true;
   const take = (token: string): boolean => tokens.at(-1) === token && tokens.pop() !== undefined;
   const need = (token: string): boolean => (isValid &&= take(token));
-  const limited = (matches: RuleMatch[]): RuleMatch[] => ((isValid &&= matches.length <= maxMatches) ? matches : []);
+  const limited = (matches: RuleMatch[]): RuleMatch[] => {
+    isValid &&= matches.length <= maxMatches;
+    return isValid ? matches : [];
+  };
 
   function anyOf(): RuleMatch[] {
     const first = allOf();
