@@ -1,6 +1,7 @@
 /** Two proxies get their certificates from Marathon, which orders them from Pebble. The apps have no instances, so no master runs. */
+import { execFileSync } from "node:child_process";
 import { once } from "node:events";
-import { readdirSync, readFileSync, statSync } from "node:fs";
+import { readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { createServer, get } from "node:http";
 import { join } from "node:path";
 import { connect } from "node:tls";
@@ -13,7 +14,7 @@ import { startProxy } from "../../packages/proxy-server/src/start-proxy.ts";
 import { silentLog } from "../../packages/runtime/src/index.ts";
 import { parseDaemonFlags } from "../../packages/service/src/define-service.ts";
 import { eventually } from "../support/eventually.ts";
-import { onMachineWith } from "../support/needs.ts";
+import { need, onMachineWith } from "../support/needs.ts";
 import { startPebble } from "../support/pebble.ts";
 import { freePorts, scratchDir } from "../support/scratch.ts";
 import { testCa, testPem } from "../support/test-certificates.ts";
@@ -27,7 +28,8 @@ async function startCluster(validitySeconds: number) {
   const pebble = await startPebble(scratch.path, challengePort, validitySeconds);
   onTestFinished(pebble.stop);
   const flags = ["--http_port", String(port), ...pebble.marathonFlags];
-  const newMarathon = () => startMarathon(marathonOptions(join(scratch.path, "marathon"), "127.0.0.1:1", flags));
+  const newMarathon = (more: readonly string[] = []) =>
+    startMarathon(marathonOptions(join(scratch.path, "marathon"), "127.0.0.1:1", [...flags, ...more]));
   let marathon = await newMarathon();
   onTestFinished(() => marathon.stop());
   const newProxy = (i: number) => {
@@ -81,10 +83,10 @@ async function startCluster(validitySeconds: number) {
       await proxies[i].stop();
       proxies[i] = await newProxy(i);
     },
-    whileMarathonIsDown: async (act: () => Promise<void> | void) => {
+    whileMarathonIsDown: async (act: () => Promise<void> | void, moreFlags?: readonly string[]) => {
       await marathon.stop();
       await act();
-      marathon = await newMarathon();
+      marathon = await newMarathon(moreFlags);
       await eventually("Marathon leads", () => client.info());
     },
   };
@@ -150,3 +152,47 @@ test("a certificate is renewed, and a failed renewal keeps the old one and backs
   await newCertificate("shop.test");
   await eventually("the problem is gone", async () => (await status()).problem === undefined);
 });
+
+test(
+  "lego orders and renews a wildcard once the provider, the domain, the grant and the credentials are right",
+  { tags: ["slow"] },
+  async (context) => {
+    need(context, "lego");
+    const { dir, pebble, network, expose, status, newCertificate, ...cluster } = await startCluster(10);
+    const [hook, acls] = [join(dir, "hook"), join(dir, "acls.json")];
+    const script = `[ $TOKEN = correct ] || exit 7; cd ${pebble.zoneDir}; case $1 in present) printf %s "$3" > $2;; *) rm $2;; esac`;
+    writeFileSync(hook, `#!/bin/sh\n${script}`, { mode: 0o700 });
+    const fetch_certificate_keys = [{ principals: { type: "ANY" }, proxy_groups: { type: "ANY" } }];
+    const grant = (hosts?: string[]) =>
+      writeFileSync(acls, JSON.stringify({ fetch_certificate_keys, app_policies: [{ apps: ["/web"], users: ["%"], hosts }] }));
+    // The test has no authoritative name server on port 53.
+    const noCheck = execFileSync("lego", ["--help"]).includes("disable-cp") ? "--dns.disable-cp" : "--dns.propagation.wait=1ms";
+    const configure = (domain: string, token: string) =>
+      cluster.whileMarathonIsDown(() => {}, [
+        `--acls=${acls}`,
+        "--acme_dns_provider=exec",
+        `--acme_dns_domains=${domain}`,
+        `--acme_dns_environment=EXEC_PATH=${hook}\nEXEC_POLLING_INTERVAL=1\nTOKEN=${token}`,
+        `--acme_dns_options=--dns.resolvers=127.0.0.1:${pebble.dnsPort} ${noCheck}`,
+      ]);
+    const problem = () => expect.poll(async () => (await status()).problem, { timeout: 30_000 });
+
+    await expose("*.shop.test", "acme");
+    await problem().toContain("needs a DNS provider");
+    grant();
+    await configure("op.test", "correct");
+    await problem().toContain("not enabled for shop.test");
+    await configure("shop.test", "wrong");
+    await problem().toContain("is not granted");
+    expect(pebble.orders()).toBe(0);
+    grant(["%.shop.test"]);
+    await problem().toMatch(/lego failed.*exit status 7/);
+
+    await configure("shop.test", "correct");
+    await newCertificate("b.shop.test", await newCertificate("a.shop.test"));
+    expect([pebble.accounts(), network.challenges]).toEqual([1, 0]);
+    grant();
+    await problem().toContain("is not granted");
+    await eventually("the record is removed", () => readdirSync(pebble.zoneDir).length === 0);
+  },
+);

@@ -56,6 +56,7 @@ const missing = {
   zsh: () => (spawnSync("zsh", ["--version"]).status === 0 ? undefined : "needs zsh (package zsh)"),
   fish: () => (spawnSync("fish", ["--version"]).status === 0 ? undefined : "needs fish (package fish)"),
   dig: () => (spawnSync("dig", ["-v"]).status === 0 ? undefined : "needs dig (package bind9-dnsutils)"),
+  lego: () => (spawnSync("lego", ["--version"]).status === 0 ? undefined : "needs the ACME client lego (package lego)"),
   pebble: () => (existsSync("/usr/bin/pebble") ? undefined : "needs the ACME test server Pebble (package pebble)"),
   prometheus: () =>
     ["prometheus", "promtool"].every((name) => spawnSync(name, ["--version"]).status === 0)

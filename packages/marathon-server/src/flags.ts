@@ -177,6 +177,30 @@ export const marathonFlags = [
     undefined,
     "PEM file with the CA certificates to trust for --acme_directory. Default: the machine's",
   ),
+  flag(
+    "acme_dns_provider",
+    "string",
+    undefined,
+    "DNS provider of lego for wildcard certificates, such as route53, or exec for a hook. Requires the program lego and --acme_dns_domains",
+  ),
+  flag(
+    "acme_dns_domains",
+    "list",
+    undefined,
+    "Comma-separated domains for which Marathon may order wildcard certificates. Each includes its subdomains",
+  ),
+  flag(
+    "acme_dns_environment",
+    "content",
+    undefined,
+    "Credentials and settings of the DNS provider as NAME=VALUE lines, or the path of a file with them",
+  ),
+  flag(
+    "acme_dns_options",
+    "string",
+    undefined,
+    "DNS options for lego, separated by spaces, such as --dns.resolvers=192.0.2.1:53",
+  ),
 
   // Storage and high availability
   flag(

@@ -54,6 +54,7 @@ export { storeKeys } from "./store-keys.ts";
 export { sandboxOfTask } from "./model/task-id.ts";
 export { ServiceTable } from "./services/service-table.ts";
 export { watcherName } from "./services/watchers.ts";
+export { wildcardDenial } from "./permissions/forbidden-wildcard.ts";
 export { forbiddenToWatch } from "./permissions/permissions.ts";
 export { endpointsOf } from "./services/endpoints-of.ts";
 export { type ArtifactAction, forbiddenArtifact, forbiddenArtifactFetch } from "./permissions/artifact-access.ts";

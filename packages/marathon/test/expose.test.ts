@@ -100,7 +100,7 @@ describe("validation", () => {
     [{ ...shop, group: "a,b" }, /^\/expose\/group: must be one name/],
     [{ ...shop, tls: true }, /^\/expose\/tls: .*expected one of: acme/],
     [{ ...shop, tls: { secret: "../x" } }, /^\/expose\/tls\/secret: a secret name must/],
-    [{ host: "*.example.com", tls: "acme" }, /^\/expose\/tls: .* wildcard/],
+    [{ host: "*", tls: "acme" }, /^\/expose\/tls: .* the host "\*"/],
     [{ listenPort: 80, tls: "acme" }, /^\/expose\/tls: requires "host"/],
     [{ listenPort: 80, sticky: true }, /^\/expose\/sticky: requires "mode": "http"/],
     [[shop, { listenPort: 0 }], /^\/expose\(1\)\/listenPort: error.min/],

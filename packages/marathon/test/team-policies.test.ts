@@ -321,3 +321,26 @@ it("names all that a Compose project lacks, with one command that grants it", ()
     "mesolite team set eng --host-path /old --host-path /srv/a --host-path /srv/b --docker-parameter pid=host --docker-parameter cap-add=SYS_ADMIN",
   ]);
 });
+
+describe("a wildcard certificate from ACME", () => {
+  const expose = { host: "*.eng.test", path: "/a", tls: "acme" };
+  const denied = refusal("*.eng.test is not granted to the team eng");
+
+  it.each([
+    [undefined, denied],
+    [["%.eng.test/a"], denied],
+    [["eng.test", "%.a.eng.test"], { status: 403 }],
+    [["%.eng.test"], { status: 201 }],
+    [["%.test"], { status: 201 }],
+  ])("needs a grant of the whole domain: %j", (hosts, response) => {
+    expect(teams(policies({ hosts })).ann("POST", "/v2/apps", web({ expose }))).toMatchObject(response);
+  });
+
+  it("stays with its app after the grant is withdrawn, but reaches no other proxies", () => {
+    const { ann, setAcls } = teams(policies({ hosts: ["%.eng.test"] }));
+    ann("POST", "/v2/apps", web({ expose }));
+    setAcls(policies());
+    expect(ann("PATCH", "/v2/apps/eng/web?force=true", { instances: 2 }).status).toBe(200);
+    expect(ann("PATCH", "/v2/apps/eng/web?force=true", { expose: { ...expose, group: "own" } })).toMatchObject(denied);
+  });
+});

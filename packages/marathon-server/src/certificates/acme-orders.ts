@@ -1,18 +1,21 @@
-import { generateKeyPairSync } from "node:crypto";
+import { createHmac, generateKeyPairSync } from "node:crypto";
 import { errorMessage, oneLine } from "@mesolite/base";
 import type { AcmeAccount, AcmeChange, AcmeHost } from "@mesolite/marathon";
 import type { Log } from "@mesolite/runtime";
 import type { SecretBox } from "@mesolite/service";
 import { AcmeConnection, AcmeError, thumbprintOf } from "./acme-connection.ts";
-import type { AcmeOptions } from "../acme-options.ts";
+import type { AcmeDnsOptions, AcmeOptions } from "../acme-options.ts";
 import { accountFreeAtMs, renewalTimeMs, retryDelayMs, withOrderAt } from "./acme-schedule.ts";
 import { completeOrder, createOrder } from "./complete-order.ts";
 import { acmeLabels, decryptText, encryptText } from "./encrypted-text.ts";
+import { orderWithLego } from "./order-with-lego.ts";
 import { hostProblem, parseCertificate, type ParsedCertificate } from "./parse-certificate.ts";
 import { RenewalWindows } from "./renewal-windows.ts";
 
 /** Each order sends about one request per second, and Let's Encrypt limits the request rate of a client. */
 const maxConcurrentOrders = 4;
+/** These can take many minutes, so they have a separate limit. */
+const maxConcurrentWildcards = 2;
 
 export interface AcmeOrdersParts {
   readonly options: AcmeOptions;
@@ -31,6 +34,9 @@ export class AcmeOrders {
   readonly #parts: AcmeOrdersParts;
   readonly #accountKey: string;
   readonly #running = new Set<string>();
+  readonly #runningWildcards = new Set<string>();
+  /** Keyed with the account key, so that it reveals nothing about the credentials. */
+  readonly #dnsDigest: string;
   #orderTimesMs: readonly number[];
   #connection: Promise<AcmeConnection> | undefined;
   /** The JWK thumbprint (RFC 7638) of the account key. It is public, and proxies need it to respond to challenges. */
@@ -43,6 +49,9 @@ export class AcmeOrders {
     const { box, account, onFinished, signal, log } = parts;
     this.#accountKey = (account && decryptText(box, account.key, acmeLabels.account)) ?? newKey();
     this.#orderTimesMs = account?.orderTimesMs ?? [];
+    this.#dnsDigest = createHmac("sha256", this.#accountKey)
+      .update(JSON.stringify([parts.options.dns]))
+      .digest("base64url");
     this.thumbprint = thumbprintOf(this.#accountKey);
     this.windows = new RenewalWindows({
       fetch: async (id) => (await this.#connect()).renewalInfo(id),
@@ -53,7 +62,13 @@ export class AcmeOrders {
   }
 
   isRunning(host: string): boolean {
-    return this.#running.has(host);
+    return this.#running.has(host) || this.#runningWildcards.has(host);
+  }
+
+  /** A failure with other DNS settings does not count, so corrected credentials take effect immediately. */
+  withoutStaleFailure(record: AcmeHost): AcmeHost {
+    const isStale = record.host.startsWith("*") && record.failure?.dnsDigest !== this.#dnsDigest;
+    return isStale ? { ...record, failure: undefined } : record;
   }
 
   /** The earliest time at which the account's rate limit allows a new order. */
@@ -64,12 +79,15 @@ export class AcmeOrders {
   /** Starts or resumes an order, unless a limit is reached. */
   start(record: AcmeHost): void {
     const { host } = record;
-    if (this.#running.size >= maxConcurrentOrders || this.#running.has(host) || Date.now() < this.freeAtMs) return;
-    this.#running.add(host);
-    void this.#run(record)
+    const [running, limit] = host.startsWith("*")
+      ? [this.#runningWildcards, maxConcurrentWildcards]
+      : [this.#running, maxConcurrentOrders];
+    if (running.size >= limit || running.has(host) || Date.now() < this.freeAtMs) return;
+    running.add(host);
+    void this.#run(this.withoutStaleFailure(record))
       .catch(() => {}) // The failure could not be stored. The next check or the next leader resumes the order.
       .finally(() => {
-        this.#running.delete(host);
+        running.delete(host);
         this.#parts.onFinished();
       });
   }
@@ -81,7 +99,8 @@ export class AcmeOrders {
     const label = acmeLabels.host(host);
     let order = stored.order?.directory === directory ? stored.order : undefined;
     const save = (record: AcmeHost): Promise<void> => store({ kind: "host", host, record });
-    try {
+    const dns = host.startsWith("*") ? options.dns : undefined;
+    const orderByHttp = async (): Promise<string> => {
       let key = order && decryptText(box, order.key, label);
       if (order === undefined || key === undefined) {
         key = newKey();
@@ -93,7 +112,10 @@ export class AcmeOrders {
         await save({ ...stored, order });
       } else log.info(`Resuming the order of a certificate for ${host}`);
       const chain = await completeOrder(await this.#connect(), { url: order.url, host, key }, signal);
-      const parsed = parseCertificate(`${chain}\n${key}`);
+      return `${chain}\n${key}`;
+    };
+    try {
+      const parsed = parseCertificate(await (dns ? this.#orderByDns(stored, dns) : orderByHttp()));
       const problem = parsed.ok ? hostProblem(parsed.value, host) : parsed.error;
       if (!parsed.ok || problem !== undefined) throw new AcmeError(`the CA's response is not usable: ${problem}`, true);
       const { pem, expiresAtMs } = parsed.value;
@@ -109,8 +131,18 @@ export class AcmeOrders {
       const retryAtMs = Date.now() + retryDelayMs(count, reported?.retryAfterMs, leftMs);
       const message = oneLine(errorMessage(error), 600);
       log.warn(`Failed to obtain a certificate for ${host}: ${message}. Retrying at ${new Date(retryAtMs).toISOString()}`);
-      await save({ ...stored, order: reported?.isFinal ? undefined : order, failure: { directory, message, count, retryAtMs } });
+      const failure = { directory, message, count, retryAtMs, dnsDigest: dns && this.#dnsDigest };
+      await save({ ...stored, order: reported?.isFinal ? undefined : order, failure });
     }
+  }
+
+  async #orderByDns(stored: AcmeHost, dns: AcmeDnsOptions): Promise<string> {
+    const { options, signal, log } = this.#parts;
+    const { host, failure } = stored;
+    await this.#beginOrder(host);
+    // lego fails if the CA rejects `replaces`, so every other retry is an ordinary order.
+    const replaces = (failure?.count ?? 0) % 2 === 0 ? this.#replaced(stored)?.pem : undefined;
+    return orderWithLego({ options, dns, host, accountKey: this.#accountKey, replaces }, signal, log);
   }
 
   /** Returns the certificate that an order renews, if the same CA has issued it. */

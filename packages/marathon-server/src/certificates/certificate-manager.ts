@@ -22,6 +22,7 @@ import { acmeLabels, decryptText } from "./encrypted-text.ts";
 import { KeyFeed, type KeyRequest, proxyTimeoutMs } from "./key-feed.ts";
 import { hostProblem, parseCertificate, type ParsedCertificate, validityProblem } from "./parse-certificate.ts";
 import { type PasswordProblems, PasswordSecrets } from "./password-secrets.ts";
+import { wildcardProblem } from "./wildcard-problem.ts";
 
 /** The minimum time between two checks. A poll that finds no change costs a few comparisons. */
 const pollIntervalMs = 100;
@@ -31,7 +32,7 @@ const parseCost = 20;
 export const maxStatusesPerReport = 500;
 
 export interface CertificateManagerParts {
-  readonly state: () => Pick<MarathonState, "root" | "secrets" | "certificates">;
+  readonly state: () => Pick<MarathonState, "config" | "root" | "secrets" | "certificates">;
   readonly box: SecretBox | undefined;
   readonly webHost?: string | undefined;
   /** Undefined if ACME is disabled. */
@@ -74,6 +75,8 @@ export class CertificateManager {
   #uses: CertificateUses = { secrets: new Map(), acme: new Map() };
   #statuses: ReadonlyMap<string, string> = new Map();
   #revision = 0;
+  /** Its policies decide which wildcards are ordered. */
+  #config: MarathonState["config"] | undefined;
   #nextCheckMs = 0;
   #isWaitingForProxies = false;
   #timer: NodeJS.Timeout | undefined;
@@ -136,6 +139,9 @@ export class CertificateManager {
       this.#uses = uses ?? this.#uses;
       if (await inSlices(this.#passwords.follow(this.#parts.state().root))) this.#requestCheck();
       const { revision } = this.#parts.state().certificates;
+      const { config } = this.#parts.state();
+      if (config !== this.#config) this.#requestCheck();
+      this.#config = config;
       const isDue = uses !== undefined || revision !== this.#revision || Date.now() >= this.#nextCheckMs;
       this.#revision = revision;
       if (isDue) await inSlices(this.#check());
@@ -221,8 +227,8 @@ export class CertificateManager {
   /** Adds the host to `check.due` if its order can start. Returns the time of the next order, and what is wrong. */
   #planOrder(
     check: Check,
-    { host, groups }: CertificateUse,
-    record: AcmeHost,
+    use: CertificateUse,
+    stored: AcmeHost,
     certificate: ParsedCertificate | undefined,
   ): Parameters<typeof acmeStatus>[2] {
     const { acme } = this.#parts;
@@ -232,6 +238,11 @@ export class CertificateManager {
         problem:
           "ACME is disabled. Run `mesolite config set marathon.acme_directory letsencrypt`, or start Marathon with --acme_directory",
       };
+    const { host, groups } = use;
+    const isWildcard = host.startsWith("*");
+    const obstacle = isWildcard ? wildcardProblem(use, acme, this.#parts.state().config) : undefined;
+    if (obstacle !== undefined) return { problem: obstacle };
+    const record = orders.withoutStaleFailure(stored);
     const failure = record.failure?.directory === acme.directory ? record.failure : undefined;
     const problem = failure && `The last ACME order for ${host} failed: ${failure.message}`;
     if (orders.isRunning(host)) return { problem };
@@ -243,7 +254,8 @@ export class CertificateManager {
     this.#checkAgainAt(atMs, check);
     if (dueMs > check.nowMs) return { atMs, problem };
     if (atMs > check.nowMs) return { atMs, problem: problem ?? "The order is waiting for the rate limit of the ACME account" };
-    const delivery = this.#feed.delivery(`acme:${host}`, groups);
+    // The proxies take no part in a DNS-01 challenge.
+    const delivery = isWildcard ? "delivered" : this.#feed.delivery(`acme:${host}`, groups);
     if (delivery === "delivered") check.due.push(record);
     else {
       this.#isWaitingForProxies = true;

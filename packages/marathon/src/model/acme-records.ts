@@ -35,6 +35,8 @@ export interface AcmeFailure {
   /** The number of consecutive failures. */
   readonly count: number;
   readonly retryAtMs: number;
+  /** For a wildcard, identifies the DNS settings that failed. */
+  readonly dnsDigest?: string | undefined;
 }
 
 /** A `host` change without a `record` deletes the record. */

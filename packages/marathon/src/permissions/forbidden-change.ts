@@ -15,6 +15,7 @@ import { forbiddenMount } from "./forbidden-mount.ts";
 import { forbiddenNetwork } from "./forbidden-network.ts";
 import { forbiddenRouteSecret, forbiddenSecret } from "./forbidden-secrets.ts";
 import { forbiddenSidecar } from "./forbidden-sidecar.ts";
+import { forbiddenWildcard } from "./forbidden-wildcard.ts";
 import { type MarathonAction, viewOf } from "./permissions.ts";
 import { forbiddenGrowth } from "./within-quota.ts";
 
@@ -62,6 +63,7 @@ export function forbiddenChange(
       forbiddenSidecar(state, caller, before, after, apps) ??
       forbiddenGrowth(state, caller, before, after) ??
       forbiddenClaim(state.config, before, after) ??
+      forbiddenWildcard(state.config, before, after) ??
       ofDependencies(apps[id]) ??
       ofDependencies(groups[id]);
     return refusal && concealed(state, caller, "this change", id, refusal);

@@ -17,3 +17,7 @@ it("has Marathon's flags for the backup repository as backup.*", () => {
     [],
   );
 });
+
+it("the credentials of the DNS provider are secret", () => {
+  expect(isSecret("marathon.acme_dns_environment", "A=b")).toBe(true);
+});

@@ -71,6 +71,7 @@ export function describesMachine(key: string): boolean {
 const secretKeys = keys(
   "*.*password *.*passphrase *.*secret *.*token *.*api_key *.*access_key backup.s3_secret_key backup.ssh_key",
   "agent.docker_config agent.executor_environment_variables marathon.http_endpoints marathon.sentry",
+  "marathon.acme_dns_environment",
 );
 
 export function isSecret(key: string, value: string): boolean {

@@ -116,8 +116,8 @@ const maxListedPorts = 10;
 
 function validateTls(exposure: Exposure): Violation[] {
   const { host = "", tls } = exposure;
-  if (tls === "acme" && (host.startsWith("*") || isIpv4Address(host)))
-    return [violation("/tls", 'Marathon cannot order a certificate for a wildcard or an IP address; use {"secret": "NAME"}')];
+  if (tls === "acme" && (normaliseHost(host) === "*" || isIpv4Address(host)))
+    return [violation("/tls", 'Marathon cannot order a certificate for the host "*" or an IP address; use {"secret": "NAME"}')];
   if (tls === "acme" && /(^|\.)localhost$/.test(normaliseHost(host)))
     return [violation("/tls", 'a CA cannot validate a name under .localhost; remove tls, or use {"secret": "NAME"}')];
   const secret = certificateSecretOf(exposure);
