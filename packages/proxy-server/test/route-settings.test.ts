@@ -22,6 +22,21 @@ test("no spelling of a path bypasses its allow list", async () => {
   expect((await lab.send("/admin/X", other)).status).toBe(200);
 });
 
+test("an access rule also covers the paths of its app that continue its last segment", async () => {
+  const lab = await start([
+    {},
+    { path: "/Admin", allow: ["127.0.0.2"] },
+    { path: "/admin-help" },
+    { path: "/a", allow: [] },
+    { path: "/a/b", allow: ["127.0.0.1"] },
+  ]);
+  const statuses = [];
+  for (const path of ["/Admin.php", "/admin", "/%41dmin.json", "/admin-help", "/shop", "/a/b", "/a/bc"])
+    statuses.push((await lab.send(path)).status);
+  expect(statuses).toEqual([403, 403, 403, 200, 200, 200, 400]);
+  expect((await lab.send("/Admin.php", other)).status).toBe(200);
+});
+
 test("a service with an access rule gets no traffic from an open service with the same route", async () => {
   const lab = await start({ allow: [] }, { others: [service("/open", [(await echoBackend("open")).port])] });
   expect(await lab.distribution(4)).toEqual({ open: 4 });
