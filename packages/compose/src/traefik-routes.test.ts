@@ -70,7 +70,7 @@ test.each<[string, object[], string]>([
   [`${site} ; r.site.entrypoints=websecure`, [{ tls: "acme" }], "no certificate resolver"],
   ["r.a.rule=Host(`a.localhost`) ; r.a.tls=true", [{ host: "a.localhost" }], "plain HTTP"],
   ["r.a.rule=PathPrefix(`/`) ; r.a.tls=true", [{ host: "*", redirectToHttps: true }], "default one"],
-  [`${site} ; ${admin} ; r.admin.middlewares=x ; ${office}`, [{ path: "/admin", allow }, {}], "whole segments"],
+  [`${site} ; ${admin} ; r.admin.middlewares=x ; ${office}`, [{ path: "/admin", allow }, {}]],
   [`${using} ; ${admin}`, [{ path: "/admin" }], '"site" is not served'],
   [`${using} ; r.b.rule=Host(\`b\`)`, [{ host: "b" }], '"site" is not served'],
   [`${using} ; ${office} ; r.site.priority=99 ; ${admin}`, [{ allow }], "would bypass"],

@@ -58,7 +58,7 @@ export function traefikRoutesOf(services: readonly RoutedService[], project: Pro
       const staysPlain = scheme === "https" && hasPlainTwin(candidate, candidates, guards);
       routes.get(target)?.expose.push({ ...exposure.value, ...(staysPlain && { redirectToHttps: false }) });
       if (users) routes.get(target)?.secrets.push(users);
-      warnOfDifferences(candidate, exposure.value, rivals, problems);
+      warnOfDifferences(candidate, exposure.value, problems);
     }
   }
   return routes;
@@ -118,12 +118,7 @@ function refuse(candidate: Candidate, reason: string, problems: Problems): void 
   problems.warn(candidate.position, `the router "${candidate.router.name}" is not served${place}, because ${reason}`);
 }
 
-function warnOfDifferences(
-  route: Candidate,
-  { tls, redirectToHttps }: Exposure,
-  rivals: readonly Candidate[],
-  problems: Problems,
-): void {
+function warnOfDifferences(route: Candidate, { tls, redirectToHttps }: Exposure, problems: Problems): void {
   const { position, host, scheme, router } = route;
   const remedy = "To use your own certificate, write the route in x-mesolite.expose";
   if (scheme === "https" && !tls)
@@ -133,9 +128,4 @@ function warnOfDifferences(
     );
   else if (tls && !router.options.has("tls.certresolver"))
     problems.warn(position, `the router names no certificate resolver, and ${host} gets its certificate by ACME. ${remedy}`);
-  for (const { path, position: at } of rivals.filter((guard) => guard.path.length > route.path.length))
-    problems.warn(
-      at,
-      `a path matches whole segments, so the access rule of ${path} does not cover a path such as ${path}.php. Add a PathPrefix for each such path`,
-    );
 }

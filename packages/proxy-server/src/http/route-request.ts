@@ -1,5 +1,6 @@
 /** Checks a request and finds its route. The proxy then either responds itself, or forwards the request. */
-import { hasAccessRule } from "@mesolite/api";
+import { accessRuleNames, hasAccessRule } from "@mesolite/api";
+import { isSameJson } from "@mesolite/base";
 import type { Client } from "../clients.ts";
 import type { ProxyContext } from "../proxy-context.ts";
 import { type Reason, reasonBody, reasonHeader, reasons } from "../reasons.ts";
@@ -49,6 +50,10 @@ export function findRoute(
   const other = lower === lenient ? undefined : routes.match(host, lower);
   if (balancer && other?.primary && other.name.length > balancer.name.length && hasAccessRule(other.primary.rule))
     return "ambiguous_path";
+  const claim = balancer?.primary;
+  const narrower = claim && routes.restrictedBelow(claim, host, lower);
+  if (narrower && !hasAccessRule(claim.rule)) return narrower.balancer;
+  if (narrower && accessRuleNames.some((name) => !isSameJson(claim.rule[name], narrower.rule[name]))) return "ambiguous_path";
   return balancer ?? (context.hasRoutes() ? "no_route" : "routes_not_loaded");
 }
 

@@ -14,6 +14,8 @@ export interface ServiceEntry {
   readonly sourceFor: SourceFor;
   endpoints: ReadonlyMap<string, ServiceEndpoint>;
   claims: readonly Claim[];
+  /** The claims of routes with an access rule, longest path first. */
+  restricted?: readonly (Claim & { readonly rule: { readonly path: string } })[] | undefined;
   /** By port index, the claims through which the proxy sends the requests of `forwardAuth`. */
   authClaims?: Map<number, Claim>;
   /** By endpoint ID, one backend for each port that has received traffic. */

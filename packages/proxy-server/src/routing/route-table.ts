@@ -1,5 +1,5 @@
 /** Maps hosts, paths and dedicated ports to the services that claim them. An update touches only the routes of one service. */
-import { listenersOf, listenText, proxyGroupRank, type ServiceEndpoint } from "@mesolite/api";
+import { hasAccessRule, listenersOf, listenText, proxyGroupRank, type ServiceEndpoint, type ServiceRoute } from "@mesolite/api";
 import type { FollowedService } from "@mesolite/service/discovery";
 import type { Backend } from "../backends/backend.ts";
 import { backendOf, Balancer, type Claim, instanceAt, modeOf, type Rule, type ServiceEntry, type SourceFor } from "./balancer.ts";
@@ -49,6 +49,18 @@ export class RouteTable {
     if (exact) return exact;
     const dot = host.indexOf(".");
     return (dot > 0 ? this.#matchPath(`*${host.slice(dot)}`, path) : undefined) ?? this.#matchPath("*", path);
+  }
+
+  /** Returns the restricted route to the same port whose path is a longer prefix of `lowerPath`, as `/admin` is of `/admin.php`. */
+  restrictedBelow({ service, rule }: Claim, host: string, lowerPath: string): Claim | undefined {
+    if (!service.restricted || !("path" in rule)) return undefined;
+    return service.restricted.find(
+      ({ balancer, rule: { path, portIndex } }) =>
+        portIndex === rule.portIndex &&
+        path.length > rule.path.length &&
+        lowerPath.startsWith(path.toLowerCase()) &&
+        this.match(host, path) === balancer,
+    );
   }
 
   /** @param listen a listener in the notation of that field */
@@ -167,6 +179,10 @@ export class RouteTable {
       current.set(balancer, claim);
     }
     entry.claims = [...current.values()];
+    const restricted = entry.claims.filter(
+      (one): one is Claim & { rule: ServiceRoute } => "path" in one.rule && hasAccessRule(one.rule),
+    );
+    entry.restricted = restricted.length > 0 ? restricted.sort((a, b) => b.rule.path.length - a.rule.path.length) : undefined;
     for (const [balancer, claim] of previous) if (!current.has(balancer)) this.#removeClaim(claim);
   }
 
