@@ -12,6 +12,7 @@ import { type DaemonTlsOptions, openTls } from "./auth/tls.ts";
 import { backendFor } from "./coordination/backends.ts";
 import { type CoordinationOptions, type CoordinationPaths, type Coordinator, standalone } from "./coordination/coordinator.ts";
 import { Leadership, type LeadershipParts, type Term } from "./coordination/leadership.ts";
+import { maxWaitMs } from "./coordination/waiting-requests.ts";
 import type { NamedMessage } from "./libprocess/internal-messages.ts";
 import type { LibprocessHandlers, LibprocessListenOptions } from "./libprocess/open-daemon-node.ts";
 import { Cleanup } from "./lifecycle/cleanup.ts";
@@ -25,7 +26,7 @@ import type { DiskSpace } from "./storage/disk-space.ts";
 import { memoryStore, openWatchedStore } from "./storage/open-store.ts";
 
 /** How long a stopping daemon waits for the responses to the requests that it has forwarded to the next leader. */
-const handoverGraceMs = 4_000;
+const handoverGraceMs = maxWaitMs + 500;
 
 export interface ServerOptions {
   /** The daemon's name, such as `master`. It is the prefix of startup errors and the `at` field of the audit log. */

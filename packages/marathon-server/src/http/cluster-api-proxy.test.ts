@@ -53,6 +53,17 @@ test("returns 502 if the member daemon is down or has a certificate from another
   }
 });
 
+test("holds a write while the member daemon restarts", async () => {
+  const { certificate: cert, key } = makeCertificate(ca, { name: "a", hosts: ["127.0.0.1"], ...validity });
+  const daemon = createTlsServer({ cert, key }, echo);
+  const tls = new Tls({ ...clusterTls().settings, caPem: ca.certificate });
+  const marathon = await listen(createServer(new ClusterApiProxy(`https://${await listen(daemon)}`, tls).listener));
+  const send = async (): Promise<unknown> => (await fetch(`http://${marathon}/v2/cluster`, { method: "PUT", body: "{}" })).json();
+  await send();
+  daemon.once("connection", (socket) => socket.destroy());
+  expect(await send()).toMatchObject({ body: "{}" });
+});
+
 test("lets the member daemon reject an upload without closing the connection, which could hide the response", async () => {
   expect(await (await post(await member())).json()).toMatchObject({ headers: { connection: "keep-alive" } });
 });

@@ -140,15 +140,13 @@ export class Leadership<T extends Term> {
   async stop(): Promise<void> {
     this.#stopped = true;
     this.#hasSuccessor = this.#candidates.length > 1 && this.isConnected;
-    if (!this.#hasSuccessor) this.#watch?.stop();
+    if (!this.#hasSuccessor) this.#watch?.stop(); // Otherwise it lasts until the coordinator is closed.
     clearTimeout(this.#retry);
     await this.#queue;
     await this.#drainWrites();
     await this.#endTerm();
     await this.#resign();
-    if (!this.#hasSuccessor) return;
-    await sleep(lingerMs);
-    this.#watch?.stop();
+    if (this.#hasSuccessor) await sleep(lingerMs);
   }
 
   #expectsLeader(): boolean {
