@@ -1,7 +1,7 @@
 /** Forwards a request to another daemon. The caller chooses the headers in both directions, and so decides about credentials. */
 import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from "node:http";
 import { pipeline, Readable } from "node:stream";
-import { type Tls, undiciConnection } from "@mesolite/net";
+import { isTlsProblem, type Tls, undiciConnection } from "@mesolite/net";
 import type { Dispatcher } from "undici";
 
 type Forwarding = Pick<Dispatcher.RequestOptions, "headersTimeout" | "bodyTimeout" | "signal" | "reset"> & {
@@ -77,7 +77,8 @@ function lazyBody(incoming: IncomingMessage): Readable {
 
 /** Whether the connection failed, and the request is a read or no byte of it was sent. */
 export function isRepeatable(incoming: IncomingMessage, error: unknown): boolean {
-  return !sent.has(incoming) && connectionErrors.has((error as { code?: unknown }).code);
+  // A daemon that stops during a handshake causes a TLS problem.
+  return !sent.has(incoming) && (isTlsProblem(error) || connectionErrors.has((error as { code?: unknown }).code));
 }
 
 export function isConnectError(error: unknown): boolean {
