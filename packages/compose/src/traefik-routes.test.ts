@@ -58,6 +58,7 @@ test.each<[string, object[]]>([
     `${using} ; m.x.headers.customResponseHeaders.Server= ; m.x.headers.frameDeny=true ; m.x.headers.stsSeconds=9 ; m.x.headers.stsPreload=true`,
     [{ responseHeaders: { server: "", "x-frame-options": "DENY", "strict-transport-security": "max-age=9; preload" } }],
   ],
+  [`${site} ; ${admin} ; r.admin.middlewares=x ; ${office}`, [{ path: "/admin", allow }, {}]],
 ])("translates %s", (labels, routes) => {
   const { expose, said } = convert(labels);
   expect([expose, said]).toEqual([routes.map((fields) => ({ ...route, ...fields })), ""]);
@@ -70,7 +71,6 @@ test.each<[string, object[], string]>([
   [`${site} ; r.site.entrypoints=websecure`, [{ tls: "acme" }], "no certificate resolver"],
   ["r.a.rule=Host(`a.localhost`) ; r.a.tls=true", [{ host: "a.localhost" }], "plain HTTP"],
   ["r.a.rule=PathPrefix(`/`) ; r.a.tls=true", [{ host: "*", redirectToHttps: true }], "default one"],
-  [`${site} ; ${admin} ; r.admin.middlewares=x ; ${office}`, [{ path: "/admin", allow }, {}]],
   [`${using} ; ${admin}`, [{ path: "/admin" }], '"site" is not served'],
   [`${using} ; r.b.rule=Host(\`b\`)`, [{ host: "b" }], '"site" is not served'],
   [`${using} ; ${office} ; r.site.priority=99 ; ${admin}`, [{ allow }], "would bypass"],
