@@ -1,5 +1,6 @@
 /** Failures of the CA that Pebble cannot produce. tests/cluster/https.cluster.test.ts has the successful orders. */
 import { once } from "node:events";
+import type { IncomingMessage, ServerResponse } from "node:http";
 import { createServer } from "node:https";
 import { json } from "node:stream/consumers";
 import { silentLog } from "@mesolite/runtime";
@@ -19,7 +20,7 @@ async function setUp(replies: Record<string, Reply | ((url: string) => Reply)>, 
   const pem = testPem(["127.0.0.1"]);
   const paths: string[] = [];
   const newOrders: { replaces?: string }[] = [];
-  const server = createServer({ cert: pem, key: pem }, async (request, response) => {
+  const respond = async (request: IncomingMessage, response: ServerResponse) => {
     paths.push(request.url);
     if (request.url === "/new") newOrders.push(JSON.parse(Buffer.from((await json(request)).payload, "base64url").toString()));
     const usual = {
@@ -29,7 +30,11 @@ async function setUp(replies: Record<string, Reply | ((url: string) => Reply)>, 
     const found = replies[request.url] ?? usual[request.url] ?? [200, {}, { Location: `${url}/me` }];
     const reply = typeof found === "function" ? found(url) : found;
     if (reply !== "hang") response.writeHead(reply[0], { "Replay-Nonce": "n", ...reply[2] }).end(JSON.stringify(reply[1]));
-  }).listen(0, "127.0.0.1");
+  };
+  const server = createServer({ cert: pem, key: pem }, (request, response) => void respond(request, response)).listen(
+    0,
+    "127.0.0.1",
+  );
   await once(server, "listening");
   const url = `https://127.0.0.1:${server.address().port}`;
   const stop = new AbortController();
