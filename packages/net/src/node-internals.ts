@@ -2,6 +2,7 @@
  * The undocumented interfaces of Node.js and V8 that Mesolite uses. `scripts/node-internals.mjs` keeps them out of other files.
  * Each one either has a fallback, or is tested at startup by `node-problem.ts`.
  */
+import { AsyncResource } from "node:async_hooks";
 import { type IncomingMessage, type Server, ServerResponse } from "node:http";
 import { Socket } from "node:net";
 import type { SecureContext } from "node:tls";
@@ -134,4 +135,19 @@ export function collectYoungGarbage(): void {
     collect = (runInNewContext("globalThis.gc") as typeof collect) ?? ((): void => {});
   }
   collect({ type: "minor" });
+}
+
+/**
+ * Makes `AsyncResource.bind` omit its deprecated property, for the whole thread. The HTTP/2 client calls it for each request, and with
+ * the garbage collection that follows, the property takes a quarter of a proxied call's CPU time. Fallback: Node.js no longer has it.
+ */
+export function simplifyAsyncBind(): void {
+  if (!("asyncResource" in AsyncResource.bind(() => {}))) return;
+  function bind(this: AsyncResource, callback: (...args: unknown[]) => unknown, thisArg?: unknown): unknown {
+    const run = this.runInAsyncScope.bind(this);
+    return function (this: unknown, ...args: unknown[]): unknown {
+      return run(callback, thisArg === undefined ? this : thisArg, ...args);
+    };
+  }
+  Object.assign(AsyncResource.prototype, { bind });
 }
