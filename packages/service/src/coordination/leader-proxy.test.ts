@@ -91,13 +91,13 @@ test("sends a write with its whole body to the next leader if the previous one r
 });
 
 test.each([
-  ["GET", null, 200, 2],
-  ["POST", "{}", 500, 1],
-  ["DELETE", null, 500, 1],
-])("repeats only a read after the leader has closed the connection: %s", async (method, body, status, expectedCount) => {
+  [{ method: "GET" }, 200, 2],
+  [{ method: "POST", body: "{}" }, 500, 1],
+  [{ method: "DELETE" }, 500, 1],
+])("repeats only a read after the leader has closed the connection: %j", async (init, status, expectedCount) => {
   let count = 0;
   const leader = await serve((_, response) => void (++count === 1 ? response.destroy() : response.end()));
-  const response = await fetch(`${await standbyOf(leader)}/v2/apps`, { method, body });
+  const response = await fetch(`${await standbyOf(leader)}/v2/apps`, init);
   expect([response.status, count]).toEqual([status, expectedCount]);
 });
 
