@@ -82,7 +82,7 @@ test("passwords come from a secret, change with it, and survive a restart withou
 });
 
 test("an app without a route decides on access, and explain counts the failures", async () => {
-  await exposeWeb({ forwardAuth: { app: "login", copyHeaders: ["User"] } });
+  await exposeWeb({ forwardAuth: { app: "login", path: "/", copyHeaders: ["User"] } });
   await explains("/shop/login of forwardAuth does not exist");
   await deploy("login", serving("(q, r) => r.writeHead(q.headers.cookie ? 200 : 302, { user: 'ann' }).end()"));
   await responds(302);

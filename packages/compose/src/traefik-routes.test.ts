@@ -173,3 +173,9 @@ describe("the labels are left alone", () => {
     expect(convert(site, "    x-mesolite: { expose: { host: b } }").expose).toEqual({ host: "b" });
   });
 });
+
+test("x-mesolite.expose does not silently open a route that the labels restrict", () => {
+  const [labels, explicit] = [`${using} ; ${office}`, "    x-mesolite: { expose: { host: a.test } }"];
+  expect(convert(labels, explicit).said).toContain("open to everyone");
+  expect(convert(labels, explicit, clusterWith({}, convert(labels).project.group.apps)).project).toBeUndefined();
+});

@@ -8,14 +8,15 @@ const exposing = (id, expose) => sleepApp(id, 1, { expose });
 
 test.each([
   [{ host, allow: ["::1", "10.0.0.0/33"] }, "/expose/allow(1)"],
+  [{ host, allow: ["10.0.0.2/2"] }, "/expose/allow(0)"],
   [{ host, allow: ["office"] }, "/expose/allow(0)"],
   [{ host, maintenance: { except: ["1:2"] } }, "/expose/maintenance/except(0)"],
   [{ listenPort: 7000, basicAuth: { secret: "a" } }, "/expose/basicAuth"],
   [{ listen: "7000", direct: true, allow: [] }, "/expose/allow"],
   [{ host, basicAuth: { secret: "a b" } }, "/expose/basicAuth/secret"],
-  [{ host, forwardAuth: { app: "http://auth:9091" } }, "/expose/forwardAuth/app"],
+  [{ host, forwardAuth: { app: "http://auth:9091", path: "/" } }, "/expose/forwardAuth/app"],
   [{ host, forwardAuth: { app: "a", path: "/?a\r\nb" } }, "/expose/forwardAuth/path"],
-  [{ host, forwardAuth: { app: "a", copyHeaders: ["Host"] } }, "/expose/forwardAuth/copyHeaders(0)"],
+  [{ host, forwardAuth: { app: "a", path: "/", copyHeaders: ["Host"] } }, "/expose/forwardAuth/copyHeaders(0)"],
   [{ host, responseHeaders: { A: "a\r\nb" } }, "/expose/responseHeaders/A"],
   [{ host, responseHeaders: { "Content-Length": "1" } }, "/expose/responseHeaders/Content-Length"],
   [{ host, verifyInstances: { serverName: "a" } }, "/expose/verifyInstances"],
@@ -29,13 +30,17 @@ test.each([
   expect(json.details.map((one) => one.path)).toContain(path);
 });
 
-test.each([{ expose: { host, basicauth: {} } }, { expose: [{ host, allowList: [] }] }, { expose: { host }, basicAuth: {} }])(
-  "does not publish an app with the lost access rule in %j",
-  (fields) => {
-    const { status, json } = cluster().http("POST", "/v2/apply", [sleepApp("/a", 1, fields)]);
-    expect([status, json.message]).toEqual([422, expect.stringContaining("open to everyone")]);
-  },
-);
+test.each([
+  { expose: { host, basicauth: {} } },
+  { expose: [{ host, allowList: [] }] },
+  { expose: { host }, basicAuth: {} },
+  { expose: { host, allow: null } },
+  { expose: { host, alow: [] } },
+  { expose: { a: 1, b: 1, c: 1, d: 1, e: 1, host, auth_request: "/a" } },
+])("does not publish an app with the lost access rule in %j", (fields) => {
+  const { status, json } = cluster().http("POST", "/v2/apply", [sleepApp("/a", 1, fields)]);
+  expect([status, json.message]).toEqual([422, expect.stringContaining("open to everyone")]);
+});
 
 test("a redirecting host is claimed like any other", () => {
   const { ann } = teams({ app_policies: [{ apps: ["/eng/%"], users: ["%"], hosts: ["%.example.com"] }] });
@@ -48,7 +53,7 @@ test("a redirecting host is claimed like any other", () => {
 test("another team's passwords and private apps cannot be used", () => {
   const { ann, otto } = teams();
   const put = (fields) => ann("PUT", "/v2/apps/eng/web?force=true", exposing("/eng/web", { host, ...fields })).status;
-  const forwardAuth = { app: "../ops/login" };
+  const forwardAuth = { app: "../ops/login", path: "/" };
   expect(put({ basicAuth: { secret: "ops/users" } })).toBe(403);
   const statuses = [[], { host: "a", allow: [] }, { host: "a", group: "internal" }, { host: "a" }, []].map((expose) => {
     otto("PUT", "/v2/apps/ops/login?force=true", exposing("/ops/login", expose));
@@ -60,7 +65,7 @@ test("another team's passwords and private apps cannot be used", () => {
 
 test("a service reports the settings that keep clients away", () => {
   const c = cluster();
-  const settings = { basicAuth: { secret: "/users" }, forwardAuth: { app: "login", port: "http" }, maintenance: true };
+  const settings = { basicAuth: { secret: "/users" }, forwardAuth: { app: "login", port: "http", path: "/" }, maintenance: true };
   c.http("POST", "/v2/apps", exposing("/shop/web", { host, ...settings }));
   c.advance(10_000);
   c.dispatch({ kind: "watchOpened", watcher: { id: "p", kind: "proxy", host: "p", groups: ["external"], port: 80 } });
@@ -75,4 +80,18 @@ test("a service reports the settings that keep clients away", () => {
   expect(problems()[1].reason).toBe("noSuchPort");
   c.http("PATCH", "/v2/apps/shop/login?force=true", { portDefinitions: [{ name: "http" }] });
   expect(problems()[1].reason).toBe("notServing");
+});
+
+test("a login is not offered over plain HTTP on a host with a certificate", () => {
+  const c = cluster();
+  c.http(
+    "POST",
+    "/v2/apps",
+    exposing("/a", [
+      { host, tls: "acme" },
+      { host, path: "/a", basicAuth: { secret: "a" } },
+      { host, path: "/b" },
+    ]),
+  );
+  expect(c.http("GET", "/v2/services/a").json.service.routes.map((one) => one.redirectToHttps)).toEqual([true, true, false]);
 });

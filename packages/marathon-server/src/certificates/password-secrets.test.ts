@@ -12,6 +12,7 @@ test.each([
   ["hunter2", "line 1 is not"],
   ["ann:", "line 1 is not"],
   ["ann:a\nann:hunter2", "line 2 repeats"],
+  ["ann:M3LA/19eXQ2f6", "crypt"],
   ["ann:$6$salt$hunter2", "unsupported hash"],
   ["ann:$$apr1$$salt$$hunter2", "unsupported hash"],
   [`ann:$2y$31$${"a".repeat(53)}`, "unsupported hash"],
