@@ -20,7 +20,7 @@ export const routeSettings = {
     {
       app: text("The ID of the app or pod that decides. A relative ID starts at the group of this app.").max(1024),
       port: union([string(), integer().min(0)], "The name or the index of its port.").optional("the first port"),
-      path: text("The path and the query that the proxy requests.").max(1024).optional("`/`"),
+      path: text("The path and the query that the proxy requests, such as `/api/verify`.").max(1024),
       copyHeaders: array(headerName, "The headers of a 2xx response that replace those of the request, such as `Remote-User`.")
         .max(32)
         .optional(),

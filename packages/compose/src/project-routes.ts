@@ -1,7 +1,7 @@
 /** Collects the routes of all services, from `x-mesolite.expose` or else from Traefik's labels, and the ports that they need. */
-import type { Exposure } from "@mesolite/api";
-import type { Project } from "./load-project.ts";
-import { field, jsonOf, optionalField } from "./node-values.ts";
+import { type App, type Exposure, hasAccessRule } from "@mesolite/api";
+import { appSegmentOf, type Project } from "./load-project.ts";
+import { field, isMapping, jsonOf, optionalField } from "./node-values.ts";
 import type { PortUse } from "./port-uses.ts";
 import { resolveRoutes } from "./route-references.ts";
 import type { ProjectSecret } from "./service-mounts.ts";
@@ -27,6 +27,13 @@ export function projectRoutesOf(services: readonly RoutedService[], project: Pro
     problems.attempt(() => {
       const [found, uses = []] = [translated?.get(name), usesByName.get(name)];
       const explicit = resolveRoutes(optionalField(field(node, "x-mesolite"), "expose", jsonOf), project);
+      if (found?.isProtected && explicit.expose !== undefined && isOpen(explicit.expose)) {
+        const deployed: Partial<App> | undefined = project.cluster?.apps.get(`${project.id}/${appSegmentOf(name)}`);
+        const text =
+          "x-mesolite.expose replaces Traefik's labels, and is open to everyone. Add their access rules to it, or remove the labels";
+        if (deployed?.expose && !isOpen(deployed.expose)) problems.error(node, text);
+        else problems.warn(node, text);
+      }
       const labelled = resolveRoutes(found?.expose, project);
       for (const { service, use } of [...explicit.authPorts, ...labelled.authPorts]) usesByName.get(service)?.push(use);
       for (const { port } of found?.expose ?? []) uses.push(port);
@@ -35,4 +42,9 @@ export function projectRoutesOf(services: readonly RoutedService[], project: Pro
     });
   }
   return routes;
+}
+
+function isOpen(expose: unknown): boolean {
+  const entries = [expose].flat().filter(isMapping);
+  return entries.length > 0 && !entries.some(hasAccessRule);
 }

@@ -111,7 +111,7 @@ function basicAuth(options: Options, { id }: Project, name: string): Effects | u
 }
 
 function forwardAuth(options: Options, { services }: Project): Effects | undefined {
-  const [, host = "", port = "80", path] =
+  const [, host = "", port = "80", path = "/"] =
     /^http:\/\/([\w.-]+)(?::([1-9]\d{0,4}))?(\/\S*)?$/.exec(options.take("address")?.text ?? "") ?? [];
   const [app] = services.has(host)
     ? [host]

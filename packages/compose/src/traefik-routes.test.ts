@@ -177,5 +177,6 @@ describe("the labels are left alone", () => {
 test("x-mesolite.expose does not silently open a route that the labels restrict", () => {
   const [labels, explicit] = [`${using} ; ${office}`, "    x-mesolite: { expose: { host: a.test } }"];
   expect(convert(labels, explicit).said).toContain("open to everyone");
-  expect(convert(labels, explicit, clusterWith({}, convert(labels).project.group.apps)).project).toBeUndefined();
+  const deployed = clusterWith({}, convert(labels).project.group.apps);
+  expect(converted(fileOf(labels, explicit), { network: {}, ...deployed }).project).toBeUndefined();
 });

@@ -1,4 +1,4 @@
-import type { SecretInput } from "@mesolite/api";
+import { listenersOf, type SecretInput } from "@mesolite/api";
 import { registryLoginOf } from "@mesolite/base";
 import { problemText } from "../cluster/error-text.ts";
 import type { Addresses } from "../cluster/addresses.ts";
@@ -25,6 +25,8 @@ export function listSecrets(options: Addresses & ListingOptions): Promise<void> 
   });
 }
 
+const maxCheckedApps = 20;
+
 export async function setSecret(name: string, file: string | undefined, addresses: Addresses): Promise<void> {
   const value = await readValue(name, file);
   const { status, body } = await secretRequest(marathonAt(addresses.marathon).secrets.set(name, bodyOf(value)));
@@ -34,7 +36,17 @@ export async function setSecret(name: string, file: string | undefined, addresse
   const exposed = new Set(certificates.flatMap(({ secret, services }) => (secret === body.name ? services : [])));
   if (exposed.size > 0)
     await print("The proxies serve the new certificate without a restart. Tasks that read the secret keep the old value.\n");
-  const apps = body.apps.filter((id) => !exposed.has(id));
+  const services = await Promise.all(
+    body.apps
+      .slice(0, maxCheckedApps)
+      .map(async (app) => (await bestEffort(marathonAt(addresses.marathon).services.list({ app }))) ?? []),
+  );
+  const guarded = services
+    .flat()
+    .filter((one) => [...one.routes, ...listenersOf(one)].some(({ basicAuth }) => basicAuth?.secret === body.name));
+  if (guarded.length > 0)
+    await print("The proxies use the new passwords without a restart. Tasks that read the secret keep the old value.\n");
+  const apps = body.apps.filter((id) => !exposed.has(id) && !guarded.some((one) => one.id === id));
   if (apps.length === 0) return;
   const restarts = apps.map((id) => `  mesolite restart ${id}\n`).join("");
   await print(

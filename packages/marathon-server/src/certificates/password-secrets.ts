@@ -72,6 +72,7 @@ const maxNameLength = 255;
 const supportedHash = /^(\$2[aby]\$(0[4-9]|1[0-4])\$[./A-Za-z\d]{53}|\$(apr)?1\$[^$]{1,8}\$[./A-Za-z\d]{22}|\{SHA\}[\w+/]{27}=)$/;
 /** Such a value must not become a plain password, which everyone who has seen the hash would know. */
 const anyHash = /^(\$\$?[\w-]+\$.*\$|\{[A-Z\d-]+\})/;
+const cryptHash = /^(?=.+[A-Z])[./A-Za-z\d]{12}[.26AEIMQUYcgkosw]$/;
 
 /** Returns `USER:HASH` lines. An error never quotes the text. */
 export function parseUsers(text: string): Result<string> {
@@ -84,6 +85,8 @@ export function parseUsers(text: string): Result<string> {
     if (!name || !password || name.length > maxNameLength || line.includes("\0"))
       return err(`line ${i + 1} is not USER:PASSWORD in UTF-8`);
     if (users.has(name)) return err(`line ${i + 1} repeats a user`);
+    if (cryptHash.test(password))
+      return err(`line ${i + 1} looks like an insecure crypt hash; use "htpasswd -nB USER", or a longer password`);
     const isHash = supportedHash.test(password);
     if (!isHash && anyHash.test(password))
       return err(`line ${i + 1} has an unsupported hash; create it with "htpasswd -nB USER", and do not double the $ signs`);

@@ -6,11 +6,12 @@ import { errorResponse, flag } from "./responses.ts";
 import { findRoute, normalizePath, withCommonHeaders } from "./find-route.ts";
 import { dryRunChange } from "./dry-run-change.ts";
 import type { DryRun } from "./dry-run.ts";
+import { lostAccessRuleError } from "./lost-access-rule.ts";
 import { parseBody } from "./parse-body.ts";
 import { pinImages } from "./pin-images.ts";
 import type { ApiRequest, Params, PendingExplanation, Simulate } from "./request.ts";
 import type { Route } from "./routes.ts";
-import { findUnknownFields, isOneDefinition, lostAccessRuleError, needsBody } from "./unknown-fields.ts";
+import { findUnknownFields, isOneDefinition, needsBody } from "./unknown-fields.ts";
 import { warningHeader } from "./warning-header.ts";
 
 /** A read is served immediately from the state. A write becomes an event, and its response arrives as a `reply` effect. */
@@ -78,7 +79,7 @@ function serve(state: MarathonState, route: Route, params: Params, request: ApiR
     ...(request.drainFacts && { drainFacts: request.drainFacts }),
   };
   const unknownFields = findUnknownFields(method, path, body.value);
-  const lostRule = lostAccessRuleError(unknownFields);
+  const lostRule = lostAccessRuleError(body.value);
   if (lostRule !== undefined) return immediate(state, errorResponse(422, "invalidField", lostRule));
   const headers = warningHeader(unknownFields);
   if ("change" in route && flag(query, "dryRun"))

@@ -104,16 +104,6 @@ export function findUnknownFields(method: string, path: string, body: unknown): 
   return known ? [...firstOf(unknownFields(known, body, "", path.startsWith("/v2/") ? app : known), maxReported)] : [];
 }
 
-const lostAccessRule =
-  /\/expose\S* is ignored: did you mean (allow|basicAuth|forwardAuth)\?|\/(allow|basicAuth|forwardAuth) is ignored: it belongs in expose/;
-
-/** Returns an error if a warning is about a misspelled or misplaced access rule. To ignore it would publish a private app. */
-export function lostAccessRuleError(warnings: readonly string[]): string | undefined {
-  return warnings
-    .find((warning) => lostAccessRule.test(warning))
-    ?.replace("is ignored", "would leave the route open to everyone");
-}
-
 function* unknownInDefinitions(definitions: readonly unknown[]): Generator<string> {
   for (const [i, definition] of definitions.entries()) {
     const known = Array.isArray(definition) ? { items: app } : { app, pod, group }[definitionKind(definition)];
@@ -158,8 +148,7 @@ const synonyms = new Map([
   ["command", "cmd"],
   ["cmd", "command"],
   ["replicas", "instances"],
-  ["auth", "basicAuth"],
-  ...["allowList", "allowlist", "ipAllowList", "whitelist"].map((name) => [name, "allow"] as const),
+  ["redirectTo", "redirectFrom"],
 ]);
 
 function advice(fields: ReadonlyMap<string, KnownFields>, name: string, whole: KnownFields): string {

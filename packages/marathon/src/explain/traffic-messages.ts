@@ -42,7 +42,7 @@ function problemText(problem: WithoutText<ServiceProblem>): string {
     case "withdrawnNetwork":
       return `new tasks start without one of their networks, because ${problem.reason}`;
     case "maintenance":
-      return `${problem.claim} shows the maintenance page: to serve it again, remove "maintenance" from its route`;
+      return `the route ${problem.claim} shows the maintenance page: to serve it again, remove "maintenance"`;
     case "passwordSecret":
       return `nobody can log in, because the secret ${problem.secret} of basicAuth ${problem.problem === undefined ? "does not exist" : `is unusable (${problem.problem})`}: store USER:PASSWORD lines with "mesolite secret set ${problem.secret}"`;
     case "authApp":
@@ -87,7 +87,7 @@ const failureTexts: Readonly<Record<FailedRequests["reason"], string>> = {
   invalid_response: 'the response was invalid. If the app serves gRPC or HTTPS, set the "protocol" of the route',
   instance_tls: 'the TLS handshake with an instance failed. Check "protocol" and "verifyInstances"',
   instance_timeout: 'an instance sent nothing for too long. For slow requests, raise "timeoutSeconds"',
-  auth_unavailable: 'the secret of "basicAuth" was unusable, or the app of "forwardAuth" did not respond',
+  auth_unavailable: 'the secret of "basicAuth" was unusable, or the app of "forwardAuth" failed or does not have its "path"',
   overloaded: "too many requests were in flight. Add instances",
   address_denied: 'the client is not in "allow". The response shows the address that the proxy saw',
   rate_limited: 'a client exceeded "rateLimit"',

@@ -159,7 +159,10 @@ export class Exchange implements ForwarderOwner {
     if (!forwardAuth) return this.#forward(parsed, balancer, rule);
     const onVerdict = (verdict: Verdict): void => {
       if (verdict.kind === "allowed") return this.#forward(verdict.parsed, balancer, rule);
-      if (verdict.kind === "denied") return this.#respond(verdict.response);
+      if (verdict.kind === "denied") {
+        if (verdict.response.status === 404 || verdict.response.status >= 500) this.traffic.reason = "auth_unavailable";
+        return this.#respond(verdict.response);
+      }
       this.traffic.error = `${forwardAuth.app}: ${verdict.error}`;
       this.fail("auth_unavailable");
     };

@@ -33,7 +33,7 @@ export function askAuthApp(
   balancer: Balancer,
   done: (verdict: Verdict) => void,
 ): () => void {
-  const target = parseRequestTarget(settings.path ?? "/", parsed.target.authority);
+  const target = parseRequestTarget(settings.path, parsed.target.authority);
   if (!target) {
     done({ kind: "failed", error: "invalid path" });
     return ignore;

@@ -125,7 +125,7 @@ function servicePortOf(port: AppPort, issues: LabelIssue[]): ServicePort {
 function exposedClaims(app: App, ports: readonly AppPort[]): Claim[] {
   return exposuresOf(app).flatMap((exposure, i) => {
     const port = exposedPort(exposure, ports);
-    const value = port && claimOf(exposure, port.index);
+    const value = port && claimOf(withSecureLogin(exposure, app), port.index);
     const name = exposure.host !== undefined ? "host" : exposure.listen === undefined ? "listenPort" : "listen";
     if (!value) return [];
     const redirects =
@@ -137,6 +137,15 @@ function exposedClaims(app: App, ports: readonly AppPort[]): Claim[] {
         : [];
     return [{ value: { ...value, ...settingsOf(exposure, app.id) }, field: `${exposurePath(app, i)}/${name}` }, ...redirects];
   });
+}
+
+/** A login redirects to HTTPS if another entry has a certificate for its host. */
+function withSecureLogin(exposure: Exposure, app: App): Exposure {
+  const { host, group, basicAuth, forwardAuth, redirectToHttps } = exposure;
+  if (!host || !(basicAuth ?? forwardAuth) || redirectToHttps !== undefined) return exposure;
+  const hasTls = (one: Exposure): boolean =>
+    one.tls !== undefined && one.group === group && normaliseHost(one.host ?? "") === normaliseHost(host);
+  return { ...exposure, redirectToHttps: exposuresOf(app).some(hasTls) };
 }
 
 export function claimOf(exposure: Exposure, portIndex: number): ServiceRoute | ServiceListener | undefined {

@@ -1,5 +1,6 @@
 /** Validates the settings of an `expose` entry that the proxies enforce. */
 import { canonicalIpv6, type Exposure, routeSettingNames } from "@mesolite/api";
+import { parseRange } from "@mesolite/base";
 import { violation, type Violation } from "../failure.ts";
 import { absoluteId, checkAppId } from "../path-id.ts";
 import { secretNameProblem } from "../secret-uses.ts";
@@ -50,6 +51,8 @@ function modeProblem(exposure: Exposure, name: string): string | undefined {
 function validateRanges(path: string, entries: readonly string[] = []): Violation[] {
   const index = entries.findIndex((entry) => {
     const [, address = "", bits = "0"] = /^([\d.]+|[\da-f:]+)(?:\/(\d{1,3}))?$/.exec(entry.toLowerCase()) ?? [];
+    // `10.0.0.2/2` is a typo that would admit a quarter of all addresses.
+    if (isIpv4Address(address) && /\/[0-7]$/.test(entry)) return !parseRange(entry);
     return Number(bits) > (isIpv4Address(address) ? 32 : canonicalIpv6(address) === undefined ? -1 : 128);
   });
   return at(
@@ -60,7 +63,7 @@ function validateRanges(path: string, entries: readonly string[] = []): Violatio
 
 function validateForwardAuth({ forwardAuth }: Exposure): Violation[] {
   if (!forwardAuth) return [];
-  const { app, path = "/", copyHeaders = [] } = forwardAuth;
+  const { app, path, copyHeaders = [] } = forwardAuth;
   const isPath = isValidRoutePath(path.split("?")[0]!) && /^[!"$-~]+$/.test(path);
   return [
     ...at("/forwardAuth/app", !checkAppId(absoluteId(app)).ok && 'must be the ID of an app or pod, such as "/auth/login"'),

@@ -7,7 +7,7 @@ const zhFailures: Readonly<Record<FailedRequests["reason"], string>> = {
   invalid_response: "响应无效。如果应用提供 gRPC 或 HTTPS，请设置路由的 protocol",
   instance_tls: "与实例的 TLS 握手失败。请检查 protocol 和 verifyInstances",
   instance_timeout: "实例长时间没有发送数据。如有慢请求，请调高 timeoutSeconds",
-  auth_unavailable: "basicAuth 的密钥不可用，或 forwardAuth 的应用没有响应",
+  auth_unavailable: "basicAuth 的密钥不可用，或 forwardAuth 的应用出错或没有该 path",
   overloaded: "正在处理的请求过多。请增加实例",
   address_denied: "客户端不在 allow 中。响应会显示代理看到的地址",
   rate_limited: "客户端超过了 rateLimit",
