@@ -12,7 +12,7 @@ import { startS3Server } from "../support/s3-server.ts";
 import { scratchDir } from "../support/scratch.ts";
 import { importImages } from "./images.ts";
 
-const names = ["a", "b", "c", "worker", "vault", "replacement", "rescue", "solo", "laptop"] as const;
+const names = ["a", "b", "c", "worker", "vault", "replacement", "rescue", "solo", "partner", "laptop"] as const;
 export type Name = (typeof names)[number];
 
 export interface Task {

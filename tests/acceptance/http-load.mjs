@@ -7,7 +7,9 @@ let sent = 0;
 
 setInterval(() => {
   const startedMs = Date.now();
-  const options = { headers: { host }, signal: AbortSignal.timeout(30_000) };
+  // Every other round opens new connections. No request is retried.
+  const agent = Math.floor(sent / proxies.length) % 2 === 0 ? undefined : false;
+  const options = { headers: { host }, agent, signal: AbortSignal.timeout(30_000) };
   const outcome = new Promise((resolve) => {
     const fail = (error) => resolve(error.code);
     get(`http://${proxies[sent++ % proxies.length]}/`, options, (response) => {

@@ -5,7 +5,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
 import { errorMessage, oneLine, Random } from "@mesolite/base";
 import type { Log } from "@mesolite/runtime";
-import { clusterNetworkFile, type Daemon, type ServerContext, startServer } from "@mesolite/service";
+import { Cleanup, clusterNetworkFile, type Daemon, startServer } from "@mesolite/service";
 import type { StartOverrides } from "@mesolite/service/define-service";
 import { marathonClientFromFlags } from "@mesolite/service/discovery";
 import { CatalogUpdater } from "./catalog-updater.ts";
@@ -23,6 +23,7 @@ import { Responder } from "./responder.ts";
 import { dnsSettingsOf } from "./settings/dns-settings.ts";
 import { ConfiguredListeners, listInterfaces } from "./transport/configured-listeners.ts";
 import { DnsListeners } from "./transport/dns-listeners.ts";
+import { defaultTcpLimits } from "./transport/tcp-connections.ts";
 import { cleanUpAndExit, openVirtualIps } from "./open-virtual-ips.ts";
 import { probeTcp, type Probing } from "./vips/probing-balancer.ts";
 import { resolverAddress } from "./vips/vip-addresses.ts";
@@ -35,6 +36,9 @@ export interface DnsDaemon extends Daemon {
 /** How often the machine's addresses and resolvers are read again. */
 const refreshIntervalMs = 2_000;
 
+/** A new process takes over with the cached records if the master or Marathon has not responded after this time. */
+const awaitSourcesMs = 5_000;
+
 /** @throws StartError */
 export async function startDns(flags: DnsFlags, log: Log, overrides?: StartOverrides): Promise<DnsDaemon> {
   if (flags.cleanup) return cleanUpNetwork(flags).then(() => cleanUpAndExit(flags));
@@ -44,6 +48,15 @@ export async function startDns(flags: DnsFlags, log: Log, overrides?: StartOverr
   const daemon = await startServer({ name: "dns", subject: "The DNS server", tls: { listens: false }, log }, async (server) => {
     const marathon = flags.marathon.length > 0 ? marathonClientFromFlags(flags, server.tls, { program: "dns", log }) : undefined;
     if (!marathon) log.info("--marathon is not set, so there are no names below mesolite.internal");
+    const handover = await server.beginHandover(settings.workDir);
+    // Only one process may change the kernel's state and the files. Queries are still answered after these parts have stopped.
+    const exclusive = new Cleanup();
+    const onHandoverOrStop = (step: () => Promise<void> | void): void => {
+      let stopped: Promise<void> | undefined;
+      const stopOnce = (): Promise<void> => (stopped ??= Promise.resolve(step()));
+      exclusive.add(stopOnce);
+      server.onStop(stopOnce);
+    };
     // The updater needs the virtual IPs, so it does not exist yet while they are restored.
     const sources: { updater?: CatalogUpdater } = {};
     const probing: Probing = {
@@ -59,16 +72,16 @@ export async function startDns(flags: DnsFlags, log: Log, overrides?: StartOverr
       isTarget: (address) => sources.updater?.catalog.hasEndpointAt(address) ?? false,
       log,
     });
-    server.onStop(() => network.stop());
+    onHandoverOrStop(() => network.stop());
     const vips = await openVirtualIps({ flags, workDir: settings.workDir, probing, network, log });
-    server.onStop(() => vips.stop());
+    onHandoverOrStop(() => vips.stop());
     const publishedPorts = new PublishedPortsFile(flags.resolver_dir, log);
     const updater = new CatalogUpdater({ settings, marathon, vips, network, publishedPorts, log });
     sources.updater = updater;
-    server.onStop(() => updater.stop());
+    onHandoverOrStop(() => updater.stop());
     const { catalog } = updater;
 
-    const listeners = new DnsListeners();
+    const listeners = new DnsListeners(defaultTcpLimits, handover.sockets);
     const note = (peer: string, message: string): void => server.peerLog.write(peer, message);
     const forwarding =
       settings.forwarding &&
@@ -110,12 +123,12 @@ export async function startDns(flags: DnsFlags, log: Log, overrides?: StartOverr
     const listen = async (address: string): Promise<void> => void (await listeners.add(address, 53, responder.localExchange));
     await refresh();
     const resolver = settings.ips.length > 0 ? await startTaskResolver({ flags, log, listen }) : undefined;
-    server.onStop(() => resolver?.stop());
+    onHandoverOrStop(() => resolver?.stop());
     // The agent reads the resolver's files as soon as it has a lease.
     if (flags.cluster_network) await network.start();
     const checker = new ContainerChecker({ flags, vips, network, resolver, ownAddresses: () => configured.addresses });
-    server.onStop(() => checker.stop());
-    repeatUntilStop(server, refresh);
+    onHandoverOrStop(() => checker.stop());
+    onHandoverOrStop(repeat(refresh));
     const { http } = settings;
     const metrics = () => dnsMetrics(updater, responder, listeners, forwarding?.forwarder);
     const admin = http && {
@@ -126,10 +139,19 @@ export async function startDns(flags: DnsFlags, log: Log, overrides?: StartOverr
       ),
     };
     await updater.start({ port, ...admin });
+    const replacement = await handover.complete({
+      isReady: (waitedMs) => updater.isCurrent || (waitedMs > awaitSourcesMs && updater.marathon?.isLoaded !== false),
+      prepare: () => exclusive.run(),
+      drain: () => listeners.drain(),
+    });
     if (settings.ips.length > 0) log.info(`Serving DNS on ${settings.ips.map((ip) => hostAndPort(ip, port)).join(", ")}`);
 
-    if (!admin) return { port, url: `dns://${hostAndPort(configured.addresses[0] ?? "", port)}` };
-    return { port, url: `http://${hostAndPort(admin.adminHost === "0.0.0.0" ? "127.0.0.1" : admin.adminHost, admin.adminPort)}` };
+    if (!admin) return { port, replacement, url: `dns://${hostAndPort(configured.addresses[0] ?? "", port)}` };
+    return {
+      port,
+      replacement,
+      url: `http://${hostAndPort(admin.adminHost === "0.0.0.0" ? "127.0.0.1" : admin.adminHost, admin.adminPort)}`,
+    };
   });
   await notifySystemd(log);
   return daemon;
@@ -145,16 +167,17 @@ async function notifySystemd(log: Log): Promise<void> {
   }
 }
 
-function repeatUntilStop(server: ServerContext, step: () => Promise<void>): void {
+/** @returns the function that ends the repetition */
+function repeat(step: () => Promise<void>): () => Promise<void> {
   const stopped = new AbortController();
   const run = async (): Promise<void> => {
     while (await sleep(refreshIntervalMs, true, { signal: stopped.signal }).catch(() => false)) await step();
   };
   const running = run();
-  server.onStop(() => {
+  return () => {
     stopped.abort();
     return running;
-  });
+  };
 }
 
 function hostAndPort(ip: string, port: number): string {

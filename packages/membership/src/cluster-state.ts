@@ -57,6 +57,8 @@ export interface ClusterState {
   readonly upgrade?: UpgradeRecord | undefined;
   /** Set if the cluster has never had a master that made backups without a signature. */
   readonly signsAllBackups?: true | undefined;
+  /** The default of `proxy.ipv6`. An older or adopted cluster lacks it, because its firewalls may cover only IPv4. */
+  readonly servesIpv6?: true | undefined;
   /** Read it with `notificationsOf`. */
   readonly notifications?: NotificationState | undefined;
   /** The last rotation of the keys. */
@@ -123,7 +125,10 @@ export interface JoinTokenRecord extends JoinTokenInfo {
 }
 
 /** The part of the state that every machine keeps on disk, and from which it writes its daemons' configuration files. */
-export interface MachineView extends Pick<ClusterState, "revision" | "clusterId" | "name" | "externalZooKeeper" | "rotation"> {
+export interface MachineView extends Pick<
+  ClusterState,
+  "revision" | "clusterId" | "name" | "externalZooKeeper" | "rotation" | "servesIpv6"
+> {
   readonly users: readonly ViewedUser[];
   /** Absent in a view from a master of an earlier release. */
   readonly teams?: readonly TeamRecord[];

@@ -26,6 +26,7 @@ const sha256 = string(undefined, { pattern: /^[\da-f]{64}$/ });
 const publicKey = string(undefined, { pattern: /^[\w-]{43}$/ });
 
 const commonFields = {
+  servesIpv6: literal(true).optional(),
   revision: integer().min(0),
   clusterId: string().min(1),
   name: string().min(1),

@@ -15,6 +15,8 @@ export {
   type Page,
 } from "./files/directory-listings.ts";
 export type { OpenedFile } from "./files/open-inside.ts";
+export * from "./handover/handover-channel.ts";
+export * from "./handover/listening-sockets.ts";
 export * from "./http/http-response.ts";
 export * from "./http/collect-body.ts";
 export * from "./http/create-http-app.ts";

@@ -3,8 +3,9 @@
  * Each one either has a fallback, or is tested at startup by `node-problem.ts`.
  */
 import { AsyncResource } from "node:async_hooks";
+import { createSocket, Socket as UdpSocket } from "node:dgram";
 import { type IncomingMessage, type Server, ServerResponse } from "node:http";
-import { Socket } from "node:net";
+import { type Server as NetServer, Socket } from "node:net";
 import type { SecureContext } from "node:tls";
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
@@ -150,4 +151,82 @@ export function simplifyAsyncBind(): void {
     };
   }
   Object.assign(AsyncResource.prototype, { bind });
+}
+
+// Passing sockets between unrelated processes. Fallback: without `canPassSockets`, a daemon closes its ports when it restarts.
+
+/** A socket that neither accepts nor reads yet. */
+export interface SocketHandle {
+  readonly fd: number;
+  close(): void;
+}
+
+interface PipeHandle extends SocketHandle {
+  readonly constructor: new (type: number) => PipeHandle;
+  pendingHandle?: SocketHandle | undefined;
+  open(fd: number): number;
+  writeUtf8String(request: { handle: SocketHandle }, text: string, handle?: SocketHandle): number;
+}
+
+export interface HandlePipe {
+  readonly stream: Socket;
+  /** The previous write must have finished. */
+  write(text: string, handle: SocketHandle | undefined): void;
+  /** Returns the socket that has arrived with the last data. */
+  takeHandle(): SocketHandle | undefined;
+}
+
+const ipcPipeType = 2;
+
+export function canPassSockets(unixServer: NetServer): boolean {
+  const udp = createSocket("udp4");
+  const has = (handle: object | undefined, ...names: string[]): boolean => names.every((name) => handle && name in handle);
+  const result = has(handleOf(unixServer), "fd", "open", "writeUtf8String") && has(handleOf(udp), "fd", "recvStop");
+  udp.close();
+  return result;
+}
+
+export function handleOf(socket: NetServer | Socket | UdpSocket): SocketHandle | undefined {
+  if (!(socket instanceof UdpSocket)) return (socket as { _handle?: SocketHandle | null })._handle ?? undefined;
+  const state = Object.getOwnPropertySymbols(socket).find(({ description }) => description === "state symbol");
+  return state && (Reflect.get(socket, state) as { handle?: SocketHandle }).handle;
+}
+
+export function listenOnHandle(socket: NetServer | UdpSocket, handle: SocketHandle, backlog: number): void {
+  if (socket instanceof UdpSocket) socket.bind(handle);
+  else socket.listen(handle, backlog);
+}
+
+/** The socket can still send. */
+export function stopReceiving(socket: UdpSocket): void {
+  (handleOf(socket) as SocketHandle & { recvStop(): void }).recvStop();
+}
+
+/**
+ * Reopens a Unix socket as the kind of pipe that `child_process` uses. The result owns the file descriptor, so `connection` must
+ * never be used or closed.
+ */
+export function openHandlePipe(connection: Socket): HandlePipe {
+  const plain = handleOf(connection.unref()) as PipeHandle;
+  const pipe = new plain.constructor(ipcPipeType);
+  const status = pipe.open(plain.fd);
+  if (status !== 0) throw new Error(`cannot reopen the Unix socket (error ${status})`);
+  const writeText = pipe.writeUtf8String.bind(pipe);
+  const stream = new Socket({ handle: pipe } as object);
+  return {
+    stream,
+    write(text, handle) {
+      pipe.writeUtf8String = (request, data) => {
+        const result = writeText(request, data, handle);
+        request.handle = pipe; // Node.js has stored the sent socket there, but finds the stream through this property.
+        return result;
+      };
+      stream.write(text);
+    },
+    takeHandle() {
+      const handle = pipe.pendingHandle;
+      pipe.pendingHandle = undefined;
+      return handle;
+    },
+  };
 }

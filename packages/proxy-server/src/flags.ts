@@ -35,6 +35,12 @@ export const proxyFlags = [
   flag("hostname", "string", undefined, "Host name that the proxy reports to Marathon. Default: --ip, or the machine's name"),
 
   flag("ip", "string", "0.0.0.0", "IP address to listen on for HTTP, HTTPS and the dedicated ports of services"),
+  flag(
+    "ipv6",
+    "bool",
+    "false",
+    "Also serve HTTP and HTTPS on :: if --ip is 0.0.0.0, or on ::1 if it is 127.0.0.1. mesolite init enables it in a new cluster",
+  ),
   flag("port", "int", String(daemons.proxy.ports.port.default), "HTTP port", port),
   flag("https", "bool", "true", "Listen for HTTPS"),
   flag("https_port", "int", String(daemons.proxy.ports.https_port.default), "HTTPS port", port),

@@ -25,6 +25,15 @@ const stopTimeoutMs = 8_000;
  */
 const idleGraceMs = 250;
 
+/** A replaced process keeps its connections for this long. The limit also keeps such processes from piling up. */
+const drainTimeoutMs = 300_000;
+
+/**
+ * Node.js cannot announce a GOAWAY, so a request that crosses one is refused. A replaced process therefore sends it only to the
+ * HTTP/2 connections that have not ended by themselves after this time.
+ */
+const goAwayAfterMs = 180_000;
+
 export class Frontend {
   readonly clients: Clients;
   readonly tls: TlsTerminator;
@@ -75,6 +84,16 @@ export class Frontend {
       if (!allows(balancer.primary.rule, client.address)) this.udp.droppedDatagrams++;
       else this.udp.receive({ balancer, socket, port, client }, datagram);
     };
+  }
+
+  /** Waits for the clients to leave. An idle connection keeps its usual timeout, because a request may be on its way. */
+  async drain(): Promise<void> {
+    const startMs = performance.now();
+    this.udp.stop();
+    while (this.clients.connections > 0 && performance.now() - startMs < drainTimeoutMs) {
+      if (performance.now() - startMs > goAwayAfterMs) this.#http2.stop();
+      await sleep(100);
+    }
   }
 
   /** Lets the requests in flight finish, and closes all connections. The ports must already be closed. */

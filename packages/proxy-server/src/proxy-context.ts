@@ -27,6 +27,8 @@ export interface ProxyContext {
   /** Undefined without HTTPS. */
   httpsPort: number | undefined;
   isStopping: boolean;
+  /** Whether HTTP/1.1 connections close after their next response, because the proxy is stopping or has been replaced. */
+  isDraining: boolean;
   /** HTTP requests in flight, including upgraded ones. */
   requests: number;
   /** Whether the routes have been loaded, from Marathon or from the work directory. */

@@ -1,15 +1,15 @@
-import type { AddressInfo, Server, Socket } from "node:net";
+import type { Socket } from "node:net";
 import { hostname } from "node:os";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { listenersOf, type ServiceListener, watchProtocol } from "@mesolite/api";
-import { listenFault, nodeProblem } from "@mesolite/net";
+import { type ListeningSocket, nodeProblem } from "@mesolite/net";
 import type { Log } from "@mesolite/runtime";
 import {
   clusterNetworkFile,
   type Daemon,
   makeDir,
   marathonUrlsFlag,
-  portHolderText,
   reloadingCredentialFlag,
   type ServerContext,
   StartError,
@@ -28,7 +28,7 @@ import { RequestRates } from "./monitoring/request-rates.ts";
 import { RouteMetrics } from "./monitoring/route-metrics.ts";
 import { DedicatedPorts } from "./ports/dedicated-ports.ts";
 import { openHostReader } from "./ports/host-reader.ts";
-import { listenTcp } from "./ports/listen.ts";
+import { listenAtFlag } from "./ports/listen-at-flag.ts";
 import { lowestPermittedPort } from "./ports/machine-limits.ts";
 import type { Limits, ProxyContext } from "./proxy-context.ts";
 import { reasons } from "./reasons.ts";
@@ -57,6 +57,7 @@ export function startProxy(flags: ProxyFlags, log: Log, moreExtensions: readonly
     if (flags.work_dir !== undefined) makeDir("proxy", "work_dir", flags.work_dir);
     else log.warn("--work_dir is not set, so the proxy has no routes if it restarts while Marathon is down");
     const marathon = marathonClientFromFlags(flags, server.tls, { program: "proxy", log });
+    const handover = await server.beginHandover(flags.work_dir);
     const accessLog = openAccessLog(flags, log);
     const metrics = new RouteMetrics(flags.max_route_metrics);
     const requestRates = new RequestRates();
@@ -70,6 +71,7 @@ export function startProxy(flags: ProxyFlags, log: Log, moreExtensions: readonly
     const dedicatedPorts: DedicatedPorts = new DedicatedPorts({
       ip: flags.ip || "::",
       host,
+      listening: handover.sockets,
       hostReader,
       log,
       reservations: () => reservations,
@@ -100,6 +102,7 @@ export function startProxy(flags: ProxyFlags, log: Log, moreExtensions: readonly
         : undefined,
       httpsPort: undefined,
       isStopping: false,
+      isDraining: false,
       requests: 0,
       hasRoutes: () => follower?.isLoaded ?? false,
       record(traffic) {
@@ -133,9 +136,9 @@ export function startProxy(flags: ProxyFlags, log: Log, moreExtensions: readonly
     const adminAddress = { host: flags.admin_ip, port: flags.admin_port, flags: { address: "--admin_ip", port: "--admin_port" } };
     const adminPort: number = await server.listenHttp(adminAddress, admin);
 
-    const listeners: Server[] = [];
+    const listeners: ListeningSocket[] = [];
     server.onStop(async () => {
-      context.isStopping = true;
+      context.isStopping = context.isDraining = true;
       for (const listener of listeners) listener.close();
       await dedicatedPorts.stop();
       await frontend.stop();
@@ -145,9 +148,9 @@ export function startProxy(flags: ProxyFlags, log: Log, moreExtensions: readonly
       await accessLog?.flush();
     });
     const listen = async (flag: "port" | "https_port", accept: (socket: Socket) => void): Promise<number> => {
-      const listener = await listenAtFlag(flags, flag, accept, log);
+      const listener = await listenAtFlag(handover.sockets, flags, flag, accept, log);
       listeners.push(listener);
-      return (listener.address() as AddressInfo).port;
+      return listener.port;
     };
     const port = await listen("port", (socket) => frontend.acceptHttp(socket));
     const httpsPort = flags.https ? await listen("https_port", (socket) => frontend.acceptHttps(socket)) : undefined;
@@ -206,12 +209,25 @@ export function startProxy(flags: ProxyFlags, log: Log, moreExtensions: readonly
           : undefined;
       },
       ports: () => dedicatedPorts.report,
-      takeRequestRates: () => requestRates.take(),
       failedRequests: () => failedRequests.recent(performance.now()),
+      // Marathon averages the reports of one address, so those of a replaced process would halve the rate.
+      takeRequestRates: () => (context.isDraining ? undefined : requestRates.take()),
       isBusy: ({ id }, endpoint) =>
         extensions.some((extension) => extension.isBusy?.(id, endpoint)) ||
         frontend.udp.isBusy(endpoint) ||
         routes.isBusy(id, endpoint),
+    });
+
+    const replacement = await handover.complete({
+      isReady: () => context.hasRoutes() && !context.limits.awaitsMarathon() && !dedicatedPorts.settled,
+      prepare: () => follower.handOverCache(),
+      async drain() {
+        context.isDraining = true;
+        dedicatedPorts.stopOpening();
+        await sleep(lastRepliesMs);
+        await dedicatedPorts.stop();
+        await frontend.drain();
+      },
     });
 
     const url = `http://${host.includes(":") ? `[${host}]` : host}:${port}`;
@@ -219,12 +235,15 @@ export function startProxy(flags: ProxyFlags, log: Log, moreExtensions: readonly
     log.info(
       `Proxy for ${flags.group.join(", ")} listening on ${flags.ip}:${port}${https}, admin on ${flags.admin_ip}:${adminPort}`,
     );
-    return { url, port, httpsPort, adminPort };
+    return { url, port, httpsPort, adminPort, replacement };
   });
 }
 
 /** After this time Marathon counts as down. No machine reuses the address of an instance until Marathon has reported its end. */
 const maxAwaitMarathonMs = 2_000;
+
+/** A replaced process keeps its UDP sockets for this long, to relay the replies to its last datagrams. */
+const lastRepliesMs = 3_000;
 
 /** An operator who moves SSH to a port that the proxy has opened waits this long for it. */
 const refreshIntervalMs = 3_000;
@@ -254,22 +273,6 @@ function rangesAt(flags: ProxyFlags, flag: "trusted_proxies" | "proxy_protocol")
 function openAccessLog({ access_log, access_log_file, work_dir }: ProxyFlags, log: Log): AccessLog | undefined {
   const path = access_log_file ?? (work_dir === undefined ? undefined : join(work_dir, "access.log"));
   return access_log && path !== undefined ? new AccessLog(path, log) : undefined;
-}
-
-async function listenAtFlag(
-  flags: ProxyFlags,
-  flag: "port" | "https_port",
-  accept: (socket: Socket) => void,
-  log: Log,
-): Promise<Server> {
-  try {
-    return await listenTcp(flags.ip, flags[flag], accept, log);
-  } catch (error) {
-    const isInUse = (error as NodeJS.ErrnoException).code === "EADDRINUSE";
-    const holder = isInUse ? portHolderText(flags[flag]) : "";
-    const problem = listenFault(error, flags.ip, flags[flag], { address: "--ip", port: `--${flag}` }, holder);
-    throw new StartError(`proxy: ${problem}`, 1, isInUse ? "addressInUse" : "listenFailed");
-  }
 }
 
 /** Logs the failures that a service or the proxy has caused. Unlike the response, the log names the instance. */

@@ -10,7 +10,7 @@ import { eventually } from "./proxy-lab.ts";
 
 /** Sends one request. Its response stays in the buffer until `readResponse` is called. */
 async function start(handle: RequestHandler) {
-  const context = { limits: { headerTimeoutMs: 60_000, keepAliveTimeoutMs: 60_000 }, isStopping: false } as ProxyContext;
+  const context = { limits: { headerTimeoutMs: 60_000, keepAliveTimeoutMs: 60_000 }, isDraining: false } as ProxyContext;
   const server = new Http1Server(context, handle);
   const pending: (() => void)[] = [];
   const socket = new Duplex({ read() {}, writev: (_chunks, done) => void pending.push(done) });

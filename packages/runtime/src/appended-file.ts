@@ -65,8 +65,10 @@ export class AppendedFile {
     return written === bytes.length;
   }
 
+  /** A later write opens the file again. */
   close(): void {
     if (this.#file !== undefined) closeSync(this.#file);
+    this.#file = undefined;
   }
 
   #opened(): number {

@@ -67,6 +67,7 @@ export { trackWork } from "./lifecycle/current-work.ts";
 export { type Daemon, type Failure, StartError, type StartErrorCode, stopInTime } from "./lifecycle/daemon.ts";
 export { heapLimitMiB } from "./lifecycle/heap-limit.ts";
 export { listensOn, portHolderText } from "./lifecycle/process-info.ts";
+export { retiringHeader, successorFdVariable } from "./lifecycle/successor-request.ts";
 export { logUncaughtErrors } from "./lifecycle/uncaught-errors.ts";
 export { LoggingToggle } from "./logging/logging-toggle.ts";
 export { type LogFlags, openLog } from "./logging/open-log.ts";

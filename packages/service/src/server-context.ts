@@ -18,6 +18,7 @@ import type { LibprocessHandlers, LibprocessListenOptions } from "./libprocess/o
 import { Cleanup } from "./lifecycle/cleanup.ts";
 import { countRequests } from "./lifecycle/current-work.ts";
 import { type Daemon, type Failure, StartError } from "./lifecycle/daemon.ts";
+import { Handover } from "./lifecycle/handover.ts";
 import { portHolderText } from "./lifecycle/process-info.ts";
 import { restartAdvice } from "./lifecycle/uncaught-errors.ts";
 import { ThrottledLog } from "./logging/throttled-log.ts";
@@ -94,6 +95,7 @@ export class ServerContext {
   readonly #options: ServerOptions;
   readonly #cleanup: Cleanup;
   #leadership: Leadership<Term> | undefined;
+  #handover: Handover | undefined;
   #fail: (failure: Failure) => void = () => {};
 
   constructor(options: ServerOptions, cleanup: Cleanup, tls: Tls, audit: AuditLog | undefined) {
@@ -129,13 +131,22 @@ export class ServerContext {
     return new HttpAuthenticator(auth, this.#options.log, this.audit, undefined, connections);
   }
 
+  /** Keeps the daemon's ports, including those of later `listenHttp` calls, open across restarts. @throws StartError */
+  async beginHandover(workDir: string | undefined): Promise<Handover> {
+    const handover = (this.#handover = new Handover(this.#options.name, this.#options.log));
+    this.onStop(() => handover.close());
+    await handover.begin(workDir);
+    return handover;
+  }
+
   /** Serves HTTP or HTTPS. @returns the port @throws StartError */
   async listenHttp({ host, port, flags, tls }: HttpListenOptions, listener: RequestListener): Promise<number> {
     const listening = await this.#listen({ host, port, flags }, () =>
       listenHttp({
         ...(host === undefined ? {} : { host }),
         port,
-        listener: this.#tracked(listener),
+        sockets: this.#handover?.sockets,
+        listener: this.#tracked(this.#handover?.marking(listener) ?? listener),
         tls,
         note: (line, peer) => this.peerLog.write(peer, line),
       }),

@@ -1,9 +1,23 @@
+import { readFileSync } from "node:fs";
 import { expect } from "vitest";
 import { parseInitOutput } from "../../support/machines/cluster-machines.ts";
 import { laterPackage } from "../../support/machines/later-package.ts";
-import { addUser, asAdmin, logIn, on, poll, provision, runningIds, step, warnings } from "../cluster.ts";
+import {
+  addUser,
+  asAdmin,
+  expectMembers,
+  joinToken,
+  logIn,
+  on,
+  poll,
+  provision,
+  runningIds,
+  step,
+  warnings,
+} from "../cluster.ts";
 import { expectDaemonsWithoutRoot } from "../daemon-users.ts";
 import { composeFile, expectPrivate } from "../shop.ts";
+import { requestsOf, startLoad } from "../web.ts";
 
 /** The shared cluster comes from the last release, so one more machine runs the current `init`. */
 export function newCluster(): void {
@@ -34,18 +48,47 @@ export function newCluster(): void {
     await poll(warnings).toBe("");
   });
 
-  step("only the administrator can upgrade it from the laptop, which is audited and keeps every task", async () => {
+  step("a second machine joins, and both serve IPv4 and IPv6", async () => {
+    await provision(on.partner);
+    await on.partner.setUp(`join ${await joinToken("agent")}`);
+    await expectMembers(["solo"], ["partner"]);
+    for (const machine of [on.solo, on.partner])
+      for (const address of [machine.ip, "[::1]"])
+        await poll(() => machine.run(`curl -gfsS -m 5 -H 'Host: shop.test' 'http://${address}'`)).toContain("Welcome to nginx");
+    await poll(warnings).toBe("");
+  });
+
+  step("only the administrator can upgrade all machines, which is audited and loses no task, request or DNS query", async () => {
     on.laptop.write("next.tgz", await laterPackage("99.0.0"));
     const before = await runningIds();
     const refused = await on.laptop.attempt("MESOLITE_CONTEXT=sam mesolite cluster upgrade next.tgz --yes");
     expect(refused).toEqual({ status: 1, output: expect.stringContaining("admin") });
-    expect(await asAdmin("cluster upgrade next.tgz --yes")).toContain("Upgraded 1 machine to 99.0.0");
-    expect(await on.solo.run("mesolite --version")).toContain("99.0.0");
+    const machines = [on.solo, on.partner];
+    const lookups = machines.map((machine) => {
+      machine.write("dns-load.mjs", readFileSync(`${import.meta.dirname}/../dns-load.mjs`));
+      return machine.start("exec timeout 600 node dns-load.mjs db.shop.mesolite.internal 198.18.0.1");
+    });
+    const load = await startLoad("shop.test", "solo", "partner");
+    try {
+      expect(await on.laptop.run("mesolite cluster upgrade next.tgz --yes", 400_000)).toContain("Upgraded 2 machines to 99.0.0");
+      for (const { child } of [load, ...lookups]) expect(child.exitCode).toBeNull();
+    } finally {
+      await Promise.all([load, ...lookups].map((program) => program.stop()));
+    }
+    expect(requestsOf(load).filter(({ outcome }) => outcome !== "200")).toEqual([]);
+    for (const lookup of lookups)
+      expect(new Set(requestsOf(lookup).map(({ outcome }) => outcome))).toEqual(new Set(["answered"]));
+    console.log(`${requestsOf(load).length} requests and ${lookups.flatMap(requestsOf).length} queries during the upgrade`);
+    for (const machine of machines) {
+      expect(await machine.run("mesolite --version")).toContain("99.0.0");
+      await poll(() => machine.run("pgrep -cx -r R,S,D 'mesolite-(proxy|dns)'")).toBe("2\n");
+    }
     expect(await on.solo.run(`cat ${on.solo.dir}/log/*audit*`)).toMatch(/admin.*"upgrade to 99\.0\.0/);
     await poll(runningIds).toEqual(before);
   });
 
   step("leave removes the network from the machine and from Docker", async () => {
+    await on.partner.run("mesolite leave --force --yes");
     await on.solo.run("mesolite leave --force --yes");
     expect(await on.solo.run("ip link; nft list tables; iptables -S; docker network ls")).not.toContain("mesolite");
   });

@@ -83,6 +83,7 @@ export function upgrade(): void {
     expect(await commits()).toEqual(Array(3).fill(gitSha.slice(0, 8)));
     await poll(others).toEqual(before);
     await expectDaemonsWithoutRoot(on.a);
+    expect(await on.a.run("ss -Hltn6 sport = :80 or sport = :443")).toBe("");
     await expectServed("b", "a", "b", "c");
   });
 

@@ -13,7 +13,7 @@ export interface ReadBefore {
 
 /**
  * Opens the log and runs the daemon until it exits. SIGINT and SIGTERM stop it gracefully. SIGUSR1 removes an agent from its
- * cluster.
+ * cluster. If a successor can take over the ports, the first SIGTERM requests one instead.
  */
 export async function serveDaemon<Table extends FlagTable>(
   name: string,
@@ -48,7 +48,14 @@ export async function serveDaemon<Table extends FlagTable>(
 /** Runs until a signal arrives or the daemon fails. */
 async function serve(daemon: Daemon, log: Logger): Promise<void> {
   const signal = new Promise<"signal">((resolve) => {
-    for (const name of ["SIGINT", "SIGTERM"] as const) process.once(name, () => resolve("signal"));
+    const { replacement } = daemon;
+    const stop = (): void => resolve("signal");
+    if (!replacement) return void process.once("SIGINT", stop).once("SIGTERM", stop);
+    process.on("SIGINT", stop).on("SIGTERM", () => {
+      if (replacement.request()) log.info("Serving until a new process takes over the ports");
+      else stop();
+    });
+    void replacement.finished.then(stop);
   });
   const ended = await Promise.race([signal, daemon.failed]);
   if (ended === "signal") log.info("stopping; tasks keep running");

@@ -46,8 +46,11 @@ export async function runMember(layout: Layout, announce: () => Promise<void>): 
     process.off("exit", releasePidFile);
     releasePidFile();
     log.info("Restarting with the installed version; tasks keep running");
-    return process.exit(await supervisor.run(signal));
+    const status = await supervisor.run(signal);
+    await supervisor.close(log);
+    return process.exit(status);
   }
+  await supervisor.close(log);
   if (failure) log[failure.exitStatus === 0 ? "info" : "error"](failure.message);
   return process.exit(failure?.exitStatus ?? 0);
 }

@@ -40,6 +40,8 @@ export class NetworkManager implements LocalNetwork {
   readonly #parts: NetworkManagerParts;
   readonly #cache: CacheFile;
   #applied: MachineNetwork | undefined;
+  /** A server that is being replaced still answers the containers that it knew when it stopped managing the network. */
+  #subnetAtStop: LocalSubnet | undefined;
   #lock: Lock | undefined;
   #socket: LeaseSocket | undefined;
   #timer: NodeJS.Timeout | undefined;
@@ -55,11 +57,11 @@ export class NetworkManager implements LocalNetwork {
   }
 
   leaseAt(address: string): AddressLease | undefined {
-    return this.subnet?.memberAt(address)?.held?.lease;
+    return (this.subnet ?? this.#subnetAtStop)?.memberAt(address)?.held?.lease;
   }
 
   networksAt(address: string): readonly string[] | undefined {
-    return this.subnet?.memberAt(address)?.networks;
+    return (this.subnet ?? this.#subnetAtStop)?.memberAt(address)?.networks;
   }
 
   async start(): Promise<void> {
@@ -79,6 +81,7 @@ export class NetworkManager implements LocalNetwork {
     clearInterval(this.#timer);
     this.#timer = undefined;
     await this.refresh();
+    this.#subnetAtStop = this.subnet;
     await this.#close();
     await this.#cache.close();
   }

@@ -1,6 +1,7 @@
 import { createSocket, type Socket, type SocketOptions } from "node:dgram";
-import { once } from "node:events";
-import { type AddressInfo, createServer, isIPv6 } from "node:net";
+import { createServer, isIPv6 } from "node:net";
+import { setTimeout as sleep } from "node:timers/promises";
+import { ListeningSockets } from "@mesolite/net";
 import type { Exchange } from "./exchange.ts";
 import { defaultTcpLimits, TcpConnections, type TcpLimits } from "./tcp-connections.ts";
 
@@ -21,6 +22,8 @@ const receiveBufferBytes = 4 * 2 ** 20;
 const maxQueuedResponses = 1_000;
 /** The attempts to find a port that is free for both UDP and TCP. */
 const freePortAttempts = 20;
+/** Longer than a forwarded query can take, and than a TCP connection may be idle. */
+const drainTimeoutMs = 30_000;
 
 /** Creates a socket that accepts only IP addresses, which saves the host name lookup of every `send`. */
 export function udpSocket(address: string, options: Partial<SocketOptions> = {}): Socket {
@@ -33,8 +36,11 @@ export class DnsListeners {
   readonly #connections: TcpConnections;
   readonly #shared = new Map<string, SharedListener>();
   readonly #open = new Set<DnsListener>();
+  readonly #sockets: ListeningSockets;
+  #pendingUdpQueries = 0;
 
-  constructor(limits: TcpLimits = defaultTcpLimits) {
+  constructor(limits: TcpLimits = defaultTcpLimits, sockets = new ListeningSockets()) {
+    this.#sockets = sockets;
     this.#connections = new TcpConnections(limits);
   }
 
@@ -77,6 +83,13 @@ export class DnsListeners {
     return handle;
   }
 
+  /** Waits for the queries in progress and the TCP connections, after another process has taken over the sockets. */
+  async drain(): Promise<void> {
+    const deadlineMs = performance.now() + drainTimeoutMs;
+    do await sleep(100);
+    while (this.#pendingUdpQueries + this.tcpConnections > 0 && performance.now() < deadlineMs);
+  }
+
   async close(): Promise<void> {
     this.#connections.closeAll();
     await Promise.all([...this.#open].map((listener) => listener.close()));
@@ -94,21 +107,14 @@ export class DnsListeners {
 
   async #listen(address: string, requestedPort: number, exchange: Exchange): Promise<DnsListener> {
     const tcp = createServer({ allowHalfOpen: true, noDelay: true }, (socket) => this.#connections.accept(socket, exchange));
-    await once(tcp.listen({ host: address, port: requestedPort }), "listening");
-    const { port } = tcp.address() as AddressInfo;
+    const overTcp = await this.#sockets.listen(tcp, { host: address, port: requestedPort });
+    const { port } = overTcp;
     const udp = udpSocket(address, { recvBufferSize: receiveBufferBytes });
-    const close = (): Promise<void> => {
-      tcp.close();
-      return new Promise((resolve) => udp.close(resolve));
-    };
-    try {
-      const listening = once(udp, "listening");
-      udp.bind(port, address);
-      await listening;
-    } catch (error) {
-      await close();
+    const overUdp = await this.#sockets.listen(udp, { host: address, port }).catch((error: unknown) => {
+      overTcp.close();
       throw error;
-    }
+    });
+    const close = async (): Promise<void> => [overTcp, overUdp].forEach((one) => one.close());
     // A failed accept or send affects one client, which retries.
     tcp.on("error", () => {});
     udp.on("error", () => {});
@@ -126,8 +132,12 @@ export class DnsListeners {
     };
     udp.on("message", (query, { address, port }) => {
       const response = exchange(query, address, "udp");
-      if (response instanceof Promise) void response.then((forwarded) => send(forwarded, port, address));
-      else send(response, port, address);
+      if (!(response instanceof Promise)) return send(response, port, address);
+      this.#pendingUdpQueries++;
+      void response.then((forwarded) => {
+        this.#pendingUdpQueries--;
+        send(forwarded, port, address);
+      });
     });
   }
 }

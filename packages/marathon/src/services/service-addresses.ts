@@ -36,11 +36,11 @@ interface Proxies {
 /** Includes the watchers that are reconnecting, because they keep serving traffic. */
 export function watchersOf({ watchers }: ServiceState): Watchers {
   const identities = [...watchers.values()].map(({ identity }) => identity);
-  // A proxy that has restarted has a new ID, and its old entry remains for a few seconds.
+  // A proxy that has restarted has a new ID, and its old entry remains until the old process has served its last client.
   const keyOf = ({ identity: { kind, host, port } }: Watcher): string => `${kind} ${host} ${port}`;
-  const connected = new Set([...watchers.values()].filter(({ isConnected }) => isConnected).map(keyOf));
+  const connected = new Map([...watchers.values()].filter(({ isConnected }) => isConnected).map((one) => [keyOf(one), one]));
   const proxies = [...watchers.values()]
-    .filter((one) => one.identity.kind === "proxy" && (one.isConnected || !connected.has(keyOf(one))))
+    .filter((one) => one.identity.kind === "proxy" && (connected.get(keyOf(one)) ?? one) === one)
     .sort((a, b) => (a.identity.host < b.identity.host ? -1 : 1));
   const byGroups = new Map<string, Proxies>();
   const proxiesOf = (wanted: readonly string[]): Proxies => {

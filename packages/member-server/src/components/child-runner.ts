@@ -6,10 +6,12 @@ import { isDeepStrictEqual } from "node:util";
 import type { ComponentName, ComponentStatus } from "@mesolite/api";
 import { errorMessage, oneLine } from "@mesolite/base";
 import { AppendedFile, type Log, makeDirectory } from "@mesolite/runtime";
+import { successorFdVariable } from "@mesolite/service";
 import type { Layout } from "../machine/layout.ts";
 import type { Address } from "./is-listening.ts";
-import { stopRecorded, stopTimeoutMs, writePidFile } from "./pid-file.ts";
+import { runningPid, stopRecorded, stopTimeoutMs, writePidFile } from "./pid-file.ts";
 import type { ProcessSpec } from "./process-spec.ts";
+import { isRetired, recordRetired, stopRetired } from "./retired-processes.ts";
 import { type Runner, type RunnerOptions, serialQueue, stopOrder } from "./runner.ts";
 import { shutDownAgent } from "./shut-down-agent.ts";
 
@@ -40,7 +42,7 @@ export class ChildRunner implements Runner {
     return this.#enqueue(async () => {
       await this.#stopLeftovers();
       if (this.#isClosed || isDeepStrictEqual(this.#children.get(name)?.spec, spec)) return;
-      await this.#stop(name);
+      await this.#retire(name);
       this.#children.set(name, new Child(name, spec, this.#layout, this.#log));
     });
   }
@@ -66,23 +68,32 @@ export class ChildRunner implements Runner {
 
   close(): Promise<void> {
     this.#isClosed = true;
-    return this.#enqueue(() => inStopOrder((name) => this.#stop(name)));
+    const isUpgrading = runningPid(this.#layout.pidFile("installer")) !== undefined;
+    return this.#enqueue(() => inStopOrder((name) => (isUpgrading ? this.#retire(name) : this.#stop(name))));
+  }
+
+  async #retire(name: ComponentName): Promise<void> {
+    await this.#children.get(name)?.retire();
+    this.#children.delete(name);
   }
 
   async #stop(name: ComponentName): Promise<void> {
     await this.#children.get(name)?.stop();
+    await stopRetired(this.#layout, name);
     this.#children.delete(name);
   }
 
   async #stopLeftovers(): Promise<void> {
-    if (!this.#hasStoppedLeftovers) await stopLeftoverChildren(this.#layout, this.#log);
+    if (!this.#hasStoppedLeftovers) await stopLeftoverChildren(this.#layout, this.#log, { keepsRetired: true });
     this.#hasStoppedLeftovers = true;
   }
 }
 
 /** Stops the daemons of a member daemon that was killed. They cannot be adopted, because their output pipes are broken. */
-export function stopLeftoverChildren(layout: Layout, log: Log): Promise<void> {
+export function stopLeftoverChildren(layout: Layout, log: Log, { keepsRetired = false } = {}): Promise<void> {
   return inStopOrder(async (name) => {
+    if (!keepsRetired) await stopRetired(layout, name);
+    else if (isRetired(layout, name)) return;
     if (await stopRecorded(layout.pidFile(name))) log.info(`Stopped the ${name} process of the previous member daemon`);
   });
 }
@@ -120,16 +131,27 @@ class Child {
     return { name: this.#name, isRunning, restarts: this.#restarts, ...(lastError !== undefined && { lastError }) };
   }
 
-  /** @param prepare runs before SIGTERM is sent, if the process is running. The process is not restarted if it exits meanwhile */
+  /** @param prepare runs before the signal is sent, if the process is running. The process is not restarted if it exits meanwhile */
   async stop(prepare?: (pid: number) => Promise<void>): Promise<void> {
     this.#stopping.abort();
     if (prepare && this.#process?.pid !== undefined) await prepare(this.#process.pid);
-    this.#process?.kill("SIGTERM");
+    await this.#end(this.spec.handsOverPorts ? "SIGINT" : "SIGTERM");
+  }
+
+  /** Like `stop`, but a process that can hand over its ports keeps serving for now. */
+  retire(): Promise<void> {
+    this.#stopping.abort();
+    return this.#end("SIGTERM");
+  }
+
+  async #end(signal: NodeJS.Signals): Promise<void> {
+    this.#process?.kill(signal);
     const timer = setTimeout(() => this.#process?.kill("SIGKILL"), stopTimeoutMs);
     await this.#supervised;
     clearTimeout(timer);
     this.#output.close();
-    rmSync(this.#layout.pidFile(this.#name), { force: true });
+    // After a rollback, the member daemon of an earlier release needs the file to stop the process.
+    if (!isRetired(this.#layout, this.#name)) rmSync(this.#layout.pidFile(this.#name), { force: true });
   }
 
   async #supervise(): Promise<void> {
@@ -153,8 +175,15 @@ class Child {
   }
 
   async #execute({ command, args }: Pick<ProcessSpec, "command" | "args">): Promise<{ hasSucceeded: boolean; reason: string }> {
-    const { env } = this.spec;
-    const child = spawn(command, args, { env: environmentWith(env), cwd: "/", stdio: ["ignore", "pipe", "pipe"] });
+    const { env, handsOverPorts } = this.spec;
+    const child = spawn(command, args, {
+      env: environmentWith({ ...env, ...(handsOverPorts && { [successorFdVariable]: "3" }) }),
+      cwd: "/",
+      stdio: ["ignore", "pipe", "pipe", handsOverPorts ? "pipe" : "ignore"],
+    });
+    const retired = new Promise<undefined>((resolve) =>
+      child.stdio?.[3]?.on("error", () => {}).once("data", () => resolve(undefined)),
+    );
     const closed = new Promise((resolve) => child.once("close", resolve));
     const exited = new Promise<string>((resolve) => {
       child.on("error", (error) => resolve(`cannot be started: ${error.message}`));
@@ -171,8 +200,13 @@ class Child {
     }
     const { pid } = child;
     if (pid !== undefined) this.#tryWrite(() => writePidFile(this.#layout.pidFile(this.#name), pid));
-    const reason = await exited;
+    const reason = await Promise.race([exited, retired]);
     this.#process = undefined;
+    if (reason === undefined) {
+      this.#tryWrite(() => recordRetired(this.#layout, this.#name, pid!));
+      void closed.then(() => this.#stopping.signal.aborted && this.#output.close());
+      return { hasSucceeded: true, reason: "has received SIGTERM" };
+    }
     await Promise.race([closed, sleep(outputTimeoutMs)]);
     for (const stream of [child.stdout, child.stderr]) stream?.destroy();
     const lastLine = tail.split("\n").findLast((line) => /^\S/.test(line)); // The lines of a stack trace are indented.

@@ -35,6 +35,7 @@ export function componentSpecs(machine: Machine): ComponentSpecs {
   const zookeeper: Settings = { zk_ssl_ca_file: view.externalZooKeeper === undefined ? layout.ca : undefined };
   const spec = (name: ServiceComponent, settings: Settings): ProcessSpec => ({
     ...mesoliteCommand(name, ...argumentsOf(name, machine)),
+    ...((name === "proxy" || name === "dns") && { handsOverPorts: true }),
     env: {
       ...heapVariables(name),
       ...(name === "agent" && adoptedAgent(layout) && { [adopterVariable]: "true" }),
@@ -50,7 +51,7 @@ export function componentSpecs(machine: Machine): ComponentSpecs {
     master: spec("master", { ...masterSettings(machine), ...zookeeper, ...digests, cluster: view.name }),
     marathon: spec("marathon", { ...marathonSettings(machine), ...zookeeper, ...digests, ...network(layout.networkOfMarathon) }),
     dns: spec("dns", { ...dnsSettings(machine), ...zookeeper, ...network(layout.network) }),
-    proxy: spec("proxy", { ...proxySettings(machine), ...network(layout.network) }),
+    proxy: spec("proxy", { ...proxySettings(machine), ipv6: view.servesIpv6, ...network(layout.network) }),
     agent: spec("agent", { ...agentSettings(machine), ...zookeeper, ...network(layout.network) }),
   };
 }

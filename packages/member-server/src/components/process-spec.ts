@@ -7,6 +7,8 @@ export interface ProcessSpec {
   readonly env: Readonly<Record<string, string>>;
   /** Whether the daemon may listen on a port below 1024 after it has given up root. */
   readonly bindsLowPorts?: boolean;
+  /** Whether the daemon keeps serving on SIGTERM until a new process takes over its ports. SIGINT stops it. */
+  readonly handsOverPorts?: boolean;
   /** Runs before every start and restart. If it fails, the start has failed. */
   readonly check?: Pick<ProcessSpec, "command" | "args">;
 }

@@ -18,7 +18,10 @@ export interface Runner {
   /** Passes changed configuration files on to the daemons that read copies of them. `ensure` does that too. */
   refreshFiles?(): Promise<void>;
   warnings?(): ClusterWarning[];
-  /** Stops child processes. systemd units keep running, so that the member daemon can restart alone. */
+  /**
+   * Stops child processes. systemd units keep running, so that the member daemon can restart alone. During an upgrade, so do the
+   * children that hand over their ports.
+   */
   close(): Promise<void>;
 }
 

@@ -76,7 +76,7 @@ export class SystemdRunner implements Runner {
   stop(name: ComponentName): Promise<void> {
     return this.#enqueue(async () => {
       if (this.#stopped.has(name)) return;
-      if (existsSync(this.#systemd.pathOf(unitOf(name)))) await this.#systemd.run("stop", unitOf(name));
+      if (existsSync(this.#systemd.pathOf(unitOf(name)))) await this.#systemd.stop(unitOf(name));
       rmSync(this.#recordOf(name), { force: true });
       this.#started.delete(name);
       this.#statuses.delete(name);

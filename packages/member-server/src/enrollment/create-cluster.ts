@@ -23,6 +23,8 @@ export interface CreateClusterOptions extends EnrollmentOptions {
   readonly zk?: string | undefined;
   /** The range of the cluster network. By default, the member daemon chooses one. */
   readonly networkRange?: string | undefined;
+  /** Whether the machines come from an existing cluster, whose firewalls may not cover IPv6. */
+  readonly isAdopted?: boolean;
   /** The keys and the state from a backup, without its masters. */
   readonly restored?: { readonly keys: ClusterKeys; readonly state: ClusterState } | undefined;
 }
@@ -47,7 +49,10 @@ export async function createCluster(options: CreateClusterOptions): Promise<Enro
   await makeMachineDirectories(layout);
   const [key, baseKeys] = await Promise.all([loadOrCreateKey(layout), restored?.keys ?? newKeys(clusterName)]);
   const keys = { ...baseKeys, externalZooKeeperLogin: external?.login };
-  const initial = restored?.state ?? emptyState(clusterName, adminPassword, options.networkRange);
+  const initial = restored?.state ?? {
+    ...emptyState(clusterName, adminPassword, options.networkRange),
+    ...(!options.isAdopted && { servesIpv6: true as const }),
+  };
   const before = { ...initial, externalZooKeeper: external?.url };
   const publicKey = createPublicKey(key);
   const applicant = { ...chosen, id: randomUUID(), role: "master", keySha256: keySha256(publicKey) } as const;

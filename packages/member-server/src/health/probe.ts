@@ -2,6 +2,7 @@
 import { request } from "node:http";
 import { connect, type Socket } from "node:net";
 import { connect as connectTls, type SecureContext } from "node:tls";
+import { retiringHeader } from "@mesolite/service";
 
 export interface ProbeTarget {
   readonly address: { readonly host: string; readonly port: number } | { readonly path: string };
@@ -13,7 +14,10 @@ export interface ProbeTarget {
 
 export type ProbeResult =
   | { readonly kind: "responded"; readonly body: string }
-  /** `closed`: nothing listens. `blocked`: connecting has timed out. `hung`: the connection was accepted, but got no response. */
+  /**
+   * `closed`: nothing listens, or only a process that is being replaced. `blocked`: connecting has timed out. `hung`: the connection
+   * was accepted, but got no response.
+   */
   | { readonly kind: "closed" | "blocked" | "hung" }
   | { readonly kind: "failed"; readonly message: string };
 
@@ -50,7 +54,9 @@ export function probe({ address, secureContext, send }: ProbeTarget, signal: Abo
       socket.write(send);
       read(socket);
     } else
-      request({ ...address, ...send, createConnection: () => socket }, read)
+      request({ ...address, ...send, createConnection: () => socket }, (response) =>
+        retiringHeader in response.headers ? finish({ kind: "closed" }) : read(response),
+      )
         .on("error", fail)
         .end();
   });

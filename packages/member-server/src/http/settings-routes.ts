@@ -67,7 +67,11 @@ async function listSettings(request: HttpRequest, context: SettingsContext): Pro
   const surveyed = await surveySettings(context, state, machines);
   const overridden = new Set(surveyed.flatMap(({ own }) => Object.keys(own)));
   const { values } = settingsOf(state);
-  const presets = { ...presetValues(context), ...networkPresets(state) };
+  const presets: Readonly<Record<string, string>> = {
+    ...presetValues(context),
+    ...networkPresets(state),
+    ...(state.servesIpv6 && { "proxy.ipv6": "true" }),
+  };
   const settingOf = (key: string): Setting => {
     const [spec, value] = [catalog.specs.get(key), values[key]];
     const presetVaries = key in presets && (describesMachine(key) || spec?.type === "path");

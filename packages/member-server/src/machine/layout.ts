@@ -93,7 +93,7 @@ export function layoutOf(dir: string) {
     /** Copies of the files that the proxy reads, if it runs with its own user ID. */
     proxyInputs: join(dir, "run", "proxy"),
     /** Identifies the running process of a daemon, or of an `init`, `join` or `leave` command. */
-    pidFile: (name: ComponentName | "member" | "setup"): string => join(dir, "run", `${name}.pid`),
+    pidFile: (name: ComponentName | "member" | "setup" | "installer"): string => join(dir, "run", `${name}.pid`),
     /** The work directory of a daemon. */
     workDir: (component: ComponentName): string => join(dir, component),
   } as const;

@@ -37,6 +37,7 @@ export function viewOf(state: ClusterState, keys: ClusterKeys): MachineView {
     serviceKeys: serviceVerifiers(state, current, publicKeyOf),
     otherServiceKeys: other && serviceVerifiers(state, other, publicKeyOf),
     rotation,
+    servesIpv6: state.servesIpv6,
     network: networkViewOf(state),
     upgrade: upgradeTurnOf(state.upgrade),
   };

@@ -33,7 +33,7 @@ export async function removeUnits(systemd: Systemd): Promise<void> {
   // The member daemon stops first, because it would start the others again.
   if (isInstalled(memberUnit)) await systemd.run("disable", "--now", "--quiet", memberUnit);
   const units = stopOrder.map(unitOf).filter(isInstalled);
-  if (units.length > 0) await systemd.run("stop", ...units);
+  if (units.length > 0) await systemd.stop(...units);
   // This fails for a unit that is not loaded, which has nothing to reset.
   await systemd.run("reset-failed", ...units, memberUnit).catch(() => {});
   await systemd.remove([...units, memberUnit]);

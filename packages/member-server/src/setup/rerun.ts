@@ -211,7 +211,7 @@ async function withUnitsStopped({ supervisor, systemd }: SetupRequest, work: () 
   if (supervisor !== "systemd" || !isInstalled(memberUnit)) return work();
   try {
     // The member daemon stops first, because it would start the others again.
-    for (const unit of [memberUnit, ...stopOrder.map(unitOf)].filter(isInstalled)) await systemd.run("stop", unit);
+    for (const unit of [memberUnit, ...stopOrder.map(unitOf)].filter(isInstalled)) await systemd.stop(unit);
     await work();
   } catch (error) {
     await systemd.run("start", memberUnit).catch(() => {});

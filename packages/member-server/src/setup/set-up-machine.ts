@@ -146,7 +146,11 @@ async function planNewMachine(request: SetupRequest, token: JoinToken | undefine
   const restored = await goal.backup?.open();
   if (restored) await checkMastersLost(restored);
   if (restored?.isSigned === false) request.report(`Warning: ${unsignedWarning}`);
-  return { machine, runsZooKeeper: goal.zk === undefined, apply: () => create(layout, goal, options, restored) };
+  return {
+    machine,
+    runsZooKeeper: goal.zk === undefined,
+    apply: () => create(layout, goal, { ...options, isAdopted: request.adopted !== undefined }, restored),
+  };
 }
 
 /** Runs the preflight checks, and installs ZooKeeper if nothing else is wrong. @returns whether the agent uses Docker */
@@ -189,7 +193,7 @@ async function checkMachine(
 async function create(
   layout: Layout,
   { clusterName, networkRange, zk, backup }: InitGoal,
-  options: PlannedMachine & Pick<SetupRequest, "supervisor"> & { readonly dir: string },
+  options: PlannedMachine & Pick<SetupRequest, "supervisor"> & { readonly dir: string; readonly isAdopted: boolean },
   restored: RestoredCluster | undefined,
 ): Promise<void> {
   await makeMachineDirectories(layout);

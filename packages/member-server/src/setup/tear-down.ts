@@ -45,7 +45,7 @@ export async function tearDown({
   report,
 }: TearDownOptions): Promise<string> {
   // The installer of an upgrade would start the daemons again.
-  const isUpgrading = (): boolean => runningPid(join(layout.run, "installer.pid")) !== undefined;
+  const isUpgrading = (): boolean => runningPid(layout.pidFile("installer")) !== undefined;
   if (isUpgrading()) report("Waiting for the upgrade of this machine to end");
   while (isUpgrading()) await sleep(200);
   const deadlineMs = performance.now() + (isRemoved ? retireTimeoutMs : 0);

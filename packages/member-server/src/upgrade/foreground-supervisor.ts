@@ -1,8 +1,10 @@
 import { spawn } from "node:child_process";
 import { appendFile } from "node:fs/promises";
 import { setTimeout as sleep } from "node:timers/promises";
+import type { Log } from "@mesolite/runtime";
+import { stopLeftoverChildren } from "../components/child-runner.ts";
 import { mesoliteCommand } from "../components/component-specs.ts";
-import { claimPidFile } from "../components/pid-file.ts";
+import { claimPidFile, runningPid } from "../components/pid-file.ts";
 import type { Layout } from "../machine/layout.ts";
 import { causeIn } from "./run-tool.ts";
 import { isPending, readJob, upgradePaths } from "./upgrade-job.ts";
@@ -42,6 +44,12 @@ export class ForegroundSupervisor {
       await sleep(500);
     }
     return 0;
+  }
+
+  /** Stops the daemons that an upgrade has left serving, unless a parent is going to start another member daemon. */
+  async close(log: Log): Promise<void> {
+    const supervisor = runningPid(upgradePaths(this.#layout).supervisorPid);
+    if (supervisor !== process.ppid) await stopLeftoverChildren(this.#layout, log);
   }
 
   async #runChild(signal: AbortSignal): Promise<{ status: number; cause: string; wasStopped: boolean }> {

@@ -6,7 +6,7 @@ import { validate } from "@mesolite/membership";
 import type { Layout } from "../machine/layout.ts";
 import { readJsonFile, writeJson } from "../machine/machine-files.ts";
 
-export function upgradePaths({ dir, run, logs }: Layout) {
+export function upgradePaths({ dir, run, logs, pidFile }: Layout) {
   const root = join(dir, "upgrade");
   return {
     root,
@@ -19,7 +19,7 @@ export function upgradePaths({ dir, run, logs }: Layout) {
     /** An .rpm cannot be rebuilt from its installation, so the files are kept. */
     rpm: (version: string): string => join(root, `mesolite-${version.replace(/\+.*/, "")}.rpm`),
     log: join(logs, "upgrade.log"),
-    installerPid: join(run, "installer.pid"),
+    installerPid: pidFile("installer"),
     /** The process of `--foreground`, which restarts the member daemon on SIGUSR2. */
     supervisorPid: join(run, "supervisor.pid"),
     /** That process adds a line for each exit of the member daemon during an upgrade. */

@@ -1,5 +1,7 @@
+import { once } from "node:events";
 import type { RequestListener, Server } from "node:http";
 import { createServer as createPort, type Socket } from "node:net";
+import { ListeningSockets } from "../handover/listening-sockets.ts";
 import { trackConnections } from "../node-internals.ts";
 import { openAcceptor } from "../tls/acceptor.ts";
 import type { Tls } from "../tls/tls.ts";
@@ -18,6 +20,8 @@ export interface ListenHttpOptions {
   readonly port: number;
   /** Listens on this unix socket instead of the host and port. */
   readonly socketPath?: string;
+  /** Set if the port stays open while the daemon restarts. */
+  readonly sockets?: ListeningSockets | undefined;
   readonly listener: RequestListener;
   /** Whether the process may exit while this server is still listening. */
   readonly allowExit?: boolean;
@@ -46,22 +50,17 @@ export async function listenHttp({ tls, note = () => {}, ...options }: ListenHtt
   };
   const acceptor = await openAcceptor({ tls, enter, note });
   const port = createPort({ allowHalfOpen: true, noDelay: true }, (socket) => acceptor.accept(socket));
-  await new Promise<void>((resolve, reject) => {
-    port.once("error", reject);
-    const { host, port: number, socketPath } = options;
-    port.listen({ ...(socketPath === undefined ? { host, port: number } : { path: socketPath }), backlog: 4096 }, () => {
-      port.off("error", reject);
-      resolve();
-    });
-  });
+  const { host, socketPath: path, sockets = new ListeningSockets() } = options;
+  const listening = path === undefined ? await sockets.listen(port, { host, port: options.port }) : undefined;
+  if (!listening) await once(port.listen({ path, backlog: 4096 }), "listening");
+  const closed = new Promise<void>((resolve) => port.once("close", resolve));
   if (options.allowExit) port.unref();
   port.on("error", (error) => note(`cannot accept a connection: ${error.message}`, "new connections"));
   trackConnections(server);
-  const address = port.address();
   return {
-    port: typeof address === "object" && address ? address.port : options.port,
+    port: listening?.port ?? options.port,
     close: async (graceMs = 2_000) => {
-      const closed = new Promise<void>((resolve) => port.close(() => resolve()));
+      (listening ?? port).close();
       acceptor.close();
       silent.closeAll();
       await closeConnections(server, graceMs, closed);

@@ -74,11 +74,11 @@ function linger(request: IncomingMessage): void {
 
 export class Http1Response implements ClientResponse {
   readonly #response: ServerResponse;
-  readonly #server: { readonly isStopping: boolean };
+  readonly #server: { readonly isDraining: boolean };
   /** Whether the end was written to a socket without a backlog. A client may reset a TLS connection before Node.js confirms it. */
   #isHandedOver = false;
 
-  constructor(response: ServerResponse, server: { readonly isStopping: boolean }) {
+  constructor(response: ServerResponse, server: { readonly isDraining: boolean }) {
     this.#response = response;
     this.#server = server;
   }
@@ -97,7 +97,7 @@ export class Http1Response implements ClientResponse {
   }
 
   start(status: number, headers: string[]): void {
-    if (this.#server.isStopping) closeAfterResponse(this.#response);
+    if (this.#server.isDraining) closeAfterResponse(this.#response);
     this.#response.writeHead(status, headers);
   }
 

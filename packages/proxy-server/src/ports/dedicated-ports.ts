@@ -11,6 +11,7 @@ import {
   type ServiceListener,
   watchProtocol,
 } from "@mesolite/api";
+import type { ListeningSockets } from "@mesolite/net";
 import type { Log } from "@mesolite/runtime";
 import { TimeSlices } from "@mesolite/service/discovery";
 import { blockedBy, type IsBlocked } from "./firewall.ts";
@@ -42,6 +43,7 @@ export interface DedicatedPortOptions {
   /** The `--ip` of the proxy, and the name or address at which clients reach it. */
   readonly ip: string;
   readonly host: string;
+  readonly listening: ListeningSockets;
   readonly hostReader: HostReader;
   readonly log: Log;
   readonly reservations: () => PortReservations;
@@ -142,6 +144,11 @@ export class DedicatedPorts {
     this.#run();
   }
 
+  /** Opens no further port, because the next process does. */
+  stopOpening(): void {
+    this.#isStopped = true;
+  }
+
   async stop(): Promise<void> {
     this.#isStopped = true;
     for (const listen of this.#entries.keys()) this.close(listen);
@@ -186,7 +193,7 @@ export class DedicatedPorts {
   async #update(entry: Entry): Promise<void> {
     const { log, listenerOf } = this.#options;
     const listener = this.#entries.get(entry.listen) === entry && listenerOf(entry.listen);
-    if (!listener) return;
+    if (!listener || this.#isStopped) return;
     clearTimeout(entry.retry);
     const failure = await this.#openAll(entry, listener);
     // An address belongs to one machine, so the proxies of the others have nothing to warn about.
@@ -269,13 +276,14 @@ export class DedicatedPorts {
     port: number,
     host: string,
   ): Promise<Failure | undefined> {
-    const { accept, receiverOf, log } = this.#options;
+    const { listening, accept, receiverOf, log } = this.#options;
     if (sockets.has(`${port} ${host}`)) return undefined;
     if (this.sockets >= this.#maxSockets) return this.#limitFailure(port);
     try {
+      const at = { host, port, ipv6Only: address === "::", failsIfInUse: true };
       const socket = await (mode === "udp"
-        ? listenUdp(host, port, receiverOf(listen), address === "::")
-        : listenTcp(host, port, (client) => accept(client, listen), log, address === "::"));
+        ? listenUdp(listening, at, receiverOf(listen))
+        : listenTcp(listening, at, (client) => accept(client, listen), log));
       sockets.set(`${port} ${host}`, socket);
       this.sockets++;
       return undefined;

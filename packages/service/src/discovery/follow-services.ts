@@ -49,6 +49,8 @@ export interface ServiceFollower {
   readonly isLoaded: boolean;
   /** When Marathon last sent an event, in milliseconds since the epoch. */
   readonly lastContactMs: number | undefined;
+  /** Writes the cache file for the next process. From then on, only this method writes it. */
+  handOverCache(): Promise<void>;
   /** Closes the stream and writes the cache file. */
   stop(): Promise<void>;
 }
@@ -91,6 +93,7 @@ class Follower implements ServiceFollower {
    * one update or one snapshot.
    */
   #promises = new Map<Promise<void>, Promise<void>>();
+  #ownsCache = true;
   #batchHasDraining = false;
   #batch = 1;
   #appliedBatch = 0;
@@ -109,6 +112,11 @@ class Follower implements ServiceFollower {
     this.#stopped.abort();
     await this.#running;
     this.#outage.clear();
+    if (this.#ownsCache) await this.#cache?.close();
+  }
+
+  async handOverCache(): Promise<void> {
+    this.#ownsCache = false;
     await this.#cache?.close();
   }
 

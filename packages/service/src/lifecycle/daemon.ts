@@ -10,6 +10,15 @@ export interface Daemon {
   stop(): Promise<void>;
   /** Handles SIGUSR1: an agent unregisters and kills its tasks, and then `failed` resolves. */
   leave?(): void;
+  /** Set if a new process can take over the ports without closing them. */
+  readonly replacement?: Replacement | undefined;
+}
+
+export interface Replacement {
+  /** Asks the supervisor for a successor. Returns false if the supervisor has exited, or if the replacement has already begun. */
+  request(): boolean;
+  /** Resolves when a successor has the ports, and this process has served its last client. */
+  readonly finished: Promise<void>;
 }
 
 export interface Failure {
