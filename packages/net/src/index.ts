@@ -17,6 +17,7 @@ export {
 export type { OpenedFile } from "./files/open-inside.ts";
 export * from "./handover/handover-channel.ts";
 export * from "./handover/listening-sockets.ts";
+export * from "./handover/try-handover.ts";
 export * from "./http/http-response.ts";
 export * from "./http/collect-body.ts";
 export * from "./http/create-http-app.ts";

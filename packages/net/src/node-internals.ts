@@ -3,7 +3,7 @@
  * Each one either has a fallback, or is tested at startup by `node-problem.ts`.
  */
 import { AsyncResource } from "node:async_hooks";
-import { createSocket, Socket as UdpSocket } from "node:dgram";
+import { Socket as UdpSocket } from "node:dgram";
 import { type IncomingMessage, type Server, ServerResponse } from "node:http";
 import { type Server as NetServer, Socket } from "node:net";
 import type { SecureContext } from "node:tls";
@@ -153,7 +153,7 @@ export function simplifyAsyncBind(): void {
   Object.assign(AsyncResource.prototype, { bind });
 }
 
-// Passing sockets between unrelated processes. Fallback: without `canPassSockets`, a daemon closes its ports when it restarts.
+// Passing sockets between unrelated processes. Fallback: if `tryHandover` fails at startup, a daemon closes its ports when it restarts.
 
 /** A socket that neither accepts nor reads yet. */
 export interface SocketHandle {
@@ -165,7 +165,7 @@ interface PipeHandle extends SocketHandle {
   readonly constructor: new (type: number) => PipeHandle;
   pendingHandle?: SocketHandle | undefined;
   open(fd: number): number;
-  writeUtf8String(request: { handle: SocketHandle }, text: string, handle?: SocketHandle): number;
+  writeUtf8String(request: { handle: SocketHandle } | null, text: string, handle?: SocketHandle): number;
 }
 
 export interface HandlePipe {
@@ -177,14 +177,6 @@ export interface HandlePipe {
 }
 
 const ipcPipeType = 2;
-
-export function canPassSockets(unixServer: NetServer): boolean {
-  const udp = createSocket("udp4");
-  const has = (handle: object | undefined, ...names: string[]): boolean => names.every((name) => handle && name in handle);
-  const result = has(handleOf(unixServer), "fd", "open", "writeUtf8String") && has(handleOf(udp), "fd", "recvStop");
-  udp.close();
-  return result;
-}
 
 export function handleOf(socket: NetServer | Socket | UdpSocket): SocketHandle | undefined {
   if (!(socket instanceof UdpSocket)) return (socket as { _handle?: SocketHandle | null })._handle ?? undefined;
@@ -218,7 +210,8 @@ export function openHandlePipe(connection: Socket): HandlePipe {
     write(text, handle) {
       pipe.writeUtf8String = (request, data) => {
         const result = writeText(request, data, handle);
-        request.handle = pipe; // Node.js has stored the sent socket there, but finds the stream through this property.
+        // Node.js has stored the sent socket there, but finds the stream through this property. Node.js 26 passes no request.
+        if (request) request.handle = pipe;
         return result;
       };
       stream.write(text);

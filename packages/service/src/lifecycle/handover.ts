@@ -8,8 +8,7 @@ import type { RequestListener } from "node:http";
 import { connect, createServer, type Server, type Socket } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { errorMessage } from "@mesolite/base/error-message";
-import { HandoverChannel, ListeningSockets, type OfferedSocket } from "@mesolite/net";
-import { canPassSockets } from "@mesolite/net/node-internals";
+import { HandoverChannel, ListeningSockets, type OfferedSocket, tryHandover } from "@mesolite/net";
 import type { Log } from "@mesolite/runtime";
 import { type Replacement, StartError } from "./daemon.ts";
 import { canRequestSuccessor, requestSuccessor, retiringHeader } from "./successor-request.ts";
@@ -36,6 +35,8 @@ export class Handover {
   /** The connection to the predecessor, and later to the successor. */
   #channel: HandoverChannel | undefined;
   #server: Server | undefined;
+  /** Why this process cannot hand over its ports. */
+  #problem: string | undefined;
   #isRetiring = false;
 
   constructor(name: string, log: Log) {
@@ -49,6 +50,7 @@ export class Handover {
     try {
       mkdirSync(workDir, { recursive: true });
       this.#directoryFd = openSync(workDir, "r");
+      this.#problem = await tryHandover(`${this.#path}.test`).then(() => undefined, errorMessage);
       const connection = connect(this.#path).pause();
       await once(connection, "connect");
       this.#channel = new HandoverChannel(connection, idleTimeoutMs);
@@ -104,6 +106,7 @@ export class Handover {
   }
 
   async #awaitSuccessor(hooks: HandoverHooks): Promise<Replacement> {
+    if (this.#problem !== undefined) throw new Error(this.#problem);
     const server = (this.#server = createServer({ pauseOnConnect: true }));
     const onError = (error: unknown): void => this.#log.warn(`Cannot hand over the ports: ${errorMessage(error)}`);
     const released = new Promise<void>((resolve) => {
@@ -119,7 +122,7 @@ export class Handover {
     server.listen(this.#path);
     process.umask(mask);
     await once(server, "listening");
-    if (!canPassSockets(server.on("error", onError))) throw new Error(`Node.js ${process.version} cannot pass sockets`);
+    server.on("error", onError);
     return {
       request: () => !this.#isRetiring && (this.#isRetiring = requestSuccessor()),
       finished: released.then(() => hooks.drain()),
