@@ -26,8 +26,8 @@ import { refuseAdopted } from "./storage/adoption-mark.ts";
 import type { DiskSpace } from "./storage/disk-space.ts";
 import { memoryStore, openWatchedStore } from "./storage/open-store.ts";
 
-/** How long a stopping daemon waits for the responses to the requests that it has forwarded to the next leader. */
-const handoverGraceMs = maxWaitMs + 500;
+/** How long a stopping daemon with a successor waits for the first request of a connection that it has accepted. */
+const settleMs = 500;
 
 export interface ServerOptions {
   /** The daemon's name, such as `master`. It is the prefix of startup errors and the `at` field of the audit log. */
@@ -215,13 +215,14 @@ export class ServerContext {
     };
   }
 
-  async #listen<Listening extends { close(graceMs?: number): Promise<void> }>(
+  async #listen<Listening extends { close(graceMs?: number, settleMs?: number): Promise<void> }>(
     { host = "0.0.0.0", port, flags }: HttpListenOptions,
     open: () => Promise<Listening>,
   ): Promise<Listening> {
     try {
       const listening = await open();
-      this.onStop(() => listening.close(this.#leadership?.hasSuccessor ? handoverGraceMs : undefined));
+      // The requests that were forwarded to the successor may have to wait there.
+      this.onStop(() => (this.#leadership?.hasSuccessor ? listening.close(maxWaitMs, settleMs) : listening.close()));
       return listening;
     } catch (error) {
       const { name, exitStatus } = this.#options;

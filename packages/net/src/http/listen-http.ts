@@ -1,6 +1,7 @@
 import { once } from "node:events";
 import type { RequestListener, Server } from "node:http";
 import { createServer as createPort, type Socket } from "node:net";
+import { setTimeout as sleep } from "node:timers/promises";
 import { ListeningSockets } from "../handover/listening-sockets.ts";
 import { trackConnections } from "../node-internals.ts";
 import { openAcceptor } from "../tls/acceptor.ts";
@@ -11,8 +12,11 @@ import { SilentConnections } from "./silent-connections.ts";
 
 export interface HttpListening {
   readonly port: number;
-  /** Stops accepting connections, gives responses in progress `graceMs` (default 2 s) to finish, then closes every connection. */
-  close(graceMs?: number): Promise<void>;
+  /**
+   * Stops accepting connections, gives responses in progress `graceMs` (default 2 s) to finish, then closes every connection.
+   * @param settleMs the time before that, in which accepted connections can finish their handshake and send a request
+   */
+  close(graceMs?: number, settleMs?: number): Promise<void>;
 }
 
 export interface ListenHttpOptions {
@@ -59,8 +63,9 @@ export async function listenHttp({ tls, note = () => {}, ...options }: ListenHtt
   trackConnections(server);
   return {
     port: listening?.port ?? options.port,
-    close: async (graceMs = 2_000) => {
+    close: async (graceMs = 2_000, settleMs = 0) => {
       (listening ?? port).close();
+      if (settleMs > 0) await Promise.race([closed, sleep(settleMs, undefined, { ref: false })]);
       acceptor.close();
       silent.closeAll();
       await closeConnections(server, graceMs, closed);

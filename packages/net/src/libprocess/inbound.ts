@@ -1,5 +1,6 @@
 import type { IncomingMessage as HttpMessage, Server as HttpServer, ServerResponse } from "node:http";
 import { createServer, type Server, type Socket } from "node:net";
+import { setTimeout as sleep } from "node:timers/promises";
 import { oneLine } from "@mesolite/base";
 import {
   defaultParserLimits,
@@ -106,14 +107,15 @@ export class Inbound {
     for (const socket of this.#peerSockets) socket.destroy();
   }
 
-  async close(graceMs: number): Promise<void> {
+  async close(graceMs: number, settleMs: number): Promise<void> {
     const closed = new Promise<void>((resolve) => this.#server.close(() => resolve()));
+    if (settleMs > 0) await Promise.race([closed, sleep(settleMs, undefined, { ref: false })]);
     this.#acceptor?.close();
     for (const socket of this.#sockets) if (!this.#httpSockets.has(socket)) socket.destroy();
     const deadlineMs = performance.now() + graceMs;
     while (this.#httpSockets.size > 0 && performance.now() < deadlineMs) {
       this.#http.closeIdleConnections();
-      await new Promise((resolve) => setTimeout(resolve, 20));
+      await sleep(20);
     }
     this.#http.close(); // Stops the server's timers. It has no listening socket.
     for (const socket of this.#sockets) socket.destroy();

@@ -187,6 +187,17 @@ test("of the connections that have sent nothing yet, disconnect closes only thos
   expect(a.messages).toEqual([]);
 });
 
+test("a closing node can wait for the first request of an accepted connection", async () => {
+  const a = await rig();
+  const [client, later] = [connect(a.node.port, "127.0.0.1"), connect(a.node.port, "127.0.0.1")];
+  later.write("GET /slow HTTP/1.0\r\n\r\n");
+  await later.toArray(); // Connections are accepted in order.
+  const closed = a.node.close(0, 10_000);
+  client.write("GET /slow HTTP/1.0\r\n\r\n");
+  expect(String(await client.toArray())).toContain("200 OK");
+  await closed;
+});
+
 test("after a broken link the next message opens a new connection", async () => {
   const [a, b] = [await rig(), await rig()];
   a.node.link(b.node.pid("x"));

@@ -35,7 +35,7 @@ export interface LibprocessNode {
    */
   disconnect(): void;
   /** Stops listening, gives HTTP responses in progress `graceMs` (default 2 s) to finish, then closes every connection. */
-  close(graceMs?: number): Promise<void>;
+  close(graceMs?: number, settleMs?: number): Promise<void>;
 }
 
 /**
@@ -110,10 +110,10 @@ class Node implements LibprocessNode {
     this.#inbound.disconnect();
   }
 
-  async close(graceMs = 2_000): Promise<void> {
+  async close(graceMs = 2_000, settleMs = 0): Promise<void> {
     this.#closed = true;
     this.disconnect();
-    await this.#inbound.close(graceMs);
+    await this.#inbound.close(graceMs, settleMs);
   }
 
   /** Caches parsed pids, because they repeat in every message and parsing costs as much as sending. */

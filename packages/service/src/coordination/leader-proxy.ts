@@ -69,6 +69,7 @@ export class LeaderProxy {
   readonly #hop: string;
   readonly #waiting: WaitingRequests;
   readonly #watches = new Set<ServerResponse>();
+  #acceptsWatches = true;
 
   constructor(parts: LeaderProxyParts) {
     this.#parts = parts;
@@ -80,7 +81,8 @@ export class LeaderProxy {
 
   forward(incoming: IncomingMessage, response: ServerResponse, rewritten?: Rewritten): void {
     this.#forward(incoming, response, rewritten).catch((error: unknown) => {
-      if (isConnectError(error)) return refuse(response, 502, "Connection to leader refused.");
+      const hint = this.#parts.election?.isConnected === false ? " ZooKeeper is unreachable too, or has no quorum." : "";
+      if (isConnectError(error)) return refuse(response, 502, `Connection to leader refused.${hint}`);
       if (isTlsProblem(error))
         return refuse(response, 502, `Cannot establish a secure connection to the leader: ${error.message}`);
       refuse(response, 500, `Failed to forward the request to the leader: ${String(error)}`);
@@ -89,6 +91,7 @@ export class LeaderProxy {
 
   /** Closes the requests that would never finish, so that a stopping daemon waits only for the others. */
   closeWatches(): void {
+    this.#acceptsWatches = false;
     for (const response of this.#watches) response.destroy();
   }
 
@@ -116,6 +119,7 @@ export class LeaderProxy {
     if (returns > maxReturns || (tried !== undefined && !hops.includes(`1.1 ${tried}`)))
       return refuse(response, 502, "Detected proxying loop.");
     if (watches.test(incoming.url ?? "")) {
+      if (!this.#acceptsWatches) return void response.destroy();
       this.#watches.add(response);
       response.once("close", () => this.#watches.delete(response));
     }
