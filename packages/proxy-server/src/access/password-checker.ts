@@ -98,7 +98,7 @@ export class PasswordChecker {
   async #compare({ password, hash }: Check): Promise<PasswordResult> {
     try {
       this.#worker ??= new Worker(program, { execArgv: [] });
-      this.#worker.postMessage([password, hash]);
+      this.#worker.postMessage([password, hash], []);
       const [matches] = (await once(this.#worker, "message")) as [boolean];
       return matches ? "accepted" : "rejected";
     } catch (error) {

@@ -8,5 +8,8 @@ const md5 = apacheMd5 as unknown as (password: string, salt: string) => string;
 
 parentPort?.on("message", ([password, hash]: readonly [string, string]) => {
   const isBcrypt = hash.startsWith("$2");
-  parentPort?.postMessage(isBcrypt ? compareSync(password, hash) : md5(Buffer.from(password).toString("latin1"), hash) === hash);
+  parentPort?.postMessage(
+    isBcrypt ? compareSync(password, hash) : md5(Buffer.from(password).toString("latin1"), hash) === hash,
+    [],
+  );
 });
