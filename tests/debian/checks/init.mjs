@@ -1,6 +1,8 @@
 import { deepEqual, equal, match, notEqual, ok } from "node:assert/strict";
-import { spawnSync } from "node:child_process";
+import { spawn, spawnSync } from "node:child_process";
+import { once } from "node:events";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { text } from "node:stream/consumers";
 import { test } from "node:test";
 import { eventually, run } from "../machine.mjs";
 import { addAddress, disableClassicUnits, installedUnits, ip, packageDir, slowFlags } from "../managed.mjs";
@@ -24,6 +26,16 @@ const servedPid = () =>
     const response = await fetch(`http://${ip}`);
     return response.ok ? response.text() : undefined;
   });
+
+/** Sends requests without retries until the returned function is called, which returns their distinct outcomes. */
+async function startRequests(t) {
+  const get = `http.get("http://${ip}", { agent: false }, (response) => console.log(response.resume().statusCode))`;
+  const child = spawn("node", ["-e", `setInterval(() => ${get}.on("error", ({ code }) => console.log(code)), 500)`]);
+  t.after(() => child.kill());
+  await once(child.stdout, "readable");
+  const output = text(child.stdout);
+  return async () => child.kill() && [...new Set((await output).trim().split("\n"))];
+}
 
 void test("init installs units that serve an app, an upgrade keeps its task, and leave removes the units", async (t) => {
   addAddress(t);
@@ -55,11 +67,13 @@ void test("init installs units that serve an app, an upgrade keeps its task, and
   match(run("mesolite", "init"), /is ready/);
   deepEqual(daemonPids(), before);
 
+  const stopRequests = await startRequests(t);
   upgradePackage(t);
   match(run("mesolite", "init"), /is ready/);
   const after = daemonPids();
   for (const name of daemons) (name === "zookeeper" ? equal : notEqual)(after[name], before[name], name);
   equal(await servedPid(), task);
+  deepEqual(await stopRequests(), ["200"]);
 
   match(run("mesolite", "leave", "--force", "--yes"), /Its data is kept in/);
   deepEqual(installedUnits(), []);

@@ -41,7 +41,9 @@ export class BackendStream {
   /** @throws if Node.js rejects the headers */
   request(headers: OutgoingHttpHeaders, endStream: boolean): ClientHttp2Stream {
     this.pooled.requests++;
-    return (this.stream = this.pooled.session!.request(headers, { endStream }));
+    // Node.js adds the missing options to a copy, which would create new hidden classes for each request.
+    const options = { endStream, weight: undefined, parent: 0, exclusive: false, silent: false };
+    return (this.stream = this.pooled.session!.request(headers, options));
   }
 
   markLongLived(): void {
