@@ -1,11 +1,8 @@
 // Runs the real cores in virtual time, with the flags of a cluster from `mesolite init`.
 import { describe, expect, test } from "vitest";
 import { appIdOfTask } from "../../packages/marathon/src/index.ts";
-import { masterFlags } from "../../packages/master-server/src/flags.ts";
-import { masterOptionsFromFlags } from "../../packages/master-server/src/master-options-from-flags.ts";
-import { failoverSettings } from "../../packages/member-server/src/components/failover-settings.ts";
-import { type Logger, parseStoutFlags } from "../../packages/runtime/src/index.ts";
 import type { AgentNode } from "../../packages/sim/src/index.ts";
+import { initFlags } from "./init-flags.ts";
 import { VirtualCluster } from "./virtual-cluster.ts";
 
 /** More than ZooKeeper's `syncLimit` of 3 s, its election, and the tick by which it rounds up a session's expiry. */
@@ -13,24 +10,6 @@ const zookeeperOutageMs = 9_000;
 /** The part of the minute that is left for a task to start. */
 const taskStartMs = 10_000;
 const instances = 3;
-
-async function initFlags() {
-  const settings = Object.entries(failoverSettings.master).map(([name, value]) => `--${name}=${value}`);
-  const argv = [...settings, "--registry=in_memory", "--ip=127.0.0.1", "--no-hostname_lookup"];
-  const parsed = parseStoutFlags({ program: "master", specs: masterFlags, argv, env: {}, readFile: () => "", version: "" });
-  if (parsed.kind !== "flags") throw new Error(JSON.stringify(parsed));
-  const { core } = await masterOptionsFromFlags(parsed.flags, { warn: () => {} } as unknown as Logger);
-  const { marathon } = failoverSettings;
-  return {
-    core,
-    marathonConfig: {
-      reconciliationInitialDelayMs: marathon.reconciliation_initial_delay,
-      minReviveOffersIntervalMs: marathon.min_revive_offers_interval,
-      taskLostExpungeInitialDelayMs: marathon.task_lost_expunge_initial_delay,
-      taskLostExpungeIntervalMs: marathon.task_lost_expunge_interval,
-    },
-  };
-}
 
 /** Starts three machines and an app. A quota makes a new master pause its offers until most agents are back. */
 async function cluster(seed: number): Promise<VirtualCluster> {
