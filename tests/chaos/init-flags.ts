@@ -1,11 +1,13 @@
 import { masterFlags } from "../../packages/master-server/src/flags.ts";
 import { masterOptionsFromFlags } from "../../packages/master-server/src/master-options-from-flags.ts";
+import { adaptiveSettings } from "../../packages/member-server/src/components/adaptive-settings.ts";
 import { failoverSettings } from "../../packages/member-server/src/components/failover-settings.ts";
 import { type Logger, parseStoutFlags } from "../../packages/runtime/src/index.ts";
 
 /** Returns the configuration of the cores in a cluster from `mesolite init`. */
 export async function initFlags() {
-  const settings = Object.entries(failoverSettings.master).map(([name, value]) => `--${name}=${value}`);
+  const master = { ...failoverSettings.master, adaptive_timeouts: adaptiveSettings("master", {}) };
+  const settings = Object.entries(master).map(([name, value]) => `--${name}=${value}`);
   const argv = [...settings, "--registry=in_memory", "--ip=127.0.0.1", "--no-hostname_lookup"];
   const parsed = parseStoutFlags({ program: "master", specs: masterFlags, argv, env: {}, readFile: () => "", version: "" });
   if (parsed.kind !== "flags") throw new Error(JSON.stringify(parsed));

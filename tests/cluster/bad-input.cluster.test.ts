@@ -85,6 +85,7 @@ describe("a program that cannot start prints a one-line error and cleans up", ()
       /--credentials=.*no credential/,
     ],
     ["a missing credential file", "mesos-agent", [...agent, `--credential=${scratch.path}/none`], /--credential=.*ENOENT/],
+    ["an unknown timeout", "mesos-master", [...master, "--adaptive_timeouts=x"], /--adaptive_timeouts.*agent_ping_timeout/],
     ["a negative retention", "mesos-master", [...master, "--usage_retention_days=-1"], /--usage_retention_days.*0 to 3660/],
     ["a zero ping interval", "mesos-master", [...master, "--agent_ping_timeout=0secs"], /--agent_ping_timeout.*at least 1secs/],
     [
@@ -121,6 +122,7 @@ describe("a program that cannot start prints a one-line error and cleans up", ()
     ],
     ["a non-local address", "mesos-master", ["--ip=192.0.2.1", "--port=0", work], /--ip/],
     ["an unknown Marathon flag", "marathon", [...marathon, "--framwork_name", "x"], /framwork_name.*framework_name/s],
+    ["an unknown limit", "marathon", [...marathon, "--adaptive_limits", "x"], /adaptive_limits.*launch_tokens/],
     ["an autoscaling interval of 0", "marathon", [...marathon, "--autoscale_interval", "0"], /autoscale_interval.*1000/],
     ["a data_dir that is a file", "marathon", [...marathon.slice(0, -1), `${scratch.path}/file/x`], /--data_dir=.*file/],
   ])("%s", async (_name, program, args, expectedError) => {

@@ -1,10 +1,20 @@
 // Flags of `marathon` that set one field of `MarathonConfig` each. `marathon --help` loads this module, so it must import no other
 // code of the core.
-import { flag, inRange, portNumbers } from "@mesolite/base/flags";
+import { flag, inRange, portNumbers, someOf } from "@mesolite/base/flags";
 
 const keptBackups = { meaning: inRange(0, 100_000, "0 to 100000") };
 
+const adaptiveLimits = ["launch_tokens", "max_instances_per_offer", "max_running_deployments"] as const;
+export type AdaptiveLimit = (typeof adaptiveLimits)[number];
+
 export const marathonCoreFlags = {
+  adaptiveLimits: flag(
+    "adaptive_limits",
+    "list",
+    undefined,
+    "Comma-separated list of the limits that grow with the cluster. The value of each of these flags then applies per 10 agents",
+    { meaning: someOf(...adaptiveLimits) },
+  ),
   autoscaleIntervalMs: flag(
     "autoscale_interval",
     "int",

@@ -129,7 +129,7 @@ export function recoverState(
     halfTried: undefined,
     unsettledApps: new Set(),
     unreconciled: undefined,
-    launchTokens: config.launchTokens,
+    usedLaunchTokens: 0,
     isSubscribed: false,
     missing: { sinceMs: new Map() },
     hasRegistered: false,

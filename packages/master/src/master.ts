@@ -23,6 +23,7 @@ import { countDriverMessage } from "./frameworks/driver-message-counts.ts";
 import { reauthorizeFrameworks } from "./frameworks/reauthorize.ts";
 import { subscribe } from "./frameworks/subscribe.ts";
 import { runAllocation, scheduleAllocation } from "./offers/allocate.ts";
+import { allocatorRecoveryTimedOut } from "./offers/allocator-recovery.ts";
 import { makeAllocator } from "./offers/create-allocator.ts";
 import { rescindOffer } from "./offers/recover-offers.ts";
 import { operationUpdated } from "./operations/update.ts";
@@ -137,7 +138,7 @@ function handle(turn: Turn, event: MasterEvent): void {
     case "removalDue":
       return removeNext(turn);
     case "allocatorRecoveryTimedOut":
-      return turn.allocator.resume();
+      return allocatorRecoveryTimedOut(turn);
     case "registryGcDue":
       return collectRegistryGarbage(turn);
     case "usageFlushDue":

@@ -9,6 +9,7 @@ import { putMaster, putWeight } from "./registry/registry.ts";
 import { expectOutdatedFrameworks, recoveryTimeoutMs } from "./registry/restored-registry.ts";
 import { updatePreemptibleRoles } from "./sharing/preemptible-roles.ts";
 import { reviewIntervalMs, scheduleReview } from "./sharing/requests.ts";
+import { recordFailoverProgress } from "./state/failover-progress.ts";
 import { log, persist, setTimer, type Turn } from "./turn.ts";
 import { recoverUsage } from "./usage/ledger.ts";
 
@@ -35,6 +36,8 @@ export function start(turn: Turn, event: Started): void {
   if (event.flags.preemptibleRoles.length > 0) scheduleReview(turn, reviewIntervalMs);
   updatePreemptibleRoles(turn);
   startProbing(turn);
+  if (event.flags.adaptiveTimeouts.length > 0) state.failover = { timeouts: event.flags.adaptiveTimeouts, endsAtMs: nowMs };
+  recordFailoverProgress(state, nowMs);
   const expected = state.recoveredAgents.size;
   const timeoutMs = recoveryTimeoutMs(turn, event.recovered);
   if (expected > 0) setTimer(turn, timeoutMs, { kind: "recoveredAgentsTimedOut" });

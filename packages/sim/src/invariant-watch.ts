@@ -7,6 +7,7 @@ import type { Amounts } from "./invariants/amounts.ts";
 import { AnnouncedDeployments } from "./invariants/announced-deployments.ts";
 import { checkOnePerAgent } from "./invariants/covered-agents.ts";
 import { SafeEvacuations } from "./invariants/evacuations.ts";
+import { ExtendedTimeouts } from "./invariants/extended-timeouts.ts";
 import { KeptHostData } from "./invariants/kept-host-data.ts";
 import { SafeMoves } from "./invariants/safe-moves.ts";
 import { checkExecutors } from "./invariants/executor-invariants.ts";
@@ -65,6 +66,7 @@ export class InvariantWatch {
   readonly #registry = new RegistryWrites();
   readonly #awaitedAgents = new AwaitedAgents();
   readonly #restartingAgents = new RestartingAgents();
+  readonly #extendedTimeouts = new ExtendedTimeouts();
   readonly #pausedRemovals = new PausedRemovals();
   readonly #overbooked = new OverbookedAgents();
   /**
@@ -108,6 +110,7 @@ export class InvariantWatch {
     this.#noteRemovals(node, master.state);
     this.#awaitedAgents.stepped(master.state);
     this.#restartingAgents.stepped(master.state, event);
+    this.#extendedTimeouts.stepped(master.state, event, node.process.nowMs);
     this.#pausedRemovals.stepped(master.state, event);
     const freeOn = (agentId: string): Free => ({
       scalars: master.allocator.freeOn(agentId) ?? new Map(),

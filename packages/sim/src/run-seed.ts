@@ -37,7 +37,14 @@ export interface SeedReport {
 
 type Variant = Pick<
   Shape,
-  "onDrivers" | "requiresAuthentication" | "autoscales" | "keepsHostData" | "movesInstances" | "runsImages" | "sharesVolumes"
+  | "onDrivers"
+  | "requiresAuthentication"
+  | "autoscales"
+  | "keepsHostData"
+  | "movesInstances"
+  | "runsImages"
+  | "sharesVolumes"
+  | "adaptsTimeouts"
 >;
 
 const faultPhaseMs = 15 * 60_000;

@@ -75,6 +75,8 @@ export interface Shape {
   readonly adoptsRegistry?: boolean;
   /** After a broken link, the master treats its agents for a while as if an upgrade were restarting them. */
   readonly announcesRestarts?: boolean;
+  /** The masters have `--adaptive_timeouts`, and less time than agents need to reregister. */
+  readonly adaptsTimeouts?: boolean;
   /** Agents must authenticate. */
   readonly requiresAuthentication?: boolean;
   /** A single master runs standalone with a local disk. Several masters elect a leader and keep their state in the ensemble. */
@@ -151,6 +153,11 @@ export class World {
       Object.assign(this.#masterFlags, {
         mustAuthenticate: { agents: true, frameworks: false },
         authenticationTimeoutMs: 15_000,
+      } satisfies Partial<MasterFlags>);
+    if (shape.adaptsTimeouts)
+      Object.assign(this.#masterFlags, {
+        adaptiveTimeouts: ["agent_reregister_timeout", "agent_ping_timeout", "allocator_recovery_timeout"],
+        agentReregisterTimeoutMs: 2_000,
       } satisfies Partial<MasterFlags>);
     const hasRules = new Random(seed ^ 0x06a71e5).chance(0.5);
     if (hasRules) this.#masterFlags.acls = guestRules;

@@ -128,6 +128,14 @@ export function oneOf<const Choice extends string>(...choices: readonly Choice[]
   return { expected: choices.join(" or "), convert: (text) => choices.find((choice) => choice === text) };
 }
 
+/** Accepts a list of the given words, and narrows the type of its items to them. */
+export function someOf<const Choice extends string>(
+  ...choices: readonly Choice[]
+): FlagMeaning<readonly string[], readonly Choice[]> {
+  const isChoice = (word: string): word is Choice => choices.some((choice) => choice === word);
+  return { expected: `any of ${choices.join(", ")}`, convert: (words) => (words.every(isChoice) ? words : undefined) };
+}
+
 /** Accepts numbers from `min` to `max` inclusive. Durations are compared in milliseconds, and sizes in bytes. */
 export function inRange(min: number, max: number, expected: string): FlagMeaning<number, number> {
   return { expected, convert: (value) => (value >= min && value <= max ? value : undefined) };

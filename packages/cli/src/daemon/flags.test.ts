@@ -290,10 +290,10 @@ describe("Marathon-style flags", () => {
 });
 
 test.each([
-  ["master", masterFlags, 78 + 18],
+  ["master", masterFlags, 78 + 19],
   ["agent", agentFlags, 170 + 17],
   ["execute", executeFlags, 31 + 2],
-  ["marathon", marathonFlags, 157 + 43],
+  ["marathon", marathonFlags, 157 + 44],
 ] as const)("the flag table of %s is complete, has no duplicate names, and has only valid defaults", (_name, specs, count) => {
   const names = specs.flatMap((spec) => [spec.name, ...(spec.alias ?? [])]);
   expect(new Set(names).size).toBe(names.length);

@@ -21,6 +21,7 @@ import { ReservedPorts } from "../runspec/service/reserved-ports.ts";
 import { msOfTimestamp, timestampOf } from "../runspec/timestamp.ts";
 import { validateRoot } from "../runspec/validate-root.ts";
 import type { Sliced } from "../slices.ts";
+import { maxRunningDeployments } from "../state/launch-limits.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import type { ReadContext, Turn } from "../turn.ts";
 import { inheritedRollouts } from "../versions/canaries.ts";
@@ -207,7 +208,7 @@ function* partsOf(
   sets: readonly ReadonlySet<string>[],
 ): Sliced<EncodedDeployment[]> {
   const parts: EncodedDeployment[] = [];
-  if (sets.length < 2 || sets.length > state.config.maxRunningDeployments) return parts;
+  if (sets.length < 2 || sets.length > maxRunningDeployments(state)) return parts;
   for (const appIds of sets) {
     const plan = planOfApps(whole, appIds, parts.length === 0 ? whole.id : state.random.uuid());
     parts.push({ deployment: beginDeployment(plan), bytes: encodeUtf8(JSON.stringify(plan)) });
@@ -240,7 +241,7 @@ function apply(turn: Turn, prepared: PreparedUpdate, options: UpdateOptions): Re
   if (prepared.deletesVolumes || migrationsOf(plan).length === 0) releaseRemovedApps(turn, plan.change, prepared.deletesVolumes);
   const reason: CancelReason = options.returnsBecause ?? { code: "superseded", message: "cancelled by a forced change" };
   for (const other of conflicting) (options.detaches ? detachApps : cancelDeployment)(turn, other, reason, plan);
-  const fitsParts = parts.length > 0 && turn.state.deployments.size + parts.length <= turn.state.config.maxRunningDeployments;
+  const fitsParts = parts.length > 0 && turn.state.deployments.size + parts.length <= maxRunningDeployments(turn.state);
   for (const part of fitsParts ? parts : [{ deployment, bytes: encoded.deployment }])
     startDeployment(turn, part.deployment, part.bytes);
   return ok(plan);
@@ -252,11 +253,12 @@ export function conflictsOf({ deployments }: MarathonState, { apps }: RootChange
 }
 
 function checkLimits(turn: Turn, conflicting: readonly Deployment[], force: boolean): Refusal | undefined {
-  const { deployments, config } = turn.state;
+  const { deployments } = turn.state;
+  const limit = maxRunningDeployments(turn.state);
   if (conflicting.length > 0 && !force) return { kind: "locked", deployments: conflicting.map(({ plan: { id } }) => id) };
-  const isFull = deployments.size - conflicting.length >= config.maxRunningDeployments;
+  const isFull = deployments.size - conflicting.length >= limit;
   if (isFull) turn.state.counters["deployments.dismissed"]++;
-  return isFull ? { kind: "tooManyDeployments", limit: config.maxRunningDeployments } : undefined;
+  return isFull ? { kind: "tooManyDeployments", limit } : undefined;
 }
 
 /** Returns the apps that were written to the draft, even if they equal their current definition. */

@@ -27,6 +27,7 @@ import { hasNamedVolumes } from "../runspec/app/named-mounts.ts";
 import { localVolumesOf, reservedMiB } from "../runspec/app/resident.ts";
 import type { Root } from "../runspec/root.ts";
 import type { Sliced } from "../slices.ts";
+import { maxInstancesPerOffer } from "../state/launch-limits.ts";
 import type { ReadContext } from "../turn.ts";
 import { mountedVolumes } from "../volumes/mounted-volumes.ts";
 import { sizeAtLaunch } from "../volumes/volume-sizes.ts";
@@ -260,7 +261,7 @@ export class SimulatedCluster {
         if (this.isExhausted || outcome.lack || !hasUnplaced(outcome)) return;
         const size = sizes.get(site.offer.agent_id.value) ?? 0;
         if (size >= level) continue;
-        const launched = yield* this.#launchAt(outcome, site, Math.min(level - size, this.context.config.maxInstancesPerOffer));
+        const launched = yield* this.#launchAt(outcome, site, Math.min(level - size, maxInstancesPerOffer(this.#now.state)));
         sizes.set(site.offer.agent_id.value, size + launched);
         if (launched === 0) open.delete(site);
       }
@@ -285,7 +286,7 @@ export class SimulatedCluster {
   *#launchAt(
     outcome: PlacementResult,
     site: SimulatedAgent,
-    maxLaunches = this.context.config.maxInstancesPerOffer,
+    maxLaunches = maxInstancesPerOffer(this.#now.state),
   ): Sliced<number> {
     const { app, placed } = outcome;
     const offer = offerOf(site, app.role);

@@ -5,6 +5,7 @@ import { unavailableSecrets } from "../model/stored-secret.ts";
 import type { App } from "../runspec/app/app.ts";
 import { delayLeftMs } from "../scaling/launch-backoff.ts";
 import { type Coverage, offerTimeoutMs } from "../state/coverage.ts";
+import { launchTokensLeft } from "../state/launch-limits.ts";
 import { wantRevive } from "../state/revive-state.ts";
 import { setTimer, type Turn } from "../turn.ts";
 import { heldUpdateOf, nextSpec } from "../versions/canaries.ts";
@@ -91,7 +92,7 @@ export function extendDiscovery(turn: Turn): void {
 export function isLaunchBlocked({ state, nowMs }: Turn, app: App): boolean {
   return (
     !state.isSubscribed ||
-    state.launchTokens <= 0 ||
+    launchTokensLeft(state) <= 0 ||
     delayLeftMs(state.queue.get(app.id), app, nowMs) > 0 ||
     unavailableSecrets(state, app) !== undefined
   );

@@ -20,6 +20,7 @@ import { delayLeftMs, validBackoff } from "../scaling/launch-backoff.ts";
 import { holdersOf } from "../services/watchers.ts";
 import { endedOf, hasFailed } from "../state/completions.ts";
 import { instancesOf } from "../state/coverage.ts";
+import { launchTokensLeft } from "../state/launch-limits.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { unconfirmedSinceMs } from "../state/missing-agents.ts";
 import { dataCauses, operationCauses, delayCauses, newerCopyCauses, oldCopyCauses } from "./data-causes.ts";
@@ -370,7 +371,7 @@ function queueCauses(state: MarathonState, app: App, nowMs: number): CauseData[]
   const obstacle = volumeObstacle(state, app);
   // `dataCauses` reports a lost volume.
   if (obstacle && obstacle.why !== "lost") causes.push({ kind: "namedVolume", ...obstacle });
-  if (state.launchTokens <= 0) causes.push({ kind: "noLaunchTokens" });
+  if (launchTokensLeft(state) <= 0) causes.push({ kind: "noLaunchTokens" });
   if (causes.length > 0) return causes;
   if (places) return places;
   if (entry.stats.processed > 0) return [{ kind: "offersDoNotFit" }];

@@ -8,6 +8,7 @@ import type { PlacedInstance } from "../matching/placed-instances.ts";
 import type { App } from "../runspec/app/app.ts";
 import { hasNamedVolumes } from "../runspec/app/named-mounts.ts";
 import { queueEntry } from "../scaling/launch-backoff.ts";
+import { launchTokensLeft } from "../state/launch-limits.ts";
 import { recordPartlyFitting, recordUsed } from "../state/offer-stats.ts";
 import type { Turn } from "../turn.ts";
 import { matchContextOf, recordMismatch } from "./match-context.ts";
@@ -38,7 +39,7 @@ export function launchGangs(turn: Turn, round: MatchRound, maxAttempts: number, 
     const ahead = counts.get(spec.role) ?? 0;
     if (ahead === maxGangs) continue;
     counts.set(spec.role, ahead + 1);
-    if (round.attempts > maxAttempts || turn.state.launchTokens <= 0) return;
+    if (round.attempts > maxAttempts || launchTokensLeft(turn.state) <= 0) return;
     if (matchProgress.isFinished(keyOf(spec))) continue;
     launchGang(turn, round, spec, matchEarlier);
     matchProgress.finish(keyOf(spec));

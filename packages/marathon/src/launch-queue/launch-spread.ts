@@ -3,6 +3,7 @@ import { EvenChoice } from "../matching/even-choice.ts";
 import { matchOffer } from "../matching/match-offer.ts";
 import type { App } from "../runspec/app/app.ts";
 import { queueEntry } from "../scaling/launch-backoff.ts";
+import { launchTokensLeft } from "../state/launch-limits.ts";
 import { recordUsed } from "../state/offer-stats.ts";
 import { specOf } from "../state/spec-of.ts";
 import type { Turn } from "../turn.ts";
@@ -40,7 +41,7 @@ function launchEvenly(turn: Turn, round: MatchRound, app: App, fields: readonly 
   const { matchProgress } = state;
   const scheduled = scheduledOf(turn, round, app);
   const key = keyOf(app);
-  if (scheduled.length === 0 || state.launchTokens <= 0 || round.attempts > maxAttempts || matchProgress.isFinished(key))
+  if (scheduled.length === 0 || launchTokensLeft(state) <= 0 || round.attempts > maxAttempts || matchProgress.isFinished(key))
     return false;
   const stats = queueEntry(turn, app.id).stats;
   const placed = placedOf(turn, round, app);
@@ -52,7 +53,7 @@ function launchEvenly(turn: Turn, round: MatchRound, app: App, fields: readonly 
   );
   const choice = new EvenChoice(fields, placed, offers, placeOfOffer);
   const used = new Set<string>();
-  while (scheduled.length > 0 && state.launchTokens > 0 && (round.attempts <= maxAttempts || used.size === 0)) {
+  while (scheduled.length > 0 && launchTokensLeft(state) > 0 && (round.attempts <= maxAttempts || used.size === 0)) {
     const [instance, offer] = [scheduled[0], choice.best()];
     if (!offer) matchProgress.finish(key);
     if (!instance || !offer) break;

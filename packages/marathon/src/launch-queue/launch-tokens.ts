@@ -7,13 +7,13 @@ import { setTimer, type Turn } from "../turn.ts";
  */
 export function refreshLaunchTokens(turn: Turn): void {
   const { config } = turn.state;
-  turn.state.launchTokens = config.launchTokens;
+  turn.state.usedLaunchTokens = 0;
   reviveIfThrottled(turn);
   setTimer(turn, "launch-tokens", turn.nowMs + config.launchTokenRefreshIntervalMs, { kind: "launchTokens" });
 }
 
 export function returnLaunchToken(turn: Turn): void {
-  turn.state.launchTokens = Math.min(turn.state.config.launchTokens, turn.state.launchTokens + 1);
+  turn.state.usedLaunchTokens = Math.max(0, turn.state.usedLaunchTokens - 1);
   reviveIfThrottled(turn);
 }
 

@@ -10,6 +10,7 @@ import { isResident } from "../runspec/app/resident.ts";
 import { queueEntry } from "../scaling/launch-backoff.ts";
 import { activeEvacuations } from "../state/evacuation-state.ts";
 import { addKnownAgent } from "../state/known-agents.ts";
+import { launchTokensLeft } from "../state/launch-limits.ts";
 import { mayBeOutdated } from "../state/newer-copies.ts";
 import { recordUsed } from "../state/offer-stats.ts";
 import { specOf } from "../state/spec-of.ts";
@@ -287,7 +288,7 @@ function respond(turn: Turn, round: MatchRound, use: OfferUse): void {
     // five seconds. This speeds up large scale-ups.
     const filters = round.candidates.length > 0 || use.isWantedBack ? { refuse_seconds: 0 } : undefined;
     turn.call({ type: "ACCEPT", accept: { offer_ids: [offer.id], operations: use.operations, filters } });
-  } else if (state.launchTokens <= 0 && (round.candidates.length > 0 || use.isWantedBack)) round.resent.push(offer);
+  } else if (launchTokensLeft(state) <= 0 && (round.candidates.length > 0 || use.isWantedBack)) round.resent.push(offer);
   else round.declined.push(offer);
 }
 

@@ -17,6 +17,7 @@ import type { App } from "../runspec/app/app.ts";
 import { isResident } from "../runspec/app/resident.ts";
 import { segmentsOf } from "../runspec/path-id.ts";
 import { podOf } from "../runspec/pod/pod.ts";
+import { launchTokensLeft, maxInstancesPerOffer } from "../state/launch-limits.ts";
 import { replacementIdOf } from "../state/move-state.ts";
 import { newerCopyOf } from "../state/newer-copies.ts";
 import { operationBlocking } from "../state/volume-operation-state.ts";
@@ -93,8 +94,8 @@ export function launchCount({ tasks, groups }: OfferUse): number {
 }
 
 /** Whether the launch limits allow another task on this offer. */
-export function canLaunchMore({ state: { config, launchTokens } }: Turn, use: OfferUse): boolean {
-  return launchCount(use) < config.maxInstancesPerOffer && launchTokens > 0;
+export function canLaunchMore({ state }: Turn, use: OfferUse): boolean {
+  return launchCount(use) < maxInstancesPerOffer(state) && launchTokensLeft(state) > 0;
 }
 
 /** @param hosts for a member of a gang, the host of each rank */
@@ -131,7 +132,7 @@ export function launch(
   } else tasks.push(withLabels(taskOf(numbered(app, instance)), marks));
   if (app.sidecar) tasks.push(joiningOwner(must(tasks.pop(), "the task of a sidecar"), app, instance));
   state.requests.growth.delete(instance.id);
-  state.launchTokens--;
+  state.usedLaunchTokens++;
   state.counters["tasks.launched"]++;
   round.attempts += attemptsPerLaunch;
   // An instance with a reservation is already in the list of placed instances.

@@ -75,6 +75,11 @@ export class InstanceIndex {
   readonly #unreachable = new Map<string, Instance>();
   readonly #reserved = new Map<string, Instance>();
 
+  /** The number of agents that have an instance. */
+  get agentCount(): number {
+    return this.#byAgent.size;
+  }
+
   get size(): number {
     return this.#byId.size;
   }

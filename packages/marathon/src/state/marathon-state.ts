@@ -109,7 +109,7 @@ export interface MarathonState {
   readonly unsettledApps: Set<string>;
   /** While a reconciliation is in progress, the instances that it has not reached yet. */
   unreconciled: Iterator<Instance> | undefined;
-  launchTokens: number;
+  usedLaunchTokens: number;
   isSubscribed: boolean;
   missing: MissingAgents;
   /** Whether a master has accepted a subscription since this core started. */

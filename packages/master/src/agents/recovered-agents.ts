@@ -1,6 +1,7 @@
 import { enqueueJob } from "../outbox/job-queue.ts";
+import { extensionReviewIntervalMs, isExtended } from "../state/failover-progress.ts";
 import { sliceOf } from "../state/flags.ts";
-import { log, type Turn } from "../turn.ts";
+import { log, setTimer, type Turn } from "../turn.ts";
 import { declareUnreachable } from "./removal-rate.ts";
 import { markRecoveredUnreachable } from "./unreachable.ts";
 
@@ -18,6 +19,8 @@ const sliceSize = 200;
  */
 export function recoveredAgentsTimedOut(turn: Turn): void {
   const { state } = turn;
+  if (isExtended(state, "agent_reregister_timeout", turn.nowMs))
+    return setTimer(turn, extensionReviewIntervalMs, { kind: "recoveredAgentsTimedOut" });
   const late = [...state.recoveredAgents.values()].filter(({ awaitsAdoption }) => !awaitsAdoption);
   const missing = late.length;
   if (missing === 0) return;

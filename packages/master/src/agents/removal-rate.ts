@@ -1,4 +1,5 @@
 import type { Removal } from "../state/agent.ts";
+import { awaitsFailover } from "../state/failover-progress.ts";
 import { count, log, setTimer, type Turn } from "../turn.ts";
 import { adminStateFor } from "./admin-state.ts";
 import { updateRemovalPause } from "./removal-pause.ts";
@@ -16,7 +17,7 @@ export function declareUnreachable(turn: Turn, agentId: string, removal: Removal
   if (removals.has(agentId)) return;
   count(turn, "slave_unreachable_scheduled");
   const isImmediate = flags.agentRemovalIntervalMs === undefined && flags.agentRemovalPauseThreshold === undefined;
-  if (isImmediate && !turn.state.restartingAgents?.includes(agentId)) return complete(turn, agentId, removal);
+  if (isImmediate && !isExcused(turn, agentId, removal)) return complete(turn, agentId, removal);
   removals.set(agentId, removal);
   // During a pause, the next review is already scheduled.
   if (removals.size === 1 && !turn.state.removalPause) wakeForNext(turn);
@@ -40,11 +41,11 @@ export function removeNext(turn: Turn): void {
   const { state, nowMs } = turn;
   const isPaused = updateRemovalPause(turn);
   // A pause protects running tasks. The operator has already given up those of a drained agent.
-  const isDue = (id: string): boolean =>
-    Boolean(!isPaused || adminStateFor(state, id)?.drain) && !state.restartingAgents?.includes(id);
+  const isDue = (id: string, removal: Removal): boolean =>
+    Boolean(!isPaused || adminStateFor(state, id)?.drain) && !isExcused(turn, id, removal);
   let next: [string, Removal] | undefined;
   for (const entry of state.removals) {
-    if (!isDue(entry[0])) continue;
+    if (!isDue(...entry)) continue;
     next = entry;
     break;
   }
@@ -55,6 +56,11 @@ export function removeNext(turn: Turn): void {
   state.nextRemovalAtMs = nowMs + (state.flags.agentRemovalIntervalMs ?? 0);
   complete(turn, agentId, removal);
   if (state.removals.size > 0 || isPaused) wakeForNext(turn);
+}
+
+/** Whether the agent's silence has a known cause that is about to pass. */
+function isExcused({ state, nowMs }: Turn, agentId: string, removal: Removal): boolean {
+  return state.restartingAgents?.includes(agentId) === true || awaitsFailover(state, removal, nowMs);
 }
 
 function wakeForNext(turn: Turn): void {

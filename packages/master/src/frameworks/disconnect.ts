@@ -1,6 +1,7 @@
 import { offersOfFramework } from "../accounting/offers.ts";
 import { forgetDeclineFilters, rescindOffers } from "../offers/recover-offers.ts";
 import { rescindFrameworkInverseOffers } from "../offers/inverse-offers.ts";
+import { extensionReviewIntervalMs, isExtended } from "../state/failover-progress.ts";
 import { failoverTimeoutMs } from "../state/framework-info.ts";
 import { noConnection } from "../state/framework.ts";
 import { count, log, logPeer, setTimer, type Turn } from "../turn.ts";
@@ -62,6 +63,8 @@ export function disconnect(turn: Turn, frameworkId: string | undefined): void {
 
 export function failoverTimedOut(turn: Turn, frameworkId: string): void {
   const framework = turn.state.frameworks.get(frameworkId);
+  if (framework?.phase === "recovered" && isExtended(turn.state, "agent_reregister_timeout", turn.nowMs))
+    return setTimer(turn, extensionReviewIntervalMs, { kind: "failoverTimedOut", frameworkId });
   if (framework?.phase === "disconnected" || framework?.phase === "recovered") {
     removeFramework(turn, framework, "its failover timeout expired");
   }

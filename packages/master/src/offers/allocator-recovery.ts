@@ -1,3 +1,4 @@
+import { extensionReviewIntervalMs, isExtended } from "../state/failover-progress.ts";
 import type { MasterState } from "../state/master-state.ts";
 import { log, setTimer, type Turn } from "../turn.ts";
 
@@ -13,6 +14,12 @@ export function pauseForRecovery(turn: Turn): void {
   setTimer(turn, state.flags.allocatorRecoveryTimeoutMs, { kind: "allocatorRecoveryTimedOut" });
   const all = state.recoveredAgentCount;
   log(turn, "info", `Quotas are set, so offers are paused until ${needed} agents have registered (the registry lists ${all})`);
+}
+
+export function allocatorRecoveryTimedOut(turn: Turn): void {
+  if (turn.allocator.isPaused && isExtended(turn.state, "allocator_recovery_timeout", turn.nowMs))
+    setTimer(turn, extensionReviewIntervalMs, { kind: "allocatorRecoveryTimedOut" });
+  else turn.allocator.resume();
 }
 
 /**

@@ -9,6 +9,7 @@ import { sendStatus } from "../outbox/scheduler-events.ts";
 import { stopAwaiting } from "../registry/adopted-registry.ts";
 import { erase, keys } from "../registry/registry.ts";
 import { adminStateOf } from "../state/agent.ts";
+import { recordFailoverProgress } from "../state/failover-progress.ts";
 import { completedKey } from "../state/framework-tasks.ts";
 import { lastKnown, statusOf } from "../state/task-status.ts";
 import type { TaskRecord } from "../state/task.ts";
@@ -39,7 +40,7 @@ export function readmitAgent(
   const adminState = adminStateOf(recovered ?? unreachable ?? { deactivated: false });
   cancelRemoval(turn, id);
   stopAwaiting(turn, id);
-  state.recoveredAgents.delete(id);
+  if (state.recoveredAgents.delete(id)) recordFailoverProgress(state, turn.nowMs);
   state.unreachableAgents.delete(id);
   if (unreachable) persist(turn, erase(keys.unreachable(id)));
   reportedFrameworks(turn, message);

@@ -1,4 +1,5 @@
 import { quantitiesOf } from "@mesolite/resources";
+import { isExtended } from "../state/failover-progress.ts";
 import type { MasterFlags } from "../state/flags.ts";
 import type { MasterState } from "../state/master-state.ts";
 import { type Entitlement, type Preemption, trimOldest, type WaitingRequest } from "../state/sharing.ts";
@@ -25,7 +26,8 @@ const recoveryWaitMs = 60_000;
 /** Returns the entitlements for which tasks may now be preempted on behalf of the request. */
 export function preemptsFor({ state, nowMs }: ClusterView, request: WaitingRequest): readonly Entitlement[] {
   const { flags, recoveredAgents, electedAtMs } = state;
-  if (flags.preemptibleRoles.length === 0 || (recoveredAgents.size > 0 && nowMs < electedAtMs + recoveryWaitMs)) return [];
+  const isRecovering = nowMs < electedAtMs + recoveryWaitMs || isExtended(state, "agent_reregister_timeout", nowMs);
+  if (flags.preemptibleRoles.length === 0 || (recoveredAgents.size > 0 && isRecovering)) return [];
   return nowMs >= fairShareDueAtMs(flags, request) ? ["guarantee", "fairShare"] : ["guarantee"];
 }
 

@@ -1,6 +1,6 @@
 // Flags of `mesos-master` that set one field of `MasterFlags` each. `mesos-master --help` loads this module, so it must import no other
 // code of the core.
-import { flag, type FlagMeaning, inRange, notNegative, parseFlagValue } from "@mesolite/base/flags";
+import { flag, type FlagMeaning, inRange, notNegative, parseFlagValue, someOf } from "@mesolite/base/flags";
 
 const roleNames: FlagMeaning<readonly string[], readonly string[]> = {
   expected: "role names, such as batch,spark",
@@ -26,7 +26,17 @@ export const percentage: FlagMeaning<string, number> = {
   },
 };
 
+const adaptiveTimeouts = ["agent_reregister_timeout", "agent_ping_timeout", "allocator_recovery_timeout"] as const;
+export type AdaptiveTimeout = (typeof adaptiveTimeouts)[number];
+
 export const masterCoreFlags = {
+  adaptiveTimeouts: flag(
+    "adaptive_timeouts",
+    "list",
+    undefined,
+    "Comma-separated list of the timeouts that do not expire while agents keep reregistering after a failover. The extension is at most 1 second per agent, and 10 minutes in total",
+    { meaning: someOf(...adaptiveTimeouts) },
+  ),
   agentRemovalPauseThreshold: flag(
     "agent_removal_pause_threshold",
     "string",

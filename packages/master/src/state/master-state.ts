@@ -2,6 +2,7 @@ import type { InverseOffer, MasterInfo, Operation, quota, scheduler } from "@mes
 import type { AcceptQueue } from "./accept.ts";
 import type { Adoption } from "./adoption.ts";
 import type { AgentObserver, AgentRecord, GoneAgent, RecoveredAgent, Removal, RemovalPause, UnreachableAgent } from "./agent.ts";
+import type { AdaptiveTimeout } from "./core-flags.ts";
 import { type MasterCounters, newCounters } from "./counters.ts";
 import type { ExecutorRecord } from "./executor.ts";
 import { defaultMasterFlags, type MasterFlags } from "./flags.ts";
@@ -51,6 +52,8 @@ export interface MasterState {
   reconciledEarly?: { count: number; readonly byAgent: Map<string, Map<string, Set<string>>> };
   /** The number of agents in the registry at the election. The removal limit is a fraction of this. */
   recoveredAgentCount: number;
+  /** Present with --adaptive_timeouts. The `timeouts` do not expire before `endsAtMs`. */
+  failover?: { readonly timeouts: readonly AdaptiveTimeout[]; endsAtMs: number };
   adoption?: Adoption;
   migration?: MigrationWindow | undefined;
   /** Oldest first. */

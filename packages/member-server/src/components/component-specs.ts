@@ -12,6 +12,7 @@ import { adopterVariable } from "@mesolite/service/adoption-mark";
 import { adoptedAgent } from "../machine/adopted-agent.ts";
 import { defaultMachineDir, type Layout } from "../machine/layout.ts";
 import type { MachineConfig } from "../machine/machine-config.ts";
+import { adaptiveSettings } from "./adaptive-settings.ts";
 import { failoverSettings } from "./failover-settings.ts";
 import { operatorFlag } from "./operator-flags.ts";
 import type { ProcessSpec } from "./process-spec.ts";
@@ -167,6 +168,7 @@ function masterSettings(machine: Machine): Settings {
     http_framework_authenticators: "basic",
     restarting_agents: `file://${layout.restartingAgents}`,
     ...failoverSettings.master,
+    adaptive_timeouts: adaptiveSettings("master", machine.config.flags),
   };
 }
 
@@ -198,6 +200,7 @@ function marathonSettings({ layout, config }: Machine): Settings {
     artifact_store_size: "50GB",
     artifact_team_size: "20GB",
     ...failoverSettings.marathon,
+    adaptive_limits: adaptiveSettings("marathon", config.flags),
   };
 }
 

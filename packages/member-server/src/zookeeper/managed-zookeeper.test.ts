@@ -13,7 +13,7 @@ import { findJars } from "./find-zookeeper.ts";
 import { superuserDigest } from "./logins.ts";
 import { ManagedZooKeeper } from "./managed-zookeeper.ts";
 import { fetchJars, pinnedJars, releaseDirOf } from "./pinned-release.ts";
-import { parseZooKeeperFlags } from "./zookeeper-flags.ts";
+import { defaultHeapMiB, parseZooKeeperFlags } from "./zookeeper-flags.ts";
 
 const ca = makeCa({ name: "test", from: new Date(), until: new Date(Date.now() + 86_400_000), keyType: "ec" });
 const keys = { ca, quorumCa: ca, rootKey: randomBytes(32).toString("base64") };
@@ -83,6 +83,11 @@ test("recovery copies the files before it changes them", async () => {
   const before = configIn(dir);
   expect(configIn(await open().recover())).toBe(before);
   expect(configIn(dir)).not.toBe(before);
+});
+
+test("the default heap limit follows the machine's memory", () => {
+  expect([1, 4, 15.6, 256].map((gibibytes) => defaultHeapMiB(gibibytes * 2 ** 30))).toEqual([1024, 1024, 3840, 8192]);
+  expect(parseZooKeeperFlags([])).toEqual({ ok: true, value: { heapMiB: defaultHeapMiB() } });
 });
 
 test("unknown flags and invalid values are rejected", () => {

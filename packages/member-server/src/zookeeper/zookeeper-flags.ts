@@ -1,4 +1,5 @@
 import { err, ok, type Result } from "@mesolite/base";
+import { heapLimitMiB } from "@mesolite/service";
 
 export interface ZooKeeperFlags {
   /** An additional client port without TLS, for clients such as libmesos. */
@@ -8,6 +9,16 @@ export interface ZooKeeperFlags {
 }
 
 const ranges = { plain_port: [1, 65_535], heap_mb: [64, 1_048_576] } as const;
+/** Eight times the live heap with 1,000,000 instances. */
+const maxDefaultHeapMiB = 8192;
+
+/**
+ * Returns a quarter of the machine's memory, which is a third of the other daemons' limit, and at least 1 GiB. The JVM cannot raise
+ * its limit while it runs, and takes only the memory that it needs.
+ */
+export function defaultHeapMiB(memoryBytes?: number): number {
+  return Math.min(Math.max(1024, (heapLimitMiB(memoryBytes) ?? 0) / 3), maxDefaultHeapMiB);
+}
 
 /** Parses the operator's flags for ZooKeeper, in the form `--NAME=VALUE` or `--NAME VALUE`. */
 export function parseZooKeeperFlags(args: readonly string[]): Result<ZooKeeperFlags> {
@@ -25,5 +36,8 @@ export function parseZooKeeperFlags(args: readonly string[]): Result<ZooKeeperFl
     }
     values[name] = Number(text);
   }
-  return ok({ heapMiB: values.heap_mb ?? 1024, ...(values.plain_port === undefined ? {} : { plainPort: values.plain_port }) });
+  return ok({
+    heapMiB: values.heap_mb ?? defaultHeapMiB(),
+    ...(values.plain_port === undefined ? {} : { plainPort: values.plain_port }),
+  });
 }

@@ -14,6 +14,7 @@ import { type OfferBan, offerBan } from "../../accounting/offer-ban.ts";
 import { seesFramework } from "../../permissions/visibility.ts";
 import { throttleOfFramework } from "../../schedulers/rate-limits.ts";
 import { Shares } from "../../sharing/shares.ts";
+import { awaitsFailover } from "../../state/failover-progress.ts";
 import type { FrameworkRecord, MasterState } from "../../state/index.ts";
 import type { ApiResult } from "../../views/api-result.ts";
 import type { ApiContext } from "../../views/context.ts";
@@ -293,10 +294,12 @@ function agentResponse(
   const agent = state.agents.get(agentId);
   const responseReason = reasonResponse(state, viewer, agentId, reason);
   const removal = state.removals.get(agentId);
+  const limitFlag = state.removalPause ? "--agent_removal_pause_threshold" : "--agent_removal_rate_limit";
+  const delayingFlag = removal && awaitsFailover(state, removal, nowMs) ? "--adaptive_timeouts" : limitFlag;
   const lost = removal && {
     kind: removal.kind,
     because: removal.because,
-    text: lostText(removal.because, state.removalPause !== undefined, state.restartingAgents?.includes(agentId)),
+    text: lostText(removal.because, delayingFlag, state.restartingAgents?.includes(agentId)),
   };
   // On a full cluster, an offer of the remaining resources does not help, and neither does waiting for its filter to expire.
   const isLeftover = reason.kind === "filtered" || reason.kind === "wouldBeOffered";

@@ -32,9 +32,9 @@ export function unbanText(ban: OfferBan): string {
   return bans[ban].change;
 }
 
-export function lostText(because: string, isPaused: boolean, isRestarting = false): string {
+export function lostText(because: string, delayingFlag: string, isRestarting = false): string {
   if (isRestarting) return `${because}, but it is being restarted (--restarting_agents). Its tasks still count as running`;
-  return `${because}, but ${isPaused ? "--agent_removal_pause_threshold" : "--agent_removal_rate_limit"} delays its removal. Its tasks still count as running`;
+  return `${because}, but ${delayingFlag} delays its removal. Its tasks still count as running`;
 }
 
 export function throttledText(messages: number, { perSecond, principal }: Throttle["limit"]): string {
