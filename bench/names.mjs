@@ -23,6 +23,7 @@ export const names = [
   "volumes",
   "network",
   "compose",
+  "idle-machine",
   "million",
   "ui",
   "peers",

@@ -9,7 +9,6 @@ import { root } from "../scripts/prepare.mjs";
 import { startDaemon, until } from "./peers/daemon.mjs";
 
 export const ips = ["10.77.0.1", "10.77.0.2"];
-const mesolite = join(root, "bin/mesolite");
 const onSecond = ["--net=/run/netns/second", "--"];
 
 export async function sh(script) {
@@ -43,8 +42,8 @@ export async function addSecondNamespace() {
 }
 
 /** Starts the first machine in the current directory, after `addSecondNamespace`. */
-export async function startCluster(flags) {
-  const output = await startMachine(0, ["init"], flags);
+export async function startCluster(flags, mesolite = join(root, "bin/mesolite")) {
+  const output = await startMachine(mesolite, 0, ["init"], flags);
   const password = /^Password: (\S+)/m.exec(output)[1];
   const auth = `admin:${password}`;
   const { ca, marathon } = JSON.parse(await sh("cat $(find m0 -name context.json)"));
@@ -52,7 +51,7 @@ export async function startCluster(flags) {
     access: { auth, ca },
     loginCommand: `echo ${password} | ${/mesolite login .*/.exec(output)[0]} --principal admin --password-stdin`,
     addSecondMachine: (role = "agent") =>
-      startMachine(1, ["join", [...output.matchAll(/sudo mesolite join (\S+)/g)][role === "master" ? 0 : 1][1]], []),
+      startMachine(mesolite, 1, ["join", [...output.matchAll(/sudo mesolite join (\S+)/g)][role === "master" ? 0 : 1][1]], []),
     agentPids: () => ips.map((_, index) => Number.parseInt(readFileSync(`m${index}/run/agent.pid`, "utf8"))),
     async api(path, body, method = body ? "POST" : "GET") {
       const options = { method, auth, ca, headers: { "Content-Type": "application/json" } };
@@ -67,7 +66,7 @@ export async function startCluster(flags) {
   };
 }
 
-async function startMachine(index, words, flags) {
+async function startMachine(mesolite, index, words, flags) {
   const name = `m${index}`;
   const options = ["--foreground", "--ip", ips[index], "--name", name, "--dir", join(process.cwd(), name)];
   const command = [process.execPath, mesolite, ...words, ...options, "--", ...flags];
