@@ -62,3 +62,17 @@ test("a reconciliation response that confirms a task's state stores and publishe
   expect(c.store).toEqual(stored);
   expect(c.published).toHaveLength(eventCount);
 });
+
+test("a new leader learns a task's health from the reconciliation without storing the instance again", () => {
+  const c = new FakeCluster(agents(1)).start();
+  c.http("POST", "/v2/apps", { ...sleepApp("/a"), healthChecks: [{ protocol: "COMMAND", command: { value: "true" } }] });
+  c.advance(10_000);
+  const [taskId = ""] = c.tasks.keys();
+  c.update(taskId, "TASK_RUNNING", { healthy: true });
+  c.restart();
+  const record = () => [...c.store].find(([key]) => key.startsWith("instances/"))![1];
+  const stored = record();
+  c.update(taskId, "TASK_RUNNING", { reason: "REASON_RECONCILIATION", healthy: true });
+  expect(c.http("GET", "/v2/apps/a").json.app.tasksHealthy).toBe(1);
+  expect(record()).toBe(stored);
+});
