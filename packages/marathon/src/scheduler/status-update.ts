@@ -1,4 +1,4 @@
-import { beforeKillFailed, labelledNetworkId } from "@mesolite/base";
+import { beforeKillFailed, isSameJson, labelledNetworkId } from "@mesolite/base";
 import { encodeBase64, type NetworkInfo, type TaskStatus } from "@mesolite/wire";
 import { reportUnhealthyKill } from "../health/apply-health.ts";
 import { failureCause, publishAlive } from "../health/check-result.ts";
@@ -215,21 +215,26 @@ export function withStatus(instance: Instance, status: TaskStatus, nowMs: number
   if (isStale(instance.condition, reported)) return instance;
   const condition = reported === "Unreachable" && instance.condition === "UnreachableInactive" ? instance.condition : reported;
   const isReachable = condition !== "Unreachable" && condition !== "UnreachableInactive";
-  const next: Task = {
-    ...task,
+  const fields: Partial<Task> = {
     startedAtMs: task.startedAtMs ?? (condition === "Running" ? nowMs : undefined),
-    ...addressesAfter(task, status),
     message: status.message ?? task.message,
     heldBack: throttlingMessage(status) ?? task.heldBack,
     unreachableSinceMs: isReachable ? undefined : (task.unreachableSinceMs ?? unreachableTime(status, nowMs)),
     checkStatus: status.check_status ?? task.checkStatus,
+    ...addressesAfter(task, status),
   };
   const healthy = status.healthy ?? instance.healthy;
-  const isSame =
-    condition === instance.condition && healthy === instance.healthy && JSON.stringify(next) === JSON.stringify(task);
-  if (isSame) return instance;
+  if (condition === instance.condition && hasFields(task, fields)) {
+    if (healthy === instance.healthy) return instance;
+    // Health is not stored, so a new leader learns it for every task. A new task object would store all instances again.
+    if (instance.healthy === undefined && status.reason === "REASON_RECONCILIATION") return { ...instance, healthy };
+  }
   const sinceMs = condition === instance.condition ? instance.sinceMs : nowMs;
-  return { ...instance, condition, healthy, sinceMs, task: next };
+  return { ...instance, condition, healthy, sinceMs, task: { ...task, ...fields } };
+}
+
+function hasFields(task: Task, fields: Partial<Task>): boolean {
+  return (Object.keys(fields) as (keyof Task)[]).every((key) => isSameJson(task[key], fields[key]));
 }
 
 /** A Mesolite agent resends TASK_RUNNING with REASON_CONTAINER_LIMITATION when a limit throttles the task without killing it. */
