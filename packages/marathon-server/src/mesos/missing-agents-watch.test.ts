@@ -3,13 +3,14 @@ import type { AddressInfo } from "node:net";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { MissingAgentsWatch } from "./missing-agents-watch.ts";
 
-/** Polls a mock master once for each response, and returns the events and the number of requests. */
+/** Polls a mock master once for each response, and returns the events and the numbers of requests and connections. */
 async function polled(responses: readonly (readonly [number, object])[]) {
-  let [requests, polls] = [0, 0];
+  let [requests, polls, connections] = [0, 0, 0];
   const server = createServer((_, response) => {
     const [status, body] = responses[requests++] ?? [500, {}];
-    response.writeHead(status, { Connection: "close" }).end(JSON.stringify(body));
+    response.writeHead(status).end(JSON.stringify(body));
   });
+  server.on("connection", () => connections++);
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   const events: unknown[] = [];
@@ -21,20 +22,21 @@ async function polled(responses: readonly (readonly [number, object])[]) {
   });
   watch.start();
   await vi.waitUntil(() => polls > responses.length, { timeout: 10_000 });
-  return { events, requests };
+  return { events, requests, connections };
 }
 
 const missing = { missing_agents: [{ id: "a", missing_since: 1.5 }], removal_pause: { missing: 2, total: 3 } };
 
 test("reports only changes, and keeps the list while the master is unavailable", async () => {
   const none = { missing_agents: [] };
-  const { events } = await polled([
+  const { events, connections } = await polled([
     [200, none],
     [200, missing],
     [503, {}],
     [200, missing],
     [200, none],
   ]);
+  expect(connections).toBe(1);
   expect(events).toMatchObject([
     { agents: [{ id: "a", sinceMs: 1_500 }], removalPause: { missing: 2, total: 3, isEnding: false } },
     { agents: [] },
@@ -46,5 +48,5 @@ test.each([
   ["denies the request", 403],
 ])("stops polling a master that %s", async (_, status) => {
   const response = [status, { slaves: [] }] as const;
-  expect(await polled([response, response, response])).toEqual({ events: [], requests: 1 });
+  expect(await polled([response, response, response])).toEqual({ events: [], requests: 1, connections: 1 });
 });

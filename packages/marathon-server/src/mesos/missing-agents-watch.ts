@@ -1,5 +1,5 @@
 import type { MarathonEvent } from "@mesolite/marathon";
-import { fetchText } from "@mesolite/net";
+import { fetchText, KeptConnection } from "@mesolite/net";
 
 const timeoutMs = 3_000;
 /**
@@ -30,6 +30,7 @@ const none: Listed = { kind: "missingAgentsListed", agents: [] };
 export class MissingAgentsWatch {
   readonly #parts: MissingAgentsWatchParts;
   readonly #pollIntervalMs: number;
+  readonly #connection = new KeptConnection();
   #timer: NodeJS.Timeout | undefined;
   #isStopped = false;
   #reported = JSON.stringify(none);
@@ -47,6 +48,7 @@ export class MissingAgentsWatch {
   stop(): void {
     this.#isStopped = true;
     clearTimeout(this.#timer);
+    this.#connection.destroy();
   }
 
   async #poll(): Promise<void> {
@@ -66,6 +68,7 @@ export class MissingAgentsWatch {
     const { authorization } = this.#parts;
     const { status, text } = await fetchText(`${url}/slaves?view=missing`, {
       deadlineMs: timeoutMs,
+      connection: this.#connection,
       authorization: authorization?.(),
     });
     if (status !== 200 && (status < 400 || status >= 500)) return undefined;

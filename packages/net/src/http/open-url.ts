@@ -2,6 +2,7 @@ import { type IncomingHttpHeaders, type IncomingMessage, request } from "node:ht
 import type { Readable } from "node:stream";
 import type { Tls } from "../tls/tls.ts";
 import { hasClusterPassword } from "../tokens/cluster-password.ts";
+import type { KeptConnection } from "./kept-connection.ts";
 
 /** A request times out after this long without data. */
 const defaultSilenceMs = 10_000;
@@ -26,6 +27,8 @@ export interface OpenUrlOptions {
   readonly signal?: AbortSignal | undefined;
   /** Default: the TLS settings of the process. */
   readonly tls?: Tls | undefined;
+  /** Default: a new connection. */
+  readonly connection?: KeptConnection | undefined;
 }
 
 interface FetchTextOptions extends Omit<OpenUrlOptions, "signal"> {
@@ -103,6 +106,7 @@ async function send(
     signal,
     headers,
     tls,
+    connection,
   }: OpenUrlOptions,
 ): Promise<IncomingMessage> {
   const type = json === undefined ? {} : { "Content-Type": "application/json" };
@@ -119,12 +123,22 @@ async function send(
     ...(url.protocol === "https:"
       ? (await import("../tls/client-connections.ts")).nodeConnection(url, silenceMs, signal, tls, isForMasters)
       : { agent: false }), // No keep-alive: the server could close a pooled connection just as the next request is sent.
+    ...(connection && { agent: connection }),
   };
   return new Promise((resolve, reject) => {
-    const sent = request(options, resolve);
+    let hasResponse = false;
+    const sent = request(options, (response) => {
+      hasResponse = true;
+      resolve(response);
+    });
     sent.setTimeout(silenceMs, () => sent.destroy(new Error(`no response within ${silenceMs / 1000} s`)));
-    // Connecting to a name with several addresses fails with an aggregate error that has an empty message.
-    sent.on("error", (error: NodeJS.ErrnoException) => reject(error.message === "" ? new Error(error.code) : error));
+    sent.on("error", (error: NodeJS.ErrnoException) => {
+      const wasClosed = sent.reusedSocket && (error.code === "ECONNRESET" || error.code === "EPIPE");
+      if (wasClosed && !hasResponse && !body)
+        return resolve(send(url, authorization, { json, method, silenceMs, signal, headers, tls }));
+      // Connecting to a name with several addresses fails with an aggregate error that has an empty message.
+      reject(error.message === "" ? new Error(error.code) : error);
+    });
     if (!body) return void sent.end(json);
     body.on("error", (error) => sent.destroy(error)).pipe(sent);
     // A server that rejects the request closes the connection, and a further write could then hide its response.

@@ -1,0 +1,39 @@
+import { once } from "node:events";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { expect, onTestFinished, test } from "vitest";
+import { KeptConnection } from "./kept-connection.ts";
+import { fetchText } from "./open-url.ts";
+
+/** Starts a server that responds with its number of connections, and closes the connection on the listed requests. */
+async function setUp(dropped: readonly number[] = []) {
+  let [requests, connections] = [0, 0];
+  const server = createServer(({ socket }, response) =>
+    dropped.includes(++requests) ? socket.destroy() : response.end(`${connections}`),
+  );
+  await once(server.on("connection", () => connections++).listen(0, "127.0.0.1"), "listening");
+  const connection = new KeptConnection();
+  onTestFinished(() => {
+    connection.destroy();
+    server.close();
+  });
+  const { port } = server.address() as AddressInfo;
+  return async (scheme = "http") => (await fetchText(`${scheme}://127.0.0.1:${port}`, { connection })).text;
+}
+
+test("reuses the connection, and repeats a request if the server closes it", async () => {
+  const get = await setUp([3]);
+  expect([await get(), await get(), await get()]).toEqual(["1", "1", "2"]);
+});
+
+test("repeats a request only once", async () => {
+  const get = await setUp([2, 3]);
+  await get();
+  await expect(get()).rejects.toThrow("socket hang up");
+});
+
+test("does not send an HTTPS request over a plain connection", async () => {
+  const get = await setUp();
+  await get();
+  await expect(get("https")).rejects.toThrow("does not use TLS");
+});
