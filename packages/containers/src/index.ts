@@ -10,7 +10,6 @@ export { type Behaviour, type ContractCase, type ContractHarness, containerizerC
 export { hasLeftoverContainers } from "./leftover-containers.ts";
 export { DockerContainerizer, type DockerContainerizerOptions } from "./docker/docker-containerizer.ts";
 export { removeEngineNetwork } from "./docker/cluster-network/engine-network.ts";
-export { runningContainers } from "./docker/running-containers.ts";
 export { EngineError } from "./docker/engine.ts";
 export { type ImageGcConfig } from "./docker/image-gc.ts";
 export type { ArtifactContent, ArtifactSource } from "./fetcher/artifact-source.ts";

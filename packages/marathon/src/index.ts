@@ -62,4 +62,3 @@ export type { VolumesMeasuredEvent } from "./model/volume-report.ts";
 export { agentsWithVolumes, unmarkedOldCopies } from "./scheduler/volumes-measured.ts";
 export { keptSpecs } from "./state/kept-specs.ts";
 export { addressAttribute } from "./model/reachable-host.ts";
-export { adviceOnFailures } from "./explain/advice.ts";

@@ -95,3 +95,5 @@ function escaped(text: string): string {
 function unescaped(text: string): string {
   return text.replaceAll(/%(25|2C|3A)/g, (code) => decodeURIComponent(code));
 }
+
+export const clusterBackupTag = "cluster-backup";

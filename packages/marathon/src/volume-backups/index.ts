@@ -1,6 +1,12 @@
 // The interface for the programs that read and maintain the backup repository.
-export { type BackupsCheckedEvent, type SavedBackup, savedBackupOf, tagValues } from "../model/volume-backup.ts";
+export {
+  type BackupsCheckedEvent,
+  clusterBackupTag,
+  type SavedBackup,
+  savedBackupOf,
+  tagValues,
+} from "../model/volume-backup.ts";
 export type { VolumeRecovery } from "../state/backup-state.ts";
 export { repositoryProblem } from "./plan-backup.ts";
-export { clusterBackupTag, expiredClusterBackups, expiredVolumeBackups } from "./retention.ts";
-export { backupScheduleProblem } from "./run-schedule.ts";
+export { expiredClusterBackups, expiredVolumeBackups } from "./retention.ts";
+export { backupScheduleProblem } from "./backup-schedule-problem.ts";

@@ -1,5 +1,5 @@
 /** Decides which snapshots of this cluster have expired. Periods without a backup do not count, so the last backups stay forever. */
-import { type TaggedSnapshot, tagValues } from "../model/volume-backup.ts";
+import { clusterBackupTag, type TaggedSnapshot, tagValues } from "../model/volume-backup.ts";
 import type { Sliced } from "../slices.ts";
 import type { CatalogEntry } from "../state/backup-state.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
@@ -22,8 +22,6 @@ const periods = {
 };
 /** A volume that fills and empties every day must not keep all its backups. */
 const maxKeptLosses = 3;
-
-export const clusterBackupTag = "cluster-backup";
 
 /** Only a volume that exists loses backups, so an empty successor never displaces those of a volume that was lost or deleted. */
 export function* expiredVolumeBackups(state: MarathonState, nowMs: number): Sliced<readonly string[]> {

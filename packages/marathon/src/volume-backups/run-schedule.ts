@@ -1,6 +1,6 @@
 /** Starts the backups that are due. The latest backup in the repository determines the next one, so a new leader needs no other record. */
 import type { BackupsCheckedEvent } from "../model/volume-backup.ts";
-import { cronScheduleProblem, nextAfter } from "../runspec/job/cron-schedule.ts";
+import { nextAfter } from "../runspec/job/cron-schedule.ts";
 import type { BackupTiming } from "../state/backup-state.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { operationOfVolume } from "../state/volume-operation-state.ts";
@@ -17,10 +17,6 @@ const firstDelayMs = 600_000;
 const minRetryDelayMs = 600_000;
 /** Evaluating this many different cron expressions takes about 15 ms. The rest follow in later checks. */
 const maxTimingsPerCheck = 50;
-
-export function backupScheduleProblem(cron: string, nowMs: number): string | undefined {
-  return cron === "off" ? undefined : cronScheduleProblem({ cron, timezone: "UTC" }, nowMs).cron;
-}
 
 export function onBackupsChecked(turn: Turn, event: BackupsCheckedEvent, start: StartOperation): void {
   const { state } = turn;

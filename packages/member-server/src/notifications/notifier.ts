@@ -5,7 +5,6 @@ import { isDeepStrictEqual } from "node:util";
 import type { ClusterStatus, Explanation, NoticeList, Problem } from "@mesolite/api";
 import { ok } from "@mesolite/base";
 import { setMachines, withMachineNames } from "@mesolite/client";
-import { adviceOnFailures } from "@mesolite/marathon";
 import {
   advanceIncidents,
   type ChannelRecord,
@@ -185,7 +184,10 @@ export class Notifier {
       .catch(() => undefined);
     // An explanation has advice only while an instance waits to start.
     const { causes = [], help = [] } = explanation ?? {};
-    const explained = explanation ? withExplanation(problem, { causes, help: [...help, ...adviceOnFailures(causes)] }) : problem;
+    // This module imports much of Marathon. It may be missing while an upgrade replaces the package.
+    const adviser = explanation && (await import("@mesolite/marathon/advice").catch(() => undefined));
+    const advice = adviser?.adviceOnFailures(causes) ?? [];
+    const explained = explanation ? withExplanation(problem, { causes, help: [...help, ...advice] }) : problem;
     setMachines(this.#context.store.current.machines);
     return {
       ...explained,

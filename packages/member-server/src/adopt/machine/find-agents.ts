@@ -31,7 +31,7 @@ export interface Observed {
 const engineTimeoutMs = 15_000;
 
 export async function liveContainers(request: SurveyRequest, processes: readonly LocalProcess[]): Promise<LiveContainer[]> {
-  const { runningContainers } = await import("@mesolite/containers");
+  const { runningContainers } = await import("@mesolite/containers/running-containers");
   const listed = await runningContainers(dockerSocketOf(request.flags ?? {}), AbortSignal.timeout(engineTimeoutMs)).catch(
     () => [],
   );
