@@ -87,6 +87,10 @@ export function serverProcess(
       "-Dzookeeper.leaderConnectDelayDuringRetryMs=500",
       // Netty then allocates its buffers in chunks of 512 KiB instead of 16 MiB.
       "-Dio.netty.allocator.maxOrder=6",
+      // Returns the memory that the compiler has freed. The option is missing or experimental in older versions of Java.
+      "-XX:+IgnoreUnrecognizedVMOptions",
+      "-XX:+UnlockExperimentalVMOptions",
+      "-XX:TrimNativeHeapInterval=30000",
       ...logging,
       "-cp",
       classpath.join(":"),
