@@ -12,6 +12,7 @@ import { type DiskLock, LockHeldError, nodeDisk } from "@mesolite/coordination";
 import { validate } from "@mesolite/membership";
 import { makeDirectory, StartError } from "@mesolite/runtime";
 import { replaceFile } from "@mesolite/runtime/replace-file";
+import { cachedReader } from "./cached-reader.ts";
 import type { Layout } from "./layout.ts";
 import type { ClusterKeys, MachineConfig } from "./machine-config.ts";
 
@@ -95,7 +96,9 @@ export async function openRegularFile(path: string, flags = constants.O_RDONLY):
 const maxReadBytes = 16 * 2 ** 20;
 
 /** Reads a small file with `openRegularFile`. */
-export async function readRegularFile(path: string): Promise<Buffer> {
+export const readRegularFile: (path: string) => Promise<Buffer> = cachedReader(readUncached);
+
+async function readUncached(path: string): Promise<Buffer> {
   const file = await openRegularFile(path);
   try {
     if ((await file.stat()).size > maxReadBytes) throw new Error(`${path} is too large. Remove or replace it`);

@@ -44,7 +44,8 @@ export function followSettings(loops: Loops, { settings, replica, daemons, monit
     if (!master.store.hasQuorum || !replica.isMember) return driver.pause();
     await driver.step();
   };
-  replica.onChange(loops.start("roll out the settings", busyIntervalMs, advance));
+  const rolloutIntervalMs = (): number => (master.store.current.settings?.rollout ? busyIntervalMs : idleIntervalMs);
+  replica.onChange(loops.start("roll out the settings", rolloutIntervalMs, advance));
 }
 
 export async function isConnected(

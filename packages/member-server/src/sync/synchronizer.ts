@@ -30,6 +30,8 @@ const startingIntervalMs = 250;
 const leaveTimeoutMs = 20_000;
 /** A master that is down delays the start of the daemons by at most this time. */
 const firstCheckTimeoutMs = 1_500;
+/** The loop that starts the daemons already reads the mode of ZooKeeper every 2 s, and each request costs a TLS handshake. */
+const maxModeAgeMs = 2_500;
 
 export interface SynchronizerOptions {
   readonly replica: Replica;
@@ -147,10 +149,11 @@ export class Synchronizer {
       }
       if (settings.withInitFlags(store.current) !== store.current)
         await store.change((state) => ok(settings.withInitFlags(state)));
-      if (ensemble) await keepVoting(ensemble, store);
+      if (ensemble) await keepVoting(ensemble, store, this.#isReady ? maxModeAgeMs : 0);
       if (daemons.areRunning) this.#becomeReady();
     });
     replica.onChange(updateMembership);
+    if (ensemble) ensemble.onModeChange = updateMembership;
     loops.start("check the other masters", 5_000, (signal) => link.checkPeers(signal));
     loops.start("send this master's address to the other machines", this.#interval(5_000), async (signal) => {
       if (replica.isMember && store.hasQuorum) await machines.sendHints(signal);
@@ -202,9 +205,9 @@ export class Synchronizer {
 }
 
 /** Updates the voters. It throws while the ensemble tolerates fewer failures than the list of masters suggests. */
-async function keepVoting(ensemble: ManagedZooKeeper, store: StateStore): Promise<void> {
+async function keepVoting(ensemble: ManagedZooKeeper, store: StateStore, maxAgeMs: number): Promise<void> {
   const isReconciled = await ensemble.reconcile(() => store.read());
-  const { state } = await ensemble.status();
+  const { state } = await ensemble.status(maxAgeMs);
   if (state === "down") throw new Error("its ZooKeeper server is not in the quorum. Check the log of ZooKeeper, and its ports");
   if (state === "observer" || !isReconciled)
     throw new Error("the voters of ZooKeeper differ from the masters. Check the log of the member daemon");

@@ -15,6 +15,7 @@ import {
 } from "@mesolite/zookeeper";
 import type { ProcessSpec } from "../components/process-spec.ts";
 import { nodePath } from "../components/stable-path.ts";
+import { trusting } from "../machine/cluster-transport.ts";
 import { trustedCas } from "../machine/key-generations.ts";
 import type { Layout } from "../machine/layout.ts";
 import type { ClusterKeys, MachineConfig } from "../machine/machine-config.ts";
@@ -34,7 +35,7 @@ import { findZooKeeper, type ZooKeeperInstallation } from "./find-zookeeper.ts";
 import { rootAcl, superuserLogins } from "./logins.ts";
 import { ensureCertificates } from "./server-certificates.ts";
 import { ServerFiles, type Settings, timeSuffix } from "./server-files.ts";
-import { isServing, readServerState, type ServerMode } from "./server-mode.ts";
+import { isServing, readServerState, type ServerMode, type ServerState } from "./server-mode.ts";
 import { serverProcess, serverSettings } from "./server-settings.ts";
 import { parseZooKeeperFlags, type ZooKeeperFlags } from "./zookeeper-flags.ts";
 
@@ -64,10 +65,14 @@ const checkProgram = fileURLToPath(programBeside(import.meta.url, "check-zookeep
 /** Configures the ZooKeeper server of a master machine, and keeps the ensemble's voters in line with the cluster's masters. */
 export class ManagedZooKeeper {
   readonly data: ServerData;
+  /** Called when a request finds the server in another mode than the previous one did. */
+  onModeChange = (): void => {};
   readonly #options: ManagedZooKeeperOptions;
   readonly #files: ServerFiles;
   readonly #own: EnsembleServer;
   readonly #flags: ZooKeeperFlags;
+  readonly #secureContext = trusting(() => trustedCas(this.#options.keys));
+  #lastMode: { readonly mode: ServerMode; readonly atMs: number } = { mode: "stopped", atMs: -Infinity };
   #settings: Settings;
   #installation: ZooKeeperInstallation | undefined;
   #lastProblem: string | undefined;
@@ -148,8 +153,8 @@ export class ManagedZooKeeper {
 
   async #recordProgressNow(): Promise<void> {
     this.#progressAtMs = performance.now();
-    const { config, keys, log } = this.#options;
-    const { zxid } = await readServerState(clientAddressOf(config), trustedCas(keys));
+    const { log } = this.#options;
+    const { zxid } = await this.#readState();
     if (zxid === undefined) return;
     // On a full disk, the previous record stays valid.
     await this.data.recordCommitted(zxid).catch((error: Error) => log.debug(error.message));
@@ -180,8 +185,10 @@ export class ManagedZooKeeper {
     }
   }
 
-  async status(): Promise<ZooKeeperStatus> {
-    const mode = await this.#mode();
+  /** @param maxAgeMs a server that was serving this recently is not contacted again */
+  async status(maxAgeMs = 0): Promise<ZooKeeperStatus> {
+    const last = this.#lastMode;
+    const mode = isServing(last.mode) && performance.now() - last.atMs < maxAgeMs ? last.mode : await this.#mode();
     const known = await this.#files.readEnsemble();
     const voters = known && known.version > 0n ? votersOf(known) : [];
     if (mode === "stopped") return { state: "down", voters };
@@ -298,7 +305,15 @@ export class ManagedZooKeeper {
   }
 
   async #mode(): Promise<ServerMode> {
-    return (await readServerState(clientAddressOf(this.#options.config), trustedCas(this.#options.keys))).mode;
+    return (await this.#readState()).mode;
+  }
+
+  async #readState(): Promise<ServerState> {
+    const state = await readServerState(clientAddressOf(this.#options.config), this.#secureContext());
+    const hasChanged = state.mode !== this.#lastMode.mode;
+    this.#lastMode = { mode: state.mode, atMs: performance.now() };
+    if (hasChanged) this.onModeChange();
+    return state;
   }
 
   #connect(servers: readonly ServerAddress[], logins: readonly string[] = []): ZooKeeper {

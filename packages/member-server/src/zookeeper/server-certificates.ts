@@ -1,5 +1,4 @@
 import { X509Certificate } from "node:crypto";
-import { makeCertificate } from "@mesolite/net/make-certificates";
 import { withLinks } from "../machine/certificates.ts";
 import type { ClusterKeys, MachineConfig } from "../machine/machine-config.ts";
 import { writeIfChanged } from "../machine/machine-files.ts";
@@ -10,6 +9,9 @@ interface Stores {
   readonly keyStore: string;
   readonly trustStore: string;
 }
+
+/** The last successful check of each of the two key stores. Parsing and verifying take milliseconds. */
+const verifiedInputs = new Map<string, string>();
 
 export function storesOf(files: ServerFiles): { readonly client: Stores; readonly quorum: Stores } {
   const stores = (name: string): Stores => ({ keyStore: files.path(`${name}.pem`), trustStore: files.path(`${name}-ca.pem`) });
@@ -30,10 +32,17 @@ export async function ensureCertificates(
     [client, keys.ca, undefined],
     [quorum, keys.quorumCa, keys.previous?.quorumCa],
   ] as const) {
-    const ca = new X509Certificate(authority.certificate);
     await writeIfChanged(trustStore, authority.certificate + (alsoTrusted?.certificate ?? ""));
-    if (isCurrent(await readOptional(keyStore), ca, ip)) continue;
+    const pem = await readOptional(keyStore);
+    const inputs = [pem, authority.certificate, ip].join();
+    if (verifiedInputs.get(keyStore) === inputs) continue;
+    const ca = new X509Certificate(authority.certificate);
+    if (isCurrent(pem, ca, ip)) {
+      verifiedInputs.set(keyStore, inputs);
+      continue;
+    }
     const validity = { from: new Date(ca.validFrom), until: new Date(ca.validTo) };
+    const { makeCertificate } = await import("@mesolite/net/make-certificates");
     const pair = makeCertificate(authority, { name: "ZooKeeper", hosts: [ip, name], keyType: "ec", ...validity });
     await files.changeRevision();
     await writeIfChanged(keyStore, withLinks(pair.certificate, authority) + pair.key);

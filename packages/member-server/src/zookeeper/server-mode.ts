@@ -1,4 +1,4 @@
-import { connect } from "node:tls";
+import { connect, type SecureContext } from "node:tls";
 import type { ServerAddress } from "@mesolite/zookeeper";
 
 /** A server is "stopped" if its port is closed, and "down" if it does not respond or is not part of a quorum. */
@@ -18,9 +18,9 @@ export interface ServerState {
 }
 
 /** Sends the `srvr` command to a TLS port. */
-export function readServerState(server: ServerAddress, ca: string): Promise<ServerState> {
+export function readServerState(server: ServerAddress, secureContext: SecureContext): Promise<ServerState> {
   return new Promise((resolve) => {
-    const socket = connect({ ...server, ca }, () => socket.write("srvr"));
+    const socket = connect({ ...server, secureContext }, () => socket.write("srvr"));
     const timer = setTimeout(() => socket.destroy(), timeoutMs);
     let response = "";
     socket.setEncoding("latin1");

@@ -11,8 +11,8 @@ export interface Confinement extends Launch {
 
 /** Creates a directory or corrects its owner and mode. It follows a link, so no daemon may be able to replace `path`. */
 export async function ensureDirectory(path: string, uid: number, gid: number, mode: number): Promise<void> {
-  await mkdir(path, { recursive: true });
-  const before = await stat(path);
+  const found = await stat(path).catch(() => undefined);
+  const before = found?.isDirectory() ? found : await mkdir(path, { recursive: true }).then(() => stat(path));
   if (before.uid !== uid || before.gid !== gid) await chown(path, uid, gid);
   if ((before.mode & 0o7777) !== mode) await chmod(path, mode);
 }
