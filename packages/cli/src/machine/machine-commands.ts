@@ -39,7 +39,7 @@ Examples
   sudo mesolite init --foreground --dir /tmp/a --ip 127.0.0.71 --name a`,
     )
     .action((options: InitOptions) =>
-      report(async () => (await import("./set-up.ts")).init({ ...options, daemonFlags: splitArguments(init, 0).daemonFlags })),
+      report(async () => (await loadSetUp()).init({ ...options, daemonFlags: splitArguments(init, 0).daemonFlags })),
     );
 
   const join = program
@@ -65,7 +65,7 @@ Examples
     .action((options: JoinOptions) =>
       report(async () => {
         const { operands, daemonFlags } = splitArguments(join, 1);
-        await (await import("./set-up.ts")).join(operands[0], { ...options, daemonFlags });
+        await (await loadSetUp()).join(operands[0], { ...options, daemonFlags });
       }),
     );
 
@@ -98,7 +98,7 @@ After Ctrl-C or a timeout, run the command again to finish, or "mesolite undrain
     .command("member")
     .description("Run the daemon that manages a machine from init or join. The unit mesolite.service runs this command")
     .addOption(dirOption())
-    .action((options: Pick<SetupOptions, "dir">) => report(async () => (await import("./set-up.ts")).member(options)));
+    .action((options: Pick<SetupOptions, "dir">) => report(async () => (await loadSetUp()).member(options)));
 }
 
 function dirOption(): Option {
@@ -143,4 +143,10 @@ function splitArguments(
   // The error does not quote the argument, which may be a token.
   if (count > maxOperands) throw new CommandError(`Too many arguments. See mesolite ${command.name()} --help`);
   return { operands: command.args.slice(0, count), daemonFlags: separator < 0 ? undefined : command.args.slice(count) };
+}
+
+/** Each of its commands may run the member daemon in this process. */
+async function loadSetUp(): Promise<typeof import("./set-up.ts")> {
+  (await import("../daemon/small-heap.ts")).keepHeapSmallDuringStart();
+  return import("./set-up.ts");
 }
