@@ -57,6 +57,7 @@ test.each<[string, (socket: Socket) => void, RegExp]>([
     (socket) => void socket.write(`${head}Content-Length: 9\r\n\r\n{`),
     /no complete response within 0\.2 s/,
   ],
+  ["stalls in a response without a length", (socket) => void socket.write(`${head}\r\n{`), /no complete response/],
   ["closes mid-response", (socket) => void socket.end(`${head}Content-Length: 9\r\n\r\n{`), /aborted/],
   ["closes immediately", (socket) => void socket.end(), /hang up/],
   ["speaks another protocol", (socket) => void socket.end("220 ready\r\n"), /Parse Error/],
