@@ -55,6 +55,7 @@ export async function fetchText(
   try {
     const message = await openUrl(url, { ...options, signal });
     const text = await readResponseText(message, maxBytes);
+    signal?.throwIfAborted(); // A response without a length seems complete when the deadline closes its connection.
     return { status: message.statusCode ?? 0, text, headers: message.headers };
   } catch (error) {
     throw signal?.aborted ? new Error(`no complete response within ${(deadlineMs ?? 0) / 1000} s`) : error;
