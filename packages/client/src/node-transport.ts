@@ -1,4 +1,4 @@
-import { type KeptConnection, openUrl, type Tls } from "@mesolite/net";
+import { type ReusedConnection, openUrl, type Tls } from "@mesolite/net";
 import type { Transport } from "./transport.ts";
 
 /**
@@ -8,7 +8,7 @@ import type { Transport } from "./transport.ts";
 export const nodeTransport: Transport = nodeTransportWith(undefined);
 
 /** Like {@link nodeTransport}, with other TLS settings than those of the process, or with a connection that stays open. */
-export function nodeTransportWith(tls: Tls | undefined, connection?: KeptConnection): Transport {
+export function nodeTransportWith(tls: Tls | undefined, connection?: ReusedConnection): Transport {
   return async ({ method, url, headers, body, signal, timeoutMs }) => {
     const silenceMs = 2 * timeoutMs; // The client's own timer must expire first, so that the error has the code `timeout`.
     const response = await openUrl(url, { method, headers, json: body, signal, silenceMs, maxRedirects: 0, tls, connection });

@@ -27,7 +27,7 @@ export * from "./http/http-app.ts";
 export { clientAddress, responseSignal, trustForwardedAddress, useLastHeaderLines } from "./http/incoming-request.ts";
 export { allowEndlessBody, KeptConnections } from "./http/keep-alive.ts";
 export * from "./http/listen-http.ts";
-export { KeptConnection } from "./http/kept-connection.ts";
+export { ReusedConnection } from "./http/reused-connection.ts";
 export { fetchText, openUrl, displayUrl, readResponseText } from "./http/open-url.ts";
 export * from "./http/origin-guard.ts";
 export * from "./http/send-file.ts";

@@ -1,5 +1,5 @@
 import type { MarathonEvent } from "@mesolite/marathon";
-import { fetchText, KeptConnection } from "@mesolite/net";
+import { fetchText, ReusedConnection } from "@mesolite/net";
 
 const timeoutMs = 3_000;
 /**
@@ -30,7 +30,7 @@ const none: Listed = { kind: "missingAgentsListed", agents: [] };
 export class MissingAgentsWatch {
   readonly #parts: MissingAgentsWatchParts;
   readonly #pollIntervalMs: number;
-  readonly #connection = new KeptConnection();
+  readonly #connection = new ReusedConnection();
   #timer: NodeJS.Timeout | undefined;
   #isStopped = false;
   #reported = JSON.stringify(none);

@@ -2,7 +2,7 @@ import { type IncomingHttpHeaders, type IncomingMessage, request } from "node:ht
 import type { Readable } from "node:stream";
 import type { Tls } from "../tls/tls.ts";
 import { hasClusterPassword } from "../tokens/cluster-password.ts";
-import type { KeptConnection } from "./kept-connection.ts";
+import type { ReusedConnection } from "./reused-connection.ts";
 
 /** A request times out after this long without data. */
 const defaultSilenceMs = 10_000;
@@ -28,7 +28,7 @@ export interface OpenUrlOptions {
   /** Default: the TLS settings of the process. */
   readonly tls?: Tls | undefined;
   /** Default: a new connection. */
-  readonly connection?: KeptConnection | undefined;
+  readonly connection?: ReusedConnection | undefined;
 }
 
 interface FetchTextOptions extends Omit<OpenUrlOptions, "signal"> {

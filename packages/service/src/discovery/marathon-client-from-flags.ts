@@ -1,7 +1,7 @@
 import { watchProtocol } from "@mesolite/api";
 import { MarathonClient } from "@mesolite/client";
 import { nodeTransport, nodeTransportWith } from "@mesolite/client/node";
-import { KeptConnection, type Tls } from "@mesolite/net";
+import { ReusedConnection, type Tls } from "@mesolite/net";
 import { type FlagValues, type Log, silentLog } from "@mesolite/runtime";
 import type { marathonClientFlags } from "../flags/common-flags.ts";
 import { reloadingCredentialFlag } from "../flags/credentials-flag.ts";
@@ -23,7 +23,7 @@ export function marathonClientFromFlags(
   const urls = marathonUrlsFlag(program, "marathon", flags, scheme, log);
   const credential = reloadingCredentialFlag(program, "marathon_credential", flags, log);
   // Every watcher acknowledges its stream every few seconds, and a TLS handshake would be most of that cost for Marathon.
-  const acknowledge = nodeTransportWith(undefined, new KeptConnection());
+  const acknowledge = nodeTransportWith(undefined, new ReusedConnection());
   return new MarathonClient({
     url: urls(),
     latestUrls: urls,

@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { expect, onTestFinished, test } from "vitest";
-import { KeptConnection } from "./kept-connection.ts";
+import { ReusedConnection } from "./reused-connection.ts";
 import { fetchText } from "./open-url.ts";
 
 /** Starts a server that responds with its number of connections, and closes the connection on the listed requests. */
@@ -12,7 +12,7 @@ async function setUp(dropped: readonly number[] = []) {
     dropped.includes(++requests) ? socket.destroy() : response.end(`${connections}`),
   );
   await once(server.on("connection", () => connections++).listen(0, "127.0.0.1"), "listening");
-  const connection = new KeptConnection();
+  const connection = new ReusedConnection();
   onTestFinished(() => {
     connection.destroy();
     server.close();

@@ -9,7 +9,7 @@ const maxIdleMs = 8_000;
  * Saves a frequent poll the TLS handshake of each request. The server may close the connection just as a request is sent, which is
  * then repeated. All requests must be idempotent, and have the same TLS settings and the same kind of credentials.
  */
-export class KeptConnection extends Agent {
+export class ReusedConnection extends Agent {
   constructor() {
     super({ keepAlive: true, maxFreeSockets: 1, timeout: maxIdleMs });
   }
