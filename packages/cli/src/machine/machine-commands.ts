@@ -38,8 +38,9 @@ Examples
   sudo -E mesolite init --restore s3:https://s3.example.com/backups
   sudo mesolite init --foreground --dir /tmp/a --ip 127.0.0.71 --name a`,
     )
+    .hook("preAction", keepHeapSmall)
     .action((options: InitOptions) =>
-      report(async () => (await loadSetUp()).init({ ...options, daemonFlags: splitArguments(init, 0).daemonFlags })),
+      report(async () => (await import("./set-up.ts")).init({ ...options, daemonFlags: splitArguments(init, 0).daemonFlags })),
     );
 
   const join = program
@@ -62,10 +63,11 @@ Examples
   sudo mesolite join --ip 10.0.0.22
   ssh a sudo mesolite join-token agent --quiet | sudo mesolite join - -- --attributes=rack:b`,
     )
+    .hook("preAction", keepHeapSmall)
     .action((options: JoinOptions) =>
       report(async () => {
         const { operands, daemonFlags } = splitArguments(join, 1);
-        await (await loadSetUp()).join(operands[0], { ...options, daemonFlags });
+        await (await import("./set-up.ts")).join(operands[0], { ...options, daemonFlags });
       }),
     );
 
@@ -98,7 +100,8 @@ After Ctrl-C or a timeout, run the command again to finish, or "mesolite undrain
     .command("member")
     .description("Run the daemon that manages a machine from init or join. The unit mesolite.service runs this command")
     .addOption(dirOption())
-    .action((options: Pick<SetupOptions, "dir">) => report(async () => (await loadSetUp()).member(options)));
+    .hook("preAction", keepHeapSmall)
+    .action((options: Pick<SetupOptions, "dir">) => report(async () => (await import("./set-up.ts")).member(options)));
 }
 
 function dirOption(): Option {
@@ -145,8 +148,7 @@ function splitArguments(
   return { operands: command.args.slice(0, count), daemonFlags: separator < 0 ? undefined : command.args.slice(count) };
 }
 
-/** Each of its commands may run the member daemon in this process. */
-async function loadSetUp(): Promise<typeof import("./set-up.ts")> {
+/** For the commands that may run the member daemon in this process. */
+async function keepHeapSmall(): Promise<void> {
   (await import("../daemon/small-heap.ts")).keepHeapSmallDuringStart();
-  return import("./set-up.ts");
 }
