@@ -17,13 +17,10 @@ export function tuneHeap(): void {
   tuneV8("--no-parallel-scavenge"); // So little survives that waking other threads costs more than it saves.
   // V8 reads `--max-semi-space-size` only at startup, but it reads the growth factor each time the young generation grows.
   let mayGrow = true;
-  let largestBytes = 0;
   new PerformanceObserver(() => {
     const youngBytes = getHeapSpaceStatistics().find((space) => space.space_name === "new_space")?.space_size ?? 0;
     const isSmall = youngBytes < 0.75 * maxYoungBytes; // The size doubles, and V8 may report slightly less than a power of two.
-    // The launcher also allows growth once after the start, so a new size sets the factor again.
-    if (isSmall !== mayGrow || (!isSmall && youngBytes > largestBytes)) tuneV8(`--semi-space-growth-factor=${isSmall ? 2 : 1}`);
+    if (isSmall !== mayGrow) tuneV8(`--semi-space-growth-factor=${isSmall ? 2 : 1}`);
     mayGrow = isSmall;
-    largestBytes = Math.max(largestBytes, youngBytes);
   }).observe({ entryTypes: ["gc"] });
 }

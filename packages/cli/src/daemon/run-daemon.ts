@@ -19,7 +19,6 @@ export async function runDaemon<Table extends FlagTable>(program: DaemonProgram<
     writeErr(`${[outcome.message.trimEnd(), ...linesOf(before)].join("\n")}\n`);
     process.exit(outcome.exitCode);
   }
-  (await import("./small-heap.ts")).keepHeapSmallDuringStart();
   const { serveDaemon } = await import("./serve-daemon.ts");
   await serveDaemon(name, program, outcome.flags, before);
 }

@@ -38,7 +38,6 @@ Examples
   sudo -E mesolite init --restore s3:https://s3.example.com/backups
   sudo mesolite init --foreground --dir /tmp/a --ip 127.0.0.71 --name a`,
     )
-    .hook("preAction", keepHeapSmall)
     .action((options: InitOptions) =>
       report(async () => (await import("./set-up.ts")).init({ ...options, daemonFlags: splitArguments(init, 0).daemonFlags })),
     );
@@ -63,7 +62,6 @@ Examples
   sudo mesolite join --ip 10.0.0.22
   ssh a sudo mesolite join-token agent --quiet | sudo mesolite join - -- --attributes=rack:b`,
     )
-    .hook("preAction", keepHeapSmall)
     .action((options: JoinOptions) =>
       report(async () => {
         const { operands, daemonFlags } = splitArguments(join, 1);
@@ -100,7 +98,6 @@ After Ctrl-C or a timeout, run the command again to finish, or "mesolite undrain
     .command("member")
     .description("Run the daemon that manages a machine from init or join. The unit mesolite.service runs this command")
     .addOption(dirOption())
-    .hook("preAction", keepHeapSmall)
     .action((options: Pick<SetupOptions, "dir">) => report(async () => (await import("./set-up.ts")).member(options)));
 }
 
@@ -146,9 +143,4 @@ function splitArguments(
   // The error does not quote the argument, which may be a token.
   if (count > maxOperands) throw new CommandError(`Too many arguments. See mesolite ${command.name()} --help`);
   return { operands: command.args.slice(0, count), daemonFlags: separator < 0 ? undefined : command.args.slice(count) };
-}
-
-/** For the commands that may run the member daemon in this process. */
-async function keepHeapSmall(): Promise<void> {
-  (await import("../daemon/small-heap.ts")).keepHeapSmallDuringStart();
 }
