@@ -308,6 +308,8 @@ export class World {
     for (const cut of Object.values(this.cutFromEnsemble)) cut.clear();
     this.ensemble.start();
     for (const { contender } of this.contenders) contender?.resume();
+    // The timeout of `adaptsTimeouts` is shorter than the final restart of an agent, so no leader may keep it.
+    if (this.#masterFlags.adaptiveTimeouts) for (const master of this.masters) master.crash();
     for (const daemon of this.daemons) daemon.start();
   }
 
