@@ -87,6 +87,23 @@ export function newCluster(): void {
     await poll(runningIds).toEqual(before);
   });
 
+  step("the deployer restricts a host with passwords, and locks out one user on both machines", async () => {
+    const asSam = (script: string): Promise<string> => on.laptop.run(`export MESOLITE_CONTEXT=sam; ${script}`);
+    const statuses = (login: string): Promise<string[]> =>
+      Promise.all(
+        [on.solo, on.partner].map(({ ip }) =>
+          on.laptop.run(`curl -s -m 5 -o /dev/null -w '%{http_code}' -u ${login} -H 'Host: shop.test' http://${ip}`),
+        ),
+      );
+    await asSam(String.raw`printf 'ann:one\nbob:two' | mesolite secret set shop/staff`);
+    await asSam("sed -i 's|host: shop.test|&, basicAuth: { secret: shop/staff }|' compose.yaml; mesolite apply compose.yaml");
+    await poll(() => statuses("bob:wrong")).toEqual(["401", "401"]);
+    await poll(() => statuses("bob:two")).toEqual(["200", "200"]);
+    expect(await asSam("echo ann:one | mesolite secret set shop/staff")).toContain("without a restart");
+    await poll(() => statuses("bob:two")).toEqual(["401", "401"]);
+    await poll(() => statuses("ann:one")).toEqual(["200", "200"]);
+  });
+
   step("leave removes the network from the machine and from Docker", async () => {
     await on.partner.run("mesolite leave --force --yes");
     await on.solo.run("mesolite leave --force --yes");

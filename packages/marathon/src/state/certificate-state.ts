@@ -12,7 +12,7 @@ export interface CertificateState {
    * and parse a certificate. They are not stored.
    */
   readonly statuses: Map<string, Certificate>;
-  /** What is wrong with the secrets of `basicAuth`, by secret name. The server process reports this too. */
+  /** The errors in the secrets of `basicAuth`, keyed by secret name. The server process reports them. */
   passwordProblems: ReadonlyMap<string, string>;
 }
 
