@@ -64,5 +64,6 @@ test("build output does not count as source", () => {
   writeBuildStamp(stamp, startedMs);
   mkdirSync(join(packages, "base/dist"));
   writeFileSync(join(packages, "base/dist/index.js"), "");
+  writeFileSync(join(packages, "base/tsconfig.tsbuildinfo"), "");
   expect(isBuilt(packages, stamp)).toBe(true);
 });
