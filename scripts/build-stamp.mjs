@@ -29,7 +29,7 @@ function startOfBuild(stamp) {
 function newestMs(directory, depth) {
   let newest = depth >= 2 ? statSync(directory).mtimeMs : 0;
   for (const entry of readdirSync(directory, { withFileTypes: true })) {
-    if (entry.name === "dist" || entry.name === "node_modules") continue;
+    if (entry.name === "dist" || entry.name === "node_modules" || entry.name.endsWith(".tsbuildinfo")) continue;
     const path = join(directory, entry.name);
     newest = Math.max(newest, entry.isDirectory() ? newestMs(path, depth + 1) : statSync(path).mtimeMs);
   }
