@@ -4,6 +4,7 @@ import { parseInitOutput } from "../../support/machines/cluster-machines.ts";
 import { laterPackage } from "../../support/machines/later-package.ts";
 import {
   addUser,
+  applyLines,
   asAdmin,
   expectMembers,
   joinToken,
@@ -102,6 +103,33 @@ export function newCluster(): void {
     expect(await asSam("echo ann:one | mesolite secret set shop/staff")).toContain("without a restart");
     await poll(() => statuses("bob:two")).toEqual(["401", "401"]);
     await poll(() => statuses("ann:one")).toEqual(["200", "200"]);
+  });
+
+  step("an access rule closes the host ports of a running command and container, even where the firewall is open", async () => {
+    const kinds = {
+      command: { cmd: "echo Welcome > index.html; exec busybox httpd -f -p $PORT0" },
+      container: {
+        container: { type: "DOCKER", docker: { image: "nginx:debian" }, portMappings: [{ containerPort: 8080, hostPort: 0 }] },
+        networks: [{ mode: "container/bridge" }],
+      },
+    };
+    await on.partner.run("ufw allow 31000:32000/tcp");
+    const checks = Object.entries(kinds).map(async ([id, fields]) => {
+      const app = { id, cpus: 0.1, mem: 64, constraints: [["machine", "IS", "partner"]], ...fields };
+      const apply = (rules: object) => on.laptop.run(applyLines({ ...app, expose: { host: `${id}.test`, ...rules } }));
+      const isServed = async (address: string): Promise<boolean> =>
+        (await on.laptop.attempt(`curl -s -m 2 -H 'Host: ${id}.test' http://${address}`)).output.includes("Welcome");
+      await apply({});
+      const [{ ports }] = await on.laptop.json<[{ ports: number[] }]>(`mesolite ps /${id} --json`);
+      const direct = () => isServed(`${on.partner.ip}:${ports[0]}`);
+      await poll(direct).toBe(true);
+      await apply({ allow: [on.laptop.ip] });
+      await poll(direct).toBe(false);
+      expect(await isServed(on.solo.ip)).toBe(true);
+      await apply({});
+      await poll(direct).toBe(true);
+    });
+    await Promise.all(checks);
   });
 
   step("leave removes the network from the machine and from Docker", async () => {
