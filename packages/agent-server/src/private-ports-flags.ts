@@ -5,7 +5,7 @@ export const privatePortsFlags = [
     "private_ports",
     "string",
     "none",
-    "Mapped ports of Docker containers that only the cluster can reach. compose selects those that a Compose file does not publish on the agent, and is set by mesolite init, join and up",
+    "Mapped ports of Docker containers that only the cluster can reach. compose selects those that a Compose file does not publish on the agent, and is set by mesolite init, join and up. Except with none, host ports behind the access rules of a route are private too",
     { meaning: oneOf("none", "compose", "all") },
   ),
   flag(

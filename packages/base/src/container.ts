@@ -431,6 +431,9 @@ export const publishedPortsVariable = "MESOLITE_PUBLISHED_PORTS";
 /** The file in `--resolver_dir` that has the same information for tasks without the variable, in lines such as `/shop/dns 31053/udp`. */
 export const publishedPortsFileName = "published-ports";
 
+/** The file in `--resolver_dir` with the host ports behind access rules, in lines such as `TASK_OR_EXECUTOR_ID 31080/tcp 31081/tcp`. */
+export const restrictedPortsFileName = "restricted-ports";
+
 /**
  * The name of a task label. Its value is a JSON object that maps the path of a persistent volume in the sandbox (for a pod, in the
  * executor's sandbox) to the volume's `copyImage`.

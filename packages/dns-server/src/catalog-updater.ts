@@ -1,4 +1,4 @@
-import { hostname } from "node:os";
+import { hostname, networkInterfaces } from "node:os";
 import { join } from "node:path";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { serviceDomain, type ServiceWatcher, vipDomain } from "@mesolite/api";
@@ -13,7 +13,7 @@ import { MasterFollower } from "./cluster/master-follower.ts";
 import { replaceMembers, updateMembers } from "./network/follow-members.ts";
 import type { NetworkManager } from "./network/network-manager.ts";
 import { Catalog } from "./records/catalog.ts";
-import type { PublishedPortsFile } from "./resolver/published-ports-file.ts";
+import { PortLists } from "./resolver/port-lists.ts";
 import type { DnsSettings } from "./settings/dns-settings.ts";
 import type { VirtualIps } from "./vips/virtual-ips.ts";
 
@@ -22,7 +22,7 @@ export interface CatalogUpdaterParts {
   readonly marathon: MarathonClient | undefined;
   readonly vips: VirtualIps;
   readonly network: NetworkManager;
-  readonly publishedPorts: PublishedPortsFile;
+  readonly resolverDir: string;
   readonly log: Log;
 }
 
@@ -148,15 +148,30 @@ export class CatalogUpdater {
   }
 
   #followMarathon(marathon: MarathonClient, listeners: OwnListeners): ServiceFollower {
-    const { vips, log } = this.#parts;
+    const { vips, resolverDir, log } = this.#parts;
     const { catalog } = this;
+    const portLists = new PortLists({
+      resolverDir,
+      log,
+      isLoaded: () => this.#hasServices(),
+      localFilter: () => {
+        const own = new Set(Object.values(networkInterfaces()).flatMap((list = []) => list.map(({ address }) => address)));
+        const { agents } = catalog.cluster;
+        // Behind address translation, no agent has an address of this machine.
+        const isListed = [...own].some((address) => catalog.agentPortOf(address) !== undefined);
+        return ({ agentId }) => {
+          const agent = agents.get(agentId);
+          return !isListed || !agent || own.has(agent.address);
+        };
+      },
+    });
     return followServices({
       marathon,
       log,
       watcher: { kind: "dns", host: hostname(), ...listeners },
       cacheFile: this.#pathOf("services.jsonl"),
       onChange: (id, service, endpointIds) => {
-        this.#parts.publishedPorts.update(id, service?.publishedPorts);
+        portLists.update(id, service);
         catalog.serial = nowSeconds();
         for (const promise of catalog.setService(id, service, this.marathon?.frameworkId, endpointIds))
           this.#pendingVips.add(promise);

@@ -17,7 +17,6 @@ import { dnsMetrics } from "./http/dns-metrics.ts";
 import { cleanUpNetwork, networkDir, prepareNetwork } from "./network/network-commands.ts";
 import { NetworkManager } from "./network/network-manager.ts";
 import { headerFlags } from "./protocol/response-writer.ts";
-import { PublishedPortsFile } from "./resolver/published-ports-file.ts";
 import { prepareAndExit, startTaskResolver } from "./task-resolver.ts";
 import { Responder } from "./responder.ts";
 import { dnsSettingsOf } from "./settings/dns-settings.ts";
@@ -75,8 +74,7 @@ export async function startDns(flags: DnsFlags, log: Log, overrides?: StartOverr
     onHandoverOrStop(() => network.stop());
     const vips = await openVirtualIps({ flags, workDir: settings.workDir, probing, network, log });
     onHandoverOrStop(() => vips.stop());
-    const publishedPorts = new PublishedPortsFile(flags.resolver_dir, log);
-    const updater = new CatalogUpdater({ settings, marathon, vips, network, publishedPorts, log });
+    const updater = new CatalogUpdater({ settings, marathon, vips, network, resolverDir: flags.resolver_dir, log });
     sources.updater = updater;
     onHandoverOrStop(() => updater.stop());
     const { catalog } = updater;

@@ -23,6 +23,9 @@ import { requestsOf, startLoad } from "../web.ts";
 /** The shared cluster comes from the last release, so one more machine runs the current `init`. */
 export function newCluster(): void {
   step("init and doctor print the firewall rules that containers lack, and those rules work", async () => {
+    // The kernel and the services of a server with 1 GB leave about this much.
+    on.solo.limitMemory(850);
+    on.solo.resources = "cpus:1";
     await Promise.all([on.rescue.powerOff(), on.worker.powerOff(), on.laptop.install(), provision(on.solo)]);
     await on.solo.run("ufw show added | sed -n '/docker0/ s/^ufw/ufw delete/p' | sh -e");
     await on.solo.setUp("init");
@@ -47,6 +50,21 @@ export function newCluster(): void {
       /^198\.18\..* no response/,
     );
     await poll(warnings).toBe("");
+  });
+
+  step("that master has 1 GB of memory, and serves the web app while PostgreSQL is under load", async () => {
+    const daemons = (): Promise<string> => on.solo.run(`cat ${on.solo.dir}/run/*.pid`);
+    const before = [await runningIds(), await daemons()];
+    const load = await startLoad("shop.test", "solo");
+    try {
+      await asAdmin("exec /shop/client -- pgbench -h db -U postgres -i -s 10");
+      expect(await asAdmin("exec /shop/client -- pgbench -h db -U postgres -c 8 -T 5")).toContain("failed transactions: 0 ");
+    } finally {
+      await load.stop();
+    }
+    expect(new Set(requestsOf(load).map(({ outcome }) => outcome))).toEqual(new Set(["200"]));
+    expect([await runningIds(), await daemons()]).toEqual(before);
+    console.log(await on.solo.run("grep -E '^total_(rss|shmem) ' /sys/fs/cgroup/memory/memory.stat"));
   });
 
   step("a second machine joins, and both serve IPv4 and IPv6", async () => {

@@ -105,6 +105,14 @@ export class Machine {
     });
   }
 
+  /** Limits all processes and their page cache, without swap, and shows that size in /proc/meminfo. Needs cgroup v1, and ends at `powerOff`. */
+  limitMemory(mib: number): void {
+    const [program, ...args] = this.prefix;
+    const lines = `echo ${mib}M > /sys/fs/cgroup/memory/memory.limit_in_bytes; echo 0 > /sys/fs/cgroup/memory/memory.swappiness
+      sed -E 's/^(Mem[A-Za-z]+: +)[0-9]+/\\1${mib * 1024}/' /proc/meminfo > /run/meminfo; mount --bind /run/meminfo /proc/meminfo`;
+    execFileSync(program, [...args, "/bin/sh", "-ec", lines]);
+  }
+
   /** Disconnects or reconnects the machine's network link. */
   setLink(up: boolean): void {
     this.host.setLink(up);

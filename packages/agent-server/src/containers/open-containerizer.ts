@@ -62,7 +62,7 @@ export async function openContainerizer(options: AgentOptions): Promise<OpenedCo
   const note = (message: string): void => log.warn(message);
   const shared = { runtimeDir, owner, log: note };
   const clusterNetwork = clusterNetworkFile(options.flags?.cluster_network, log);
-  const privatePorts = core.containerizers.includes("docker") ? privatePortsOf(options, clusterNetwork) : undefined;
+  const privatePorts = privatePortsOf(options, clusterNetwork);
   const shares = await openLink(options);
   const chosen = core.containerizers.includes("mesos")
     ? await restoreLinkOnError(shares, () => chooseIsolation(options.isolation, log))
@@ -91,7 +91,7 @@ export async function openContainerizer(options: AgentOptions): Promise<OpenedCo
     if (chosen) {
       const { cgroups } = chosen;
       const parts = { cgroups, enableCfs, pidsLimit, ioLimit, disk, shares, gpus, runner: launching.runner };
-      const isolators = chooseIsolators(names, parts);
+      const isolators = chooseIsolators(names, parts).concat(privatePorts ?? []);
       // To survive an agent restart, a container must be outside the cgroup of the agent's systemd unit. With cgroup v2, the
       // container joins no extra cgroup for this purpose. Its own cgroup is already outside that unit, and a process can be in only
       // one cgroup.

@@ -1,6 +1,6 @@
 /** The files in `--resolver_dir`, which the agent gives to tasks in place of the machine's own. */
 import { chmodSync, closeSync, constants, ftruncateSync, openSync, readFileSync, rmSync, writeSync } from "node:fs";
-import { type Ipv4Range, parseRange, parseResolvConf, publishedPortsFileName } from "@mesolite/base";
+import { type Ipv4Range, parseRange, parseResolvConf, publishedPortsFileName, restrictedPortsFileName } from "@mesolite/base";
 import { makeDirectory } from "@mesolite/runtime";
 import { resolverAddress } from "../vips/vip-addresses.ts";
 
@@ -57,7 +57,7 @@ export function suspendResolver(dir: string): void {
 export function unpublishResolver(dir: string): void {
   if (dir === "") return;
   suspendResolver(dir); // Running commands keep the deleted file.
-  rmSync(`${dir}/${publishedPortsFileName}`, { force: true });
+  for (const name of [publishedPortsFileName, restrictedPortsFileName]) rmSync(`${dir}/${name}`, { force: true });
   for (const path of fileNames.map((name) => `${dir}/${name}`))
     if (readOrEmpty(path).startsWith(marker)) rmSync(path, { force: true });
 }

@@ -3,8 +3,10 @@ import { createHash } from "node:crypto";
 import { isIP } from "node:net";
 import type { DockerPortMapping } from "@mesolite/base";
 
+export type HostPort = Pick<DockerPortMapping, "hostPort" | "protocol">;
+
 export interface Filter {
-  readonly ports: readonly DockerPortMapping[];
+  readonly ports: readonly HostPort[];
   /** The addresses and CIDR ranges that may connect. */
   readonly clients: readonly string[];
   /** The names of the machine's network interfaces. */

@@ -20,6 +20,7 @@ function setUp(options: Partial<ConstructorParameters<typeof PrivatePortsIsolato
   const membersFile = join(dir, "members");
   writeFileSync(membersFile, "10.0.0.2\n");
   writeFileSync(join(dir, "published-ports"), "/dns 31001/udp\n");
+  writeFileSync(join(dir, "restricted-ports"), "web.1 31005/tcp 31006/udp\npod.1 31007/tcp\n");
   const kernel = { rules: "", isBroken: false };
   const logged: string[] = [];
   const defaults = { scope: "compose", clients: [], membersFile, resolverDir: dir, ip: "10.0.0.1", ownerTag: "t" } as const;
@@ -51,6 +52,20 @@ test.for([
   const { isolator, closed } = setUp({ scope });
   await isolator.start();
   await isolator.prepare({ spec: specWith(environment) });
+  expect(closed()).toBe(expected);
+  await isolator.release("a");
+  expect(closed()).toBeUndefined();
+});
+
+test.for([
+  ["compose", { taskId: "web.1" }, "tcp_ports { 31005 } udp_ports { 31006 }"],
+  ["compose", { taskId: "pod.1.a", executorId: "pod.1" }, "tcp_ports { 31007 }"],
+  ["compose", { taskId: "web.2" }, undefined],
+  ["none", { taskId: "web.1" }, undefined],
+] as const)("the scope %s selects the ports behind access rules while %j runs", async ([scope, ids, expected]) => {
+  const { isolator, closed } = setUp({ scope });
+  isolator.recover({ containerId: "a", environment: {}, ...ids });
+  await isolator.start();
   expect(closed()).toBe(expected);
   await isolator.release("a");
   expect(closed()).toBeUndefined();

@@ -1,6 +1,6 @@
 /**
- * Closes host ports of Docker containers to computers outside the cluster. The rules are in the kernel before a container is created,
- * and stay there while the agent is down.
+ * Closes host ports to computers outside the cluster. The rules for mapped ports are in the kernel before a container is created. Those
+ * for ports behind access rules follow the DNS server's list. All stay there while the agent is down.
  */
 import { readdir, readFile } from "node:fs/promises";
 import {
@@ -12,12 +12,13 @@ import {
   ok,
   publishedPortsFileName,
   publishedPortsVariable,
+  restrictedPortsFileName,
   type Result,
 } from "@mesolite/base";
 import type { LaunchPlan } from "../../launch-plan.ts";
 import type { Isolator, PreparedContainer } from "../isolator.ts";
 import { run } from "../network/tools.ts";
-import { filterScript, isAddressOrRange } from "./filter-script.ts";
+import { filterScript, type HostPort, isAddressOrRange } from "./filter-script.ts";
 
 interface PrivatePortsOptions {
   /** `--private_ports` */
@@ -47,6 +48,10 @@ export class PrivatePortsIsolator implements Isolator {
   readonly #nft: Nft;
   readonly #table: string;
   readonly #containers = new Map<string, ContainerSpec>();
+  /** All containers, because any of them can get an access rule. */
+  readonly #all = new Map<string, ContainerSpec>();
+  /** The ports behind access rules, by task or executor ID. */
+  #restricted = new Map<string, readonly HostPort[]>();
   /** The lines of the DNS server's list of published ports. */
   #published = new Set<string>();
   readonly #problems = new Map<"rules" | "members", string | undefined>();
@@ -69,6 +74,7 @@ export class PrivatePortsIsolator implements Isolator {
   }
 
   async prepare({ spec }: Pick<PreparedContainer, "spec">): Promise<Result<Partial<LaunchPlan>>> {
+    this.#all.set(spec.containerId, spec);
     const ports = this.#privatePortsOf(spec);
     if (ports.length === 0) return ok({});
     if (this.#isOnLoopback) return ok({ portBinding: { address: this.#options.ip, ports } });
@@ -78,6 +84,7 @@ export class PrivatePortsIsolator implements Isolator {
   }
 
   recover(spec: ContainerSpec): void {
+    this.#all.set(spec.containerId, spec);
     const ports = this.#privatePortsOf(spec);
     const isBound = this.#isOnLoopback && !isOfEarlierRelease(spec);
     if (ports.length > 0 && !isBound) this.#containers.set(spec.containerId, spec);
@@ -90,7 +97,10 @@ export class PrivatePortsIsolator implements Isolator {
   }
 
   async release(containerId: string): Promise<void> {
-    if (this.#containers.delete(containerId) && this.#timer) await this.#update();
+    const spec = this.#all.get(containerId);
+    this.#all.delete(containerId);
+    const hadPorts = this.#containers.delete(containerId) || (spec && this.#restrictedPortsOf(spec).length > 0);
+    if (hadPorts && this.#timer) await this.#update();
   }
 
   /** Leaves the rules in place, because the containers keep running. */
@@ -111,6 +121,10 @@ export class PrivatePortsIsolator implements Isolator {
       : [];
   }
 
+  #restrictedPortsOf({ taskId, executorId }: ContainerSpec): readonly HostPort[] {
+    return this.#restricted.get(taskId) ?? this.#restricted.get(executorId) ?? [];
+  }
+
   /** Updates run one at a time, and all callers that arrive during one share the next. */
   #update(): Promise<Result<unknown>> {
     this.#queued ??= this.#running.then(async () => {
@@ -126,8 +140,14 @@ export class PrivatePortsIsolator implements Isolator {
   }
 
   async #apply(): Promise<Result<unknown>> {
-    if ([...this.#containers.values()].some(isOfEarlierRelease)) await this.#readPublished();
-    const ports = [...this.#containers.values()].flatMap((spec) => this.#privatePortsOf(spec));
+    if ([...this.#containers.values()].some(isOfEarlierRelease))
+      this.#published = new Set(await this.#readList(publishedPortsFileName));
+    if (this.#all.size > 0 && this.#options.scope !== "none" && !this.#isOnLoopback)
+      this.#restricted = new Map((await this.#readList(restrictedPortsFileName)).map(parseRestricted));
+    const ports = [
+      ...[...this.#containers.values()].flatMap((spec) => this.#privatePortsOf(spec)),
+      ...[...this.#all.values()].flatMap((spec) => this.#restrictedPortsOf(spec)),
+    ];
     if (ports.length === 0) return ok(await this.#deleteTable());
     await this.#readMembers();
     const interfaces = await readdir("/proc/sys/net/ipv4/conf").catch(() => []);
@@ -156,10 +176,10 @@ export class PrivatePortsIsolator implements Isolator {
     if (deleted.ok || !isOwn) this.#applied = "";
   }
 
-  async #readPublished(): Promise<void> {
+  async #readList(name: string): Promise<readonly string[]> {
     const { resolverDir } = this.#options;
-    const text = resolverDir && (await readFile(`${resolverDir}/${publishedPortsFileName}`, "utf8").catch(() => ""));
-    this.#published = new Set(text?.split("\n"));
+    const text = resolverDir && (await readFile(`${resolverDir}/${name}`, "utf8").catch(() => ""));
+    return text?.split("\n") ?? [];
   }
 
   async #readMembers(): Promise<void> {
@@ -180,6 +200,14 @@ export class PrivatePortsIsolator implements Isolator {
     if (problem !== undefined && problem !== this.#problems.get(subject)) this.#options.log(problem);
     this.#problems.set(subject, problem);
   }
+}
+
+function parseRestricted(line: string): [id: string, ports: readonly HostPort[]] {
+  const ports = Array.from(line.matchAll(/ (\d+)\/(tcp|udp)/g), ([, port, protocol]): HostPort => ({
+    hostPort: Number(port),
+    protocol: protocol === "udp" ? "udp" : "tcp",
+  }));
+  return [line.split(" ", 1)[0] ?? "", ports];
 }
 
 /** Whether this is a Compose service that Marathon launched before it listed the published ports. */

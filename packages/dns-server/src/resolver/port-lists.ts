@@ -1,0 +1,92 @@
+/**
+ * Lists host ports in `--resolver_dir`, for the agent's private ports. A task itself does not show which of its ports are behind an
+ * access rule, because a change of a route restarts nothing. A Compose task of an earlier release does not show its published ports.
+ */
+import { join } from "node:path";
+import { hasAccessRule, listenersOf, type ServiceEndpoint } from "@mesolite/api";
+import { errorMessage, publishedPortsFileName, restrictedPortsFileName } from "@mesolite/base";
+import type { Log } from "@mesolite/runtime";
+import { replaceFile } from "@mesolite/runtime/replace-file";
+import type { FollowedService } from "@mesolite/service/discovery";
+
+interface PortListsOptions {
+  readonly resolverDir: string;
+  /** Whether all services are known. A partial list would open ports. */
+  readonly isLoaded: () => boolean;
+  /** Returns a test for the instances that may run on this machine. */
+  readonly localFilter: () => (endpoint: ServiceEndpoint) => boolean;
+  readonly log: Log;
+}
+
+/** Collects several changes into one write. */
+const delayMs = 500;
+
+export class PortLists {
+  readonly #options: PortListsOptions;
+  /** The services with a published or a restricted port. */
+  readonly #services = new Map<string, FollowedService>();
+  /** The content of each file. */
+  readonly #written = new Map<string, string>();
+  #timer: NodeJS.Timeout | undefined;
+  #writing = Promise.resolve();
+  #isFailing = false;
+
+  constructor(options: PortListsOptions) {
+    this.#options = options;
+  }
+
+  update(id: string, service: FollowedService | undefined): void {
+    if (this.#options.resolverDir === "") return;
+    if (service && (service.publishedPorts || restrictedIndexesOf(service).length > 0)) this.#services.set(id, service);
+    else if (!this.#services.delete(id)) return;
+    this.#schedule();
+  }
+
+  #schedule(): void {
+    this.#timer ??= setTimeout(() => void (this.#writing = this.#writing.then(() => this.#write())), delayMs).unref();
+  }
+
+  async #write(): Promise<void> {
+    this.#timer = undefined;
+    const { isLoaded, localFilter, log } = this.#options;
+    if (!isLoaded()) return this.#schedule();
+    const services = [...this.#services.values()];
+    try {
+      const isLocal = localFilter();
+      const restricted = services.flatMap((service) => restrictedLinesOf(service, isLocal));
+      const published = services.flatMap(({ id, publishedPorts = [] }) => publishedPorts.map((port) => `${id} ${port}\n`));
+      await this.#replace(restrictedPortsFileName, restricted.join(""));
+      await this.#replace(publishedPortsFileName, published.join(""));
+      this.#isFailing = false;
+    } catch (error) {
+      if (!this.#isFailing) log.warn(`Cannot list the published and restricted ports for the agent: ${errorMessage(error)}`);
+      this.#isFailing = true;
+      this.#schedule();
+    }
+  }
+
+  async #replace(name: string, text: string): Promise<void> {
+    if (text === this.#written.get(name)) return;
+    await replaceFile(join(this.#options.resolverDir, name), text, { durability: "none" });
+    this.#written.set(name, text);
+  }
+}
+
+function restrictedIndexesOf(service: FollowedService): readonly number[] {
+  const rules = [...service.routes, ...listenersOf(service)].filter(hasAccessRule);
+  return [...new Set(rules.map((rule) => rule.guardedPortIndex ?? rule.portIndex))];
+}
+
+function restrictedLinesOf(service: FollowedService, isLocal: (endpoint: ServiceEndpoint) => boolean): readonly string[] {
+  const indexes = restrictedIndexesOf(service);
+  if (indexes.length === 0) return [];
+  return [...service.endpoints.values()].filter(isLocal).flatMap((endpoint) => {
+    const ports = indexes
+      .flatMap((index) => {
+        const hostPort = endpoint.ports[index]?.hostPort;
+        return hostPort ? (service.ports[index]?.protocols.map((protocol) => `${hostPort}/${protocol}`) ?? []) : [];
+      })
+      .filter((port) => !service.publishedPorts?.includes(port));
+    return ports.length === 0 ? [] : `${endpoint.id} ${ports.join(" ")}\n`;
+  });
+}
