@@ -41,7 +41,8 @@ export function newCluster(): void {
 
   step("a deployer runs the Compose project there with the images' own users, closed to the laptop", async () => {
     const asSam = (words: string): Promise<string> => on.laptop.run(`MESOLITE_CONTEXT=sam mesolite ${words}`);
-    on.laptop.write("compose.yaml", composeFile.replaceAll(/^ *(x-mesolite: \{ )?user: .*\n/gm, ""));
+    const file = composeFile.replaceAll(/^ *(x-mesolite: \{ )?(user|autoscale): .*\n/gm, "");
+    on.laptop.write("compose.yaml", file.replace("command: sleep", "mem_reservation: 32m\n    $&"));
     await asSam("apply compose.yaml --timeout 150secs");
     await poll(() => asSam("exec /shop/client -- pg_isready -h db")).toContain("accepting connections");
     await expectPrivate(on.solo);
