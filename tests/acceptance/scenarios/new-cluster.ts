@@ -58,8 +58,10 @@ export function newCluster(): void {
     const before = [await runningIds(), await daemons()];
     const load = await startLoad("shop.test", "solo");
     try {
-      await asAdmin("exec /shop/client -- pgbench -h db -U postgres -i -s 10");
-      expect(await asAdmin("exec /shop/client -- pgbench -h db -U postgres -c 8 -T 5")).toContain("failed transactions: 0 ");
+      await asAdmin("exec /shop/client -- pgbench -h db -U postgres -i -s 10 postgres");
+      expect(await asAdmin("exec /shop/client -- pgbench -h db -U postgres -c 8 -T 5 postgres")).toContain(
+        "failed transactions: 0 ",
+      );
     } finally {
       await load.stop();
     }
