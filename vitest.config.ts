@@ -104,7 +104,19 @@ export default defineConfig({
           exclude: [`**/*.${suffixes}.test.ts`, ...simulations, ...longUnitTests, ...mockingTests],
         },
       },
-      { resolve, ssr, plugins, test: { ...unit, name: "unit-long", include: longUnitTests } },
+      {
+        resolve,
+        ssr,
+        plugins,
+        // These tests often wait. Projects with different numbers of workers cannot share a group.
+        test: {
+          ...unit,
+          name: "unit-long",
+          include: longUnitTests,
+          maxWorkers: unit.maxWorkers + 1,
+          sequence: { groupOrder: 4 },
+        },
+      },
       {
         resolve,
         ssr,
