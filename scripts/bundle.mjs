@@ -14,7 +14,11 @@ const build = await rolldown({
   cwd: root,
   platform: "node",
   checks: { pluginTimings: false },
-  plugins: [{ name: "ascii-only", generateBundle: escapeNonAscii }, thirdPartyLicenses()],
+  plugins: [
+    { name: "require-builtins", renderChunk: requireBuiltins },
+    { name: "ascii-only", generateBundle: escapeNonAscii },
+    thirdPartyLicenses(),
+  ],
   // Otherwise shared code may be placed in one program's entry file, and starting another program would run that one too.
   experimental: { chunkOptimization: false },
   resolve: { conditionNames: ["source", "node", "import", "default"], mainFields: ["module", "main"] },
@@ -54,6 +58,18 @@ for (const { fileName, imports = [] } of output) {
 }
 writeFileSync(join(dist, "build.json"), `${JSON.stringify(buildInfo())}\n`);
 await bundleTypes();
+
+/**
+ * Importing a built-in module evaluates all of its lazy exports, and requiring it does not. `node:tls` would load the root
+ * certificates, and since Node.js 22, `node:http` would load a WebSocket client, which takes 4 MB in every process and thread.
+ */
+function requireBuiltins(code) {
+  const changed = code.replaceAll(
+    /^import (?:\* as )?(\{[^}]*\}|[\w$]+) from ("node:(?:http|tls)");$/gm,
+    (_, names, module) => `const ${names.replaceAll(" as ", ": ")} = __createRequire(import.meta.url)(${module});`,
+  );
+  return changed === code ? null : `import { createRequire as __createRequire } from "node:module";\n${changed}`;
+}
 
 /** V8 keeps the source of every module in memory, with two bytes for each character if one of them is not ASCII. */
 function escapeNonAscii(_options, bundle) {

@@ -1,7 +1,8 @@
 import { mediaTypes, recordType } from "@mesolite/http-api";
 import { encodeRecord, encodeUtf8, type MessageCodec } from "@mesolite/wire";
-import { type Dispatcher, Pool } from "undici";
+import type { Dispatcher } from "undici";
 import { undiciConnection } from "../tls/client-connections.ts";
+import { openPool, type Pool } from "./undici-pool.ts";
 import type { Tls } from "../tls/tls.ts";
 import { CallBatcher } from "./call-batcher.ts";
 import { joinWrites } from "./join-writes.ts";
@@ -167,7 +168,7 @@ export class ApiConnection<Call> {
   #pool(bodyTimeout: number): Pool {
     const { socketPath, tls, rejectsAgentMachines } = this.#api;
     const connect = undiciConnection(connectTimeoutMs, { socketPath, tls, rejectsAgentMachines });
-    return new Pool(this.#url, {
+    return openPool(this.#url, {
       connections: 1,
       pipelining: maxPipelinedCalls,
       headersTimeout: this.#responseTimeoutMs,
