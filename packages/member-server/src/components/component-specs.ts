@@ -39,6 +39,8 @@ export function componentSpecs(machine: Machine): ComponentSpecs {
     ...((name === "proxy" || name === "dns") && { handsOverPorts: true }),
     env: {
       ...heapVariables(name),
+      // glibc otherwise keeps the memory that each of V8's compiler threads has freed. The busier daemons avoid the shared lock.
+      ...((name === "agent" || name === "dns") && { MALLOC_ARENA_MAX: "1" }),
       ...(name === "agent" && adoptedAgent(layout) && { [adopterVariable]: "true" }),
       ...tlsVariables(layout, name),
       ...asVariables(name === "marathon" ? "MARATHON" : "MESOS", settings),
