@@ -360,6 +360,7 @@ export class MarathonTerm implements Term {
       onFatal: onBroken,
       onFull: (why) => this.#pending.full(why),
       isUrgent,
+      onStepped: () => this.#certificates.wake(),
       executors: {
         reply: ({ requestId, ...reply }) => this.#pending.settle(requestId, reply),
         // The client reconnects by itself, so `subscribe` effects after the first one only update the subscription.

@@ -45,6 +45,8 @@ export interface RunCoreOptions<Event, Effect extends { readonly kind: string }>
    * the event's meaning.
    */
   readonly isUrgent?: (event: Event) => boolean;
+  /** Called after each batch of events, when the core's state may have changed. */
+  readonly onStepped?: () => void;
 }
 
 export interface CoreRunner<Event> {
@@ -216,6 +218,7 @@ class Runner<Event, Effect extends { readonly kind: string }> implements CoreRun
     };
     const { puts, effects } = stepBatch(this.#options.core, next, () => this.nowMs());
     this.#batches++;
+    this.#options.onStepped?.();
     if (puts.length > 0) {
       const { store, env, log } = this.#options;
       const durable = await commitUntilDurable(store, puts, env, log, this.#cancelCommit.signal, (why) => this.#onFull(why));

@@ -26,6 +26,8 @@ import { wildcardProblem } from "./wildcard-problem.ts";
 
 /** The minimum time between two checks. A poll that finds no change costs a few comparisons. */
 const pollIntervalMs = 100;
+/** Catches a jump of the clock. */
+const idleIntervalMs = 5_000;
 /** Parsing a certificate takes about as long as this much work in a slice. */
 const parseCost = 20;
 /** The core handles and records a report in one step, so a report has at most this many statuses. */
@@ -80,6 +82,9 @@ export class CertificateManager {
   #nextCheckMs = 0;
   #isWaitingForProxies = false;
   #timer: NodeJS.Timeout | undefined;
+  #root: MarathonState["root"] | undefined;
+  /** Whether the next poll is further away than `pollIntervalMs`. */
+  #isIdle = false;
   /** Whether the feed is complete. An incomplete feed would make the proxies drop certificates. */
   #isReady = false;
 
@@ -94,6 +99,11 @@ export class CertificateManager {
   /** Call this once the core has recovered its state. */
   start(): void {
     void this.#poll();
+  }
+
+  /** Call this whenever the core's state may have changed. */
+  wake(): void {
+    if (this.#isIdle && this.#hasStateChanged) this.#schedule();
   }
 
   stop(): void {
@@ -127,6 +137,20 @@ export class CertificateManager {
 
   #requestCheck(): void {
     this.#nextCheckMs = 0;
+    if (this.#isIdle) this.#schedule();
+  }
+
+  get #hasStateChanged(): boolean {
+    const { root, config, certificates } = this.#parts.state();
+    return root !== this.#root || config !== this.#config || certificates.revision !== this.#revision;
+  }
+
+  #schedule(): void {
+    clearTimeout(this.#timer);
+    if (this.#stop.signal.aborted) return;
+    const delayMs = this.#hasStateChanged ? 0 : Math.min(idleIntervalMs, this.#nextCheckMs - Date.now());
+    this.#isIdle = delayMs > pollIntervalMs;
+    this.#timer = setTimeout(() => void this.#poll(), Math.max(pollIntervalMs, delayMs)).unref();
   }
 
   #onProxyProgress(): void {
@@ -134,6 +158,8 @@ export class CertificateManager {
   }
 
   async #poll(): Promise<void> {
+    this.#isIdle = false;
+    this.#root = this.#parts.state().root;
     try {
       const uses = await inSlices(this.#routes.changedUses(this.#parts.state().root, this.#parts.webHost));
       this.#uses = uses ?? this.#uses;
@@ -149,7 +175,7 @@ export class CertificateManager {
       this.#parts.log.error("Failed to check the certificates", { error });
       this.#nextCheckMs = Date.now() + 10_000;
     }
-    if (!this.#stop.signal.aborted) this.#timer = setTimeout(() => void this.#poll(), pollIntervalMs).unref();
+    this.#schedule();
   }
 
   *#check(): Sliced<void> {
