@@ -68,6 +68,7 @@ async function start(options: MarathonOptions, server: ServerContext): Promise<P
   });
   // Connections are closed only after the core has the new rules. Otherwise a client could reconnect under the old ones.
   const acls = options.acls && {
+    file: options.acls.file,
     get current() {
       return leadership.term?.acls ?? options.acls?.current;
     },

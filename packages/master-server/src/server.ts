@@ -104,6 +104,7 @@ async function start(options: MasterOptions, server: ServerContext): Promise<Pic
   server.onStop(() => terminals.closeAll());
   // The leader enforces the rules that its core has, so that both parts of a request are authorized by the same rules.
   const acls = {
+    file: options.acls?.file,
     get current() {
       return term()?.core.state.flags.acls ?? options.acls?.current ?? options.core.acls;
     },

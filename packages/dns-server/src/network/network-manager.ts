@@ -1,6 +1,7 @@
 import { existsSync } from "node:fs";
 import { type AddressLease, err, type MachineNetwork, ok, type Result } from "@mesolite/base";
 import type { Log } from "@mesolite/runtime";
+import { type Reloading, watchSetting } from "@mesolite/service";
 import { CacheFile } from "@mesolite/service/discovery";
 import { type Lock, tryLock } from "../vips/range-state.ts";
 import { checkedLine, LeaseFile, parseCheckedLine } from "./lease-file.ts";
@@ -13,7 +14,7 @@ import { hasPorts } from "./routing.ts";
 import { sharedRuns } from "./shared-runs.ts";
 
 export interface NetworkManagerParts extends Pick<LocalSubnetParts, "resolver" | "isTarget"> {
-  readonly file: { readonly current: MachineNetwork | undefined };
+  readonly file: Reloading<MachineNetwork | undefined>;
   /** The directory for the leases and the cached members. */
   readonly dir: string;
   /** Whether `members` follows the master. */
@@ -23,7 +24,6 @@ export interface NetworkManagerParts extends Pick<LocalSubnetParts, "resolver" |
 
 /** Traffic stops for up to this time after a firewall reload. */
 const repairIntervalMs = 2_000;
-const fileCheckIntervalMs = 250;
 
 /** Follows the file in `--cluster_network`, and runs the subnet that it names. A failure is logged and retried. */
 export class NetworkManager implements LocalNetwork {
@@ -45,7 +45,7 @@ export class NetworkManager implements LocalNetwork {
   #lock: Lock | undefined;
   #socket: LeaseSocket | undefined;
   #timer: NodeJS.Timeout | undefined;
-  #nextRepairMs = 0;
+  #stopWatching: (() => void) | undefined;
 
   constructor(parts: NetworkManagerParts) {
     this.#parts = parts;
@@ -71,14 +71,14 @@ export class NetworkManager implements LocalNetwork {
         if (agent) this.members.setAgent(agent, "unconfirmed");
       }
     });
-    this.#timer = setInterval(() => {
-      if (this.current !== this.#applied || performance.now() >= this.#nextRepairMs) void this.refresh();
-    }, fileCheckIntervalMs);
+    this.#timer = setTimeout(() => void this.refresh(), repairIntervalMs);
+    this.#stopWatching = watchSetting(this.#parts.file, () => void this.refresh());
     await this.refresh();
   }
 
   async stop(): Promise<void> {
-    clearInterval(this.#timer);
+    this.#stopWatching?.();
+    clearTimeout(this.#timer);
     this.#timer = undefined;
     await this.refresh();
     this.#subnetAtStop = this.subnet;
@@ -92,7 +92,7 @@ export class NetworkManager implements LocalNetwork {
 
   async #refresh(): Promise<void> {
     if (!this.#timer) return;
-    this.#nextRepairMs = Infinity;
+    clearTimeout(this.#timer);
     const network = this.current;
     if (network !== this.#applied) await this.#change(network);
     const served = network ? await this.#serve(network) : ok(undefined);
@@ -102,7 +102,7 @@ export class NetworkManager implements LocalNetwork {
       else this.#parts.log.warn(outageText(problem));
     }
     this.problem = problem;
-    this.#nextRepairMs = performance.now() + repairIntervalMs;
+    this.#timer &&= setTimeout(() => void this.refresh(), repairIntervalMs);
   }
 
   async #change(network: MachineNetwork | undefined): Promise<void> {

@@ -1,10 +1,13 @@
 import { statSync } from "node:fs";
 import { FromFiles } from "@mesolite/net";
 import type { Log } from "@mesolite/runtime";
+import { pollAfterChanges } from "./poll-after-changes.ts";
 
 /** A setting that can change while the daemon runs. `current` is the same object until the setting changes. */
 export interface Reloading<T> {
   readonly current: T;
+  /** Set if the setting changes only with this file. */
+  readonly file?: string | undefined;
 }
 
 /** Short, because a new machine or user authenticates right after it has been added to a file. */
@@ -17,7 +20,7 @@ const checkIntervalMs = 200;
 export function reloadingFile<T>(path: string, read: () => T, log: Log): Reloading<T> {
   if (!isRegularFile(path)) return { current: read() }; // Reading a pipe again would block.
   const fileLog = { info: (line: string) => log.info(line), warn: (line: string) => log.error(line) };
-  return new FromFiles({ files: [path], make: read, log: fileLog, checkIntervalMs });
+  return Object.assign(new FromFiles({ files: [path], make: read, log: fileLog, checkIntervalMs }), { file: path });
 }
 
 export function isRegularFile(path: string): boolean {
@@ -33,6 +36,7 @@ export function derivedFrom<S, T>(source: Reloading<S>, derive: (value: S) => T)
   let input = source.current;
   let output = derive(input);
   return {
+    file: source.file,
     get current() {
       const latest = source.current;
       if (latest !== input) [input, output] = [latest, derive(latest)];
@@ -44,10 +48,9 @@ export function derivedFrom<S, T>(source: Reloading<S>, derive: (value: S) => T)
 /** Calls `onChange` after each change of a setting. @returns a function that stops watching */
 export function watchSetting<T>(setting: Reloading<T>, onChange: (value: T, previous: T) => void): () => void {
   let value = setting.current;
-  const timer = setInterval(() => {
+  return pollAfterChanges(setting.file, () => {
     const previous = value;
     value = setting.current;
     if (value !== previous) onChange(value, previous);
-  }, checkIntervalMs + 50).unref();
-  return () => clearInterval(timer);
+  });
 }

@@ -17,6 +17,7 @@ export function clusterNetworkFile(path: string | undefined, log: Log): ClusterN
     subnet: network && parseRange(network.subnet),
   }));
   return {
+    file: path,
     get current() {
       return file.current;
     },
