@@ -6,6 +6,8 @@ import { OutageLog } from "@mesolite/service";
 
 /** A step that has failed for this long is logged, and appears in the cluster's status. */
 const reportAfterMs = 10_000;
+/** A loop that waits for events still runs this often, in case it has missed one. */
+const fallbackIntervalMs = 15_000;
 
 /** The background work of the member daemon. Each loop repeats an idempotent step, so a failure needs no other handling. */
 export class Loops {
@@ -63,6 +65,16 @@ export class Loops {
     signal.addEventListener("abort", wake);
     this.#running.push(run());
     return wake;
+  }
+
+  /** Like `start`, for a step whose work begins with an event. It uses `intervalMs` only while it has work, or fails. */
+  startOnDemand(
+    purpose: string,
+    intervalMs: number,
+    hasWork: () => boolean,
+    step: (signal: AbortSignal) => Promise<unknown>,
+  ): () => void {
+    return this.start(purpose, () => (hasWork() || this.#failures.has(purpose) ? intervalMs : fallbackIntervalMs), step);
   }
 
   warnings(): ClusterWarning[] {

@@ -1,4 +1,5 @@
-import { spawnSync } from "node:child_process";
+import { spawn, spawnSync } from "node:child_process";
+import { once } from "node:events";
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -190,4 +191,21 @@ test("a unit starts the installed build of a .deb, not the snapshot that the mem
   const text = unitText("zookeeper", { ...program, env: {}, check: program });
   for (const key of ["ExecStartPre", "ExecStart"])
     expect(text).toContain(`${key}="/node" "/usr/lib/mesolite/dist/a.js" "/srv/dist-1/machine"`);
+});
+
+test("systemd is queried again as soon as a main process has exited, and not before", async () => {
+  const { dir, runner } = host();
+  const current = runner();
+  await current.ensure("master", spec);
+  const daemon = spawn(spec.command, spec.args);
+  onTestFinished(() => void daemon.kill());
+  const isRunningAfter = async (state: string) => {
+    writeFileSync(join(dir, "show.out"), `Id=mesolite@master.service\nSubState=${state}\nMainPID=${daemon.pid}\n`);
+    await current.poll();
+    return current.status()[0]?.isRunning;
+  };
+  expect([await isRunningAfter("running"), await isRunningAfter("dead")]).toEqual([true, true]);
+  daemon.kill();
+  await once(daemon, "exit");
+  expect(await isRunningAfter("dead")).toBe(false);
 });

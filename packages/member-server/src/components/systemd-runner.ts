@@ -13,6 +13,8 @@ import { shutDownAgent } from "./shut-down-agent.ts";
 import { type Systemd, unitOf, unitText } from "./systemd.ts";
 
 const pollIntervalMs = 3_000;
+/** While the main process of every unit is alive, systemd is queried only this often. */
+const quietIntervalMs = 30_000;
 
 /** Runs each daemon as a systemd unit. A daemon is restarted only if its unit or the installed package has changed. */
 export class SystemdRunner implements Runner {
@@ -28,6 +30,9 @@ export class SystemdRunner implements Runner {
   readonly #installed = new Map<ComponentName, string>();
   readonly #stopped = new Set<ComponentName>();
   readonly #statuses = new Map<ComponentName, ComponentStatus>();
+  /** The main processes of the units that were running at the last query. */
+  readonly #pids = new Map<ComponentName, number>();
+  #queriedAtMs = -Infinity;
   #isPolling = false;
 
   /** @param build identifies the installed package */
@@ -47,6 +52,7 @@ export class SystemdRunner implements Runner {
       const fingerprint = createHash("sha256").update(text).update(build).digest("hex");
       if (this.#started.get(name) === fingerprint) return;
       this.#stopped.delete(name);
+      this.#pids.delete(name);
       const record = this.#recordOf(name);
       const hasText = readOrEmpty(this.#systemd.pathOf(unit)) === text;
       const isCurrent = hasText && readOrEmpty(record) === fingerprint;
@@ -106,7 +112,11 @@ export class SystemdRunner implements Runner {
   async poll(): Promise<void> {
     const names = [...this.#started.keys()];
     if (names.length === 0) return;
-    const units = await this.#systemd.show(names.map(unitOf), ["SubState", "NRestarts", "Result", "ExecMainStatus"]);
+    const isAlive = (name: ComponentName): boolean => this.#pids.has(name) && existsSync(`/proc/${this.#pids.get(name)}`);
+    if (performance.now() - this.#queriedAtMs < quietIntervalMs && names.every(isAlive)) return;
+    this.#pids.clear();
+    this.#queriedAtMs = performance.now();
+    const units = await this.#systemd.show(names.map(unitOf), ["SubState", "NRestarts", "Result", "ExecMainStatus", "MainPID"]);
     for (const name of names.filter((each) => this.#started.has(each))) {
       const unit = units.get(unitOf(name));
       const [isRunning, restarts] = [unit?.get("SubState") === "running", Number(unit?.get("NRestarts")) || 0];
@@ -117,6 +127,7 @@ export class SystemdRunner implements Runner {
       const isNew = result !== "success" || (previous === undefined && (restarts > 0 || !isRunning));
       const output = result === "exit-code" ? await this.#systemd.lastOutput(name) : undefined;
       if (!this.#started.has(name)) continue;
+      if (isRunning) this.#pids.set(name, Number(unit?.get("MainPID")));
       const lastError = isNew
         ? `${failure}${output === undefined ? "" : `: ${output}`}; see journalctl -u ${unitOf(name)}`
         : previous;

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ClusterWarning, ComponentName, ComponentStatus, MachineReport } from "@mesolite/api";
 import { parseJsonText, spanText } from "@mesolite/base";
+import { daemons } from "@mesolite/base/daemons";
 import type { Log } from "@mesolite/runtime";
 import { dockerSocketOf, operatorFlag } from "../components/operator-flags.ts";
 import { stopOrder } from "../components/runner.ts";
@@ -35,6 +36,8 @@ type Machine = Pick<Identity, "layout" | "config" | "access">;
 
 /** Checks that the daemons, the Docker Engine and the disks of this machine work. It only reports, and restarts nothing. */
 export class HealthMonitor {
+  /** Receives each response to `srvr`. */
+  onZooKeeperProbed = (_response: string): void => {};
   readonly #machine: Machine;
   readonly #components: () => readonly ComponentStatus[];
   readonly #loops: Loops;
@@ -52,7 +55,8 @@ export class HealthMonitor {
     this.#secureContext = trusting(() => machine.access.ca);
     this.#loops = new Loops(log);
     const pauseMs = (history: DaemonHistory | undefined): number => (history?.isResponding ? intervalMs : retryIntervalMs);
-    for (const name of stopOrder)
+    const { role } = machine.config;
+    for (const name of stopOrder.filter((one) => role === "master" || (one !== "zookeeper" && daemons[one].runsOn === "all")))
       this.#loops.start(
         `check ${name}`,
         () => pauseMs(this.#histories.get(name)),
@@ -60,7 +64,7 @@ export class HealthMonitor {
       );
     this.#loops.start(
       "check the Docker Engine",
-      () => pauseMs(this.#docker),
+      () => (this.#dockerSocket === undefined ? intervalMs : pauseMs(this.#docker)),
       () => this.#checkDocker(),
     );
   }
@@ -167,6 +171,7 @@ export class HealthMonitor {
       history.failed(result, sentMs, performance.now());
       return {};
     }
+    if (target.send === "srvr") this.onZooKeeperProbed(result.body);
     const parsed = result.body.startsWith("{") ? parseJsonText(result.body) : undefined;
     const fields = parsed?.ok ? (parsed.value as Record<string, unknown>) : {};
     history.responded(lostSourceOf(fields), performance.now());

@@ -3,6 +3,7 @@ import { request } from "node:http";
 import { connect, type Socket } from "node:net";
 import { connect as connectTls, type SecureContext } from "node:tls";
 import { retiringHeader } from "@mesolite/service";
+import { connectResuming } from "./connect-resuming.ts";
 
 export interface ProbeTarget {
   readonly address: { readonly host: string; readonly port: number } | { readonly path: string };
@@ -26,9 +27,10 @@ const timeoutMs = 5_000;
 const maxBodyLength = 256 * 1024;
 
 /** Any response counts, because a daemon that lacks a leader or a quorum is not the one to repair. Never rejects. */
-export function probe({ address, secureContext, send }: ProbeTarget, signal: AbortSignal): Promise<ProbeResult> {
+export function probe(target: ProbeTarget, signal: AbortSignal): Promise<ProbeResult> {
+  const { address, send } = target;
   return new Promise((resolve) => {
-    const socket: Socket = secureContext ? connectTls({ ...address, secureContext }) : connect(address);
+    const socket = open(target);
     const finish = (result: ProbeResult): void => {
       resolve(result);
       clearTimeout(timer);
@@ -60,4 +62,10 @@ export function probe({ address, secureContext, send }: ProbeTarget, signal: Abo
         .on("error", fail)
         .end();
   });
+}
+
+function open({ address, secureContext, send }: ProbeTarget): Socket {
+  if (!secureContext) return connect(address);
+  // Whether a JVM accepts a session more than once depends on its version.
+  return send === "srvr" ? connectTls({ ...address, secureContext }) : connectResuming(address, secureContext);
 }

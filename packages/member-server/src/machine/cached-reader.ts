@@ -1,10 +1,9 @@
 import { lstat } from "node:fs/promises";
+import { minAgeMs } from "./settled-signature.ts";
 
 /** The member daemon polls about 25 files. Larger files are always read, and one file too many empties the cache. */
 const maxFiles = 64;
 const maxFileBytes = 64 * 1024;
-/** Timestamps can be as coarse as this, so a younger file could change again without getting a new one. */
-const minAgeMs = 2_000;
 
 type Reader = (path: string) => Promise<Buffer>;
 

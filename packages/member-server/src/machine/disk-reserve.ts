@@ -18,6 +18,8 @@ const partsPerDisk = 80;
 const maxPartBytes = 32 * mib;
 const inodesPerPart = 64;
 const pollIntervalMs = 500;
+/** How often a complete reserve is checked for parts that another program has deleted. */
+const recountIntervalMs = 10_000;
 /** The pause after the first release, in which the agent can stop the writer. It doubles with each further release. */
 const firstPauseMs = 2_000;
 
@@ -27,6 +29,7 @@ export class DiskReserve {
   readonly #statfs: Statfs;
   #releases = 0;
   #notBeforeMs = 0;
+  #completeUntilMs = 0;
   #timer: NodeJS.Timeout | undefined;
   #adjusting: Promise<void> | undefined;
 
@@ -57,12 +60,15 @@ export class DiskReserve {
     if (blocks === 0 || nowMs < this.#notBeforeMs) return;
     const partBytes = Math.max(mib, Math.min(maxPartBytes, Math.floor(blocks / partsPerDisk) * bsize));
     const [freeBytes, freeInodes] = [bavail * bsize, files === 0 ? Infinity : ffree];
+    const isFull = freeBytes < partBytes / 2 || freeInodes < inodesPerPart / 2;
+    if (!isFull && nowMs < this.#completeUntilMs) return;
     const present = await readdir(this.#dir).catch((): string[] => []);
-    if (freeBytes < partBytes / 2 || freeInodes < inodesPerPart / 2) return this.#release(present, nowMs);
+    const missing = partNames.find((name) => !present.includes(name));
+    this.#completeUntilMs = isFull || missing !== undefined ? 0 : nowMs + recountIntervalMs;
+    if (isFull) return this.#release(present, nowMs);
     // Refill only at twice the agent's --min_free_disk, so that the reserve never keeps tasks from starting.
     if (freeBytes < Math.min(2048 * mib, (blocks * bsize) / 5) || freeInodes < Math.min(20_000, files / 5)) return;
     this.#releases = 0;
-    const missing = partNames.find((name) => !present.includes(name));
     if (missing !== undefined) await this.#allocate(missing, partBytes);
   }
 

@@ -55,7 +55,13 @@ export class NetworkLink {
   start(loops: Loops, mayStart: Promise<void>): void {
     const { host, replica } = this.#options;
     if (host.unsupported !== undefined) return;
-    const register = loops.start("register the key of the cluster network", tickMs, (signal) => this.#register(signal));
+    const register = loops.startOnDemand(
+      "register the key of the cluster network",
+      tickMs,
+      () => !this.#isRegistered,
+      (signal) => this.#register(signal),
+    );
+    replica.onChange(register);
     const check = async (signal: AbortSignal): Promise<void> => {
       await mayStart;
       if (signal.aborted || replica.isRemoved || !this.#isCheckDue) return;
@@ -96,6 +102,11 @@ export class NetworkLink {
   get #own(): LinkPeer | undefined {
     const { replica, identity } = this.#options;
     return replica.view.network?.peers.find(({ name }) => name === identity.config.name);
+  }
+
+  get #isRegistered(): boolean {
+    const [request, own] = [this.#request, this.#own];
+    return request !== undefined && own?.key === request.key && own.mtu === request.mtu;
   }
 
   get #inputs(): string {
@@ -156,8 +167,8 @@ export class NetworkLink {
 
   async #register(signal: AbortSignal): Promise<void> {
     const { replica, identity } = this.#options;
-    const [request, own] = [this.#request, this.#own];
-    if (!request || !replica.view.network || (own?.key === request.key && own.mtu === request.mtu)) return;
+    const request = this.#request;
+    if (!request || !replica.view.network || this.#isRegistered) return;
     if (this.#checked?.inputs !== this.#inputs) return; // A new range has yet to be compared with the routes.
     try {
       await this.#options.register(request, signal);

@@ -44,8 +44,8 @@ export function followSettings(loops: Loops, { settings, replica, daemons, monit
     if (!master.store.hasQuorum || !replica.isMember) return driver.pause();
     await driver.step();
   };
-  const rolloutIntervalMs = (): number => (master.store.current.settings?.rollout ? busyIntervalMs : idleIntervalMs);
-  replica.onChange(loops.start("roll out the settings", rolloutIntervalMs, advance));
+  const isRollingOut = (): boolean => Boolean(master.store.current.settings?.rollout);
+  replica.onChange(loops.startOnDemand("roll out the settings", busyIntervalMs, isRollingOut, advance));
 }
 
 export async function isConnected(

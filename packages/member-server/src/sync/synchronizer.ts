@@ -18,7 +18,8 @@ import type { LocalSettings } from "../settings/local-settings.ts";
 import type { Replica } from "../store/replica.ts";
 import { keepTeamsInSync } from "../teams/role-shares.ts";
 import { drainLostAgents, markAgentsGone, reactivateReturnedAgents, refreshAgentIds } from "./agent-records.ts";
-import type { ManagedZooKeeper } from "../zookeeper/managed-zookeeper.ts";
+import { type ManagedZooKeeper, maxStateAgeMs } from "../zookeeper/managed-zookeeper.ts";
+import { parseServerState } from "../zookeeper/server-mode.ts";
 import type { Daemons } from "./daemons.ts";
 import { Loops } from "../loops.ts";
 import type { MachineCertificate } from "./machine-certificate.ts";
@@ -30,8 +31,6 @@ const startingIntervalMs = 250;
 const leaveTimeoutMs = 20_000;
 /** A master that is down delays the start of the daemons by at most this time. */
 const firstCheckTimeoutMs = 1_500;
-/** The loop that starts the daemons already reads the mode of ZooKeeper every 2 s, and each request costs a TLS handshake. */
-const maxModeAgeMs = 2_500;
 
 export interface SynchronizerOptions {
   readonly replica: Replica;
@@ -131,7 +130,7 @@ export class Synchronizer {
   }
 
   #startMaster(master: MasterContext): void {
-    const { replica, daemons, link, settings } = this.#options;
+    const { replica, daemons, link, settings, monitor } = this.#options;
     const { store, ensemble, machines, config } = master;
     const loops = this.#loops;
     store.onChange = loops.start("read the cluster state", this.#interval(2_000), async () => {
@@ -149,22 +148,28 @@ export class Synchronizer {
       }
       if (settings.withInitFlags(store.current) !== store.current)
         await store.change((state) => ok(settings.withInitFlags(state)));
-      if (ensemble) await keepVoting(ensemble, store, this.#isReady ? maxModeAgeMs : 0);
+      if (ensemble) await keepVoting(ensemble, store, this.#isReady ? maxStateAgeMs : 0);
       if (daemons.areRunning) this.#becomeReady();
     });
     replica.onChange(updateMembership);
-    if (ensemble) ensemble.onModeChange = updateMembership;
+    if (ensemble) {
+      ensemble.onModeChange = updateMembership;
+      monitor.onZooKeeperProbed = (response) => ensemble.observe(parseServerState(response));
+    }
     loops.start("check the other masters", 5_000, (signal) => link.checkPeers(signal));
     loops.start("send this master's address to the other machines", this.#interval(5_000), async (signal) => {
       if (replica.isMember && store.hasQuorum) await machines.sendHints(signal);
     });
-    replica.onChange(
-      loops.start("mark the agents of removed machines as gone", 1_000, (signal) => markAgentsGone(master, signal)),
-    );
-    loops.start("drain the agents of lost masters", 1_000, async (signal) => {
+    const followAgents = (
+      purpose: string,
+      list: `${"gone" | "lost" | "returned"}AgentIds`,
+      step: (signal: AbortSignal) => Promise<void>,
+    ): void => void replica.onChange(loops.startOnDemand(purpose, 1_000, () => Boolean(store.current[list]?.length), step));
+    followAgents("mark the agents of removed machines as gone", "goneAgentIds", (signal) => markAgentsGone(master, signal));
+    followAgents("drain the agents of lost masters", "lostAgentIds", async (signal) => {
       if (this.#isReady) await drainLostAgents(master, signal);
     });
-    loops.start("reactivate the agents of returned masters", 1_000, async (signal) => {
+    followAgents("reactivate the agents of returned masters", "returnedAgentIds", async (signal) => {
       if (this.#isReady) await reactivateReturnedAgents(master, signal);
     });
     loops.start("apply the quota and weight of the teams", 3_000, async (signal) => {

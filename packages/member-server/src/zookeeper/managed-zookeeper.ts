@@ -57,6 +57,8 @@ const requestTimeoutMs = 5000;
 /** One removal and one promotion, and retries after concurrent changes by other servers. */
 const maxReconfigsPerCall = 5;
 const progressIntervalMs = 1000;
+/** Slightly more than the interval of the health monitor, whose responses `observe` receives. */
+export const maxStateAgeMs = 4_500;
 const warmUpSessions = 30;
 /** A former leader starts after this time, so that it does not disturb the election and the clients that reconnect. */
 const electionMs = 4_000;
@@ -72,12 +74,14 @@ export class ManagedZooKeeper {
   readonly #own: EnsembleServer;
   readonly #flags: ZooKeeperFlags;
   readonly #secureContext = trusting(() => trustedCas(this.#options.keys));
-  #lastMode: { readonly mode: ServerMode; readonly atMs: number } = { mode: "stopped", atMs: -Infinity };
+  #lastMode: ServerState & { readonly atMs: number } = { mode: "stopped", atMs: -Infinity };
   #settings: Settings;
   #installation: ZooKeeperInstallation | undefined;
   #lastProblem: string | undefined;
   #progressAtMs = -Infinity;
   #hasProgress = false;
+  /** The last recorded transaction, and the signature of the database before it was requested. */
+  #recorded: { readonly zxid: bigint; readonly signature: string | undefined } | undefined;
 
   /** @throws if the machine has no server ID, or if its ZooKeeper flags or its directory are invalid */
   constructor(options: ManagedZooKeeperOptions) {
@@ -148,16 +152,31 @@ export class ManagedZooKeeper {
 
   /** Records the server's last transaction, which the check before its next start must find in its files. Call this regularly. */
   async recordProgress(): Promise<void> {
-    if (performance.now() - this.#progressAtMs >= progressIntervalMs) await this.#recordProgressNow();
+    if (performance.now() - this.#progressAtMs < progressIntervalMs) return;
+    const signature = await this.#files.databaseSignature();
+    const { zxid, atMs } = this.#lastMode;
+    // Each request costs a TLS handshake, which is most of an idle server's CPU time.
+    const isUnchanged = signature !== undefined && isDeepStrictEqual(this.#recorded, { zxid, signature });
+    if (!isUnchanged || performance.now() - atMs >= maxStateAgeMs) await this.#recordProgressNow(signature);
   }
 
-  async #recordProgressNow(): Promise<void> {
+  /** Takes note of a response of the server. */
+  observe(state: ServerState): void {
+    const hasChanged = state.mode !== this.#lastMode.mode;
+    this.#lastMode = { ...state, atMs: performance.now() };
+    if (hasChanged) this.onModeChange();
+  }
+
+  async #recordProgressNow(signature?: string): Promise<void> {
     this.#progressAtMs = performance.now();
     const { log } = this.#options;
     const { zxid } = await this.#readState();
     if (zxid === undefined) return;
     // On a full disk, the previous record stays valid.
-    await this.data.recordCommitted(zxid).catch((error: Error) => log.debug(error.message));
+    await this.data.recordCommitted(zxid).then(
+      () => (this.#recorded = { zxid, signature }),
+      (error: Error) => log.debug(error.message),
+    );
     this.#hasProgress ||= counterOf(zxid) > 0;
   }
 
@@ -310,9 +329,7 @@ export class ManagedZooKeeper {
 
   async #readState(): Promise<ServerState> {
     const state = await readServerState(clientAddressOf(this.#options.config), this.#secureContext());
-    const hasChanged = state.mode !== this.#lastMode.mode;
-    this.#lastMode = { mode: state.mode, atMs: performance.now() };
-    if (hasChanged) this.onModeChange();
+    this.observe(state);
     return state;
   }
 

@@ -3,6 +3,7 @@ import { cp, mkdir, readdir, rename, rm } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { type EnsembleConfig, formatEnsembleServer, parseEnsembleConfig } from "@mesolite/zookeeper";
 import { readRegularFile, writeIfChanged } from "../machine/machine-files.ts";
+import { settledSignature } from "../machine/settled-signature.ts";
 import type { Epochs } from "./damage/plan-repair.ts";
 
 export type Settings = Readonly<Record<string, string | number | boolean>>;
@@ -37,6 +38,12 @@ export class ServerFiles {
 
   async hasData(): Promise<boolean> {
     return (await readdir(this.database)).some((name) => /^(snapshot|log)\.[0-9a-f]+$/.test(name));
+  }
+
+  /** Changes with each transaction that the server writes. Undefined if it has just written one. */
+  async databaseSignature(): Promise<string | undefined> {
+    const logs = (await readdir(this.database).catch(() => [])).filter((name) => name.startsWith("log."));
+    return settledSignature([this.database, ...logs.map((name) => join(this.database, name))]);
   }
 
   async readSettings(): Promise<Record<string, string>> {

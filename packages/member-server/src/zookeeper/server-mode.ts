@@ -31,10 +31,14 @@ export function readServerState(server: ServerAddress, secureContext: SecureCont
     socket.on("error", ({ code }: NodeJS.ErrnoException) => code === "ECONNREFUSED" && resolve({ mode: "stopped" }));
     socket.on("close", () => {
       clearTimeout(timer);
-      const mode = /^Mode: (\w+)$/m.exec(response)?.[1];
-      if (mode !== "leader" && mode !== "follower" && mode !== "observer") return resolve({ mode: "down" });
-      const zxid = /^Zxid: (0x[0-9a-f]+)$/m.exec(response)?.[1];
-      resolve({ mode, zxid: zxid === undefined ? undefined : BigInt(zxid) });
+      resolve(parseServerState(response));
     });
   });
+}
+
+export function parseServerState(response: string): ServerState {
+  const mode = /^Mode: (\w+)$/m.exec(response)?.[1];
+  if (mode !== "leader" && mode !== "follower" && mode !== "observer") return { mode: "down" };
+  const zxid = /^Zxid: (0x[0-9a-f]+)$/m.exec(response)?.[1];
+  return { mode, zxid: zxid === undefined ? undefined : BigInt(zxid) };
 }

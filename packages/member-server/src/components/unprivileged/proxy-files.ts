@@ -6,6 +6,7 @@ import { daemonUids } from "@mesolite/base/daemons";
 import { type HostFacts, hostFactsVariable, readFirewallRules, SshPorts } from "@mesolite/service";
 import type { Layout } from "../../machine/layout.ts";
 import { readRegularFile, writeIfChanged } from "../../machine/machine-files.ts";
+import { settledSignature } from "../../machine/settled-signature.ts";
 import { operatorFlag } from "../operator-flags.ts";
 import type { ProcessSpec } from "../process-spec.ts";
 import { serialQueue } from "../runner.ts";
@@ -25,6 +26,7 @@ export class ProxyFiles {
   readonly #ssh = new SshPorts();
   readonly #enqueue = serialQueue();
   #sources: readonly string[] = [];
+  #signature: string | undefined;
   #factsAtMs = -Infinity;
 
   constructor(layout: Layout) {
@@ -33,7 +35,7 @@ export class ProxyFiles {
     this.#factsFile = join(this.#dir, "host.json");
   }
 
-  /** Call this regularly, because it also updates the copies. @throws if the proxy would lack access to a file */
+  /** Also updates the copies. @throws if the proxy would lack access to a file */
   async confine(spec: ProcessSpec): Promise<Confinement> {
     const workDir = resolve(this.#layout.workDir("proxy"));
     await ensureDirectory(this.#dir, 0, uid, 0o750);
@@ -59,6 +61,14 @@ export class ProxyFiles {
       spec: { ...spec, command, args, env: { ...env, [hostFactsVariable]: this.#factsFile } },
       trialArgs: [program, "proxy", "--version"],
     };
+  }
+
+  /** Updates the facts about the host, and returns whether a file may have changed since the previous call. */
+  async poll(): Promise<boolean> {
+    await this.#writeFacts();
+    const previous = this.#signature;
+    this.#signature = await settledSignature([this.#dir, ...this.#sources]);
+    return previous === undefined || previous !== this.#signature;
   }
 
   /** Updates the copies. A copy stays while its original is missing, which it may be during a renewal. */

@@ -14,7 +14,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { daemonUids } from "@mesolite/base/daemons";
 import { silentLog } from "@mesolite/runtime";
-import { describe, expect, onTestFinished, test } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { layoutOf } from "../../machine/layout.ts";
 import { readRegularFile, writeIfChanged } from "../../machine/machine-files.ts";
 import type { ProcessSpec } from "../process-spec.ts";
@@ -33,7 +33,10 @@ function machine() {
   const program = write("installation/bin/program", '#!/bin/sh\neval "$SCRIPT"', 0o755);
   const layout = layoutOf(join(root, "machine"));
   let last: ProcessSpec;
-  const recorder = { ensure: async (_, spec) => void (last = spec) } as Runner;
+  const recorder = {
+    ensure: async (_, spec) => void (last = spec),
+    status: () => [{ name: "proxy", isRunning: true }],
+  } as Runner;
   const runner = new UnprivilegedRunner(recorder, { layout, config: { supervisor: "foreground" }, log: silentLog });
   const start = (name: "proxy" | "zookeeper", ...args: string[]) =>
     runner.ensure(name, { command: program, args: [program, ...args], env: {} });
@@ -53,6 +56,17 @@ describe.skipIf(process.getuid?.() !== 0)("as root", () => {
     expect(run("grep CapEff /proc/self/status")).toMatch(/\s0+400$/);
     write("key.pem", "second");
     await runner.refreshFiles();
+    expect(run('cat "${2#*=}"')).toBe("second");
+  });
+
+  test("a running proxy gets a file that changes after a quiet time", async () => {
+    const { write, start, run } = machine();
+    vi.useFakeTimers({ toFake: ["Date"], now: Date.now() + 600_000 });
+    onTestFinished(() => void vi.useRealTimers());
+    const flag = `--default_key=${write("key.pem", "first")}`;
+    for (let round = 0; round < 3; round++) await start("proxy", flag);
+    write("key.pem", "second");
+    await start("proxy", flag);
     expect(run('cat "${2#*=}"')).toBe("second");
   });
 

@@ -15,6 +15,8 @@ type Name = keyof typeof titles;
 
 const trialTimeoutMs = 60_000;
 const retrialIntervalMs = 60_000;
+/** Checking the directories and programs of a daemon takes dozens of system calls, and matters mostly for its next start. */
+const recheckIntervalMs = 15_000;
 
 /** Runs the proxy and ZooKeeper with their own user IDs. A daemon that cannot work that way runs as root, with a warning. */
 export class UnprivilegedRunner implements Runner {
@@ -23,7 +25,7 @@ export class UnprivilegedRunner implements Runner {
   readonly #proxyFiles: ProxyFiles;
   readonly #enqueue = serialQueue();
   readonly #trials = new Map<Name, { readonly key: string; readonly problem: string | undefined; readonly untilMs: number }>();
-  readonly #confined = new Map<Name, { readonly given: ProcessSpec; readonly spec: ProcessSpec }>();
+  readonly #confined = new Map<Name, { readonly given: ProcessSpec; readonly spec: ProcessSpec; readonly atMs: number }>();
   readonly #warnings = new Map<ComponentName, string>();
 
   constructor(runner: Runner, options: RunnerOptions) {
@@ -67,23 +69,31 @@ export class UnprivilegedRunner implements Runner {
 
   async #specOf(name: Name, given: ProcessSpec): Promise<ProcessSpec> {
     const { layout, log } = this.#options;
+    const last = this.#confined.get(name);
+    const previous = isDeepStrictEqual(last?.given, given) ? last : undefined;
     try {
+      if (previous && performance.now() - previous.atMs < recheckIntervalMs && (await this.#isUndisturbed(name)))
+        return previous.spec;
       const confinement = await (name === "proxy" ? this.#proxyFiles.confine(given) : confineZooKeeper(layout, given));
       await this.#verify(name, confinement);
       const spec = { ...confinement.spec, ...launcher(confinement, confinement.spec) };
-      this.#confined.set(name, { given, spec });
+      this.#confined.set(name, { given, spec, atMs: performance.now() });
       this.#warnings.delete(name);
       return spec;
     } catch (error) {
       // A passing fault, such as a program that is missing during its upgrade, must not restart a daemon as root.
-      const previous = this.#confined.get(name);
-      if (previous && isDeepStrictEqual(previous.given, given)) return previous.spec;
+      if (previous) return previous.spec;
       this.#confined.delete(name);
       const text = `${titles[name]} runs as root: ${oneLine(errorMessage(error), 500)}`;
       if (!this.#warnings.has(name)) log.warn(text);
       this.#warnings.set(name, text);
       return given;
     }
+  }
+
+  async #isUndisturbed(name: Name): Promise<boolean> {
+    if (name === "proxy" && (await this.#proxyFiles.poll())) return false;
+    return this.status().some((one) => one.name === name && one.isRunning);
   }
 
   /** Starts the program as the daemon's user. The result depends on nothing that the daemon itself can change. */
