@@ -1,5 +1,5 @@
 // Docker helpers for the benchmarks that start containers.
-import { execFile, execFileSync } from "node:child_process";
+import { execFile, execFileSync, spawnSync } from "node:child_process";
 import { copyFileSync, mkdirSync, realpathSync } from "node:fs";
 import { dirname } from "node:path";
 import { promisify } from "node:util";
@@ -16,7 +16,8 @@ export async function docker(socket, ...args) {
 export function importImage(socket, tag, directory, morePrograms = []) {
   mkdirSync(`${directory}/tmp`, { recursive: true });
   for (const program of ["/bin/sh", "/bin/sleep", ...morePrograms]) {
-    const libraries = execFileSync("ldd", [program], { encoding: "utf8" }).match(/\/\S+(?= \(0x)/g) ?? [];
+    // `ldd` fails for a statically linked program.
+    const libraries = spawnSync("ldd", [program], { encoding: "utf8" }).stdout.match(/\/\S+(?= \(0x)/g) ?? [];
     for (const file of [program, ...libraries]) {
       mkdirSync(dirname(directory + file), { recursive: true });
       copyFileSync(realpathSync(file), directory + file);

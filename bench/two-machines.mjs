@@ -1,12 +1,11 @@
 // A cluster of two machines in the benchmark's sandbox. The second machine is a network namespace with its own /run.
 import { execFile } from "node:child_process";
 import { readFileSync } from "node:fs";
-import { request } from "node:https";
 import { join } from "node:path";
-import { text } from "node:stream/consumers";
 import { promisify } from "node:util";
 import { root } from "../scripts/prepare.mjs";
 import { startDaemon, until } from "./peers/daemon.mjs";
+import { jsonClient } from "./peers/json-client.mjs";
 
 export const ips = ["10.77.0.1", "10.77.0.2"];
 const onSecond = ["--net=/run/netns/second", "--"];
@@ -53,16 +52,7 @@ export async function startCluster(flags, mesolite = join(root, "bin/mesolite"))
     addSecondMachine: (role = "agent") =>
       startMachine(mesolite, 1, ["join", [...output.matchAll(/sudo mesolite join (\S+)/g)][role === "master" ? 0 : 1][1]], []),
     agentPids: () => ips.map((_, index) => Number.parseInt(readFileSync(`m${index}/run/agent.pid`, "utf8"))),
-    async api(path, body, method = body ? "POST" : "GET") {
-      const options = { method, auth, ca, headers: { "Content-Type": "application/json" } };
-      const response = await new Promise((resolve, reject) => {
-        request(marathon[0] + path, options, resolve)
-          .on("error", reject)
-          .end(JSON.stringify(body));
-      });
-      if (response.statusCode >= 300) throw new Error(`${path}: ${await text(response)}`);
-      return JSON.parse(await text(response));
-    },
+    api: jsonClient(marathon[0], { auth, ca }),
   };
 }
 

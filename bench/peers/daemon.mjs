@@ -5,15 +5,18 @@ import { eventually } from "../real-cluster.mjs";
 
 const daemons = [];
 
+/** @returns the pid, and `expectExit`, after which the daemon's exit is no longer an error */
 export function startDaemon(logFile, program, args) {
   const log = openSync(logFile, "a");
   const child = spawn(program, args, { stdio: ["ignore", log, log] });
+  let mayExit = false;
   daemons.push({
     logFile,
     check() {
-      if (child.exitCode !== null || child.signalCode !== null) throw new Error(`${program} exited`);
+      if (!mayExit && (child.exitCode !== null || child.signalCode !== null)) throw new Error(`${program} exited`);
     },
   });
+  return { pid: child.pid, expectExit: () => (mayExit = true) };
 }
 
 /** Polls until `probe` returns a truthy value. On a failure, prints the end of every daemon's log. */

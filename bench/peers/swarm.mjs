@@ -1,40 +1,63 @@
-// Docker Swarm as one manager that also runs tasks, on the sandbox's private engine.
-import { once } from "node:events";
-import { request } from "node:http";
-import { text } from "node:stream/consumers";
+// Docker Swarm managers that also run tasks, on the sandbox's private engines. Swarm always uses mutual TLS between its nodes.
 import { containerCommand } from "../docker-engine.mjs";
 import { until } from "./daemon.mjs";
+import { jsonClient } from "./json-client.mjs";
+import { batch, busybox, check, instances, serverCommand } from "./service.mjs";
 
-export async function start({ socket, imageId, batch }) {
-  const call = async (path, body) => {
-    const method = body === undefined ? "GET" : "POST";
-    const sent = request({ socketPath: socket, method, path, headers: { "Content-Type": "application/json" } });
-    const [response] = await once(sent.end(JSON.stringify(body)), "response");
-    const content = await text(response);
-    if (response.statusCode >= 300) throw new Error(`${path}: ${response.statusCode} ${content}`);
-    return JSON.parse(content);
-  };
-  await call("/swarm/init", { ListenAddr: "127.0.0.1:2377", AdvertiseAddr: "127.0.0.1:2377" });
-  await until(async () => (await call("/nodes")).some((node) => node.Status.State === "ready"), 20);
+export function start({ socket, imageId, isChecked }) {
+  return startCluster({ machines: [{ socket, ip: "127.0.0.1" }], imageId, isChecked });
+}
+
+export async function startCluster({ machines, imageId, isChecked = true }) {
+  const [first, ...others] = machines;
+  const apiOf = ({ socket }) => jsonClient("http://localhost", { socketPath: socket });
+  const addresses = ({ ip }) => ({ ListenAddr: `${ip}:2377`, AdvertiseAddr: `${ip}:2377` });
+  const api = apiOf(first);
+  await api("/swarm/init", addresses(first));
+  for (const machine of others) {
+    const JoinToken = (await api("/swarm")).JoinTokens.Manager;
+    await apiOf(machine)("/swarm/join", { ...addresses(machine), RemoteAddrs: [`${first.ip}:2377`], JoinToken });
+  }
+  const nodes = await until(async () => {
+    const ready = (await api("/nodes")).filter((node) => node.Status.State === "ready");
+    return ready.length === machines.length && ready;
+  }, 20);
   return {
-    async runContainers(count, version) {
+    leaderIps: async () => [first.ip],
+    async runContainers(version) {
+      const Env = [`PEERS_VERSION=${version}`];
       const spec = {
         Name: "containers",
-        Mode: { Replicated: { Replicas: count } },
+        Mode: { Replicated: { Replicas: instances } },
         UpdateConfig: { Parallelism: batch, Order: "stop-first" },
         TaskTemplate: {
           // Swarm tries to pull an image that is specified by its tag, even if the image is present.
-          ContainerSpec: { Image: imageId, Command: containerCommand, Env: [`PEERS_VERSION=${version}`] },
+          ContainerSpec: { Image: imageId, Command: containerCommand, Env, ...(isChecked && checkedContainer(Env)) },
           Resources: { Limits: { MemoryBytes: 32 * 2 ** 20 } },
           Networks: [{ Target: "host" }],
         },
       };
-      const [service] = await call("/services");
-      await call(service ? `/services/${service.ID}/update?version=${service.Version.Index}` : "/services/create", spec);
+      const [service] = await api("/services");
+      await api(service ? `/services/${service.ID}/update?version=${service.Version.Index}` : "/services/create", spec);
     },
-    runningContainers: async (version) =>
-      (await call("/tasks")).filter(
-        ({ Status, Spec }) => Status.State === "running" && Spec.ContainerSpec.Env.includes(`PEERS_VERSION=${version}`),
-      ).length,
+    // A task with a health check is "starting" until the check has passed.
+    readyContainers: async (version) =>
+      (await api("/tasks"))
+        .filter(({ Status, Spec }) => Status.State === "running" && Spec.ContainerSpec.Env.includes(`PEERS_VERSION=${version}`))
+        .map(({ NodeID }) => nodes.find(({ ID }) => ID === NodeID).Description.Hostname),
+  };
+}
+
+/** Swarm assigns no ports on the host network, and has only command checks. */
+function checkedContainer(Env) {
+  const port = "$((20000 + SLOT))";
+  return {
+    Command: serverCommand(port),
+    Env: [...Env, "SLOT={{.Task.Slot}}"],
+    Healthcheck: {
+      Test: ["CMD-SHELL", `exec ${busybox} wget -q -O /dev/null http://127.0.0.1:${port}${check.path}`],
+      Interval: check.intervalSeconds * 1e9,
+      Timeout: check.timeoutSeconds * 1e9,
+    },
   };
 }

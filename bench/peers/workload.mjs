@@ -1,35 +1,40 @@
-// Measures one system and prints the figures as JSON. This program runs only inside a sandbox (sandbox.mjs).
+// Measures one system on one machine and prints the figures as JSON. This program runs only inside a sandbox (sandbox.mjs).
 //
-// A system's `start` resolves when its node is ready, and returns these functions:
-// - `runCommands(count)`, `runningCommands()` and `stopCommands()`, unless the system runs only containers
-// - `runContainers(count, version)`, which creates or updates the service, `batch` containers at a time
-// - `runningContainers(version)`
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
-import { networkInterfaces } from "node:os";
+// A system's `start` resolves when its node is ready. It returns the functions that service.mjs describes, and `runCommands(count)`,
+// `runningCommands()` and `stopCommands()`, unless the system runs only containers.
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { docker, importImage } from "../docker-engine.mjs";
 import { sized } from "../measure.mjs";
 import { startDaemon, until } from "./daemon.mjs";
+import { requireSandbox } from "./sandbox.mjs";
+import { busybox, image, timeUpdate } from "./service.mjs";
 
-if (process.ppid !== 1 || Object.keys(networkInterfaces()).join() !== "lo") {
-  throw new Error("workload.mjs must run in a sandbox; run bench/peers.mjs instead");
-}
-
-const [system, directory] = process.argv.slice(2);
+requireSandbox();
+const [directory, system, ...parts] = process.argv.slice(2);
 const socket = `${directory}/docker.sock`;
-const image = "peers:1";
-const [commands, containers, batch] = [sized(100, 2), sized(40, 2), sized(8, 2)];
+const commands = sized(100, 2);
+const isChecked = parts.includes("health");
 const results = [];
 
-mkdirSync(directory);
 await startEngine();
-const imageId = await importImage(socket, image, `${directory}/image`);
+const imageId = await importImage(socket, image, `${directory}/image`, isChecked ? [busybox] : []);
 const { start } = await import(`./${system}.mjs`);
-const cluster = await timed("start-up", () => start({ directory, socket, image, imageId, batch }));
-await sleep(sized(5000, 0));
-results.push({ work: "idle memory", unit: "MB", figure: daemonsPssMB() });
+const cluster = await timed("start-up", () => start({ directory, socket, imageId, isChecked }));
+if (parts.includes("start")) {
+  await sleep(sized(5000, 0));
+  results.push({ part: "start", work: "idle memory", unit: "MB", figure: daemonsPssMB() });
+  await measureCommands();
+}
+await deploy("start", "40 containers", "1");
+if (isChecked || parts.includes("update")) {
+  await sleep(sized(2000, 0));
+  await (isChecked ? deploy("health", "rolling update with health checks", "2") : deploy("update", "rolling update", "2"));
+}
+process.stdout.write(JSON.stringify(results.filter(({ part }) => parts.includes(part))), () => process.exit(0));
 
-if (cluster.runCommands) {
+async function measureCommands() {
+  if (!cluster.runCommands) return console.error(`100 commands, ${system}: skipped, because it runs only containers`);
   await timed("100 commands", async () => {
     await cluster.runCommands(commands);
     await until(async () => (await cluster.runningCommands()) === commands);
@@ -37,29 +42,16 @@ if (cluster.runCommands) {
   await cluster.stopCommands();
   await until(async () => (await cluster.runningCommands()) === 0);
   await sleep(sized(2000, 0));
-} else console.error(`100 commands, ${system}: skipped, because it runs only containers`);
+}
 
-await deploy("40 containers", "1");
-await sleep(sized(2000, 0));
-await deploy("rolling update", "2");
-process.stdout.write(JSON.stringify(results), () => process.exit(0));
-
-async function deploy(work, version) {
-  await timed(work, async () => {
-    await cluster.runContainers(containers, version);
-    await until(async () => (await cluster.runningContainers(version)) === containers);
-  });
-  // The engine must confirm the system's report.
-  const ids = (await docker(socket, "ps", "--quiet")).split("\n");
-  const environments = await docker(socket, "inspect", "--format={{.Config.Env}}", ...ids);
-  const found = environments.split("\n").filter((row) => row.includes(`PEERS_VERSION=${version}`)).length;
-  if (found !== containers) throw new Error(`${work}, ${system}: ${found} of ${containers} containers are running`);
+async function deploy(part, work, version) {
+  results.push({ part, work, unit: "ms", figure: await timeUpdate(cluster, [socket], version) });
 }
 
 async function timed(work, action) {
   const startedMs = performance.now();
   const value = await action();
-  results.push({ work, unit: "ms", figure: performance.now() - startedMs });
+  results.push({ part: "start", work, unit: "ms", figure: performance.now() - startedMs });
   return value;
 }
 

@@ -10,7 +10,7 @@ const needs: Record<string, Parameters<typeof need>[1][]> = {
   "idle-machine": ["zookeeper", "cgroupV1", "netns"],
   million: ["zookeeper"],
   neighbours: ["root", "cgroupV1"],
-  peers: ["docker", "cgroupV1", "netns"],
+  peers: ["docker", "zookeeper", "cgroupV1", "netns", "busybox"],
   registry: ["zookeeper"],
   rollout: ["zookeeper"],
   ui: ["chromium"],
