@@ -6,7 +6,7 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, afterEach, beforeAll, expect, test, vi } from "vitest";
+import { afterAll, afterEach, beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import { nginxContainer } from "../../test/nginx.ts";
 import type { ContainerExited } from "../containerizer.ts";
 import { startLaunching } from "../launching.ts";
@@ -167,6 +167,35 @@ test("inspects a present image once per launch", async () => {
     await containerizer.destroy(spec.containerId);
   }
   await containerizer.close();
+});
+
+test("does not request the engine's version for each container, because the engine runs programs to report it", async () => {
+  const containerizer = make();
+  const parameters = [{ key: "mac-address", value: "92:d0:c6:0a:29:33" }];
+  for (let launch = 0; launch < 2; launch++) {
+    calls.length = 0;
+    const exited = new Promise((resolve) => containerizer.onExit(resolve));
+    expect((await containerizer.launch({ ...spec, docker: { ...nginxContainer.docker!, parameters } }, 1)).kind).toBe("started");
+    await exited;
+    await containerizer.destroy(spec.containerId);
+  }
+  expect(calls.filter((call) => call.endsWith("/version"))).toEqual([]);
+  await containerizer.close();
+});
+
+test("watches many containers without a warning about listeners", async () => {
+  const containerizer = make();
+  const warn = vi.spyOn(process, "emitWarning");
+  onTestFinished(() => warn.mockRestore());
+  engine.hangAt = /\/wait/;
+  const ids = Array.from({ length: 11 }, (_, index) => `many${index}`);
+  await Promise.all(
+    ids.map((containerId) => containerizer.launch({ ...spec, containerId, sandboxDir: join(directory, containerId) }, 1)),
+  );
+  await vi.waitFor(() => expect(calls.filter((call) => call.includes("/wait"))).toHaveLength(ids.length), 10_000);
+  await containerizer.close();
+  for (const id of ids) await launching.logs.remove(id);
+  expect(warn).not.toHaveBeenCalled();
 });
 
 test("concurrent callers share one request for the engine's settings", async () => {
