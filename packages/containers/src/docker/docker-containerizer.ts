@@ -3,6 +3,7 @@
  * copies their output. The agent stores little state of its own (docker-files.ts). The engine reports death by signal as exit
  * code 128 + the signal number, and that code is passed on unchanged.
  */
+import { setMaxListeners } from "node:events";
 import { resolve } from "node:path";
 import { setImmediate, setTimeout as sleep } from "node:timers/promises";
 import {
@@ -123,6 +124,7 @@ export class DockerContainerizer implements Containerizer {
   constructor(options: DockerContainerizerOptions, launching: Launching) {
     const tag = ownerTag(options.owner);
     const { dockerConfig } = options;
+    setMaxListeners(0, this.#closing.signal); // Each running container adds a listener.
     this.#options = options;
     this.#engine = new Engine(options.socketPath);
     this.#files = new DockerFiles(options.runtimeDir, tag);

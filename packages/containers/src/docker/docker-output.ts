@@ -25,6 +25,9 @@ const engineDrainTimeoutMs = 2000;
  */
 const engineBufferBytes = 1e6;
 
+/** The clients by socket path. They are shared, because the engine runs programs to tell each new client its version. */
+const engines = new Map<string, Engine>();
+
 export class DockerOutput implements OutputSource {
   readonly ready: Promise<void>;
   readonly ended: Promise<void>;
@@ -50,7 +53,8 @@ export class DockerOutput implements OutputSource {
    * @param flushTimeoutMs how long a flush waits if the engine sends no data
    */
   constructor(source: DockerSource, files: LogFiles, gap?: LogGap, flushTimeoutMs = 30_000) {
-    this.#engine = new Engine(source.socketPath);
+    this.#engine = engines.get(source.socketPath) ?? new Engine(source.socketPath);
+    engines.set(source.socketPath, this.#engine);
     this.#source = source;
     this.#files = files;
     this.#gap = gap;

@@ -12,6 +12,5 @@ export async function adaptToPodman(body: ContainerBody, engine: Engine): Promis
 }
 
 export async function isPodman(engine: Engine): Promise<boolean> {
-  const version = await engine.call<{ Components?: readonly { Name?: string }[] }>({ method: "GET", path: "/version" });
-  return version.Components?.some(({ Name }) => Name === "Podman Engine") ?? false;
+  return (await engine.ping()).isPodman;
 }
