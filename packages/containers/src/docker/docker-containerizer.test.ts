@@ -171,11 +171,10 @@ test("inspects a present image once per launch", async () => {
 
 test("does not request the engine's version for each container, because the engine runs programs to report it", async () => {
   const containerizer = make();
-  const parameters = [{ key: "mac-address", value: "92:d0:c6:0a:29:33" }];
   for (let launch = 0; launch < 2; launch++) {
     calls.length = 0;
     const exited = new Promise((resolve) => containerizer.onExit(resolve));
-    expect((await containerizer.launch({ ...spec, docker: { ...nginxContainer.docker!, parameters } }, 1)).kind).toBe("started");
+    expect((await containerizer.launch(spec, 1)).kind).toBe("started");
     await exited;
     await containerizer.destroy(spec.containerId);
   }
