@@ -38,8 +38,8 @@ export interface DockerContainer {
   plannedAddresses: readonly string[];
   /** The pid of the main process, in the host's pid namespace. */
   pid?: number;
-  /** Whether recent checks got a response only from inside the container's network namespace. */
-  respondsInside?: boolean;
+  /** How many checks in a row got a response only from inside the container's network namespace. */
+  insideOnlyChecks?: number;
   readonly cancel: AbortController;
   /** Whether the container's output goes to a terminal. */
   isTerminal: boolean;

@@ -20,6 +20,8 @@ type NetworkProbe = Exclude<CheckProbe, { kind: "command" }>;
  * the container's network namespace.
  */
 const headStartMs = 1_000;
+/** After this many, the probe from outside is skipped. One is not enough, because a service may start between the two probes. */
+const minInsideOnlyChecks = 2;
 const program = fileURLToPath(programBeside(import.meta.url, "probe-program"));
 
 export async function probeNetwork(
@@ -30,15 +32,19 @@ export async function probeNetwork(
   sourceFor?: SourceFor,
 ): Promise<CheckResult> {
   const canEnter = container.network === "own" && container.pid !== undefined && process.getuid?.() === 0;
+  const { insideOnlyChecks = 0 } = container;
   const inside = (): Promise<CheckResult> => probeInside(container.pid ?? 0, probe, timeoutMs, runner);
-  if (canEnter && container.respondsInside) return inside();
+  if (canEnter && insideOnlyChecks >= minInsideOnlyChecks) return inside();
+  container.insideOnlyChecks = 0;
   const outside = probeOutside(container, probe, timeoutMs, sourceFor);
   if (!canEnter) return outside;
   const early = await Promise.race([outside, sleep(headStartMs, undefined, { ref: false })]);
   if (early && isGoodResult(early)) return early;
   const entered = inside();
   Promise.all([outside, entered]).then(
-    ([seenOutside, seenInside]) => (container.respondsInside = isGoodResult(seenInside) && !isGoodResult(seenOutside)),
+    ([seenOutside, seenInside]) => {
+      if (isGoodResult(seenInside) && !isGoodResult(seenOutside)) container.insideOnlyChecks = insideOnlyChecks + 1;
+    },
     () => undefined,
   );
   return firstGood(outside, entered);
