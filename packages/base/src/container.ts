@@ -325,6 +325,8 @@ export type CheckProbe =
       readonly host: string;
       readonly port: number;
       readonly path: string;
+      /** An extra check of a starting task. Its failure is ignored, so it is not worth starting a process for. */
+      readonly isExtra?: boolean;
     }
   | { readonly kind: "tcp"; readonly host: string; readonly port: number };
 

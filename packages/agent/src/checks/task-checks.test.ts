@@ -56,6 +56,49 @@ describe("the health check state machine", () => {
   });
 });
 
+describe("a starting task", () => {
+  const http = { ...health, type: "HTTP", http: { port: 80 }, delay_seconds: 0 };
+
+  /** Fails the first check, and returns when the first extra check is due. */
+  function starting(fields = {}): World {
+    const world = checked({ health_check: { ...http, ...fields } });
+    world.advance(0);
+    answer(world, false);
+    world.advance(50);
+    return world;
+  }
+
+  it("gets extra HTTP checks until one passes", () => {
+    const world = starting();
+    expect(world.of("runCheck").map(({ probe }) => "isExtra" in probe)).toEqual([false, true]);
+    answer(world, true);
+    expect(world.last("t")?.healthy).toBe(true);
+    world.advance(4_999);
+    expect(world.of("runCheck")).toHaveLength(2);
+    world.advance(1);
+    answer(world, false);
+    expect(world.last("t")?.healthy).toBe(false);
+  });
+
+  it.each([49, 4_949])("fails only by its regular check, if extra checks take %i ms", (stepMs) => {
+    const world = starting();
+    for (let nowMs = 50; nowMs < 4_999; nowMs += stepMs) {
+      world.advance(stepMs);
+      answer(world, false);
+    }
+    expect(world.last("t")?.healthy).toBeUndefined();
+    expect(world.of("runCheck").length).toBeLessThan(20);
+    expect(world.of("noteInSandbox").filter(({ line }) => line.includes("health check"))).toHaveLength(1);
+    world.advance(1);
+    answer(world, false);
+    expect(world.last("t")?.healthy).toBe(false);
+  });
+
+  it.each([{ type: "TCP" }, { grace_period_seconds: 0 }])("gets no extra check with %o", (fields) => {
+    expect(starting(fields).of("runCheck")).toHaveLength(1);
+  });
+});
+
 describe("a task with a health check", () => {
   it("is checked after the initial delay, and one interval after each result", () => {
     const world = checked();

@@ -2,7 +2,7 @@ import { type CheckResult, isGoodResult, withoutCheckOutput } from "@mesolite/ba
 import { generalProbe, healthProbe } from "../containers/check-probe.ts";
 import { type CheckNotes, noteCheck } from "../state/checks/check-notes.ts";
 import { newGeneralCheck, stepCheck } from "../state/checks/general-check.ts";
-import { newHealthCheck, skipHealth, stepHealth, nextCheckInMs } from "../state/checks/health-check.ts";
+import { newHealthCheck, scheduleHealth, skipHealth, stepHealth } from "../state/checks/health-check.ts";
 import { sandboxOf } from "../state/sandbox-path.ts";
 import type { TaskRun } from "../state/task-run.ts";
 import type { Turn } from "../state/turn.ts";
@@ -63,12 +63,15 @@ function onHealthCheckResult(turn: Turn, run: TaskRun, result: CheckResult): voi
   if (!run.health) return;
   const reason = failureReason(result);
   const isInconclusive = result.kind === "failed" && result.isInconclusive;
-  const outcome = isInconclusive ? skipHealth(run.health) : stepHealth(run.health, reason === undefined, turn.nowMs);
+  const isFailedExtra = reason !== undefined && run.health.regularAtMs !== undefined;
+  const outcome =
+    isInconclusive || isFailedExtra ? skipHealth(run.health) : stepHealth(run.health, reason === undefined, turn.nowMs);
   const isIgnored = reason !== undefined && outcome.report === undefined;
   const logged = isIgnored ? `${reason} (${isInconclusive ? "" : "within the grace period: "}not counted as a failure)` : reason;
   const isEarly = isIgnored && run.health.startIntervalMs !== undefined && turn.nowMs < run.health.startedAtMs + quietStartMs;
-  const notes = isEarly ? outcome.next.notes : note(turn, run, outcome.next.notes, "health check", logged);
-  let next: TaskRun = { ...run, health: { ...outcome.next, notes } };
+  const notes = isEarly || isFailedExtra ? outcome.next.notes : note(turn, run, outcome.next.notes, "health check", logged);
+  const scheduled = scheduleHealth({ ...outcome.next, notes }, turn.nowMs);
+  let next: TaskRun = { ...run, health: scheduled.next };
   if (outcome.report === undefined) replaceRun(turn.state, next);
   else {
     next = report(turn, next, {
@@ -81,7 +84,7 @@ function onHealthCheckResult(turn: Turn, run: TaskRun, result: CheckResult): voi
     });
     if (!outcome.kill) save(turn, next);
   }
-  armCheck(turn, next, "health", nextCheckInMs(outcome.next, turn.nowMs));
+  armCheck(turn, next, "health", scheduled.inMs);
   if (outcome.kill) {
     const graceMs = killGraceMs(turn.state.config, next.task.info, undefined);
     const times = outcome.next.consecutiveFailures;

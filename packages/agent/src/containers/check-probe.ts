@@ -32,6 +32,7 @@ export function healthProbe(run: TaskRun, check: HealthCheck, workDir: string): 
         host: check.http.protocol === "IPv6" ? loopbackV6 : loopback,
         port: check.http.port,
         path: check.http.path ?? "/",
+        ...(run.health?.regularAtMs !== undefined && { isExtra: true }),
       };
     case "TCP":
       return check.tcp && { kind: "tcp", host: check.tcp.protocol === "IPv6" ? loopbackV6 : loopback, port: check.tcp.port };

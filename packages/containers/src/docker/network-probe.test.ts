@@ -30,6 +30,11 @@ test("starts no more processes for a service that began to listen between the tw
   expect(runTool).toHaveBeenCalledTimes(1);
 });
 
+test("starts no process for an extra check", async () => {
+  const { container, runner } = setUp();
+  expect(await probeNetwork(container, { ...probe, isExtra: true }, 10_000, runner)).toMatchObject({ kind: "failed" });
+});
+
 test("probes from inside the container if the service listens only on its loopback interface", async () => {
   const { container, runTool, runner } = setUp();
   expect(await probeNetwork(container, probe, 10_000, runner)).toEqual(inside);

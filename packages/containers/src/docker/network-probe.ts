@@ -31,6 +31,7 @@ export async function probeNetwork(
   runner: ScriptRunner,
   sourceFor?: SourceFor,
 ): Promise<CheckResult> {
+  if (probe.kind === "http" && probe.isExtra) return probeOutside(container, probe, timeoutMs, sourceFor);
   const canEnter = container.network === "own" && container.pid !== undefined && process.getuid?.() === 0;
   const { insideOnlyChecks = 0 } = container;
   const inside = (): Promise<CheckResult> => probeInside(container.pid ?? 0, probe, timeoutMs, runner);

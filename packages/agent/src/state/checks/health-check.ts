@@ -16,6 +16,13 @@ export interface HealthCheckState {
   readonly startIntervalMs?: number | undefined;
   /** When to report a task that still fails within its grace period. Absent after that report. */
   readonly unhealthyAtMs?: number | undefined;
+  /**
+   * Only HTTP checks get extra checks. A command is expensive, and a command or a TCP check may pass against the temporary server
+   * that a database image runs while it initializes its files.
+   */
+  readonly hasExtraChecks?: boolean;
+  /** When the next regular check is due. Present only while an extra check is scheduled or running. */
+  readonly regularAtMs?: number | undefined;
   readonly startedAtMs: number;
   readonly initializing: boolean;
   readonly consecutiveFailures: number;
@@ -40,6 +47,7 @@ export function newHealthCheck(check: HealthCheck, startedAtMs: number, knownHea
   const startIntervalMs = startInterval > 0 ? Math.min(startInterval, check.interval_seconds ?? 10) * 1000 : undefined;
   return {
     startIntervalMs,
+    hasExtraChecks: check.type === "HTTP" && startIntervalMs === undefined,
     unhealthyAtMs: unhealthyAfter === undefined ? undefined : startedAtMs + unhealthyAfter * 1000,
     delayMs: Math.max((check.delay_seconds ?? 15) * 1000, startIntervalMs ?? 0),
     intervalMs: (check.interval_seconds ?? 10) * 1000,
@@ -60,6 +68,28 @@ export function nextCheckInMs(
 ): number {
   if (!initializing || startIntervalMs === undefined) return intervalMs;
   return Math.min(intervalMs, Math.ceil(Math.max(startIntervalMs, (nowMs - startedAtMs) / 10)));
+}
+
+/** The pause before an extra check is a quarter of the task's age, within these limits. */
+const minExtraPauseMs = 50;
+const maxExtraPauseMs = 5_000;
+
+/**
+ * Schedules the next check. In its grace period, a starting task gets extra checks between the regular ones, so that a deployment
+ * does not wait for a whole interval. Their failures are ignored and no regular check is brought forward, so a slow starter is not
+ * killed any sooner.
+ */
+export function scheduleHealth(
+  state: HealthCheckState,
+  nowMs: number,
+): { readonly next: HealthCheckState; readonly inMs: number } {
+  const { initializing, hasExtraChecks, startedAtMs, graceMs } = state;
+  const regularInMs =
+    initializing && state.regularAtMs !== undefined ? Math.max(0, state.regularAtMs - nowMs) : nextCheckInMs(state, nowMs);
+  const extraInMs = Math.min(maxExtraPauseMs, Math.max(minExtraPauseMs, Math.ceil((nowMs - startedAtMs) / 4)));
+  return initializing && hasExtraChecks && extraInMs < Math.min(regularInMs, startedAtMs + graceMs - nowMs)
+    ? { next: { ...state, regularAtMs: nowMs + regularInMs }, inMs: extraInMs }
+    : { next: { ...state, regularAtMs: undefined }, inMs: regularInMs };
 }
 
 /** Finishes a check whose result is inconclusive. */
