@@ -188,7 +188,7 @@ export const healthCheck = object(
       "The time between checks until the first success. It grows to a tenth of the task's age, up to `intervalSeconds`. Mesolite only.",
     )
       .min(0.1)
-      .optional("`intervalSeconds`, but at most 5 for the checks that Marathon runs"),
+      .optional("`intervalSeconds`, but at most 5 for the checks that Marathon runs, `MESOS_HTTP` and `MESOS_HTTPS`"),
     ignoreHttp1xx: boolean("Whether `HTTP` and `HTTPS` checks ignore responses with a 1xx status.").optional("`false`"),
   },
   "A periodic health check. Marathon replaces tasks that fail this check repeatedly.",
