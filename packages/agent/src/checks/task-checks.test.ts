@@ -71,6 +71,7 @@ describe("a starting task", () => {
   it("gets extra HTTP checks until one passes", () => {
     const world = starting();
     expect(world.of("runCheck").map(({ probe }) => "isExtra" in probe)).toEqual([false, true]);
+    expect(world.of("runCheck").map(({ timeoutMs }) => timeoutMs)).toEqual([20_000, 4_950]);
     answer(world, true);
     expect(world.last("t")?.healthy).toBe(true);
     world.advance(4_999);

@@ -2,7 +2,7 @@ import { type CheckResult, isGoodResult, withoutCheckOutput } from "@mesolite/ba
 import { generalProbe, healthProbe } from "../containers/check-probe.ts";
 import { type CheckNotes, noteCheck } from "../state/checks/check-notes.ts";
 import { newGeneralCheck, stepCheck } from "../state/checks/general-check.ts";
-import { newHealthCheck, scheduleHealth, skipHealth, stepHealth } from "../state/checks/health-check.ts";
+import { healthTimeoutMs, newHealthCheck, scheduleHealth, skipHealth, stepHealth } from "../state/checks/health-check.ts";
 import { sandboxOf } from "../state/sandbox-path.ts";
 import type { TaskRun } from "../state/task-run.ts";
 import type { Turn } from "../state/turn.ts";
@@ -42,7 +42,8 @@ export function onCheckDue(turn: Turn, run: TaskRun, kind: CheckKind): void {
   if (!probe) return;
   const checkId = `${run.containerId}/${kind}/${turn.random.uuid()}`;
   const { containerId } = run;
-  turn.effects.push({ kind: "runCheck", checkId, containerId, probe, timeoutMs: state.timeoutMs });
+  const timeoutMs = kind === "health" && run.health ? healthTimeoutMs(run.health, turn.nowMs) : state.timeoutMs;
+  turn.effects.push({ kind: "runCheck", checkId, containerId, probe, timeoutMs });
   if (kind === "health" && run.health) {
     replaceRun(turn.state, { ...run, health: { ...run.health, runningCheckId: checkId } });
   } else if (run.check) {

@@ -92,6 +92,11 @@ export function scheduleHealth(
     : { next: { ...state, regularAtMs: undefined }, inMs: regularInMs };
 }
 
+/** An extra check ends when the regular one is due. Otherwise it could push that check out of the grace period. */
+export function healthTimeoutMs({ timeoutMs, regularAtMs }: HealthCheckState, nowMs: number): number {
+  return regularAtMs === undefined ? timeoutMs : Math.min(timeoutMs || Infinity, Math.max(1, Math.ceil(regularAtMs - nowMs)));
+}
+
 /** Finishes a check whose result is inconclusive. */
 export function skipHealth(state: HealthCheckState): HealthOutcome {
   return { next: { ...state, runningCheckId: undefined }, kill: false };
