@@ -28,6 +28,15 @@ describe("advice", () => {
     ]);
   });
 
+  it("names the keys of a Compose file", () => {
+    const c = cluster(1);
+    c.http("POST", "/v2/apps", sleepApp("/big", 1, { cpus: 5, mem: 5000, labels: { MESOLITE_COMPOSE_SERVICE: "big" } }));
+    c.advance(1000);
+    expect(texts(explained(c, "/big"))[0]).toBe(
+      "lower deploy.resources.reservations.cpus from 5 to 4; and lower mem_reservation from 5000m to 4096m: the service then fits on host-0",
+    );
+  });
+
   it("suggests requesting less or freeing resources when agents are full, and the suggested patch works", () => {
     const c = cluster(2);
     c.http("POST", "/v2/apps", sleepApp("/full", 2, { cpus: 3.5 }));

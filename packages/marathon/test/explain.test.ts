@@ -126,6 +126,13 @@ it("reports health checks that have no result yet", () => {
   expect(kinds(c, "/new")).toEqual(["healthUnknown", "nothingToLaunch"]);
 });
 
+it("names the delay before an agent's first health check", () => {
+  const c = cluster();
+  c.http("POST", "/v2/apps", sleepApp("/new", 1, { ports: [0], healthChecks: [{ protocol: "MESOS_HTTP", path: "/" }] }));
+  c.advance(1000);
+  expect(c.http("GET", "/v2/apps/new/explain").json.causes[0].text).toContain("15 s after the start (delaySeconds)");
+});
+
 it("reports health checks that fail within the grace period, and when failures start to count", () => {
   const c = cluster();
   c.probe = () => ({ kind: "http", status: 503 });

@@ -16,3 +16,10 @@ test("reports CPU throttling only for a container with a hard limit", () => {
   expect(usage(10)).toMatchObject({ cpusPeriods: 10, cpusThrottledPeriods: 2, cpusThrottledSecs: 0.5 });
   expect(usage(0)).not.toHaveProperty("cpusThrottledSecs");
 });
+
+test.for([
+  { total_rss: 4, total_shmem: 140, shmem: 0 },
+  { anon: 4, shmem: 140 },
+])("reports the shared memory in %j", (stats) => {
+  expect(usageFrom({ memory_stats: { stats } })).toMatchObject({ memRssBytes: 4, memSharedBytes: 140 });
+});

@@ -31,6 +31,11 @@ test("a counter or a clock that goes back gives no negative rate", () => {
   expect(rates([1000, 50], [1060, 10], [500, 20], [560, 50])).toEqual([undefined, 0, undefined, 0.5]);
 });
 
+test("used memory includes shared memory, such as a database's buffers", () => {
+  const usages = new Map([["c", { timestampMs: 1, memRssBytes: 4 * 2 ** 20, memSharedBytes: 140 * 2 ** 20 }]]);
+  expect(takeSample(undefined, [task], usages, 1).tasks).toMatchObject([{ used: { memMiB: 144 } }]);
+});
+
 test("the first task of a group reports the shared network and sandbox", () => {
   const usages = new Map([
     ["c", { timestampMs: 1, memRssBytes: 2 ** 20 }],
