@@ -441,6 +441,7 @@ export const causeSchema = union(
         agentId: agentId.optional(),
         failure: checkFailure,
         graceLeftMs: number("The remaining grace period in milliseconds.").optional(),
+        delaySeconds: number("The time from a task's start to the agent's first check.").optional(),
         stderr: stderrSchema.optional(),
         text,
       },

@@ -4,7 +4,7 @@ import { array, type Infer, integer, number, object, string } from "./schema.ts"
 const amounts = object(
   {
     cpus: number("CPU cores.").optional(),
-    memMiB: number("Memory in MiB. Used memory is the resident set, without the page cache.").optional(),
+    memMiB: number("Memory in MiB. Used memory is the resident set and shared memory, without the page cache.").optional(),
     diskMiB: number("Disk space in MiB, including persistent volumes.").optional(),
   },
   "Amounts of resources. A resource that was not measured is absent.",

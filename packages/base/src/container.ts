@@ -374,6 +374,8 @@ export interface ContainerUsage {
   readonly cpusThrottledPeriods?: number;
   readonly cpusThrottledSecs?: number;
   readonly memRssBytes?: number;
+  /** Shared memory and tmpfs files. The kernel counts them as page cache, but cannot drop them. */
+  readonly memSharedBytes?: number;
   readonly memTotalBytes?: number;
   readonly memLimitBytes?: number;
   readonly processes?: number;

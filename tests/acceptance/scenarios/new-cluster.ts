@@ -67,6 +67,8 @@ export function newCluster(): void {
     }
     expect(new Set(requestsOf(load).map(({ outcome }) => outcome))).toEqual(new Set(["200"]));
     expect([await runningIds(), await daemons()]).toEqual(before);
+    // Most of PostgreSQL's memory is shared.
+    await poll(async () => Number(/([\d.]+) MiB/.exec(await asAdmin("top /shop/db"))?.[1])).toBeGreaterThan(30);
     console.log(await on.solo.run("grep -E '^total_(rss|shmem) ' /sys/fs/cgroup/memory/memory.stat"));
   });
 

@@ -280,7 +280,8 @@ async function reasonOf(
   );
   if (!explained || !cause) return { about: "", text: `${app} is being ${explained ? "changed" : "removed"}` };
   const brief = cause.kind === "migrating" && cause.waitsFor === "exit" ? "the migration is running" : briefTexts[cause.kind];
-  if (isBrief && brief !== undefined) return { about: brief, text: `${app}: ${withMachineNames(brief)}` };
+  const isDelayed = cause.kind === "healthUnknown" && (cause.delaySeconds ?? 0) * 1_000 >= progressIntervalMs;
+  if (isBrief && brief !== undefined && !isDelayed) return { about: brief, text: `${app}: ${withMachineNames(brief)}` };
   const { running, wanted } = explained;
   const text = [
     `${app}: ${running} of ${wanted} ${wanted === 1 ? "instance" : "instances"} running; ${withMachineNames(cause.text)}`,

@@ -43,6 +43,7 @@ export function usageFrom(stats: StatsResponse): Usage {
         }
       : {}),
     memRssBytes: memory?.stats?.["total_rss"] ?? memory?.stats?.["anon"], // The key is `total_rss` in cgroup v1 and `anon` in v2.
+    memSharedBytes: memory?.stats?.["total_shmem"] ?? memory?.stats?.["shmem"],
     memTotalBytes: memory?.usage,
     memLimitBytes: memory?.limit,
     ...transfersOf(stats.blkio_stats),
@@ -58,7 +59,7 @@ type Usage = Omit<ContainerUsage, "timestampMs">;
 
 /** Adds the usage of nested containers to the usage of their parent. The result keeps the parent's limits. */
 export function withNested(own: Usage, nested: readonly (Usage | undefined)[]): Usage {
-  const summed = ["cpusUserSecs", "cpusSystemSecs", "memRssBytes", "memTotalBytes", "threads"] as const;
+  const summed = ["cpusUserSecs", "cpusSystemSecs", "memRssBytes", "memSharedBytes", "memTotalBytes", "threads"] as const;
   const sum = (name: (typeof summed)[number]): number =>
     nested.reduce((total, one) => total + (one?.[name] ?? 0), own[name] ?? 0);
   return nested.length === 0 ? own : { ...own, ...Object.fromEntries(summed.map((name) => [name, sum(name)])) };

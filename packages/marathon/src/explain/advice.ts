@@ -101,7 +101,11 @@ export function adviceOnFullCluster(help: readonly Advice[], sharing: RoleSharin
 export function adviceForRun(help: readonly Advice[], isGang: boolean): Advice[] {
   return help
     .filter(({ kind, code }) => (isGang ? kind === "wait" || kind === "mend" : code !== "scaleDown"))
-    .map((advice) => ({ ...advice, text: adviceText(advice, true) }));
+    .map((advice) => ({ ...advice, text: adviceText(advice, "a new run") }));
+}
+
+export function adviceForCompose(help: readonly Advice[]): Advice[] {
+  return help.map((advice) => ({ ...advice, text: adviceText(advice, "the service") }));
 }
 
 function render(advice: AdviceData): Advice {

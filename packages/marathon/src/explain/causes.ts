@@ -16,6 +16,7 @@ import { unavailableSecrets } from "../model/stored-secret.ts";
 import { isAwaited } from "../probes/readiness-checks.ts";
 import type { App } from "../runspec/app/app.ts";
 import { isResident } from "../runspec/app/resident.ts";
+import { isMesosLevel } from "../runspec/app/validate-checks.ts";
 import { delayLeftMs, validBackoff } from "../scaling/launch-backoff.ts";
 import { holdersOf } from "../services/watchers.ts";
 import { endedOf, hasFailed } from "../state/completions.ts";
@@ -223,7 +224,12 @@ function instanceCauses(state: MarathonState, app: App, nowMs: number): CauseDat
     causes.push({ kind: "unhealthy", instances: unhealthy.length, ...healthFailure(state, app, unhealthy) });
   const unknown = app.healthChecks.length === 0 ? [] : running.filter(({ healthy }) => healthy === undefined);
   if (unknown.length > 0)
-    causes.push({ kind: "healthUnknown", instances: unknown.length, ...unknownHealthDetails(state, unknown, nowMs) });
+    causes.push({
+      kind: "healthUnknown",
+      instances: unknown.length,
+      delaySeconds: app.healthChecks.find(isMesosLevel)?.delaySeconds || undefined,
+      ...unknownHealthDetails(state, unknown, nowMs),
+    });
   causes.push(...heldBack(running), ...beforeKill(instances), ...draining(state, instances), ...ending(state, instances));
   const notReady = running.filter((instance) => isAwaited(state, instance) || pendingReadinessOf(state, instance.id).length > 0);
   if (notReady.length > 0)

@@ -1,4 +1,5 @@
 import type { Amounts, Explanation, Patch } from "@mesolite/api";
+import { composeServiceLabel } from "@mesolite/base";
 import type { Offer } from "@mesolite/wire";
 import { autoscaleStatusOf } from "../autoscale/run-autoscalers.ts";
 import { lastOffersFunnel, rejectFunnel } from "../launch-queue/reject-summary.ts";
@@ -31,6 +32,7 @@ export interface Diagnosis extends Omit<Explanation, "causes" | "agents" | "help
   readonly largestApps?: LargestApps | undefined;
   /** Set for a job run that may use revocable CPUs. */
   readonly revocable?: true | undefined;
+  readonly isCompose?: boolean;
   readonly causes: readonly CauseData[];
   readonly agents: readonly AgentMismatch[];
 }
@@ -77,6 +79,7 @@ export function diagnoseApp(state: MarathonState, app: App, nowMs: number, mayVi
     processedOffers: stats?.processed ?? 0,
     sinceLaunchAttempt: rejectFunnel(stats?.processed ?? 0, stats?.declined ?? new Map()),
     lastOffers: stats ? lastOffersFunnel(stats) : [],
+    isCompose: composeServiceLabel in app.labels,
     largestApps: causes.some(isOfferCause) ? largestApps(state, waitingSpec(state, app), mayView) : undefined,
     agents: isMatchingOffers ? unmatched(state, waitingSpec(state, app), nowMs) : [],
   };

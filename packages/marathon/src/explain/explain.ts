@@ -1,5 +1,5 @@
 import type { Amounts, ClusterCapacity, Explanation, UnmatchedAgent } from "@mesolite/api";
-import { adviceFor, adviceForRun, adviceOnFullCluster, adviceToGetOffers } from "./advice.ts";
+import { adviceFor, adviceForCompose, adviceForRun, adviceOnFullCluster, adviceToGetOffers } from "./advice.ts";
 import { appSharing } from "./app-sharing.ts";
 import { type CauseData, isOfferCause, type QuotaLack } from "./causes.ts";
 import { agentToLookUp, type ClusterFacts, taskToLookUp } from "./cluster-facts.ts";
@@ -30,13 +30,13 @@ export function explain(diagnosis: Diagnosis, facts: ClusterFacts, nowMs: number
   const sharing = waitsForOffers ? appSharing(diagnosis, known?.sharing) : undefined;
   const help = adviceOnFullCluster(lacksOffers ? adviceToGetOffers(diagnosis.needs, known) : placement.help, sharing);
   const isGang = causes.some((cause) => cause.kind === "gangWaiting" && cause.size > 1);
-  const { largestApps: _, revocable: __, ...shown } = diagnosis;
+  const { largestApps: _, revocable: __, isCompose, ...shown } = diagnosis;
   return {
     ...shown,
     ...placement,
     // The patches ignore the agents on which members of a gang already fit.
     ...(isGang && { agents: placement.agents.map((agent) => ({ ...agent, patch: undefined })) }),
-    help: diagnosis.jobId === undefined ? help : adviceForRun(help, isGang),
+    help: diagnosis.jobId !== undefined ? adviceForRun(help, isGang) : isCompose ? adviceForCompose(help) : help,
     sharing,
     master: explainsEveryAgent(causes) ? undefined : reported,
     waitsForOffers,

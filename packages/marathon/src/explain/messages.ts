@@ -266,9 +266,10 @@ function stoppingText({ instances, host, agentStatus }: CauseOf<"ending">): stri
   return isDisconnected ? `${text}, whose agent is not connected to the master` : text;
 }
 
-function healthUnknownText({ instances, failure, graceLeftMs }: CauseOf<"healthUnknown">): string {
+function healthUnknownText({ instances, failure, graceLeftMs, delaySeconds }: CauseOf<"healthUnknown">): string {
   const subject = count(instances, "running instance has", "running instances have");
-  if (failure === undefined || graceLeftMs === undefined) return `${subject} no health check result yet`;
+  const delay = delaySeconds ? `; the first check runs ${delaySeconds} s after the start (delaySeconds)` : "";
+  if (failure === undefined || graceLeftMs === undefined) return `${subject} no health check result yet${delay}`;
   return `${subject} not passed a health check yet: ${failure}. Failures count after the grace period, which ends in ${spanText(graceLeftMs)}`;
 }
 
@@ -447,9 +448,15 @@ function scalarText(change: ChangeOf<"scalar">): string {
  * @param patch contains the amount at which all instances would fit. This amount may be lower than the amount at which only the
  * next instance would fit.
  */
-function lowerText({ resource, by, wanted }: ChangeOf<"scalar">, patch: Patch = {}): string {
+const composeKeys: Readonly<Record<string, readonly [key: string, unit: string]>> = {
+  mem: ["mem_reservation", "m"],
+  cpus: ["deploy.resources.reservations.cpus", ""],
+};
+
+function lowerText({ resource, by, wanted }: ChangeOf<"scalar">, patch: Patch = {}, isCompose = false): string {
   const field = fieldOf(resource);
-  return `lower ${field} from ${wanted} to ${rounded(patch[field] ?? wanted - by)}`;
+  const [key, unit] = (isCompose && composeKeys[field]) || [field, ""];
+  return `lower ${key} from ${wanted}${unit} to ${rounded(patch[field] ?? wanted - by)}${unit}`;
 }
 
 function portsText({ missing, more }: ChangeOf<"ports">): string {
@@ -490,8 +497,8 @@ const delayEnds = {
   declineFilter: "the declined resources are then offered again",
 } as const;
 
-/** @param isJob whether the advice is for a job. Changing a job does not affect its active runs. */
-export function adviceText(advice: WithoutText<Advice>, isJob = false): string {
+/** @param subject what the advice is for. Changing a job does not affect its active runs, and a Compose service has its own keys. */
+export function adviceText(advice: WithoutText<Advice>, subject: "the app" | "a new run" | "the service" = "the app"): string {
   switch (advice.code) {
     case "launchDelay":
     case "reviveInterval":
@@ -504,8 +511,10 @@ export function adviceText(advice: WithoutText<Advice>, isJob = false): string {
     case "fixTasks":
       return failureAdvice[advice.failure];
     case "changeApp": {
-      const parts = advice.changes.map((change) => (change.kind === "scalar" ? lowerText(change, advice.patch) : change.text));
-      return `${parts.join("; and ")}: ${isJob ? "a new run" : "the app"} then fits on ${advice.host}`;
+      const parts = advice.changes.map((change) =>
+        change.kind === "scalar" ? lowerText(change, advice.patch, subject === "the service") : change.text,
+      );
+      return `${parts.join("; and ")}: ${subject} then fits on ${advice.host}`;
     }
     case "scaleDown":
       return `scale the app to ${advice.instances}: there is no capacity for more instances`;

@@ -42,7 +42,8 @@ export function takeSample(
     const now = usage && seconds !== undefined ? { atMs: usage.timestampMs, seconds } : undefined;
     const readings = now ? nextReadings(earlier.get(task.containerId), now, task.startedAtMs) : earlier.get(task.containerId);
     const cpus = now && readings && cpuRate(readings.older, now);
-    const used = sumAmounts([{ cpus, memMiB: mebibytes(usage?.memRssBytes), diskMiB: mebibytes(diskUsedBytesOf(usage)) }]);
+    const memBytes = usage?.memRssBytes === undefined ? undefined : usage.memRssBytes + (usage.memSharedBytes ?? 0);
+    const used = sumAmounts([{ cpus, memMiB: mebibytes(memBytes), diskMiB: mebibytes(diskUsedBytesOf(usage)) }]);
     return { ...task, usage, used, readings };
   };
   return { atMs, tasks: tasks.map(sampleTask) };

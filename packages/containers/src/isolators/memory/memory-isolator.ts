@@ -39,8 +39,10 @@ export function memoryIsolator(cgroups: Cgroups | undefined, oomKills: OomKills 
     usage({ containerId }) {
       const statistics = read(containerId, "memory.stat");
       if (statistics === undefined) return {};
+      const counters = parseCounters(statistics);
       return {
-        memRssBytes: parseCounters(statistics).get(files.anonymous),
+        memRssBytes: counters.get(files.anonymous),
+        memSharedBytes: counters.get("total_shmem") ?? counters.get("shmem"),
         memTotalBytes: parseLimit(read(containerId, files.usage)),
         memLimitBytes: parseLimit(read(containerId, files.limit)),
       };

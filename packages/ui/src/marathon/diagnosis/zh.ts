@@ -217,9 +217,9 @@ export const cause = renderer<Cause, "kind">("kind", {
     return `${what}${quoted("任务消息", message.split("\n\n", 1)[0])}`;
   },
   unhealthy: ({ instances, failure }) => `${instances} 个运行中的实例未通过健康检查${quoted("检查结果", failure)}`,
-  healthUnknown: ({ instances, failure, graceLeftMs }) =>
+  healthUnknown: ({ instances, failure, graceLeftMs, delaySeconds }) =>
     failure === undefined || graceLeftMs === undefined
-      ? `${instances} 个运行中的实例还没有健康检查结果`
+      ? `${instances} 个运行中的实例还没有健康检查结果${delaySeconds ? `；首次检查在启动 ${delaySeconds} 秒后进行（delaySeconds）` : ""}`
       : `${instances} 个运行中的实例尚未通过健康检查，${span(graceLeftMs)}后宽限期结束，届时开始计入失败${quoted("检查结果", failure)}`,
   heldBack: ({ instances, host, message }) => `${instances} 个任务已达到资源限制${quoted(`节点 ${host} 报告`, message)}`,
   beforeKill: ({ instances, host }) =>
