@@ -18,7 +18,7 @@ test("reports CPU throttling only for a container with a hard limit", () => {
 });
 
 test.for([
-  { total_rss: 4, total_shmem: 140, shmem: 0 },
+  { total_rss: 4, total_active_anon: 100, total_inactive_anon: 44 },
   { anon: 4, shmem: 140 },
 ])("reports the shared memory in %j", (stats) => {
   expect(usageFrom({ memory_stats: { stats } })).toMatchObject({ memRssBytes: 4, memSharedBytes: 140 });

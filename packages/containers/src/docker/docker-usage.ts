@@ -43,7 +43,7 @@ export function usageFrom(stats: StatsResponse): Usage {
         }
       : {}),
     memRssBytes: memory?.stats?.["total_rss"] ?? memory?.stats?.["anon"], // The key is `total_rss` in cgroup v1 and `anon` in v2.
-    memSharedBytes: memory?.stats?.["total_shmem"] ?? memory?.stats?.["shmem"],
+    memSharedBytes: sharedBytesOf(memory?.stats),
     memTotalBytes: memory?.usage,
     memLimitBytes: memory?.limit,
     ...transfersOf(stats.blkio_stats),
@@ -63,6 +63,12 @@ export function withNested(own: Usage, nested: readonly (Usage | undefined)[]): 
   const sum = (name: (typeof summed)[number]): number =>
     nested.reduce((total, one) => total + (one?.[name] ?? 0), own[name] ?? 0);
   return nested.length === 0 ? own : { ...own, ...Object.fromEntries(summed.map((name) => [name, sum(name)])) };
+}
+
+/** With cgroup v1, the engine omits the counter. The kernel keeps shared memory on its lists of anonymous pages. */
+function sharedBytesOf(stats: Readonly<Record<string, number>> = {}): number | undefined {
+  const { shmem, total_rss: rss, total_active_anon: active = 0, total_inactive_anon: inactive = 0 } = stats;
+  return rss === undefined ? shmem : Math.max(0, active + inactive - rss);
 }
 
 function transfersOf(stats: StatsResponse["blkio_stats"]): Pick<ContainerUsage, "transfers"> {
