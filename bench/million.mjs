@@ -11,8 +11,15 @@
 // `memory`: peak RSS. `pause`: longest pause of the event loop, including start-up. Both are also reported after a failure.
 // `live heap`: ZooKeeper's reachable objects at the end. Its RSS would mostly reflect its heap limit. It needs the JDK's `jcmd`.
 //
-//   node bench/million.mjs [--full | large | AGENTS]
+// `--against DIR` first runs the largest size with the built checkout or installed package in DIR. Its cases end in `baseline`, and
+// are the floors of that size.
+//
+//   node bench/million.mjs [--full | large | AGENTS] [--against DIR]
 import { Resolver } from "node:dns/promises";
+import { existsSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { parseArgs } from "node:util";
+import { fail, root } from "../scripts/prepare.mjs";
 import { hasZooKeeper } from "./daemon/zookeeper-server.mjs";
 import { isSmoke, line, runDirectly, sized } from "./measure.mjs";
 import { startAgents } from "./million/agents.mjs";
@@ -23,25 +30,39 @@ const instancesPerAgent = 100;
 const instancesPerApp = sized(1_000);
 const phaseTimeoutMs = sized(1_800_000, 120_000);
 
-export async function* run({ full = false, words = [] } = {}) {
+export async function* run({ full = false, words = [], against } = {}) {
   if (!hasZooKeeper()) return console.error("million: not measured, it needs Debian's package zookeeper");
   const named = words.map((word) => (word === "large" ? 10_000 : Number(word)));
   if (named.some((size) => !(size >= 10 && size % 10 === 0))) throw new Error('Expected "large" or a multiple of 10 agents.');
-  const sizes = named.length > 0 ? named : full ? [1_000, 10_000] : [1_000];
+  const sizes = (named.length > 0 ? named : full ? [1_000, 10_000] : [1_000]).map((size) => sized(size, size / 250));
   const smaller = new Map();
-  for (const agents of sizes.map((size) => sized(size, size / 250))) {
-    for await (const [name, unit, figure] of measure(agents)) {
-      const result = line({ name: `${agents * instancesPerAgent} ${name}`, unit, rounds: 1, figures: [figure] });
+  for (const agents of sizes) {
+    const lineOf = (name, unit, figure, floors) =>
+      line({ name: `${agents * instancesPerAgent} ${name}`, unit, rounds: 1, figures: [figure], floors });
+    const baseline = new Map();
+    if (against && agents === Math.max(...sizes)) {
+      for await (const [name, unit, figure] of measure(agents, against)) {
+        baseline.set(name, [figure]);
+        yield lineOf(`${name}, baseline`, unit, figure);
+      }
+    }
+    for await (const [name, unit, figure] of measure(agents, root)) {
+      const result = lineOf(name, unit, figure, baseline.get(name));
       yield smaller.has(name)
-        ? { ...result, growth: Number((figure / smaller.get(name)).toFixed(1)), mark: 12, markOf: "growth" }
+        ? {
+            ...result,
+            growth: Number((figure / smaller.get(name)).toFixed(1)),
+            mark: name === "start" ? 11 : 12,
+            markOf: "growth",
+          }
         : result;
       smaller.set(name, figure);
     }
   }
 }
 
-async function* measure(agentCount) {
-  const cluster = await startCluster();
+async function* measure(agentCount, build) {
+  const cluster = await startCluster(build);
   const agents = await startAgents(agentCount);
   try {
     for await (const [name, phase] of phases(cluster, agents, agentCount * instancesPerAgent)) {
@@ -181,4 +202,12 @@ async function* phases(cluster, agents, instances) {
   yield ["rest of update, Marathon failover", () => finishUpdate(duringMarathonFailover)];
 }
 
-await runDirectly("million", import.meta.url, run);
+function readOptions() {
+  const options = { against: { type: "string" }, full: { type: "boolean" }, smoke: { type: "boolean" } };
+  const { values, positionals } = parseArgs({ options, allowPositionals: true });
+  const against = values.against && resolve(values.against);
+  if (against && !existsSync(join(against, "dist/mesolite.js"))) fail(`--against: ${against} has no build in dist/.`);
+  return { full: values.full, words: positionals, against };
+}
+
+await runDirectly("million", import.meta.url, () => run(readOptions()));

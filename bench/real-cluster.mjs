@@ -11,8 +11,8 @@ import { root } from "../scripts/prepare.mjs";
  * Starts a program in bin/.
  * @returns its pid, and `stop`, which signals it and waits for it to exit
  */
-export function startProgram(name, flags, nodeFlags = [], env = process.env) {
-  const child = spawn(process.execPath, [...nodeFlags, join(root, "bin", name), ...flags], {
+export function startProgram(name, flags, nodeFlags = [], env = process.env, build = root) {
+  const child = spawn(process.execPath, [...nodeFlags, join(build, "bin", name), ...flags], {
     stdio: ["ignore", "pipe", "pipe"],
     env,
   });

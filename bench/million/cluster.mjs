@@ -14,7 +14,8 @@ const heapLimit = heapLimitMiB() === undefined ? [] : [`--max-old-space-size=${h
 /** The defaults allow only 100 launches in progress. These are the limits of marathon.mjs. */
 const launchLimits = ["--max_instances_per_offer=100", "--launch_tokens=100000", "--max_running_deployments=20000"];
 
-export async function startCluster() {
+/** @param build the checkout or installed package whose daemons run */
+export async function startCluster(build) {
   const directory = mkdtempSync(join(tmpdir(), "mesolite-million-"));
   const [proxyPort, adminPort, dnsPort, dnsHttpPort, ...ports] = await freePorts(8);
   const [masterPorts, marathonPorts] = [ports.slice(0, 2), ports.slice(2)];
@@ -23,7 +24,7 @@ export async function startCluster() {
   const daemons = new Map();
   const start = (name, program, flags) => {
     const pauseFile = join(directory, `${name}.pause`);
-    const started = startProgram(program, flags, [probe, ...heapLimit], { ...process.env, BENCH_PAUSE_FILE: pauseFile });
+    const started = startProgram(program, flags, [probe, ...heapLimit], { ...process.env, BENCH_PAUSE_FILE: pauseFile }, build);
     const daemon = { ...started, pauseFile, peakMB: 0, isRunning: true, isKilled: false };
     void started.ended.then(([status, signal]) => Object.assign(daemon, { isRunning: false, exit: signal ?? status }));
     daemons.set(name, daemon);
