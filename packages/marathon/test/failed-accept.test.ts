@@ -102,3 +102,16 @@ it("replaces a task that was lost during a disconnection, unless --reconcile_on_
   };
   expect([isReplaced(true), isReplaced(false)]).toEqual([true, false]);
 });
+
+it("counts the launches that a failover has lost as one failure", () => {
+  const c = cluster(10);
+  c.outcome = () => [];
+  c.http("POST", "/v2/apps", sleepApp("/a", 50));
+  c.advance(1_000);
+  expect(c.tasks.size).toBe(50);
+  c.tasks.clear();
+  c.outcome = () => ["TASK_RUNNING"];
+  c.restart();
+  c.advance(10_000);
+  expect(c.running("/a")).toHaveLength(50);
+});

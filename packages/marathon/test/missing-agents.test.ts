@@ -70,3 +70,36 @@ it("lets a task keep starting while its agent waits for adoption, and names the 
   expect(JSON.stringify(c.http("GET", "/v2/apps//web/explain").json.causes)).toMatch(/join TOKEN --adopt.*--gone/);
   expect(killsAfter()).toBe(true);
 });
+
+it("replaces a task that a returning agent no longer has, without waiting for the periodic reconciliation", () => {
+  const { c } = withMissingAgent();
+  c.advance(60_000);
+  c.tasks.clear();
+  c.dispatch({ kind: "missingAgentsListed", agents: [] });
+  c.advance(10_000);
+  expect(c.running("/web")).toHaveLength(1);
+});
+
+it("reconciles only launches while agents return in large numbers, and then each task once", () => {
+  const c = cluster(1);
+  c.http("POST", "/v2/apps", sleepApp("/web", 2));
+  c.advance(60_000);
+  c.outcome = () => ["TASK_STARTING"];
+  c.http("POST", "/v2/apps", sleepApp("/starting", 1));
+  c.advance(6_000);
+  c.disconnect();
+  c.calls.length = 0;
+  const reconciled = () =>
+    c.calls
+      .splice(0)
+      .flatMap(({ reconcile }) => reconcile?.tasks ?? [])
+      .map(({ task_id }) => task_id.value.split(".")[0]);
+  const agents = Array.from({ length: 1_001 }, (_, i) => ({ id: `agent-${i}`, sinceMs: c.nowMs }));
+  for (let returned = 0; returned < agents.length; returned += 50) {
+    c.dispatch({ kind: "missingAgentsListed", agents: agents.slice(returned) });
+    c.advance(1_000);
+  }
+  expect(reconciled()).toEqual(["starting"]);
+  c.advance(10_000);
+  expect(reconciled()).toEqual(["web", "web", "starting"]);
+});
