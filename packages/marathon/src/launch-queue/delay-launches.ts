@@ -15,6 +15,11 @@ function hasFilledDisk({ reason, message = "" }: TaskStatus): boolean {
   return reason === "REASON_CONTAINER_LIMITATION_DISK" && message.includes("disk is full");
 }
 
+/** Tasks that are lost together count as one failure. A failover can lose enough launches to reach the maximum delay. */
+function isLost({ condition }: Instance, { reason }: TaskStatus): boolean {
+  return condition === "Gone" || condition === "Dropped" || condition === "Unknown" || reason === "REASON_INVALID_OFFERS";
+}
+
 /** Increases the launch backoff after a task failure. Failures of a configuration that is no longer launched are ignored. */
 export function addDelay(turn: Turn, instance: Instance, status: TaskStatus): void {
   const current = specOf(turn.state, instance.appId);
@@ -24,6 +29,7 @@ export function addDelay(turn: Turn, instance: Instance, status: TaskStatus): vo
   // The ranks of a run share one backoff. Ranks that fail together count as one failure, and a rank that succeeds as none.
   const isRank = instance.number !== undefined && turn.state.jobs.runs.get(app.id);
   if (isRank && (instance.condition === "Finished" || delayLeftMs(entry, app, turn.nowMs) > 0)) return;
+  if (isLost(instance, status) && delayLeftMs(entry, app, turn.nowMs) > 0) return;
   const before = validBackoff(entry, app, turn.nowMs);
   const delayMs = Math.max(nextDelayMs(app, before?.delayMs), hasFilledDisk(status) ? filledDiskDelayMs : 0);
   const failures = (before?.failures ?? 0) + 1;
