@@ -12,7 +12,7 @@ import { advanceDrain, onAgentChecked, resumeDrains } from "./evacuation/run-dra
 import { onHealthCheckDue, onHealthProbed } from "./health/health-checks.ts";
 import { retryKills } from "./instances/kill-service.ts";
 import { checkOverdue, checkScale, checkUnreachable, overdueInitialDelayMs } from "./instances/periodic-checks.ts";
-import { reconcile } from "./instances/reconcile.ts";
+import { queueReturnedAgents, reconcile, reconcileReturnedAgents } from "./instances/reconcile.ts";
 import { decommission, expungeInstance, retire } from "./instances/update-instance.ts";
 import { onCronTimer, onClockSet, setCronTimer } from "./jobs/cron-scheduler.ts";
 import { resumeScheduledApps } from "./jobs/scheduled-apps.ts";
@@ -125,6 +125,7 @@ function handle(turn: Turn, event: Exclude<MarathonEvent, StartedEvent>, changes
       unreserveOnDrained(turn, event.agents);
       return resumeAfterAgentList(changes, turn);
     case "missingAgentsListed":
+      queueReturnedAgents(turn, new Set(event.agents.map(({ id }) => id)));
       turn.state.missing = {
         sinceMs: new Map(event.agents.map(({ id, sinceMs }) => [id, sinceMs])),
         removalPause: event.removalPause,
@@ -246,7 +247,7 @@ function onTimer(turn: Turn, timer: MarathonTimer, changes: ChangeState): void {
     case "scaleCheck":
       return checkScale(turn);
     case "reconcile":
-      return reconcile(turn);
+      return timer.scope ? reconcileReturnedAgents(turn) : reconcile(turn);
     case "pollReservations":
       return pollReservations(turn);
     case "overdueCheck":

@@ -129,6 +129,8 @@ export function recoverState(
     halfTried: undefined,
     unsettledApps: new Set(),
     unreconciled: undefined,
+    returnedAgents: new Set(),
+    reconcilesFromMs: 0,
     usedLaunchTokens: 0,
     isSubscribed: false,
     missing: { sinceMs: new Map() },

@@ -6,12 +6,18 @@ import { setTimer, type Turn } from "../turn.ts";
 const tasksPerReconcile = 1_000;
 /** The responses to one call take less time than this to process, so they do not pile up in front of other status updates. */
 const callIntervalMs = 100;
+/** If the list of missing agents shrinks by this many between two polls, a large cluster is reregistering. */
+const minMassReturn = 20;
+/** Longer than the interval of those polls plus their timeout. */
+const massReturnPauseMs = 5_000;
 
 /**
  * Runs explicit reconciliation for all known tasks, followed by implicit reconciliation. Each step sends one call.
  */
 export function reconcile(turn: Turn): void {
   const { state, nowMs } = turn;
+  if (nowMs < state.reconcilesFromMs) return setTimer(turn, "reconcile", state.reconcilesFromMs, { kind: "reconcile" });
+  if (!state.unreconciled) state.returnedAgents.clear();
   const remaining = state.unreconciled ?? state.instances.all();
   state.unreconciled = undefined;
   if (state.isSubscribed) {
@@ -38,6 +44,40 @@ export function scheduleReconciliation(turn: Turn): void {
   if (!config.reconcilesOnConnect) return;
   turn.state.unreconciled = undefined;
   setTimer(turn, "reconcile", turn.nowMs + config.reconciliationInitialDelayMs, { kind: "reconcile" });
+}
+
+/**
+ * Schedules a reconciliation for the agents that are no longer missing. A new master ignores requests about an agent that has not
+ * reregistered, so the health and the loss of its tasks would stay unknown until the next periodic reconciliation. Launches are
+ * reconciled immediately, because deployments wait for them.
+ */
+export function queueReturnedAgents(turn: Turn, missingIds: ReadonlySet<string>): void {
+  const { state, nowMs } = turn;
+  const returned = new Set([...state.missing.sinceMs.keys()].filter((id) => !missingIds.has(id)));
+  if (returned.size === 0 || !state.isSubscribed || !state.config.reconcilesOnConnect) return;
+  if (state.missing.sinceMs.size - missingIds.size >= minMassReturn) state.reconcilesFromMs = nowMs + massReturnPauseMs;
+  for (const id of returned) state.returnedAgents.add(id);
+  const launches = state.instances.launching().filter(({ agent }) => agent && returned.has(agent.agentId));
+  reconcileInstances(turn, launches.slice(0, tasksPerReconcile));
+  scheduleReturnedAgents(turn);
+}
+
+export function reconcileReturnedAgents(turn: Turn): void {
+  const { returnedAgents, instances, isSubscribed } = turn.state;
+  if (!isSubscribed) return; // The next subscription reconciles all tasks.
+  let slice: readonly Instance[] = [];
+  for (const id of returnedAgents) {
+    if (slice.length >= tasksPerReconcile) break;
+    returnedAgents.delete(id);
+    slice = slice.concat(instances.onAgent(id));
+  }
+  reconcileInstances(turn, slice.filter(hasLiveTask));
+  if (returnedAgents.size > 0) scheduleReturnedAgents(turn);
+}
+
+function scheduleReturnedAgents(turn: Turn): void {
+  const atMs = Math.max(turn.nowMs, turn.state.reconcilesFromMs) + callIntervalMs;
+  setTimer(turn, "reconcile-returned", atMs, { kind: "reconcile", scope: "returnedAgents" });
 }
 
 /** Reconciles unconfirmed launches, which may have been lost in a disconnect or a restart of Marathon. */

@@ -109,6 +109,10 @@ export interface MarathonState {
   readonly unsettledApps: Set<string>;
   /** While a reconciliation is in progress, the instances that it has not reached yet. */
   unreconciled: Iterator<Instance> | undefined;
+  /** The IDs of the agents that were missing, and whose tasks have not been reconciled since. */
+  readonly returnedAgents: Set<string>;
+  /** Reconciliation waits until this time, because the master is busy with returning agents. */
+  reconcilesFromMs: number;
   usedLaunchTokens: number;
   isSubscribed: boolean;
   missing: MissingAgents;

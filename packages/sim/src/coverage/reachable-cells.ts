@@ -228,7 +228,11 @@ export const machines: Readonly<Record<string, Machine>> = {
         "networkChanged imagesChanged",
         "randomly drawn clusters have no cluster network and no artifact store",
       ),
-      rule("ScaleApplication|RestartApplication|StopApplication", "missingAgentsListed", "Marathon only displays this list"),
+      rule(
+        "ScaleApplication|RestartApplication|StopApplication",
+        "missingAgentsListed",
+        "the simulator does not poll for this list",
+      ),
       rule(
         "ScaleApplication|RestartApplication|StopApplication",
         "autoscaleDecisions autoscaleRound usageMeasured",
