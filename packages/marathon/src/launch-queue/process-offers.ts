@@ -30,6 +30,7 @@ import { launchReplacements } from "./launch-replacements.ts";
 import { launchSpread } from "./launch-spread.ts";
 import { launchableApps, launchSpecs, isUnblocked } from "./launchable-apps.ts";
 import { matchContextOf, recordMismatch } from "./match-context.ts";
+import { maxQueuedOffers, offerPauseMs } from "./offer-backlog.ts";
 import { isForOtherRole, skipIfTooSmall } from "./skip-small-offers.ts";
 import {
   appIdOfKey,
@@ -54,8 +55,6 @@ import { noteGrowth } from "./waiting-requests.ts";
 const maxAttemptsPerStep = 1_000;
 /** Skipping an app takes about as long as this many failed match attempts. */
 const attemptsPerSkip = 0.1;
-/** The capacity of the offer queue, like Marathon's --max_queued_offers. Further offers are declined without matching. */
-const maxQueuedOffers = 1_024;
 /**
  * The duration of the decline filter for a watched role. Such a role has nothing to launch, and receives offers only to discover
  * new agents. The filter does not apply to new agents, or to agents that have more free resources than in the declined offer. With
@@ -77,11 +76,11 @@ export function addOffers(turn: Turn, offers: readonly Offer[]): void {
     if (state.evacuations.has(offer.agent_id.value)) evacuated.push(offer);
     else if (state.offers.size < maxQueuedOffers) {
       state.offers.set(offer.id.value, offer);
-      state.matchProgress.add(offer);
+      state.matchProgress.add(offer, turn.nowMs);
     } else surplus.push(offer);
   }
   decline(turn, evacuated, state.config.declineOfferDurationMs);
-  decline(turn, surplus, undefined);
+  decline(turn, surplus, offerPauseMs(turn));
   if (surplus.length > 0) extendDiscovery(turn);
 }
 

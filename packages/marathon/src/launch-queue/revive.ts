@@ -8,6 +8,7 @@ import { roleOffers } from "../state/spread-state.ts";
 import { setTimer, type Turn } from "../turn.ts";
 import { cleanupRoles, frameworkInfo, rolesOnEveryAgent, wantedRoles } from "./framework-info.ts";
 import { mayLaunch } from "./launchable-apps.ts";
+import { offerPauseMs } from "./offer-backlog.ts";
 import { settleRequests } from "./send-requests.ts";
 
 /** Called after every event that may have changed the launch queue. */
@@ -85,7 +86,9 @@ function flushRevive(turn: Turn): void {
   const { config, revive, spread } = turn.state;
   if (revive.due.size === 0) return;
   const isHolding = [...revive.due].some((role) => spread.roles.get(role)?.holdUntilMs !== undefined);
-  const earliestMs = revive.lastAtMs + Math.min(config.minReviveOffersIntervalMs, isHolding ? earlyReviveIntervalMs : Infinity);
+  const wasIdle = [...revive.due].some((role) => revive.suppressed.has(role));
+  const intervalMs = Math.max(config.minReviveOffersIntervalMs, wasIdle ? 0 : (offerPauseMs(turn) ?? 0));
+  const earliestMs = revive.lastAtMs + Math.min(intervalMs, isHolding ? earlyReviveIntervalMs : Infinity);
   if (turn.nowMs < earliestMs) {
     setTimer(turn, "revive", earliestMs, { kind: "revive" });
     return;

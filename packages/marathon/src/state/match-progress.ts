@@ -7,6 +7,7 @@ import type { Offer } from "@mesolite/wire";
  */
 export class MatchProgress {
   readonly #positions = new WeakMap<Offer, number>();
+  readonly #queuedAtMs = new WeakMap<Offer, number>();
   /** The position of the last matched offer, by definition key. */
   readonly #matchedUpTo = new Map<string, number>();
   #lastPosition = 0;
@@ -14,8 +15,13 @@ export class MatchProgress {
   awaitsNextBatch = false;
 
   /** Called when an offer is added to the queue. */
-  add(offer: Offer): void {
+  add(offer: Offer, nowMs: number): void {
     this.#positions.set(offer, ++this.#lastPosition);
+    this.#queuedAtMs.set(offer, nowMs);
+  }
+
+  waitedMs(offer: Offer, nowMs: number): number {
+    return nowMs - (this.#queuedAtMs.get(offer) ?? nowMs);
   }
 
   isMatched(key: string, offer: Offer): boolean {

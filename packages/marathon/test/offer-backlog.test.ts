@@ -1,0 +1,22 @@
+import { expect, it } from "vitest";
+import { cluster } from "./cluster.ts";
+import { sleepApp } from "./fake-cluster.ts";
+
+it("requests offers less often while a full queue of offers is matched slowly", () => {
+  const c = cluster(1_100);
+  c.http("POST", "/v2/apps", sleepApp("/a", 200));
+  c.offerFree();
+  const sent = (type: string) => c.calls.filter((call) => call.type === type);
+  expect(sent("DECLINE").map(({ decline }) => decline?.filters)).toEqual([undefined]);
+  // No timer fires, so the next batch is not matched.
+  c.nowMs += 40_000;
+  c.offerFree();
+  expect(sent("DECLINE").at(-1)?.decline?.filters).toEqual({ refuse_seconds: 20 });
+  c.http("POST", "/v2/apps", sleepApp("/b"));
+  const revives = sent("REVIVE").length;
+  c.nowMs += 6_000;
+  c.http("POST", "/v2/apps", sleepApp("/c", 1, { constraints: [["hostname", "IS", c.agents.at(-1)?.hostname]] }));
+  expect(sent("REVIVE")).toHaveLength(revives);
+  c.advance(12_000);
+  expect(["/a", "/b", "/c"].map((id) => c.running(id).length)).toEqual([200, 1, 1]);
+});
