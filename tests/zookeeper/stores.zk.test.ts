@@ -4,7 +4,7 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { describe, expect, test } from "vitest";
+import { describe, expect, test, vi } from "vitest";
 import { openZkStore, storeContract } from "@mesolite/coordination";
 import { creatorAcl, readAcl, ZooKeeper } from "@mesolite/zookeeper";
 import { eventually } from "../support/eventually.ts";
@@ -54,6 +54,20 @@ describe("the store contract", () => {
       });
     });
   }
+});
+
+test("a store that is read in batches returns each value under its key, including a value in parts", async () => {
+  const ours = await stableLeader(newGroup());
+  const values = new Map(Array.from({ length: 5_000 }, (_, i) => [`key/${i}`, `value ${i}`]));
+  values.set("large", randomBytes(1_000_000).toString("base64"));
+  const store = await ours.open();
+  await store.load();
+  await store.commit([...values].map(([key, value]) => ({ key, value: bytes(value) })));
+  const getData = vi.spyOn(ours.sessions.client, "getData");
+  const loaded = await store.load();
+  expect([...values.keys()].filter((key) => text(loaded.get(key)) !== values.get(key))).toEqual([]);
+  expect(getData.mock.calls.length).toBeLessThan(1_000);
+  await expect(ours.sessions.client.multiRead(["/", "/absent"])).rejects.toMatchObject({ code: "NoNode", path: "/absent" });
 });
 
 test("the error for a root that another user owns names the node and the user", async () => {

@@ -20,7 +20,7 @@ export {
 export { encodeEmptySnapshot } from "./protocol/empty-snapshot.ts";
 export type { SessionKey } from "./protocol/handshake.ts";
 export { type CreateMode, permission } from "./protocol/numbers.ts";
-export type { ChangeResult } from "./protocol/operation.ts";
+export type { ChangeResult, NodeData } from "./protocol/operation.ts";
 export type { Stat } from "./protocol/stat.ts";
 export type { NodeEventKind, WatchEvent } from "./protocol/watch-event.ts";
 export type { SaslLogin } from "./sasl/digest-md5.ts";

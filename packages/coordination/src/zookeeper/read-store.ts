@@ -1,16 +1,20 @@
 import { posix } from "node:path";
+import { must } from "@mesolite/base";
 import type { ZooKeeper } from "@mesolite/zookeeper";
 import { StoreError } from "../interfaces.ts";
 import { type FencedWriter, isCausedBy } from "./fenced-writer.ts";
+import { NodeReader } from "./node-reader.ts";
 import { pooled } from "./pooled.ts";
 import { bucketNames, keyOf, privateMark, writesPath, zkStoreNames } from "./store-layout.ts";
-import { decodeValue } from "./stored-value.ts";
+import { decodeValue, plainValue } from "./stored-value.ts";
 import type { KnownNodes } from "./plan-changes.ts";
 import type { ZkSessions } from "./zk-sessions.ts";
 
 /** The number of nodes per multi. It is small, so that a ping does not wait long behind a multi on a busy server. */
 const nodesPerMulti = 32;
-const bucketsPerRound = 16;
+const maxBucketsPerRound = 16;
+/** Indexing this many nodes takes a few milliseconds. */
+const nodesPerRound = 4_000;
 
 /** Creates the nodes that every store has. They hold no state, so the write needs no leadership check. */
 export async function createLayout(writer: FencedWriter, client: ZooKeeper, root: string, sessions: ZkSessions): Promise<void> {
@@ -42,21 +46,23 @@ export async function readBuckets(
   known: KnownNodes,
 ): Promise<Map<string, Uint8Array>> {
   const contents = new Map<string, Uint8Array>();
-  // A few buckets at a time, so that no single step handles the names of a whole large store.
-  for (let first = 0; first < bucketNames.length; first += bucketsPerRound) {
-    const lists = await pooled(bucketNames.slice(first, first + bucketsPerRound), client, async (bucket) => {
+  const reader = new NodeReader(writer, client);
+  const remaining = [...bucketNames];
+  // A few buckets at a time, so that no single step handles the names of a whole large store. All buckets have a similar size.
+  for (let count = 1; remaining.length > 0;) {
+    const lists = await pooled(remaining.splice(0, count), client, async (bucket) => {
       const names = await writer.retry(() => client.getChildren(`${root}/${bucket}`));
       return names.map((name) => ({ key: keyOf(name), path: `${root}/${bucket}/${name}` }));
     });
-    const entries = await pooled(lists.flat(), client, async ({ key, path }) => {
-      const { data, stat } = await writer.retry(() => client.getData(path));
-      const value = await decodeValue(path, data, async () =>
-        Buffer.concat(await readParts(writer, client, path, stat.numChildren)),
-      );
-      known.set(key, stat.numChildren);
-      return [key, value] as const;
-    });
-    for (const [key, value] of entries) contents.set(key, value);
+    const listed = lists.flat();
+    const nodes = await reader.read(listed.map(({ path }) => path));
+    for (const [i, { key, path }] of listed.entries()) {
+      const { data, numChildren } = must(nodes[i], "a node for each path");
+      const joinParts = async (): Promise<Uint8Array> => Buffer.concat(await readParts(writer, client, path, numChildren));
+      contents.set(key, plainValue(data) ?? (await decodeValue(path, data, joinParts)));
+      known.set(key, numChildren);
+    }
+    count = Math.min(maxBucketsPerRound, Math.ceil((count * nodesPerRound) / (listed.length + 1)));
   }
   return contents;
 }

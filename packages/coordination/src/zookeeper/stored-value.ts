@@ -36,6 +36,11 @@ export async function encodeValue(key: string, value: Uint8Array): Promise<Store
   return { head: Uint8Array.of(form.partsDeflated), parts: split(bytes) };
 }
 
+/** Returns the value if it needs neither decompression nor further reads. */
+export function plainValue(head: Uint8Array): Uint8Array | undefined {
+  return head[0] === form.plain ? head.subarray(1) : undefined;
+}
+
 /** @param readParts reads the children in order */
 export async function decodeValue(path: string, head: Uint8Array, readParts: () => Promise<Uint8Array>): Promise<Uint8Array> {
   const body = head.subarray(1);

@@ -47,6 +47,22 @@ test("a large state and a burst of commits never queue more than a second of wor
   expect(server.maxBacklog * server.frameDelayMs).toBeLessThan(1_000);
 });
 
+test("a large store is read in batches, or node by node if the server rejects them", async () => {
+  const server = await startServer();
+  const puts = Array.from({ length: 5_000 }, (_, i) => put(`key-${i}`));
+  await lead(server, "", (store) => store.commit(puts));
+  // A server older than 3.6 closes the connection.
+  for (const fault of [undefined, "requestLost"] as const) {
+    let singleReads = 0;
+    server.onRequest = ({ kind }) => {
+      if (kind === "getData") singleReads++;
+      return kind === "multiRead" ? fault : undefined;
+    };
+    await lead(server, "", (_, loaded) => expect(loaded).toBe(puts.length));
+    expect(singleReads > puts.length / 5).toBe(fault !== undefined);
+  }
+});
+
 describe("with a password", () => {
   const login = "marathon:sesame@";
   /** This value is split across several nodes, and its commit needs an intent. */

@@ -194,6 +194,15 @@ export class ZooKeeper {
     return this.#submit({ kind: "getData", path: this.#chroot.toServer(path), watch: !!options.watch }, options);
   }
 
+  /**
+   * Reads several nodes in one request, and fails if any of them cannot be read. A server older than 3.6 rejects the request and
+   * closes the connection.
+   */
+  async multiRead(paths: readonly string[], options: RequestOptions = {}): Promise<Answers["multiRead"]> {
+    if (paths.length === 0) return [];
+    return this.#submit({ kind: "multiRead", paths: paths.map((path) => this.#chroot.toServer(path)) }, options);
+  }
+
   async setData(path: string, data: Uint8Array, version = anyVersion, options: RequestOptions = {}): Promise<Stat> {
     return this.#submit({ kind: "setData", path: this.#chroot.toServer(path), data, version }, options);
   }

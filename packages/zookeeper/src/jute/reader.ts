@@ -24,6 +24,10 @@ export class JuteReader {
     return this.#bytes.readBigInt64BE(this.#take(8, "a long"));
   }
 
+  skip(bytes: number): void {
+    this.#take(bytes, "a record");
+  }
+
   bool(): boolean {
     return this.#bytes[this.#take(1, "a boolean")] !== 0;
   }

@@ -3,8 +3,8 @@ import { ZooKeeperError, errorCodeOf } from "../errors.ts";
 import { JuteError, type JuteReader } from "../jute/reader.ts";
 import { readAclList } from "./acl.ts";
 import { opCode } from "./numbers.ts";
-import { pathOf, type Answer, type ChangeResult, type Operation } from "./operation.ts";
-import { readStat } from "./stat.ts";
+import { pathOf, type Answer, type ChangeResult, type NodeData, type Operation } from "./operation.ts";
+import { readChildCount, readStat } from "./stat.ts";
 
 export interface ReplyHeader {
   readonly xid: number;
@@ -35,7 +35,7 @@ export function decodeAnswer(operation: Operation, err: number, reader: JuteRead
   return decodeBody(operation, reader);
 }
 
-function decodeBody(operation: Operation, reader: JuteReader): Answer {
+function decodeBody(operation: Operation, reader: JuteReader): Answer | ZooKeeperError {
   switch (operation.kind) {
     case "create":
       return reader.text();
@@ -58,6 +58,8 @@ function decodeBody(operation: Operation, reader: JuteReader): Answer {
       return undefined;
     case "multi":
       return [];
+    case "multiRead":
+      return decodeMultiRead(operation.paths, reader);
     default:
       return unreachable(operation);
   }
@@ -80,6 +82,19 @@ function decodeMulti(operation: Extract<Operation, { kind: "multi" }>, reader: J
   if (!change) return serverError(errors.find((err) => err !== 0) ?? runtimeInconsistency, "multi", undefined);
   const code = errors[index] ?? runtimeInconsistency;
   return serverError(code, `change ${index} of a multi (${change.kind})`, change.path, index);
+}
+
+function decodeMultiRead(paths: readonly string[], reader: JuteReader): Answer | ZooKeeperError {
+  const nodes: NodeData[] = [];
+  for (const path of paths) {
+    const type = reader.int();
+    if (reader.bool()) throw new JuteError(`a multiRead response has ${nodes.length} of ${paths.length} results`);
+    reader.int();
+    if (type === opCode.error) return serverError(reader.int(), "multiRead", path, nodes.length);
+    if (type !== opCode.getData) throw new JuteError(`unknown result type ${type} in a multiRead response`);
+    nodes.push({ data: reader.buffer(), numChildren: readChildCount(reader) });
+  }
+  return nodes;
 }
 
 function readChangeResult(type: number, reader: JuteReader): ChangeResult {

@@ -16,6 +16,7 @@ export function stampXid(request: Buffer, xid: number): void {
 /** Estimates the frame size for the initial buffer, with an allowance for everything other than the path and data. */
 function sizeHint(operation: Operation): number {
   if (operation.kind === "create" || operation.kind === "setData") return 128 + operation.path.length + operation.data.length;
+  if (operation.kind === "multiRead") return 128 * operation.paths.length + 64;
   return operation.kind === "multi" ? 128 * operation.changes.length + 64 : 64;
 }
 
@@ -40,6 +41,12 @@ function writeBody(writer: JuteWriter, operation: Operation): void {
       return writer.int(operation.version);
     case "multi":
       return writeMulti(writer, operation.changes);
+    case "multiRead":
+      for (const path of operation.paths) {
+        writeMultiHeader(writer, opCode.getData, false);
+        writeBody(writer, { kind: "getData", path, watch: false });
+      }
+      return writeMultiHeader(writer, -1, true);
     case "reconfig":
       writer.int(-1); // No joining servers.
       writer.int(-1); // No leaving servers.

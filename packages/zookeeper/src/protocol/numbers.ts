@@ -16,6 +16,7 @@ export const opCode = {
   check: 13,
   multi: 14,
   reconfig: 16,
+  multiRead: 22,
   auth: 100,
   setWatches: 101,
   sasl: 102,

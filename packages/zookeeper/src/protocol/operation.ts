@@ -27,6 +27,7 @@ export type Operation =
   | { readonly kind: "setAcl"; readonly path: string; readonly acl: readonly Acl[]; readonly version: number }
   | { readonly kind: "sync"; readonly path: string }
   | { readonly kind: "multi"; readonly changes: readonly Change[] }
+  | { readonly kind: "multiRead"; readonly paths: readonly string[] }
   /** `members` lists all servers of the new configuration, separated by commas. A `version` of -1 matches any version. */
   | { readonly kind: "reconfig"; readonly members: string; readonly version: bigint }
   | { readonly kind: "closeSession" };
@@ -37,6 +38,12 @@ export type ChangeResult =
   | { readonly kind: "delete" }
   | { readonly kind: "setData"; readonly stat: Stat }
   | { readonly kind: "check" };
+
+/** One node in the result of a multiRead. */
+export interface NodeData {
+  readonly data: Uint8Array;
+  readonly numChildren: number;
+}
 
 /** The result type of each kind of operation. */
 export interface Answers {
@@ -53,6 +60,7 @@ export interface Answers {
   readonly setAcl: Stat;
   readonly sync: undefined;
   readonly multi: readonly ChangeResult[];
+  readonly multiRead: readonly NodeData[];
   /** The new content of /zookeeper/config. */
   readonly reconfig: Answers["getData"];
   readonly closeSession: undefined;
@@ -60,7 +68,15 @@ export interface Answers {
 
 export type Answer = Answers[keyof Answers];
 
-const reads: ReadonlySet<Operation["kind"]> = new Set(["exists", "getData", "getChildren", "getChildren2", "getAcl", "sync"]);
+const reads: ReadonlySet<Operation["kind"]> = new Set([
+  "exists",
+  "getData",
+  "getChildren",
+  "getChildren2",
+  "getAcl",
+  "sync",
+  "multiRead",
+]);
 
 /** Whether the operation changes nothing, so that it can be retried if its response is lost. */
 export function isRead(operation: Operation): boolean {

@@ -38,6 +38,14 @@ export function writeStat(writer: JuteWriter, stat: Stat): void {
   writer.long(stat.pzxid);
 }
 
+/** Reads a Stat and returns its `numChildren`. Decoding the 64-bit fields would take longer than copying a small node. */
+export function readChildCount(reader: JuteReader): number {
+  reader.skip(56);
+  const numChildren = reader.int();
+  reader.skip(8);
+  return numChildren;
+}
+
 export function readStat(reader: JuteReader): Stat {
   return {
     czxid: reader.long(),

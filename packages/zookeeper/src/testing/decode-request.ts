@@ -2,7 +2,7 @@ import { JuteError, JuteReader } from "../jute/reader.ts";
 import { readAclList } from "../protocol/acl.ts";
 import type { ConnectRequest } from "../protocol/handshake.ts";
 import { createFlags, opCode, type CreateMode } from "../protocol/numbers.ts";
-import type { Change, Operation } from "../protocol/operation.ts";
+import { type Change, type Operation, pathOf } from "../protocol/operation.ts";
 
 /** A packet that a client sends after the handshake. */
 export type ClientPacket =
@@ -62,7 +62,9 @@ function decodeOperation(type: number, reader: JuteReader): Operation {
     case opCode.sync:
       return { kind: "sync", path: reader.text() };
     case opCode.multi:
-      return { kind: "multi", changes: decodeChanges(reader) };
+      return { kind: "multi", changes: decodeMulti(reader, decodeChange) };
+    case opCode.multiRead:
+      return { kind: "multiRead", paths: decodeMulti(reader, decodeOperation).flatMap((read) => pathOf(read) ?? []) };
     case opCode.reconfig:
       reader.buffer();
       reader.buffer();
@@ -77,14 +79,14 @@ function decodeOperation(type: number, reader: JuteReader): Operation {
   }
 }
 
-function decodeChanges(reader: JuteReader): Change[] {
-  const changes: Change[] = [];
+function decodeMulti<T>(reader: JuteReader, decode: (type: number, reader: JuteReader) => T): T[] {
+  const parts: T[] = [];
   for (;;) {
     const type = reader.int();
     const done = reader.bool();
     reader.int();
-    if (done) return changes;
-    changes.push(decodeChange(type, reader));
+    if (done) return parts;
+    parts.push(decode(type, reader));
   }
 }
 

@@ -12,7 +12,10 @@ const eventNumbers: Record<NodeEventKind, number> = { created: 1, deleted: 2, da
 const syncConnected = 3;
 
 /** A result together with the kind of its operation. */
-export type Reply = { readonly [K in Operation["kind"]]: { readonly kind: K; readonly answer: Answers[K] } }[Operation["kind"]];
+export type Reply = { readonly [K in Operation["kind"]]: { readonly kind: K; readonly answer: Sent[K] } }[Operation["kind"]];
+
+/** A multiRead has a whole node or an error number for each path. */
+type Sent = Omit<Answers, "multiRead"> & { readonly multiRead: readonly (Answers["getData"] | number)[] };
 
 export function encodeConnectReply(reply: ConnectReply): Buffer {
   const writer = new JuteWriter(64);
@@ -87,6 +90,9 @@ function writeAnswer(writer: JuteWriter, reply: Reply): void {
     case "multi":
       for (const result of reply.answer) writeChangeResult(writer, result);
       return writeMultiHeader(writer, -1, true, -1);
+    case "multiRead":
+      for (const result of reply.answer) writeReadResult(writer, result);
+      return writeMultiHeader(writer, -1, true, -1);
     case "delete":
     case "sync":
     case "closeSession":
@@ -94,6 +100,15 @@ function writeAnswer(writer: JuteWriter, reply: Reply): void {
     default:
       return unreachable(reply);
   }
+}
+
+function writeReadResult(writer: JuteWriter, result: Answers["getData"] | number): void {
+  if (typeof result === "number") {
+    writeMultiHeader(writer, opCode.error, false, result);
+    return writer.int(result);
+  }
+  writeMultiHeader(writer, opCode.getData, false, 0);
+  writeAnswer(writer, { kind: "getData", answer: result });
 }
 
 function writeChangeResult(writer: JuteWriter, result: ChangeResult): void {

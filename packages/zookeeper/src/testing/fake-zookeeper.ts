@@ -195,6 +195,10 @@ export class FakeZooKeeper {
         if ("refused" in stat) return refuse(stat.refused);
         return void peer.socket.write(encodeReply(xid, this.tree.zxid, { kind: "setAcl", answer: stat }));
       }
+      case "multiRead": {
+        const answer = operation.paths.map((path) => this.tree.get(path) ?? refusal.noNode);
+        return void peer.socket.write(encodeReply(xid, this.tree.zxid, { kind: "multiRead", answer }));
+      }
       case "sync":
         return void peer.socket.write(encodeReply(xid, this.tree.zxid, { kind: "sync", answer: undefined }));
       case "reconfig":
