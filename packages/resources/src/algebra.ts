@@ -1,4 +1,4 @@
-import type { Resource, Resources } from "./types.ts";
+import type { Range, Resource, Resources } from "./types.ts";
 import { isAddable, isSubtractable, resourceEqual } from "./identity.ts";
 import { addRanges, rangesContain, subtractRanges } from "./ranges.ts";
 import { fromMillis, toMillis } from "./scalar.ts";
@@ -53,8 +53,31 @@ function keyOf({ name, reservations, disk }: Resource): string {
 /** The sum of any number of lists. */
 export function sumResources(lists: Iterable<Resources>): Resources {
   const result: Resource[] = [];
-  for (const list of lists) for (const resource of list) addTo(result, resource);
-  return result.slice(); // Copy the array to save memory. An array that has grown keeps 16 spare slots, and there is one such array per task.
+  /** For each entry of `result`, the later resources of its kind. */
+  const addends: (Resource[] | undefined)[] = [];
+  for (const list of lists) {
+    for (const resource of list) {
+      if (isEmptyResource(resource)) continue;
+      const index = result.findIndex((first) => isAddable(first, resource));
+      if (index < 0) result.push(resource);
+      else (addends[index] ??= []).push(resource);
+    }
+  }
+  // The copy also saves memory. An array that has grown keeps 16 spare slots, and there is one such array per task.
+  return result.map((first, index) => addAmounts(first, addends[index]));
+}
+
+/** Adds resources of one kind without intermediate sums, which would copy a list of ports once for each task. */
+function addAmounts(first: Resource, others: Resources | undefined): Resource {
+  if (!others) return first;
+  if (first.type === "SCALAR") {
+    const millis = others.reduce((sum, { scalar }) => sum + toMillis(scalar?.value ?? 0), toMillis(first.scalar?.value ?? 0));
+    return withScalarMillis(first, millis);
+  }
+  if (first.type !== "RANGES") return others.reduce(addAmount, first);
+  const more: Range[] = [];
+  for (const { ranges } of others) for (const range of ranges?.range ?? []) more.push(range);
+  return { ...first, ranges: { range: addRanges(first.ranges?.range ?? [], more) } };
 }
 
 function addTo(result: Resource[], resource: Resource): void {

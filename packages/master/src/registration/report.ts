@@ -118,9 +118,24 @@ export function importCompletedTasks(turn: Turn, message: internal.ReregisterSla
  * Frameworks on such an agent have only one role, so that role is used.
  */
 function reportedTask(task: Task, framework: FrameworkRecord): TaskRecord {
-  const { state, statuses = [], status_update_state, status_update_uuid, ...rest } = task;
+  const { state, statuses = [], status_update_state, status_update_uuid } = task;
   const resources = sumResources([ofRole(framework, task.resources)]);
-  const definition: TaskDefinition = { ...rest, resources };
+  // The fields are listed, because a rest pattern is many times slower and a failover reports every task.
+  const definition = {
+    name: task.name,
+    task_id: task.task_id,
+    framework_id: task.framework_id,
+    executor_id: task.executor_id,
+    agent_id: task.agent_id,
+    resources,
+    labels: task.labels,
+    discovery: task.discovery,
+    container: task.container,
+    health_check: task.health_check,
+    kill_policy: task.kill_policy,
+    user: task.user,
+    limits: task.limits,
+  } satisfies { [Field in keyof Required<TaskDefinition>]: TaskDefinition[Field] };
   return {
     id: task.task_id.value,
     frameworkId: framework.id,

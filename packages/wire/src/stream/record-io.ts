@@ -1,13 +1,12 @@
 // RecordIO: `<length in decimal>\n<that many bytes>`, over and over. The framing of all event streams of the v1 APIs.
 import { WireError } from "../codec/wire-error.ts";
-import { encodeUtf8 } from "../codec/text-codec.ts";
 import { ByteQueue } from "./byte-queue.ts";
 
 /** One record with its header. */
 export function encodeRecord(record: Uint8Array): Uint8Array<ArrayBuffer> {
-  const header = encodeUtf8(`${record.length}\n`);
+  const header = `${record.length}\n`;
   const framed = new Uint8Array(header.length + record.length);
-  framed.set(header);
+  for (let i = 0; i < header.length; i++) framed[i] = header.charCodeAt(i);
   framed.set(record, header.length);
   return framed;
 }
