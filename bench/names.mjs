@@ -25,6 +25,7 @@ export const names = [
   "compose",
   "idle-machine",
   "million",
+  "large-cluster",
   "ui",
   "peers",
 ];

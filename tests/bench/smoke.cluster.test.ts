@@ -8,6 +8,7 @@ import { repository, runProgram } from "../support/program.ts";
 const needs: Record<string, Parameters<typeof need>[1][]> = {
   compose: ["docker", "zookeeper", "cgroupV1", "netns", "busybox", "redis", "micromamba"],
   "idle-machine": ["zookeeper", "cgroupV1", "netns"],
+  "large-cluster": ["zookeeper", "cgroupV1", "netns"],
   million: ["zookeeper"],
   neighbours: ["root", "cgroupV1"],
   peers: ["docker", "zookeeper", "cgroupV1", "netns", "busybox"],
