@@ -39,6 +39,11 @@ export function meetsConstraint(constraint: readonly string[], place: Place, pla
   }
 }
 
+/** Whether the result of a constraint can depend on the placed instances. Listing them for each launch takes quadratic time. */
+export function dependsOnPlaced([, operator]: readonly string[]): boolean {
+  return operator !== "LIKE" && operator !== "UNLIKE" && operator !== "IS";
+}
+
 /** In a cluster from `mesolite init`, a host name is an IP address, and users know the machine by its name. */
 function namesOf(place: Place, field: string, found: string): string[] {
   const isAddress = (field === "hostname" || field === "@hostname") && /^[\d.]+$|:/.test(found);

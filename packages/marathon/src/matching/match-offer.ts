@@ -9,7 +9,7 @@ import type { App, PersistentVolume } from "../runspec/app/app.ts";
 import { hasNamedVolumes, volumeNamesOf } from "../runspec/app/named-mounts.ts";
 import { isResident, reservedMiB } from "../runspec/app/resident.ts";
 import { constraintValue, constraintValueOfInstance, placeOfOffer, type Place } from "./constraint-value.ts";
-import { meetsConstraint } from "./constraints.ts";
+import { dependsOnPlaced, meetsConstraint } from "./constraints.ts";
 import { type DiskPlace, matchDisks } from "./disk-match.ts";
 import { growthShortfalls } from "./growth-shortfalls.ts";
 import { networkMismatches } from "./network-mismatches.ts";
@@ -173,7 +173,8 @@ export function constraintMismatches(
   homeRegion: string | undefined,
 ): Mismatch[] {
   const failed = app.constraints.filter((constraint) => {
-    const values = placed.map((instance) => constraintValueOfInstance(instance, constraint[0] ?? ""));
+    const others = dependsOnPlaced(constraint) ? placed : [];
+    const values = others.map((instance) => constraintValueOfInstance(instance, constraint[0] ?? ""));
     return !meetsConstraint(constraint, place, values);
   });
   const namesRegion = app.constraints.some(([field]) => field === "@region");
