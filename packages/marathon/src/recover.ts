@@ -43,7 +43,7 @@ import type { StoredRecords } from "./stored-records.ts";
 export function recoverState(
   config: MarathonConfig,
   seed: number,
-  { store, keys, instances }: StoredRecords,
+  { store, keys, instances, endpoints }: StoredRecords,
   nowMs: number,
 ): MarathonState {
   const read = (key: string): unknown => {
@@ -118,7 +118,7 @@ export function recoverState(
     unknownFields: new Map(all<UnknownFields>("unknown-fields/").map((fields) => [fields.appId, fields])),
     health: newHealthState(),
     kills: newKillState(),
-    services: newServiceState(all(storeKeys.watcher("")), all(storeKeys.endpoint(""))),
+    services: newServiceState(all(storeKeys.watcher("")), endpoints),
     revive: newReviveState(),
     requests: newRequestState(),
     agents: newKnownAgents(),

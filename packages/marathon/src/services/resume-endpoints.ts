@@ -1,16 +1,24 @@
 import { deleteRecord } from "../endpoints/endpoint-records.ts";
 import { requestKill } from "../instances/kill-service.ts";
-import { hasLiveTask } from "../model/instance.ts";
+import { hasLiveTask, type Instance } from "../model/instance.ts";
 import { resumeReadiness } from "../probes/readiness-checks.ts";
+import type { EndpointRecord } from "../state/service-state.ts";
 import type { Turn } from "../turn.ts";
 
 /** Resumes the readiness checks and kills of the previous leader. Each drain gets its full `drainSeconds` again. */
 export function resumeEndpoints(turn: Turn): void {
   const { services, instances } = turn.state;
-  for (const { instanceId, taskId, isKillRequested } of [...services.records.values()]) {
+  // A record can outlive its task if an older release, which does not know the records, has been the leader in between.
+  const instanceOf = ({ instanceId, taskId }: EndpointRecord): Instance | undefined => {
     const instance = instances.get(instanceId);
-    // A record can outlive its task if an older release, which does not know the records, has been the leader in between.
-    if (instance?.task?.id !== taskId || !hasLiveTask(instance)) deleteRecord(turn, instanceId);
+    return instance?.task?.id === taskId && hasLiveTask(instance) ? instance : undefined;
+  };
+  const pending = [...services.records.values()].filter((one) => one.isKillRequested || one.pendingReadiness || !instanceOf(one));
+  // The effects must not depend on the order in which the store returns its keys.
+  for (const record of pending.sort((a, b) => (a.instanceId < b.instanceId ? -1 : 1))) {
+    const { instanceId, isKillRequested } = record;
+    const instance = instanceOf(record);
+    if (!instance) deleteRecord(turn, instanceId);
     else if (isKillRequested) requestKill(turn, instanceId);
     else if (instance.condition === "Running") resumeReadiness(turn, instance);
   }

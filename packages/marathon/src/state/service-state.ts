@@ -66,10 +66,10 @@ export interface Weights {
   readonly previous: number;
 }
 
-export function newServiceState(watchers: readonly IdentifiedWatcher[], records: readonly EndpointRecord[]): ServiceState {
+export function newServiceState(watchers: readonly IdentifiedWatcher[], records: Map<string, EndpointRecord>): ServiceState {
   return {
     watchers: new Map(watchers.map((identity) => [identity.id, { identity, isConnected: false, revision: 0 }])),
-    records: new Map(records.map((record) => [record.instanceId, record])),
+    records,
     phase: "idle",
     claimIndexing: undefined,
     hasReleasedDrains: false,
