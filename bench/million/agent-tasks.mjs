@@ -73,6 +73,7 @@ export function register(agent) {
 
 function report(agent, { framework_id, task_id, agent_id }, state, healthy) {
   const common = { agent_id, timestamp: Date.now() / 1000, uuid: randomBytes(16) };
+  common.uuid[6] = 0x40; // Version 4, which the master checks if a later update has overtaken the acknowledgement.
   const status = { ...common, task_id, state, source: "SOURCE_EXECUTOR" };
   if (healthy) Object.assign(status, { healthy, reason: "REASON_TASK_HEALTH_CHECK_STATUS_UPDATED" });
   send(agent, "StatusUpdateMessage", { update: { ...common, framework_id, status }, pid: pidOf(agent) });
