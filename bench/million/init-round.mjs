@@ -11,7 +11,7 @@ const agentCount = Number(process.argv[3]);
 const instances = agentCount * 100;
 const machines = new Set();
 const figures = [];
-const until = (probe, pollIntervalMs = 500) => eventually(probe, machines, 900_000, pollIntervalMs);
+const until = (probe, pollIntervalMs = 500) => eventually(probe, machines, 1_800_000, pollIntervalMs);
 
 const first = await startMachine("init");
 const access = {
@@ -22,9 +22,8 @@ const token = /sudo mesolite join (\S+)/.exec(first.output())[1];
 await startMachine("join", token);
 const agents = await startTlsAgents(agentCount, await startMachine("join", token));
 let leader;
-await until(followLeader);
-await until(async () => agents.count(({ isRegistered }) => isRegistered) === agentCount);
 setInterval(() => void followLeader().catch(() => {}), 500);
+await until(async () => agents.count(({ isRegistered }) => isRegistered) === agentCount);
 
 let startMs = performance.now();
 for (let i = 0; i < instances / 1_000; i++) await deploy(`/app-${i}`, 1_000);
