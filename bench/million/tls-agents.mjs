@@ -47,7 +47,7 @@ function reconnect(agent, options) {
 
 function schedule(agent, minMs, maxMs, action) {
   clearTimeout(agent.timer);
-  agent.timer = setTimeout(action, minMs + Math.random() * (maxMs - minMs));
+  agent.timer = setTimeout(() => action(), minMs + Math.random() * (maxMs - minMs));
 }
 
 function authenticate(agent, attempt) {
