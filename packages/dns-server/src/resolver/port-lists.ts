@@ -43,7 +43,8 @@ export class PortLists {
   }
 
   #schedule(): void {
-    this.#timer ??= setTimeout(() => void (this.#writing = this.#writing.then(() => this.#write())), delayMs).unref();
+    if (this.#timer) return;
+    this.#timer = setTimeout(() => void (this.#writing = this.#writing.then(() => this.#write())), delayMs).unref();
   }
 
   async #write(): Promise<void> {
