@@ -1,6 +1,7 @@
 import { randomBytes } from "node:crypto";
+import { ZooKeeper } from "@mesolite/zookeeper";
 import { FakeZooKeeper } from "@mesolite/zookeeper/testing";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import type { Put } from "../interfaces.ts";
 import { readZkSnapshot } from "./read-snapshot.ts";
 import { ZkSessions } from "./zk-sessions.ts";
@@ -61,6 +62,28 @@ test("a snapshot contains whole commits while the leader creates, changes and de
   writing.abort();
   await writer;
   expect(committed).toBeGreaterThan(4);
+});
+
+test("a snapshot that cannot keep up with the leader waits for a pause instead of listing the keys again and again", async () => {
+  const { store, snapshot } = await startStore();
+  const keys = Array.from({ length: 40 }, (_, i) => `key-${i}`);
+  const { getChildren } = ZooKeeper.prototype;
+  let [lists, commits, writing] = [0, 0, Promise.resolve()];
+  const stats = vi.spyOn(ZooKeeper.prototype, "exists");
+  onTestFinished(() => void vi.restoreAllMocks());
+  // The leader invalidates the lists as fast as they are read, until the reader asks whether it still writes.
+  vi.spyOn(ZooKeeper.prototype, "getChildren").mockImplementation(async function (...args) {
+    const names = await getChildren.apply(this, args);
+    if (++lists < 3_000 && lists % 16 === 0 && stats.mock.calls.length === 0) {
+      const value = ++commits % 2 === 1 ? 1 : undefined;
+      await (writing = writing.then(() => store.commit(keys.map((key) => put(key, value)))));
+      await this.sync();
+    }
+    return names;
+  });
+  const found = await snapshot();
+  expect(Object.keys(found)).toHaveLength(commits % 2 === 1 ? keys.length : 0);
+  expect(lists).toBeLessThan(1_500);
 });
 
 test("a large commit that its leader applied only in part appears as a whole", async () => {
