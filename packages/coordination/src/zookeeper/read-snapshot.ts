@@ -1,12 +1,12 @@
 import { posix } from "node:path";
-import { setImmediate } from "node:timers/promises";
+import { setImmediate, setTimeout as sleep } from "node:timers/promises";
 import { isZooKeeperError, parseZooKeeperAddress, ZooKeeper } from "@mesolite/zookeeper";
 import { StoreError } from "../interfaces.ts";
 import { describeError, isTransient } from "./errors.ts";
 import { decodeIntent } from "./intent.ts";
 import { pooled } from "./pooled.ts";
 import { withRetry } from "./retry.ts";
-import { bucketNames, intentPath, keyOf } from "./store-layout.ts";
+import { bucketNames, intentPath, keyOf, writesPath } from "./store-layout.ts";
 import { decodeValue, hasParts } from "./stored-value.ts";
 import type { ZkSecurity } from "./zk-sessions.ts";
 
@@ -28,6 +28,11 @@ const nodesPerRound = 200;
 const childListsPerRound = 32;
 /** The number of child names to look up before other work gets a turn. */
 const namesPerSlice = 5_000;
+/** A copy that needs this many child lists again is not catching up, and only slows down the leader's writes. */
+const maxRepeatedLists = 4 * bucketNames.length;
+/** It then rests for this multiple of the wasted time, or until there was no write for `lullMs`. */
+const restFactor = 20;
+const lullMs = 1_000;
 
 /**
  * Reads a store as it was between two commits, while its leader keeps writing. It changes nothing, and includes every commit that
@@ -80,14 +85,22 @@ class StoreMirror {
 
   async catchUp(timeoutMs: number): Promise<void> {
     const deadlineMs = performance.now() + timeoutMs;
+    let [repeatedLists, repeatingMs] = [0, 0];
     while (this.#staleData.size + this.#staleChildren.size > 0) {
       if (performance.now() > deadlineMs)
         throw new StoreError(
           "unavailable",
           `cannot copy ${this.#root}: it has changed without a pause for ${timeoutMs / 1000} s`,
         );
+      if (repeatedLists >= maxRepeatedLists) {
+        await this.#awaitLull(Math.min(deadlineMs, performance.now() + restFactor * repeatingMs));
+        [repeatedLists, repeatingMs] = [0, 0];
+      }
+      // Lists are large, and would be stale again before a backlog of nodes has been read.
+      const lists = this.#staleData.size > nodesPerRound ? [] : take(this.#staleChildren, childListsPerRound);
+      const [repeated, startMs] = [lists.filter((path) => this.#children.has(path)).length, performance.now()];
       const reads = [
-        ...take(this.#staleChildren, childListsPerRound).map((path) => () => this.#readChildren(path)),
+        ...lists.map((path) => () => this.#readChildren(path)),
         ...take(this.#staleData, nodesPerRound).map((path) => () => this.#readData(path)),
       ];
       let visited = 0;
@@ -99,8 +112,19 @@ class StoreMirror {
         visited = 0;
         await setImmediate();
       }
+      repeatedLists += repeated;
+      if (repeated > 0) repeatingMs += performance.now() - startMs;
       // Node.js keeps reading a socket for as long as it has data, so requests that are sent from here could extend the same turn.
       if (this.#staleData.size >= nodesPerRound) await setImmediate();
+    }
+  }
+
+  async #awaitLull(untilMs: number): Promise<void> {
+    for (let previous: number | undefined; performance.now() < untilMs;) {
+      const version = (await ifExists(() => this.#client.exists(writesPath(this.#root))))?.version;
+      if (version === previous) return;
+      previous = version;
+      await sleep(lullMs);
     }
   }
 
