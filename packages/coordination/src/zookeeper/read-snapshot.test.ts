@@ -4,6 +4,7 @@ import { FakeZooKeeper } from "@mesolite/zookeeper/testing";
 import { expect, onTestFinished, test, vi } from "vitest";
 import type { Put } from "../interfaces.ts";
 import { readZkSnapshot } from "./read-snapshot.ts";
+import { encodeValue } from "./stored-value.ts";
 import { ZkSessions } from "./zk-sessions.ts";
 import { openZkStore } from "./zk-store.ts";
 
@@ -23,9 +24,9 @@ async function startStore(isLeading: (server: FakeZooKeeper) => boolean = () => 
   });
   const store = await openZkStore({ sessions, root, fence: () => (isLeading(server) ? root : undefined) });
   await store.load();
-  const snapshot = async (): Promise<Record<string, string>> =>
+  const snapshot = async (maxDelayMs = 0): Promise<Record<string, string>> =>
     Object.fromEntries(
-      [...(await readZkSnapshot({ address }))].map(([key, value]) => [key, Buffer.from(value).toString("latin1")]),
+      [...(await readZkSnapshot({ address, maxDelayMs }))].map(([key, value]) => [key, Buffer.from(value).toString("latin1")]),
     );
   return { server, sessions, store, snapshot };
 }
@@ -84,6 +85,21 @@ test("a snapshot that cannot keep up with the leader waits for a pause instead o
   const found = await snapshot();
   expect(Object.keys(found)).toHaveLength(commits % 2 === 1 ? keys.length : 0);
   expect(lists).toBeLessThan(1_500);
+});
+
+test.for([
+  [1, undefined],
+  [40, "1"],
+])("with %i keys in a bucket, a patient snapshot has the later value %s", async ([count, expected]) => {
+  const { sessions, store, snapshot } = await startStore();
+  for (let i = 0; i < count; i++) await sessions.client.create(`${root}/00/${i}`, (await encodeValue("", Buffer.from("0"))).head);
+  const { exists } = ZooKeeper.prototype;
+  onTestFinished(() => void vi.restoreAllMocks());
+  vi.spyOn(ZooKeeper.prototype, "exists").mockImplementation(async function (path) {
+    if (path.endsWith("/writes") && this !== sessions.client) await store.commit([put("later", 1)]);
+    return exists.call(this, path);
+  });
+  expect((await snapshot(200))["later"]).toBe(expected);
 });
 
 test("a large commit that its leader applied only in part appears as a whole", async () => {

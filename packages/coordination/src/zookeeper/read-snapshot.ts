@@ -16,6 +16,8 @@ export interface ZkSnapshotOptions {
   readonly security?: ZkSecurity | undefined;
   /** How long to follow a store that changes too often to be copied. Default 120,000. */
   readonly timeoutMs?: number;
+  /** How long to wait first for a pause in the writes to a large store, because copying it slows them down. Default 0. */
+  readonly maxDelayMs?: number;
 }
 
 const connectTimeoutMs = 10_000;
@@ -32,7 +34,8 @@ const namesPerSlice = 5_000;
 const maxRepeatedLists = 4 * bucketNames.length;
 /** It then rests for this multiple of the wasted time, or until there was no write for `lullMs`. */
 const restFactor = 20;
-const lullMs = 1_000;
+const lullMs = 3_000;
+const minKeysOfLargeStore = 10_000;
 
 /**
  * Reads a store as it was between two commits, while its leader keeps writing. It changes nothing, and includes every commit that
@@ -49,6 +52,7 @@ export async function readZkSnapshot(options: ZkSnapshotOptions): Promise<Readon
   try {
     await client.connected(connectTimeoutMs);
     await withRetry(() => client.sync("/"), connectTimeoutMs);
+    if (options.maxDelayMs && (await mirror.isLarge())) await mirror.awaitLull(performance.now() + options.maxDelayMs);
     await mirror.catchUp(options.timeoutMs ?? 120_000);
   } catch (error) {
     if (error instanceof StoreError) throw error;
@@ -93,7 +97,7 @@ class StoreMirror {
           `cannot copy ${this.#root}: it has changed without a pause for ${timeoutMs / 1000} s`,
         );
       if (repeatedLists >= maxRepeatedLists) {
-        await this.#awaitLull(Math.min(deadlineMs, performance.now() + restFactor * repeatingMs));
+        await this.awaitLull(Math.min(deadlineMs, performance.now() + restFactor * repeatingMs));
         [repeatedLists, repeatingMs] = [0, 0];
       }
       // Lists are large, and would be stale again before a backlog of nodes has been read.
@@ -119,12 +123,17 @@ class StoreMirror {
     }
   }
 
-  async #awaitLull(untilMs: number): Promise<void> {
+  async isLarge(): Promise<boolean> {
+    const bucket = await ifExists(() => this.#client.exists(`${this.#root}/${bucketNames[0]}`));
+    return (bucket?.numChildren ?? 0) * bucketNames.length >= minKeysOfLargeStore;
+  }
+
+  async awaitLull(untilMs: number): Promise<void> {
     for (let previous: number | undefined; performance.now() < untilMs;) {
       const version = (await ifExists(() => this.#client.exists(writesPath(this.#root))))?.version;
       if (version === previous) return;
       previous = version;
-      await sleep(lullMs);
+      await sleep(Math.max(0, Math.min(lullMs, untilMs - performance.now())));
     }
   }
 

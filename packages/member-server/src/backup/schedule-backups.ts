@@ -15,6 +15,7 @@ export interface BackupSchedule {
 
 /** How often the schedule is checked. This is also the delay of the first backup, and of the retry after a failure. */
 const checkIntervalMs = 60_000;
+const maxDelayMs = 10 * 60_000;
 /** ZooKeeper usually shares the disk, and stops when the disk is full. */
 const reservedBytes = 256 * 2 ** 20;
 
@@ -37,7 +38,7 @@ export function scheduleBackups(context: MemberContext, settings: () => BackupSe
     const sinceMs = Math.max(nowMs - intervalMs, rotatedAtMs <= nowMs ? rotatedAtMs : 0);
     const isRecent = (createdAtMs: number): boolean => createdAtMs <= nowMs && createdAtMs > sinceMs;
     if ((await listBackups(layout)).some(({ kind, createdAtMs }) => kind === "scheduled" && isRecent(createdAtMs))) return;
-    const snapshot = await takeSnapshot(context);
+    const snapshot = await takeSnapshot(context, Math.min(intervalMs / 2, maxDelayMs));
     if (stopped.signal.aborted) return;
     log.info(`Saved the backup ${await saveBackup(context, snapshot, "scheduled", { ...retention, reservedBytes })}`);
   }

@@ -18,18 +18,19 @@ export function storeAddress(zookeeper: ZooKeeperAccess, name: StoreName): strin
   return `${zookeeper[name]}/${storeNodes[name]}`;
 }
 
-export function readStore(zookeeper: ZooKeeperAccess, name: StoreName): Promise<Contents> {
-  return readZkSnapshot({ address: storeAddress(zookeeper, name), security: zookeeper.security });
+export function readStore(zookeeper: ZooKeeperAccess, name: StoreName, maxDelayMs = 0): Promise<Contents> {
+  return readZkSnapshot({ address: storeAddress(zookeeper, name), security: zookeeper.security, maxDelayMs });
 }
 
 /**
  * Reads the state of the whole cluster. Marathon's store is read first, so that the registry has every agent that Marathon's
  * instances run on, and the cluster state has every machine of those agents.
+ * @param maxDelayMs how long to wait for the end of a large deployment
  * @throws ClusterError
  */
-export async function takeSnapshot(context: MemberContext): Promise<Snapshot> {
+export async function takeSnapshot(context: MemberContext, maxDelayMs = 0): Promise<Snapshot> {
   const read = (name: StoreName): Promise<Contents> =>
-    readStore(context.zookeeper(), name).catch((error: unknown) => {
+    readStore(context.zookeeper(), name, name === "marathon" ? maxDelayMs : 0).catch((error: unknown) => {
       throw new BackupError("unavailable", `Cannot read the cluster's state: ${errorMessage(error)}`);
     });
   const createdAtMs = Date.now();
