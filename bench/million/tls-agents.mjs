@@ -51,12 +51,13 @@ function schedule(agent, minMs, maxMs, action) {
 }
 
 function authenticate(agent, attempt) {
-  agent.login = `crammd5-authenticatee(${attempt})`;
+  Object.assign(agent, { attempt, isRejected: false, login: `crammd5-authenticatee(${attempt})` });
   send(agent, "AuthenticateMessage", { pid: pidOf(agent) }, agent.master, agent.login);
   schedule(agent, 2_000, Math.min(2_000 + 1_000 * 2 ** attempt, 10_000), () => authenticate(agent, attempt + 1));
 }
 
 function keepRegistering(agent, backoffMs) {
+  if (agent.isRejected) return authenticate(agent, agent.attempt + 1);
   register(agent);
   schedule(agent, backoffMs / 2, backoffMs, () => keepRegistering(agent, Math.min(2 * backoffMs, 60_000)));
 }
@@ -66,6 +67,8 @@ function receive(agent, [principal, secret], type, message) {
     agent.isRegistered = true;
     clearTimeout(agent.timer);
   }
+  // The master's side of an exchange can time out just as it completes.
+  if (type === "AuthenticationErrorMessage" && message.to === agent.name) agent.isRejected = true;
   if (message.to !== agent.login) return;
   const reply = (name, body) => send(agent, name, body, message.from, agent.login);
   switch (type) {
