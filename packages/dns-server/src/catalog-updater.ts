@@ -49,6 +49,7 @@ export class CatalogUpdater {
   #nextFlush: Promise<void> | undefined;
   /** The changes of virtual IPs that the next flush must also wait for. */
   #pendingVips = new Set<Promise<void>>();
+  #portLists: PortLists | undefined;
   #timer: NodeJS.Timeout | undefined;
   readonly #startedAtMs = performance.now();
   readonly #hasConnected = { master: false, marathon: false };
@@ -121,6 +122,7 @@ export class CatalogUpdater {
     this.#hosts.stop();
     await Promise.all([this.master?.stop(), this.marathon?.stop()]);
     await this.#queue;
+    await this.#portLists?.stop();
     await this.#cache?.close();
   }
 
@@ -150,7 +152,7 @@ export class CatalogUpdater {
   #followMarathon(marathon: MarathonClient, listeners: OwnListeners): ServiceFollower {
     const { vips, resolverDir, log } = this.#parts;
     const { catalog } = this;
-    const portLists = new PortLists({
+    this.#portLists = new PortLists({
       resolverDir,
       log,
       isLoaded: () => this.#hasServices(),
@@ -171,7 +173,7 @@ export class CatalogUpdater {
       watcher: { kind: "dns", host: hostname(), ...listeners },
       cacheFile: this.#pathOf("services.jsonl"),
       onChange: (id, service, endpointIds) => {
-        portLists.update(id, service);
+        this.#portLists?.update(id, service);
         catalog.serial = nowSeconds();
         for (const promise of catalog.setService(id, service, this.marathon?.frameworkId, endpointIds))
           this.#pendingVips.add(promise);

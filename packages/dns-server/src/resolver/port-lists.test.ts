@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { silentLog } from "@mesolite/runtime";
@@ -10,7 +10,9 @@ function setUp() {
   onTestFinished(() => rmSync(resolverDir, { recursive: true }));
   const isLocal = ({ agentId }) => agentId === "here";
   const lists = new PortLists({ resolverDir, isLoaded: () => true, localFilter: () => isLocal, log: silentLog });
+  onTestFinished(() => lists.stop());
   return {
+    resolverDir,
     set: (id, fields?) => lists.update(id, fields && { id, routes: [], listeners: [], ...fields }),
     expectFile: (name) => expect.poll(() => readFileSync(join(resolverDir, name), "utf8")),
   };
@@ -40,4 +42,11 @@ test("lists this machine's unpublished host ports while they have an access rule
   set("/web", { endpoints });
   await expectFile("restricted-ports").toBe("");
   await expectFile("published-ports").toBe("");
+});
+
+test("drops a port whose rule was removed during a restart", async () => {
+  const { set, expectFile, resolverDir } = setUp();
+  writeFileSync(join(resolverDir, "restricted-ports"), "web.1 31001/tcp\n");
+  set("/web", {});
+  await expectFile("restricted-ports").toBe("");
 });

@@ -2,6 +2,7 @@
  * Lists host ports in `--resolver_dir`, for the agent's private ports. A task itself does not show which of its ports are behind an
  * access rule, because a change of a route restarts nothing. A Compose task of an earlier release does not show its published ports.
  */
+import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { hasAccessRule, listenersOf, type ServiceEndpoint } from "@mesolite/api";
 import { errorMessage, publishedPortsFileName, restrictedPortsFileName } from "@mesolite/base";
@@ -30,6 +31,7 @@ export class PortLists {
   #timer: NodeJS.Timeout | undefined;
   #writing = Promise.resolve();
   #isFailing = false;
+  #isStopped = false;
 
   constructor(options: PortListsOptions) {
     this.#options = options;
@@ -38,12 +40,20 @@ export class PortLists {
   update(id: string, service: FollowedService | undefined): void {
     if (this.#options.resolverDir === "") return;
     if (service && (service.publishedPorts || restrictedIndexesOf(service).length > 0)) this.#services.set(id, service);
-    else if (!this.#services.delete(id)) return;
+    // The first write replaces the lists of the previous process.
+    else if (!this.#services.delete(id) && this.#written.size > 0) return;
     this.#schedule();
   }
 
+  /** The files stay, because the tasks keep running. */
+  async stop(): Promise<void> {
+    this.#isStopped = true;
+    clearTimeout(this.#timer);
+    await this.#writing;
+  }
+
   #schedule(): void {
-    if (this.#timer) return;
+    if (this.#timer || this.#isStopped) return;
     this.#timer = setTimeout(() => void (this.#writing = this.#writing.then(() => this.#write())), delayMs).unref();
   }
 
@@ -68,7 +78,8 @@ export class PortLists {
 
   async #replace(name: string, text: string): Promise<void> {
     if (text === this.#written.get(name)) return;
-    await replaceFile(join(this.#options.resolverDir, name), text, { durability: "none" });
+    const path = join(this.#options.resolverDir, name);
+    if (text !== "" || existsSync(path)) await replaceFile(path, text, { durability: "none" });
     this.#written.set(name, text);
   }
 }

@@ -15,11 +15,12 @@ const localFileSystems = new Set([0xef53, 0x58465342, 0x9123683e, 0x2fc12fc1, 0x
  */
 export function pollAfterChanges(file: string | undefined, check: () => void): () => void {
   let watcher: FSWatcher | undefined;
-  let timer: NodeJS.Timeout | undefined;
   let checks = 0;
+  const busyTimer = setTimeout(() => tick(), busyIntervalMs).unref();
+  const quietTimer = setTimeout(() => tick(), quietIntervalMs).unref();
   const schedule = (): void => {
-    clearTimeout(timer);
-    timer = setTimeout(tick, watcher && checks >= checksAfterChange ? quietIntervalMs : busyIntervalMs).unref();
+    quietTimer.refresh();
+    if (!watcher || checks < checksAfterChange) busyTimer.refresh();
   };
   const onChange = (): void => {
     const wasQuiet = checks >= checksAfterChange;
@@ -39,9 +40,9 @@ export function pollAfterChanges(file: string | undefined, check: () => void): (
     schedule();
     check();
   };
-  schedule();
   return () => {
-    clearTimeout(timer);
+    clearTimeout(busyTimer);
+    clearTimeout(quietTimer);
     watcher?.close();
   };
 }
