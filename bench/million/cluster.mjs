@@ -45,7 +45,7 @@ export async function startCluster(build) {
     sampleMemory();
     for (const daemon of daemons.values()) void daemon.stop("SIGKILL");
   };
-  process.on("SIGINT", interrupt);
+  process.on("SIGINT", interrupt).on("SIGTERM", interrupt);
   const local = (name) => ["--ip=127.0.0.1", `--work_dir=${directory}/${name}`];
   const marathons = `--marathon=${marathonPorts.map((port) => `http://127.0.0.1:${port}`)}`;
   return {
@@ -109,7 +109,7 @@ export async function startCluster(build) {
       clearInterval(sampler);
       for (const daemon of daemons.values()) await daemon.stop("SIGKILL");
       await zookeeper.stop();
-      process.off("exit", cleanUp).off("SIGINT", interrupt);
+      process.off("exit", cleanUp).off("SIGINT", interrupt).off("SIGTERM", interrupt);
       cleanUp();
     },
   };
