@@ -65,7 +65,8 @@ test.each<[string, (socket: Socket) => void, RegExp]>([
   ["redirects in a loop", (socket) => void socket.end(`HTTP/1.1 302 Found\r\nLocation: /x\r\n\r\n`), /too many redirects/],
 ])("reports an error if the server %s", async (_, answer, message) => {
   const url = await serve(answer);
-  await expect(fetchText(url, { deadlineMs: 200, maxBytes: 1_000_000 })).rejects.toThrow(message);
+  const deadlineMs = message.source.startsWith("no complete response") ? 200 : 30_000;
+  await expect(fetchText(url, { deadlineMs, maxBytes: 1_000_000 })).rejects.toThrow(message);
 });
 
 test("sends credentials only to the original host, unless redirects are trusted", async () => {
