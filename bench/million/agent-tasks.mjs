@@ -1,4 +1,4 @@
-// What a simulated agent does with its tasks. It starts no process, passes every health check, and does not retry status updates.
+// Task handling of a simulated agent. It starts no process, passes every health check, and does not retry status updates.
 // An agent is `{ name, host, info, tasks, socket, master }`.
 import { randomBytes } from "node:crypto";
 import { parseResources } from "../../packages/resources/dist/index.js";
