@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type ContainerSpec, err, ok } from "@mesolite/base";
@@ -69,6 +69,18 @@ test.for([
   expect(closed()).toBe(expected);
   await isolator.release("a");
   expect(closed()).toBeUndefined();
+});
+
+test("restricted ports stay closed while their list is unreadable", async () => {
+  const { isolator, closed, membersFile, logged } = setUp();
+  isolator.recover({ containerId: "a", environment: {}, taskId: "web.1" });
+  await isolator.start();
+  const list = join(membersFile, "../restricted-ports");
+  rmSync(list);
+  mkdirSync(list);
+  await isolator.start();
+  expect(closed()).toContain("31005");
+  expect(logged).toEqual([expect.stringContaining("EISDIR")]);
 });
 
 test("without nft, only a launch with private ports fails", async () => {
