@@ -178,8 +178,12 @@ export class PrivatePortsIsolator implements Isolator {
 
   async #readList(name: string): Promise<readonly string[]> {
     const { resolverDir } = this.#options;
-    const text = resolverDir && (await readFile(`${resolverDir}/${name}`, "utf8").catch(() => ""));
-    return text?.split("\n") ?? [];
+    try {
+      return resolverDir ? (await readFile(`${resolverDir}/${name}`, "utf8")).split("\n") : [];
+    } catch (error) {
+      if ((error as NodeJS.ErrnoException).code === "ENOENT") return [];
+      throw error; // The previous rules then stay. An empty list would open the restricted ports.
+    }
   }
 
   async #readMembers(): Promise<void> {
