@@ -28,7 +28,8 @@ function polling(name: string) {
   return { file, stop, checksIn };
 }
 
-test.runIf(process.platform === "linux")("an unchanged file is checked rarely, and a changed one promptly", async () => {
+test("an unchanged file is checked rarely, and a changed one promptly", async ({ skip }) => {
+  skip(process.platform !== "linux", "files are watched only on Linux");
   const { file, stop, checksIn } = polling("file");
   const replace = (): void => {
     writeFileSync(`${file}.new`, "new");
