@@ -95,3 +95,24 @@ test("a login is not offered over plain HTTP on a host with a certificate", () =
   );
   expect(c.http("GET", "/v2/services/a").json.service.routes.map((one) => one.redirectToHttps)).toEqual([true, true, false]);
 });
+
+test("a launch names the host ports that are behind an access rule at that time", () => {
+  const c = cluster();
+  const ports = [{ name: "open" }, { name: "admin" }];
+  const expose = [
+    { host, port: "open" },
+    { host, port: "admin", path: "/admin", allow: [] },
+  ];
+  const labelOf = ({ info }) => info.labels?.labels.find(({ key }) => key === "MESOLITE_RESTRICTED_PORTS")?.value;
+  const adminPortOf = ({ info }) => `${info.discovery.ports.ports[1].number}/tcp`;
+  c.http("POST", "/v2/apps", sleepApp("/a", 1, { portDefinitions: ports, expose: expose[0] }));
+  c.advance(10_000);
+  c.http("PATCH", "/v2/apps/a", { instances: 2, expose });
+  c.advance(10_000);
+  const endpoints = ports.map((port) => ({ ...port, hostPort: 0 }));
+  const containers = [{ name: "web", exec: { command: { shell: "serve" } }, resources: { cpus: 0.1, mem: 32 }, endpoints }];
+  c.http("POST", "/v2/pods", { id: "/pod", containers, expose: { ...expose[1], host: "pod" } });
+  c.advance(10_000);
+  const [, second, pod] = c.running();
+  expect(c.running().map(labelOf)).toEqual([undefined, adminPortOf(second), adminPortOf(pod)]);
+});

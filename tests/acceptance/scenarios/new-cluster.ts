@@ -155,6 +155,28 @@ export function newCluster(): void {
     await Promise.all(checks);
   });
 
+  step("a deployer's restricted port is closed from its launch, even while the machine's DNS server hangs", async () => {
+    const app = {
+      id: "/shop/admin",
+      cpus: 0.1,
+      mem: 64,
+      cmd: "echo Welcome > index.html; exec busybox httpd -f -p $PORT0",
+      constraints: [["machine", "IS", "partner"]],
+      expose: { host: "admin.shop.test", allow: [on.laptop.ip] },
+    };
+    const signalDns = (name: string) => on.partner.run(`kill -${name} $(pgrep -x mesolite-dns)`);
+    await signalDns("STOP");
+    try {
+      await on.laptop.run(`export MESOLITE_CONTEXT=sam; ${applyLines(app)}`);
+      const [{ ports }] = await on.laptop.json<[{ ports: number[] }]>(`mesolite ps ${app.id} --json`);
+      const request = `curl -s -m 2 http://${on.partner.ip}:${ports[0]}`;
+      await poll(() => on.solo.run(request)).toContain("Welcome");
+      expect((await on.laptop.attempt(request)).output).toBe("");
+    } finally {
+      await signalDns("CONT");
+    }
+  });
+
   step("leave removes the network from the machine and from Docker", async () => {
     await on.partner.run("mesolite leave --force --yes");
     await on.solo.run("mesolite leave --force --yes");

@@ -46,6 +46,11 @@ it("a label turns on no-new-privileges for images of both container types", () =
   }
 });
 
+it("a label restricts only the task's own ports", () => {
+  const labels = { labels: [{ key: "MESOLITE_RESTRICTED_PORTS", value: "22/tcp 31001/udp 31001/udp 31000/sctp x" }] };
+  expect(specOf({ ...docker(), labels }).restrictedPorts).toEqual([{ hostPort: 31_001, protocol: "udp" }]);
+});
+
 describe("the container of a command task", () => {
   it("gets the executor and task variables, and the task's own take precedence", () => {
     const environment = {

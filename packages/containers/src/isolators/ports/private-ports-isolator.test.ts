@@ -71,6 +71,39 @@ test.for([
   expect(closed()).toBeUndefined();
 });
 
+const restricted = { containerId: "a", environment: {}, taskId: "new.1", restrictedPorts: [portMappings[2]] };
+
+test("a restricted port is closed from before the launch until the list has dropped it", async () => {
+  const { isolator, closed, membersFile } = setUp();
+  await isolator.prepare({ spec: restricted });
+  const seen = [closed()];
+  for (const list of ["", "new.1 31002/tcp\n", ""]) {
+    writeFileSync(join(membersFile, "../restricted-ports"), list);
+    await isolator.start();
+    seen.push(closed());
+  }
+  expect(seen).toEqual([...Array(3).fill("tcp_ports { 31002 }"), undefined]);
+});
+
+test("a restricted port that was never listed opens when its container exits", async () => {
+  const { isolator, closed } = setUp();
+  await isolator.start();
+  await isolator.prepare({ spec: restricted });
+  await isolator.release("a");
+  expect(closed()).toBeUndefined();
+});
+
+test.for([
+  [{}, false],
+  [{ scope: "none" }, true],
+  [{ ip: "127.0.0.1" }, true],
+  [{ resolverDir: undefined }, true],
+])("without nft and with %j, a launch with a restricted port succeeds: %s", async ([options, expected]) => {
+  const { isolator, kernel } = setUp(options);
+  kernel.isBroken = true;
+  expect((await isolator.prepare({ spec: restricted })).ok).toBe(expected);
+});
+
 test("restricted ports stay closed while their list is unreadable", async () => {
   const { isolator, closed, membersFile, logged } = setUp();
   isolator.recover({ containerId: "a", environment: {}, taskId: "web.1" });
