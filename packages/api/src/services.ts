@@ -325,3 +325,19 @@ export function listenersOf({ listeners, extendedListeners }: ServiceDefinition)
 export function isGuarded(rule: ServiceRoute | ServiceListener): boolean {
   return hasAccessRule(rule) || Boolean(rule.maintenance) || "redirectToHost" in rule;
 }
+
+/** Returns the indexes of the ports that are behind an access rule. */
+export function restrictedIndexesOf(service: ServiceDefinition): readonly number[] {
+  const rules = [...service.routes, ...listenersOf(service)].filter(hasAccessRule);
+  return [...new Set(rules.map((rule) => rule.guardedPortIndex ?? rule.portIndex))];
+}
+
+/** Returns an endpoint's host ports that only the cluster may reach because of an access rule, such as `31080/tcp`. */
+export function restrictedHostPortsOf(service: ServiceDefinition, ports: ServiceEndpoint["ports"]): readonly string[] {
+  return restrictedIndexesOf(service)
+    .flatMap((index) => {
+      const hostPort = ports[index]?.hostPort;
+      return hostPort ? (service.ports[index]?.protocols.map((protocol) => `${hostPort}/${protocol}`) ?? []) : [];
+    })
+    .filter((port) => !service.publishedPorts?.includes(port));
+}

@@ -258,6 +258,8 @@ export interface ContainerSpec extends ContainerResources, WithSecrets {
   readonly gpus?: readonly string[];
   /** Set for a custom executor, which also gets the GPUs of its tasks while they run. */
   readonly gpusMayChange?: true;
+  /** The task's host ports that were behind an access rule at its launch. */
+  readonly restrictedPorts?: readonly HostPort[];
   readonly environment: Environment;
   /**
    * The system user to run as. The command runs as the agent's own user if this field is absent or if the agent may not switch
@@ -437,6 +439,19 @@ export const publishedPortsFileName = "published-ports";
 
 /** The file in `--resolver_dir` with the host ports behind access rules, in lines such as `TASK_OR_EXECUTOR_ID 31080/tcp 31081/tcp`. */
 export const restrictedPortsFileName = "restricted-ports";
+
+/** The task label with the ports that are behind access rules at its launch, such as `31080/tcp 31081/tcp`. */
+export const restrictedPortsLabel = "MESOLITE_RESTRICTED_PORTS";
+
+export type HostPort = Pick<DockerPortMapping, "hostPort" | "protocol">;
+
+/** Returns the distinct ports in that label, or in a line of that file. Other words are skipped. */
+export function parseHostPorts(text: string): HostPort[] {
+  return [...new Set(text.split(" "))].flatMap((word) => {
+    const [, port, protocol] = /^([1-9]\d{0,4})\/(\w+)$/.exec(word) ?? [];
+    return protocol === "tcp" || protocol === "udp" ? { hostPort: Number(port), protocol } : [];
+  });
+}
 
 /**
  * The name of a task label. Its value is a JSON object that maps the path of a persistent volume in the sandbox (for a pod, in the

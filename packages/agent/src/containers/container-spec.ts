@@ -5,10 +5,12 @@ import {
   type FetchOwner,
   type FetchUri,
   ok,
+  parseHostPorts,
+  restrictedPortsLabel,
   type Result,
   type TerminalSize,
 } from "@mesolite/base";
-import { type Resources, scalarTotal } from "@mesolite/resources";
+import { rangesTotal, type Resources, scalarTotal } from "@mesolite/resources";
 import type { CommandInfo, ContainerInfo, Resource, TaskInfo } from "@mesolite/wire";
 import { parentSandbox } from "../state/sandbox-path.ts";
 import { beforeKillOf } from "./check-probe.ts";
@@ -101,6 +103,7 @@ export function containerSpec(given: LaunchRequest, context: SpecContext): Resul
     ...size,
     ...lowPrioritySettings(context.config, size, revocableCpus(task.resources)),
     ...(context.gpus && { gpus: context.gpus }),
+    ...restrictedPortsOf(given),
     environment: containerEnvironment(task, context, containerizer.value),
     user: context.config.switchUser ? (nonEmpty(task.command?.user) ?? nonEmpty(context.framework.user)) : undefined,
     uris: fetchUris(task.command, context),
@@ -116,6 +119,15 @@ export function containerSpec(given: LaunchRequest, context: SpecContext): Resul
 function dockerUser({ command, container }: Launchable, switchUser: boolean): string | undefined {
   const user = nonEmpty(command?.user);
   return container?.type === "DOCKER" && (user === "root" || !switchUser) ? undefined : user;
+}
+
+/** Any task can have the label, so it must not close the ports of the machine or of other tasks. */
+function restrictedPortsOf({ labels, resources = none }: LaunchRequest): Pick<ContainerSpec, "restrictedPorts"> | undefined {
+  const text = labels?.labels?.findLast(({ key }) => key === restrictedPortsLabel)?.value;
+  if (text === undefined) return undefined;
+  const own = rangesTotal(resources, "ports");
+  const ports = parseHostPorts(text).filter(({ hostPort }) => own.some(({ begin, end }) => begin <= hostPort && hostPort <= end));
+  return ports.length > 0 ? { restrictedPorts: ports } : undefined;
 }
 
 function sharedDirOf({ parentId, sandboxDir }: ContainerContext): string | undefined {

@@ -1,10 +1,10 @@
 /**
- * Lists host ports in `--resolver_dir`, for the agent's private ports. A task itself does not show which of its ports are behind an
- * access rule, because a change of a route restarts nothing. A Compose task of an earlier release does not show its published ports.
+ * Lists host ports in `--resolver_dir`, for the agent's private ports. A task shows only the access rules that it had
+ * at its launch, because a change of a route restarts nothing. A Compose task of an earlier release does not show its published ports.
  */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { hasAccessRule, listenersOf, type ServiceEndpoint } from "@mesolite/api";
+import { restrictedHostPortsOf, restrictedIndexesOf, type ServiceEndpoint } from "@mesolite/api";
 import { errorMessage, publishedPortsFileName, restrictedPortsFileName } from "@mesolite/base";
 import type { Log } from "@mesolite/runtime";
 import { replaceFile } from "@mesolite/runtime/replace-file";
@@ -84,21 +84,10 @@ export class PortLists {
   }
 }
 
-function restrictedIndexesOf(service: FollowedService): readonly number[] {
-  const rules = [...service.routes, ...listenersOf(service)].filter(hasAccessRule);
-  return [...new Set(rules.map((rule) => rule.guardedPortIndex ?? rule.portIndex))];
-}
-
 function restrictedLinesOf(service: FollowedService, isLocal: (endpoint: ServiceEndpoint) => boolean): readonly string[] {
-  const indexes = restrictedIndexesOf(service);
-  if (indexes.length === 0) return [];
+  if (restrictedIndexesOf(service).length === 0) return [];
   return [...service.endpoints.values()].filter(isLocal).flatMap((endpoint) => {
-    const ports = indexes
-      .flatMap((index) => {
-        const hostPort = endpoint.ports[index]?.hostPort;
-        return hostPort ? (service.ports[index]?.protocols.map((protocol) => `${hostPort}/${protocol}`) ?? []) : [];
-      })
-      .filter((port) => !service.publishedPorts?.includes(port));
+    const ports = restrictedHostPortsOf(service, endpoint.ports);
     return ports.length === 0 ? [] : `${endpoint.id} ${ports.join(" ")}\n`;
   });
 }

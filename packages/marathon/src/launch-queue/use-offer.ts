@@ -8,15 +8,16 @@ import { OfferPool } from "../matching/offer-pool.ts";
 import { placedInstances } from "../matching/placed-instances.ts";
 import { rankLabel, rankVariables, withLabels } from "../matching/rank-info.ts";
 import { joiningOwner } from "../matching/sidecar-placement.ts";
-import { launchGroup } from "../matching/task-group.ts";
+import { launchGroup, mapGroupTasks } from "../matching/task-group.ts";
 import { taskInfo } from "../matching/task-info.ts";
 import type { VolumePlacement } from "../matching/volume-placement.ts";
 import type { Instance } from "../model/instance.ts";
-import { withRegistryLogin, withRegistryLogins } from "../permissions/registry-logins.ts";
+import { withRegistryLogin } from "../permissions/registry-logins.ts";
 import type { App } from "../runspec/app/app.ts";
 import { isResident } from "../runspec/app/resident.ts";
 import { segmentsOf } from "../runspec/path-id.ts";
 import { podOf } from "../runspec/pod/pod.ts";
+import { restrictedPortLabels } from "../services/published-definition.ts";
 import { launchTokensLeft, maxInstancesPerOffer } from "../state/launch-limits.ts";
 import { replacementIdOf } from "../state/move-state.ts";
 import { newerCopyOf } from "../state/newer-copies.ts";
@@ -119,7 +120,9 @@ export function launch(
   const { config, random } = state;
   const pod = podOf(app);
   const job = state.jobs.runs.get(app.id)?.run.job;
-  const marks = job && { [jobPriorityLabel]: String(job.priority ?? 0), ...(job.gang && { [gangLabel]: app.id }) };
+  const marks = job
+    ? { [jobPriorityLabel]: String(job.priority ?? 0), ...(job.gang && { [gangLabel]: app.id }) }
+    : restrictedPortLabels(state, app, instance.task.hostPorts);
   const taskOf = (spec: App): TaskInfo =>
     withRegistryLogin(state, app.id, taskInfo(spec, instance.task.id, offer, fitted, config, random, enforceRole));
   if (job && instance.number !== undefined) {
@@ -128,7 +131,7 @@ export function launch(
     tasks.push(withLabels(taskOf(ranked), { ...marks, ...rankLabel(rank) }));
   } else if (pod) {
     const group = launchGroup(pod, instance.task, offer, fitted, config, must(state.frameworkId, "framework id"), enforceRole);
-    groups.push(withRegistryLogins(state, app.id, group));
+    groups.push(mapGroupTasks(group, (task) => withLabels(withRegistryLogin(state, app.id, task), marks)));
   } else tasks.push(withLabels(taskOf(numbered(app, instance)), marks));
   if (app.sidecar) tasks.push(joiningOwner(must(tasks.pop(), "the task of a sidecar"), app, instance));
   state.requests.growth.delete(instance.id);

@@ -70,6 +70,13 @@ export function launchGroup(
   return { type: "LAUNCH_GROUP", launch_group: { executor, task_group: { tasks } } };
 }
 
+export function mapGroupTasks(operation: Offer_Operation, change: (task: TaskInfo) => TaskInfo): Offer_Operation {
+  const group = operation.launch_group;
+  return group
+    ? { ...operation, launch_group: { ...group, task_group: { tasks: group.task_group.tasks?.map(change) } } }
+    : operation;
+}
+
 /** A matched resource and the amount that is not yet assigned to a container. */
 interface Share {
   readonly resource: Resource;

@@ -1,7 +1,7 @@
 /** Gives a task its group's login for the registry of its image. No definition names the secret, so a new password restarts nothing. */
 import { parseImageReference, registrySecretName } from "@mesolite/base";
 import { appPolicyOf } from "@mesolite/http-api";
-import type { ContainerInfo, Offer_Operation, TaskInfo } from "@mesolite/wire";
+import type { ContainerInfo, TaskInfo } from "@mesolite/wire";
 import { canDecrypt } from "../model/stored-secret.ts";
 import { segmentsOf } from "../runspec/path-id.ts";
 import { secretReference } from "../secrets/secret-values.ts";
@@ -27,13 +27,6 @@ export function withRegistryLogin(state: Logins, appId: string, task: TaskInfo):
   const container = loggedIn(state, appId, executor ? executor.container : task.container);
   if (!container) return task;
   return executor ? { ...task, executor: { ...executor, container } } : { ...task, container };
-}
-
-export function withRegistryLogins(state: Logins, podId: string, operation: Offer_Operation): Offer_Operation {
-  const group = operation.launch_group;
-  if (!group) return operation;
-  const tasks = group.task_group.tasks?.map((task) => withRegistryLogin(state, podId, task));
-  return { ...operation, launch_group: { ...group, task_group: { tasks } } };
 }
 
 /** Returns undefined if no login applies. A `pullConfig` takes precedence. */

@@ -1,7 +1,17 @@
-import { isGuarded, type ServiceDefinition, type ServiceListener, type ServiceRoute } from "@mesolite/api";
+import {
+  isGuarded,
+  restrictedHostPortsOf,
+  restrictedIndexesOf,
+  type ServiceDefinition,
+  type ServiceListener,
+  type ServiceRoute,
+} from "@mesolite/api";
+import { restrictedPortsLabel } from "@mesolite/base";
 import { joinedNetworks } from "../permissions/joined-networks.ts";
-import type { App } from "../runspec/app/app.ts";
+import type { App, Labels } from "../runspec/app/app.ts";
 import { servedDefinitionOf } from "../runspec/service/claims.ts";
+import { endpointPortsOf } from "../runspec/service/endpoint-ports.ts";
+import { serviceDefinitionOf } from "../runspec/service/service-definition.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { claimIndexFor } from "./hand-over.ts";
 
@@ -12,6 +22,14 @@ export function publishedDefinitionOf(state: MarathonState, app: App): ServiceDe
   const { networks: _, ...rest } = served;
   const networks = joinedNetworks(state.config, app).map(({ id, aliases }) => ({ id, aliases }));
   return networks.length > 0 ? { ...rest, networks } : rest;
+}
+
+/** Returns the label that makes the agent close a new task's restricted ports. The rules are those of the app's current version. */
+export function restrictedPortLabels(state: MarathonState, launched: App, hostPorts: readonly number[]): Labels | undefined {
+  const app = state.root.apps.get(launched.id);
+  if (!app || restrictedIndexesOf(serviceDefinitionOf(app)).length === 0) return undefined;
+  const ports = restrictedHostPortsOf(publishedDefinitionOf(state, app), endpointPortsOf(app, launched, hostPorts));
+  return ports.length > 0 ? { [restrictedPortsLabel]: ports.join(" ") } : undefined;
 }
 
 /** An older proxy keeps a guarded route without instances, so that a broader route does not serve its requests either. */

@@ -1,9 +1,7 @@
 /** Generates the nftables table that closes private ports. A packet that one table drops stays dropped, whatever Docker's rules say. */
 import { createHash } from "node:crypto";
 import { isIP } from "node:net";
-import type { DockerPortMapping } from "@mesolite/base";
-
-export type HostPort = Pick<DockerPortMapping, "hostPort" | "protocol">;
+import type { HostPort } from "@mesolite/base";
 
 export interface Filter {
   readonly ports: readonly HostPort[];

@@ -1,6 +1,6 @@
 /**
- * Closes host ports to computers outside the cluster. The rules for mapped ports are in the kernel before a container is created. Those
- * for ports behind access rules follow the DNS server's list. All stay there while the agent is down.
+ * Closes host ports to computers outside the cluster. The rules are in the kernel before a container is created, and stay there while
+ * the agent is down. An access rule can change while its container runs, so those ports then follow the DNS server's list.
  */
 import { readdir, readFile } from "node:fs/promises";
 import {
@@ -8,8 +8,10 @@ import {
   type DockerPortMapping,
   err,
   errorMessage,
+  type HostPort,
   type MachineNetwork,
   ok,
+  parseHostPorts,
   publishedPortsFileName,
   publishedPortsVariable,
   restrictedPortsFileName,
@@ -18,7 +20,7 @@ import {
 import type { LaunchPlan } from "../../launch-plan.ts";
 import type { Isolator, PreparedContainer } from "../isolator.ts";
 import { run } from "../network/tools.ts";
-import { filterScript, type HostPort, isAddressOrRange } from "./filter-script.ts";
+import { filterScript, isAddressOrRange } from "./filter-script.ts";
 
 interface PrivatePortsOptions {
   /** `--private_ports` */
@@ -52,6 +54,8 @@ export class PrivatePortsIsolator implements Isolator {
   readonly #all = new Map<string, ContainerSpec>();
   /** The ports behind access rules, by task or executor ID. */
   #restricted = new Map<string, readonly HostPort[]>();
+  /** The containers that were launched with restricted ports, and that the DNS server has not listed yet. */
+  readonly #unlisted = new Map<string, ContainerSpec>();
   /** The lines of the DNS server's list of published ports. */
   #published = new Set<string>();
   readonly #problems = new Map<"rules" | "members", string | undefined>();
@@ -73,10 +77,16 @@ export class PrivatePortsIsolator implements Isolator {
     return this.#options.ip.startsWith("127.");
   }
 
+  /** Without a DNS server, a port would stay closed after the removal of its rule. */
+  get #followsAccessRules(): boolean {
+    return this.#options.scope !== "none" && !this.#isOnLoopback && Boolean(this.#options.resolverDir);
+  }
+
   async prepare({ spec }: Pick<PreparedContainer, "spec">): Promise<Result<Partial<LaunchPlan>>> {
     this.#all.set(spec.containerId, spec);
     const ports = this.#privatePortsOf(spec);
-    if (ports.length === 0) return ok({});
+    if (spec.restrictedPorts && this.#followsAccessRules) this.#unlisted.set(spec.containerId, spec);
+    else if (ports.length === 0) return ok({});
     if (this.#isOnLoopback) return ok({ portBinding: { address: this.#options.ip, ports } });
     this.#containers.set(spec.containerId, spec);
     const updated = await this.#update();
@@ -100,6 +110,7 @@ export class PrivatePortsIsolator implements Isolator {
     const spec = this.#all.get(containerId);
     this.#all.delete(containerId);
     const hadPorts = this.#containers.delete(containerId) || (spec && this.#restrictedPortsOf(spec).length > 0);
+    this.#unlisted.delete(containerId);
     if (hadPorts && this.#timer) await this.#update();
   }
 
@@ -121,8 +132,12 @@ export class PrivatePortsIsolator implements Isolator {
       : [];
   }
 
-  #restrictedPortsOf({ taskId, executorId }: ContainerSpec): readonly HostPort[] {
-    return this.#restricted.get(taskId) ?? this.#restricted.get(executorId) ?? [];
+  #restrictedPortsOf(spec: ContainerSpec): readonly HostPort[] {
+    return this.#listedPortsOf(spec) ?? this.#unlisted.get(spec.containerId)?.restrictedPorts ?? [];
+  }
+
+  #listedPortsOf({ taskId, executorId }: ContainerSpec): readonly HostPort[] | undefined {
+    return this.#restricted.get(taskId) ?? this.#restricted.get(executorId);
   }
 
   /** Updates run one at a time, and all callers that arrive during one share the next. */
@@ -142,8 +157,11 @@ export class PrivatePortsIsolator implements Isolator {
   async #apply(): Promise<Result<unknown>> {
     if ([...this.#containers.values()].some(isOfEarlierRelease))
       this.#published = new Set(await this.#readList(publishedPortsFileName));
-    if (this.#all.size > 0 && this.#options.scope !== "none" && !this.#isOnLoopback)
-      this.#restricted = new Map((await this.#readList(restrictedPortsFileName)).map(parseRestricted));
+    if (this.#all.size > 0 && this.#followsAccessRules) {
+      const lines = (await this.#readList(restrictedPortsFileName)).filter((line) => line !== "");
+      this.#restricted = new Map(lines.map((line) => [line.split(" ", 1)[0] ?? "", parseHostPorts(line)]));
+      for (const [id, spec] of this.#unlisted) if (this.#listedPortsOf(spec)) this.#unlisted.delete(id);
+    }
     const ports = [
       ...[...this.#containers.values()].flatMap((spec) => this.#privatePortsOf(spec)),
       ...[...this.#all.values()].flatMap((spec) => this.#restrictedPortsOf(spec)),
@@ -204,14 +222,6 @@ export class PrivatePortsIsolator implements Isolator {
     if (problem !== undefined && problem !== this.#problems.get(subject)) this.#options.log(problem);
     this.#problems.set(subject, problem);
   }
-}
-
-function parseRestricted(line: string): [id: string, ports: readonly HostPort[]] {
-  const ports = Array.from(line.matchAll(/ (\d+)\/(tcp|udp)/g), ([, port, protocol]): HostPort => ({
-    hostPort: Number(port),
-    protocol: protocol === "udp" ? "udp" : "tcp",
-  }));
-  return [line.split(" ", 1)[0] ?? "", ports];
 }
 
 /** Whether this is a Compose service that Marathon launched before it listed the published ports. */
