@@ -20,3 +20,29 @@ it("requests offers less often while a full queue of offers is matched slowly", 
   c.advance(12_000);
   expect(["/a", "/b", "/c"].map((id) => c.running(id).length)).toEqual([200, 1, 1]);
 });
+
+it("revives the offers that it has paused when the queue runs empty", () => {
+  const c = cluster(1_100);
+  c.http("POST", "/v2/apps", sleepApp("/a", 3, { cpus: 1_000 }));
+  c.advance(20_000);
+  const offers = (count: number) => ({
+    type: "OFFERS",
+    offers: { offers: Array.from({ length: count }, (_, i) => offerOf(count, i)) },
+  });
+  const offerOf = (batch: number, i: number) => ({
+    id: { value: `${batch}-${i}` },
+    agent_id: { value: `s${i}` },
+    hostname: "h",
+    resources: [],
+  });
+  const before = c.calls.length;
+  // A batch is pending, so the offers stay in the queue.
+  c.marathon.state.matchProgress.awaitsNextBatch = true;
+  c.dispatch({ kind: "schedulerEvent", event: offers(1_024) });
+  c.nowMs += 40_000;
+  c.dispatch({ kind: "schedulerEvent", event: offers(1) });
+  const revives = () => c.calls.slice(before).filter(({ type }) => type === "REVIVE").length;
+  expect(revives()).toBe(0);
+  for (let i = 0; i < 3; i++) c.dispatch({ kind: "timer", timer: { kind: "matchOffers" } });
+  expect([c.marathon.state.offers.size, revives()]).toEqual([0, 1]);
+});
