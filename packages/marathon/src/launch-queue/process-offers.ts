@@ -80,7 +80,10 @@ export function addOffers(turn: Turn, offers: readonly Offer[]): void {
     } else surplus.push(offer);
   }
   decline(turn, evacuated, state.config.declineOfferDurationMs);
-  decline(turn, surplus, offerPauseMs(turn));
+  const pauseMs = offerPauseMs(turn);
+  decline(turn, surplus, pauseMs);
+  if (pauseMs !== undefined)
+    for (const offer of surplus) state.revive.paused.add(offer.allocation_info?.role ?? state.config.mesosRole);
   if (surplus.length > 0) extendDiscovery(turn);
 }
 

@@ -23,6 +23,10 @@ export function settleOfferDemand(turn: Turn): void {
   const wanting = wantingRoles(turn, state.subscribedRoles);
   const covered = rolesOnEveryAgent(state.root, state.coverage.keys());
   for (const role of wanting) if (revive.suppressed.has(role) || revive.watched.has(role)) revive.due.add(role);
+  if (state.offers.size === 0 && revive.paused.size > 0) {
+    for (const role of revive.paused) revive.due.add(role);
+    revive.paused.clear();
+  }
   for (const role of revive.due) if (!wanting.has(role) && !covered.has(role)) revive.due.delete(role);
   revive.watched.clear();
   for (const role of covered) if (!wanting.has(role)) revive.watched.add(role);

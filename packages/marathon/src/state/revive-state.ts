@@ -9,6 +9,8 @@ export interface ReviveState {
    * first REVIVE was sent.
    */
   readonly repeat: Set<string>;
+  /** Roles whose offers were declined for a long time because of a backlog. They are revived when the queue is empty. */
+  readonly paused: Set<string>;
   /** How often a REVIVE has been requested. The number changes whenever there is something new to launch. */
   requests: number;
   lastAtMs: number;
@@ -22,6 +24,7 @@ export function newReviveState(): ReviveState {
     watched: new Set(),
     due: new Set(),
     repeat: new Set(),
+    paused: new Set(),
     requests: 0,
     lastAtMs: -Infinity,
     ranOutOfTokens: false,
