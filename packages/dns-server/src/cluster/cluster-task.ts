@@ -105,6 +105,7 @@ export function clusterTaskOf(task: Task): ClusterTask {
     hasHostPort: portRanges.length > 0 || mappings.some(({ host_port }) => host_port > 0),
     addresses: {},
     vips: vips.length > 0 ? vips.slice(0, maxPortEntries) : undefined,
+    network: undefined, // The spread in `withStatus` is several times slower if it adds a property.
   };
   return (task.statuses ?? []).reduce((current, status) => withStatus(current, status, task.state), initial);
 }

@@ -27,6 +27,10 @@ interface AgentState {
 export class MemberTable {
   readonly #onChange: (address: string) => void;
   readonly #agents = new Map<string, AgentState>();
+  /** The IDs of the agents at each address, so that a failover does not visit all agents for each one that returns. */
+  readonly #machines = new Map<string, Record<"registered" | "absent", Set<string>>>();
+  /** The addresses that `forgetReplacedAgents` has yet to check. */
+  readonly #changedMachines = new Set<string>();
   /** The newest claim is last. The tasks of a pod share an address. */
   readonly #byAddress = new Map<string, readonly { readonly ip: string; readonly claim: Claim }[]>();
   #subnets = new Map<string, Ipv4Range | undefined>();
@@ -43,6 +47,7 @@ export class MemberTable {
   setMachines(machines: readonly NetworkMachine[], onlySubnet?: Ipv4Range): void {
     this.#subnets = new Map(machines.map(({ ip, subnet }) => [ip, parseRange(subnet)]));
     this.#onlySubnet = onlySubnet;
+    for (const ip of this.#machines.keys()) this.#changedMachines.add(ip);
   }
 
   /** An agent is believed only about the subnet of its own machine. */
@@ -75,14 +80,14 @@ export class MemberTable {
 
   /** Call it when a new subscription starts. */
   doubtAgents(): void {
-    for (const agent of this.#agents.values()) agent.status = "unconfirmed";
+    for (const [id, agent] of this.#agents) this.#setStatus(id, agent, "unconfirmed");
   }
 
   /** Replaces all claims of an agent. */
   setAgent({ agentId, ip, claims }: AgentClaims, status: "registered" | "unconfirmed"): void {
     if (this.#agents.get(agentId)?.ip !== ip) this.#forget(agentId);
     const agent = this.#agents.get(agentId) ?? { ip, claims: new Map<string, Claim>(), status };
-    agent.status = status;
+    this.#setStatus(agentId, agent, status);
     this.#agents.set(agentId, agent);
     for (const claim of claims) this.setTask(agentId, claim.taskKey, claim);
     const listed = new Set(claims.map(({ taskKey }) => taskKey));
@@ -91,15 +96,16 @@ export class MemberTable {
 
   removeAgent(agentId: string): void {
     const agent = this.#agents.get(agentId);
-    if (agent?.status === "registered") agent.status = "removed";
+    if (agent?.status === "registered") this.#setStatus(agentId, agent, "removed");
   }
 
   /** Forgets the absent agents whose machine has another agent now, or has left the cluster. */
   forgetReplacedAgents(): void {
-    const served = new Set<string>();
-    for (const { ip, status } of this.#agents.values()) if (status === "registered") served.add(ip);
-    for (const [id, { ip, status }] of this.#agents)
-      if (status !== "registered" && (served.has(ip) || !this.#subnets.has(ip))) this.#forget(id);
+    for (const ip of this.#changedMachines) {
+      const machine = this.#machines.get(ip);
+      if (machine && (machine.registered.size > 0 || !this.#subnets.has(ip))) for (const id of machine.absent) this.#forget(id);
+    }
+    this.#changedMachines.clear();
   }
 
   setTask(agentId: string, taskKey: string, network: TaskNetwork | undefined): void {
@@ -129,8 +135,23 @@ export class MemberTable {
     return this.#onlySubnet ?? this.#subnets.get(ip);
   }
 
+  #setStatus(agentId: string, agent: AgentState, status: AgentState["status"]): void {
+    agent.status = status;
+    const machine = this.#machines.get(agent.ip) ?? { registered: new Set<string>(), absent: new Set<string>() };
+    this.#machines.set(agent.ip, machine);
+    this.#changedMachines.add(agent.ip);
+    machine[status === "registered" ? "absent" : "registered"].delete(agentId);
+    machine[status === "registered" ? "registered" : "absent"].add(agentId);
+  }
+
   #forget(agentId: string): void {
-    for (const taskKey of this.#agents.get(agentId)?.claims.keys() ?? []) this.setTask(agentId, taskKey, undefined);
+    const agent = this.#agents.get(agentId);
+    const machine = agent && this.#machines.get(agent.ip);
+    if (!agent || !machine) return;
+    for (const taskKey of agent.claims.keys()) this.setTask(agentId, taskKey, undefined);
     this.#agents.delete(agentId);
+    machine.registered.delete(agentId);
+    machine.absent.delete(agentId);
+    if (machine.registered.size + machine.absent.size === 0) this.#machines.delete(agent.ip);
   }
 }
