@@ -22,7 +22,7 @@ it("requests offers less often while a full queue of offers is matched slowly", 
 });
 
 it("revives the offers that it has paused when the queue runs empty", () => {
-  const c = cluster(1_100);
+  const c = cluster();
   c.http("POST", "/v2/apps", sleepApp("/a", 3, { cpus: 1_000 }));
   c.advance(20_000);
   const offers = (count: number) => ({

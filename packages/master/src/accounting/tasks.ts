@@ -1,5 +1,4 @@
-import { sumResources } from "@mesolite/resources";
-import { isTerminal } from "@mesolite/wire";
+import { isTerminal, type Resource } from "@mesolite/wire";
 import { publishTaskAdded } from "../outbox/operator-events.ts";
 import { newFrameworkTasks, type FrameworkTasks } from "../state/framework-tasks.ts";
 import type { MasterState } from "../state/master-state.ts";
@@ -50,11 +49,13 @@ export function addTask(turn: Turn, task: TaskRecord): void {
   if (!isTerminal(task.state)) use(turn, task.agentId, task.resources);
 }
 
-/** Like `addTask` for many tasks on one agent, but updates the agent's used resources only once. */
-export function addTasks(turn: Turn, agentId: string, tasks: readonly TaskRecord[]): void {
+/**
+ * Like `addTask` for many tasks on one agent.
+ * @param held sums that add up to the resources of the non-terminal tasks
+ */
+export function addTasks(turn: Turn, agentId: string, tasks: readonly TaskRecord[], held: Iterable<readonly Resource[]>): void {
   for (const task of tasks) enter(turn, task);
-  const held = tasks.filter((task) => !isTerminal(task.state)).map((task) => task.resources);
-  if (held.length > 0) use(turn, agentId, sumResources(held));
+  for (const resources of held) use(turn, agentId, resources);
 }
 
 function enter(turn: Turn, task: TaskRecord): void {

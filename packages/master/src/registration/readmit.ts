@@ -51,9 +51,10 @@ export function readmitAgent(
   );
   const executors = reportedExecutors(turn, id, message);
   const since = { registeredAtMs: turn.nowMs, reregisteredAtMs: turn.nowMs, ...adminState };
-  admitAgent(turn, pid, id, description, since, usedBy(tasks, executors), recovered);
+  const usedByTasks = usedBy(tasks, []);
+  admitAgent(turn, pid, id, description, since, executors.length > 0 ? usedBy(tasks, executors) : usedByTasks, recovered);
   for (const executor of executors) addExecutor(turn, executor);
-  addTasks(turn, id, tasks);
+  addTasks(turn, id, tasks, usedByTasks.values());
   if (recovered) countFailoverGap(turn, id, tasks, executors);
   publishAgentAdded(turn, id);
   if (!recovered)

@@ -1,14 +1,15 @@
 import type { Reader } from "./reader.ts";
 import type { Writer } from "./writer.ts";
 
-/** The table size, which must be a power of two. A collision evicts the previous entry. */
-const slots = 1024;
+/** The table size, which must be a power of two. A collision evicts the previous entry, and the default port range alone has 1,001 entries. */
+const slots = 4096;
 /** The maximum size of a message that is interned. Longer messages are rarely identical. */
 const maxBytes = 1024;
 
 interface Entry<M> {
   readonly bytes: Uint8Array;
   readonly message: M;
+  isRepeated: boolean;
 }
 
 /** The cached encodings of a message that was decoded more than once. */
@@ -39,11 +40,12 @@ export class Interned<M extends object> {
     const known = this.#entries[slot];
     if (known !== undefined && isSame(known.bytes, bytes, start, end)) {
       r.pos = end;
-      if (!this.#encodings.has(known.message)) this.#encodings.set(known.message, {});
+      if (!known.isRepeated) this.#encodings.set(known.message, {});
+      known.isRepeated = true;
       return known.message;
     }
     const message = readNew(r);
-    if (!r.incomplete) this.#entries[slot] = { bytes: bytes.slice(start, end), message };
+    if (!r.incomplete) this.#entries[slot] = { bytes: bytes.slice(start, end), message, isRepeated: false };
     return message;
   }
 

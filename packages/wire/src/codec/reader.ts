@@ -97,10 +97,10 @@ export class Reader {
     for (let group = 0; group < 10; group++) {
       if (this.pos >= this.end) this.fail("Truncated number");
       const byte = this.bytes[this.pos++] as number;
-      if (group < 4) low += (byte & 127) * 2 ** (7 * group);
-      else if (group < 8) middle += (byte & 127) * 2 ** (7 * (group - 4));
-      else top += (byte & 127) * 2 ** (7 * (group - 8));
-      if (byte < 128) return join64(low, middle, top, signed);
+      if (group < 4) low |= (byte & 127) << (7 * group);
+      else if (group < 8) middle |= (byte & 127) << (7 * (group - 4));
+      else top |= (byte & 127) << (7 * (group - 8));
+      if (byte < 128) return group < 4 ? low : join64(low, middle, top, signed);
     }
     return this.fail("A number has more than 10 bytes");
   }
