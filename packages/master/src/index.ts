@@ -1,5 +1,6 @@
 export { parseMinAllocatable } from "./offers/create-allocator.ts";
 export * from "./state/index.ts";
+export { missingAgents } from "./state/missing-agents.ts";
 export * from "./api/index.ts";
 export type * from "./effects.ts";
 export * from "./events.ts";

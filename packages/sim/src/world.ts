@@ -448,6 +448,7 @@ export class World {
       group,
       isListening: (host, port) => this.#isListening(host, port),
       listReservations: () => reservationsAt(this.leadingMaster?.master?.state),
+      polledMaster: this.#marathonConfig.reconcilesOnConnect ? () => this.leadingMaster?.master?.state : undefined,
       checkAgent: (check, respond) => this.clients.evacuations?.checkAgent(check, respond),
       measureUsage: (state, agentId) => this.clients.autoscale?.measure(state, agentId),
       backups: this.backups,

@@ -231,7 +231,7 @@ export const machines: Readonly<Record<string, Machine>> = {
       rule(
         "ScaleApplication|RestartApplication|StopApplication",
         "missingAgentsListed",
-        "the simulator does not poll for this list",
+        "only the few clusters with --reconcile_on_connect poll for this list",
       ),
       rule(
         "ScaleApplication|RestartApplication|StopApplication",

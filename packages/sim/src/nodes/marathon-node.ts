@@ -14,9 +14,11 @@ import {
   type ProbeResult,
   withSecretValues,
 } from "@mesolite/marathon";
+import { type MasterState, missingAgents } from "@mesolite/master";
 import type { FrameworkInfo, scheduler } from "@mesolite/wire";
 import { Contender, type Group } from "../coordinator/contender.ts";
 import { checkDryRun } from "../invariants/dry-run.ts";
+import { ReturnedAgents } from "../invariants/returned-agents.ts";
 import type { JobEvent } from "../invariants/scheduled-runs.ts";
 import type { EventQueue } from "../platform/event-queue.ts";
 import type { SchedulerClient, SchedulerService } from "../platform/scheduler-streams.ts";
@@ -36,6 +38,8 @@ export interface MarathonNodeParts {
   readonly isListening: (host: string, port: number) => boolean;
   /** Returns the leading master's current reservations, or undefined if there is no leader. */
   readonly listReservations: () => readonly AgentReservations[] | undefined;
+  /** Returns the leading master's state, which Marathon polls for missing agents. If absent, Marathon does not poll. */
+  readonly polledMaster?: (() => MasterState | undefined) | undefined;
   /** Returns an agent's response to a request for its usage, and when the response arrives. */
   readonly measureUsage: (
     state: MarathonState,
@@ -108,6 +112,7 @@ export class MarathonNode implements SchedulerClient {
   #isStarted = false;
   readonly #requests = new Map<string, (status: number | undefined) => void>();
   #services = new ServiceStreams((event) => this.process.deliver(event));
+  readonly #returnedAgents = new ReturnedAgents();
   #downMs = 0;
   #isAbdicationRequested = false;
 
@@ -119,7 +124,10 @@ export class MarathonNode implements SchedulerClient {
         boot: (recovered) => ({ core: new Marathon(), first: this.#firstEvent(recovered) }),
         perform: (effect) => this.#perform(effect),
         observe: (_, event) => parts.observe(this, event),
-        before: (event) => parts.before(event, this),
+        before: (event) => {
+          this.#returnedAgents.beforeStep(this.marathon?.state, event);
+          parts.before(event, this);
+        },
         clockRate: parts.clockRate,
         extraCommitMs: () => parts.slowness.extraMs("slowCommit"),
         full: () => this.#requests.forEach((answer) => answer(undefined)),
@@ -293,10 +301,12 @@ export class MarathonNode implements SchedulerClient {
         this.#isStarted = true;
         const isFirst = this.#subscription === undefined;
         this.#subscription = effect;
+        if (isFirst) this.#pollMissingAgents("[]");
         return isFirst ? this.#subscribe() : undefined;
       }
       case "callScheduler":
         note(`${this.process.name} -> ${describe(effect.call)}`);
+        this.#returnedAgents.called(effect.call);
         if (effect.call.acknowledge) this.#parts.acknowledged(this, effect.call.acknowledge);
         return streams.call(this, this.marathon ? withSecretValues(this.marathon.state, effect.call, openSimSeal) : effect.call);
       case "checkAgent": {
@@ -365,6 +375,23 @@ export class MarathonNode implements SchedulerClient {
       this.process.deliverAfter(delayMs, { kind: "reservationsListed", agents });
       for (const report of volumeReportsOf(agents)) this.process.deliverAfter(delayMs, report);
     });
+  }
+
+  /** Polls once a second until the term ends. @param reported the last list that Marathon got, as JSON */
+  #pollMissingAgents(reported: string): void {
+    const { queue, polledMaster } = this.#parts;
+    if (!polledMaster) return;
+    const { incarnation } = this.process;
+    const poll = (): void => {
+      if (this.incarnation() !== incarnation) return;
+      if (this.marathon && this.process.isIdle) this.#returnedAgents.idled(this.marathon.state);
+      const master = this.#isSubscribed ? polledMaster() : undefined;
+      const agents = master && missingAgents(master);
+      const text = agents ? JSON.stringify(agents) : reported;
+      if (agents && text !== reported) this.process.deliver({ kind: "missingAgentsListed", agents });
+      this.#pollMissingAgents(text);
+    };
+    queue.after(1_000, () => this.#inProgram(poll));
   }
 
   #measureUsage(agentIds: readonly string[]): void {

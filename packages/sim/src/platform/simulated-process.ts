@@ -109,6 +109,11 @@ export class SimulatedProcess<Event, Effect extends { readonly kind: string }> {
     return this.#core !== undefined;
   }
 
+  /** Whether all events so far have been handled, and their effects performed. */
+  get isIdle(): boolean {
+    return !this.#isBusy && !this.isFrozen;
+  }
+
   /** The time on this process's clock. */
   get nowMs(): number {
     return this.#clock.nowMs();
