@@ -68,6 +68,22 @@ describe("an ACCEPT that failed", () => {
     expect(running(c)).toEqual([expect.stringMatching(/\._app\.2$/)]);
   });
 
+  it("is reconciled until the new master responds, even if its agent was never listed as missing", () => {
+    const c = cluster(1, { reconciliationInitialDelayMs: 3_600_000 });
+    launched(c);
+    c.tasks.clear();
+    // The master ignores requests until the agent has reregistered.
+    c.ignoresReconciliation = true;
+    c.disconnect();
+    c.advance(3_000);
+    c.ignoresReconciliation = false;
+    c.advance(10_000);
+    expect(running(c)).toEqual([expect.stringMatching(/\._app\.2$/)]);
+    const requests = reconciledIds(c).length;
+    c.advance(60_000);
+    expect(reconciledIds(c)).toHaveLength(requests);
+  });
+
   it("kills a task that turns up after its launch was considered failed", () => {
     const c = cluster(1);
     const { taskId, call } = launched(c);

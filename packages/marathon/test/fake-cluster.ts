@@ -108,6 +108,7 @@ export class FakeCluster {
   listsReservations = true;
   /** Whether a KILL terminates the task immediately. */
   obeysKills = true;
+  ignoresReconciliation = false;
   probe: (probe: ProbeEffect) => ProbeResult | undefined = () => ({ kind: "http", status: 200 });
   /** Responds to `measureUsage` for one agent. Undefined means that the agent does not respond. */
   measure: (agentId: string) => Pick<UsageMeasuredEvent, "samples" | "error"> | undefined = () => undefined;
@@ -515,6 +516,7 @@ export class FakeCluster {
       case "KILL":
         return this.#kill(call.kill?.task_id.value ?? "");
       case "RECONCILE":
+        if (this.ignoresReconciliation) return;
         return this.#reconcile((call.reconcile?.tasks ?? []).map((task) => task.task_id.value));
       default:
         return;
