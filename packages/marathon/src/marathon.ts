@@ -12,7 +12,7 @@ import { advanceDrain, onAgentChecked, resumeDrains } from "./evacuation/run-dra
 import { onHealthCheckDue, onHealthProbed } from "./health/health-checks.ts";
 import { retryKills } from "./instances/kill-service.ts";
 import { checkOverdue, checkScale, checkUnreachable, overdueInitialDelayMs } from "./instances/periodic-checks.ts";
-import { queueReturnedAgents, reconcile, reconcileReturnedAgents } from "./instances/reconcile.ts";
+import { queueReturnedAgents, reconcile, reconcileReturnedAgents, reconcileUnconfirmed } from "./instances/reconcile.ts";
 import { decommission, expungeInstance, retire } from "./instances/update-instance.ts";
 import { onCronTimer, onClockSet, setCronTimer } from "./jobs/cron-scheduler.ts";
 import { resumeScheduledApps } from "./jobs/scheduled-apps.ts";
@@ -247,6 +247,7 @@ function onTimer(turn: Turn, timer: MarathonTimer, changes: ChangeState): void {
     case "scaleCheck":
       return checkScale(turn);
     case "reconcile":
+      if (timer.scope === "launches") return reconcileUnconfirmed(turn);
       return timer.scope ? reconcileReturnedAgents(turn) : reconcile(turn);
     case "pollReservations":
       return pollReservations(turn);

@@ -155,7 +155,7 @@ export type Query = Readonly<Record<string, readonly string[]>>;
 
 export type MarathonTimer =
   | { readonly kind: "scaleCheck" }
-  | { readonly kind: "reconcile"; readonly scope?: "returnedAgents" }
+  | { readonly kind: "reconcile"; readonly scope?: "returnedAgents" | "launches" }
   | { readonly kind: "pollReservations" }
   | { readonly kind: "overdueCheck" }
   | { readonly kind: "unreachableCheck" }

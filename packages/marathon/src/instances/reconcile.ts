@@ -10,6 +10,7 @@ const callIntervalMs = 100;
 const minMassReturn = 20;
 /** Longer than the interval of those polls plus their timeout. */
 const massReturnPauseMs = 5_000;
+const launchRetryMs = { min: 1_000, max: 10_000 };
 
 /**
  * Runs explicit reconciliation for all known tasks, followed by implicit reconciliation. Each step sends one call.
@@ -80,12 +81,21 @@ function scheduleReturnedAgents(turn: Turn): void {
   setTimer(turn, "reconcile-returned", atMs, { kind: "reconcile", scope: "returnedAgents" });
 }
 
-/** Reconciles unconfirmed launches, which may have been lost in a disconnect or a restart of Marathon. */
+/**
+ * Reconciles unconfirmed launches, which may have been lost in a disconnect or a restart of Marathon. It retries with a backoff,
+ * because an agent can reregister after the request, but before any poll has listed it as missing.
+ */
 export function reconcileUnconfirmed(turn: Turn): void {
-  reconcileInstances(
-    turn,
-    turn.state.instances.launching().filter((instance) => instance.condition === "Provisioned"),
-  );
+  const { state, nowMs } = turn;
+  if (!state.isSubscribed) return;
+  const launches = state.instances.launching().filter(({ condition }) => condition === "Provisioned");
+  const { subscribedAtMs } = state.kills;
+  // The first request includes all launches, because the clock of the previous leader may have been ahead.
+  const doubtful = nowMs === subscribedAtMs ? launches : launches.filter(({ sinceMs }) => sinceMs <= subscribedAtMs);
+  reconcileInstances(turn, doubtful);
+  if (doubtful.length === 0 || !state.config.reconcilesOnConnect) return;
+  const delayMs = Math.min(Math.max(nowMs - subscribedAtMs, launchRetryMs.min), launchRetryMs.max);
+  setTimer(turn, "reconcile-launches", nowMs + delayMs, { kind: "reconcile", scope: "launches" });
 }
 
 /**
