@@ -131,3 +131,17 @@ it("counts the launches that a failover has lost as one failure", () => {
   c.advance(10_000);
   expect(c.running("/a")).toHaveLength(50);
 });
+
+it("resends a kill as soon as its agent has returned", () => {
+  const c = cluster(2);
+  c.http("POST", "/v2/apps", sleepApp("/a", 2, { constraints: [["hostname", "UNIQUE"]] }));
+  c.advance(60_000);
+  const agents = c.agents.map(({ id }) => ({ id, sinceMs: c.nowMs }));
+  c.dispatch({ kind: "missingAgentsListed", agents });
+  c.obeysKills = false;
+  c.http("DELETE", "/v2/apps/a");
+  c.advance(1_000);
+  c.obeysKills = true;
+  c.dispatch({ kind: "missingAgentsListed", agents: agents.slice(1) });
+  expect(c.running().map(({ info }) => info.agent_id.value)).toEqual([agents[1].id]);
+});
