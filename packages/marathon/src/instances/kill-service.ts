@@ -125,6 +125,12 @@ export function resumeKills(turn: Turn): void {
   sendKills(turn);
 }
 
+/** Resends the kills that a new master has dropped. After a long failover, the backoff would delay them by up to a minute. */
+export function resendKillsOn(turn: Turn, agentIds: ReadonlySet<string>): void {
+  const { kills, instances } = turn.state;
+  for (const id of kills.inFlight.keys()) if (agentIds.has(instances.get(id)?.agent?.agentId ?? "")) resendKill(turn, id);
+}
+
 function resendKill(turn: Turn, id: string): void {
   const { inFlight } = turn.state.kills;
   inFlight.set(id, turn.nowMs);

@@ -1,6 +1,7 @@
 import { liveTasks } from "../model/containers.ts";
 import { hasLiveTask, type Instance } from "../model/instance.ts";
 import { setTimer, type Turn } from "../turn.ts";
+import { resendKillsOn } from "./kill-service.ts";
 
 /** The number of tasks in one RECONCILE call, about 100 KB. */
 const tasksPerReconcile = 1_000;
@@ -49,8 +50,8 @@ export function scheduleReconciliation(turn: Turn): void {
 
 /**
  * Schedules a reconciliation for the agents that are no longer missing. A new master ignores requests about an agent that has not
- * reregistered, so the health and the loss of its tasks would stay unknown until the next periodic reconciliation. Launches are
- * reconciled immediately, because deployments wait for them.
+ * reregistered, so the health and the loss of its tasks would stay unknown until the next periodic reconciliation. Launches and
+ * kills are handled immediately, because deployments wait for them.
  */
 export function queueReturnedAgents(turn: Turn, missingIds: ReadonlySet<string>): void {
   const { state, nowMs } = turn;
@@ -60,6 +61,7 @@ export function queueReturnedAgents(turn: Turn, missingIds: ReadonlySet<string>)
   for (const id of returned) state.returnedAgents.add(id);
   const launches = state.instances.launching().filter(({ agent }) => agent && returned.has(agent.agentId));
   reconcileInstances(turn, launches.slice(0, tasksPerReconcile));
+  resendKillsOn(turn, returned);
   scheduleReturnedAgents(turn);
 }
 
