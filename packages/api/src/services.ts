@@ -12,10 +12,7 @@ export { accessRuleNames, hasAccessRule, routeSettingNames, type RouteSettings }
 /** The DNS domain of services. The app `/shop/db` is `db.shop.mesolite.internal`. */
 export const serviceDomain = "mesolite.internal";
 
-export { composeServiceLabel } from "@mesolite/base/compose-labels";
-
-/** The label of a Compose service's port that has both protocols, but publishes only this one on its fixed host port. */
-export const publishedProtocolLabel = "MESOLITE_PUBLISHED_PROTOCOL";
+export { composeServiceLabel } from "@mesolite/base/own-labels";
 
 /** The DNS domain of the virtual IPs that `VIP_n` labels name, as in DC/OS. */
 export const vipDomain = "l4lb.thisdcos.directory";

@@ -3,6 +3,7 @@
  * task label, so the caller that kills the task does not need to know about it. Apache Mesos masters forward the label, and
  * Apache Mesos agents ignore it.
  */
+import { beforeKillLabel } from "./own-labels.ts";
 import { err, ok, type Result } from "./result.ts";
 
 export interface BeforeKill {
@@ -11,8 +12,6 @@ export interface BeforeKill {
   /** The kill proceeds when the command exits or when this timeout expires. */
   readonly timeoutSeconds: number;
 }
-
-export const beforeKillLabel = "MESOLITE_BEFORE_KILL";
 
 /** The longest timeout that a command may have: one day. */
 export const maxBeforeKillSeconds = 86_400;

@@ -164,7 +164,7 @@ export interface ContainerVolume {
 
 export interface DockerSpec {
   readonly image: string;
-  /** The IDs in the task's `imageIdLabel`. */
+  /** The IDs in the app's `imageId`. */
   readonly imageIds?: readonly string[];
   /** Set for a stored image. */
   readonly owner?: FetchOwner;
@@ -425,9 +425,6 @@ export interface NetworkQueue {
   readonly requeues: number;
 }
 
-/** The name of a task label. If its value is `true`, setuid programs and file capabilities in the task's image have no effect. */
-export const noNewPrivilegesLabel = "MESOLITE_NO_NEW_PRIVILEGES";
-
 /**
  * The task variable that lists the host ports that are open to the network, such as `31053/udp,31080/tcp`. If a task has it, its
  * other port mappings are private.
@@ -440,30 +437,15 @@ export const publishedPortsFileName = "published-ports";
 /** The file in `--resolver_dir` with the host ports behind access rules, in lines such as `TASK_OR_EXECUTOR_ID 31080/tcp 31081/tcp`. */
 export const restrictedPortsFileName = "restricted-ports";
 
-/** The task label with the ports that are behind access rules at its launch, such as `31080/tcp 31081/tcp`. */
-export const restrictedPortsLabel = "MESOLITE_RESTRICTED_PORTS";
-
 export type HostPort = Pick<DockerPortMapping, "hostPort" | "protocol">;
 
-/** Returns the distinct ports in that label, or in a line of that file. Other words are skipped. */
+/** Returns the distinct ports in `restrictedPortsLabel`, or in a line of that file. Other words are skipped. */
 export function parseHostPorts(text: string): HostPort[] {
   return [...new Set(text.split(" "))].flatMap((word) => {
     const [, port, protocol] = /^([1-9]\d{0,4})\/(\w+)$/.exec(word) ?? [];
     return protocol === "tcp" || protocol === "udp" ? { hostPort: Number(port), protocol } : [];
   });
 }
-
-/**
- * The name of a task label. Its value is a JSON object that maps the path of a persistent volume in the sandbox (for a pod, in the
- * executor's sandbox) to the volume's `copyImage`.
- */
-export const copyImageLabel = "MESOLITE_COPY_IMAGE";
-
-/**
- * The name of a task label that pins an image which exists only in the agents' engines. Its value lists image IDs, as `sha256:A` or
- * `host1=sha256:A,host2=sha256:B`.
- */
-export const imageIdLabel = "MESOLITE_IMAGE_ID";
 
 /** The body of an agent's `POST /images/inspect`. */
 export interface ImageQuery {

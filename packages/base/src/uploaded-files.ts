@@ -23,9 +23,7 @@ export interface UploadStatus {
   readonly path?: string | undefined;
 }
 
-/** A task label. Its JSON value maps a container path to `uri`, `earlier`, `uid` and, in a persistent volume, the sandbox `path` to mount. */
-export const uploadsLabel = "MESOLITE_FILES";
-/** The sandbox path of such a mount in the task's volumes. An agent that ignores the label rejects the task, and quotes this path. */
+/** The sandbox path of a mount from `uploadsLabel` in the task's volumes. An agent that ignores the label rejects the task, and quotes this path. */
 export const uploadPlaceholder = "(uploaded files, which need a newer Mesolite agent)";
 
 /** An agent holds the index in memory, and creates every entry before a container starts. */

@@ -1,6 +1,5 @@
 /** Converts a Compose project to the definition of a group. The result depends only on the input, which includes the file reader. */
-import { composeServiceLabel } from "@mesolite/api";
-import { composeConfigsLabel, composeLimitedVolumesLabel, entrypointArgsLabel } from "@mesolite/base";
+import { labelsWith, propertiesOf } from "@mesolite/base";
 import { keepKey } from "./anonymous-volumes.ts";
 import { portOfName } from "./declared-ports.ts";
 import type { ServiceSource } from "./field-positions.ts";
@@ -35,7 +34,7 @@ import { type NetworkMode, networkModeOf, serviceNetworksOf } from "./service-ne
 import { servicePortsOf } from "./service-ports.ts";
 import { sidecarFieldsOf } from "./service-sidecar.ts";
 import type { LabelRoutes } from "./traefik-routes.ts";
-import { traefikLabelsKey, translatedLabel } from "./translates-labels.ts";
+import { traefikLabelsKey } from "./translates-labels.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -78,9 +77,6 @@ interface Draft {
   readonly dependencies: readonly string[];
   readonly hosts: ReadonlyMap<string, readonly number[]>;
 }
-
-/** Marks the constraint that keeps an app on the agents that have its image. The value is the pattern of their host names. */
-export const imageHostsLabel = "MESOLITE_COMPOSE_IMAGE_HOSTS";
 
 export function convertCompose(input: ComposeInput): Conversion {
   const problems = new Problems();
@@ -215,15 +211,10 @@ function draftOf(name: string, node: Node, project: Project, volumes: ReadonlyMa
     taskKillGracePeriodSeconds: read(() => optionalField(node, "stop_grace_period", secondsOf)) ?? 10,
     beforeKill: read(beforeKillOf),
     tty: flag("tty"),
-    labels: {
-      ...labelTexts,
-      ...chosenImage?.labels,
-      ...scaleLabels,
-      [composeServiceLabel]: name,
-      [entrypointArgsLabel]: entrypointArgs ? String(entrypointArgs) : undefined,
-      [composeConfigsLabel]: mounts?.configDigest,
-      [composeLimitedVolumesLabel]: mounts?.limitedVolumes,
-    },
+    labels: labelsWith(
+      { composeService: name, entrypointArgs, configDigest: mounts?.configDigest, limitedVolumes: mounts?.limitedVolumes },
+      { ...labelTexts, ...chosenImage?.labels, ...scaleLabels },
+    ),
   };
   problems.budget.spendOnJson(node, [app, mounts?.configTexts]);
   const hosts = new Map(mentionedHosts({ env, texts: [...args, check?.command.value ?? "", ...(mounts?.configTexts ?? [])] }));
@@ -257,7 +248,10 @@ function appOf(
   const { cluster, network, problems } = project;
   const { node, image, mode } = draft;
   const { explicit, ofLabels, uses = [] } = routes ?? {};
-  const app = merged(draft.app, { ...(networks && { networks }), labels: { [translatedLabel]: ofLabels && "true" } });
+  const app = merged(draft.app, {
+    ...(networks && { networks }),
+    labels: labelsWith({ translatesTraefik: ofLabels !== undefined }),
+  });
   const extension = {
     ...extensionOf(node, ["id"], problems),
     [keepKey]: undefined,
@@ -294,7 +288,7 @@ function withImageHosts(app: Fields, { node, mounts }: Draft, { cluster, problem
   const { image, onlyOn } = cluster?.images.get(id) ?? {};
   const pattern = image
     ? onlyOn?.map((host) => host.replace(/[^\w-]/g, "\\$&")).join("|")
-    : cluster?.apps.get(id)?.labels[imageHostsLabel];
+    : propertiesOf(cluster?.apps.get(id)).imageHosts;
   const constraints = app["constraints"] ?? [];
   if (pattern === undefined || !mounts?.hasLocalVolumes || !Array.isArray(constraints)) return app;
   if (onlyOn)
@@ -302,7 +296,10 @@ function withImageHosts(app: Fields, { node, mounts }: Draft, { cluster, problem
       field(node, "image") ?? node,
       `the service can run only on ${onlyOn.join(", ")}, because another agent cannot pull the image; to lift this, push the image and apply the file again`,
     );
-  return merged(app, { constraints: [...constraints, ["hostname", "LIKE", pattern]], labels: { [imageHostsLabel]: pattern } });
+  return merged(app, {
+    constraints: [...constraints, ["hostname", "LIKE", pattern]],
+    labels: labelsWith({ imageHosts: pattern }),
+  });
 }
 
 /** The ports of such a service are fixed, so an agent can run only one instance, also during an update. */

@@ -1,4 +1,5 @@
-import { type AppVolume, composeServiceLabel, type Volume } from "@mesolite/api";
+import type { AppVolume, Volume } from "@mesolite/api";
+import { propertiesOf } from "@mesolite/base";
 import { anonymousName } from "./anonymous-volumes.ts";
 import type { Project } from "./load-project.ts";
 import { field } from "./node-values.ts";
@@ -29,7 +30,7 @@ export class DeployedPaths {
     this.#project = project;
     this.#mounts = [...(cluster?.apps.values() ?? [])]
       .flatMap(({ id: appId, container, labels }) => {
-        const name = labels[composeServiceLabel] ?? "";
+        const name = propertiesOf({ labels }).composeService ?? "";
         const isInactive = !services.has(name) && field(field(root, "services"), name) !== undefined;
         return container?.volumes?.map((volume) => ({ ...volume, appId, isInactive })) ?? [];
       })

@@ -1,4 +1,4 @@
-export { convertCompose, imageHostsLabel, type ConvertedProject } from "./convert-compose.ts";
+export { convertCompose, type ConvertedProject } from "./convert-compose.ts";
 export { positionOfField } from "./field-positions.ts";
 export { defaultFilesIn, findProject } from "./find-project.ts";
 export { type ComposeFile, type ComposeInput, type DeployedApp, type NetworkState, type RoutingState } from "./load-project.ts";

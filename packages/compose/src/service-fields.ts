@@ -1,6 +1,6 @@
 /** Converts the keys of a service that need no other service. Each function throws `InvalidValue`. */
 import type { App } from "@mesolite/api";
-import { imageIdLabel, isSameJson } from "@mesolite/base";
+import { isSameJson, labelsWith, propertiesOf } from "@mesolite/base";
 import { parseEnvFile } from "./env-file.ts";
 import { pathOf, type Project, readText, variablesAt } from "./load-project.ts";
 import {
@@ -139,13 +139,11 @@ function gpusOf(requests: readonly Node[], problems: Problems): number {
   return total;
 }
 
-/** Marks a service that an earlier release deployed without the GPUs in its file. The cluster may have none. */
-const withoutGpusLabel = "MESOLITE_COMPOSE_WITHOUT_GPUS";
-
 function ignoresGpus(service: Node, { gpus, labels = {}, container }: Partial<App>): boolean {
   if (!container?.docker || gpus || field(field(service, "x-mesolite"), "gpus")) return false;
+  const deployed = propertiesOf({ labels });
   // An unpinned image shows that the service was deployed by a release that ignored GPUs.
-  return withoutGpusLabel in labels || !(imageIdLabel in labels || container.docker.image.includes("@"));
+  return deployed.ignoresGpus ?? !(deployed.imageId !== undefined || container.docker.image.includes("@"));
 }
 
 /** The request of a service without reservations. The services of a large project share `total`, so that it fits on a small machine. */
@@ -195,7 +193,7 @@ export function scaleOf(service: Node, appId: string, project: Project): { reado
   if (ignored)
     problems.warn(ignored, "ignored, because the service was deployed without GPUs; to give it some, set x-mesolite.gpus");
   return {
-    ...(ignored && { labels: { [withoutGpusLabel]: "true" } }),
+    ...(ignored && { labels: labelsWith({ ignoresGpus: true }) }),
     ...(mode && textOf(mode) === "global" ? { onEveryAgent: true } : { instances }),
     cpus:
       optionalField(reservations, "cpus", numberOf) ||

@@ -31,8 +31,8 @@ export interface ServiceMounts {
   readonly stored: readonly ProjectSecret[];
   /** Whether the service has a persistent or named volume, which ties it to an agent. */
   readonly hasLocalVolumes: boolean;
-  /** The value of `composeLimitedVolumesLabel`. */
-  readonly limitedVolumes: string | undefined;
+  /** As in `AppProperties`. */
+  readonly limitedVolumes: readonly string[];
   readonly configTexts: readonly string[];
   /** The services in `volumes_from`. */
   readonly lenders: readonly string[];
@@ -243,7 +243,7 @@ export function serviceMountsOf(
     secrets: Object.fromEntries(secrets),
     stored,
     hasLocalVolumes: volumes.some((volume) => "persistent" in volume || "named" in volume),
-    limitedVolumes: limited.join("/") || undefined,
+    limitedVolumes: limited,
     paths,
     lenders: volumesFromOf(service, project).map(({ name }) => name),
     configTexts: [

@@ -2,7 +2,8 @@
  * The port mappings of a service. On the cluster network, services reach all of each other's ports without them. Otherwise they
  * reach only the ports that are mapped to a host port and a virtual IP, so ports that the file does not declare are inferred.
  */
-import { type Exposure, publishedProtocolLabel } from "@mesolite/api";
+import type { Exposure } from "@mesolite/api";
+import { labelsWith, propertiesOf } from "@mesolite/base";
 import { declaredPortsOf, maxPorts, type Port, portName } from "./declared-ports.ts";
 import { isOfferedPort, type PortOwner } from "./host-ports.ts";
 import { imagePortsOf } from "./image-ports.ts";
@@ -33,9 +34,6 @@ interface PortSources extends PortOwner {
 /** The ports of a service that other services use, if nothing indicates which ports it has. */
 const commonPorts = [80, 3000, 3306, 5000, 5432, 6379, 8000, 8080, 9000, 27017];
 
-/** Marks a mapping that the file does not ask for, and that the service had when it moved to the cluster network. */
-const keptLabel = "MESOLITE_COMPOSE_KEPT";
-
 /** @throws InvalidValue */
 export function servicePortsOf(service: Node, sources: PortSources, problems: Problems): ServicePorts {
   const { onNetwork } = sources;
@@ -62,8 +60,9 @@ export function servicePortsOf(service: Node, sources: PortSources, problems: Pr
     portMappings: [...protocols].map(([port, used]) => {
       const labels = {
         ...(used.size > 1 &&
-          hostProtocols.get(port)?.size === 1 && { [publishedProtocolLabel]: [...hostProtocols.get(port)!].join() }),
-        ...(used.size !== ofFile.get(port)?.size && { [keptLabel]: "true" }),
+          hostProtocols.get(port)?.size === 1 &&
+          labelsWith({ publishedProtocol: [...hostProtocols.get(port)!].join() })),
+        ...(used.size !== ofFile.get(port)?.size && labelsWith({ isKept: true })),
       };
       return {
         name: portName(port),
@@ -115,7 +114,7 @@ function inferredPorts(service: Node, declared: readonly Port[], sources: PortSo
 function keptPorts(deployed: DeployedApp | undefined): Port[] {
   const isMoving = deployed?.networks?.[0]?.mode === "container/bridge";
   return (deployed?.container?.portMappings ?? []).flatMap(({ name, containerPort: target, protocol, labels }) =>
-    name === portName(target) && (isMoving || labels?.[keptLabel])
+    name === portName(target) && (isMoving || propertiesOf({ labels }).isKept)
       ? protocol.split(",").map((one) => ({ target, protocol: one }))
       : [],
   );

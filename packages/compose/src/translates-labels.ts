@@ -1,4 +1,5 @@
 /** Decides whether the proxies serve the Traefik labels of a project. They must not take over the hosts of a running Traefik. */
+import { propertiesOf } from "@mesolite/base";
 import type { Project } from "./load-project.ts";
 import { booleanOf, field, optionalField } from "./node-values.ts";
 import { isRouterLabel, traefikLabelsOf } from "./traefik-labels.ts";
@@ -6,9 +7,6 @@ import type { RoutedService } from "./traefik-routers.ts";
 
 /** The key in the top-level `x-mesolite` that overrides the decision. */
 export const traefikLabelsKey = "traefikLabels";
-
-/** Marks the apps whose routers were translated, also if none of them is served. */
-export const translatedLabel = "MESOLITE_COMPOSE_TRAEFIK";
 
 export function isTraefikImage(image: string): boolean {
   return /(^|\/)traefik([:@][^/]*)?$/.test(image);
@@ -37,9 +35,10 @@ export function translatesLabels(services: readonly RoutedService[], project: Pr
 function obstacleOf(services: readonly RoutedService[], { cluster }: Project): string | undefined {
   const own = services.find(isTraefik);
   if (own) return `the service "${own.name}" runs Traefik`;
-  const deployed = [...(cluster?.apps.values() ?? [])].flatMap(({ labels }) => Object.keys(labels));
-  if (deployed.includes(translatedLabel)) return undefined;
-  if (deployed.some(isRouterLabel)) return "the project was deployed without these routes";
+  const deployed = [...(cluster?.apps.values() ?? [])];
+  if (deployed.some((app) => propertiesOf(app).translatesTraefik)) return undefined;
+  if (deployed.some(({ labels }) => Object.keys(labels).some(isRouterLabel)))
+    return "the project was deployed without these routes";
   return cluster?.traefikApp && `${cluster.traefikApp} runs Traefik, and can reach this project`;
 }
 

@@ -26,7 +26,6 @@ export * from "./auth/operator-token.ts";
 export * from "./auth/parse-acls.ts";
 export { policyProblem } from "./auth/parse-app-policies.ts";
 export * from "./auth/policy-denial.ts";
-export * from "./auth/policy-labels.ts";
 export * from "./auth/visible-resources.ts";
 export * from "./auth/task-scope.ts";
 export * from "./auth/users.ts";

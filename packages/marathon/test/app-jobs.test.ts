@@ -1,5 +1,4 @@
 /** Jobs that take their settings from an app: `run.app`, and the app field `schedule`. */
-import { entrypointArgsLabel } from "@mesolite/base";
 import { decodeUtf8, type TaskInfo } from "@mesolite/wire";
 import { describe, expect, it } from "vitest";
 import { cluster } from "./cluster.ts";
@@ -39,7 +38,7 @@ describe("a job with run.app", () => {
     const service = {
       healthChecks: [{ protocol: "MESOS_TCP" }],
       env: { A: "1", B: "1" },
-      labels: { [entrypointArgsLabel]: "1" },
+      labels: { MESOLITE_ENTRYPOINT_ARGS: "1" },
     };
     deploy(c, app("/shop/web", { ...service, instances: 0, args: ["--", "serve"] }));
     const task = submit(c, { args: ["fix"], env: { B: "2" }, mem: 256 });

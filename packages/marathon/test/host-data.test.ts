@@ -1,4 +1,3 @@
-import { composeServiceLabel } from "@mesolite/base";
 import { encodeUtf8 } from "@mesolite/wire";
 import { describe, expect, it } from "vitest";
 import { restoredStore } from "../src/backup/restored-store.ts";
@@ -8,7 +7,7 @@ import { agents, FakeCluster, sleepApp } from "./fake-cluster.ts";
 const id = "/p/a";
 const app = `/v2/apps${id}`;
 const drain = "/v2/evacuations/agent-0";
-const labels = { [composeServiceLabel]: "a" };
+const labels = { MESOLITE_COMPOSE_SERVICE: "a" };
 const unique = { constraints: [["hostname", "UNIQUE"]] };
 
 function docker(volumes: object[], ...parameters: [string, string][]): Record<string, unknown> {

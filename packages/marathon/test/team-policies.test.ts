@@ -1,6 +1,5 @@
 /** The policy of a team: its role, its default user, and the names that it owns. */
-import { Random } from "@mesolite/base";
-import { containerUserLabel } from "@mesolite/http-api";
+import { containerUserLabel, Random } from "@mesolite/base";
 import { describe, expect, it } from "vitest";
 import { sleepApp } from "./fake-cluster.ts";
 import { type Teams, teams } from "./teams.ts";

@@ -1,4 +1,5 @@
-import { scalarTotal, unlimitedVolumeMiB } from "@mesolite/resources";
+import { unlimitedVolumeMiB } from "@mesolite/base";
+import { scalarTotal } from "@mesolite/resources";
 import { describe, expect, it } from "vitest";
 import { listNotices, runToCompletion } from "../src/index.ts";
 import { cluster } from "./cluster.ts";

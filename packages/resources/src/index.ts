@@ -74,4 +74,3 @@ export {
   unclaimedVolumesAttributeName,
 } from "./agent-markers.ts";
 export { isReservedForApp } from "./reserved-for-app.ts";
-export { unlimitedVolumeMiB } from "./unlimited-volume.ts";

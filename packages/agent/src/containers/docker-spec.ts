@@ -1,5 +1,7 @@
 import {
+  confinedLabel,
   type ContainerSpec,
+  containerUserLabel,
   type ContainerVolume,
   type DockerPortMapping,
   type DockerSpec,
@@ -8,7 +10,6 @@ import {
   ok,
   type Result,
 } from "@mesolite/base";
-import { confinedLabel, containerUserLabel } from "@mesolite/http-api";
 import { rangesTotal } from "@mesolite/resources";
 import type { ContainerInfo, ContainerInfo_DockerInfo, TaskInfo, Volume } from "@mesolite/wire";
 import { linuxParameters } from "./linux-settings.ts";

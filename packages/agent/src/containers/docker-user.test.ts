@@ -1,4 +1,4 @@
-import { confinedLabel, containerUserLabel } from "@mesolite/http-api";
+import { confinedLabel, containerUserLabel } from "@mesolite/base";
 import type { Label } from "@mesolite/wire";
 import { expect, test } from "vitest";
 import { dockerSpec } from "./docker-spec.ts";

@@ -1,4 +1,4 @@
-import { type ContainerSpec, type DockerSpec, imageIdLabel, isStoredImage } from "@mesolite/base";
+import { type ContainerSpec, type DockerSpec, isStoredImage, taskPropertiesOf } from "@mesolite/base";
 import type { FrameworkInfo, TaskInfo } from "@mesolite/wire";
 import { fetchOwnerOf } from "./container-spec.ts";
 
@@ -15,6 +15,6 @@ export function withImageSettings(
   if (!docker) return spec;
   const added = (settings: Partial<DockerSpec>): ContainerSpec => ({ ...spec, docker: { ...docker, ...settings } });
   if (isStoredImage(docker.image)) return added({ owner: fetchOwnerOf({ framework, frameworkId, executorId }) });
-  const ids = labels?.labels?.find(({ key }) => key === imageIdLabel)?.value?.match(/sha256:[0-9a-f]{64}/g);
+  const ids = taskPropertiesOf(labels?.labels).imageId?.match(/sha256:[0-9a-f]{64}/g);
   return ids ? added({ imageIds: [...new Set(ids)].slice(0, maxImageIds) }) : spec;
 }

@@ -2,7 +2,7 @@
  * Some resources are allocated by default, without the user asking for them. They count for placement, but are not limits. These
  * functions also apply to recovered containers, whose specs an older release may have stored with such a limit.
  */
-import { composeDefaultVolumeMiB, composeLimitedVolumesLabel, composeServiceLabel, type ContainerVolume } from "@mesolite/base";
+import { type ContainerVolume, taskPropertiesOf, volumeLimitMiB } from "@mesolite/base";
 import { scalarTotal, isPersistentVolume } from "@mesolite/resources";
 import type { ExecutorInfo, TaskInfo } from "@mesolite/wire";
 
@@ -11,14 +11,11 @@ export function withoutImpliedSizes(
   volumes: readonly ContainerVolume[],
   { labels }: Pick<TaskInfo, "labels">,
 ): readonly ContainerVolume[] {
-  const label = (name: string): string | undefined => labels?.labels?.findLast(({ key }) => key === name)?.value;
-  if (label(composeServiceLabel) === undefined) return volumes;
-  const limited = label(composeLimitedVolumesLabel)?.split("/") ?? [];
-  return volumes.map((volume) =>
-    volume.sizeMiB === composeDefaultVolumeMiB && volume.otherUsers === undefined && !limited.includes(volume.containerPath)
-      ? { ...volume, sizeMiB: undefined }
-      : volume,
-  );
+  const owner = taskPropertiesOf(labels?.labels);
+  return volumes.map((volume) => {
+    const sizeMiB = volumeLimitMiB(volume.sizeMiB, volume.containerPath, volume.otherUsers === undefined ? owner : undefined);
+    return sizeMiB === volume.sizeMiB ? volume : { ...volume, sizeMiB };
+  });
 }
 
 /** Marathon adds this much disk to every pod, because Mesos requires some for the executor. */

@@ -1,5 +1,4 @@
-import { type ContainerSpec, noNewPrivilegesLabel } from "@mesolite/base";
-import { confinedLabel } from "@mesolite/http-api";
+import { confinedLabel, type ContainerSpec, noNewPrivilegesLabel } from "@mesolite/base";
 import type { TaskInfo } from "@mesolite/wire";
 
 /** Whether a policy without `privileged` has confined a task or executor. */

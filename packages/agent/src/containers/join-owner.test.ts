@@ -1,5 +1,4 @@
-import { type ContainerSpec, noNewPrivilegesLabel, sidecarParameter } from "@mesolite/base";
-import { confinedLabel, containerUserLabel } from "@mesolite/http-api";
+import { confinedLabel, type ContainerSpec, containerUserLabel, noNewPrivilegesLabel, sidecarParameter } from "@mesolite/base";
 import type { ContainerInfo_DockerInfo } from "@mesolite/wire";
 import { expect, it } from "vitest";
 import { joinOwner } from "./join-owner.ts";

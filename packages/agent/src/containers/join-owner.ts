@@ -1,5 +1,12 @@
-import { type ContainerSpec, dockerContainerName, err, ok, type Result, sidecarParameter } from "@mesolite/base";
-import { containerUserLabel } from "@mesolite/http-api";
+import {
+  type ContainerSpec,
+  containerUserLabel,
+  dockerContainerName,
+  err,
+  ok,
+  type Result,
+  sidecarParameter,
+} from "@mesolite/base";
 import type { TaskInfo } from "@mesolite/wire";
 import type { TaskRun } from "../state/task-run.ts";
 import { isConfined } from "./is-confined.ts";

@@ -1,12 +1,5 @@
-import { type ContainerVolume, err, ok, type Result } from "@mesolite/base";
-import {
-  isPersistentVolume,
-  isSameVolume,
-  reservationRole,
-  type Resource,
-  type Resources,
-  unlimitedVolumeMiB,
-} from "@mesolite/resources";
+import { type ContainerVolume, err, ok, type Result, volumeLimitMiB } from "@mesolite/base";
+import { isPersistentVolume, isSameVolume, reservationRole, type Resource, type Resources } from "@mesolite/resources";
 
 /**
  * Converts the persistent volumes among the resources of a task or executor to container volumes. On failure, returns a message
@@ -22,7 +15,7 @@ export function taskVolumes(resources: Resources, kept: Resources, workDir: stri
     const hostPath = volumePath(workDir, resource);
     // An executor and its first task may list the same volume.
     if (volumes.some((one) => one.hostPath === hostPath && one.containerPath === containerPath)) continue;
-    const sizeMiB = resource.scalar?.value === unlimitedVolumeMiB ? undefined : resource.scalar?.value;
+    const sizeMiB = volumeLimitMiB(resource.scalar?.value, containerPath);
     const volume = { hostPath, containerPath, readOnly: mode === "RO", isPersistent: true, sizeMiB };
     volumes.push(resource.shared ? { ...volume, otherUsers: "write" } : volume);
   }

@@ -1,4 +1,4 @@
-import type { Gpu } from "@mesolite/base";
+import { type Gpu, gpuIdsLabel, gpuIndexesLabel } from "@mesolite/base";
 import type { Labels } from "@mesolite/wire";
 import type { AgentState } from "../state/agent-state.ts";
 import type { TaskRun } from "../state/task-run.ts";
@@ -8,8 +8,8 @@ export function withGpuLabels(state: AgentState, { gpus }: TaskRun, labels: Labe
   if (!gpus) return labels;
   const known = gpus.flatMap((id): readonly Gpu[] => state.gpus.filter((gpu) => gpu.id === id));
   const added = [
-    { key: "MESOLITE_GPU_IDS", value: gpus.join(",") },
-    { key: "MESOLITE_GPU_INDEXES", value: known.map(({ index }) => index).join(",") },
+    { key: gpuIdsLabel, value: gpus.join(",") },
+    { key: gpuIndexesLabel, value: known.map(({ index }) => index).join(",") },
   ];
   return { labels: [...(labels?.labels ?? []).filter(({ key }) => !added.some((one) => one.key === key)), ...added] };
 }

@@ -1,5 +1,6 @@
 /** Reads the JSON or YAML input of `apply`, `plan` and `diff` from files, directories and standard input. */
-import { composeServiceLabel, foreignFormatLines } from "@mesolite/api";
+import { foreignFormatLines } from "@mesolite/api";
+import { labelOf } from "@mesolite/base";
 import type { ConvertedProject, ComposeFile, ProjectPath } from "@mesolite/compose";
 import { projectFlagIn, type ProjectOptions } from "../compose/project-options.ts";
 import type { NetworkTarget, ProjectFiles } from "../compose/read-compose.ts";
@@ -88,7 +89,7 @@ export async function forCluster(
 async function withHashes({ file, text: given, route }: Definition, marathon: string): Promise<Definition> {
   let text = given;
   if (text.includes('"image"')) text = await (await import("../image/with-pushed-images.ts")).withPushedImages(text, marathon);
-  if (text.includes(composeServiceLabel)) {
+  if (text.includes(labelOf("composeService"))) {
     await (await import("../compose/choose-network.ts")).warnOfFallback(file, text, marathon);
     text = await (await import("../compose/keep-pins.ts")).keepPins(text, marathon);
   }

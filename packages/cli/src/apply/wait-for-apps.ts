@@ -2,7 +2,7 @@ import { posix } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type * as api from "@mesolite/api";
 import { jobIdOfApp } from "@mesolite/api/job-id";
-import { composeServiceLabel, spanText } from "@mesolite/base";
+import { isComposeService, spanText } from "@mesolite/base";
 import { hasMachineNames, machineName, withMachineNames } from "@mesolite/client";
 import { bestEffort, marathonAt, optional } from "../cluster/request.ts";
 import { print, writeErr } from "../terminal/print.ts";
@@ -238,7 +238,7 @@ function isManuallyPaused({ isPaused, promotesItself }: api.Deployment): boolean
 
 /** Returns the group of a Compose service. A rollback of only the service would leave the rest of its release in place. */
 function projectOf({ id, labels }: Pick<App, "id" | "labels">): string | undefined {
-  return labels?.[composeServiceLabel] === undefined ? undefined : posix.dirname(id);
+  return isComposeService({ labels }) ? posix.dirname(id) : undefined;
 }
 
 function timeoutText(deployment: api.Deployment, limitMs: number, apps: readonly App[]): string {

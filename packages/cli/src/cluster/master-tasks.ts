@@ -1,4 +1,4 @@
-import { labelledNetworkId } from "@mesolite/base";
+import { gpuIndexesLabel, labelledNetworkId } from "@mesolite/base";
 import type { Json } from "@mesolite/client";
 import type { master, Task as MesosTask } from "@mesolite/wire";
 import { marathonId, type Task } from "./task.ts";
@@ -10,9 +10,6 @@ const taskLists = ["tasks", "unreachable_tasks", "orphan_tasks", "completed_task
 
 /** Limits the ports shown for one task, because a range can have thousands. */
 const maxPorts = 20;
-
-/** The agent sets this label on the status updates of a task with GPUs. */
-const gpuIndexesLabel = "MESOLITE_GPU_INDEXES";
 
 const ended = new Set(["finished", "failed", "killed", "error", "lost", "dropped", "gone", "gone_by_operator"]);
 

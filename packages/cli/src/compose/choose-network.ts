@@ -1,7 +1,7 @@
 /** Decides whether a project uses the cluster network, and how a deployed project moves to it. */
 import { posix } from "node:path";
-import { type AppInput, composeServiceLabel } from "@mesolite/api";
-import { networkLabels } from "@mesolite/base";
+import type { AppInput } from "@mesolite/api";
+import { isComposeService, networkLabels } from "@mesolite/base";
 import { clusterApiPath } from "@mesolite/client";
 import type { ConvertedProject, DeployedApp, NetworkState } from "@mesolite/compose";
 import { bestEffort, fromMarathon, marathonAt, optional } from "../cluster/request.ts";
@@ -113,9 +113,7 @@ async function othersOf(
 export async function warnOfFallback(file: string, text: string, marathon: string): Promise<void> {
   const { id, apps } = JSON.parse(text) as { readonly id?: unknown; readonly apps?: unknown };
   if (typeof id !== "string" || !Array.isArray(apps)) return;
-  const bridged = new Set(
-    apps.flatMap((app?: AppInput) => (app?.labels?.[composeServiceLabel] && isOnBridge(app) ? app.id : [])),
-  );
+  const bridged = new Set(apps.flatMap((app?: AppInput) => (app && isComposeService(app) && isOnBridge(app) ? app.id : [])));
   const deployed = await bestEffort(marathonAt(marathon).groups.get(id));
   if (deployed?.apps?.some((app) => bridged.has(app.id) && isOnClusterNetwork(app)))
     writeErr(

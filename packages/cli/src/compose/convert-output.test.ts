@@ -1,4 +1,3 @@
-import { composeServiceLabel } from "@mesolite/api";
 import { imageIdLabel } from "@mesolite/base";
 import { expect, test } from "vitest";
 import { serve } from "../../test/serve.ts";
@@ -18,7 +17,7 @@ test.each([
 const group = (image: string, labels = {}, forcePullImage = false) => ({
   id: "/shop",
   apps: [
-    { id: "/shop/web", labels: { [composeServiceLabel]: "web", ...labels }, container: { docker: { image, forcePullImage } } },
+    { id: "/shop/web", labels: { MESOLITE_COMPOSE_SERVICE: "web", ...labels }, container: { docker: { image, forcePullImage } } },
   ],
 });
 

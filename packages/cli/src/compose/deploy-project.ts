@@ -1,5 +1,6 @@
 /** The steps that `apply` and `plan` take for a Compose project, in addition to those for its group. */
-import { composeServiceLabel, type Group } from "@mesolite/api";
+import type { Group } from "@mesolite/api";
+import { isComposeService } from "@mesolite/base";
 import { type ConvertedProject, positionOfField, problemLine } from "@mesolite/compose";
 import { attempt, change, marathonAt } from "../cluster/request.ts";
 import { CommandError } from "../report.ts";
@@ -19,7 +20,7 @@ export async function requireOwnGroup(file: string, { group }: ConvertedProject,
     throw new CommandError(outcome.message + (outcome.isForbidden ? advice : ""));
   }
   const existing = outcome.value;
-  const services = new Set(existing.apps?.flatMap(({ id, labels }) => (labels[composeServiceLabel] === undefined ? [] : id)));
+  const services = new Set(existing.apps?.flatMap(({ id, labels }) => (isComposeService({ labels }) ? id : [])));
   const [first, ...more] = memberIds(existing).filter((id) => !services.has(id));
   if (first === undefined) return existing;
   const others = more.length === 0 ? `${first}, which is` : `${first} and ${more.length} more, which are`;

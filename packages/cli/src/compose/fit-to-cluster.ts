@@ -1,7 +1,8 @@
 /** Converts a project again with what only the cluster knows: its network, the deployed volumes, and the images. */
 import type { AppInput, Team } from "@mesolite/api";
+import { propertiesOf } from "@mesolite/base";
 import { clusterApiPath } from "@mesolite/client";
-import { type ConvertedProject, imageHostsLabel } from "@mesolite/compose";
+import type { ConvertedProject } from "@mesolite/compose";
 import { bestEffort, marathonAt, optional } from "../cluster/request.ts";
 import { mountInputFor } from "../files/mount-input.ts";
 import { AgentInspector } from "../image/agent-inspector.ts";
@@ -37,7 +38,10 @@ export async function fitToCluster(
   const inspector = new AgentInspector(marathon, timeoutMs);
   const inspectorOf = (id: string): Inspect => {
     const deployed = apps.get(id);
-    return inspector.of(group.apps.find((app) => app["id"] === id) as AppInput, !deployed || imageHostsLabel in deployed.labels);
+    return inspector.of(
+      group.apps.find((app) => app["id"] === id) as AppInput,
+      !deployed || propertiesOf(deployed).imageHosts !== undefined,
+    );
   };
   const pins = await chooseImages(project, { marathon, apps, inspectorOf }, options);
   const images = new Map([...pins].flatMap(([id, { inspection }]) => (inspection ? [[id, inspection] as const] : [])));

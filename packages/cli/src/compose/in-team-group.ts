@@ -1,5 +1,6 @@
 import { posix } from "node:path";
-import { type AppList, composeServiceLabel, type Group, type Whoami } from "@mesolite/api";
+import type { AppList, Group, Whoami } from "@mesolite/api";
+import { isComposeService, labelOf } from "@mesolite/base";
 import { clusterApiPath } from "@mesolite/client";
 import type { ConvertedProject } from "@mesolite/compose";
 import { bestEffort, marathonAt, optional } from "../cluster/request.ts";
@@ -29,7 +30,7 @@ export async function inTeamGroup(file: string, project: ConvertedProject, marat
     // A project with the name of a team can be that team's group itself.
     const possible = own.includes(id) ? ["/", ...own] : own;
     const groups = await Promise.all(possible.map((parent) => optional(client.groups.get(posix.join(parent, id)))));
-    const deployed = possible.filter((_, i) => groups[i]?.apps?.some(({ labels }) => composeServiceLabel in labels));
+    const deployed = possible.filter((_, i) => groups[i]?.apps?.some(isComposeService));
     if (deployed[0] === "/") return project;
     if (deployed.length > 0) parents = deployed;
     else if (own.includes(id)) parents = [isEmpty(groups[0]) ? "/" : id];
@@ -41,7 +42,7 @@ export async function inTeamGroup(file: string, project: ConvertedProject, marat
 
 /** A second copy would repeat the migrations and schedules of the first, with the same settings. @throws CommandError */
 async function requireNoTeamCopy(file: string, { group: { id }, sources }: ConvertedProject, marathon: string): Promise<void> {
-  const query = { id: `${id}/`, label: composeServiceLabel };
+  const query = { id: `${id}/`, label: labelOf("composeService") };
   const ids =
     (await bestEffort(marathonAt(marathon).connection.get<AppList>("/v2/apps", { query })))?.apps.map((app) => app.id) ?? [];
   if (ids.some((appId) => posix.dirname(appId) === id)) return;

@@ -1,5 +1,5 @@
-import { type AppInput, composeServiceLabel } from "@mesolite/api";
-import { imageIdLabel } from "@mesolite/base";
+import type { AppInput } from "@mesolite/api";
+import { isComposeService, labelsWith, propertiesOf } from "@mesolite/base";
 import { bestEffort, marathonAt } from "../cluster/request.ts";
 
 /**
@@ -13,10 +13,10 @@ export async function keepPins(text: string, marathon: string): Promise<string> 
   const given = group.apps as readonly (AppInput | null)[];
   const apps = given.map((app) => {
     const [docker, current] = [app?.container?.docker, deployed.find(({ id }) => id === app?.id)];
-    if (!app?.labels?.[composeServiceLabel] || typeof docker?.image !== "string" || docker.forcePullImage) return app;
-    const [image, imageId] = [current?.container?.docker?.image, current?.labels?.[imageIdLabel]];
+    if (!app || !isComposeService(app) || typeof docker?.image !== "string" || docker.forcePullImage) return app;
+    const [image, imageId] = [current?.container?.docker?.image, propertiesOf(current).imageId];
     if (image?.startsWith(`${docker.image}@`)) return { ...app, container: { ...app.container, docker: { ...docker, image } } };
-    return imageId && image === docker.image ? { ...app, labels: { [imageIdLabel]: imageId, ...app.labels } } : app;
+    return imageId && image === docker.image ? { ...app, labels: { ...labelsWith({ imageId }), ...app.labels } } : app;
   });
   return apps.some((app, index) => app !== given[index]) ? JSON.stringify({ ...group, apps }) : text;
 }

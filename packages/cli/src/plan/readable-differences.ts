@@ -1,5 +1,5 @@
 import type { AppVolume, Difference } from "@mesolite/api";
-import { isSameJson } from "@mesolite/base";
+import { isSameJson, propertyAt } from "@mesolite/base";
 
 /** A difference, or a sentence in place of one whose values would mean nothing to the user. */
 type Readable = Difference | string;
@@ -27,9 +27,10 @@ function pinText(wasPinned: boolean, isPinned: boolean): string {
 
 function readable(difference: Difference): Readable | readonly Readable[] {
   const { path, before, after, containerPath } = difference;
-  if (path === "/labels/MESOLITE_IMAGE_ID") return `image: ${pinText(before !== undefined, after !== undefined)}`;
-  if (path === "/labels/MESOLITE_COMPOSE_CONFIGS" && before && after) return "configs: different content";
-  if (path.startsWith("/labels/MESOLITE_COMPOSE_")) return [];
+  const property = propertyAt(path);
+  if (property === "imageId") return `image: ${pinText(before !== undefined, after !== undefined)}`;
+  if (property === "configDigest" && before && after) return "configs: different content";
+  if (property && property !== "portablePaths" && property !== "entrypointArgs") return [];
   if (containerPath !== undefined)
     return `files at ${containerPath}: ${before && after ? "changed" : after ? "added" : "removed"}`;
   if (path === "/container/docker/image" && typeof before === "string" && typeof after === "string") {

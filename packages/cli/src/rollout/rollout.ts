@@ -1,5 +1,5 @@
 import type { Deployment, VersionRecord } from "@mesolite/api";
-import { composeConfigsLabel } from "@mesolite/base";
+import { propertyAt } from "@mesolite/base";
 import { affectedBy, listDeployments } from "../apply/deployments.ts";
 import type { Addresses } from "../cluster/addresses.ts";
 import { change, marathonAt, MissingRouteError, optional } from "../cluster/request.ts";
@@ -47,7 +47,7 @@ export async function rollBack(name: string, options: Options & { readonly to?: 
   // After the rollback, the label already matches the old files, so `apply` stores them without a restart.
   if (
     differences.some(
-      ({ path, before, after }) => path === `/labels/${composeConfigsLabel}` && before !== undefined && after !== undefined,
+      ({ path, before, after }) => propertyAt(path) === "configDigest" && before !== undefined && after !== undefined,
     )
   )
     writeErr(

@@ -1,10 +1,9 @@
-import { composeServiceLabel } from "@mesolite/api";
 import { expect, test } from "vitest";
 import { serve } from "../../test/serve.ts";
 import { emptyNetworkNotes, projectHint } from "./network-notes.ts";
 import { type JobOptions, oneOffJob } from "./one-off-job.ts";
 
-const labels = { [composeServiceLabel]: "db" };
+const labels = { MESOLITE_COMPOSE_SERVICE: "db" };
 const apps = [
   { id: "/shop/store/db", labels },
   { id: "/shop2/blog/db", labels },

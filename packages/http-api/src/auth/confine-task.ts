@@ -1,9 +1,8 @@
 /** Changes a task that its policy allows, so that the agent runs it within that policy. */
-import { noNewPrivilegesLabel } from "@mesolite/base";
+import { confinedLabel, containerUserLabel, noNewPrivilegesLabel } from "@mesolite/base";
 import type { Label, TaskInfo } from "@mesolite/wire";
 import type { Acls, AppPolicy } from "./decide.ts";
 import { allowsContainerRoot, type HostAccess, isListed, isUserParameter } from "./host-access.ts";
-import { confinedLabel, containerUserLabel } from "./policy-labels.ts";
 
 type Launch = Pick<TaskInfo, "command" | "container" | "labels" | "limits" | "resources">;
 

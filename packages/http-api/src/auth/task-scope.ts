@@ -2,6 +2,7 @@
  * Several teams can run as one Unix user, so a rule about tasks may list `group:/data` and `role:data` among its `users`. A task of
  * Marathon belongs to the groups of its app, and every other task to its role.
  */
+import { teamLabel } from "@mesolite/base";
 import type { FrameworkInfo } from "@mesolite/wire";
 
 /** Decides which groups or roles a task, an executor or their data belong to. */
@@ -11,9 +12,6 @@ export interface TaskScope {
   readonly appId?: string | undefined;
   readonly role?: string | undefined;
 }
-
-/** The label of a framework that holds the role of its team. Only the master sets it. */
-export const teamLabel = "MESOLITE_TEAM";
 
 type Labelled = Pick<FrameworkInfo, "labels">;
 

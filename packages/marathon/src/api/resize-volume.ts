@@ -1,6 +1,6 @@
 /** Serves `PUT /v2/volumes/ID/size`, which edits the definitions that mount a volume. It is a Mesolite extension. */
 import { type JobDefinition as Job, type NamedVolume, type Volume, volumeSizeSchema } from "@mesolite/api";
-import { composeDefaultVolumeMiB, composeLimitedVolumesLabel, composeServiceLabel } from "@mesolite/base";
+import { labelsWith, propertiesOf, volumeLimitMiB } from "@mesolite/base";
 import { nextVersion, synchronousEdit, updateRoot } from "../deployments/update-root.ts";
 import { saveJob } from "../jobs/save-jobs.ts";
 import { forbidden, viewOf } from "../permissions/permissions.ts";
@@ -100,7 +100,7 @@ function withSize<Entry extends { readonly persistent?: object | undefined; read
 
 /** In a Compose service, the default size is a limit only if a label says so. */
 function labelsFor({ labels }: App, { name, containerPath }: Volume, size: number | undefined): App["labels"] {
-  if (name !== undefined || size !== composeDefaultVolumeMiB || labels[composeServiceLabel] === undefined) return labels;
-  const limited = new Set(labels[composeLimitedVolumesLabel]?.split("/")).add(containerPath);
-  return { ...labels, [composeLimitedVolumesLabel]: [...limited].join("/") };
+  const owner = propertiesOf({ labels });
+  if (name !== undefined || volumeLimitMiB(size, containerPath, owner) === size) return labels;
+  return labelsWith({ limitedVolumes: [...(owner.limitedVolumes ?? []), containerPath] }, labels);
 }

@@ -3,7 +3,7 @@
  * secrets to plugins.
  */
 import { type JobDefinition, type Secret, type SecretList, secretValueSchema } from "@mesolite/api";
-import { composeServiceLabel, err, ok, type Result } from "@mesolite/base";
+import { err, isComposeService, ok, type Result } from "@mesolite/base";
 import { decodeBase64, encodeBase64, encodeUtf8 } from "@mesolite/wire";
 import { deadlineSeconds } from "../deployments/deployment-timers.ts";
 import type { ApiResponse } from "../messages.ts";
@@ -111,7 +111,7 @@ function withValue({ state, timestamp, principal }: Turn, name: string, { sealed
   const old = state.secrets.get(name);
   if (old && old.sealed === reencrypted(state.reencryptions.get(name), sameAs))
     return { ...old, changedAt: timestamp, valueSince: old.valueSince ?? old.changedAt };
-  const isInProject = (app: App): boolean => composeServiceLabel in app.labels && namedSecrets(app).includes(name);
+  const isInProject = (app: App): boolean => isComposeService(app) && namedSecrets(app).includes(name);
   const replaced = old && [...state.root.apps.values()].some(isInProject) ? [...(old.rotatedOut ?? []), old.sealed] : undefined;
   const rotatedOut = replaced?.toSpliced(1, replaced.length - maxRotatedOut);
   return { name, sealed, keyId, changedAt: timestamp, changedBy: principal, rotatedOut };

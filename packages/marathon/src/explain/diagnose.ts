@@ -1,5 +1,5 @@
 import type { Amounts, Explanation, Patch } from "@mesolite/api";
-import { composeServiceLabel } from "@mesolite/base";
+import { isComposeService } from "@mesolite/base";
 import type { Offer } from "@mesolite/wire";
 import { autoscaleStatusOf } from "../autoscale/run-autoscalers.ts";
 import { lastOffersFunnel, rejectFunnel } from "../launch-queue/reject-summary.ts";
@@ -79,7 +79,7 @@ export function diagnoseApp(state: MarathonState, app: App, nowMs: number, mayVi
     processedOffers: stats?.processed ?? 0,
     sinceLaunchAttempt: rejectFunnel(stats?.processed ?? 0, stats?.declined ?? new Map()),
     lastOffers: stats ? lastOffersFunnel(stats) : [],
-    isCompose: composeServiceLabel in app.labels,
+    isCompose: isComposeService(app),
     largestApps: causes.some(isOfferCause) ? largestApps(state, waitingSpec(state, app), mayView) : undefined,
     agents: isMatchingOffers ? unmatched(state, waitingSpec(state, app), nowMs) : [],
   };

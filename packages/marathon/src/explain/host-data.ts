@@ -1,8 +1,9 @@
 /** Explains why an app stays on, or waits for, the machines that have its host data. */
+import { labelOf } from "@mesolite/base";
 import { requiredHostsOf } from "../matching/pinned-hosts.ts";
 import { mobilityOf } from "../relocation/mobility.ts";
 import type { App } from "../runspec/app/app.ts";
-import { portablePathsLabel, staysWithHostData } from "../runspec/app/host-data.ts";
+import { staysWithHostData } from "../runspec/app/host-data.ts";
 import type { PinnedHost } from "../state/host-pins.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 
@@ -59,5 +60,5 @@ function releaseText({ paths, hosts: [host], isCompose }: HostData): string {
   const leave = `To start it elsewhere without that data, add ["hostname", "UNLIKE", "${host}"] to ${field}, or drain the machine with --leave-data`;
   return paths.length === 0
     ? leave
-    : `${leave}. If all machines have the same data, set the label ${portablePathsLabel}=${paths.join(",")}`;
+    : `${leave}. If all machines have the same data, set the label ${labelOf("portablePaths")}=${paths.join(",")}`;
 }

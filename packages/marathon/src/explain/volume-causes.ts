@@ -1,5 +1,5 @@
 import type { Cause, WithoutText } from "@mesolite/api";
-import { composeServiceLabel } from "@mesolite/base";
+import { isComposeService } from "@mesolite/base";
 import type { App } from "../runspec/app/app.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { type MountedVolume, mountedVolumes } from "../volumes/mounted-volumes.ts";
@@ -30,7 +30,7 @@ export function sizeCauses(state: MarathonState, app: App): SizeCause[] {
     const target = name ?? (all.length === 1 ? app.id : uuid.slice(0, 8));
     const fields = { volumeId: uuid, volume: name ?? containerPath, target, host: owner.agent.host, sizeMiB: limit };
     if (usageOf(state.volumes, volume, mounted.app).isNearlyFull) {
-      const [usedMiB, isCompose] = [usedOf(mounted), app.labels[composeServiceLabel] !== undefined];
+      const [usedMiB, isCompose] = [usedOf(mounted), isComposeService(app)];
       const suggestedMiB = largerSize(sizeMiB, usedMiB, state.volumes.reports.get(uuid)?.freeMiB ?? 0);
       full.set(containerPath, { kind: "volumeNearlyFull", ...fields, usedMiB, suggestedMiB, isCompose });
     }

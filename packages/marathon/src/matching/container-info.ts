@@ -1,4 +1,5 @@
-import { composeServiceLabel, isLoopbackAddress } from "@mesolite/api";
+import { isLoopbackAddress } from "@mesolite/api";
+import { isComposeService } from "@mesolite/base";
 import type { ContainerInfo, ContainerInfo_DockerInfo, Image, Secret, Volume as WireVolume } from "@mesolite/wire";
 import type { MarathonConfig } from "../config.ts";
 import type { App, Container, DockerImage, Volume } from "../runspec/app/app.ts";
@@ -92,7 +93,7 @@ function directPorts(
 
 /** Lets a container in a Compose project resolve the apps of its group by their bare names, also outside the cluster network. */
 function searchDomain(app: App): readonly { readonly key: string; readonly value: string }[] {
-  const isWanted = app.isInProject ?? composeServiceLabel in app.labels;
+  const isWanted = app.isInProject ?? isComposeService(app);
   return isWanted ? [{ key: "dns-search", value: searchDomainOf(app) }] : [];
 }
 

@@ -1,5 +1,4 @@
-import { composeServiceLabel } from "@mesolite/api";
-import { publishedPortsVariable } from "@mesolite/base";
+import { isComposeService, publishedPortsVariable } from "@mesolite/base";
 import type { Environment } from "@mesolite/wire";
 import type { App, EnvValue } from "../runspec/app/app.ts";
 import { portsOf } from "../runspec/app/app-ports.ts";
@@ -35,7 +34,7 @@ export function environmentOf(
   if (enforceGroupRole !== undefined) variables["MARATHON_APP_ENFORCE_GROUP_ROLE"] = enforceGroupRole ? "TRUE" : "FALSE";
   for (const [name, value] of Object.entries(portVariables(app, place))) variables[prefix + name] = value;
   variables[`${prefix}HOST`] = place.host;
-  if (app.labels[composeServiceLabel] !== undefined) {
+  if (isComposeService(app)) {
     variables[publishedPortsVariable] = publishedPortsOf(app).join(",");
     // Many images listen on HOST and PORT if they are set, and the agent's values are wrong inside a container.
     for (const name of ["HOST", "PORT"]) delete variables[prefix + name];

@@ -1,4 +1,4 @@
-import { composeServiceLabel } from "@mesolite/api";
+import { isComposeService } from "@mesolite/base";
 import type { CheckInfo, HealthCheck as WireHealthCheck } from "@mesolite/wire";
 import type { App, AppCheck, HealthCheck } from "../runspec/app/app.ts";
 import { portsOf } from "../runspec/app/app-ports.ts";
@@ -23,7 +23,7 @@ export function mesosHealthCheck(app: App, place: TaskPlacement): WireHealthChec
   };
   if (check.protocol === "COMMAND") {
     const value = check.command?.value ?? "";
-    const argv = app.labels[composeServiceLabel] === undefined ? undefined : literalArguments(value);
+    const argv = isComposeService(app) ? literalArguments(value) : undefined;
     return {
       ...timing,
       type: "COMMAND",

@@ -1,5 +1,5 @@
 /** Enforces `app_policies`. A policy is selected by the ID of the definition, so it applies regardless of the caller. */
-import { composeServiceLabel } from "@mesolite/base";
+import { isComposeService } from "@mesolite/base";
 import {
   accessDenialText,
   type AppPolicy,
@@ -56,7 +56,7 @@ export function* policyDenials(
   for (const access of denied) {
     const { rule, field, value } = access;
     const reason = accessDenialText(found, { ...access, field: fieldName(field) });
-    const lacksComposeUser = rule === "users" && value === "" && after.labels[composeServiceLabel] !== undefined;
+    const lacksComposeUser = rule === "users" && value === "" && isComposeService(after);
     const advice = lacksComposeUser ? '. Add "x-mesolite: { user: USER }" to the service' : "";
     yield { message: `${subject}: ${reason}${advice}`, access };
   }

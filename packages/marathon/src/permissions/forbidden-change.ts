@@ -1,4 +1,4 @@
-import { composeServiceLabel } from "@mesolite/base";
+import { isComposeService } from "@mesolite/base";
 import { appPolicyOf, type Denial, denialsText } from "@mesolite/http-api";
 import { affectedApps, type Deployment } from "../model/deployment.ts";
 import type { Forbidden } from "../refusal.ts";
@@ -87,7 +87,7 @@ function withOtherServices(
   id: string,
   refusal: Forbidden | undefined,
 ): Forbidden | undefined {
-  if (!refusal || apps[id]?.after?.labels[composeServiceLabel] === undefined) return refusal;
+  if (!refusal || !isComposeService(apps[id]?.after)) return refusal;
   const { config } = state;
   const [found, canView] = [appPolicyOf(config.acls, id), viewOf(state, caller)];
   if (!found || !canView(id)) return refusal;

@@ -1,7 +1,6 @@
 /** Adapts a definition of an earlier release to what has happened to its volumes since. */
 import type { NamedVolume, PodVolume } from "@mesolite/api";
-import { composeLimitedVolumesLabel } from "@mesolite/base";
-import { unlimitedVolumeMiB } from "@mesolite/resources";
+import { labelsWith, propertiesOf, unlimitedVolumeMiB } from "@mesolite/base";
 import type { App, Volume } from "../runspec/app/app.ts";
 import { fullVolumeName, namedMountsOf, volumeNamesOf } from "../runspec/app/named-mounts.ts";
 import { isResident, localVolumesOf } from "../runspec/app/resident.ts";
@@ -30,12 +29,11 @@ export function withCurrentData(state: MarathonState, released: App, usedThen: R
     const { placement } = (placed.pod ?? pod).scheduling;
     return podAsApp({ ...pod, volumes, scheduling: { ...pod.scheduling, placement } }, app.versionInfo);
   }
-  const { [composeLimitedVolumesLabel]: _, ...labels } = app.labels;
-  const limited = (sharesLocal ? current : app).labels[composeLimitedVolumesLabel];
+  const { limitedVolumes } = propertiesOf(sharesLocal ? current : app);
   return {
     ...app,
     constraints: placed.constraints,
-    labels: limited === undefined ? labels : { ...labels, [composeLimitedVolumesLabel]: limited },
+    labels: labelsWith({ limitedVolumes }, app.labels),
     container: { ...container, volumes: container.volumes.map((one) => withCurrentSize(state, id, one, one.containerPath)) },
   };
 }

@@ -1,4 +1,5 @@
 /** The conditions for an agent to get the volumes, other than its free resources. */
+import { labelOf } from "@mesolite/base";
 import { constraintMismatches } from "../matching/match-offer.ts";
 import { networkMismatches } from "../matching/network-mismatches.ts";
 import { platformMismatches } from "../matching/platform-mismatches.ts";
@@ -8,7 +9,6 @@ import type { Mismatch } from "../model/mismatch.ts";
 import { machineOf, type VolumeOperationRecord } from "../model/volume-operation.ts";
 import { mobilityOf } from "../relocation/mobility.ts";
 import type { App } from "../runspec/app/app.ts";
-import { portablePathsLabel } from "../runspec/app/host-data.ts";
 import { hasNamedVolumes } from "../runspec/app/named-mounts.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { newerCopyOf, isMarkedOutdated } from "../state/newer-copies.ts";
@@ -47,7 +47,7 @@ export function hostDataProblem(state: MarathonState, record: VolumeOperationRec
   for (const { id, spec } of record.stops.length > 0 ? usersOf(state, record.sets) : []) {
     const paths = mobilityOf(spec).hostData.join(",");
     if (paths === "") continue;
-    const remedy = `\`mesolite drain ${machineOf(home)} --move-volumes --leave-data\`, or give it the label ${portablePathsLabel}=${paths}`;
+    const remedy = `\`mesolite drain ${machineOf(home)} --move-volumes --leave-data\`, or give it the label ${labelOf("portablePaths")}=${paths}`;
     return `${id} also writes to ${paths} on ${machineOf(home)}, which cannot move. To leave that data behind, run ${remedy}`;
   }
   return undefined;

@@ -1,7 +1,6 @@
 /** Compares the sizes of volumes with their data. */
 import type { Volume } from "@mesolite/api";
-import { composeDefaultVolumeMiB, composeLimitedVolumesLabel, composeServiceLabel } from "@mesolite/base";
-import { unlimitedVolumeMiB } from "@mesolite/resources";
+import { propertiesOf, volumeLimitMiB } from "@mesolite/base";
 import type { ReservedVolume } from "../model/reservation.ts";
 import type { App } from "../runspec/app/app.ts";
 import type { VolumeFacts } from "../state/volume-reports.ts";
@@ -16,11 +15,7 @@ type Owner = Pick<App, "labels"> | undefined;
  * @param app the app of a per-instance volume, because the default size of a Compose service is not a limit
  */
 export function limitMiB(sizeMiB: number, containerPath = "", app?: Owner): number {
-  const isImplied =
-    sizeMiB === composeDefaultVolumeMiB &&
-    app?.labels[composeServiceLabel] !== undefined &&
-    !app.labels[composeLimitedVolumesLabel]?.split("/").includes(containerPath);
-  return isImplied || sizeMiB === unlimitedVolumeMiB ? Infinity : sizeMiB;
+  return volumeLimitMiB(sizeMiB, containerPath, propertiesOf(app)) ?? Infinity;
 }
 
 export function usageOf(

@@ -2,8 +2,8 @@
  * Assigns frameworks to teams. A framework belongs to a team if its principal may not register in the role `*`, and a policy
  * names its role. The team is recorded in a label, from which agents and later masters read it.
  */
-import { err, ok, type Result } from "@mesolite/base";
-import { type Acls, allowsUser, type AppPolicy, isWithinPath, policyOfRole, teamLabel, teamOf, Viewer } from "@mesolite/http-api";
+import { err, ok, type Result, teamLabel } from "@mesolite/base";
+import { type Acls, allowsUser, type AppPolicy, isWithinPath, policyOfRole, teamOf, Viewer } from "@mesolite/http-api";
 import type { FrameworkInfo, scheduler } from "@mesolite/wire";
 import { capabilitiesOf, rolesOf } from "../state/framework-info.ts";
 

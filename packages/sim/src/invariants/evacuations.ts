@@ -1,4 +1,4 @@
-import { composeServiceLabel } from "@mesolite/base";
+import { isComposeService } from "@mesolite/base";
 import type { MarathonEvent, MarathonState } from "@mesolite/marathon";
 import { Violation } from "../violation.ts";
 import { hostDataRoot } from "./kept-host-data.ts";
@@ -37,7 +37,7 @@ export class SafeEvacuations {
       if (!app || !isOwn || evacuation.force || reservation || app.onEveryAgent || deployments.hasApp(appId)) continue;
       // An instance cannot be replaced first if its data keeps it on the agent, or must have only one writer.
       const hasHostData = app.container?.volumes.some(({ hostPath }) => hostPath?.startsWith(hostDataRoot));
-      if (hasHostData && (!evacuation.leaveData || composeServiceLabel in app.labels)) continue;
+      if (hasHostData && (!evacuation.leaveData || isComposeService(app))) continue;
       if (app.container?.volumes.some(({ named }) => named) || evacuation.unmovableApps.includes(appId)) continue;
       if (!this.#up.has(id) || !isRunning(instance) || !isStopped(instance)) continue;
       const min = Math.ceil(app.instances * app.upgradeStrategy.minimumHealthCapacity) - (app.instanceNumbers ? 1 : 0);

@@ -1,4 +1,4 @@
-import { composeServiceLabel } from "@mesolite/base";
+import { isComposeService } from "@mesolite/base";
 import type { MarathonEvent, MarathonState } from "@mesolite/marathon";
 import { Violation } from "../violation.ts";
 
@@ -32,7 +32,7 @@ export class KeptHostData {
         this.#homes.delete(app.id);
         continue;
       }
-      const isService = composeServiceLabel in app.labels;
+      const isService = isComposeService(app);
       for (const { id, agent, task, condition, goal } of instances.ofApp(app.id)) {
         if (!agent || !task || goal !== "Running") continue;
         const home = this.#homes.get(app.id);

@@ -1,10 +1,10 @@
-import { composeServiceLabel, type Random } from "@mesolite/base";
+import { labelsWith, type Random } from "@mesolite/base";
 import { hostDataRoot } from "../invariants/kept-host-data.ts";
 import type { MarathonNode } from "../nodes/marathon-node.ts";
 import type { EventQueue } from "../platform/event-queue.ts";
 import type { MarathonOperator } from "./marathon-operator.ts";
 
-const labelsByApp = { "/ledger": {}, "/wiki": { [composeServiceLabel]: "wiki" } };
+const labelsByApp = { "/ledger": {}, "/wiki": labelsWith({ composeService: "wiki" }) };
 
 /**
  * An operator that runs an app and a Compose service with writable host paths. It updates them, scales them to zero, and drains

@@ -1,12 +1,5 @@
-import {
-  type AclAction,
-  allowsUser,
-  appOfScope,
-  appPolicyOf,
-  containerUserLabel,
-  hasImage,
-  policyOfRole,
-} from "@mesolite/http-api";
+import { containerUserLabel } from "@mesolite/base";
+import { type AclAction, allowsUser, appOfScope, appPolicyOf, hasImage, policyOfRole } from "@mesolite/http-api";
 import { isConfined } from "../../containers/is-confined.ts";
 import type { ApiContext } from "../context.ts";
 import { ownerOfContainer, scopeOf } from "./users.ts";

@@ -9,6 +9,7 @@ import {
   err,
   errorMessage,
   type HostPort,
+  labelOf,
   type MachineNetwork,
   ok,
   parseHostPorts,
@@ -226,5 +227,5 @@ export class PrivatePortsIsolator implements Isolator {
 
 /** Whether this is a Compose service that Marathon launched before it listed the published ports. */
 function isOfEarlierRelease({ environment }: ContainerSpec): boolean {
-  return "MARATHON_APP_LABEL_MESOLITE_COMPOSE_SERVICE" in environment && !(publishedPortsVariable in environment);
+  return `MARATHON_APP_LABEL_${labelOf("composeService")}` in environment && !(publishedPortsVariable in environment);
 }

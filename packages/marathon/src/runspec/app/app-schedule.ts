@@ -1,6 +1,6 @@
 /** The app field `schedule`. `jobs/scheduled-apps.ts` keeps the job of such an app. */
 import { jobIdOfApp } from "@mesolite/api/job-id";
-import { composeServiceLabel } from "@mesolite/base";
+import { isComposeService } from "@mesolite/base";
 import { violation, type Violation } from "../failure.ts";
 import { cronScheduleProblem } from "../job/cron-schedule.ts";
 import { msOfTimestamp } from "../timestamp.ts";
@@ -42,7 +42,7 @@ export function validateSchedule(app: App): Violation[] {
     if (app[key]) found.push(violation(`/${key}`, "cannot be combined with schedule"));
   if (app.lifecycle === "once") found.push(violation("/lifecycle", "a migration cannot have a schedule"));
   // A Compose service's persistent volumes are its anonymous volumes. As with `docker compose run`, runs do not share them.
-  if (isResident(app) && app.labels[composeServiceLabel] === undefined)
+  if (isResident(app) && !isComposeService(app))
     found.push(violation("/container/volumes", "a scheduled app has no instance to own a persistent volume; use a named volume"));
   return found;
 }

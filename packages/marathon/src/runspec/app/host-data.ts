@@ -1,9 +1,6 @@
 /** The data that an app keeps on its machine outside Marathon's volumes. Marathon can neither copy nor back up this data. */
-import { composeServiceLabel } from "@mesolite/base";
+import { isComposeService, propertiesOf } from "@mesolite/base";
 import type { App } from "./app.ts";
-
-/** Lists, with commas, the host paths and Docker volumes that are the same on every machine or hold nothing worth keeping. */
-export const portablePathsLabel = "MESOLITE_PORTABLE_PATHS";
 
 /** An app mounts these to use or observe the machine that it runs on, whichever that is. */
 const systemPaths: readonly string[] = [
@@ -28,7 +25,7 @@ export function hostDataOf(app: Mounts): readonly string[] {
   if (!app.container && !app.pod) return [];
   const known = cache.get(app);
   if (known) return known;
-  const portable = (app.labels?.[portablePathsLabel] ?? "").split(",").flatMap((path) => normalise(path.trim()) || []);
+  const portable = (propertiesOf(app).portablePaths ?? []).flatMap((path) => normalise(path.trim()) || []);
   const sources = new Set(writableSources(app).map(normalise));
   const data = [...sources].filter((path) => !isSystemPath(path) && !portable.some((parent) => isWithin(path, parent)));
   cache.set(app, data);
@@ -37,7 +34,7 @@ export function hostDataOf(app: Mounts): readonly string[] {
 
 /** Whether the app always returns to its host data, as Docker users expect. Other apps do so only after a drain. */
 export function staysWithHostData(app: Mounts): boolean {
-  return app.labels?.[composeServiceLabel] !== undefined && !app.onEveryAgent && hostDataOf(app).length > 0;
+  return isComposeService(app) && !app.onEveryAgent && hostDataOf(app).length > 0;
 }
 
 /** Whether Docker parameters mount a volume that is not host data, because it is anonymous or belongs to a storage driver. */

@@ -2,7 +2,7 @@
  * Helpers for apps with persistent volumes, whose instances stay on the agent that has their data. Marathon calls these apps
  * resident.
  */
-import { unlimitedVolumeMiB } from "@mesolite/resources";
+import { unlimitedVolumeMiB } from "@mesolite/base";
 import type { App, PersistentVolume, Volume, RawApp } from "./app.ts";
 import { segmentsOf } from "../path-id.ts";
 

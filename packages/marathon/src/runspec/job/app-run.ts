@@ -1,6 +1,6 @@
 /** Derives the settings of a job with `run.app` from its app. */
 import type { JobDefinition as Job } from "@mesolite/api";
-import { entrypointArgsLabel, networkLabels } from "@mesolite/base";
+import { networkLabels, propertiesOf } from "@mesolite/base";
 import type { App, Container } from "../app/app.ts";
 import { fullVolumeName } from "../app/named-mounts.ts";
 
@@ -14,7 +14,7 @@ const instanceParameters = /^(p|P|publish|publish-all|name|ip6?|mac-address|net(
 export function runOfApp(app: App, own: App, { entrypoint }: Job["run"]): App {
   const hasCommand = own.cmd !== undefined || entrypoint !== undefined || !!own.args?.length;
   const keepsEntrypoint = own.cmd === undefined && entrypoint === undefined;
-  const leading = keepsEntrypoint ? (app.args?.slice(0, Number(app.labels[entrypointArgsLabel] ?? 0)) ?? []) : [];
+  const leading = keepsEntrypoint ? (app.args?.slice(0, propertiesOf(app).entrypointArgs ?? 0) ?? []) : [];
   const isReplaced = (key: string): boolean =>
     (key === "entrypoint" && !keepsEntrypoint) || (/^u(ser)?$/.test(key) && own.user !== undefined);
   const { container } = app;

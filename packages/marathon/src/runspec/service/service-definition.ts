@@ -1,19 +1,18 @@
 /** Derives how an app or pod is reached from its `expose` field, its ports and its labels. */
 import {
-  composeServiceLabel,
   defaultProxyGroup,
   type Exposure,
   isPlainPort,
   type LabelIssue,
   type ListenPorts,
   listenText,
-  publishedProtocolLabel,
   type ServiceDefinition,
   serviceDomain,
   type ServiceListener,
   type ServicePort,
   type ServiceRoute,
 } from "@mesolite/api";
+import { isComposeService, propertiesOf } from "@mesolite/base";
 import { namedNetworksOf } from "../app/app-networks.ts";
 import { type AppPort, portsOf } from "../app/app-ports.ts";
 import type { App } from "../app/app.ts";
@@ -86,9 +85,9 @@ function derive(app: App): DerivedService {
   const listeners = claimedPorts.filter(({ direct }) => !direct);
   const directListeners = claimedPorts.filter(({ direct }) => direct);
   const extendedListeners = listeners.filter((listener) => !isPlainPort(listener));
-  const isComposeService = app.labels[composeServiceLabel] !== undefined;
+  const isCompose = isComposeService(app);
   const hasChecks = app.healthChecks.length + app.readinessChecks.length > 0;
-  const publishedPorts = isComposeService ? publishedPortsOf(app) : [];
+  const publishedPorts = isCompose ? publishedPortsOf(app) : [];
   const networks = namedNetworksOf(app).map(({ id, aliases }) => ({ id, aliases }));
   const definition = {
     id: app.id,
@@ -98,7 +97,7 @@ function derive(app: App): DerivedService {
     listeners: listeners.filter(isPlainPort),
     ...(extendedListeners.length > 0 && { extendedListeners }),
     ...(directListeners.length > 0 && { directListeners }),
-    ...(isComposeService && !hasChecks && values.length > directListeners.length && { awaitsListening: true }),
+    ...(isCompose && !hasChecks && values.length > directListeners.length && { awaitsListening: true }),
     ...(networks.length > 0 && { networks }),
     ...(publishedPorts.length > 0 && { publishedPorts }),
     ...(app.autoscale?.requestsPerSecond !== undefined && { countsRequests: true }),
@@ -112,7 +111,7 @@ function derive(app: App): DerivedService {
 /** A Compose service has a fixed host port only if its file publishes the port on the agent. */
 export function publishedPortsOf(app: App): readonly string[] {
   return portsOf(app).flatMap(({ hostPort, protocol, labels }) =>
-    hostPort ? (labels[publishedProtocolLabel] ?? protocol).split(",").map((one) => `${hostPort}/${one}`) : [],
+    hostPort ? (propertiesOf({ labels }).publishedProtocol ?? protocol).split(",").map((one) => `${hostPort}/${one}`) : [],
   );
 }
 

@@ -1,0 +1,171 @@
+/**
+ * Mesolite's own labels. They are a format of stored data and of the wire: changing one would restart tasks. Other modules read and
+ * write those of a definition as typed properties. New behaviour belongs in a field, not in another label.
+ */
+type Labels = Readonly<Record<string, string>>;
+
+interface Labelled {
+  readonly labels?: Labels | undefined;
+}
+
+/** What the labels of an app say about it. Its tasks have the same labels. */
+export interface AppProperties {
+  /** The name of the Compose service from which the app was converted. */
+  readonly composeService?: string | undefined;
+  /** The volumes for which the user chose exactly the default size. See `volumeLimitMiB`. */
+  readonly limitedVolumes?: readonly string[] | undefined;
+  /** Changes with the content of the configs, so that `apply` restarts the app. */
+  readonly configDigest?: string | undefined;
+  /** The number of `args` that belong to the entrypoint. A command that replaces the app's own comes after them. */
+  readonly entrypointArgs?: number | undefined;
+  /** Pins an image that exists only in the agents' engines, as `sha256:A` or `host1=sha256:A,host2=sha256:B`. */
+  readonly imageId?: string | undefined;
+  /** The pattern in the constraint that keeps the app on the agents that have its image. */
+  readonly imageHosts?: string | undefined;
+  /** Whether an earlier release deployed the service without the GPUs in its file. The cluster may have none. */
+  readonly ignoresGpus?: boolean | undefined;
+  /** Whether Traefik's routers were translated, also if none of them is served. */
+  readonly translatesTraefik?: boolean | undefined;
+  /** The host paths and Docker volumes that are the same on every machine or hold nothing worth keeping. Users set this one. */
+  readonly portablePaths?: readonly string[] | undefined;
+}
+
+/** What the labels of a Compose service's port mapping say about it. */
+interface PortProperties {
+  /** The port has both protocols, but publishes only this one on its fixed host port. */
+  readonly publishedProtocol?: string | undefined;
+  /** Whether the file does not ask for the mapping, which the service had when it moved to the cluster network. */
+  readonly isKept?: boolean | undefined;
+}
+
+type Properties = AppProperties & PortProperties;
+
+interface Format<Value> {
+  readonly label: string;
+  read(text: string): Value;
+  /** Returns undefined if the value needs no label. */
+  write(value: Value): string | undefined;
+}
+
+const text = (label: string): Format<string> => ({ label, read: String, write: String });
+const count = (label: string): Format<number> => ({ label, read: Number, write: (value) => (value ? String(value) : undefined) });
+const mark = (label: string): Format<boolean> => ({ label, read: () => true, write: (isSet) => (isSet ? "true" : undefined) });
+const list = (label: string, separator: string): Format<readonly string[]> => ({
+  label,
+  read: (value) => value.split(separator),
+  write: (items) => items.join(separator) || undefined,
+});
+
+export const composeServiceLabel = "MESOLITE_COMPOSE_SERVICE";
+export const imageIdLabel = "MESOLITE_IMAGE_ID";
+
+const formats: { readonly [Name in keyof Properties]-?: Format<NonNullable<Properties[Name]>> } = {
+  composeService: text("MESOLITE_COMPOSE_SERVICE"),
+  limitedVolumes: list("MESOLITE_COMPOSE_LIMITED_VOLUMES", "/"),
+  configDigest: text("MESOLITE_COMPOSE_CONFIGS"),
+  entrypointArgs: count("MESOLITE_ENTRYPOINT_ARGS"),
+  imageId: text("MESOLITE_IMAGE_ID"),
+  imageHosts: text("MESOLITE_COMPOSE_IMAGE_HOSTS"),
+  ignoresGpus: mark("MESOLITE_COMPOSE_WITHOUT_GPUS"),
+  translatesTraefik: mark("MESOLITE_COMPOSE_TRAEFIK"),
+  portablePaths: list("MESOLITE_PORTABLE_PATHS", ","),
+  publishedProtocol: text("MESOLITE_PUBLISHED_PROTOCOL"),
+  isKept: mark("MESOLITE_COMPOSE_KEPT"),
+};
+
+const names = Object.keys(formats) as readonly (keyof Properties)[];
+const none: Properties = {};
+const derived = new WeakMap<Labels, Properties>();
+
+/** Returns the properties of an app or a port mapping. They are derived once, and never stored. The input may be unvalidated. */
+export function propertiesOf(owner: Labelled | null | undefined): Properties {
+  const labels = owner?.labels;
+  if (!labels) return none;
+  const known = derived.get(labels);
+  if (known) return known;
+  let properties = none;
+  for (const name of names) {
+    const value = labels[formats[name].label];
+    if (typeof value === "string") properties = { ...properties, [name]: formats[name].read(value) };
+  }
+  if (properties !== none) derived.set(labels, properties);
+  return properties;
+}
+
+/** Returns the properties of the app to which a task belongs. */
+export function taskPropertiesOf(
+  labels: readonly { readonly key: string; readonly value?: string | undefined }[] = [],
+): AppProperties {
+  const own = labels.filter(({ key, value }) => value !== undefined && key.startsWith("MESOLITE_"));
+  return propertiesOf({ labels: Object.fromEntries(own.map(({ key, value = "" }) => [key, value])) });
+}
+
+export function isComposeService(app: Labelled | null | undefined): boolean {
+  return propertiesOf(app).composeService !== undefined;
+}
+
+/** Returns `labels` with the given properties. A property that is present but undefined removes its label. */
+export function labelsWith(properties: Properties, labels: Labels = {}): Labels {
+  const result = { ...labels };
+  for (const name of Object.keys(properties) as (keyof Properties)[]) {
+    const format: Format<unknown> = formats[name];
+    const value = properties[name] === undefined ? undefined : format.write(properties[name]);
+    if (value === undefined) delete result[format.label];
+    else result[format.label] = value;
+  }
+  return result;
+}
+
+/** Returns the label of a property, for selectors and messages. */
+export function labelOf(name: keyof Properties): string {
+  return formats[name].label;
+}
+
+/** Returns the property at a path in a definition, such as `/labels/MESOLITE_IMAGE_ID`. */
+export function propertyAt(path: string): keyof Properties | undefined {
+  return names.find((name) => path === `/labels/${labelOf(name)}`);
+}
+
+// The labels below are not part of a definition. Daemons add them to tasks, statuses and frameworks, where Mesos has no field.
+
+/** Holds a task's `BeforeKill` as JSON. */
+export const beforeKillLabel = "MESOLITE_BEFORE_KILL";
+
+/** Lists, in a task's status, the IDs of its GPUs. */
+export const gpuIdsLabel = "MESOLITE_GPU_IDS";
+
+/** Lists, in a task's status, the indexes of its GPUs. */
+export const gpuIndexesLabel = "MESOLITE_GPU_INDEXES";
+
+/** The name of a task label. If its value is `true`, setuid programs and file capabilities in the task's image have no effect. */
+export const noNewPrivilegesLabel = "MESOLITE_NO_NEW_PRIVILEGES";
+
+/** The task label with the ports that are behind access rules at its launch, such as `31080/tcp 31081/tcp`. */
+export const restrictedPortsLabel = "MESOLITE_RESTRICTED_PORTS";
+
+/**
+ * The name of a task label. Its value is a JSON object that maps the path of a persistent volume in the sandbox (for a pod, in the
+ * executor's sandbox) to the volume's `copyImage`.
+ */
+export const copyImageLabel = "MESOLITE_COPY_IMAGE";
+
+/** A task label. Its JSON value maps a container path to `uri`, `earlier`, `uid` and, in a persistent volume, the sandbox `path` to mount. */
+export const uploadsLabel = "MESOLITE_FILES";
+
+/** Marks a task of a job. The value is an integer, and lower priorities give way first. */
+export const jobPriorityLabel = "MESOLITE_JOB_PRIORITY";
+
+/** The tasks of a framework and role that have the same value are preempted together. */
+export const gangLabel = "MESOLITE_GANG";
+
+/**
+ * The name of a task label that a policy adds. It counts only without a value, which the labels of an app always have. It enables
+ * `containerUserLabel`, and extends `noNewPrivilegesLabel` to tasks without an image.
+ */
+export const confinedLabel = "MESOLITE_CONFINED";
+
+/** The name of a task label that sets the user inside the container. An empty value selects the image's own user. */
+export const containerUserLabel = "MESOLITE_CONTAINER_USER";
+
+/** The label of a framework that holds the role of its team. Only the master sets it. */
+export const teamLabel = "MESOLITE_TEAM";
