@@ -172,11 +172,12 @@ export default defineConfig({
         resolve,
         ssr,
         plugins,
-        // A step changes the shared cluster, so it cannot be retried.
+        // Each file has its own cluster, which needs the whole machine. A step changes that cluster, so it cannot be retried.
         test: {
           ...realServers,
           name: "acceptance",
           include: ["tests/acceptance/*.test.ts"],
+          fileParallelism: false,
           retry: 0,
           testTimeout: 500_000,
           sequence: { groupOrder: 3 },

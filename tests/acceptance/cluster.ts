@@ -1,19 +1,24 @@
-// The machines that all scenarios share. Every server has its own disk, Docker Engine and default-deny firewall. The laptop is not
-// a member. It has the contexts `admin`, which is current, and `ann`, a deployer.
+// The machines that the scenarios of one test file share. Every server has its own disk, Docker Engine and default-deny firewall.
+// The laptop is not a member. It has the contexts `admin`, which is current, and `ann`, a deployer.
 import { loadavg } from "node:os";
 import type { ClusterStatus } from "@mesolite/api";
 import { expect, test } from "vitest";
 import { downloadsOn } from "../examples/readme.ts";
 import { eventually } from "../support/eventually.ts";
-import { openTestMachines, type TestMachine, type TestMachines, testNetwork } from "../support/machines/cluster-machines.ts";
+import {
+  openTestMachines,
+  parseInitOutput,
+  type TestMachine,
+  type TestMachines,
+  testNetwork,
+} from "../support/machines/cluster-machines.ts";
 import { enableFirewall } from "../support/machines/firewall.ts";
-import { onMachineWith } from "../support/needs.ts";
+import { type Need, onMachineWith } from "../support/needs.ts";
 import { startS3Server } from "../support/s3-server.ts";
 import { scratchDir } from "../support/scratch.ts";
 import { importImages } from "./images.ts";
 
-const names = ["a", "b", "c", "worker", "vault", "replacement", "rescue", "solo", "partner", "laptop"] as const;
-export type Name = (typeof names)[number];
+export type Name = "a" | "b" | "c" | "worker" | "vault" | "replacement" | "rescue" | "solo" | "partner" | "laptop";
 
 export interface Task {
   readonly id: string;
@@ -23,7 +28,7 @@ export interface Task {
   readonly unconfirmedSinceMs?: number;
 }
 
-/** The release that creates the cluster. */
+/** The release that creates the upgraded cluster. */
 export const release = "4ebc1bbc";
 /** Far below the ten minutes after which a master with the default flags removes an agent. */
 export const waitMs = 150_000;
@@ -36,27 +41,20 @@ let machines: TestMachines<Name> | undefined;
 let s3: Awaited<ReturnType<typeof startS3Server>> | undefined;
 let failedStep: string | undefined;
 
-export function useMachines(): void {
-  const programs = [
-    "docker",
-    "zookeeper",
-    "curlAndJq",
-    "dig",
-    "postgresql",
-    "redis",
-    "nginx",
-    "ufw",
-    "wireguard",
-    "tcpdump",
-    "busybox",
-    "chromium",
-  ] as const;
-  const { beforeAll, afterAll } = onMachineWith("root", "netns", "cgroupV1", "mpi", "pip", "micromamba", ...programs);
+/**
+ * Boots the servers and the laptop for a test file.
+ * @param needs the prerequisites of its scenarios, beyond those of `provision`
+ * @param releases the released commits that the machines can install
+ */
+export function useMachines(servers: readonly Name[], needs: readonly Need[], releases: readonly string[] = []): void {
+  const names = [...servers, "laptop"] as const;
+  const programs = ["docker", "zookeeper", "curlAndJq", "postgresql", "redis", "nginx", "ufw", "wireguard"] as const;
+  const { beforeAll, afterAll } = onMachineWith("root", "netns", "cgroupV1", ...programs, ...needs);
   let scratch: ReturnType<typeof scratchDir> | undefined;
   beforeAll(async () => {
     scratch = scratchDir("acceptance");
     const mounts = { laptop: downloadsOn("laptop") };
-    machines = await openTestMachines({ directory: scratch.path, names, mounts, releases: [release], diskGiB: 8 });
+    machines = await openTestMachines({ directory: scratch.path, names, mounts, releases, diskGiB: 8 });
     Object.assign(on, machines.byName);
     await on.laptop.powerOff();
     await on.laptop.boot(`${testNetwork}.100`); // Outside the range that the firewalls open to machines.
@@ -68,7 +66,7 @@ export function useMachines(): void {
   });
 }
 
-/** Declares a test that changes the cluster. After a failure, the remaining steps fail immediately. */
+/** Declares a test that changes the cluster. After a failure, the remaining steps of the file fail immediately. */
 export function step(title: string, run: () => Promise<void>): void {
   test(title, async ({ onTestFailed }) => {
     if (failedStep !== undefined) throw new Error(`Not run, because this step failed: ${failedStep}`);
@@ -90,6 +88,13 @@ export async function provision(machine: TestMachine, commit?: string): Promise<
   importImages(machine.pathOf("/run/docker.sock"));
 }
 
+/** Runs `init` on machine a, joins the other provisioned machines, and logs the laptop in as the administrator. */
+export async function createCluster(role: "master" | "agent", ...others: readonly Name[]): Promise<void> {
+  Object.assign(welcome, parseInitOutput(await on.a.setUp("init")));
+  await Promise.all(others.map((name) => on[name].setUp(`join ${welcome[`${role}Token`]}`)));
+  await logIn(`${welcome.login} --name admin`, "admin", welcome.password);
+}
+
 /** Boots a server that is powered off, but does not start Mesolite. */
 export async function powerOn(machine: TestMachine, ip?: string): Promise<void> {
   await machine.boot(ip);
@@ -108,6 +113,7 @@ export async function startRepository(): Promise<readonly string[]> {
   return s3.settings;
 }
 
+/** Scenarios print times instead of asserting targets, which a busy machine would miss. */
 export function printTime(what: string, sinceMs: number, target = ""): void {
   const notes = [target && `target ${target}`, `load average ${loadavg()[0]?.toFixed(1)}`].filter(Boolean);
   console.log(`${what}: ${((Date.now() - sinceMs) / 1_000).toFixed(1)} s (${notes.join(", ")})`);

@@ -29,7 +29,7 @@ export function mistakes(): void {
 
   step("a task that fills the disk of the database's machine is stopped, and PostgreSQL keeps running", async () => {
     const before = await runningIds("/shop/db");
-    const cmd = "for n in $(seq 200); do fallocate -l $((n < 9 ? 600 : 40))M junk$n; sleep 0.5; done; sleep 100000";
+    const cmd = "for n in $(seq 200); do fallocate -l $((n < 11 ? 600 : 40))M junk$n; sleep 0.5; done; sleep 100000";
     const hog = { ...app, id: "/shop/hog", cmd, constraints: [["machine", "IS", "b"]], backoffSeconds: 300 };
     await whileOrdering(async () => {
       await on.laptop.run(applyLines(hog, "--context ann --no-wait"));

@@ -20,13 +20,13 @@ import { expectDaemonsWithoutRoot } from "../daemon-users.ts";
 import { composeFile, expectPrivate } from "../shop.ts";
 import { requestsOf, startLoad } from "../web.ts";
 
-/** The shared cluster comes from the last release, so one more machine runs the current `init`. */
+/** Creates a cluster on the machine `solo`, adds `partner`, and ends with `leave` on both. */
 export function newCluster(): void {
   step("init and doctor print the firewall rules that containers lack, and those rules work", async () => {
     // The kernel and the services of a server with 1 GB leave about this much.
     on.solo.limitMemory(850);
     on.solo.resources = "cpus:1";
-    await Promise.all([on.rescue.powerOff(), on.worker.powerOff(), on.laptop.install(), provision(on.solo)]);
+    await Promise.all([on.laptop.install(), provision(on.solo)]);
     await on.solo.run("ufw show added | sed -n '/docker0/ s/^ufw/ufw delete/p' | sh -e");
     await on.solo.setUp("init");
     await on.solo.member?.waitForOutput("Containers cannot");

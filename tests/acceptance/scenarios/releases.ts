@@ -111,6 +111,7 @@ export function releases(): void {
     await poll(() => query("select count(*) > 0 from reports")).toBe("t\n");
     const [image] = /mesolite\.internal\/press\/[^\s"]+/.exec(await asPaula("get /press/blog/web")) ?? [];
     expect(await asPaula(`run --image ${image} -- cat /app/migrate.sql`)).toContain("create table");
+    await addUser("rita", "--role deployer --group /rival");
     const refused = await on.laptop.attempt(`mesolite run --context rita --image ${image} -- cat /app/migrate.sql`);
     expect(refused.status).not.toBe(0);
     expect(refused.output).toContain("belongs to the group /press");

@@ -49,6 +49,7 @@ export function teams(): void {
   });
 
   step("another team with the same Unix user can use neither its logs nor its tasks", async () => {
+    await addUser("bob", "--role deployer --group /blog");
     const [task] = await runningTasks("/data/big");
     for (const words of [`logs ${task?.id}`, `exec ${task?.id} -- true`]) {
       await on.laptop.run(asEtl(`mesolite ${words}`));

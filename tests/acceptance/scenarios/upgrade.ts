@@ -1,62 +1,22 @@
 import { readFileSync } from "node:fs";
 import { expect } from "vitest";
-import { parseInitOutput } from "../../support/machines/cluster-machines.ts";
 import { repository } from "../../support/program.ts";
-import {
-  addUser,
-  applyLines,
-  asDeployer,
-  expectMembers,
-  logIn,
-  on,
-  poll,
-  printTime,
-  provision,
-  release,
-  runningIds,
-  status,
-  step,
-  warnings,
-  welcome,
-} from "../cluster.ts";
+import { asDeployer, expectMembers, on, poll, printTime, release, runningIds, status, step, warnings } from "../cluster.ts";
 import { expectDaemonsWithoutRoot } from "../daemon-users.ts";
-import { unixUser } from "../images.ts";
-import {
-  addBatch,
-  composeFile,
-  databaseGiB,
-  expectEveryRow,
-  expectPrivate,
-  servicesOpenTo,
-  sql,
-  whileOrdering,
-} from "../shop.ts";
-import { expectServed, requestsOf, startLoad, web } from "../web.ts";
+import { addBatch, databaseGiB, expectEveryRow, expectPrivate, servicesOpenTo, whileOrdering } from "../shop.ts";
+import { expectServed, requestsOf, startLoad } from "../web.ts";
+import { deployShop, startThreeMasters } from "./setup.ts";
 
 const commits = async (): Promise<unknown[]> => (await status()).machines.map(({ report }) => report?.gitSha?.slice(0, 8));
 
 /** Creates the cluster with the last release, and leaves three masters with the current build, /web and /shop. */
 export function upgrade(): void {
   step("three machines go from the released package to an app that every proxy serves", async () => {
-    await Promise.all([on.laptop.install(release), ...[on.a, on.b, on.c].map((machine) => provision(machine, release))]);
-    const startedMs = Date.now();
-    Object.assign(welcome, parseInitOutput(await on.a.setUp("init")));
-    await Promise.all([on.b, on.c].map((machine) => machine.setUp(`join ${welcome.masterToken}`)));
-    await logIn(`${welcome.login} --name admin`, "admin", welcome.password);
-    await on.laptop.run(`printf hello | mesolite secret set greeting\n${applyLines(web)}`);
-    for (const proxy of ["a", "b", "c"] as const) await expectServed(proxy, "a", "b", "c");
-    printTime("From init to an exposed app", startedMs, "120 s");
-    await expectMembers(["a", "b", "c"]);
+    await startThreeMasters(release);
     expect(await commits()).toEqual([release, release, release]);
   });
 
-  step("a deployer runs PostgreSQL, Redis and nginx from a Compose file", async () => {
-    await addUser("ann", `--role deployer --group /shop --run-as ${unixUser}`);
-    on.laptop.write("compose.yaml", composeFile);
-    await asDeployer("apply compose.yaml --timeout 150secs");
-    await poll(() => on.laptop.run(`curl -fsS -m 5 -H 'Host: shop.test' http://${on.a.ip}`)).toContain("Welcome to nginx");
-    await poll(() => sql("select 1")).toBe("1");
-  });
+  step("a deployer runs PostgreSQL, Redis and nginx from a Compose file", deployShop);
 
   step("the release serves the databases to the laptop, and kills PostgreSQL at 1 GiB", async () => {
     await poll(() => servicesOpenTo(on.laptop)).toEqual(["postgres", "redis"]);

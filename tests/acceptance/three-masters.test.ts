@@ -1,0 +1,16 @@
+// Three masters from the current `init`, which several teams share. Every scenario needs only "setup".
+import { describe } from "vitest";
+import { useMachines } from "./cluster.ts";
+import { mistakes } from "./scenarios/mistakes.ts";
+import { releases } from "./scenarios/releases.ts";
+import { repairs } from "./scenarios/repairs.ts";
+import { setup } from "./scenarios/setup.ts";
+import { teams } from "./scenarios/teams.ts";
+
+useMachines(["a", "b", "c"], ["busybox", "mpi", "pip"]);
+
+describe("setup", setup);
+describe("repairs", repairs);
+describe("mistakes", mistakes);
+describe("teams", teams);
+describe("releases", releases);
