@@ -1,7 +1,8 @@
-// Images of PostgreSQL, Redis, nginx and ZooKeeper, made from Debian's packages. As in the official images, PostgreSQL and
-// nginx can start as root, and then change to their own user.
+// Images of PostgreSQL, Redis, nginx, ZooKeeper and RabbitMQ, made from Debian's packages. As in the official images, PostgreSQL
+// and nginx can start as root, and then change to their own user.
 import { execFileSync } from "node:child_process";
 import { readdirSync, realpathSync } from "node:fs";
+import { dirname } from "node:path";
 import { importImage } from "../docker/image.ts";
 
 export const unixUser = "2001:2001";
@@ -73,10 +74,9 @@ export function importImages(socket: string): void {
 /** `box:debian` is a base for applications: BusyBox, whose `httpd` runs CGI scripts, and the clients of PostgreSQL and Redis. */
 export function importBoxImage(socket: string): void {
   const postgres = `/usr/lib/postgresql/${readdirSync("/usr/lib/postgresql").at(-1)}/bin`;
-  const applets = execFileSync("/bin/busybox", ["--list"], { encoding: "utf8" }).match(/^(?!busybox).+/gm) ?? [];
   importImage(socket, "box:debian", {
     programs: ["/bin/busybox", `${postgres}/psql`, "/usr/bin/redis-cli"],
-    links: Object.fromEntries(applets.map((name) => [`/bin/${name}`, "busybox"])),
+    links: busyBoxLinks(),
     changes: ['CMD ["sleep", "100000"]', `ENV PATH=/bin:/usr/bin:${postgres} PGUSER=postgres PGHOST=db`],
   });
 }
@@ -105,4 +105,38 @@ export function importZooKeeperImage(socket: string): void {
     links: { "/bin/sh": "/usr/bin/bash" },
     changes: ['CMD ["bash", "/start"]', `ENV PATH=${java}/bin:/usr/bin:/bin`],
   });
+}
+
+const startRabbitMq = `set -e
+chown -R rabbitmq "$HOME"
+exec /usr/bin/setpriv --reuid=rabbitmq --regid=rabbitmq --clear-groups rabbitmq-server
+`;
+
+/** As in the official image, the node is named `rabbit@HOSTNAME`, and keeps its data in a directory of that name. */
+export function importRabbitMqImage(socket: string): void {
+  const rabbitMq = dirname(dirname(realpathSync("/usr/lib/rabbitmq/bin/rabbitmq-server")));
+  const erlang = "/usr/lib/erlang";
+  const binaries = readdirSync(erlang, { recursive: true, encoding: "utf8" }).filter((path) => /^erts.*\/bin\/|\.so$/.test(path));
+  importImage(socket, "rabbitmq:debian", {
+    programs: ["/bin/busybox", "/usr/bin/setpriv", ...binaries.map((path) => `${erlang}/${path}`)],
+    copies: [erlang, `${rabbitMq}/sbin`, `${rabbitMq}/plugins`],
+    directories: ["/var/lib/rabbitmq"],
+    files: {
+      "/etc/passwd": "root:x:0:0::/:/bin/sh\nrabbitmq:x:999:999::/var/lib/rabbitmq:/bin/sh\n",
+      "/etc/group": "root:x:0:\nrabbitmq:x:999:\n",
+      "/start": startRabbitMq,
+    },
+    links: busyBoxLinks(),
+    changes: [
+      'CMD ["sh", "/start"]',
+      `ENV PATH=${rabbitMq}/sbin:${erlang}/bin:/bin HOME=/var/lib/rabbitmq RABBITMQ_LOGS=- RABBITMQ_LOG_BASE=/tmp`,
+      "VOLUME /var/lib/rabbitmq",
+      "EXPOSE 5672",
+    ],
+  });
+}
+
+function busyBoxLinks(): Record<string, string> {
+  const applets = execFileSync("/bin/busybox", ["--list"], { encoding: "utf8" }).match(/^(?!busybox).+/gm) ?? [];
+  return Object.fromEntries(applets.map((name) => [`/bin/${name}`, "busybox"]));
 }

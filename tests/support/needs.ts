@@ -65,6 +65,10 @@ const missing = {
   rsyslog: () => (existsSync("/usr/sbin/rsyslogd") ? undefined : "needs rsyslog (package rsyslog)"),
   postgresql: () => (existsSync("/usr/lib/postgresql") ? undefined : "needs PostgreSQL (package postgresql)"),
   redis: () => (existsSync("/usr/bin/redis-server") ? undefined : "needs Redis (package redis-server)"),
+  rabbitmq: () =>
+    existsSync("/usr/lib/rabbitmq") && spawnSync("/usr/bin/python3", ["-c", "import pika"]).status === 0
+      ? undefined
+      : "needs RabbitMQ and its Python client (packages rabbitmq-server and python3-pika)",
   nginx: () => (existsSync("/usr/sbin/nginx") ? undefined : "needs nginx (package nginx-light)"),
   ufw: () => (existsSync("/usr/sbin/ufw") ? undefined : "needs ufw (package ufw)"),
   wireguard: () =>
