@@ -158,6 +158,17 @@ describe("the retention", () => {
     expect(after(c, 9, (day) => (day === 1 ? 0 : 100), initial)).toEqual(["manual", "lost", "foreign", "0", "1", "8"]);
   });
 
+  it("keeps an expired backup for as long as it is being restored", () => {
+    const c = deployed(resident("/db", 1, withBackup({ keepLast: 1, keepDaily: 0, keepWeekly: 0, keepMonthly: 0 })));
+    const expired = () => runToCompletion(expiredVolumeBackups(c.marathon.state, noonMs));
+    check(c, noonMs, [backup(c, "cccccccc", 3), backup(c, "bbbbbbbb", 2), backup(c, "aaaaaaaa", 1)]);
+    const started = c.http("POST", "/v2/volume-operations", { kind: "restore", target: "/db", backup: "aaaaaaaa" });
+    expect(started.status, started.text).toBe(201);
+    expect(expired()).toEqual(["bbbbbbbb"]);
+    c.http("DELETE", `/v2/volume-operations/${started.json.operations[0].id}`);
+    expect(expired()).toEqual(["bbbbbbbb", "aaaaaaaa"]);
+  });
+
   it("applies the policy in the tags to the backups of the cluster", () => {
     const snapshots = ["a", "a", "a", "b"].map((name, index) => {
       return {

@@ -178,6 +178,17 @@ describe("a move", () => {
     expect([show(c, id).step, reserved(c, "agent-0"), hosts(c).length]).toEqual([step, left, 1]);
   });
 
+  it.each(["unreachable", "missing"])("fails without a final pass if a writer is %s, because it may still write", (loss) => {
+    const c = running();
+    const id = moveUntil(c, "stopping");
+    c.obeysKills = false;
+    if (loss === "unreachable") loseFirstAgent(c, "TASK_UNREACHABLE");
+    else c.dispatch({ kind: "missingAgentsListed", agents: [{ id: "agent-0", sinceMs: c.nowMs }] });
+    c.advance(7_000);
+    expect(show(c, id)).toMatchObject({ step: "failed", message: expect.stringContaining("host-0 is not reachable") });
+    expect([c.transfers.size, reserved(c, "agent-1"), volumes(c).map(({ host }) => host)]).toEqual([0, [], ["host-0"]]);
+  });
+
   it("is the explanation while the app is stopped", () => {
     const c = running();
     const id = moveUntil(c, "finishing");

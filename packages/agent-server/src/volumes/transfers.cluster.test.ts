@@ -158,6 +158,18 @@ describe.skipIf(process.getuid?.() !== 0)("volume transfers", () => {
     },
   );
 
+  test.each(["move", "import"])("the data is on the disk when the %s is reported as done", async (kind) => {
+    const dir = makeDir();
+    // Without a journal, debugfs reads from the image what a power cut would leave.
+    sh(dir, "mkfs.ext4 -q -O ^has_journal disk 16M; mkdir agent; mount -o loop disk agent");
+    onTestFinished(() => void sh(dir, "umount -l agent"));
+    const [source, target] = [await startAgent(), await startAgent(`${dir}/agent`)];
+    sh(source.old, "echo committed > row");
+    const transfer = kind === "move" ? copy(source, target, true) : importInto(target, archiveOf(`tar -C ${source.old} -c row`));
+    expect(await transfer).toMatchObject(done);
+    expect(sh(dir, "debugfs -R 'cat /new/row' disk")).toBe("committed\n");
+  });
+
   test("encrypts a copy without TLS, requires the grant, and continues after a lost connection", async () => {
     const [source, target] = [await startAgent(), await startAgent()];
     sh(source.old, "yes confidential | head -c 4000000 > confidential");

@@ -1,7 +1,10 @@
 import { once } from "node:events";
+import type { ContainerSpec } from "@mesolite/base";
+import type { Containerizer } from "@mesolite/containers";
 import { expect, test } from "vitest";
 import type { TransferContext } from "../transfer-context.ts";
-import { whilePaused } from "./writers.ts";
+import { VolumeGuard } from "../volume-guard.ts";
+import { whilePaused, withHooks } from "./writers.ts";
 
 function setUp(unpausable = "") {
   const log: string[] = [];
@@ -34,4 +37,58 @@ test("nothing is read if one writer cannot be paused", async () => {
   const { log, context } = setUp("b");
   await expect(whilePaused(context, { volumes: [], hooks: [] }, async () => log.push("read"))).rejects.toThrow("no freezer");
   expect(log).toEqual(["pause a", "resume a", "resume b", "launches"]);
+});
+
+test("the containers that mount the volume for writing are paused, and no others", async () => {
+  const { log, context } = setUp();
+  const [data, other] = ["data", "other"].map((name) => ({ role: "shop", persistenceId: name, path: `/missing/${name}` }));
+  const guard = new VolumeGuard("/missing", () => [data, other]);
+  const containerizer = guard.watch({ onExit: () => {}, launch: async () => ({ kind: "started" }) } as unknown as Containerizer);
+  const mounts = {
+    writer: [{ hostPath: data.path, readOnly: false }],
+    reader: [
+      { hostPath: data.path, readOnly: true },
+      { hostPath: other.path, readOnly: false },
+    ],
+    both: [
+      { hostPath: data.path, readOnly: true },
+      { hostPath: `${data.path}/uploads`, readOnly: false },
+    ],
+  };
+  for (const [containerId, volumes] of Object.entries(mounts))
+    await containerizer.launch({ containerId, volumes } as unknown as ContainerSpec, 1);
+  await whilePaused({ ...context, users: (volumes) => guard.users(volumes) }, { volumes: [data], hooks: [] }, async () =>
+    log.push("read"),
+  );
+  expect(log).toEqual(["pause both", "pause writer", "read", "resume both", "resume writer", "launches"]);
+});
+
+test.for([
+  ["read", ["lock a", "lock b", "read", "unlock b", "unlock a"]],
+  ["lock b", ["lock a", "lock b", "unlock b", "unlock a"]],
+  ["unlock b", ["lock a", "lock b", "read", "unlock b", "unlock a"]],
+] as const)("if the step '%s' fails, the backup fails, and every after command runs", async ([failing, expected]) => {
+  const log: string[] = [];
+  const hooks = ["a", "b"].map((id) => ({
+    frameworkId: "f",
+    taskId: id,
+    before: `lock ${id}`,
+    after: `unlock ${id}`,
+    timeoutMs: 1,
+  }));
+  const context = {
+    users: () => hooks.map(({ frameworkId, taskId }) => ({ spec: { frameworkId, taskId, command: { kind: "shell" } } })),
+    containerizer: {
+      async runProbe(_id: string, { command: { value } }: { command: { value: string } }) {
+        log.push(value);
+        return { kind: "command", exitCode: value === failing ? 1 : 0, message: `cannot ${value}` };
+      },
+    },
+  } as unknown as TransferContext;
+  const work = async (): Promise<void> => {
+    log.push("read");
+    if (failing === "read") throw new Error("cannot read");
+  };
+  await expect(withHooks(context, { volumes: [], hooks }, work)).rejects.toThrow(`cannot ${failing}`);
+  expect(log).toEqual(expected);
 });
