@@ -17,6 +17,11 @@ export interface ChangeOptions extends CallOptions {
   readonly force?: boolean | undefined;
 }
 
+interface RemoveOptions extends ChangeOptions {
+  /** Also destroys the volumes of Compose services, and the named volumes that nothing else uses. */
+  readonly deleteVolumes?: boolean | undefined;
+}
+
 export interface EmbedOptions<Name extends string = string> extends CallOptions {
   /** Optional parts of the response to include. */
   readonly embed?: readonly Name[] | undefined;
@@ -174,7 +179,8 @@ export class MarathonClient {
     /** Creates or replaces a group. Members that the definition omits are removed. */
     put: (id: string, group: api.GroupInput, options?: ChangeOptions): Promise<WriteResult<api.DeploymentResult>> =>
       this.write("PUT", groupPath(id), { ...options, body: group }),
-    remove: (id: string, options?: ChangeOptions): Promise<WriteResult> => this.write("DELETE", groupPath(id), options),
+    remove: (id: string, { deleteVolumes, ...options }: RemoveOptions = {}): Promise<WriteResult> =>
+      this.write("DELETE", groupPath(id), { ...options, query: { deleteVolumes } }),
   };
 
   /** The updates of a whole group, such as a Compose project. */
@@ -486,7 +492,8 @@ export class MarathonClient {
       restart: (id, options) => this.write("POST", `${pathOf(id)}/restart`, { ...options, body: {} }),
       rollBack: (id, { version, ...options } = {}) =>
         this.write("POST", `${pathOf(id)}/rollback`, { ...options, query: { version }, body: {} }),
-      remove: (id, options) => this.write("DELETE", pathOf(id), options),
+      remove: (id, { deleteVolumes, ...options } = {}) =>
+        this.write("DELETE", pathOf(id), { ...options, query: { deleteVolumes } }),
     };
   }
 }
@@ -499,7 +506,7 @@ export interface Lifecycle {
   readonly restart: (id: string, options?: ChangeOptions) => Promise<WriteResult<api.DeploymentResult>>;
   /** Rolls back only this app or pod, even if its deployment also changes others. */
   readonly rollBack: (id: string, options?: RollbackOptions) => Promise<WriteResult<api.DeploymentResult>>;
-  readonly remove: (id: string, options?: ChangeOptions) => Promise<WriteResult>;
+  readonly remove: (id: string, options?: RemoveOptions) => Promise<WriteResult>;
 }
 
 /**

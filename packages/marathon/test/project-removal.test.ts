@@ -24,16 +24,19 @@ function remove(c: FakeCluster, target: string): string[] {
   return owners(plan.apps.flatMap(({ volumes = [] }) => volumes));
 }
 
-test.each(["groups/team/shop", "groups/team", "apps/team/shop/queue"])("a service has its data a month after DELETE of %s", (path) => {
-  const c = shop();
-  const before = places(c, "/team/shop/queue");
-  expect(remove(c, `/v2/${path}?force=true`)).toEqual([]);
-  c.restart();
-  c.nowMs += 31 * 24 * 3600_000;
-  c.advance(30_000);
-  deploy(c, queue);
-  expect(places(c, "/team/shop/queue")).toEqual(before);
-});
+test.each(["groups/team/shop", "groups/team", "apps/team/shop/queue"])(
+  "a service has its data a month after DELETE of %s",
+  (path) => {
+    const c = shop();
+    const before = places(c, "/team/shop/queue");
+    expect(remove(c, `/v2/${path}?force=true`)).toEqual([]);
+    c.restart();
+    c.nowMs += 31 * 24 * 3600_000;
+    c.advance(30_000);
+    deploy(c, queue);
+    expect(places(c, "/team/shop/queue")).toEqual(before);
+  },
+);
 
 test.each([
   ["groups/team/shop", ["/team/shop/queue", "/team/shop/rows"]],
@@ -68,7 +71,7 @@ test("a named volume is destroyed only after its task has stopped", () => {
 
 test("deleteVolumes changes nothing while an operation uses a volume", () => {
   const c = shop();
-  expect(c.http("POST", "/v2/volume-operations", { kind: "move", target: "/team/shop/queue" }).status).toBe(202);
+  expect(c.http("POST", "/v2/volume-operations", { kind: "move", target: "/team/shop/queue" }).status).toBe(201);
   expect(c.http("DELETE", "/v2/groups/team/shop?deleteVolumes=true").json.code).toBe("inUse");
   expect(c.http("GET", "/v2/apps/team/shop/queue").status).toBe(200);
 });

@@ -20,6 +20,8 @@ import {
   returns,
   rollback,
   tasksOrText,
+  deleteVolumes,
+  removalErrors,
 } from "./shared-parts.ts";
 
 const partialUpdate = boolean(
@@ -173,9 +175,9 @@ export const appOperations = {
   deleteApp: {
     method: "DELETE",
     path: "/v2/apps/{appId}",
-    summary: "Delete an app, kill its tasks and destroy its persistent volumes",
-    query: { force: force.default(true), dryRun },
+    summary: "Delete an app, and destroy its persistent volumes unless it is a Compose service",
+    query: { force: force.default(true), dryRun, deleteVolumes },
     responses: deployed,
-    errors: changeErrors("appNotFound"),
+    errors: removalErrors("appNotFound"),
   },
 } satisfies Record<string, Operation>;

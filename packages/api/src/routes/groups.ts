@@ -18,6 +18,8 @@ import {
   planned,
   returns,
   tasksOrText,
+  deleteVolumes,
+  removalErrors,
 } from "./shared-parts.ts";
 
 const groupVersions = returns(
@@ -79,10 +81,10 @@ export const groupOperations = {
   deleteRootGroup: {
     method: "DELETE",
     path: "/v2/groups",
-    summary: "Delete all groups, apps and pods, and destroy their persistent volumes",
-    query: change,
+    summary: "Delete all groups, apps and pods, and destroy their persistent volumes, except those of Compose services",
+    query: { ...change, deleteVolumes },
     responses: deployed,
-    errors: changeErrors(),
+    errors: removalErrors(),
   },
   listRootGroupVersions: {
     method: "GET",
@@ -168,10 +170,10 @@ export const groupOperations = {
   deleteGroup: {
     method: "DELETE",
     path: "/v2/groups/{groupId}",
-    summary: "Delete a group with its apps and pods, and destroy their persistent volumes",
-    query: change,
+    summary: "Delete a group with its apps and pods, and destroy their persistent volumes, except those of Compose services",
+    query: { ...change, deleteVolumes },
     responses: deployed,
-    errors: changeErrors("groupNotFound"),
+    errors: removalErrors("groupNotFound"),
   },
   apply: {
     method: "POST",

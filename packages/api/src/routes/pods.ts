@@ -5,7 +5,20 @@ import { embed, type Operation } from "../operation.ts";
 import { podDefinitionSchema, podFields } from "../pod-definition.ts";
 import { instanceIdsSchema, podInstanceSchema, podStatusSchema } from "../pods.ts";
 import { array, union } from "../schema.ts";
-import { change, changeErrors, changed, created, deployed, json, planned, returns, rollback, wipe } from "./shared-parts.ts";
+import {
+  change,
+  changeErrors,
+  changed,
+  created,
+  deployed,
+  json,
+  planned,
+  returns,
+  rollback,
+  wipe,
+  deleteVolumes,
+  removalErrors,
+} from "./shared-parts.ts";
 
 export const podOperations = {
   listPods: {
@@ -111,8 +124,8 @@ export const podOperations = {
     method: "DELETE",
     path: "/v2/pods/{podId}",
     summary: "Delete a pod, kill its instances and destroy its persistent volumes",
-    query: change,
+    query: { ...change, deleteVolumes },
     responses: { 200: planned, 202: { description: "The deployment has started.", headers: ["Marathon-Deployment-Id"] } },
-    errors: changeErrors("podNotFound"),
+    errors: removalErrors("podNotFound"),
   },
 } satisfies Record<string, Operation>;

@@ -46,12 +46,20 @@ export function changeErrors(...notFound: readonly ErrorCode[]): Errors {
   };
 }
 
+export function removalErrors(...notFound: readonly ErrorCode[]): Errors {
+  const errors = changeErrors(...notFound);
+  return { ...errors, 409: [...(errors[409] ?? []), "inUse"] };
+}
+
 export function appEmbeds(prefix: string): readonly string[] {
   const ofMarathon = ["tasks", "counts", "deployments", "readiness", "lastTaskFailure", "failures", "taskStats"];
   return [...ofMarathon, ...appStateEmbeds].map((name) => prefix + name);
 }
 
 export const change = { force, dryRun };
+export const deleteVolumes = boolean(
+  "Also destroys the volumes of Compose services, retained volumes, and the named volumes in the group that nothing else uses. For an app or pod, only the named volumes that it mounts.",
+).default(false);
 export const wipe = boolean("Also destroys the persistent volumes of the instances.").default(false);
 export const kill = { scale: boolean("Scales the app down instead of replacing the tasks.").default(false), wipe, ...change };
 export const rollback = {

@@ -21,8 +21,11 @@ export function addChangeCommands(program: Command): void {
     .option("--wipe", "also delete its persistent volumes, so that the replacement starts empty on any agent")
     .option("-y, --yes", "delete the volumes without asking for confirmation")
     .action((task: string, options: KillOptions) => act(() => kill(task, options)));
-  addYesOption(add(program, "remove <name>", "Delete an app or pod with its persistent volumes, or a job with its schedules"))
+  addYesOption(
+    add(program, "remove <name>", "Delete an app or pod with its persistent volumes, or a job. A Compose service keeps its data"),
+  )
     .option("-r, --recursive", "delete a group with its apps and pods; its jobs stay")
+    .option("--volumes", "also delete the data of Compose services, and the named volumes that nothing else uses")
     .action((name: string, options: Parameters<typeof remove>[1]) => act(() => remove(name, options)));
 }
 

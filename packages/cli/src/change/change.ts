@@ -1,5 +1,6 @@
 /** Changes the number of instances of an app or pod without a definition file. */
 import type { Group, Plan, Volume } from "@mesolite/api";
+import { isComposeService } from "@mesolite/base";
 import { attempt, bestEffort, change, marathonAt, optional } from "../cluster/request.ts";
 import { print } from "../terminal/print.ts";
 import { jobRequest } from "../job/jobs-api.ts";
@@ -11,7 +12,7 @@ import { deployChange, type Options } from "./deploy-change.ts";
 import { find, findApp, type Found, idOf } from "./find-app.ts";
 import { confirmDeletion, type ConfirmOptions } from "../terminal/confirm.ts";
 import { volumeText } from "../volumes/volume.ts";
-import { findVolumes } from "../volumes/volumes.ts";
+import { findVolumes, deleteVolumes } from "../volumes/volumes.ts";
 
 export async function scale(name: string, instances: number, options: Options): Promise<void> {
   const { kind, id, definition } = await findApp(name, options.marathon);
@@ -38,8 +39,10 @@ export async function restart(name: string, options: Options): Promise<void> {
   await deployChange({ id }, client[kind].restart(id, { force: options.force }), options);
 }
 
+type RemoveOptions = Options & ConfirmOptions & { readonly recursive?: true; readonly volumes?: true };
+
 /** Removes an app, a pod or a job. With `recursive`, also removes a group and its contents. */
-export async function remove(name: string, options: Options & ConfirmOptions & { readonly recursive?: true }): Promise<void> {
+export async function remove(name: string, options: RemoveOptions): Promise<void> {
   const client = marathonAt(options.marathon);
   const job = name.includes("/") ? undefined : await bestEffort(client.jobs.get(name));
   // A deployer's job `data.report` is in its group, but it may not read the app `/data.report`.
@@ -47,6 +50,7 @@ export async function remove(name: string, options: Options & ConfirmOptions & {
   const found = app?.kind === "failed" && app.isForbidden ? undefined : await find(name, options.marathon);
   if (!found) {
     if (!job && options.recursive) await noteRemainingJobs(idOf(name), options);
+    if (!job && options.volumes && (await deleteRetained(idOf(name), options))) return;
     if (!job) throw new CommandError(`App${name.includes("/") ? "" : " or job"} ${name} not found`);
     await jobRequest(client.jobs.remove(name, { stopRuns: true }));
     return print(`Removed job ${name} with its schedules and history\n`);
@@ -57,12 +61,21 @@ export async function remove(name: string, options: Options & ConfirmOptions & {
     throw new CommandError(
       `${id} is a group that contains ${count} ${count === 1 ? "app" : "apps"}. Use --recursive to remove the group and its apps`,
     );
+  // A plan lists volumes with their apps, so that of an empty group would show none.
+  if (kind === "groups" && count === 0 && options.volumes) await deleteRetained(id, { ...options, recursive: true });
   const volumes = (await findVolumes(options.marathon, id)) ?? [];
   // Apache Marathon lists no volumes. It must never receive the dry run, because it would ignore `dryRun` and delete the app.
-  if (volumes.length > 0) await confirmDataLoss(found, options);
-  await deployChange({ id, isGroup: kind === "groups" }, client[kind].remove(id, { force: options.force }), options);
+  const deleted = new Set(volumes.length > 0 ? await confirmDataLoss(found, options) : []);
+  await deployChange(
+    { id, isGroup: kind === "groups" },
+    client[kind].remove(id, { force: options.force, deleteVolumes: options.volumes }),
+    options,
+  );
   if (kind === "groups") await noteRemainingJobs(id, options);
-  await noteKeptVolumes(id, volumes);
+  await noteKeptVolumes(
+    found,
+    volumes.filter((volume) => !deleted.has(volume.id) && volume.state !== "deleting"),
+  );
   if (!options.wait) return;
   if (await optional<object>(client[kind].get(id)))
     throw new CommandError(`${id} still exists: another client rolled back its removal`);
@@ -82,8 +95,29 @@ async function noteRemainingJobs(group: string, { marathon }: Options): Promise<
   );
 }
 
-/** Names the named volumes that no app or pod mounts any longer. */
-async function noteKeptVolumes(id: string, volumes: readonly Volume[]): Promise<void> {
+/** Deletes the volumes that an earlier removal has left. @returns whether there were any */
+async function deleteRetained(id: string, options: RemoveOptions): Promise<boolean> {
+  const volumes = (await findVolumes(options.marathon, id)) ?? [];
+  const used = new Set(volumes.flatMap(({ name, usedBy }) => (usedBy?.length ? [name] : [])));
+  const left = volumes.filter(
+    ({ appId, name, state }) =>
+      state !== "deleting" && !used.has(name) && (appId === id ? name === undefined : options.recursive),
+  );
+  if (left.length > 0)
+    await deleteVolumes(
+      left.map((volume) => volume.id),
+      options,
+    );
+  return left.length > 0;
+}
+
+/** Says how to delete the volumes that no app or pod mounts any longer. */
+async function noteKeptVolumes({ kind, id }: Found, volumes: readonly Volume[]): Promise<void> {
+  if (volumes.some(({ name, state }) => name === undefined && state !== "retained"))
+    await print(
+      `The data of ${id} is retained, and the next apply uses it. To delete it, run "mesolite remove${kind === "groups" ? " -r" : ""} --volumes ${id}"\n`,
+      process.stderr,
+    );
   const isOtherApp = (user: string): boolean => user.startsWith("/") && !`${user}/`.startsWith(`${id}/`);
   const names = volumes.flatMap(({ name, usedBy }) => (name !== undefined && usedBy && !usedBy.some(isOtherApp) ? name : []));
   if (names.length === 0) return;
@@ -93,12 +127,20 @@ async function noteKeptVolumes(id: string, volumes: readonly Volume[]): Promise<
   );
 }
 
-/** Names the persistent volumes that a delete destroys, and asks for confirmation if there are any. */
-async function confirmDataLoss({ kind, id }: Found, options: Options & ConfirmOptions): Promise<void> {
-  const dryRun = marathonAt(options.marathon).write<Plan>("DELETE", `/v2/${kind}${id}`, { query: { dryRun: true } });
+/** Names the persistent volumes that a delete destroys, and asks for confirmation if there are any. @returns their IDs */
+async function confirmDataLoss({ kind, id }: Found, options: RemoveOptions): Promise<readonly string[]> {
+  const client = marathonAt(options.marathon);
+  const dryRun = client.write<Plan>("DELETE", `/v2/${kind}${id}`, { query: { dryRun: true, deleteVolumes: options.volumes } });
   const volumes = (await change(id, dryRun)).body.apps.flatMap((app) => app.volumes ?? []);
+  // Marathon 0.4.0 destroys the volumes of a Compose service too.
+  for (const appId of new Set(options.volumes ? [] : volumes.map((volume) => volume.appId)))
+    if (isComposeService(await optional(client.apps.get(appId))))
+      throw new CommandError(
+        `This version of Marathon would delete the data of ${appId}. To keep the data, upgrade the cluster, or run "mesolite scale ${appId} 0" instead. To delete it, add --volumes`,
+      );
   for (const volume of volumes) await print(`${volume.appId}: deleting ${volumeText(volume)}\n`, process.stderr);
   if (volumes.length > 0) await confirmDeletion(options);
+  return volumes.map((volume) => volume.id);
 }
 
 function sizeOf({ apps = [], pods = [], groups = [] }: Group): number {

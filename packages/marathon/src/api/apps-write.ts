@@ -218,10 +218,9 @@ export const deleteApp: Change = function* (now, [path = ""], request) {
   const refusal = forbidden(now.state, request, "delete_apps", id);
   if (refusal) return refused(refusal);
   if (!appAt(now.state.root, id)) return refused({ kind: "appNotFound", id });
+  const removal = { id, withVolumes: flag(request.query, "deleteVolumes") };
   const edit = synchronousEdit((draft) => draft.apps.delete(id));
-  return yield* prepareWithResponse(
-    updateRoot(now, edit, { by: request, force: flag(request.query, "force", true), deletesVolumes: true }),
-  );
+  return yield* prepareWithResponse(updateRoot(now, edit, { by: request, force: flag(request.query, "force", true), removal }));
 };
 
 /** Scales apps down by removing specific instances. Used when tasks are killed with `scale=true`. */

@@ -133,10 +133,9 @@ function* scaleGroup(draft: RootDraft, id: string, factor: number): Sliced<Resul
 export const deleteGroup: Change = function* (now, [path = "/"], request) {
   const id = absoluteId(path);
   if (!now.state.root.groups.has(id)) return refused({ kind: "groupNotFound", id });
+  const removal = { id, withVolumes: flag(request.query, "deleteVolumes") };
   const edit = synchronousEdit((draft) => removeGroups(draft, [id]));
-  return yield* prepareWithResponse(
-    updateRoot(now, edit, { by: request, force: flag(request.query, "force"), deletesVolumes: true }),
-  );
+  return yield* prepareWithResponse(updateRoot(now, edit, { by: request, force: flag(request.query, "force"), removal }));
 };
 
 /** Handles PATCH of a group. The only field that can be patched is `enforceRole`, and only on a top-level group. */

@@ -98,8 +98,9 @@ export const deletePod: Change = function* (now, [path = ""], request) {
   const refusal = forbidden(now.state, request, "delete_apps", id);
   if (refusal) return refused(refusal);
   if (!podAt(now.state.root, id)) return refused({ kind: "podNotFound", id });
+  const removal = { id, withVolumes: flag(request.query, "deleteVolumes") };
   const edit = synchronousEdit((draft) => draft.apps.delete(id));
-  const update = updateRoot(now, edit, { by: request, force: flag(request.query, "force"), deletesVolumes: true });
+  const update = updateRoot(now, edit, { by: request, force: flag(request.query, "force"), removal });
   return yield* prepareWithResponse(update, (plan, turn) => {
     turn.publish("pod_deleted_event", { clientIp: request.remoteAddress, uri: request.path }, id);
     return { status: 202, headers: deploymentHeader(plan) };

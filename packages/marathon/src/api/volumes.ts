@@ -1,15 +1,12 @@
 /** Persistent volumes over REST. Apache Marathon has no such routes. */
 import type { Volume, VolumeList, VolumeResponse } from "@mesolite/api";
 import { err, ok, type Result } from "@mesolite/base";
-import { recordDeletion } from "../instances/volume-records.ts";
-import type { ReservedVolume } from "../model/reservation.ts";
 import type { Refusal } from "../refusal.ts";
-import { forbidden, viewOf, type CanView } from "../permissions/permissions.ts";
+import { viewOf, type CanView } from "../permissions/permissions.ts";
 import { jobPath } from "../runspec/job/run-spec.ts";
 import { absoluteId, isWithin } from "../runspec/path-id.ts";
-import type { Turn } from "../turn.ts";
 import { allVolumes } from "../volumes/list-volumes.ts";
-import { wipeInstance, deleteNamedVolume } from "../volumes/remove-volumes.ts";
+import { deletionRefusal, destroyVolumes } from "../volumes/remove-volumes.ts";
 import { json, refusalResponse } from "./responses.ts";
 import { arrayPieces, objectPieces } from "./json-pieces.ts";
 import type { Preview, Read, Write } from "./request.ts";
@@ -42,14 +39,8 @@ function deletableVolume(...[state, [id = ""], request]: Parameters<Preview>): R
   const volume = found && withVisibleUsers(found, viewOf(state, request));
   if (!volume || !viewOf(state, request)(volume.appId))
     return err({ kind: "notFound", code: "volumeNotFound", message: `Volume '${id}' does not exist` });
-  const refusal = forbidden(state, request, "delete_apps", volume.appId);
+  const refusal = deletionRefusal(state, request, volume);
   if (refusal) return err(refusal);
-  if (volume.operationId !== undefined)
-    return err({
-      kind: "conflict",
-      code: "inUse",
-      message: `Volume '${id}' is in use by operation ${volume.operationId}. Wait for the operation, or cancel it`,
-    });
   if (volume.state !== "in-use") return ok(volume);
   const message = volume.usedBy
     ? `Volume ${volume.name} is in use by ${volume.usedBy.join(", ") || "a task"}. Stop or delete everything that mounts it, and wait for the tasks to end`
@@ -57,25 +48,11 @@ function deletableVolume(...[state, [id = ""], request]: Parameters<Preview>): R
   return err({ kind: "conflict", code: "inUse", message });
 }
 
-/**
- * Destroys a volume. If the volume belongs to a suspended instance, the instance is removed too, and its other volumes are
- * retained.
- */
-function destroy(turn: Turn, { id, instanceId, name = "" }: Volume): void {
-  const record = turn.state.volumes.named.get(name);
-  if (record?.instanceId === instanceId) return deleteNamedVolume(turn, record);
-  const isNamed = ({ uuid }: ReservedVolume): boolean => uuid === id;
-  const instance = turn.state.instances.get(instanceId);
-  const kept = turn.state.volumes.retained.get(instanceId);
-  if (instance?.reservation?.volumes.some(isNamed)) wipeInstance(turn, instance, instance.reservation.volumes.filter(isNamed));
-  else if (kept?.volumes.some(isNamed)) recordDeletion(turn, kept, kept.volumes.filter(isNamed));
-}
-
 export const deleteVolume: { readonly write: Write; readonly preview: Preview } = {
   write: (turn, params, request) => {
     const volume = deletableVolume(turn.state, params, request, turn.nowMs);
     if (!volume.ok) return refusalResponse(volume.error);
-    destroy(turn, volume.value);
+    destroyVolumes(turn, [volume.value]);
     return json<VolumeResponse>({ volume: { ...volume.value, state: "deleting" } }, 202);
   },
   preview: (state, params, request, nowMs) => {

@@ -26,7 +26,7 @@ import type { MarathonState } from "../state/marathon-state.ts";
 import type { ReadContext, Turn } from "../turn.ts";
 import { inheritedRollouts } from "../versions/canaries.ts";
 import { validateMounts } from "../volumes/mount-conflicts.ts";
-import { releaseRemovedApps } from "../volumes/remove-volumes.ts";
+import { releaseRemovedApps, deletionRefusal, destroyedBy, type Removal } from "../volumes/remove-volumes.ts";
 import { validateResizes } from "../volumes/validate-resizes.ts";
 import { encodeUpdate, type EncodedUpdate } from "./encode-update.ts";
 import { addImpliedRestarts } from "./implied-restarts.ts";
@@ -44,10 +44,8 @@ export interface UpdateOptions {
   /** Cancels conflicting deployments instead of rejecting the update. */
   readonly force: boolean;
   readonly toKill?: DeploymentPlan["toKill"];
-  /**
-   * Set if the request is an explicit delete. The persistent volumes of the removed apps are then destroyed instead of retained.
-   */
-  readonly deletesVolumes?: true;
+  /** Set if the request is an explicit delete. No other update destroys volumes. */
+  readonly removal?: Removal;
   /** Set when the change is a rollback. */
   readonly returnsBecause?: CancelReason | undefined;
   /** Set when the request names an earlier version. Like a rollback, it runs no migration. */
@@ -110,7 +108,7 @@ export interface RootUpdate {
 export interface PreparedUpdate {
   readonly deployment: Deployment;
   readonly after: Root;
-  readonly deletesVolumes: boolean;
+  readonly removal: Removal | undefined;
   readonly encoded: EncodedUpdate;
   /** The deployments that start in place of `deployment`, if the update is partitioned. */
   readonly parts: readonly EncodedDeployment[];
@@ -190,12 +188,16 @@ function* prepare(now: ReadContext, edit: Edit, options: UpdateOptions): Sliced<
   yield affected;
   const deployment = beginDeployment(plan);
   yield affected;
-  const deletesVolumes = options.deletesVolumes === true;
-  if (now.isDryRun) return ok({ deployment, after, deletesVolumes, encoded: emptyEncoding, parts: [] });
+  const { removal, by } = options;
+  if (removal?.withVolumes && by !== "marathon") {
+    const [obstacle] = destroyedBy(state, removal, change).flatMap((volume) => deletionRefusal(state, by, volume) ?? []);
+    if (obstacle) return err(obstacle);
+  }
+  if (now.isDryRun) return ok({ deployment, after, removal, encoded: emptyEncoding, parts: [] });
   planText(plan); // Serialize the plan now, so that the deployment's events find the text in the cache.
   yield affected;
   const parts = yield* partsOf(state, plan, options.partition?.(after, affectedApps(plan)) ?? []);
-  return ok({ deployment, after, deletesVolumes, parts, encoded: yield* encodeUpdate(plan, state) });
+  return ok({ deployment, after, removal, parts, encoded: yield* encodeUpdate(plan, state) });
 }
 
 /**
@@ -231,14 +233,15 @@ const emptyEncoding: EncodedUpdate = {
 };
 
 function apply(turn: Turn, prepared: PreparedUpdate, options: UpdateOptions): Result<DeploymentPlan, Refusal> {
-  const { deployment, after, encoded, parts } = prepared;
+  const { deployment, after, encoded, parts, removal } = prepared;
   const { plan } = deployment;
   const conflicting = conflictsOf(turn.state, plan.change);
   const refusal = checkLimits(turn, conflicting, options.force);
   if (refusal) return err(refusal);
+  const destroyed = removal ? destroyedBy(turn.state, removal, plan.change) : [];
   saveRoot(turn, after, plan.change, encoded);
   // Behind a migration, the deployment stops the removed apps, which also retains their volumes.
-  if (prepared.deletesVolumes || migrationsOf(plan).length === 0) releaseRemovedApps(turn, plan.change, prepared.deletesVolumes);
+  if (removal || migrationsOf(plan).length === 0) releaseRemovedApps(turn, plan.change, destroyed);
   const reason: CancelReason = options.returnsBecause ?? { code: "superseded", message: "cancelled by a forced change" };
   for (const other of conflicting) (options.detaches ? detachApps : cancelDeployment)(turn, other, reason, plan);
   const fitsParts = parts.length > 0 && turn.state.deployments.size + parts.length <= maxRunningDeployments(turn.state);

@@ -14,7 +14,7 @@ import { sized, shownApp } from "../state/coverage.ts";
 import type { ReadContext } from "../turn.ts";
 import { canariesOf } from "../versions/canaries.ts";
 import { differencesBetween, differencesOf } from "./differences.ts";
-import { addedVolumes, sizeChanges, volumeChanges } from "./volume-changes.ts";
+import { addedVolumes, sizeChanges, volumeChanges, deletionsByApp } from "./volume-changes.ts";
 import { warningsOf } from "./warnings.ts";
 
 /** The effects of a change that Marathon can determine without querying the master. */
@@ -31,13 +31,15 @@ export interface ChangeSummary {
 
 export function* summarizeChange(
   now: ReadContext,
-  { deployment: { plan }, after: root, deletesVolumes }: PreparedUpdate,
+  { deployment: { plan }, after: root, removal }: PreparedUpdate,
 ): Sliced<ChangeSummary> {
   const { state } = now;
   const restarting = new Set(
     plan.steps.flatMap(({ actions }) => actions.filter(({ action }) => action === "RestartApplication").map(({ app }) => app)),
   );
   const apps: AppPlan[] = [];
+  // Clients up to 0.4.0 announce every volume in the plan of a removal as deleted, so the retained ones are left out.
+  const deletions = removal && deletionsByApp(now, removal, plan.change);
   const listed = new Set<string>();
   for (const [id, { before, after }] of Object.entries(plan.change.apps)) {
     const runsOnce = after?.lifecycle === "once" ? restarting.has(id) : undefined;
@@ -46,7 +48,7 @@ export function* summarizeChange(
     const { resized = [], unchanged = [] } = after ? sizeChanges(now, root, after, restarts) : {};
     // A named volume is listed only with its first user.
     const unlisted = resized.filter((volume) => !listed.has(volume.id) && listed.add(volume.id));
-    const volumes = [...volumeChanges(now, before, after, deletesVolumes), ...unlisted];
+    const volumes = deletions ? (deletions.get(id) ?? []) : [...volumeChanges(now, before, after), ...unlisted];
     const added = before && after ? addedVolumes(now, before, after) : [];
     const replacesAll = restarts && canaries === undefined && !plan.isReturn && state.instances.countWhere(id, counts) > 0;
     const warnings = after

@@ -3,30 +3,41 @@ import { counts, hasLiveTask, type Instance } from "../model/instance.ts";
 import { hasVolume, volumesExcept } from "../model/reservation.ts";
 import type { App } from "../runspec/app/app.ts";
 import { isResident, localVolumesOf } from "../runspec/app/resident.ts";
-import type { Root } from "../runspec/root.ts";
+import type { Root, RootChange } from "../runspec/root.ts";
 import { dormantOf } from "../scaling/scale-app.ts";
 import { isOldCopy } from "../state/volume-state.ts";
 import type { ReadContext } from "../turn.ts";
 import { allVolumes, ownedVolumes, retainedVolumes } from "../volumes/list-volumes.ts";
-import { reusableVolumes, usableBy, volumesAtLaunch } from "../volumes/reuse-retained.ts";
+import { destroyedBy, type Removal } from "../volumes/remove-volumes.ts";
+import { usableBy, volumesAtLaunch } from "../volumes/reuse-retained.ts";
 import { type MountedVolume, mountedVolumes } from "../volumes/mounted-volumes.ts";
 import { limitMiB, sizeAtLaunch } from "../volumes/volume-sizes.ts";
 
-/** @param isDeleted whether the change is an explicit delete */
-export function volumeChanges(
-  now: ReadContext,
-  before: App | null,
-  after: App | null,
-  isDeleted: boolean,
-): readonly VolumeChange[] {
+/** Returns the volumes that a removal destroys, by app ID. Those that belong to none of the apps are listed with the first app. */
+export function deletionsByApp(
+  { state }: ReadContext,
+  removal: Removal,
+  change: RootChange,
+): ReadonlyMap<string, readonly VolumeChange[]> {
+  const [first = ""] = Object.keys(change.apps);
+  const byApp = new Map<string, VolumeChange[]>();
+  for (const volume of destroyedBy(state, removal, change)) {
+    const id = [...(volume.usedBy ?? []), volume.appId].find((one) => Object.hasOwn(change.apps, one)) ?? first;
+    const listed = byApp.get(id) ?? [];
+    if (volume.state !== "deleting") listed.push({ ...volume, action: "delete" });
+    byApp.set(id, listed);
+  }
+  return byApp;
+}
+
+export function volumeChanges(now: ReadContext, before: App | null, after: App | null): readonly VolumeChange[] {
   const { state } = now;
   const as = (action: VolumeChange["action"], volumes: readonly Volume[]): VolumeChange[] =>
     volumes.flatMap((volume) => (volume.state === "deleting" ? [] : { ...volume, action }));
   if (!after) {
     if (!before || !isResident(before)) return [];
     const owned = state.instances.ofApp(before.id).flatMap((instance) => ownedVolumes(state, instance));
-    const reusable = reusableVolumes(state, before).flatMap((kept) => retainedVolumes(state, kept));
-    return isDeleted ? as("delete", [...owned, ...reusable]) : as("retain", owned);
+    return as("retain", owned);
   }
   const instances = instancesAfter(now, after);
   const used = instances.flatMap((instance) => volumesAtLaunch(state, after, instance));

@@ -62,11 +62,15 @@ export function removeDeletion(turn: Turn, instanceId: string): void {
 }
 
 /** Records a client's request to destroy volumes. They are destroyed when no instance owns them and an offer contains them. */
-export function recordDeletion(turn: Turn, owner: InstanceVolumes, volumes: readonly ReservedVolume[] = owner.volumes): void {
-  const { instanceId, appId, frameworkId, role, agent } = owner;
+export function recordDeletion(
+  turn: Turn,
+  owner: Omit<VolumeDeletion, "isDone">,
+  volumes: readonly ReservedVolume[] = owner.volumes,
+): void {
+  const { instanceId, appId, frameworkId, role, agent, mountedBy } = owner;
   const { retained, deletions } = turn.state.volumes;
   const all = [...volumesExcept(deletions.get(instanceId)?.volumes ?? [], volumes), ...volumes];
-  putDeletion(turn, { instanceId, appId, frameworkId, role, agent, volumes: all, sinceMs: turn.nowMs });
+  putDeletion(turn, { instanceId, appId, frameworkId, role, agent, mountedBy, volumes: all, sinceMs: turn.nowMs });
   const kept = retained.get(instanceId);
   if (!kept) return;
   putRetained(turn, { ...kept, volumes: volumesExcept(kept.volumes, volumes) });

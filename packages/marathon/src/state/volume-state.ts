@@ -60,6 +60,8 @@ export function isOldCopy({ reason }: RetainedVolumes): boolean {
 export interface VolumeDeletion extends InstanceVolumes {
   /** The volumes are believed to be destroyed. The record stays for a while, in case the operation did not reach the agent. */
   readonly isDone?: boolean;
+  /** A named volume is offered even while it is mounted, but cannot be destroyed until these users have stopped. */
+  readonly mountedBy?: readonly VolumeMounter[] | undefined;
 }
 
 /**

@@ -13,8 +13,8 @@ import { replaceKnownAgents } from "../state/known-agents.ts";
 import { recordActiveAgents } from "../state/spread-state.ts";
 import { type InstanceVolumes, volumesOfInstance } from "../state/volume-state.ts";
 import type { Turn } from "../turn.ts";
-import { adoptDiscovered, checkNamedVolumes } from "./track-named.ts";
-import { discoverVolumes, ownReservations, unwantedResources } from "./unowned-reservations.ts";
+import { adoptDiscovered, checkNamedVolumes, pollWithin } from "./track-named.ts";
+import { discoverVolumes, ownReservations, unwantedResources, awaitsUnmount } from "./unowned-reservations.ts";
 
 /**
  * How long the record of a volume deletion is kept, for completed and for pending deletions. If the volumes reappear after the
@@ -61,6 +61,7 @@ function compareReservations(turn: Turn, agents: readonly AgentReservations[]): 
       discoverVolumes(turn, held, agent);
       holders.set(held.instanceId, agent);
       for (const resource of held.resources) listed.add(volumeOf(resource)?.uuid ?? "");
+      if (isActive && awaitsUnmount(turn.state, held.instanceId)) pollWithin(turn, minPollIntervalMs);
       const isCurrent = isActive && !releasedSincePoll.has(held.instanceId);
       if (isCurrent && unwantedResources(turn.state, held).length > 0) requestCleanup(turn, { ...held, agent });
     }

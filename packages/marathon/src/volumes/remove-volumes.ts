@@ -1,15 +1,22 @@
 /** What happens to persistent volumes when their instance or app is removed. */
+import type { Volume } from "@mesolite/api";
+import { isComposeService } from "@mesolite/base";
 import { removeNamed } from "../instances/named-records.ts";
 import { decommission, retire } from "../instances/update-instance.ts";
 import { recordDeletion, minPollIntervalMs, requestCleanup } from "../instances/volume-records.ts";
 import type { Instance } from "../model/instance.ts";
 import type { ReservedVolume } from "../model/reservation.ts";
-import type { App } from "../runspec/app/app.ts";
+import { type Caller, forbidden } from "../permissions/permissions.ts";
+import type { Refusal } from "../refusal.ts";
+import { volumeNamesOf } from "../runspec/app/named-mounts.ts";
 import { isResident } from "../runspec/app/resident.ts";
+import { isWithin, parentId } from "../runspec/path-id.ts";
 import type { RootChange } from "../runspec/root.ts";
+import type { MarathonState } from "../state/marathon-state.ts";
 import { volumesOfInstance, type NamedVolumeRecord } from "../state/volume-state.ts";
-import { liveUsersOfVolume } from "../state/volume-users.ts";
+import { liveUsersOfVolume, usersOfVolume, type VolumeUser } from "../state/volume-users.ts";
 import type { Turn } from "../turn.ts";
+import { allVolumes, ownedVolumes, retainedVolumes } from "./list-volumes.ts";
 import { reusableVolumes } from "./reuse-retained.ts";
 import { pollWithin } from "./track-named.ts";
 
@@ -23,28 +30,77 @@ export function wipeInstance(turn: Turn, instance: Instance, only?: readonly Res
   decommission(turn, instance);
 }
 
-/**
- * Deletes or retains the volumes of removed apps. The decision is stored atomically with the change, so that neither a failover
- * nor a later change to the same app can alter it.
- * @param isDeleted true if a client deleted these apps; false if a group update or a rollback removed them, in which case their
- * volumes are retained
- */
-export function releaseRemovedApps(turn: Turn, { apps }: RootChange, isDeleted: boolean): void {
-  for (const { before, after } of Object.values(apps))
-    if (before && !after && isResident(before)) releaseApp(turn, before, isDeleted);
+/** A client's request to delete an app, a pod or a group. */
+export interface Removal {
+  readonly id: string;
+  readonly withVolumes: boolean;
 }
 
-function releaseApp(turn: Turn, app: App, isDeleted: boolean): void {
-  if (isDeleted) for (const kept of reusableVolumes(turn.state, app)) recordDeletion(turn, kept);
-  for (const instance of turn.state.instances.ofApp(app.id)) {
-    if (isDeleted) wipeInstance(turn, instance);
-    else decommission(turn, instance);
+/**
+ * Returns the volumes that a removal destroys. As in Apache Marathon, those of a plain app go with the app. Those of a Compose
+ * service, and named volumes, need `withVolumes`.
+ */
+export function destroyedBy(state: MarathonState, { id, withVolumes }: Removal, { apps }: RootChange): readonly Volume[] {
+  if (!withVolumes) {
+    const plain = Object.values(apps).flatMap(({ before, after }) =>
+      before && !after && isResident(before) && !isComposeService(before) ? before : [],
+    );
+    return plain.flatMap((app) => [
+      ...state.instances.ofApp(app.id).flatMap((instance) => ownedVolumes(state, instance)),
+      ...reusableVolumes(state, app).flatMap((kept) => retainedVolumes(state, kept)),
+    ]);
+  }
+  const app = apps[id]?.before;
+  const isOwn = (name: string): boolean =>
+    isWithin(parentId(name), app ? parentId(id) : id) && (!app || volumeNamesOf(app).includes(name));
+  const isRemoved = (user: VolumeUser): boolean => apps[state.jobs.jobs.get(user.id)?.managedBy ?? user.id]?.after === null;
+  return [...allVolumes(state)].filter(({ appId, name }) => {
+    if (name === undefined) return app ? appId === id : isWithin(parentId(appId), id);
+    // The old tasks of an app can still mount a volume that its definition has dropped.
+    const isLeaving = (one: Instance): boolean => !state.root.apps.has(one.appId) || apps[one.appId]?.after === null;
+    return isOwn(name) && usersOfVolume(state, name).every(isRemoved) && liveUsersOfVolume(state, name).every(isLeaving);
+  });
+}
+
+/** Returns why a caller cannot delete a volume, even if no task uses it. */
+export function deletionRefusal(state: MarathonState, caller: Caller, { id, appId, operationId }: Volume): Refusal | undefined {
+  const refusal = forbidden(state, caller, "delete_apps", appId);
+  if (refusal || operationId === undefined) return refusal;
+  const message = `Volume '${id}' is in use by operation ${operationId}. Wait for the operation, or cancel it`;
+  return { kind: "conflict", code: "inUse", message };
+}
+
+/**
+ * Destroys some volumes of removed apps, and retains the others. The decision is stored atomically with the change, so that neither
+ * a failover nor a later change to the same app can alter it.
+ */
+export function releaseRemovedApps(turn: Turn, { apps }: RootChange, destroyed: readonly Volume[]): void {
+  destroyVolumes(turn, destroyed);
+  for (const { before, after } of Object.values(apps))
+    if (before && !after && isResident(before))
+      for (const instance of turn.state.instances.ofApp(before.id)) decommission(turn, instance);
+}
+
+/** An instance that owns one of the volumes is removed too, and its other volumes are retained. */
+export function destroyVolumes(turn: Turn, volumes: readonly Volume[]): void {
+  const {
+    instances,
+    volumes: { named, retained },
+  } = turn.state;
+  const ids = new Set(volumes.map(({ id }) => id));
+  const isChosen = ({ uuid }: ReservedVolume): boolean => ids.has(uuid);
+  for (const [instanceId, name = ""] of new Map(volumes.map((one) => [one.instanceId, one.name]))) {
+    const [record, kept, instance] = [named.get(name), retained.get(instanceId), instances.get(instanceId)];
+    if (record?.instanceId === instanceId) deleteNamedVolume(turn, record);
+    if (kept?.volumes.some(isChosen)) recordDeletion(turn, kept, kept.volumes.filter(isChosen));
+    if (instance?.reservation?.volumes.some(isChosen))
+      wipeInstance(turn, instance, instance.reservation.volumes.filter(isChosen));
   }
 }
 
 /** Destroys a named volume at a client's request. The next launch that mounts it creates an empty one. */
-export function deleteNamedVolume(turn: Turn, record: NamedVolumeRecord): void {
-  const users = liveUsersOfVolume(turn.state, record.appId); // Only a missing volume can have any.
+function deleteNamedVolume(turn: Turn, record: NamedVolumeRecord): void {
+  const users = liveUsersOfVolume(turn.state, record.appId);
   removeNamed(turn, record.appId);
   for (const instance of users) retire(turn, instance);
   recordDeletion(turn, record);

@@ -12,6 +12,7 @@ import { hasVolume, type Holder, holderOf, volumeOf, volumesExcept, copyTimeOf }
 import { appIdOfTask } from "../model/task-id.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import type { NamedVolumeRecord } from "../state/volume-state.ts";
+import { liveInstancesOf } from "../state/volume-users.ts";
 import { log, type Turn } from "../turn.ts";
 import { releaseOperations } from "./reserve-operations.ts";
 import { onNamedSeen, pollWithin } from "./track-named.ts";
@@ -94,8 +95,15 @@ export function discoverVolumes(turn: Turn, held: HeldResources, agent: AgentInf
   retain(turn, { ...record, reason: "discovered", doubt, number, incarnation, stoppedAtMs: 0 });
 }
 
+/** Whether a deleted named volume still has a running user. */
+export function awaitsUnmount(state: MarathonState, instanceId: string): boolean {
+  const deletion = state.volumes.deletions.get(instanceId);
+  return deletion?.mountedBy?.some((mounter) => liveInstancesOf(state, mounter, deletion.agent.agentId).length > 0) ?? false;
+}
+
 /** Returns the part of a reservation that Marathon must release. */
 export function unwantedResources(state: MarathonState, { instanceId, resources }: HeldResources): readonly Resource[] {
+  if (awaitsUnmount(state, instanceId)) return [];
   const reservation = state.instances.get(instanceId)?.reservation;
   const deleted = volumesExcept(state.volumes.deletions.get(instanceId)?.volumes ?? [], reservation?.volumes);
   return resources.filter((resource) => (isPersistentVolume(resource) ? hasVolume(deleted, volumeOf(resource)) : !reservation));

@@ -1,4 +1,4 @@
-import { NumberInput } from "@mantine/core";
+import { Checkbox, NumberInput } from "@mantine/core";
 import { useQuery, useQueryClient } from "@tanstack/react-query";
 import { type ReactNode, useEffect, useState } from "react";
 import type { App } from "./app.ts";
@@ -98,19 +98,28 @@ function ScaleTo({ app, close, title, first }: Props & { title: string; first: n
 
 function Destroy({ app, close, onDestroyed }: Props & { onDestroyed: (() => void) | undefined }): ReactNode {
   const queries = useQueryClient();
+  const [deletesVolumes, setDeletesVolumes] = useState(false);
   // On the app's page, the dialog stays open until the page closes. The delay lets the page unsubscribe from its queries first.
   useEffect(() => () => queueMicrotask(() => releaseApp(queries)), [queries]);
   return (
     <ChangeDialog
+      key={String(deletesVolumes)} // The plan for the other choice must not stay visible.
       title={messages.destroyTitle(app.id)}
       confirm={messages.destroy}
       isDanger
-      change={destruction(app)}
+      change={destruction(app, deletesVolumes)}
       close={close}
       prepare={() => suspendApp(queries, app.id)}
       done={onDestroyed}
     >
       <p>{messages.destroyPlan}</p>
+
+      <Checkbox
+        label={messages.deleteData}
+        description={messages.dataIsRetained}
+        checked={deletesVolumes}
+        onChange={(event) => setDeletesVolumes(event.currentTarget.checked)}
+      />
     </ChangeDialog>
   );
 }

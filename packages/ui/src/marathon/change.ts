@@ -28,7 +28,11 @@ export function scaling(app: Pick<App, "id" | "pod">, instances: number): Change
   return { method: "PUT", path: pathOf(app), body };
 }
 export const restart = (app: Pick<App, "id" | "pod">): Change => ({ method: "POST", path: `${pathOf(app)}/restart` });
-export const destruction = (app: Pick<App, "id" | "pod">): Change => ({ method: "DELETE", path: pathOf(app) });
+export const destruction = (app: Pick<App, "id" | "pod">, deletesVolumes = false): Change => ({
+  method: "DELETE",
+  path: pathOf(app),
+  ...(deletesVolumes && { query: { deleteVolumes: "true" } }),
+});
 /** Replaces the current definition with `body`. */
 export const replacement = (app: Pick<App, "id" | "pod">, body: unknown): Change => ({
   method: "PUT",
