@@ -112,6 +112,7 @@ export const directoryOrder = {
     // What is built on the state: diagnosis, migration and HTTP.
     "explain/",
     "dry-run/",
+    "objections/",
     "releases/",
     "rebalance/",
     "takeover/",

@@ -31,6 +31,7 @@ export const errorCodes = {
   inUse: "The resource cannot be deleted because it is in use.",
   lockedByDeployment:
     "A deployment in progress is already changing the same apps. `deployments` lists the conflicting deployments.",
+  changeRefused: "The request has `enforce`, and the change would cause a harm that it does not accept. `objections` lists them.",
   conflict: "The request conflicts with the current state, and no more specific code applies.",
   runTooLarge: "The job run could not start even if the cluster were empty.",
   tooManyDeployments: "The limit of --max_running_deployments is reached.",

@@ -44,6 +44,7 @@ export * from "./history.ts";
 export * from "./hosts-and-paths.ts";
 export * from "./jobs.ts";
 export * from "./networks.ts";
+export * from "./objections.ts";
 export * from "./offer-explanation.ts";
 export * from "./plan.ts";
 export * from "./pods.ts";

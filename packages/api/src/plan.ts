@@ -6,12 +6,14 @@ import { array, boolean, enumOf, type Infer, integer, literal, number, object, s
 import { labelIssueFields } from "./service-status.ts";
 import { entitlementSchema } from "./sharing.ts";
 import { volumeSchema } from "./volumes.ts";
+import { objectionSchema } from "./objections.ts";
 
 const differenceSchema = object(
   {
     path: string("The path of the field, in the same format as in validation errors, such as /healthChecks(0)/path."),
     before: unknown("The current value. Absent if the field is added.").optional(),
     after: unknown("The new value. Absent if the field is removed.").optional(),
+    isMasked: boolean("True if the values are hidden, because they may come from variables of a Compose project.").optional(),
     containerPath: string("For a change of uploaded files, the path at which they are mounted.").optional(),
   },
   "A field that changes.",
@@ -185,6 +187,12 @@ export const planSchema = object(
     apps: array(appPlanSchema, "The affected apps, pods and jobs."),
     groups: array(groupPlanSchema, "The affected groups.").optional(),
     secrets: array(secretPlanSchema, "The affected secrets, for `POST /v2/releases`.").optional(),
+    objections: array(objectionSchema, "The harms that make Marathon reject the change if the request has `enforce`.").optional(),
+    orphans: array(string(), "The services from other Compose files of the project, which keep running.").optional(),
+    stuckServices: array(
+      string(),
+      "The failing services that block `deployments`. If present, the release replaces those deployments without `force`.",
+    ).optional(),
     excluded: array(reasonCountSchema, "The agents that the master does not offer to Marathon.").optional(),
     problem: string("An English explanation of why the placement is unknown or incomplete.").optional(),
     problemDetail: masterProblemSchema.optional(),

@@ -3,6 +3,9 @@ import { timestamp } from "./definition-parts.ts";
 import { definitionsSchema } from "./groups.ts";
 import { array, enumOf, type Infer, integer, object, record, string } from "./schema.ts";
 import { secretValueSchema } from "./secrets.ts";
+import { projectOriginSchema } from "./objections.ts";
+
+export const projectsSchema = record(projectOriginSchema, "The groups in `definitions` that are Compose projects, by ID.");
 
 export const releaseRequestSchema = object(
   {
@@ -11,6 +14,7 @@ export const releaseRequestSchema = object(
       string(),
       "The IDs of deployed apps in `definitions` that are neither changed, retried, nor restarted for a secret.",
     ).optional(),
+    projects: projectsSchema.optional(),
     secrets: record(
       secretValueSchema,
       "The secrets by name. An empty object keeps the stored value. The apps in `definitions` are restarted if their instances have an older value of one of these secrets.",

@@ -2,6 +2,7 @@
 import { deploymentRefs } from "./apps.ts";
 import { type ErrorCode, errorCodes } from "./errors.ts";
 import { array, boolean, enumOf, type Infer, number, object, record, string, union, unknown } from "./schema.ts";
+import { objectionSchema } from "./objections.ts";
 
 const violation = object(
   {
@@ -18,6 +19,7 @@ export const errorSchema = object(
     message: string("A human-readable error message. Its wording may change."),
     details: union([string(), array(violation)], "The position of a JSON syntax error, or the invalid fields.").optional(),
     deployments: deploymentRefs.describe("The deployments that lock the apps.").optional(),
+    objections: array(objectionSchema, "The objections that the request has not accepted.").optional(),
     code: enumOf(
       Object.keys(errorCodes) as ErrorCode[],
       `A stable code for programs. Later releases may add codes.\n\n${Object.entries(errorCodes)

@@ -15,6 +15,8 @@ import type { Method } from "./transport.ts";
 export interface ChangeOptions extends CallOptions {
   /** Cancels any deployment in progress for the same apps. Without it, the change fails with the code `lockedByDeployment`. */
   readonly force?: boolean | undefined;
+  /** If set, the change fails with the code `changeRefused` if Marathon has an objection that none of these consents overrides. */
+  readonly accept?: readonly api.Consent[] | undefined;
 }
 
 interface RemoveOptions extends ChangeOptions {
@@ -48,7 +50,7 @@ export interface RollbackOptions extends ChangeOptions {
   readonly version?: string | undefined;
 }
 
-interface ReleaseRollbackOptions extends CallOptions {
+interface ReleaseRollbackOptions extends ChangeOptions {
   /** The number of the release. Default: the previous one that succeeded. */
   readonly to?: number | undefined;
   /** Allows a release that did not succeed, and stops the removed apps first. */
@@ -459,9 +461,9 @@ export class MarathonClient {
   async write<Body = unknown>(
     method: Exclude<Method, "GET">,
     path: string,
-    { force, query, ...options }: RequestOptions & ChangeOptions = {},
+    { force, accept, query, ...options }: RequestOptions & ChangeOptions = {},
   ): Promise<WriteResult<Body>> {
-    const request = { ...options, query: { force: force ? true : undefined, ...query } };
+    const request = { ...options, query: { force: force ? true : undefined, enforce: accept && true, accept, ...query } };
     const { status, headers, body } = await this.connection.request<Body>(method, path, request);
     const deploymentId = headers["marathon-deployment-id"] ?? (body as Partial<api.DeploymentResult> | undefined)?.deploymentId;
     const warnings = [...(headers["warning"] ?? "").matchAll(/299 - "((?:[^"\\]|\\.)*)"/g)];

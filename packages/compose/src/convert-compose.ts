@@ -35,6 +35,7 @@ import { servicePortsOf } from "./service-ports.ts";
 import { sidecarFieldsOf } from "./service-sidecar.ts";
 import type { LabelRoutes } from "./traefik-routes.ts";
 import { traefikLabelsKey } from "./translates-labels.ts";
+import { type FileOrigin, originOf } from "./project-origin.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -54,6 +55,8 @@ export interface ConvertedProject {
   /** Whether the file sets `x-mesolite.id`. */
   readonly hasExplicitId: boolean;
   readonly hasNetworksKey: boolean;
+  /** Present if the cluster can use it. */
+  readonly origin?: FileOrigin | undefined;
   readonly input: ComposeInput;
 }
 
@@ -83,7 +86,9 @@ export function convertCompose(input: ComposeInput): Conversion {
   const project = problems.conclude(() => {
     const loaded = loadProject(input, problems);
     const { cluster, network, localFiles, externalVolumes } = input;
-    return loaded && { ...convertProject({ ...loaded, cluster, network, localFiles, externalVolumes }), input };
+    if (!loaded) return undefined;
+    const converted = convertProject({ ...loaded, cluster, network, localFiles, externalVolumes });
+    return { ...converted, origin: cluster?.hasObjections ? originOf(loaded, input) : undefined, input };
   });
   return { project: problems.hasErrors ? undefined : project, problems: problems.sorted() };
 }

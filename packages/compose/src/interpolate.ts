@@ -40,7 +40,7 @@ export function interpolate(text: string, variables: Variables, position: Positi
     if (whole === "$$") return "$";
     const name = bare ?? braced;
     if (name === undefined) throw invalid("invalid variable; write ${NAME}, ${NAME:-default}, or $$ for a literal dollar sign");
-    const value = variables(name);
+    const value = isUsed ? variables(name) : undefined;
     if (operator === "}") {
       if (value === undefined && isUsed)
         problems.warn(position, `the variable ${name} is not set, so it is replaced with an empty string`);
@@ -64,10 +64,21 @@ export function interpolate(text: string, variables: Variables, position: Positi
 /** Interpolates all values of a tree, but not its keys. Extensions other than `x-mesolite` are used only through aliases. */
 export function interpolateTree(parsed: Node, scope: Scope, problems: Problems): Node {
   const node = { ...parsed, scope };
-  if (node.kind === "scalar")
-    return { ...node, text: problems.attempt(() => interpolate(node.text, scope.variables, node, problems)) ?? "" };
+  if (node.kind === "scalar") {
+    const read = new Set<string>();
+    const text = problems.attempt(() => interpolate(node.text, noting(scope.variables, read), node, problems)) ?? "";
+    return { ...node, text, ...(read.size > 0 && { variables: [...read] }) };
+  }
   if (node.kind === "list") return { ...node, items: node.items.map((item) => interpolateTree(item, scope, problems)) };
   if (node.kind === "null") return node;
   const used = [...node.entries].filter(([key]) => node.path !== "" || !key.startsWith("x-") || key === "x-mesolite");
   return { ...node, entries: new Map(used.map(([key, value]) => [key, interpolateTree(value, scope, problems)])) };
+}
+
+/** Adds the name of each variable that is read to `names`. */
+export function noting(variables: Variables, names: Set<string>): Variables {
+  return (name) => {
+    names.add(name);
+    return variables(name);
+  };
 }

@@ -1,6 +1,6 @@
 /** Turns Compose files into one project: its variables, its name and the services of its profiles. */
 import { basename, dirname, posix, resolve } from "node:path";
-import type { App, ImageInspection, Volume } from "@mesolite/api";
+import type { App, ImageInspection, ProjectOrigin, Volume } from "@mesolite/api";
 import { combineDocuments } from "./combine-documents.ts";
 import { interpolate, type Variables } from "./interpolate.ts";
 import type { MountInput } from "./local-files.ts";
@@ -53,6 +53,8 @@ interface ClusterState extends RoutingState {
   readonly pins?: ReadonlyMap<string, ImagePin>;
   /** Whether Marathon predates named volumes. */
   readonly isOlderRelease: boolean;
+  /** Whether Marathon checks changes itself, which release 0.4.0 does not. */
+  readonly hasObjections?: boolean;
 }
 
 /** Everything that a conversion depends on. */
@@ -82,6 +84,7 @@ export interface Project extends MountInput {
   readonly id: string;
   /** The prefix of the container names in Compose. */
   readonly name: string;
+  readonly namedBy: ProjectOrigin["namedBy"];
   /** The absolute path of the project directory. */
   readonly directory: string;
   readonly workingDirectory: string;
@@ -140,7 +143,14 @@ export function loadProject(input: ComposeInput, problems: Problems): Project | 
   problems.budget.spend(nameNode ?? start, (id.length + name.length) * services.size);
   // The definition of a project with an explicit ID must not depend on the name of its directory.
   const stableName = nameNode || explicitId === undefined ? name : segment;
-  return { id, name: stableName, directory, workingDirectory, root, services, variables, readFile, problems };
+  const naming = field(field(root, "x-mesolite"), "id") ?? field(root, "name");
+  const isFromVariable = Boolean(given("COMPOSE_PROJECT_NAME"));
+  // An option, a variable or a further file selects one of several copies of a project.
+  const isSelected =
+    Boolean(input.projectName || input.environment["COMPOSE_PROJECT_NAME"] || (isFromVariable && input.envFiles?.length)) ||
+    (naming !== undefined && (naming.file !== files[0].file || naming.variables?.some((one) => given(one)) === true));
+  const namedBy = isSelected ? "command" : naming || isFromVariable ? "file" : "directory";
+  return { id, name: stableName, namedBy, directory, workingDirectory, root, services, variables, readFile, problems };
 }
 
 /** Returns the variables that a node can refer to. An included file adds its own. */

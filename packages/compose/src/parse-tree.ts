@@ -27,6 +27,8 @@ export interface Scope {
 interface Located extends Position {
   /** Set by interpolation. */
   readonly scope?: Scope;
+  /** The names of the variables that interpolation has read. */
+  readonly variables?: readonly string[];
   /** How the value is merged with that of an earlier file. Both replace it, and a reset value counts as absent. */
   readonly tag?: "!reset" | "!override" | undefined;
 }

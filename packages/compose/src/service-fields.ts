@@ -22,6 +22,7 @@ import {
 } from "./node-values.ts";
 import type { Node } from "./parse-tree.ts";
 import { InvalidValue, Problems } from "./problems.ts";
+import { noting } from "./interpolate.ts";
 
 export interface ServiceCommand {
   /** Undefined keeps the image's entrypoint, and an empty string removes it. */
@@ -53,7 +54,7 @@ function splitCommand(service: Node, problems: Problems | undefined, isLegacy: b
   return { entrypoint: entrypoint && (entrypoint[0] ?? ""), entrypointArgs: leading.length, args: [...leading, ...args] };
 }
 
-export function environmentOf(service: Node, project: Project): Map<string, string> {
+export function environmentOf(service: Node, project: Project, onFile?: (file: EnvFileUse) => void): Map<string, string> {
   const { readFile, problems } = project;
   const own = new Map<string, string | undefined>();
   for (const [name, node] of entriesOf(optionalField(service, "environment", pairsOf))) {
@@ -67,14 +68,25 @@ export function environmentOf(service: Node, project: Project): Map<string, stri
     const path = pathOf(options ? requiredField(options, "path") : item);
     const text = readText(readFile, path, item, optionalField(options, "required", booleanOf));
     const isRaw = optionalField(options, "format", textOf) === "raw";
-    const variables = variablesAt(item, project);
+    const [earlier, read] = [new Map(onFile && env), new Set<string>()];
+    const variables = noting(variablesAt(item, project), read);
     parseEnvFile(path, text, (name) => variables(name) ?? own.get(name), problems, isRaw, env);
+    onFile?.({ node: item, path, names: [...env.keys()].filter((name) => env.get(name) !== earlier.get(name)), variables: read });
   }
   for (const [name, value] of own) {
     if (value === undefined) env.delete(name);
     else env.set(name, value);
   }
   return env;
+}
+
+interface EnvFileUse {
+  readonly node: Node;
+  readonly path: string;
+  /** The variables that the file sets. */
+  readonly names: readonly string[];
+  /** The variables that its values refer to. */
+  readonly variables: ReadonlySet<string>;
 }
 
 export function labelsOf(service: Node, project: Project): ReadonlyMap<string, Label> {

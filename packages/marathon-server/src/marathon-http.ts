@@ -221,6 +221,7 @@ async function handleApiRequest(
       principal,
       seal: parts.options.secrets && sealFor(parts, parts.options.secrets, { principal }),
       pinImage: imagePinner(parts, { principal }),
+      hasContent: parts.images && ((content) => parts.images?.has(content) === true),
       process: { upMs: process.uptime() * 1000, openRequests },
     }),
     parts.nowMs(),
@@ -230,6 +231,9 @@ async function handleApiRequest(
       parts.audit?.recordSubjects(request.raw, auditSubjects(parts.state(), request.path, result.event.body));
     const rejection = rejectionOnFullDisk(result.event, parts.diskShortage());
     if (rejection !== undefined) return errorResponse(503, "diskFull", rejection);
+    const checked =
+      result.check && (await dryRunWithCluster(await inSlices(result.check), parts.state(), parts.authorization?.()));
+    if (checked?.rejection) return toResponse(checked.rejection);
     const event = await withRestoreContent(parts, result.event);
     if (!event.ok) return event.error;
     const reply = await parts.pending.request(requestId, request.response, () => parts.dispatch(event.value));

@@ -38,6 +38,7 @@ import { VolumeOperations } from "./state/volume-operation-state.ts";
 import { newVolumeState } from "./state/volume-state.ts";
 import { storeKeys } from "./store-keys.ts";
 import type { StoredRecords } from "./stored-records.ts";
+import { ServiceOrigins } from "./state/service-origins.ts";
 
 /** Builds the initial state from the contents of the store. */
 export function recoverState(
@@ -80,6 +81,7 @@ export function recoverState(
         return content ? { ...record, content: { ...content, apps: content.apps.map(upgradeApp) } } : [];
       }),
     ),
+    origins: new ServiceOrigins(all(storeKeys.serviceOrigin("/"))),
     authors: new VersionAuthors(
       all(storeKeys.author("")),
       [...versions, ...rootVersions].map((one) => one.version),

@@ -1,4 +1,4 @@
-import type { ApiError, ErrorCode } from "@mesolite/api";
+import type { ApiError, ErrorCode, Objection } from "@mesolite/api";
 import type { Refused, Violation } from "./runspec/failure.ts";
 
 /** Why a request is rejected. */
@@ -14,6 +14,7 @@ export type Refusal =
   | Forbidden
   | { readonly kind: "locked"; readonly deployments: readonly string[] }
   | { readonly kind: "tooManyDeployments"; readonly limit: number }
+  | { readonly kind: "changeRefused"; readonly objections: readonly Objection[] }
   | Refused;
 
 /** A request that `--acls` denies. The message names the missing permission. */
@@ -63,6 +64,15 @@ export function errorResponseOf(refusal: Refusal): ApiError & { readonly status:
         deployments: refusal.deployments.map((id) => ({ id })),
         code: "lockedByDeployment",
       };
+    case "changeRefused": {
+      const { kind: code, objections } = refusal;
+      return {
+        status: 409,
+        message: [...objections.map(({ text }) => text), "Nothing was changed."].join("\n"),
+        objections,
+        code,
+      };
+    }
     case "tooManyDeployments":
       return { status: 403, message: tooManyMessage(refusal.limit), code: refusal.kind };
   }

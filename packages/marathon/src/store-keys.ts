@@ -29,6 +29,7 @@ export const storeKeys = {
   rootVersion: (version: string): string => `root-versions/${version}`,
   release: ({ groupId, number }: ReleaseId): string => `group-releases${groupId}/R${number}`,
   releaseContent: ({ groupId, number }: ReleaseId): string => `release-contents${groupId}/R${number}`,
+  serviceOrigin: (appId: string): string => `service-origins${appId}`,
   author: (version: string): string => `authors/${version}`,
   instance: (id: string): string => `instances/${id}`,
   endpoint: (instanceId: string): string => `endpoints/${instanceId}`,

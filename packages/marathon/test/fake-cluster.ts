@@ -96,6 +96,7 @@ export class FakeCluster {
     keyId: "k1",
     encrypt: (value, name) => encodeUtf8(`${name}:${decodeUtf8(value)}`).reverse(),
   };
+  hasContent: (() => boolean) | undefined;
   readonly logs: string[] = [];
   /** The states that a launched task goes through. By default it ends up in TASK_RUNNING. */
   outcome: (info: TaskInfo) => readonly TaskState[] = () => ["TASK_STARTING", "TASK_RUNNING"];
@@ -203,6 +204,7 @@ export class FakeCluster {
       remoteAddress: "127.0.0.1",
       principal: this.principal,
       seal: this.seal,
+      hasContent: this.hasContent,
     };
     const result = handleApi(this.marathon.state, request, this.nowMs);
     const answer = this.#answer(requestId, result);
@@ -222,6 +224,9 @@ export class FakeCluster {
       if (!lookup || !this.prediction) return response;
       return runToCompletion(respond(capacities, { ...this.prediction(lookup.query), appIds: lookup.appIds }));
     }
+    const checked =
+      result.check && (this.#answer(requestId, { kind: "dryRun", work: result.check }) as { rejection?: ApiResponse });
+    if (checked?.rejection) return checked.rejection;
     this.dispatch(result.event);
     while (!this.#replies.has(requestId) && this.fireDue());
     const reply = this.#replyTo(requestId);

@@ -23,6 +23,7 @@ import {
   deleteVolumes,
   removalErrors,
 } from "./shared-parts.ts";
+import { enforcement } from "../objections.ts";
 
 const partialUpdate = boolean(
   "Whether omitted fields keep their values. If false, omitted fields are reset to their defaults.",
@@ -176,7 +177,7 @@ export const appOperations = {
     method: "DELETE",
     path: "/v2/apps/{appId}",
     summary: "Delete an app, and destroy its persistent volumes unless it is a Compose service",
-    query: { force: force.default(true), dryRun, deleteVolumes },
+    query: { force: force.default(true), dryRun, deleteVolumes, ...enforcement },
     responses: deployed,
     errors: removalErrors("appNotFound"),
   },

@@ -21,6 +21,7 @@ import {
   deleteVolumes,
   removalErrors,
 } from "./shared-parts.ts";
+import { enforcement } from "../objections.ts";
 
 const groupVersions = returns(
   union([versionsSchema, groupVersionListSchema]),
@@ -196,7 +197,7 @@ export const groupOperations = {
     method: "DELETE",
     path: "/v2/deployments/{deploymentId}",
     summary: "Roll back a deployment; with force, cancel it without a rollback",
-    query: { force: force.describe("Cancels the deployment without a rollback."), dryRun },
+    query: { force: force.describe("Cancels the deployment without a rollback."), dryRun, ...enforcement },
     responses: { ...deployed, 202: { description: "The deployment was canceled. Returned only with `force`." } },
     errors: changeErrors("deploymentNotFound"),
   },

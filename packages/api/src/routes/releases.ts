@@ -4,6 +4,7 @@ import { dryRun, force, type Operation } from "../operation.ts";
 import { releaseListSchema, releaseRequestSchema } from "../releases.ts";
 import { boolean, integer } from "../schema.ts";
 import { change, changed, changeErrors, deployed, json, returns } from "./shared-parts.ts";
+import { enforcement } from "../objections.ts";
 
 export const releaseOperations = {
   createRelease: {
@@ -18,7 +19,7 @@ export const releaseOperations = {
     responses: { 200: changed([applyResultSchema], "All definitions and secrets were accepted.") },
     errors: {
       ...changeErrors("appNotFound", "groupNotFound"),
-      409: ["lockedByDeployment", "alreadyExists", "conflict", "featureDisabled"],
+      409: ["lockedByDeployment", "alreadyExists", "changeRefused", "conflict", "featureDisabled"],
     },
   },
   listReleases: {
@@ -36,6 +37,7 @@ export const releaseOperations = {
       to: integer("The number of the release. The default is the previous one that succeeded.").optional(),
       force: force.describe("Allows a release that did not succeed, and stops the removed apps first to free their resources."),
       dryRun,
+      ...enforcement,
     },
     responses: deployed,
     errors: changeErrors("groupNotFound", "notFound"),

@@ -6,6 +6,7 @@ import { dryRun, type Errors, force, optionalText, type Response } from "../oper
 import { planSchema } from "../plan.ts";
 import { type AnySchema, boolean, string, union } from "../schema.ts";
 import { taskListSchema } from "../tasks.ts";
+import { enforcement } from "../objections.ts";
 
 export function json(schema: AnySchema): Readonly<Record<string, AnySchema>> {
   return { "application/json": schema };
@@ -41,7 +42,7 @@ export function changeErrors(...notFound: readonly ErrorCode[]): Errors {
   return {
     403: ["tooManyDeployments"],
     ...(notFound.length > 0 ? { 404: notFound } : ({} as Errors)),
-    409: ["lockedByDeployment", "alreadyExists", "conflict"],
+    409: ["lockedByDeployment", "alreadyExists", "changeRefused", "conflict"],
     422: ["invalidField", "validationFailed", "invalidParameter"],
   };
 }
@@ -56,7 +57,7 @@ export function appEmbeds(prefix: string): readonly string[] {
   return [...ofMarathon, ...appStateEmbeds].map((name) => prefix + name);
 }
 
-export const change = { force, dryRun };
+export const change = { force, dryRun, ...enforcement };
 export const deleteVolumes = boolean(
   "Also destroys the volumes of Compose services, retained volumes, and the named volumes in the group that nothing else uses. For an app or pod, only the named volumes that it mounts.",
 ).default(false);
@@ -65,6 +66,7 @@ export const kill = { scale: boolean("Scales the app down instead of replacing t
 export const rollback = {
   version: optionalText("The stored version to roll back to. The default is the last healthy version."),
   dryRun,
+  ...enforcement,
 };
 export const planned = returns(planSchema, "The plan of the change. Returned only with `dryRun`.");
 export const deployed = { 200: changed([deploymentResultSchema], "The deployment has started.") };

@@ -6,7 +6,7 @@ import { exitOnBrokenPipe } from "../terminal/print.ts";
 import { filesHelp } from "./read-definitions.ts";
 import { report } from "../report.ts";
 import { apply } from "./apply.ts";
-import { addWaitOptions, type WaitOptions } from "./wait-options.ts";
+import { addDataLossOption, addOrphansOption, addWaitOptions, type WaitOptions } from "./wait-options.ts";
 
 export function addApplyCommand(program: Command): void {
   const command = program
@@ -16,7 +16,7 @@ export function addApplyCommand(program: Command): void {
     .option("-f, --file <file...>", "same as the positional argument")
     .option("-y, --yes", "upload large files without asking for confirmation")
     .option("--force", "cancel any deployment in progress for these apps, and stop instances even if the new version cannot run");
-  addAddresses(addWaitOptions(addProjectOptions(addImageOptions(command))))
+  addAddresses(addWaitOptions(addProjectOptions(addImageOptions(addOrphansOption(addDataLossOption(command))))))
     .addHelpText(
       "after",
       `

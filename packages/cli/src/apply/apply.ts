@@ -12,15 +12,14 @@ import { pushImages } from "../image/project-images.ts";
 import type { ConfirmOptions } from "../terminal/confirm.ts";
 import { print, writeErr } from "../terminal/print.ts";
 import { supportsDryRuns, dryRunOf } from "../plan/dry-run.ts";
-import { outageErrors } from "../plan/outage-errors.ts";
-import { planReport } from "../plan/plan-report.ts";
+import { consentsOf, objectionLines } from "../plan/objections.ts";
+import { orphanReport, planReport } from "../plan/plan-report.ts";
 import { CommandError } from "../report.ts";
 import { printAppliedServices } from "../services/services.ts";
 import { jobsInOrder } from "./jobs-in-order.ts";
 import { type Definition, forCluster, readDefinitions } from "./read-definitions.ts";
 import { releaseResult } from "./release-result.ts";
 import { send } from "./send.ts";
-import { stuckServices } from "./stuck-release.ts";
 import { waitForApps } from "./wait-for-apps.ts";
 import type { WaitOptions } from "./wait-options.ts";
 import { dryRunAll, type PlannedRequest, type PlannedRequests } from "../plan/dry-run-all.ts";
@@ -87,7 +86,7 @@ interface Step {
 async function deploy(definitions: readonly Definition[], { isPlanned, continues }: Step, options: ApplyOptions): Promise<void> {
   const { force, marathon } = options;
   const requests: readonly Request[] = isPlanned
-    ? await printPlans(definitions, await dryRunAll(definitions, marathon, continues), options)
+    ? await printPlans(definitions, await dryRunAll(definitions, marathon, { ...options, continues }), options)
     : definitions.map((definition) => ({ definition }));
   await print(await pathsReport(definitions, marathon, "notable"));
   await uploadFiles(definitions, options);
@@ -98,15 +97,15 @@ async function deploy(definitions: readonly Definition[], { isPlanned, continues
   for (const project of projects) await handOverVolumes(project, marathon, options);
   const started: StartedRequest[] = [];
   for (const request of requests) {
-    const { definition, parts = [definition], release } = request;
-    // Another release may have started during the uploads, so this is checked again.
-    const stuck = force ? [] : await stuckServicesOf(request, marathon);
+    const { definition, parts = [definition], release, forecast } = request;
+    const stuck = force || !forecast?.deployments.length ? [] : (forecast.stuckServices ?? []);
     if (stuck.length > 0) await print(`This replaces the deployment in progress, which is blocked by ${stuck.join(" and ")}\n`);
-    const response = (await send(release ?? definition, marathon, { force: stuck.length > 0 || force, isPlanned })) as Accepted;
+    const accept = forecast?.objections && consentsOf(options);
+    const response = (await send(release ?? definition, marathon, { force, accept, isPlanned })) as Accepted;
     if ("deploymentIds" in response || "deploymentId" in response) {
       const ids = "deploymentIds" in response ? response.deploymentIds : [response.deploymentId];
       const accepted = parts.map((part, i) => ({ definition: part, deploymentId: ids[i] ?? undefined }));
-      started.push({ request: definition, version: response.version, parts: accepted });
+      started.push({ request: forecast?.orphans && release ? release : definition, version: response.version, parts: accepted });
     } else await print(`${savedText(response)}\n`);
   }
   try {
@@ -167,10 +166,6 @@ async function follow(
   return missing;
 }
 
-async function stuckServicesOf({ definition: { project }, forecast }: Request, marathon: string): Promise<readonly string[]> {
-  return project && forecast ? stuckServices(project.group.id, forecast, marathon) : [];
-}
-
 /** A job is saved immediately, without a deployment. */
 function savedText({ id, schedules, dependencies }: Job): string {
   const [next] = schedules
@@ -197,20 +192,19 @@ async function requireNotReverted(request: Definition, parts: readonly Started[]
   throw new CommandError(messages.join("\n"));
 }
 
-/** @throws CommandError with all rejected definitions, or if the change would cause an outage */
+/** @throws CommandError with all rejected definitions, or if the change has objections */
 async function printPlans(
   definitions: readonly Definition[],
   { requests, refusals }: PlannedRequests,
-  { force: isForced, marathon }: ApplyOptions,
+  options: ApplyOptions,
 ): Promise<readonly PlannedRequest[]> {
-  const stuck = await Promise.all(requests.map((request) => stuckServicesOf(request, marathon)));
-  const locked = requests.filter(({ forecast }, i) => forecast.deployments.length > 0 && !isForced && !stuck[i]?.length);
+  const locked = requests.filter(({ forecast }) => forecast.deployments.length > 0 && !options.force && !forecast.stuckServices);
   const errors = [...refusals, ...locked.map(({ definition }) => lockedText(definition.file))];
   const rest = definitions.length > 1 ? ["None of the files were applied."] : [];
-  const newSecrets = new Set(definitions.flatMap(({ project }) => project?.secrets.map(({ name }) => name) ?? []));
-  const outages = isForced ? [] : outageErrors({ apps: requests.flatMap(({ forecast }) => forecast.apps) }, newSecrets);
+  const objections = requests.flatMap(({ forecast }) => objectionLines(forecast, options));
   // A lock is reported together with an outage, because --force overrides both.
-  if (refusals.length > 0 || (errors.length > 0 && outages.length === 0)) throw new CommandError([...errors, ...rest].join("\n"));
+  if (refusals.length > 0 || (errors.length > 0 && objections.length === 0))
+    throw new CommandError([...errors, ...rest].join("\n"));
   for (const { definition, parts = [definition], release, forecast } of requests) {
     const changed = [...forecast.apps, ...(forecast.groups ?? [])];
     const secrets = forecast.secrets ?? [];
@@ -221,9 +215,10 @@ async function printPlans(
         !project?.secrets.some(({ name }) => !release || secrets.some((secret) => secret.name === name)),
     );
     for (const { file } of unchanged) await print(`${file}: nothing to change\n`);
+    await print(orphanReport(forecast));
     const isBrief = parts.some(({ project }) => project);
     if (changed.length + secrets.length > 0) await print(`${planReport({ ...forecast, deployments: [] }, { isBrief })}\n`);
   }
-  if (outages.length > 0) throw new CommandError([...errors, ...outages].join("\n"));
+  if (objections.length > 0) throw new CommandError([...errors, ...objections, "Nothing was changed."].join("\n"));
   return requests;
 }

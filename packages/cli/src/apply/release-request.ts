@@ -1,9 +1,10 @@
 import type { AppInput, SecretInput } from "@mesolite/api";
 import type { ConvertedProject } from "@mesolite/compose";
 import type { Definition } from "./read-definitions.ts";
+import { identifyCheckout } from "../compose/identify-checkout.ts";
 
 /**
- * Returns a request that also carries the secrets of the Compose projects, so that Marathon stores everything or nothing. Returns
+ * Returns a request that also carries the secrets and origins of the Compose projects, so that Marathon stores everything or nothing. Returns
  * undefined if the definitions need no more than their own route.
  */
 export function releaseRequestOf(file: string, parts: readonly Definition[], continues: boolean): Definition | undefined {
@@ -12,10 +13,14 @@ export function releaseRequestOf(file: string, parts: readonly Definition[], con
   for (const { name, value } of projects.flatMap((project) => project.secrets))
     secrets.set(name, { base64: Buffer.from(value).toString("base64") });
   const keep = projects.flatMap(({ inactive }) => inactive);
-  if (secrets.size + keep.length === 0 && !continues) return undefined;
+  const origins = projects.flatMap(({ group, origin }) =>
+    origin ? [[group.id, { ...origin, directory: undefined, ...identifyCheckout(origin.directory) }] as const] : [],
+  );
+  const described = origins.length > 0 ? `,"projects":${JSON.stringify(Object.fromEntries(origins))}` : "";
+  if (secrets.size + keep.length + origins.length === 0 && !continues) return undefined;
   return {
     file,
-    text: `{"definitions":[${parts.map(({ text }) => text).join(",")}],"keep":${JSON.stringify(keep)},"secrets":${JSON.stringify(Object.fromEntries(secrets))}}`,
+    text: `{"definitions":[${parts.map(({ text }) => text).join(",")}],"keep":${JSON.stringify(keep)},"secrets":${JSON.stringify(Object.fromEntries(secrets))}${described}}`,
     route: {
       path: continues ? "/v2/releases?continues=true" : "/v2/releases",
       method: "POST",

@@ -1,9 +1,11 @@
+import type { Consent } from "@mesolite/api";
 import { change, marathonAt } from "../cluster/request.ts";
 import type { Definition } from "./read-definitions.ts";
 import { writeErr } from "../terminal/print.ts";
 
 interface Sending {
   readonly force?: boolean | undefined;
+  readonly accept?: readonly Consent[] | undefined;
   /** Changes nothing. The response describes what would happen. */
   readonly dryRun?: boolean;
   /** The definition was already sent as a dry run, which printed its warnings. */
@@ -12,7 +14,7 @@ interface Sending {
 
 /** Sends a definition to its route. @returns the body of the response @throws CommandError if Marathon rejects the definition */
 export async function send({ file, text, route }: Definition, marathon: string, how: Sending): Promise<unknown> {
-  const options = { body: text, force: how.force, query: { dryRun: how.dryRun } };
+  const options = { body: text, force: how.force, accept: how.accept, query: { dryRun: how.dryRun } };
   const request = marathonAt(marathon).write<object>(
     route ? (route.method ?? "PUT") : "POST",
     route?.path ?? "/v2/apps",

@@ -1,8 +1,9 @@
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { typedDurationMs } from "../terminal/parse-duration.ts";
+import type { ConsentOptions } from "../plan/objections.ts";
 
 /** Options of commands that change apps and wait for the deployment. */
-export interface WaitOptions {
+export interface WaitOptions extends ConsentOptions {
   readonly force?: true;
   readonly wait: boolean;
   /** In milliseconds. */
@@ -11,6 +12,14 @@ export interface WaitOptions {
 
 export function addForceOption(command: Command): Command {
   return command.option("--force", "cancel any deployment in progress for these apps");
+}
+
+export function addDataLossOption(command: Command): Command {
+  return command.option("--accept-data-loss", "proceed even if a service would lose files or no longer see its data");
+}
+
+export function addOrphansOption(command: Command): Command {
+  return command.option("--remove-orphans", "remove the services that other Compose files or directories have deployed");
 }
 
 export function addWaitOptions(command: Command): Command {

@@ -8,7 +8,13 @@ export function withoutNewSecrets(app: AppPlan, newSecrets: ReadonlySet<string>)
   const remaining = names.filter((name) => !newSecrets.has(name));
   if (!cause || remaining.length === names.length) return app;
   const others = causes.filter((one) => one !== cause);
-  if (remaining.length === 0) return { ...app, causes: others, waiting: others.length > 0 ? app.waiting : 0 };
+  if (remaining.length === 0)
+    return {
+      ...app,
+      causes: others,
+      outage: app.outage?.secrets ? undefined : app.outage,
+      waiting: others.length > 0 ? app.waiting : 0,
+    };
   const text = remaining.map((name) => `the secret ${name} is unavailable: mesolite secret set ${name}`).join("; ");
   return { ...app, causes: [{ ...cause, text }, ...others] };
 }

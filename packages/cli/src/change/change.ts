@@ -5,7 +5,7 @@ import { attempt, bestEffort, change, marathonAt, optional } from "../cluster/re
 import { print } from "../terminal/print.ts";
 import { jobRequest } from "../job/jobs-api.ts";
 import { supportsDryRuns } from "../plan/dry-run.ts";
-import { outageErrors } from "../plan/outage-errors.ts";
+import { consentsOf, requireConsent } from "../plan/objections.ts";
 import { planReport } from "../plan/plan-report.ts";
 import { CommandError } from "../report.ts";
 import { deployChange, type Options } from "./deploy-change.ts";
@@ -30,13 +30,9 @@ export async function restart(name: string, options: Options): Promise<void> {
   const client = marathonAt(options.marathon);
   if (!options.force && (await supportsDryRuns(options.marathon))) {
     const plan = await change(id, client.plans.restart(kind, id));
-    const outages = outageErrors(plan);
-    if (outages.length > 0) {
-      await print(planReport(plan));
-      throw new CommandError(outages.join("\n"));
-    }
+    requireConsent(plan, options, planReport(plan));
   }
-  await deployChange({ id }, client[kind].restart(id, { force: options.force }), options);
+  await deployChange({ id }, client[kind].restart(id, { force: options.force, accept: consentsOf(options) }), options);
 }
 
 type RemoveOptions = Options & ConfirmOptions & { readonly recursive?: true; readonly volumes?: true };

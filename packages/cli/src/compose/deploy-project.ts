@@ -7,12 +7,16 @@ import { CommandError } from "../report.ts";
 import { print } from "../terminal/print.ts";
 
 /**
- * Rejects a project that would replace other apps, pods or subgroups. The name of a project often comes from its directory,
- * so it can match an unrelated group by accident.
- * @returns the deployed group, if any
+ * Returns the deployed group, if any. For Marathon 0.4.0, which has no objections, also rejects a group with other members than the
+ * project's services.
  * @throws CommandError
  */
-export async function requireOwnGroup(file: string, { group }: ConvertedProject, marathon: string): Promise<Group | undefined> {
+export async function deployedGroup(
+  file: string,
+  { group }: ConvertedProject,
+  marathon: string,
+  hasObjections: boolean,
+): Promise<Group | undefined> {
   const outcome = await attempt(marathonAt(marathon).groups.get(group.id));
   if (outcome.kind === "notFound") return undefined;
   if (outcome.kind === "failed") {
@@ -22,7 +26,7 @@ export async function requireOwnGroup(file: string, { group }: ConvertedProject,
   const existing = outcome.value;
   const services = new Set(existing.apps?.flatMap(({ id, labels }) => (isComposeService({ labels }) ? id : [])));
   const [first, ...more] = memberIds(existing).filter((id) => !services.has(id));
-  if (first === undefined) return existing;
+  if (hasObjections || first === undefined) return existing;
   const others = more.length === 0 ? `${first}, which is` : `${first} and ${more.length} more, which are`;
   throw new CommandError(
     `${file}: the project would replace or remove ${others} not from this Compose project. Set another "name" in the file, or move the apps out of the group ${group.id}`,

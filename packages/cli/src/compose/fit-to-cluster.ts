@@ -3,7 +3,7 @@ import type { AppInput, Team } from "@mesolite/api";
 import { propertiesOf } from "@mesolite/base";
 import { clusterApiPath } from "@mesolite/client";
 import type { ConvertedProject } from "@mesolite/compose";
-import { bestEffort, marathonAt, optional } from "../cluster/request.ts";
+import { bestEffort, fromMarathon, marathonAt, optional } from "../cluster/request.ts";
 import { mountInputFor } from "../files/mount-input.ts";
 import { AgentInspector } from "../image/agent-inspector.ts";
 import type { ImageOptions } from "../image/image-options.ts";
@@ -11,7 +11,7 @@ import type { Inspect } from "../image/pin-image.ts";
 import { chooseImages } from "../image/project-images.ts";
 import { writeErr } from "../terminal/print.ts";
 import { chooseNetwork } from "./choose-network.ts";
-import { requireOwnGroup } from "./deploy-project.ts";
+import { deployedGroup } from "./deploy-project.ts";
 import { fitPorts } from "./fit-ports.ts";
 import { convertReporting } from "./read-compose.ts";
 import { routingStateOf } from "./routing-state.ts";
@@ -31,7 +31,9 @@ export async function fitToCluster(
   const isSecondStep = input.network?.isFirstStep === true;
   // The constraints that the first step has added must not limit the search for the images.
   const { group } = isSecondStep ? convertReporting({ ...input, cluster: undefined, localFiles: "deferred" }, true) : project;
-  const apps = new Map((await requireOwnGroup(file, project, marathon))?.apps?.map((app) => [app.id, app]));
+  const { marathon_config } = await fromMarathon(marathon, marathonAt(marathon).info());
+  const hasObjections = marathon_config?.["objections"] === true;
+  const apps = new Map((await deployedGroup(file, project, marathon, hasObjections))?.apps?.map((app) => [app.id, app]));
   const { network: chosen, notes } = await chooseNetwork(file, project, apps, marathon);
   const network = chosen && project.hasNetworksKey ? { ...chosen, granted: await grantedNetworks(group.id, marathon) } : chosen;
   const routing = await routingStateOf(file, group, marathon);
@@ -52,7 +54,7 @@ export async function fitToCluster(
   ]);
   if (!isSecondStep) for (const note of notes) writeErr(`${file}: ${note}\n`);
   const fitted = convertReporting(
-    { ...input, ...mounts, network, cluster: { apps, volumes, images, pins, isOlderRelease, ...routing } },
+    { ...input, ...mounts, network, cluster: { apps, volumes, images, pins, isOlderRelease, hasObjections, ...routing } },
     isSecondStep,
   );
   for (const { from, to } of fitted.handovers)

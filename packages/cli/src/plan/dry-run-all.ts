@@ -19,6 +19,12 @@ export interface PlannedRequest {
   readonly forecast: Plan;
 }
 
+interface DryRunOptions {
+  /** Whether this is the second step of the projects' newest releases. */
+  readonly continues?: boolean;
+  readonly removeOrphans?: boolean | undefined;
+}
+
 type DryRunResult = Pick<PlannedRequest, "release" | "forecast"> | CommandError;
 
 export interface PlannedRequests {
@@ -30,19 +36,18 @@ export interface PlannedRequests {
 /**
  * Validates all definitions without changing anything. Several apps, pods and groups become one request, because definitions that
  * are valid individually may conflict with or depend on each other. Each job is a separate request.
- * @param continues whether this is the second step of the projects' newest releases
  */
 export async function dryRunAll(
   definitions: readonly Definition[],
   marathon: string,
-  continues = false,
+  options: DryRunOptions = {},
 ): Promise<PlannedRequests> {
   const results = new Map<Definition, DryRunResult>();
   // Send a separate dry run for each definition, so that errors and warnings can be reported with its file name.
-  for (const definition of definitions) results.set(definition, await dryRunRequest({ definition }, marathon, continues));
+  for (const definition of definitions) results.set(definition, await dryRunRequest({ definition }, marathon, options));
   const parts = definitions.filter(({ route }) => route && !route.isJob);
   const combined = parts.length > 1 ? combine(parts) : undefined;
-  const together = combined && (await dryRunRequest({ definition: combined, parts }, marathon, continues));
+  const together = combined && (await dryRunRequest({ definition: combined, parts }, marathon, options));
   const isRejectedAlone = parts.some((part) => results.get(part) instanceof CommandError);
   if (
     combined &&
@@ -68,12 +73,12 @@ export async function dryRunAll(
 async function dryRunRequest(
   { definition, parts }: Pick<PlannedRequest, "definition" | "parts">,
   marathon: string,
-  continues: boolean,
+  { continues = false, removeOrphans }: DryRunOptions,
 ): Promise<DryRunResult> {
   const [all, isQuiet] = [parts ?? [definition], parts !== undefined];
   const release = releaseRequestOf(definition.file, all, continues);
   if (release) {
-    const forecast = await attempt(dryRunOf(release, marathon, { isQuiet }));
+    const forecast = await attempt(dryRunOf(release, marathon, { isQuiet, removeOrphans }));
     if (!(forecast instanceof CommandError)) return { release, forecast };
     if (!(forecast instanceof MissingRouteError))
       return parts ? forecast : new CommandError(forecast.message.replace(/^( *)\/\(0\)/gm, "$1"));

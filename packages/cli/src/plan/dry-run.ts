@@ -3,13 +3,22 @@ import type { Definition } from "../apply/read-definitions.ts";
 import { send } from "../apply/send.ts";
 import { CommandError } from "../report.ts";
 import { change, marathonAt } from "../cluster/request.ts";
+import type { ConsentOptions } from "./objections.ts";
 
 /**
  * Runs a dry run of one definition.
  * @throws CommandError with Marathon's message if it is rejected
  */
-export async function dryRunOf(definition: Definition, marathon: string, { isQuiet = false } = {}): Promise<Plan> {
-  return (await send(definition, marathon, { dryRun: true, isPlanned: isQuiet })) as Plan;
+export async function dryRunOf(
+  definition: Definition,
+  marathon: string,
+  { isQuiet = false, removeOrphans }: { readonly isQuiet?: boolean } & Pick<ConsentOptions, "removeOrphans"> = {},
+): Promise<Plan> {
+  return (await send(definition, marathon, {
+    dryRun: true,
+    isPlanned: isQuiet,
+    accept: removeOrphans ? ["removal"] : undefined,
+  })) as Plan;
 }
 
 /** Whether this Marathon supports dry runs. Apache Marathon ignores `dryRun` for an app and makes the change. */

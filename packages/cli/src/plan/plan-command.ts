@@ -6,6 +6,7 @@ import { exitOnBrokenPipe } from "../terminal/print.ts";
 import { filesHelp } from "../apply/read-definitions.ts";
 import { report } from "../report.ts";
 import { plan, type PlanOptions } from "./plan.ts";
+import { addOrphansOption } from "../apply/wait-options.ts";
 
 export function addPlanCommand(program: Command): void {
   const command = program
@@ -14,7 +15,7 @@ export function addPlanCommand(program: Command): void {
     .description("Show what apply would do with the same files, without changing anything")
     .option("-f, --file <file...>", "same as the positional argument")
     .option("--json", "print the full plan as JSON");
-  addAddresses(addProjectOptions(addImageOptions(command)))
+  addAddresses(addProjectOptions(addImageOptions(addOrphansOption(command))))
     .addHelpText(
       "after",
       `

@@ -18,8 +18,13 @@ export function planReport(plan: Plan, { isBrief = false } = {}): string {
     lines.push("Steps, in order", ...steps.map((step, i) => `  ${i + 1}. ${stepText(step)}`), "");
   if (apps.some(({ waiting = 0 }) => waiting > 0) && excluded.length > 0)
     lines.push("Agents that are not offered", ...excluded.map(({ agents, text }) => `  - ${agents}: ${text}`), "");
-  if (deployments.length > 0) lines.push("Another deployment is changing these apps. To cancel it, use apply --force.");
+  if (deployments.length > 0 && !plan.stuckServices)
+    lines.push("Another deployment is changing these apps. To cancel it, use apply --force.");
   return joined(lines);
+}
+
+export function orphanReport({ orphans = [] }: Plan): string {
+  return orphans.map((id) => `${id} is from another Compose file, and stays. To remove it, use --remove-orphans\n`).join("");
 }
 
 const groupTexts = { create: "a new group", update: "a changed group", remove: "the group is removed" } as const;

@@ -7,12 +7,14 @@ import { print } from "../terminal/print.ts";
 import { CommandError } from "../report.ts";
 import { dryRunAll, type PlannedRequest } from "./dry-run-all.ts";
 import { requireDryRuns } from "./dry-run.ts";
-import { planReport } from "./plan-report.ts";
+import { orphanReport, planReport } from "./plan-report.ts";
+import { objectionLines } from "./objections.ts";
 
 /** Exit status if some instances cannot be placed. */
 const wouldWait = 2;
 
 export interface PlanOptions {
+  readonly removeOrphans?: true;
   readonly json?: true;
 }
 
@@ -28,10 +30,14 @@ export async function plan(
   const read = await readDefinitions(files, options);
   await requireDryRuns(marathon);
   const definitions = await forCluster(read, marathon, undefined, options);
-  const { requests, refusals } = await dryRunAll(definitions, marathon);
+  const { requests, refusals } = await dryRunAll(definitions, marathon, options);
   if (!json) await print(await pathsReport(definitions, marathon));
+  if (!json) for (const { forecast } of requests) await print(orphanReport(forecast));
   if (json) for (const definition of definitions) await print(jsonLine(definition, requests));
   else for (const { forecast } of requests) await print(planReport(forecast));
+  const objections = json ? [] : requests.flatMap(({ forecast }) => objectionLines(forecast, options));
+  if (objections.length > 0)
+    await print(`\napply would refuse this change:\n${objections.map((line) => `  ${line}\n`).join("")}`);
   if (refusals.length > 0) throw new CommandError(refusals.join("\n"));
   const problem = requests.find(({ forecast }) => forecast.problem !== undefined)?.forecast.problem;
   if (problem !== undefined) throw new CommandError(`Cannot predict the placement: ${problem}`);
@@ -48,5 +54,6 @@ function jsonLine(definition: Definition, requests: readonly PlannedRequest[]): 
     .map(({ actions }) => ({ actions: actions.filter(({ app, pod }) => isOurs(app ?? pod)) }))
     .filter(({ actions }) => actions.length > 0);
   const [apps, groups] = [forecast.apps, forecast.groups].map((changes) => changes?.filter(({ id }) => isOurs(id)));
-  return `${JSON.stringify({ ...forecast, steps, apps, groups })}\n`;
+  const objections = forecast.objections?.filter(({ id }) => isOurs(id));
+  return `${JSON.stringify({ ...forecast, steps, apps, groups, objections })}\n`;
 }

@@ -4,12 +4,11 @@ import { withMachineNames } from "@mesolite/client";
 import { follow, type Options, startDeployment } from "../change/deploy-change.ts";
 import { change, marathonAt, required } from "../cluster/request.ts";
 import { problemText } from "../cluster/error-text.ts";
-import { outageErrors } from "../plan/outage-errors.ts";
+import { consentsOf, requireConsent } from "../plan/objections.ts";
 import { planReport } from "../plan/plan-report.ts";
 import { CommandError } from "../report.ts";
 import { type Listing, table } from "../terminal/listing.ts";
 import { print } from "../terminal/print.ts";
-import { missingContent } from "./missing-content.ts";
 
 function fetchReleases(id: string, marathon: string): Promise<ReleaseList> {
   return required(marathonAt(marathon).releases.list(id), ({ code, body }) =>
@@ -69,10 +68,10 @@ export async function rollBackGroup(id: string, options: Options & { readonly to
   );
   for (const name of new Set(releases.flatMap(({ number, secrets }) => (number > Number(to) ? secrets : []))))
     await print(`Secret ${name} keeps its current value\n`);
-  const outages = force ? [] : [...outageErrors(planned), ...(await missingContent(planned, marathon))];
-  if (outages.length > 0) throw new CommandError(outages.join("\n"));
+  requireConsent(planned, options);
+  const accept = planned.objections && consentsOf(options);
   if (!force && planned.apps.some(({ waiting }) => waiting) && planned.apps.some((app) => app.change === "remove"))
     await print("The removed apps stop last. To free their resources first, repeat the command with --force\n");
-  await follow(await startDeployment(id, client.rollBack(id, { to, force })), { id, isGroup: true }, options);
+  await follow(await startDeployment(id, client.rollBack(id, { to, force, accept })), { id, isGroup: true }, options);
   if (wait && planned.apps.length > 0) await print(`${id} is back at release ${to}.\n`);
 }

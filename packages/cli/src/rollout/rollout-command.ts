@@ -1,5 +1,5 @@
 import type { Command } from "commander";
-import { addWaitOptions } from "../apply/wait-options.ts";
+import { addDataLossOption, addWaitOptions } from "../apply/wait-options.ts";
 import { addAddresses } from "../cluster/addresses.ts";
 import { addListingOptions } from "../terminal/listing.ts";
 import { exitOnBrokenPipe } from "../terminal/print.ts";
@@ -19,7 +19,7 @@ export function addRolloutCommands(program: Command): void {
       return report(() => run(app, options));
     });
   addWaitOptions(add("promote", "Promote the canaries of an app or pod, so that its remaining instances are replaced", promote));
-  addWaitOptions(
+  const rollback = addWaitOptions(
     add(
       "rollback",
       "Roll back a project or group to its previous release, or one app or pod to its last healthy version",
@@ -28,6 +28,7 @@ export function addRolloutCommands(program: Command): void {
   )
     .option("--to <version>", 'return to this release or version instead; "mesolite versions APP" lists them')
     .option("--force", "stop instances even if that version cannot run; for a group, also allow a failed release");
+  addDataLossOption(rollback);
   addListingOptions(
     add("versions", "List the releases of a project or group, or the stored versions of an app or pod", listVersions),
   );

@@ -8,11 +8,10 @@ import { type ListingOptions, showListing } from "../terminal/listing.ts";
 import { print, writeErr } from "../terminal/print.ts";
 import { follow, type Options, startDeployment } from "../change/deploy-change.ts";
 import { find, findApp, idOf } from "../change/find-app.ts";
-import { outageErrors } from "../plan/outage-errors.ts";
+import { consentsOf, requireConsent } from "../plan/objections.ts";
 import { planReport } from "../plan/plan-report.ts";
 import { CommandError } from "../report.ts";
 import { legacyRollBack } from "./legacy-rollback.ts";
-import { missingContent } from "./missing-content.ts";
 import { releaseListing, rollBackGroup } from "./releases.ts";
 
 /** Promotes the canaries of one app or pod. */
@@ -40,9 +39,9 @@ export async function rollBack(name: string, options: Options & { readonly to?: 
   });
   if (!planned) return legacyRollBack(id, deployment, to, options);
   await print(planReport({ ...planned, deployments: [] }));
-  const outages = options.force ? [] : [...outageErrors(planned), ...(await missingContent(planned, marathon))];
-  if (outages.length > 0) throw new CommandError(outages.join("\n"));
-  const deploymentId = await startDeployment(id, client[kind].rollBack(id, { version: to }));
+  requireConsent(planned, options);
+  const accept = planned.objections && consentsOf(options);
+  const deploymentId = await startDeployment(id, client[kind].rollBack(id, { version: to, accept }));
   const differences = planned.apps.flatMap((app) => app.differences);
   // After the rollback, the label already matches the old files, so `apply` stores them without a restart.
   if (

@@ -5,7 +5,7 @@ import { agoText } from "../apps/app-table.ts";
 import { follow, type Options } from "../change/deploy-change.ts";
 import type { Addresses } from "../cluster/addresses.ts";
 import { change, marathonAt, optional } from "../cluster/request.ts";
-import { outageErrors } from "../plan/outage-errors.ts";
+import { consentsOf, requireConsent } from "../plan/objections.ts";
 import { planReport } from "../plan/plan-report.ts";
 import { confirmDeletion, type ConfirmOptions } from "../terminal/confirm.ts";
 import { type ListingOptions, showListing, table } from "../terminal/listing.ts";
@@ -83,9 +83,12 @@ export async function resizeVolume(target: string, size: string, options: Option
       body: { sizeMiB },
     });
     const plan = (await change(target, dryRun)).body;
-    if (outageErrors(plan).length > 0) throw new CommandError(`${planReport(plan)}${outageErrors(plan).join("\n")}`);
+    requireConsent(plan, options, planReport(plan));
   }
-  const result = await change(target, marathonAt(options.marathon).volumes.resize(volume.id, sizeMiB, { force: options.force }));
+  const result = await change(
+    target,
+    marathonAt(options.marathon).volumes.resize(volume.id, sizeMiB, { force: options.force, accept: consentsOf(options) }),
+  );
   const id = (volume.usedBy ?? [volume.appId]).find((user) => user.startsWith("/"));
   if (result.deploymentId !== undefined && id !== undefined) await follow(result.deploymentId, { id }, options);
   const after = (await requireVolumes(options.marathon)).find((one) => one.id === volume.id);

@@ -1,7 +1,7 @@
 import type { MasterProblem, PreemptionPrediction } from "@mesolite/api";
 import { errorMessage } from "@mesolite/base/error-message";
 import { fetchText, clusterUrl } from "@mesolite/net";
-import type { ApiResponse, DryRun, MarathonState, AvailableCapacity, WithoutProblem } from "@mesolite/marathon";
+import type { DryRun, DryRunResponse, MarathonState, AvailableCapacity, WithoutProblem } from "@mesolite/marathon";
 import { Offer } from "@mesolite/wire";
 import { inSlices } from "../in-slices.ts";
 
@@ -26,7 +26,7 @@ export async function dryRunWithCluster(
   { roles, needsAllAgents, respond }: DryRun,
   { masterUrl, frameworkId }: Pick<MarathonState, "masterUrl" | "frameworkId">,
   authorization?: string,
-): Promise<ApiResponse> {
+): Promise<DryRunResponse> {
   if (roles.length === 0) return inSlices(respond([]));
   if (masterUrl === undefined || frameworkId === undefined) return inSlices(respond({ code: "notRegistered" }));
   if (roles.length > maxRoles) return inSlices(respond({ code: "tooManyRoles", roles: roles.length, maxRoles }));

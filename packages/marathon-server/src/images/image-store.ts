@@ -68,6 +68,14 @@ export class ImageStore {
     return Object.fromEntries(this.catalog.list().map((image) => [image.id, platformsOf(image)]));
   }
 
+  /** Whether the store has an image, or the blob with a path. It keeps the content long enough for the caller to use it. */
+  has(content: StoredImageName | string): boolean {
+    if (typeof content !== "string") return this.lease(content) !== undefined;
+    const isStored = this.artifacts.blob(content) !== undefined;
+    if (isStored) this.artifacts.leases.renew([content]);
+    return isStored;
+  }
+
   /** Finds an image, and keeps it long enough for the caller to use it. */
   lease(name: StoredImageName): ImageRecord | undefined {
     const image = this.catalog.find(name);

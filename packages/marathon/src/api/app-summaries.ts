@@ -40,7 +40,7 @@ export const listAppSummaries: Read = (state, _params, request, nowMs) => {
 
 const embeds: ReadonlySet<AppEmbed> = new Set(["counts", ...appStateEmbeds]);
 
-function summaryOf(state: MarathonState, app: App, nowMs: number, canView: CanView): AppSummary {
+export function summaryOf(state: MarathonState, app: App, nowMs: number, canView: CanView): AppSummary {
   const { id, cpus, mem, version, onEveryAgent, schedule } = app;
   const facts: AppStateFacts = isPod(app)
     ? podStateFacts(podStatus(state, app, nowMs, appStateEmbeds))

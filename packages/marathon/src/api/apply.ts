@@ -38,13 +38,15 @@ export const applyDefinitions: Change = (now, _params, request) => prepareApply(
 
 interface ApplyOptions extends Pick<ReleaseOptions, "secretsOf"> {
   readonly afterEdit?: (draft: RootDraft) => Sliced<void>;
+  /** Whether to cancel conflicting deployments even if the request does not ask for that. */
+  readonly isForced?: boolean;
 }
 
 export function* prepareApply(
   now: ReadContext,
   request: ApiRequestEvent,
   body: unknown,
-  { afterEdit, secretsOf }: ApplyOptions = {},
+  { afterEdit, secretsOf, isForced = false }: ApplyOptions = {},
 ): Sliced<PreparedChange> {
   if (!Array.isArray(body)) return refused(invalid([violation("/", "must be a list of apps, pods, groups or lists of apps")]));
   const definitions: readonly unknown[] = body;
@@ -67,7 +69,7 @@ export function* prepareApply(
     secretsOf,
     continues: flag(request.query, "continues"),
     by: request,
-    force: flag(request.query, "force"),
+    force: isForced || flag(request.query, "force"),
     // Give unrelated definitions separate deployments. In a shared deployment, the deadline or the canaries of one app would also
     // affect the other apps.
     partition: (after, appIds) => linkedApps(after, appIds, indexOf),

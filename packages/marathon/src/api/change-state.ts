@@ -6,13 +6,17 @@ import type { StoredSecret } from "../model/stored-secret.ts";
 import type { Refusal } from "../refusal.ts";
 import type { Sliced } from "../slices.ts";
 import type { Turn } from "../turn.ts";
+import type { Projects } from "../objections/reviewed-change.ts";
+
+export type PlanAdditions = Pick<Plan, "secrets" | "orphans" | "stuckServices">;
 
 /** A prepared change. The state is not modified until `make` is called. */
 export interface PreparedChange {
   /** The update of the definitions. Absent if the change only kills tasks or cancels a deployment. */
   readonly update?: Result<PreparedUpdate, Refusal>;
   /** For a dry run: the secrets that the change would store, and its additions to the plan. */
-  readonly preview?: { readonly secrets: readonly StoredSecret[]; readonly plan: Pick<Plan, "secrets"> };
+  readonly preview?: { readonly secrets: readonly StoredSecret[]; readonly plan: PlanAdditions };
+  readonly projects?: Projects;
   /** Applies the change and returns the response. */
   readonly make: (turn: Turn) => ApiResponse;
 }

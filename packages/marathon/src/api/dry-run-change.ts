@@ -1,5 +1,4 @@
-import type { AppPlan, Difference, MasterProblem, Plan } from "@mesolite/api";
-import type { PreparedUpdate } from "../deployments/update-root.ts";
+import type { AppPlan, Difference, MasterProblem, Objection, Plan } from "@mesolite/api";
 import { capacityOf } from "../dry-run/agent-sizes.ts";
 import type { AvailableCapacity } from "../dry-run/available-capacity.ts";
 import { summarizeChange } from "../dry-run/change-summary.ts";
@@ -12,9 +11,9 @@ import { unreplacedCount } from "../dry-run/unreplaced-count.ts";
 import { needsOf } from "../explain/diagnose.ts";
 import { explainPlacement } from "../explain/explain.ts";
 import { renderMasterProblem, type WithoutProblem } from "../explain/messages.ts";
-import type { ApiRequestEvent } from "../messages.ts";
+import type { ApiRequestEvent, Query } from "../messages.ts";
 import { stepJson } from "../model/deployment.ts";
-import { type CanView, viewOf } from "../permissions/permissions.ts";
+import { viewOf } from "../permissions/permissions.ts";
 import type { App } from "../runspec/app/app.ts";
 import type { Sliced } from "../slices.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
@@ -23,6 +22,12 @@ import { errorResponse, refusalResponse } from "./responses.ts";
 import { type DryRun, type DryRunResponse, type Preemptions, withFixedResponse } from "./dry-run.ts";
 import { arrayPieces } from "./json-pieces.ts";
 import type { Change, Params } from "./request.ts";
+import { findObjections, refusalOf } from "../objections/find-objections.ts";
+import { type HasContent, missingContent, outages } from "../objections/outages.ts";
+import type { ReviewedChange } from "../objections/reviewed-change.ts";
+import { masked } from "../objections/variables.ts";
+import type { PlanAdditions } from "./change-state.ts";
+import { withCommonHeaders } from "./find-route.ts";
 
 /**
  * Implements `?dryRun=true`: prepares the change as usual, but only reports what the change would do. A dry run does not modify
@@ -34,21 +39,24 @@ export function* dryRunChange(
   params: Params,
   request: ApiRequestEvent,
   nowMs: number,
+  hasContent?: HasContent,
 ): Sliced<DryRun> {
   // Use a shallow copy of the state, so that the root group stays the same throughout the dry run. The copy has its own random
   // generator, so that the dry run does not affect the IDs and ports that the core generates.
   const now: ReadContext = { state: { ...state, random: state.random.copy() }, nowMs, isDryRun: true };
-  const { update, preview } = yield* change(now, params, request);
+  const { update, preview, projects = new Map() } = yield* change(now, params, request);
   if (update === undefined) return withFixedResponse(errorResponse(400, "badRequest", unsupportedMessage));
   if (!update.ok) return withFixedResponse(refusalResponse(update.error));
   const { plan } = update.value.deployment;
   const launched = Object.values(plan.change.apps).flatMap(({ after }) => (after && after.instances > 0 ? after.role : []));
   const secrets = preview && new Map([...state.secrets, ...preview.secrets.map((secret) => [secret.name, secret] as const)]);
   const then = secrets ? { ...now, state: { ...now.state, secrets } } : now;
+  const reviewed: ReviewedChange = { state: now.state, update: update.value, projects, canView: viewOf(state, request) };
+  const objections = [...(yield* findObjections(reviewed)), ...(yield* missingContent(reviewed, hasContent))];
   return {
     roles: [...new Set(launched)],
     respond: (capacities, preemptions) =>
-      planResponse(then, update.value, capacities, preemptions, viewOf(state, request), preview?.plan),
+      planResponse(then, reviewed, capacities, preemptions, request.query, { ...preview?.plan, objections }),
   };
 }
 
@@ -57,12 +65,13 @@ const unsupportedMessage =
 
 function* planResponse(
   now: ReadContext,
-  update: PreparedUpdate,
+  reviewed: ReviewedChange,
   capacities: readonly AvailableCapacity[] | WithoutProblem<MasterProblem>,
   preemptions: Preemptions | undefined,
-  canView: CanView,
-  additions: Pick<Plan, "secrets"> | undefined,
+  query: Query,
+  additions: PlanAdditions & { readonly objections: readonly Objection[] },
 ): Sliced<DryRunResponse> {
+  const { update, canView } = reviewed;
   const { steps, lockedBy, apps, groups } = yield* summarizeChange(now, update);
   const isKnown = !("code" in capacities);
   const prediction = new Map(preemptions?.appIds.map((id, i) => [id, preemptions.requests[i] ?? []]));
@@ -79,6 +88,7 @@ function* planResponse(
   const problem = isKnown ? (simulation?.stage.isExhausted || isCutShort ? exhausted : undefined) : capacities;
   const problemDetail = problem && renderMasterProblem(problem);
   const excluded = isKnown ? (capacities[0]?.excluded ?? []) : undefined;
+  const plans: AppPlan[] = [];
   const texts: string[] = [];
   let [waiting, explained] = [0, 0];
   for (const app of apps) {
@@ -93,22 +103,26 @@ function* planResponse(
     const start = outcome?.app.onEveryAgent ? { start: outcome.placement.size + outcome.waiting } : {};
     const victims = shown && outcome ? plannedPreemptions(now.state, shown.stage, outcome.preempting, canView) : [];
     const preempts = victims.length > 0 ? victims : undefined;
-    const differences = app.differences.map((one) => withMountPath(one, update.after.apps.get(app.id)));
-    texts.push(JSON.stringify({ ...app, differences, ...start, ...found, outage, preempts } satisfies AppPlan));
+    const differences = masked(reviewed, app.id, app.differences).map((one) => withMountPath(one, update.after.apps.get(app.id)));
+    plans.push({ ...app, differences, ...start, ...found, outage, preempts });
+    texts.push(JSON.stringify(plans.at(-1)));
     yield 0.1;
   }
+  const objections = [...additions.objections, ...(yield* outages(reviewed, plans, problemDetail))];
+  const refusal = refusalOf(objections, query);
   const visibleGroups = groups.filter(({ id }) => canView(id));
   const head = JSON.stringify({
     steps: steps.map(({ actions }) => stepJson({ actions: actions.filter(({ app }) => canView(app)) })),
     deployments: lockedBy.map((id) => ({ id })),
     groups: visibleGroups.length > 0 ? visibleGroups : undefined,
     ...additions,
+    objections,
     excluded,
     problem: problemDetail?.problem,
     problemDetail,
   } satisfies Omit<Plan, "apps">);
   const body = [`${head.slice(0, -1)},"apps":`, ...arrayPieces(texts, (text) => text), "}"];
-  return { status: 200, body, waiting, lookup };
+  return { status: 200, body, waiting, lookup, rejection: refusal && withCommonHeaders(now.state, refusalResponse(refusal)) };
 }
 
 function withMountPath(difference: Difference, app: App | undefined): Difference {

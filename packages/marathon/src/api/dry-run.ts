@@ -29,6 +29,8 @@ export type Preemptions = PreemptionPrediction & Pick<PreemptionLookup, "appIds"
 export interface DryRunResponse extends ApiResponse {
   /** The number of instances that could not be placed. They might fit if more agents were considered. */
   readonly waiting: number;
+  /** The response to the enforced change, if it has objections that the request does not accept. */
+  readonly rejection?: ApiResponse | undefined;
   /** Set if the master might preempt tasks for the waiting instances. */
   readonly lookup?: PreemptionLookup | undefined;
 }

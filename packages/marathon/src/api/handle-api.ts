@@ -22,6 +22,8 @@ export type ApiResult =
       readonly event: ApiRequestEvent;
       /** Additional headers for the response. The headers of the reply take precedence. */
       readonly headers?: Readonly<Record<string, string>>;
+      /** For an enforced change: a dry run whose `rejection`, if any, is sent instead of dispatching the event. */
+      readonly check?: Sliced<DryRun> | undefined;
     }
   | ({ readonly kind: "explain" } & PendingExplanation)
   /** A dry run. It is computed in slices, so that other work can run in between. */
@@ -82,15 +84,16 @@ function serve(state: MarathonState, route: Route, params: Params, request: ApiR
   const lostRule = lostAccessRuleError(body.value);
   if (lostRule !== undefined) return immediate(state, errorResponse(422, "invalidField", lostRule));
   const headers = warningHeader(unknownFields);
-  if ("change" in route && flag(query, "dryRun"))
-    return { kind: "dryRun", work: dryRun(state, headers, dryRunChange(state, route.change, params, event, nowMs)) };
+  const plan = "change" in route ? dryRunChange(state, route.change, params, event, nowMs, request.hasContent) : undefined;
+  if (plan && flag(query, "dryRun")) return { kind: "dryRun", work: dryRun(state, headers, plan) };
   if ("write" in route && route.preview && flag(query, "dryRun")) {
     const shown = route.preview(state, params, event, nowMs);
     // The dry run may name an agent that has just joined, so the core repeats it with the master's current list.
     if (shown.status !== 404 || !route.needsAgentList?.(state, params, event))
       return immediate(state, { ...shown, headers: { ...headers, ...shown.headers } });
   }
-  return headers ? { kind: "event", event: { ...event, unknownFields }, headers } : { kind: "event", event };
+  const check = flag(query, "enforce") ? plan : undefined;
+  return headers ? { kind: "event", event: { ...event, unknownFields }, headers, check } : { kind: "event", event, check };
 }
 
 /** The size limit of one definition in Apache Marathon's store. */

@@ -58,7 +58,7 @@ export const getInfo: Read = (state, _params, request) => {
     elected: true,
     leader: config.leaderHostPort,
     frameworkId: state.frameworkId,
-    marathon_config: isShown ? marathonConfig(state) : navigationConfig(state),
+    marathon_config: { ...(isShown ? marathonConfig(state) : navigationConfig(state)), objections: true },
     zookeeper_config: isShown ? zookeeperConfig(state) : {},
     http_config: isShown ? config.info.http : {},
     groupsWithoutPolicy: unlimited.length > 0 ? unlimited : undefined,

@@ -13,6 +13,8 @@ import { errorResponse, flag } from "./responses.ts";
 import type { ChangeState, PreparedChange, OverdueDeployment } from "./change-state.ts";
 import { findRoute, normalizePath, withCommonHeaders } from "./find-route.ts";
 import { labelWarnings, warningHeader } from "./warning-header.ts";
+import { findObjections, refusalOf } from "../objections/find-objections.ts";
+import { refused } from "./change-responses.ts";
 
 /**
  * The maximum number of requests that may wait behind a long change. Further requests are rejected. The longest change takes only
@@ -73,7 +75,7 @@ function begin(changes: ChangeState, turn: Turn, event: ApiRequestEvent | Overdu
   changes.inProgress = {
     requestId: event.requestId,
     principal: event.principal,
-    work: withLabelWarnings(turn, event, route.change(turn, found.params, event)),
+    work: withLabelWarnings(turn, event, enforcing(turn, event, route.change(turn, found.params, event))),
   };
   advance(changes, turn);
 }
@@ -101,6 +103,16 @@ export function resumeAfterAgentList(changes: ChangeState, turn: Turn): void {
     changes.waiting.push(event);
   }
   scheduleNextStep(changes, turn);
+}
+
+/** Checks the objections again, because another change may have been committed since the dry run. */
+function* enforcing({ state }: ReadContext, request: ApiRequestEvent, work: Sliced<PreparedChange>): Sliced<PreparedChange> {
+  const prepared = yield* work;
+  const { update, projects = new Map() } = prepared;
+  if (!update?.ok || !flag(request.query, "enforce")) return prepared;
+  const objections = yield* findObjections({ state, update: update.value, projects, canView: viewOf(state, request) });
+  const refusal = refusalOf(objections, request.query);
+  return refusal ? refused(refusal) : prepared;
 }
 
 /** Adds warnings about ignored labels to the response of a successful change. */

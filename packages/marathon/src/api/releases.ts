@@ -1,5 +1,5 @@
 /** The routes that create, list and roll back releases. Apache Marathon has none of them. */
-import type { Release, ReleaseList, SecretPlan } from "@mesolite/api";
+import { type ProjectOrigin, projectsSchema, type Release, type ReleaseList, type SecretPlan } from "@mesolite/api";
 import { err, ok, type Result } from "@mesolite/base";
 import { resetDelay } from "../launch-queue/delay-launches.ts";
 import type { ApiRequestEvent } from "../messages.ts";
@@ -9,7 +9,7 @@ import { releaseLimits } from "../releases/record-releases.ts";
 import { releasesOf, rollbackTargetOf } from "../releases/release-history.ts";
 import { isWritten, restartUsers, secretChangeOf, type SentSecret } from "../releases/release-secrets.ts";
 import { rollBackGroup } from "../releases/roll-back-group.ts";
-import { violation } from "../runspec/failure.ts";
+import { nested, violation } from "../runspec/failure.ts";
 import { absoluteId } from "../runspec/path-id.ts";
 import { appsWithin } from "../runspec/root.ts";
 import { timestampOf } from "../runspec/timestamp.ts";
@@ -20,24 +20,43 @@ import { prepareWithResponse, refused } from "./change-responses.ts";
 import type { Change, Read } from "./request.ts";
 import { deploymentStarted, flag, json, refusalResponse } from "./responses.ts";
 import { saveSecrets, type SealBody, sealValue } from "./secrets.ts";
+import { keepOrphans } from "../objections/other-files.ts";
+import { prepareOrigins } from "../releases/record-origins.ts";
+import { readJson } from "../runspec/read-json.ts";
+import { stuckServices } from "./stuck-services.ts";
 
 /** The body of `POST /v2/releases` as the core receives it. */
 interface SealedRelease {
   readonly definitions: unknown;
   readonly keep: readonly string[];
   readonly secrets: readonly SentSecret[];
+  /** Absent in the recordings of release 0.4.0. */
+  readonly projects?: Readonly<Record<string, ProjectOrigin>>;
 }
 
 /** The secrets of a request are encrypted without a pause, and this many take about 10 ms. */
 const [maxSecrets, maxSealedLength] = [500, 2 * 2 ** 20];
 
+/** The origins of a request are also validated without a pause. A service needs a few hundred bytes. */
+const maxProjectsLength = 2 ** 20;
+
 export const sealRelease: SealBody = (_params, body, seal, state) => {
   const rejected = (path: string, message: string): ReturnType<SealBody> =>
     err(refusalResponse(invalid([violation(path, message)])));
-  const { definitions, secrets = {}, keep = [], ...unknown } = isObject(body) ? body : ({} as Record<string, unknown>);
+  const {
+    definitions,
+    secrets = {},
+    keep = [],
+    projects = {},
+    ...unknown
+  } = isObject(body) ? body : ({} as Record<string, unknown>);
   if (!Array.isArray(definitions) || !isObject(secrets) || Object.keys(unknown).length > 0)
     return rejected("/", 'must be {"definitions": [...], "secrets": {"NAME": {"value": "TEXT"}}}');
   if (!Array.isArray(keep) || !keep.every((id) => typeof id === "string")) return rejected("/keep", "must be a list of app IDs");
+  if (JSON.stringify(projects).length > maxProjectsLength)
+    return rejected("/projects", "must not exceed 1 MiB; split the project");
+  const origins = readJson(projectsSchema, projects);
+  if (!origins.ok) return err(refusalResponse(invalid(nested("/projects", origins.error.violations))));
   const sent: SentSecret[] = [];
   let length = 0;
   for (const [name, given] of Object.entries(secrets)) {
@@ -52,7 +71,7 @@ export const sealRelease: SealBody = (_params, body, seal, state) => {
     if (sent.push({ name, value: value.value }) > maxSecrets || length > maxSealedLength)
       return rejected("/secrets", `a release can have ${maxSecrets} secrets with 1.5 MiB in total; set the others separately`);
   }
-  return ok({ definitions, keep, secrets: sent } satisfies SealedRelease);
+  return ok({ definitions, keep, secrets: sent, projects: origins.value } satisfies SealedRelease);
 };
 
 function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
@@ -61,7 +80,14 @@ function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
 
 export const createRelease: Change = function* (now, _params, request) {
   const { state } = now;
-  const { definitions, keep, secrets: sent } = request.body as SealedRelease;
+  const { definitions, keep, secrets: sent, projects: origins = {} } = request.body as SealedRelease;
+  const ids = (definitions as readonly ({ readonly id?: unknown } | null)[]).map((definition) => definition?.id);
+  const projects = new Map(Object.entries(origins));
+  const unlisted = [...projects.keys()].find((id) => id !== absoluteId(id) || !ids.includes(id));
+  if (unlisted !== undefined)
+    return refused(invalid([violation("/projects", `${unlisted} is not the absolute ID of a definition`)]));
+  const stuck = ids.length === 1 ? [...projects.keys()].flatMap((id) => stuckServices(now, id)) : [];
+  let orphans: readonly string[] = [];
   // An unchanged value needs the permission too, because the response would confirm a guess.
   for (const { name, value } of sent) {
     const refusal = value && forbidden(state, request, state.secrets.has(name) ? "update_apps" : "create_apps", secretPath(name));
@@ -71,7 +97,9 @@ export const createRelease: Change = function* (now, _params, request) {
   const visible = sent.filter(({ name, value }) => value ?? canView(secretPath(name)));
   let plans: readonly SecretPlan[] = [];
   const { update, make } = yield* prepareApply(now, request, definitions, {
+    isForced: stuck.length > 0,
     *afterEdit(draft) {
+      if (!request.query["accept"]?.includes("removal")) orphans = yield* keepOrphans(state, draft, projects);
       for (const id of keep) {
         const deployed = draft.before.apps.get(id);
         if (deployed && draft.apps.whole.has(id)) draft.apps.set(id, deployed);
@@ -86,11 +114,17 @@ export const createRelease: Change = function* (now, _params, request) {
       ? { name, sealed: value.sealed, keyId: value.keyId, changedAt: timestampOf(now.nowMs), changedBy: request.principal }
       : [],
   );
+  const recordOrigins =
+    update?.ok && !now.isDryRun ? yield* prepareOrigins(state, request, projects, update.value.after) : undefined;
+  const listed = (appIds: readonly string[]): string[] | undefined =>
+    appIds.length > 0 ? appIds.filter((id) => canView(id)) : undefined;
   return {
     update,
-    preview: { secrets: written, plan: { secrets: plans } },
+    projects,
+    preview: { secrets: written, plan: { secrets: plans, orphans: listed(orphans), stuckServices: listed(stuck) } },
     make: (turn) => {
       const response = make(turn);
+      if (response.status === 200) recordOrigins?.(turn);
       // A task that was launched while the change was prepared has the old value.
       const stamped = written.map((secret) => ({ ...secret, changedAt: turn.timestamp }));
       if (response.status === 200 && stamped.length > 0) saveSecrets(turn, stamped);

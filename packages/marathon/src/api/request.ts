@@ -8,6 +8,7 @@ import type { MarathonState } from "../state/marathon-state.ts";
 import type { ReadContext, Turn } from "../turn.ts";
 import type { PreparedChange } from "./change-state.ts";
 import type { DryRun } from "./dry-run.ts";
+import type { HasContent } from "../objections/outages.ts";
 
 /** Statistics of the server process that handles the request. */
 export interface ProcessView {
@@ -36,6 +37,8 @@ export interface ApiRequest {
   /** Encrypts a secret before it reaches the core. Absent if no key is configured. */
   readonly seal?: SecretSeal | undefined;
   readonly pinImage?: PinImage | undefined;
+  /** Absent if the artifact store is disabled. */
+  readonly hasContent?: HasContent | undefined;
   readonly drainFacts?: DrainFacts | undefined;
   readonly process?: ProcessView | undefined;
 }

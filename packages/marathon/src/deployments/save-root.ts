@@ -1,3 +1,4 @@
+import { isComposeService } from "@mesolite/base";
 import type { App } from "../runspec/app/app.ts";
 import type { Root, RootChange } from "../runspec/root.ts";
 import { markServiceChanged } from "../state/service-state.ts";
@@ -19,6 +20,7 @@ export function saveRoot(turn: Turn, after: Root, change: RootChange, encoded: E
   for (const [id, { before, after: app }] of Object.entries(change.apps)) {
     if (app) keepVersion(turn, app, encoded.evicted.get(id));
     else forgetVersions(turn, id);
+    if (before && !app && isComposeService(before)) state.origins.noteRemoval(turn, before);
     publishHealthChecks(turn, id, before, app);
     markServiceChanged(state.services, id);
   }

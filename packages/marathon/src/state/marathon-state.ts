@@ -33,6 +33,7 @@ import type { SpreadState } from "./spread-state.ts";
 import type { VersionAuthors } from "./version-authors.ts";
 import type { VolumeOperations } from "./volume-operation-state.ts";
 import type { VolumeState } from "./volume-state.ts";
+import type { ServiceOrigins } from "./service-origins.ts";
 
 /**
  * The complete state of Marathon. The core owns it and mutates it only inside `step`. The records in its collections are
@@ -57,6 +58,7 @@ export interface MarathonState {
   /** The changes of the most recent root versions, oldest first. */
   readonly rootVersions: RootVersion[];
   readonly releases: Releases;
+  readonly origins: ServiceOrigins;
   readonly authors: VersionAuthors;
   readonly instances: InstanceIndex;
   readonly volumes: VolumeState;

@@ -25,8 +25,8 @@ export function hostDataOf(app: Mounts): readonly string[] {
   if (!app.container && !app.pod) return [];
   const known = cache.get(app);
   if (known) return known;
-  const portable = (propertiesOf(app).portablePaths ?? []).flatMap((path) => normalise(path.trim()) || []);
-  const sources = new Set(writableSources(app).map(normalise));
+  const portable = (propertiesOf(app).portablePaths ?? []).flatMap((path) => normalisePath(path.trim()) || []);
+  const sources = new Set(writableSources(app).map(normalisePath));
   const data = [...sources].filter((path) => !isSystemPath(path) && !portable.some((parent) => isWithin(path, parent)));
   cache.set(app, data);
   return data;
@@ -39,7 +39,7 @@ export function staysWithHostData(app: Mounts): boolean {
 
 /** Whether Docker parameters mount a volume that is not host data, because it is anonymous or belongs to a storage driver. */
 export function hasOtherDockerVolume(app: Mounts): boolean {
-  return dockerSources(app).includes("");
+  return dockerMountsOf(app).some(({ isLocal }) => !isLocal);
 }
 
 export function isWithin(path: string, parent: string): boolean {
@@ -51,7 +51,7 @@ function isSystemPath(path: string): boolean {
   return !isWithin(path, mediaPath) && systemPaths.some((parent) => isWithin(path, parent));
 }
 
-function normalise(path: string): string {
+export function normalisePath(path: string): string {
   if (!path.startsWith("/")) return path;
   const segments: string[] = [];
   for (const segment of path.split("/")) {
@@ -71,27 +71,44 @@ function writableSources(app: Mounts): string[] {
       if (external?.options?.["dvdi/driver"] === "local") return external.name ?? [];
       return hostPath?.startsWith("/") && mode !== "RO" ? hostPath : [];
     }),
-    ...dockerSources(app).filter((source) => source !== ""),
+    ...dockerMountsOf(app).flatMap(({ source, isLocal }) => (isLocal ? source : [])),
   ];
 }
 
-/** Returns the source of each writable mount among the Docker parameters, or "" if the machine does not keep it. */
-function dockerSources({ container }: Mounts): string[] {
+interface DockerMount {
+  /** Empty for an anonymous volume. */
+  readonly source: string;
+  readonly target?: string | undefined;
+  /** Whether the machine keeps the data. */
+  readonly isLocal: boolean;
+}
+
+/** Returns the writable mounts among the Docker parameters. */
+export function dockerMountsOf({ container }: Mounts): DockerMount[] {
   const parameters = container?.docker?.parameters ?? [];
   const defaultDriver = parameters.find(({ key }) => key === "volume-driver")?.value;
-  const local = (source = "", driver = "local"): string => (source.startsWith("/") || driver === "local" ? source : "");
+  const mountOf = (source = "", target?: string, driver = "local"): DockerMount => ({
+    source,
+    target,
+    isLocal: source.startsWith("/") || (source !== "" && driver === "local"),
+  });
   return parameters.flatMap(({ key, value }) => {
-    if (key === "volumes-from") return value.endsWith(":ro") ? [] : value.replace(/:rw$/, "");
+    if (key === "volumes-from") return value.endsWith(":ro") ? [] : mountOf(value.replace(/:rw$/, ""));
     if (key === "volume") {
       const [source, target, options = ""] = value.split(":");
-      return options.split(",").includes("ro") ? [] : target === undefined ? "" : local(source, defaultDriver);
+      return options.split(",").includes("ro")
+        ? []
+        : target === undefined
+          ? mountOf("", source)
+          : mountOf(source, target, defaultDriver);
     }
     if (key !== "mount") return [];
     const pairs = value.split(",").map((field) => field.split("="));
     const fields = new Map(pairs.map(([name, text = "true"]) => [name, text]));
     const isReadOnly = ["true", "1"].includes(fields.get("readonly") ?? fields.get("ro") ?? "");
     if (isReadOnly || fields.get("type") === "tmpfs") return [];
-    if (/(^|,)volume-opt=type=(nfs4?|cifs)(,|$)/.test(value)) return "";
-    return local(fields.get("source") ?? fields.get("src"), fields.get("volume-driver"));
+    const target = fields.get("target") ?? fields.get("destination") ?? fields.get("dst");
+    const mount = mountOf(fields.get("source") ?? fields.get("src"), target, fields.get("volume-driver"));
+    return /(^|,)volume-opt=type=(nfs4?|cifs)(,|$)/.test(value) ? { ...mount, isLocal: false } : mount;
   });
 }

@@ -1,0 +1,72 @@
+/** The reasons why Marathon considers a valid change unsafe, and the facts about a Compose project that it needs for them. */
+import { array, boolean, enumOf, type Infer, object, record, string } from "./schema.ts";
+
+const objectionCodes = {
+  outage: "Working instances would stop, and their replacements cannot run.",
+  placementUnknown: "Working instances would stop, and the master has not reported whether their replacements can run.",
+  contentMissing: "The cluster no longer has the image or the files that a rollback needs.",
+  dataHidden: "A Compose service would no longer see its data.",
+  projectRenamed: "A project would start without the data that it has under another name.",
+  serviceFromOtherFiles: "A service would be removed or replaced by other files than those that deployed it.",
+  notFromProject: "The group of a project has members that are not its services.",
+  variableUnset: "A variable or env file that a service was deployed with is missing.",
+} as const;
+
+const consentSchema = enumOf(["downtime", "dataLoss", "removal"]);
+export type Consent = Infer<typeof consentSchema>;
+
+export const objectionSchema = object(
+  {
+    code: enumOf(
+      Object.keys(objectionCodes) as (keyof typeof objectionCodes)[],
+      `Later releases may add codes.\n\n${Object.entries(objectionCodes)
+        .map(([code, meaning]) => `- \`${code}\`: ${meaning}`)
+        .join("\n")}`,
+    ),
+    id: string("The ID of the app, pod or group."),
+    text: string("The harm and the ways to proceed, in English."),
+    consent: consentSchema.describe("The value of `accept` that overrides the objection. Absent if none does.").optional(),
+  },
+  "A harm that a change would cause.",
+).named("Objection");
+export type Objection = Infer<typeof objectionSchema>;
+
+export const enforcement = {
+  enforce: boolean("Rejects the change with status 409 if its plan has objections. Mesolite only.").default(false),
+  accept: array(consentSchema, "With `enforce`, the kinds of harm that the caller accepts.").optional(),
+};
+
+const name = (description: string): ReturnType<typeof string> => string(description).max(1000);
+
+const serviceInputSchema = object(
+  {
+    kind: enumOf(["variable", "file"], "A variable, or a file in `env_file`."),
+    name: name("The name or path."),
+    state: enumOf(["set", "empty", "unset"], "A file that does not exist is `unset`."),
+    fields: array(name("A path, such as /env/KEY."), "The fields whose values plans must mask because of this input.").max(5000),
+  },
+  "A value from outside the Compose files.",
+);
+export type ServiceInput = Infer<typeof serviceInputSchema>;
+
+export const projectOriginSchema = object(
+  {
+    namedBy: enumOf(["directory", "file", "command"], "What chose the name of the project."),
+    checkout: array(name("An opaque ID."), "The IDs of the project's directory. Directories that share one are the same.").max(4),
+    repository: name("An opaque ID that all clones of the project's directory share.").optional(),
+    files: array(name("A relative path."), "The Compose files.").max(1000),
+    fixedVolumes: array(name("A name."), "The volumes with `name`, which Docker shares between projects.").max(5000),
+    services: record(
+      object(
+        {
+          file: name("The first of `files` that defines the service."),
+          inputs: array(serviceInputSchema, "The variables and env files that the service uses.").max(5000),
+        },
+        "A service.",
+      ),
+      "The active services by app ID.",
+    ),
+  },
+  "The source of a Compose project.",
+).named("ProjectOrigin");
+export type ProjectOrigin = Infer<typeof projectOriginSchema>;

@@ -1,0 +1,109 @@
+/** Compares the data that each Compose service sees before and after a change. */
+import type { Objection } from "@mesolite/api";
+import { isComposeService } from "@mesolite/base";
+import type { ReservedVolume } from "../model/reservation.ts";
+import { type DataMount, dataOf, isShownBy, locationOf, mountAt } from "../runspec/app/data-mounts.ts";
+import { parentId } from "../runspec/path-id.ts";
+import { byParent } from "../runspec/root.ts";
+import type { MarathonState } from "../state/marathon-state.ts";
+import { type ServiceData, serviceDataOf } from "../state/service-origins.ts";
+import { isOldCopy } from "../state/volume-state.ts";
+import { lastSegmentOf, type ReviewedChange, type Rule } from "./reviewed-change.ts";
+
+export const hiddenData: Rule = function* (change) {
+  const { state, update } = change;
+  const found: Objection[] = [];
+  const [created, removed]: [ServiceData[], ServiceData[]] = [[], []];
+  for (const { before, after } of Object.values(update.deployment.plan.change.apps)) {
+    yield 0.01;
+    if (!isComposeService(before ?? after)) continue;
+    if (!before || !after) (after ? created : removed).push(serviceDataOf((before ?? after)!));
+    else found.push(...lostBy(change, dataOf(before), serviceDataOf(after)));
+    yield 1;
+  }
+  const removedByGroup = byParent(removed, ({ id }) => id);
+  for (const service of created) {
+    const groupId = parentId(service.id);
+    const earlier = removedServices(state, groupId).filter(({ program }) => program === service.program);
+    const own = state.origins.get(service.id)?.removed;
+    if (own) found.push(...lostBy(change, own.mounts, service));
+    const others = [...(removedByGroup.get(groupId) ?? []), ...(own ? [] : earlier)];
+    for (const other of others.filter(({ id }) => !update.after.apps.has(id))) {
+      // Of several services that are renamed together, each keeps its own volume.
+      const mounts = other.mounts.filter((mount) => !created.some((one) => isShownBy(one.mounts, mount)));
+      if (succeeds(service, other)) found.push(...lostBy(change, mounts, service));
+      yield 1 + created.length / 10;
+    }
+  }
+  return found;
+};
+
+/** Returns the services of a group that earlier changes have removed. */
+function removedServices({ origins, root }: MarathonState, groupId: string): readonly ServiceData[] {
+  return origins.ofGroup(groupId).flatMap(({ id, removed }) => (removed && !root.apps.has(id) ? removed : []));
+}
+
+/** Whether a new service looks like an old one under another name. */
+export function succeeds(next: ServiceData, old: ServiceData): boolean {
+  const [now = [], then = []] = [next, old].map(({ mounts }) => mounts.filter(({ isWritable }) => isWritable));
+  return then.some(
+    (mount) => isShownBy(now, mount) || now.some(({ path }) => path === mount.path || next.program === old.program),
+  );
+}
+
+function lostBy(change: ReviewedChange, before: readonly DataMount[], { id, mounts: after }: ServiceData): Objection[] {
+  // A new volume inside an old one covers a part of it. An upload or a read-only mount is meant to do that.
+  const covering = after.filter(({ isWritable, uploadedFrom }) => isWritable && uploadedFrom === undefined);
+  return [...new Set([...before, ...covering].map(({ path }) => path))].flatMap((path): Objection | [] => {
+    const [old, next] = [mountAt(before, path), mountAt(after, path)];
+    if (!old || (next && (locationOf(old, path) === locationOf(next, path) || follows(change, old, next)))) return [];
+    const isRemounted = isShownBy(after, old) && (!next || locationOf(next) === locationOf(old));
+    const isAbandoned = old.kind === "named" && next && !change.update.after.tally.volumeUsers.get(old.source)?.length;
+    if (isRemounted || !(old.isWritable || isAbandoned) || !holdsData(change.state, old)) return [];
+    const text = `${id} would no longer see the data at ${path}, which is in ${sourceText(old)}. To keep using it, ${remedyOf(id, old, next)}. To continue without it, use --accept-data-loss; the old data is not deleted.`;
+    return { code: "dataHidden", id, text, consent: "dataLoss" };
+  });
+}
+
+/** Whether the change copies the data of one mount into another. */
+function follows(_change: ReviewedChange, _from: DataMount, _to: DataMount): boolean {
+  return false;
+}
+
+/** Returns the current volumes behind a mount. Marathon does not know those of Docker. */
+export function volumesOf({ volumes, instances }: MarathonState, { kind, appId, source }: DataMount): readonly ReservedVolume[] {
+  if (kind !== "instance") return (kind === "named" && volumes.named.get(source)?.volumes) || [];
+  return [
+    ...instances.ofApp(appId).flatMap(({ reservation }) => reservation?.volumes ?? []),
+    ...volumes.retained.ofApp(appId).flatMap((kept) => (isOldCopy(kept) ? [] : kept.volumes)),
+  ].filter(({ containerPath }) => containerPath === source);
+}
+
+/** A place holds data unless its agent has reported that it is empty or has only uploaded files. */
+export function holdsData(state: MarathonState, mount: DataMount): boolean {
+  if (mount.kind === "host" || mount.kind === "external") return true;
+  return volumesOf(state, mount).some(({ uuid }) => {
+    const { files, content } = state.volumes.reports.get(uuid) ?? {};
+    return files ? files.state === "written" || files.path !== undefined : content !== "unused";
+  });
+}
+
+function sourceText({ kind, appId, source, subPath, uploadedFrom }: DataMount): string {
+  if (kind === "instance") return `a volume that belongs to ${appId}`;
+  if (kind !== "named") return `the ${kind === "host" ? "host path" : "Docker volume"} ${source}`;
+  return `${subPath ? `${subPath} of ` : ""}the volume ${source}${uploadedFrom ? ` (${uploadedFrom})` : ""}`;
+}
+
+function remedyOf(id: string, old: DataMount, next: DataMount | undefined): string {
+  if (old.kind === "instance" && old.appId !== id)
+    return `keep the name ${lastSegmentOf(old.appId)}, mount a named volume at ${old.path} and apply; then rename the service`;
+  if (
+    old.kind === "named" &&
+    next?.kind === "named" &&
+    old.path === next.path &&
+    old.source !== next.source &&
+    !next.uploadedFrom
+  )
+    return `keep the previous mount, or mount a volume that has "name: ${parentId(old.source) === parentId(id) ? lastSegmentOf(old.source) : old.source}"`;
+  return "keep the previous mounts";
+}

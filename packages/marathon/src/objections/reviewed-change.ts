@@ -1,0 +1,22 @@
+import type { Objection, ProjectOrigin } from "@mesolite/api";
+import type { PreparedUpdate } from "../deployments/update-root.ts";
+import type { CanView } from "../permissions/permissions.ts";
+import type { Sliced } from "../slices.ts";
+import type { MarathonState } from "../state/marathon-state.ts";
+
+/** The Compose projects of a request, by the IDs of their groups. */
+export type Projects = ReadonlyMap<string, ProjectOrigin>;
+
+/** A valid change, with the state before it. */
+export interface ReviewedChange {
+  readonly state: MarathonState;
+  readonly update: PreparedUpdate;
+  readonly projects: Projects;
+  readonly canView: CanView;
+}
+
+export type Rule = (change: ReviewedChange) => Sliced<readonly Objection[]>;
+
+export function lastSegmentOf(id: string): string {
+  return id.slice(id.lastIndexOf("/") + 1);
+}

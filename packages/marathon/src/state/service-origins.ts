@@ -1,0 +1,86 @@
+import type { ProjectOrigin, ServiceInput } from "@mesolite/api";
+import { isSameJson } from "@mesolite/base";
+import type { App } from "../runspec/app/app.ts";
+import { type DataMount, dataOf } from "../runspec/app/data-mounts.ts";
+import { parentId } from "../runspec/path-id.ts";
+import { storeKeys } from "../store-keys.ts";
+
+/** The files that last deployed a service. */
+export interface ServiceSource extends Pick<ProjectOrigin, "namedBy"> {
+  readonly file: string;
+  /** The recent directories and repositories from which the service was applied. */
+  readonly checkouts: readonly string[];
+  readonly repositories: readonly string[];
+  readonly inputs: readonly Omit<ServiceInput, "fields">[];
+  /** Includes the fields of earlier releases, whose values a rollback would show. */
+  readonly maskedFields: readonly string[];
+}
+
+/** What identifies a service and its data under another name. */
+export interface ServiceData {
+  readonly id: string;
+  /** The last segment of the image's name, without the tag. */
+  readonly program: string;
+  readonly mounts: readonly DataMount[];
+}
+
+export interface ServiceOrigin {
+  readonly id: string;
+  /** Absent if no client has sent one, as in release 0.4.0. */
+  readonly source?: ServiceSource | undefined;
+  readonly removed?: ServiceData | undefined;
+}
+
+interface Store {
+  persist(key: string, record: unknown): void;
+}
+
+export function serviceDataOf(app: App): ServiceData {
+  const program = app.container?.docker?.image.split("/").at(-1)?.split(/[:@]/)[0] ?? "";
+  return { id: app.id, program, mounts: dataOf(app) };
+}
+
+/** What Marathon knows about Compose services beyond their definitions. A record outlives its service while that has volumes. */
+export class ServiceOrigins {
+  readonly #byGroup = new Map<string, Map<string, ServiceOrigin>>();
+
+  constructor(records: readonly ServiceOrigin[]) {
+    for (const record of records) this.#index(record);
+  }
+
+  get(id: string): ServiceOrigin | undefined {
+    return this.#byGroup.get(parentId(id))?.get(id);
+  }
+
+  ofGroup(groupId: string): readonly ServiceOrigin[] {
+    return [...(this.#byGroup.get(groupId)?.values() ?? [])];
+  }
+
+  *all(): Generator<ServiceOrigin> {
+    for (const records of this.#byGroup.values()) yield* records.values();
+  }
+
+  put(store: Store, record: ServiceOrigin): void {
+    if (isSameJson(record, this.get(record.id))) return;
+    this.#index(record);
+    store.persist(storeKeys.serviceOrigin(record.id), record);
+  }
+
+  delete(store: Store, id: string): void {
+    const records = this.#byGroup.get(parentId(id));
+    if (!records?.delete(id)) return;
+    if (records.size === 0) this.#byGroup.delete(parentId(id));
+    store.persist(storeKeys.serviceOrigin(id), undefined);
+  }
+
+  noteRemoval(store: Store, app: App): void {
+    const removed = serviceDataOf(app);
+    if (removed.mounts.length === 0) this.delete(store, app.id);
+    else this.put(store, { ...this.get(app.id), id: app.id, removed });
+  }
+
+  #index(record: ServiceOrigin): void {
+    const groupId = parentId(record.id);
+    this.#byGroup.set(groupId, (this.#byGroup.get(groupId) ?? new Map<string, ServiceOrigin>()).set(record.id, record));
+  }
+}
