@@ -6,7 +6,7 @@ import { type Change, needsForce, send } from "./change.ts";
 import { Placement } from "./placement.tsx";
 import { PlanSteps } from "./plan-steps.tsx";
 import { useAction } from "./use-action.ts";
-import { useOutageConsent } from "./use-outage-consent.tsx";
+import { useConsent } from "./use-consent.tsx";
 import { usePlan } from "./use-plan.ts";
 import { PlannedVolumes } from "./volumes/planned-volumes.tsx";
 
@@ -32,12 +32,12 @@ export function ChangeDialog(props: Props): ReactNode {
   // Wait for the plan before allowing confirmation, because only the plan shows which data a deletion destroys and which apps a
   // rollback changes.
   const needsPlan = isDanger || summary !== undefined;
-  const act = useAction(async (force) => {
+  const act = useAction(async (force): Promise<unknown> => {
     await prepare?.();
-    return change && send(change, force ? "force" : undefined);
+    return change && send(change, force ? "force" : undefined, consent.accepted);
   }, done);
   const { data: plan, error } = usePlan(change, act.isSuccess);
-  const consent = useOutageConsent(plan);
+  const consent = useConsent(plan);
   return (
     <PlanDialog
       title={title}

@@ -1,4 +1,4 @@
-import type { Plan, PodDefinition } from "@mesolite/api";
+import type { Consent, Plan, PodDefinition } from "@mesolite/api";
 import { queryOptions } from "@tanstack/react-query";
 import { fetchVersion, fetchVersions, pathOf } from "./api.ts";
 import type { App, Definition, Instance } from "./app.ts";
@@ -87,10 +87,15 @@ export function isSameChange(a: Plan, b: Plan): boolean {
 /**
  * @param how `force` cancels deployments that lock the same apps; without `force`, such deployments cause the request to be
  * rejected
+ * @param accept if set, Marathon rejects a change with other objections than these
  */
-export async function send({ method, path, query: own, body, isWhole }: Change, how?: "dryRun" | "force"): Promise<unknown> {
+export async function send(
+  { method, path, query: own, body, isWhole }: Change,
+  how?: "dryRun" | "force",
+  accept?: readonly Consent[],
+): Promise<unknown> {
   const query = { ...own, ...(how && { [how]: true }), ...(isWhole && { partialUpdate: false }) };
-  return (await marathon.write(method, absolutePath(path), { query, body })).body;
+  return (await marathon.write(method, absolutePath(path), { query, body, accept })).body;
 }
 
 /** Kills one instance, which Marathon then replaces. For a pod, all containers of the instance are killed. */

@@ -12,7 +12,7 @@ import { messages } from "./messages.ts";
 import { Placement } from "./placement.tsx";
 import { PlanSteps } from "./plan-steps.tsx";
 import { useAction } from "./use-action.ts";
-import { useOutageConsent } from "./use-outage-consent.tsx";
+import { useConsent } from "./use-consent.tsx";
 import { usePlan } from "./use-plan.ts";
 import { PlannedVolumes } from "./volumes/planned-volumes.tsx";
 
@@ -36,7 +36,7 @@ function Prepared({ draft }: { draft: Draft }): ReactNode {
   // The plan as the user reviewed it. It is kept separately because `plan` is refetched continuously.
   const [read, setRead] = useState<Plan>();
   if (!read && plan && !isFetching) setRead(plan);
-  const consent = useOutageConsent(plan);
+  const consent = useConsent(plan);
   const queries = useQueryClient();
   const navigate = useNavigate();
   const { history } = useRouter();
@@ -48,8 +48,8 @@ function Prepared({ draft }: { draft: Draft }): ReactNode {
         setRead(latest);
         throw new Error(messages.changesDiffer);
       }
-      if (consent.blocks(latest)) throw new Error(messages.newOutage);
-      await send(draft.change, force ? "force" : undefined);
+      if (consent.blocks(latest)) throw new Error(messages.newObjection);
+      await send(draft.change, force ? "force" : undefined, consent.accepted);
     },
     async () => {
       setDeployed(true); // The page may stay open for a moment after the navigation.

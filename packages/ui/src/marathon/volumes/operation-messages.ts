@@ -38,8 +38,6 @@ export const operationMessages = catalogue({
     usesBackup: (time: string) => `The data is from ${time}.`,
     goesTo: (machine: string) => `The new copy is on ${machine}.`,
     restarts: (ids: string) => `This restarts ${ids}.`,
-    wouldNotStart: (id: string) =>
-      `${id} could not start with this size. Check the free disk of its machine and the quota of its team.`,
     impossible: "This is not possible",
   },
   zh: {
@@ -78,7 +76,6 @@ export const operationMessages = catalogue({
     usesBackup: (time) => `数据的时间为 ${time}。`,
     goesTo: (machine) => `新副本位于 ${machine}。`,
     restarts: (ids) => `此操作会重启 ${ids}。`,
-    wouldNotStart: (id) => `${id} 无法以此大小启动。请检查机器的可用磁盘和团队的配额。`,
     impossible: "无法执行此操作",
   },
 });

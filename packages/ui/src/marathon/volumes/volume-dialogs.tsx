@@ -1,4 +1,4 @@
-import type { Plan, Volume, VolumeOperation } from "@mesolite/api";
+import type { Volume, VolumeOperation } from "@mesolite/api";
 import { useQuery } from "@tanstack/react-query";
 import { type ComponentProps, type ReactNode, useEffect, useId, useState } from "react";
 import { ago } from "../../shared/format.ts";
@@ -29,13 +29,7 @@ function ResizeDialog({ volume, close }: Props): ReactNode {
   const [size, setSize] = useState(volume.isUnlimited ? "" : String(volume.sizeMiB ?? ""));
   const resize = useAction(async () => {
     const sizeMiB = size === "" ? undefined : Number(size);
-    const plan = await marathon.write<Plan>("PUT", `/v2/volumes/${volume.id}/size`, {
-      query: { dryRun: true },
-      body: { sizeMiB },
-    });
-    const stopped = plan.body.apps.find(({ outage }) => outage);
-    if (stopped) throw new Error(texts.wouldNotStart(stopped.id));
-    await marathon.volumes.resize(volume.id, sizeMiB);
+    await marathon.volumes.resize(volume.id, sizeMiB, { accept: [] });
   }, close);
   const { resize: title } = texts.actions;
   return (
