@@ -185,7 +185,7 @@ test("an edit that would stop a database for good needs the user's consent", asy
   await page.goto(`${cluster.marathonUrl}/ui/#/apps/%2Fdb/configuration`);
   await page.getByLabel("JSON of the application").fill(JSON.stringify({ ...residentApp("/db"), cpus: 999 }));
   await page.getByRole("button", { name: "See the plan" }).click();
-  await page.getByText("/db: this stops 1 running instance").waitFor();
+  await page.getByText("/db: this would stop 1 running instance").waitFor();
   await page.getByText("1 old instance stops without waiting for a replacement").waitFor();
   await page.getByText("at most 1 running").waitFor();
   const deploy = page.getByRole("button", { name: "Deploy", exact: true });
@@ -194,4 +194,32 @@ test("an edit that would stop a database for good needs the user's consent", asy
   await deploy.click();
   await page.getByText("which cannot run the task").first().waitFor();
   await page.getByRole("heading", { name: "Why 1 instance is not running" }).waitFor();
+});
+
+test("an edit that would hide the data of a service shows Marathon's objection", async (context) => {
+  need(context, "chromium");
+  await using cluster = await startCluster();
+  await using browser = await openBrowser();
+  const { page } = browser;
+  const service = (name: string) => ({
+    ...residentApp("/shop/db"),
+    cmd: "echo row > data/table; sleep 1000",
+    labels: { MESOLITE_COMPOSE_SERVICE: "db" },
+    container: { type: "MESOS", volumes: [{ containerPath: "data", named: { name }, mode: "RW" }] },
+  });
+  await startApps(cluster.marathonUrl, [service("data")]);
+  await volumeIn(cluster, "/shop/data", "in-use");
+  await page.goto(`${cluster.marathonUrl}/ui/#/apps/%2Fshop%2Fdb/configuration`);
+  await page.getByLabel("JSON of the application").fill(JSON.stringify(service("other")));
+  await page.getByRole("button", { name: "See the plan" }).click();
+  const objection = page.getByText("/shop/db would no longer see the data at data, which is in the volume /shop/data");
+  await objection.waitFor();
+  expect(await checkAppearance(page, "objection", objection)).toEqual([]);
+  const deploy = page.getByRole("button", { name: "Deploy", exact: true });
+  expect(await deploy.isDisabled()).toBe(true);
+  await page.getByLabel("Accept the data loss").check();
+  const request = page.waitForRequest(/enforce=true&accept=dataLoss/);
+  await deploy.click();
+  await request;
+  await volumeIn(cluster, "/shop/data", "retained");
 });
