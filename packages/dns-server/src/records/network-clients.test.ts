@@ -48,6 +48,59 @@ function cluster(leaseFields = {}, responder = {}) {
   return { dns, network, add, backends, ask: (name, type) => dns.resolve(name, type, client) };
 }
 
+describe("the names of replicas", () => {
+  const replica = (number, fields = {}) => member(number, { names: [`shop-my-db-${number}`, `host${number}`], ...fields });
+
+  it("lead to one replica in any state, and only on its networks", () => {
+    const { dns, add, ask } = cluster();
+    const fields = { aliases: ["shop-my_db-1"], replicaAlias: "shop-my_db-1" };
+    add("/shop/my-db", {
+      ...fields,
+      endpoints: [replica(1), replica(2, { state: "unhealthy" }), replica(3, { networks: ["/shop/back"] })],
+    });
+    const names = ["shop-my_db-1", `host1.${domain}`, "shop-my-db-2", "host2.shop_default", "host3", `host3.${domain}`];
+    expect(names.flatMap((name) => ask(name))).toEqual([
+      "10.64.1.1",
+      "10.64.1.1",
+      "10.64.1.2",
+      "10.64.1.2",
+      "REFUSED",
+      "NXDOMAIN",
+    ]);
+    expect(dns.resolve(`host1.${domain}`)).toBe("NXDOMAIN");
+    add("/shop/my-db", { ...fields, endpoints: [replica(2)] });
+    expect([ask("shop-my_db-1"), ask("host1")]).toEqual(["REFUSED", "REFUSED"]);
+  });
+
+  it.each([
+    ["serving", "starting", "10.64.1.1"],
+    ["draining", "starting", "10.64.1.2"],
+    ["draining", "serving", "10.64.1.2"],
+  ])("choose between an instance that is %s and a successor that is %s", (old, next, address) => {
+    const { add, ask } = cluster();
+    add("/shop/db", { endpoints: [replica(1, { state: old }), replica(2, { state: next, names: ["host1"] })] });
+    expect(ask("host1")).toEqual([address]);
+  });
+
+  it("cannot be taken over by another group", () => {
+    const { add, ask } = cluster();
+    add("/shop/db", { endpoints: [replica(1)] });
+    add("/infra/x", {
+      on: "/infra/shared",
+      aliases: ["host1"],
+      endpoints: [replica(2, { names: ["host1"], networks: ["/infra/shared"] })],
+    });
+    expect(ask("host1")).toEqual(["10.64.1.1"]);
+  });
+});
+
+it("resolves SERVICE.NETWORK on that network only, and lets no other group redefine a public name with it", () => {
+  const { add, ask } = cluster();
+  const [db, api] = [add("/shop/db"), add("/infra/api", { on: "/infra/shared" })];
+  const names = ["db.shop_default", "db.default", "api.infra_shared", `api.shared.${domain}`, "api.shared", "db.infra_shared"];
+  expect(names.map((name) => ask(name))).toEqual([db, db, api, api, "REFUSED", "REFUSED"]);
+});
+
 describe("short names", () => {
   it.each(["db", "My_DB", "db.example.com", "zk"])("resolves %s with and without the search domain", (alias) => {
     const { add, ask } = cluster();
