@@ -128,6 +128,10 @@ const endpoint = object(
     instanceId: string("The ID of the instance."),
     taskIds: array(string(), "The IDs of a pod's Mesos tasks. Only for pods.").optional(),
     number: integer("The instance number. Only for `instanceNumbers`.").optional(),
+    names: array(
+      string(),
+      "The names of a Compose replica on its networks: `PROJECT-SERVICE-N`, and the host name that it keeps if that differs.",
+    ).optional(),
     state: enumOf(
       endpointStates,
       "Only a `serving` instance receives new traffic. `starting`: it is not running, or has not passed its health checks yet. `notReady`: it has not passed its readiness checks. `draining`: it is about to be stopped.",
@@ -168,6 +172,9 @@ const serviceFields = {
       aliases: array(string(), "The lowercase names of the service on this network, including the last segment of its ID."),
     }),
     "The named networks of the definition. On a cluster network, the service has a virtual IP for all ports.",
+  ).optional(),
+  replicaAlias: string(
+    "The alias that stands only for the endpoint with this name. A DNS server of 0.4.0 resolves it to all.",
   ).optional(),
   publishedPorts: array(
     string(),

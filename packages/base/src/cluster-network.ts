@@ -51,6 +51,8 @@ export const networkLabels = {
   aliases: "mesolite.aliases",
   /** The first search domain of the container. Marathon sets it in a task. */
   searchDomain: "mesolite.search_domain",
+  /** The host name that the engine has generated for a Compose service. The agent sets it in a status. */
+  generatedHostName: "mesolite.generated_host_name",
 } as const;
 
 interface Labelled {

@@ -304,8 +304,8 @@ export interface Limitation {
 
 /** The state in which a containerizer finds a checkpointed container after an agent restart. */
 export type RecoveredContainer =
-  | { readonly kind: "running"; readonly pid?: number; readonly network?: ContainerNetwork }
-  | { readonly kind: "exited"; readonly exit: Exit; readonly limitation?: Limitation }
+  | { readonly kind: "running"; readonly pid?: number; readonly network?: ContainerNetwork; readonly generatedHostName?: string }
+  | { readonly kind: "exited"; readonly exit: Exit; readonly limitation?: Limitation; readonly generatedHostName?: string }
   /** The launch was requested, but the command is known never to have started, and it never will. */
   | { readonly kind: "neverStarted" }
   | { readonly kind: "gone" };

@@ -28,6 +28,8 @@ export type LaunchOutcome =
       /** The host pid of the main process, or of its supervisor. */
       readonly pid?: number;
       readonly networkInfo?: ContainerNetwork;
+      /** The container's host name, if the task has not chosen one. */
+      readonly generatedHostName?: string;
       /** The `data` of TASK_RUNNING: Docker's inspect response, as a JSON array in UTF-8. */
       readonly data?: Uint8Array;
     }

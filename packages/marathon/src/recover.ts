@@ -4,6 +4,7 @@ import { decodeUtf8 } from "@mesolite/wire";
 import type { MarathonConfig } from "./config.ts";
 import type { AcmeAccount } from "./model/acme-records.ts";
 import { beginDeployment, type DeploymentPlan } from "./model/deployment.ts";
+import type { ReplicaRecord } from "./model/replica.ts";
 import type { StoredSecret } from "./model/stored-secret.ts";
 import type { App } from "./runspec/app/app.ts";
 import { withNewFields } from "./runspec/fields.ts";
@@ -106,6 +107,7 @@ export function recoverState(
     evacuations: activeEvacuations(all(storeKeys.evacuation("")), instances),
     moves: newMoveState(all(storeKeys.move(""))),
     hostPins: newHostPins(all(storeKeys.hostPin("/"))),
+    replicas: new Map(all<ReplicaRecord>(storeKeys.replicas("/")).map((record) => [record.appId, record])),
     queue: new Map(),
     coverage: new Map(),
     completions: new Map(all<Completion>(storeKeys.completion("/")).map((record) => [record.appId, record])),

@@ -8,6 +8,7 @@ import { drainMarks, wakeEvacuatedApps } from "./evacuation/drain-marks.ts";
 import { updateCoverage, keepOnePerAgent, retireOnUnmatchedAgents } from "./every-agent/update-coverage.ts";
 import { recordNotes } from "./history/deployment-history.ts";
 import { pinHosts } from "./instances/pin-hosts.ts";
+import { settleReplicas } from "./instances/replica-records.ts";
 import { updateScheduledApps } from "./jobs/scheduled-apps.ts";
 import { settleRuns } from "./jobs/settle-runs.ts";
 import { processOffers } from "./launch-queue/process-offers.ts";
@@ -70,6 +71,7 @@ function settleApps(turn: Turn): void {
         else if (!isRelocating) keepScale(turn, appId);
       }
       refreshQueue(turn, appId);
+      settleReplicas(turn, appId);
       recordIfSteady(turn, appId);
       markServiceChanged(turn.state.services, appId);
     }

@@ -51,6 +51,7 @@ export const storeKeys = {
   lastAutoscaling: (appId: string): string => `last-autoscaling${appId}`,
   move: (instanceId: string): string => `moves/${instanceId}`,
   hostPin: (appId: string): string => `host-pins${appId}`,
+  replicas: (appId: string): string => `replicas${appId}`,
   completion: (appId: string): string => `completions${appId}`,
   failure: (appId: string): string => `failures${appId}`,
   historyEntry: (id: number | ""): string => `history/${id}`,

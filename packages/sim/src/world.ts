@@ -13,6 +13,7 @@ import { InvariantWatch } from "./invariant-watch.ts";
 import { amounts } from "./invariants/amounts.ts";
 import { CompleteCopies } from "./invariants/complete-copies.ts";
 import { DrainedEndpoints } from "./invariants/drained-endpoints.ts";
+import { KeptHostNames } from "./invariants/kept-host-names.ts";
 import { KeptVolumes } from "./invariants/kept-volumes.ts";
 import { NamedData } from "./invariants/named-data.ts";
 import { NetworkMembers } from "./invariants/network-members.ts";
@@ -127,6 +128,7 @@ export class World {
   });
   readonly usage = new RecordedUsage(this.queue.nowMs);
   readonly images = new PlacedImages();
+  readonly #hostNames = new KeptHostNames();
   readonly members = new NetworkMembers();
   readonly namedData = new NamedData(
     (path) => this.data.isDeleted(path),
@@ -361,6 +363,7 @@ export class World {
       extraMs: (kind) => this.slowness.extraMs(kind),
       before: (event, { agent }) => {
         this.coverage.agent(agent, event);
+        this.#hostNames.before(event);
         this.images.before(event, () => agent?.state);
         evictions.before(event, () => agent?.state);
         if (event.kind === "messageReceived" && event.message.name === "mesos.internal.ShutdownMessage")

@@ -45,12 +45,13 @@ export function containerEffects(
     });
     if (outcome.kind === "failed")
       return feed({ kind: "containerLaunchFailed", containerId, message: outcome.message, reason: outcome.reason });
-    const { pid, networkInfo, data } = outcome;
+    const { pid, networkInfo, generatedHostName, data } = outcome;
     feed({
       kind: "containerStarted",
       containerId,
       ...(pid === undefined ? {} : { pid }),
       ...(networkInfo === undefined ? {} : { network: networkInfo }),
+      ...(generatedHostName === undefined ? {} : { generatedHostName }),
       ...(data === undefined ? {} : { data }),
     });
   }

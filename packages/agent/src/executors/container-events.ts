@@ -3,12 +3,13 @@ import type { ContainerLaunchFailed, ContainerStarted } from "../state/event.ts"
 import type { TaskRun } from "../state/task-run.ts";
 import { type TerminalStatus, terminalStatusOf, goneByReboot } from "../containers/exit-status.ts";
 import { requestLaunch } from "../gpus/request-launch.ts";
+import { hasUnreportedHostName, withGeneratedHostName } from "../tasks/generated-host-name.ts";
 import { preKillCommand, finishPreKillCommand, runPreKillCommand } from "../tasks/pre-kill-command.ts";
 import { armKillTimer } from "../tasks/kill-timer.ts";
 import { completionTimerId, endRun, killedDuringLaunch } from "../tasks/end-run.ts";
 import { waitsForExecutor } from "../state/executor-table.ts";
 import { startChecks } from "../checks/task-checks.ts";
-import { report, reportKilling, save } from "../updates/task-report.ts";
+import { report, reportKilling, reportStillRunning, save } from "../updates/task-report.ts";
 import { setTimer, type Turn } from "../state/turn.ts";
 
 /** Reports the address before the container starts, because other machines drop its packets until they know it. */
@@ -24,7 +25,7 @@ function reportStarting(turn: Turn, run: TaskRun): TaskRun {
 export function runStarted(turn: Turn, run: TaskRun, event: ContainerStarted): void {
   if (run.phase !== "launching") return;
   const { pid, network } = event;
-  let started = markStarted(turn, { ...run, pid, network }, event.data);
+  let started = markStarted(turn, withGeneratedHostName({ ...run, pid, network }, event.generatedHostName), event.data);
   if (started.kill) started = reportKilling(turn, started);
   save(turn, started);
   if (!started.kill) watch(turn, started, false);
@@ -73,6 +74,8 @@ export function adopt(turn: Turn, run: TaskRun, pid: number | undefined): void {
   const launched = known.phase === "launching";
   let running = launched ? markStarted(turn, known, undefined) : known;
   if (launched && running.kill) running = reportKilling(turn, running);
+  if (!running.kill && hasUnreportedHostName(running))
+    running = reportStillRunning(turn, running, { reason: "REASON_RECONCILIATION" });
   save(turn, running);
   if (!running.kill) return watch(turn, running, !launched);
   const before = running.kill.command === undefined ? undefined : preKillCommand(running);

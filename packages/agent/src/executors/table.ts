@@ -7,6 +7,7 @@ import { type KillIntent, taskIdOf, type TaskRun } from "../state/task-run.ts";
 import { log, type Turn } from "../state/turn.ts";
 import { saveExecutor } from "../store/executor-checkpoint.ts";
 import { requestKill } from "../tasks/end-run.ts";
+import { withGeneratedHostName } from "../tasks/generated-host-name.ts";
 import { shutdownGraceMs } from "../tasks/kill-policy.ts";
 import { containerSizeOf } from "../tasks/resize-executor.ts";
 import { adopt, endAsGone, relaunch, runAddressed, runExited, runLaunchFailed, runStarted } from "./container-events.ts";
@@ -112,13 +113,15 @@ function handleExit(turn: Turn, owner: Owner, exit: Exit, limitation: Limitation
 
 /** Handles the recovered state of a container after an agent restart. */
 export function onContainerFound(turn: Turn, containerId: string, state: RecoveredContainer): void {
-  const owner = turn.state.containers.get(containerId);
-  if (!owner || !isOpen(owner)) return;
+  const stored = turn.state.containers.get(containerId);
+  if (!stored || !isOpen(stored)) return;
+  const found = state.kind === "running" && state.network ? { ...stored, network: state.network } : stored;
+  const owner = "task" in found && "generatedHostName" in state ? withGeneratedHostName(found, state.generatedHostName) : found;
   if (state.kind === "exited") return handleExit(turn, owner, state.exit, state.limitation);
   withHandlers(owner, (handlers, known) => {
     switch (state.kind) {
       case "running":
-        return handlers.found(turn, state.network ? { ...known, network: state.network } : known, state.pid);
+        return handlers.found(turn, known, state.pid);
       case "neverStarted":
         return handlers.neverStarted(turn, known);
       case "gone":

@@ -44,6 +44,7 @@ export interface ContainerStarted {
   readonly pid?: number;
   /** Set if the container has its own network. Otherwise the agent's address is reported. */
   readonly network?: ContainerNetwork;
+  readonly generatedHostName?: string;
   /** For Docker, the engine's inspect response as a JSON array with one element. It becomes the `data` of TASK_RUNNING. */
   readonly data?: Uint8Array;
 }

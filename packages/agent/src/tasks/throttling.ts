@@ -1,7 +1,7 @@
 import { sandboxOf } from "../state/sandbox-path.ts";
-import { taskIdOf, type TaskRun } from "../state/task-run.ts";
+import { taskIdOf } from "../state/task-run.ts";
 import { log, type Turn } from "../state/turn.ts";
-import { report, save } from "../updates/task-report.ts";
+import { reportStillRunning, save } from "../updates/task-report.ts";
 
 /**
  * Reports a container that hit a limit but was not killed. The message is written to the container's sandbox and to the agent's
@@ -13,19 +13,8 @@ export function onContainerThrottled(turn: Turn, containerId: string, message: s
   if (owner?.phase !== "running" || owner.kill) return;
   const name = "task" in owner ? `Task ${taskIdOf(owner)}` : `Executor ${owner.executorId}`;
   log(turn, "warn", `${name} of framework ${owner.frameworkId} is ${message}`);
-  if ("task" in owner) save(turn, reportThrottled(turn, owner, message));
+  if ("task" in owner) save(turn, reportStillRunning(turn, owner, { reason: "REASON_CONTAINER_LIMITATION", message }));
   const sandboxDir = sandboxOf(owner, turn.state.config.workDir);
   const line = `${new Date(turn.nowMs).toISOString()} mesolite: ${message}`;
   turn.effects.push({ kind: "noteInSandbox", containerId, sandboxDir, line });
-}
-
-function reportThrottled(turn: Turn, run: TaskRun, message: string): TaskRun {
-  return report(turn, run, {
-    state: "TASK_RUNNING",
-    source: "SOURCE_AGENT",
-    reason: "REASON_CONTAINER_LIMITATION",
-    message,
-    healthy: run.task.statuses.at(-1)?.healthy,
-    checkStatus: run.check?.last,
-  });
 }

@@ -19,6 +19,13 @@ export function report(turn: Turn, run: TaskRun, fields: StatusFields): TaskRun 
   return must(runOfTask(turn.state, run.frameworkId, taskIdOf(run)), "the task whose status is being reported");
 }
 
+/** Sends TASK_RUNNING again, with the last results of the task's checks. */
+export function reportStillRunning(turn: Turn, run: TaskRun, fields: Pick<StatusFields, "reason" | "message">): TaskRun {
+  const last = run.task.statuses.at(-1);
+  const checks = { healthy: last?.healthy, checkStatus: run.check?.last ?? last?.check_status };
+  return report(turn, run, { state: "TASK_RUNNING", source: "SOURCE_AGENT", ...checks, ...fields });
+}
+
 /** Sends TASK_KILLING if the framework supports it, except for a task that exceeded its max_completion_time. */
 export function reportKilling(turn: Turn, run: TaskRun, message = run.kill?.reason): TaskRun {
   const framework = turn.state.frameworks.get(run.frameworkId);

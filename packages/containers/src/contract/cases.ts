@@ -238,10 +238,8 @@ export const containerizerContract: readonly ContractCase[] = [
       await first.containerizer.close();
       await pause(1000);
       const second = new Subject(await harness.make(), harness.stepTimeoutMs);
-      deepStrictEqual((await second.containerizer.recover([spec])).get(spec.containerId), {
-        kind: "exited",
-        exit: { kind: "exited", code: 5 },
-      });
+      const ended = (await second.containerizer.recover([spec])).get(spec.containerId);
+      deepStrictEqual(ended?.kind === "exited" && [ended.exit, ended.limitation], [{ kind: "exited", code: 5 }, undefined]);
       await second.end(spec);
       strictEqual(second.exits.length, 0);
     },
@@ -331,7 +329,8 @@ export const containerizerContract: readonly ContractCase[] = [
       const found = await second.containerizer.recover([one!, other!, group]);
       strictEqual(found.get(group.containerId)?.kind, "running");
       strictEqual(found.get(one!.containerId)?.kind, "running");
-      deepStrictEqual(found.get(other!.containerId), { kind: "exited", exit: { kind: "exited", code: 4 } });
+      const ended = found.get(other!.containerId);
+      deepStrictEqual(ended?.kind === "exited" && [ended.exit, ended.limitation], [{ kind: "exited", code: 4 }, undefined]);
       await second.containerizer.destroy(group.containerId);
       assertKilledBy(await second.exitOf(one!), 9);
       assertKilledBy(await second.exitOf(group), 9);

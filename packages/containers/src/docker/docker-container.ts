@@ -89,6 +89,14 @@ export function updateFromInspect(container: DockerContainer, response: InspectR
   if (response.State.Pid > 0) container.pid = response.State.Pid;
 }
 
+/** Docker derives a default host name from its own ID, and the agent one for Podman from the Mesos ID. */
+export function generatedHostNameIn(
+  { Id, Config: { Hostname } }: InspectResponse,
+  containerId: string,
+): { readonly generatedHostName: string } | undefined {
+  return Hostname && [Id.slice(0, 12), containerId.slice(-12)].includes(Hostname) ? { generatedHostName: Hostname } : undefined;
+}
+
 export function reportedNetwork(ipAddresses: readonly string[]): ContainerNetwork {
   return { ipAddresses, labels: ipAddresses.slice(0, 1).map((value) => ({ key: "Docker.NetworkSettings.IPAddress", value })) };
 }

@@ -18,7 +18,7 @@ import { applyPlan } from "./apply-plan.ts";
 import type { Attachments } from "./cluster-network/attachments.ts";
 import { chownForContainer, shareWithContainer } from "./container-access.ts";
 import { createBody, limitEngineLog, type DockerSettings } from "./create-body.ts";
-import { type DockerContainer, reportedNetwork, updateFromInspect } from "./docker-container.ts";
+import { type DockerContainer, generatedHostNameIn, reportedNetwork, updateFromInspect } from "./docker-container.ts";
 import type { DockerFiles } from "./docker-files.ts";
 import { inspect } from "./docker-recovery.ts";
 import { type Engine, EngineError, type InspectResponse } from "./engine.ts";
@@ -206,6 +206,7 @@ async function describeStarted(
       kind: "started",
       ...(response.State.Pid > 0 && { pid: response.State.Pid }),
       ...(ipAddresses.length > 0 && { networkInfo: reportedNetwork(ipAddresses) }),
+      ...generatedHostNameIn(response, container.containerId),
       data: new TextEncoder().encode(leasedMac === undefined ? data : data.replaceAll(leasedMac, "")),
     };
   } catch (error) {

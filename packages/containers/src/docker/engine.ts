@@ -274,6 +274,7 @@ export interface InspectResponse {
   };
   readonly Mounts?: readonly { readonly Name?: string; readonly Source: string; readonly Destination: string }[];
   readonly Config: {
+    readonly Hostname?: string;
     readonly StopSignal?: string;
     readonly Tty?: boolean;
     readonly Env?: readonly string[];

@@ -2,7 +2,7 @@
 import type { ContainerSpec, RecoveredContainer } from "@mesolite/base";
 import { errorMessage } from "@mesolite/base/error-message";
 import { sandboxUser } from "../sandbox/system-user.ts";
-import { type DockerContainer, updateFromInspect, newDockerContainer } from "./docker-container.ts";
+import { type DockerContainer, generatedHostNameIn, newDockerContainer, updateFromInspect } from "./docker-container.ts";
 import { memoryLimitationOf, signalContainer, exitOf } from "./docker-exit.ts";
 import type { DockerLaunchDependencies } from "./docker-launch.ts";
 import { classifyMissing, inspect, type KnownContainer, listMesosContainers, removeIfNotStarted } from "./docker-recovery.ts";
@@ -61,17 +61,23 @@ async function recoverOne(
   if (!inspected) return { kind: "gone" };
   await adoptOutput(spec, container, parts);
   containers.set(spec.containerId, container);
+  const name = generatedHostNameIn(inspected, spec.containerId);
   if (wasRunning || inspected.State.Running) {
     updateFromInspect(container, inspected);
     await parts.adopt(spec, container);
     parts.attachments.started(spec.containerId);
     const network = parts.attachments.networkOf(spec.containerId);
-    return { kind: "running", ...(inspected.State.Pid > 0 && { pid: inspected.State.Pid }), ...(network && { network }) };
+    return {
+      kind: "running",
+      ...(inspected.State.Pid > 0 && { pid: inspected.State.Pid }),
+      ...(network && { network }),
+      ...name,
+    };
   }
   container.phase = "ended";
   await parts.launching.logs.flush(spec.containerId);
   const limitation = memoryLimitationOf(inspected);
-  return { kind: "exited", exit: await exitOf(engine, inspected), ...(limitation && { limitation }) };
+  return { kind: "exited", exit: await exitOf(engine, inspected), ...(limitation && { limitation }), ...name };
 }
 
 /** Makes the log writer copy the output of a container that an earlier release or Apache Mesos started. */

@@ -4,7 +4,7 @@ import type { FollowedService } from "@mesolite/service/discovery";
 import type { LocalNetwork } from "../network/local-network.ts";
 import { isDnsName, relativeName } from "./dns-names.ts";
 import { groupDomainOf, isRunningMember, isServing, type NetworkServices } from "./network-services.ts";
-import { type Lookup, mergeRecords, noRecords, type RecordSet, type Zone } from "./record-set.ts";
+import { addressRecords, type Lookup, mergeRecords, noRecords, type RecordSet, type Zone } from "./record-set.ts";
 import { addressName, type ServiceZone, splitServiceName } from "./service-zone.ts";
 
 export interface NetworkClientsParts {
@@ -84,10 +84,45 @@ export class NetworkClients {
    */
   #ofShortName(name: string, lease: AddressLease, hadSearchDomain: boolean): Lookup | undefined {
     const exact = this.#servicesNamed(name, lease, !name.includes("."));
+    const isOwn = exact[0] !== undefined && groupDomainOf(exact[0].id) === lease.searchDomain;
+    const ownReplica = isOwn ? undefined : this.#ofReplica(name, lease, false);
+    if (ownReplica) return ownReplica;
     if (exact.length > 0) return this.#merge(preferAvailable(exact, lease), "", lease);
-    const [prefix, rest] = splitServiceName(name) ?? [];
-    if (prefix === undefined || rest === undefined) return undefined;
-    return this.#merge(this.#servicesNamed(rest, lease, hadSearchDomain && !rest.includes(".")), prefix, lease);
+    if (!name.includes(".")) return this.#ofReplica(name, lease, true);
+    const [prefix = "", rest] = splitServiceName(name) ?? [];
+    const services = rest === undefined ? [] : this.#servicesNamed(rest, lease, hadSearchDomain && !rest.includes("."));
+    return this.#merge(services, prefix, lease) ?? this.#onNetwork(name, lease, hadSearchDomain);
+  }
+
+  /** Looks up `NAME.NETWORK`. Compose calls the network `/shop/backend` either `backend` or `shop_backend`. */
+  #onNetwork(name: string, lease: AddressLease, hadSearchDomain: boolean): Lookup | undefined {
+    const [first, suffix] = [name.slice(0, name.indexOf(".")), name.slice(name.indexOf(".") + 1)];
+    const networks = lease.networks.filter((id) =>
+      [1, 2].some((count) => dashed(id.toLowerCase().split("/").slice(-count).join("_")) === dashed(suffix)),
+    );
+    if (networks.length === 0) return undefined;
+    // No public top-level domain has an underscore.
+    const allowsOtherGroups = !suffix.includes(".") && (hadSearchDomain || suffix.includes("_"));
+    const narrowed = { ...lease, networks };
+    const services = this.#servicesNamed(first, narrowed, allowsOtherGroups).filter((service) =>
+      service.networks?.some(({ id }) => networks.includes(id)),
+    );
+    return this.#merge(preferAvailable(services, lease), "", lease) ?? this.#ofReplica(first, narrowed, allowsOtherGroups);
+  }
+
+  /** A replica has its name in every state. While it is being replaced, the name leads to the instance that serves. */
+  #ofReplica(name: string, lease: AddressLease, allowsOtherGroups: boolean): Lookup | undefined {
+    const all = lease.networks.flatMap((networkId) => this.#parts.services.replicas.named(networkId, dashed(name)));
+    const own = all.filter(({ serviceId }) => groupDomainOf(serviceId) === lease.searchDomain);
+    const found = own.length > 0 || !allowsOtherGroups ? own : all;
+    if (new Set(found.map(({ serviceId }) => groupDomainOf(serviceId))).size > 1) return undefined;
+    const endpoints = found.map(({ endpoint }) => endpoint);
+    const best =
+      endpoints.find(({ id }) => id === lease.endpointId) ??
+      endpoints.findLast(isServing) ??
+      endpoints.findLast(isRunningMember) ??
+      endpoints[0];
+    return best?.ipAddress === undefined ? undefined : addressRecords([best.ipAddress]);
   }
 
   /** The client's group comes first, and then the group of the network. A name that several other groups claim goes to none. */
@@ -123,6 +158,11 @@ export class NetworkClients {
     // During an update, instances can still be on a network that the definition has left.
     return !hasEndpoint(endpoints, (endpoint) => endpoint.networks?.some((one) => lease.networks.includes(one)) ?? false);
   }
+}
+
+/** IDs have dashes where the names of Compose projects and services have underscores. */
+function dashed(name: string): string {
+  return name.replaceAll("_", "-");
 }
 
 /** Of several services with one alias, those without a usable instance would only refuse connections. */

@@ -1,5 +1,6 @@
 import { serviceDomain, type ServiceEndpoint } from "@mesolite/api";
 import type { FollowedService } from "@mesolite/service/discovery";
+import { ReplicaIndex } from "./replica-index.ts";
 
 /** A service that names a network, or still has an instance on one. */
 export interface NetworkService {
@@ -14,6 +15,7 @@ export interface NetworkService {
 
 /** Finds the services of the cluster network by alias and by the address of an instance. */
 export class NetworkServices {
+  readonly replicas = new ReplicaIndex();
   readonly #byId = new Map<string, NetworkService>();
   readonly #byAlias = new Map<string, Set<NetworkService>>();
   /** An unreachable instance can share its address with a newer one, which comes last. */
@@ -66,6 +68,7 @@ export class NetworkServices {
   }
 
   #setEndpoint(entry: NetworkService, id: string, endpoint: ServiceEndpoint | undefined): void {
+    this.replicas.set(entry.service.id, id, isMember(endpoint) ? endpoint : undefined);
     const [before, after] = [entry.members.get(id), isMember(endpoint) ? endpoint?.ipAddress : undefined];
     if (after === undefined && endpoint?.ipAddress !== undefined) entry.outsiders.add(id);
     else entry.outsiders.delete(id);
@@ -83,7 +86,11 @@ export class NetworkServices {
 }
 
 function aliasKeys(service: FollowedService | undefined): string[] {
-  return service?.networks?.flatMap(({ id, aliases }) => aliases.map((alias) => `${id} ${alias.toLowerCase()}`)) ?? [];
+  return (
+    service?.networks?.flatMap(({ id, aliases }) =>
+      aliases.filter((alias) => alias !== service.replicaAlias).map((alias) => `${id} ${alias.toLowerCase()}`),
+    ) ?? []
+  );
 }
 
 /** Whether the endpoint has an address on the cluster network. */

@@ -75,6 +75,8 @@ export function restoredStore(current: Contents, saved: Contents, nowMs: number)
     put(storeKeys.evacuation(record.agentId), record);
   // Host data is where the apps have last run, and not where they ran at the time of the backup.
   for (const key of keysWith(current, storeKeys.hostPin("/"))) result.set(key, current.get(key)!);
+  // The same applies to the host names under which the data is stored.
+  for (const key of keysWith(current, storeKeys.replicas("/"))) result.set(key, current.get(key)!);
   // Moves refer to instances as they were at the time of the backup.
   for (const key of keysWith(backup, storeKeys.move(""))) result.delete(key);
   // A backup has only the names of artifacts, so a restore cannot roll them back. If the store was lost, those names tell the

@@ -267,7 +267,12 @@ function replace(turn: Turn, app: App, canaries = app.instances, stable?: App): 
   // Some old instances may be canaries that a cancelled deployment left behind. Replace those before the instances of the stable
   // definition.
   const isStable = (instance: Instance): number => Number(stable !== undefined && isNew(stable, instance));
-  const order = orderOfKills(turn, app, old).sort((a, b) => isStable(a) - isStable(b));
+  // A replica shares its host name with its successor, so it stops first once that one works.
+  const successors = new Map(
+    fresh.flatMap((one) => (one.replica === undefined ? [] : [[one.replica, isFit(one) ? 2 : 1] as const])),
+  );
+  const succession = ({ replica = 0 }: Instance): number => successors.get(replica) ?? 0;
+  const order = orderOfKills(turn, app, old).sort((a, b) => isStable(a) - isStable(b) || succession(b) - succession(a));
   // An unreachable instance with persistent volumes is not replaced, because a new instance on another agent would not have its
   // data.
   const canKill = (instance: Instance): boolean => !isUnreachable(instance) || !instance.reservation;

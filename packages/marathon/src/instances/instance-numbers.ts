@@ -24,11 +24,12 @@ export function duplicatesIn(instances: readonly Instance[]): readonly Instance[
   const first = new Map<number, Instance>();
   const duplicates: Instance[] = [];
   for (const instance of instances) {
-    if (instance.number === undefined) continue;
-    const other = first.get(instance.number);
+    const number = instance.number ?? instance.replica;
+    if (number === undefined) continue;
+    const other = first.get(number);
     const isBetter = other === undefined || (hasLiveTask(instance) && (!hasLiveTask(other) || ageOf(instance) < ageOf(other)));
     if (other) duplicates.push(isBetter ? other : instance);
-    if (isBetter) first.set(instance.number, instance);
+    if (isBetter) first.set(number, instance);
   }
   return duplicates;
 }

@@ -4,10 +4,12 @@ import type { AgentInfo, ContainerRun, Instance, Task } from "../model/instance.
 import type { Reservation } from "../model/reservation.ts";
 import { containerTaskIdOf, executorIdOf, taskIdOf } from "../model/task-id.ts";
 import type { App } from "../runspec/app/app.ts";
+import { hasReplicas } from "../runspec/app/replica-names.ts";
 import { endpointsOf } from "../runspec/pod/pod.ts";
 import { vacantOwners } from "../state/sidecars.ts";
 import type { Turn } from "../turn.ts";
 import { pinLaunch, pinRun } from "./pin-hosts.ts";
+import { claimReplica } from "./replica-records.ts";
 import { putInstance } from "./update-instance.ts";
 
 type Provisioned = Instance & { readonly task: Task };
@@ -37,6 +39,7 @@ export function provision(
     agent: agentOfOffer(offer),
     task: newTask(instance.id, incarnation, app, hostPorts, turn.nowMs),
     reservation,
+    ...(hasReplicas(app) && { replica: claimReplica(turn, app, instance, offer.hostname) }),
     ...(app.sidecar && { ownerTaskId: vacantOwners(turn.state, app, offer.agent_id.value)[0]?.task?.id }),
   };
   putInstance(turn, next);

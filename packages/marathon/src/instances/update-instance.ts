@@ -40,7 +40,7 @@ export function putInstance(turn: Turn, next: Instance): void {
 }
 
 function hasChanged(before: Instance | undefined, next: Instance): boolean {
-  const keys = ["condition", "goal", "task", "reservation"] as const;
+  const keys = ["condition", "goal", "task", "reservation", "replica"] as const;
   return keys.some((key) => before?.[key] !== next[key]);
 }
 

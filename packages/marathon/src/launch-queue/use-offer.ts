@@ -2,6 +2,7 @@ import { gangLabel, jobPriorityLabel, must } from "@mesolite/base";
 import type { Offer, Offer_Operation, TaskInfo } from "@mesolite/wire";
 import { numbered } from "../instances/instance-numbers.ts";
 import { provision } from "../instances/provision.ts";
+import { hostNameOf } from "../instances/replica-records.ts";
 import { exchangeVolumes } from "../instances/volume-records.ts";
 import type { Match } from "../matching/match-offer.ts";
 import { OfferPool } from "../matching/offer-pool.ts";
@@ -14,6 +15,7 @@ import type { VolumePlacement } from "../matching/volume-placement.ts";
 import type { Instance } from "../model/instance.ts";
 import { withRegistryLogin } from "../permissions/registry-logins.ts";
 import type { App } from "../runspec/app/app.ts";
+import { hasReplicas, takesHostName } from "../runspec/app/replica-names.ts";
 import { isResident } from "../runspec/app/resident.ts";
 import { segmentsOf } from "../runspec/path-id.ts";
 import { podOf } from "../runspec/pod/pod.ts";
@@ -78,6 +80,8 @@ export const attemptsPerLaunch = 20;
 
 /** Listing this many scheduled instances takes about as long as one failed match attempt. */
 const instancesPerAttempt = 500;
+/** The same for the instances among which a launch chooses its replica number. */
+const replicasPerAttempt = 10;
 
 export function useOf(turn: Turn, round: MatchRound, offer: Offer): OfferUse {
   const known = round.uses.get(offer.id.value);
@@ -132,15 +136,21 @@ export function launch(
   } else if (pod) {
     const group = launchGroup(pod, instance.task, offer, fitted, config, must(state.frameworkId, "framework id"), enforceRole);
     groups.push(mapGroupTasks(group, (task) => withLabels(withRegistryLogin(state, app.id, task), marks)));
-  } else tasks.push(withLabels(taskOf(numbered(app, instance)), marks));
+  } else tasks.push(withLabels(withHostName(turn, taskOf(numbered(app, instance)), app, instance), marks));
   if (app.sidecar) tasks.push(joiningOwner(must(tasks.pop(), "the task of a sidecar"), app, instance));
   state.requests.growth.delete(instance.id);
   state.usedLaunchTokens++;
   state.counters["tasks.launched"]++;
   round.attempts += attemptsPerLaunch;
+  if (instance.replica !== undefined) round.attempts += state.instances.countOf(app.id) / replicasPerAttempt;
   // An instance with a reservation is already in the list of placed instances.
   if (!start.instance.reservation) placedOf(turn, round, app).push(instance);
   return instance;
+}
+
+function withHostName({ state }: Turn, task: TaskInfo, app: App, { replica }: Instance): TaskInfo {
+  if (replica === undefined || !task.container || !hasReplicas(app) || !takesHostName(app)) return task;
+  return { ...task, container: { ...task.container, hostname: hostNameOf(state, app.id, replica) } };
 }
 
 /**

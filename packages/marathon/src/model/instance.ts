@@ -25,6 +25,8 @@ export interface Instance {
   readonly condition: Condition;
   /** Set only for apps with `instanceNumbers`. */
   readonly number?: number;
+  /** For a Compose service, the number of the `Replica` that the instance runs as. Set at its first launch. */
+  readonly replica?: number | undefined;
   /** When the instance entered its current condition. */
   readonly sinceMs: number;
   /**

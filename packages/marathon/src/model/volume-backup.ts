@@ -1,4 +1,5 @@
 /** The snapshots of the backup repository. Their tags are a stored format, and the only record of what a snapshot contains. */
+import type { VolumeWriter } from "./replica.ts";
 
 /** A volume, as its backups know it. */
 export interface BackupSubject {
@@ -11,6 +12,7 @@ export interface BackupSubject {
   readonly uuid: string;
   readonly sizeMiB?: number | undefined;
   readonly usedMiB?: number | undefined;
+  readonly writers?: readonly VolumeWriter[] | undefined;
 }
 
 export interface SavedVolume extends BackupSubject {
@@ -49,22 +51,30 @@ export function tagValues(tags: readonly string[], key: string): readonly string
   return tags.flatMap((tag) => (tag.startsWith(`${key}=`) ? tag.slice(key.length + 1) : []));
 }
 
+/** An agent accepts no more. */
+const maxTags = 256;
+
 /** The `target` tags are for people who use `restic snapshots --tag`. */
 export function backupTags({ cluster, isScheduled, volumes }: Omit<SavedBackup, "id" | "timeMs">): string[] {
   const described = volumes.map(({ name, target, containerPath, number, uuid, sizeMiB, usedMiB }) =>
     [name, target, containerPath, number, uuid, sizeMiB, usedMiB].map((field) => escaped(String(field ?? ""))).join(":"),
   );
-  return [
+  const tags = [
     `cluster=${cluster}`,
     ...new Set(volumes.map(({ target }) => `target=${target}`)),
     ...described.map((text) => `volume=${text}`),
     ...(isScheduled ? ["scheduled"] : []),
   ];
+  const names = volumes.flatMap(({ name, writers = [] }) =>
+    writers.map(({ service, number, hostName }) => `writer=${name}:${service}:${number}:${hostName}`),
+  );
+  return [...tags, ...names.slice(0, Math.max(0, maxTags - tags.length))];
 }
 
 /** Returns undefined for a snapshot that is not a backup of volumes. */
 export function savedBackupOf({ id, timeMs, tags }: TaggedSnapshot): SavedBackup | undefined {
   const [cluster] = tagValues(tags, "cluster");
+  const writers = writersIn(tags);
   const volumes = tagValues(tags, "volume").flatMap((text) => {
     const [name = "", target = "", path, number, uuid, size, used] = text.split(":").map(unescaped);
     if (!/^\w[\w.-]*$/.test(name) || !target.startsWith("/") || !uuid) return [];
@@ -76,11 +86,23 @@ export function savedBackupOf({ id, timeMs, tags }: TaggedSnapshot): SavedBackup
       uuid,
       sizeMiB: amount(size),
       usedMiB: amount(used),
+      writers: writers.get(name),
     };
   });
   return cluster === undefined || volumes.length === 0
     ? undefined
     : { id, timeMs, cluster, isScheduled: tags.includes("scheduled"), volumes };
+}
+
+function writersIn(tags: readonly string[]): ReadonlyMap<string, readonly VolumeWriter[]> {
+  const byVolume = new Map<string, VolumeWriter[]>();
+  for (const text of tagValues(tags, "writer")) {
+    const [, name, service, number, hostName] = /^([^:]+):([a-z\d][a-z\d.-]*):([1-9]\d{0,8}):([a-z\d-]{1,63})$/.exec(text) ?? [];
+    if (!name || !service || !hostName) continue;
+    const writer = { service, number: Number(number), hostName };
+    if (!byVolume.get(name)?.push(writer)) byVolume.set(name, [writer]);
+  }
+  return byVolume;
 }
 
 function amount(text = ""): number | undefined {

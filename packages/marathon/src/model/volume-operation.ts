@@ -1,6 +1,7 @@
 import type { Amounts, VolumeOperation, VolumeOperationRequest } from "@mesolite/api";
 import type { Transfer, VolumeLocation } from "@mesolite/base";
 import type { AgentInfo } from "./instance.ts";
+import type { VolumeWriter } from "./replica.ts";
 import type { ReservedVolume } from "./reservation.ts";
 
 /** Volumes under one reservation. `instanceId` is the ID in the reservation's labels, also for a named volume. */
@@ -34,6 +35,8 @@ export interface VolumePart {
   readonly sizeMiB?: number | undefined;
   /** Where the data of the new volume comes from. A backup and an export have no new volume. */
   readonly source?: DataSource | undefined;
+  /** The replicas that wrote the data, if it comes from a backup or another volume. */
+  readonly writers?: readonly VolumeWriter[] | undefined;
 }
 
 export type DataSource =

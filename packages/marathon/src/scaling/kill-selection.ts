@@ -22,11 +22,14 @@ export function inKillOrder(
   isDying: (instance: Instance) => boolean,
 ): Instance[] {
   const direction = app.killSelection === "YOUNGEST_FIRST" ? -1 : 1;
-  const keyed = instances.map((instance) => ({
-    instance,
-    weight: isDying(instance) ? -1 : weightOf(instance),
-    age: instance.number === undefined ? direction * age(instance) : -instance.number, // The highest instance number comes first.
-  }));
+  const keyed = instances.map((instance) => {
+    const number = instance.number ?? (direction < 0 ? instance.replica : undefined);
+    return {
+      instance,
+      weight: isDying(instance) ? -1 : weightOf(instance),
+      age: number === undefined ? direction * age(instance) : -number, // The highest number comes first.
+    };
+  });
   keyed.sort((a, b) => a.weight - b.weight || a.age - b.age || (a.instance.id < b.instance.id ? -1 : 1));
   return keyed.map(({ instance }) => instance);
 }

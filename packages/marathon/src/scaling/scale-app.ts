@@ -62,7 +62,7 @@ export function dormantOf({ state, nowMs }: ReadContext, app: App): readonly Ins
   const retained = reusableVolumes(state, app).map((kept) => instanceOfRetained(app, kept, nowMs));
   const rank = ({ number }: Instance): number => number ?? Number.MAX_SAFE_INTEGER;
   return [...state.instances.ofApp(app.id).filter(isSuspended), ...retained].sort(
-    (a, b) => rank(a) - rank(b) || freshestFirst(a, b),
+    (a, b) => rank(a) - rank(b) || freshestFirst(a, b) || (a.replica ?? 0) - (b.replica ?? 0),
   );
 }
 

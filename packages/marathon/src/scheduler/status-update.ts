@@ -6,6 +6,7 @@ import { withMesosHealth } from "../health/mesos-health.ts";
 import { recordHistory, taskFacts } from "../history/record-history.ts";
 import { recordRestart } from "../history/restarts.ts";
 import { requestKill } from "../instances/kill-service.ts";
+import { keepGeneratedName } from "../instances/replica-records.ts";
 import { recordPreemption, recordTaskFailure } from "../instances/task-failure.ts";
 import { expungeInstance, putInstance } from "../instances/update-instance.ts";
 import { requestCleanup } from "../instances/volume-records.ts";
@@ -33,6 +34,7 @@ export function onStatusUpdate(turn: Turn, status: TaskStatus): void {
   countUpdate(turn, status);
   const taskId = status.task_id.value;
   const instanceId = instanceIdOfTask(taskId);
+  if (instanceId !== undefined) keepGeneratedName(turn, instanceId, status);
   const instance = instanceId === undefined ? undefined : turn.state.instances.get(instanceId);
   const own = instance && withOnly(instance, taskId);
   if (own) updateKnown(turn, instance, own, status);

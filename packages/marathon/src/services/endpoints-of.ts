@@ -1,8 +1,10 @@
 import type { ServiceEndpoint } from "@mesolite/api";
 import { endpointStateOf, launchedAppOf } from "../endpoints/endpoint-state.ts";
+import { hostNameOf } from "../instances/replica-records.ts";
 import { hasLiveTask, type Instance, isNew } from "../model/instance.ts";
 import { reachableHost } from "../model/reachable-host.ts";
 import type { App } from "../runspec/app/app.ts";
+import { replicaNameOf } from "../runspec/app/replica-names.ts";
 import { endpointPortsOf } from "../runspec/service/endpoint-ports.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import type { Weights } from "../state/service-state.ts";
@@ -15,7 +17,7 @@ export function endpointsOf(state: MarathonState, app: App): ServiceEndpoint[] {
 }
 
 export function endpointOf(state: MarathonState, app: App, weights: Weights, instance: Instance): ServiceEndpoint | undefined {
-  const { task, agent, number } = instance;
+  const { task, agent, number, replica } = instance;
   if (!task || !agent || !hasLiveTask(instance)) return undefined;
   const address = task.ipAddresses.find(({ protocol }) => protocol === "IPv4") ?? task.ipAddresses[0];
   return {
@@ -23,6 +25,7 @@ export function endpointOf(state: MarathonState, app: App, weights: Weights, ins
     instanceId: instance.id,
     ...(task.containers && { taskIds: task.containers.map((container) => container.task.id) }),
     ...(number !== undefined && { number }),
+    ...(replica !== undefined && { names: [...new Set([replicaNameOf(app.id, replica), hostNameOf(state, app.id, replica)])] }),
     state: endpointStateOf(state, app, instance),
     weight: isNew(app, instance) ? weights.current : weights.previous,
     agentId: agent.agentId,

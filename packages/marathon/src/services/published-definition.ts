@@ -9,6 +9,7 @@ import {
 import { restrictedPortsLabel } from "@mesolite/base";
 import { joinedNetworks } from "../permissions/joined-networks.ts";
 import type { App, Labels } from "../runspec/app/app.ts";
+import { firstReplicaAliasOf, hasReplicas } from "../runspec/app/replica-names.ts";
 import { servedDefinitionOf } from "../runspec/service/claims.ts";
 import { endpointPortsOf } from "../runspec/service/endpoint-ports.ts";
 import { serviceDefinitionOf } from "../runspec/service/service-definition.ts";
@@ -21,7 +22,9 @@ export function publishedDefinitionOf(state: MarathonState, app: App): ServiceDe
   if (!served.networks) return served;
   const { networks: _, ...rest } = served;
   const networks = joinedNetworks(state.config, app).map(({ id, aliases }) => ({ id, aliases }));
-  return networks.length > 0 ? { ...rest, networks } : rest;
+  // With one replica, the alias keeps leading to the virtual IP, which clients may cache across restarts.
+  const replicaAlias = hasReplicas(app) && (app.instances > 1 || app.onEveryAgent) ? firstReplicaAliasOf(app) : undefined;
+  return networks.length > 0 ? { ...rest, networks, ...(replicaAlias && { replicaAlias }) } : rest;
 }
 
 /** Returns the label that makes the agent close a new task's restricted ports. The rules are those of the app's current version. */

@@ -3,6 +3,7 @@ import type { Random } from "@mesolite/base";
 import type { Offer } from "@mesolite/wire";
 import type { MarathonConfig } from "../config.ts";
 import type { Instance } from "../model/instance.ts";
+import type { ReplicaRecord } from "../model/replica.ts";
 import type { Reencryption, StoredSecret } from "../model/stored-secret.ts";
 import type { App } from "../runspec/app/app.ts";
 import type { Root, RootChange } from "../runspec/root.ts";
@@ -74,6 +75,8 @@ export interface MarathonState {
   readonly evacuations: Evacuations;
   readonly moves: MoveState;
   readonly hostPins: HostPins;
+  /** Keyed by app ID. */
+  readonly replicas: Map<string, ReplicaRecord>;
   /** The launch queue, with one entry for each app that has had something to launch. */
   readonly queue: Map<string, QueueEntry>;
   /** One entry for each app with `onEveryAgent`. */

@@ -35,6 +35,8 @@ export interface RetainedVolumes extends InstanceVolumes {
   readonly reason: RetentionReason;
   /** The instance number, if the app had `instanceNumbers`. */
   readonly number?: number | undefined;
+  /** The replica number, if the app was a Compose service. */
+  readonly replica?: number | undefined;
   /**
    * The incarnation number to continue from. It is never lower than the number of the instance's last task, so that the next task
    * gets a new ID.
@@ -209,8 +211,10 @@ export function volumesOfInstance(instance: Instance, nowMs: number): InstanceVo
 /** The record that retains the volumes of an instance. Returns undefined for an instance without a reservation. */
 export function retainedOf(instance: Instance, reason: RetentionReason, nowMs: number): RetainedVolumes | undefined {
   const owned = volumesOfInstance(instance, nowMs);
-  const { number, task, goal, stoppedAtMs = instance.sinceMs } = instance;
+  const { number, replica, task, goal, stoppedAtMs = instance.sinceMs } = instance;
   const lastUseMs = goal === "Running" ? nowMs : stoppedAtMs;
   const incarnation = task?.incarnation ?? 0;
-  return owned && { ...owned, volumes: confirmedVolumes(owned.volumes), reason, number, incarnation, stoppedAtMs: lastUseMs };
+  return (
+    owned && { ...owned, volumes: confirmedVolumes(owned.volumes), reason, number, replica, incarnation, stoppedAtMs: lastUseMs }
+  );
 }

@@ -102,13 +102,17 @@ function entryFor(
   for (const entry of entries) if (!latest.has(entry.volume.uuid)) latest.set(entry.volume.uuid, entry);
   const peers = state.instances
     .ofApp(subject.target)
-    .toSorted((a, b) => (a.id < b.id ? -1 : 1))
+    .toSorted((a, b) => (a.replica ?? 0) - (b.replica ?? 0) || (a.id < b.id ? -1 : 1))
     .flatMap(currentVolumesOf)
     .filter(({ containerPath }) => containerPath === subject.containerPath);
   const taken = new Set(peers.flatMap(({ uuid, number }) => [uuid, number ?? uuid]));
   const free = [...latest.values()].filter(({ volume }) => !taken.has(volume.uuid) && !taken.has(volume.number ?? ""));
-  const rank = peers.filter(({ uuid }) => !latest.has(uuid)).findIndex(({ uuid }) => uuid === subject.uuid);
-  return free[Math.max(0, rank)] ?? (isExplicit ? entries[0] : undefined);
+  const unsaved = peers.filter(({ uuid }) => !latest.has(uuid));
+  const rank = unsaved.findIndex(({ uuid }) => uuid === subject.uuid);
+  // The newest backups are in the order of their replicas, as the instances are.
+  const replicaOf = ({ volume }: CatalogEntry): number => volume.writers?.[0]?.number ?? 0;
+  const shared = free.slice(0, Math.max(1, unsaved.length)).sort((a, b) => replicaOf(a) - replicaOf(b));
+  return shared[Math.max(0, rank)] ?? (isExplicit ? entries[0] : undefined);
 }
 
 function noBackupText(

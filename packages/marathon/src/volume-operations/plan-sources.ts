@@ -19,6 +19,7 @@ import { chooseBackups } from "../volume-backups/choose-backup.ts";
 import { limitMiB } from "../volumes/volume-sizes.ts";
 import { type Selection, selectVolumes } from "./select-volumes.ts";
 import { declarationsOf, instanceOf, isAgentDown, isDropped, liveUsersOf, locationOf, subjectOf } from "./volume-sets.ts";
+import { writersOf } from "./volume-writers.ts";
 
 export interface SourceContext {
   readonly state: MarathonState;
@@ -36,7 +37,7 @@ interface Member {
   readonly isSelected: boolean;
 }
 
-interface Data {
+interface Data extends Pick<VolumePart, "writers"> {
   readonly source: DataSource;
   readonly sizeMiB?: number | undefined;
   readonly usedMiB?: number | undefined;
@@ -99,7 +100,7 @@ export function planSources(
       if (copy?.ok === false) return copy;
       if (from?.uuid !== undefined && from.uuid === part.uuid && !isMarkedOutdated(state, original.set.current?.volumes))
         return conflict("A volume cannot be restored from itself");
-      if (copy) data.set(part, copy.value);
+      if (copy) data.set(part, { ...copy.value, writers: writersOf(state, original.set) });
     }
     if (data.size === 0) return conflict(`${request.target} has several volumes. Name the one to fill by its ID`);
   }
@@ -130,8 +131,8 @@ export function planSources(
         return err({ ...chosen.error, message: `${chosen.error.message}. ${remedy}` });
       }
       if (!chosen.ok) return chosen;
-      for (const [i, { snapshotId, name, timeMs, sizeMiB, usedMiB }] of chosen.value.entries()) {
-        data.set(wanted[i]!.part, { source: { kind: "restore", snapshotId, name }, sizeMiB, usedMiB });
+      for (const [i, { snapshotId, name, timeMs, sizeMiB, usedMiB, writers }] of chosen.value.entries()) {
+        data.set(wanted[i]!.part, { source: { kind: "restore", snapshotId, name }, sizeMiB, usedMiB, writers });
         backup ??= { id: snapshotId, time: timestampOf(timeMs) };
       }
     }
@@ -151,7 +152,7 @@ export function planSources(
       const remedy = `Enlarge it first with \`mesolite volumes resize ${set.owner} SIZE\``;
       return conflict(`The data needs ${usedMiB} MiB, but ${volumeText(member)} has ${sizeMiB} MiB. ${remedy}`);
     }
-    planned.set(part, { ...part, sizeMiB, source: found.value.source });
+    planned.set(part, { ...part, sizeMiB, source: found.value.source, writers: found.value.writers });
   }
   const sets = selections.map(({ set }) => ({ ...set, parts: set.parts.flatMap((part) => planned.get(part) ?? []) }));
   return ok({ sets: sets.filter(({ parts }) => parts.length > 0), backup });

@@ -18,6 +18,7 @@ import { homeOf } from "./check-destination.ts";
 import { resumeUsers } from "./end-operation.ts";
 import { enterStep } from "./put-operation.ts";
 import { instanceOf, isDropped, keyOf, liveUsersOf } from "./volume-sets.ts";
+import { replicaOf, restoreHostNames } from "./volume-writers.ts";
 
 /** Makes the new volumes the current ones, and retains the old ones. All of this is stored in one commit. */
 export function switchVolumes(turn: Turn, record: VolumeOperationRecord): void {
@@ -26,11 +27,19 @@ export function switchVolumes(turn: Turn, record: VolumeOperationRecord): void {
   const from = homeOf(record)?.host;
   // These tasks are on a lost agent, and are killed if it returns.
   for (const instance of liveUsersOf(state, sets)) if (!instance.reservation) decommission(turn, instance);
+  restoreHostNames(turn, sets);
   for (const set of sets) {
     const { current } = set;
     const next = { ...must(set.next, "new volumes"), sinceMs: nowMs };
     if (set.isNamed) putNamed(turn, { ...next, volumes: [must(next.volumes[0], "named volume")] });
-    else replaceInstance(turn, set, { ...next, reason: "restored", incarnation: 0, stoppedAtMs: nowMs });
+    else
+      replaceInstance(turn, set, {
+        ...next,
+        replica: replicaOf(state, set),
+        reason: "restored",
+        incarnation: 0,
+        stoppedAtMs: nowMs,
+      });
     if (!current) continue;
     retain(turn, {
       ...current,

@@ -10,6 +10,7 @@ import { isResident, localVolumesOf } from "../runspec/app/resident.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { volumesOfInstance } from "../state/volume-state.ts";
 import { connectedVolumes, liveUsersOfVolume, usersOfVolume, type VolumeUser } from "../state/volume-users.ts";
+import { writersOf } from "./volume-writers.ts";
 
 function setOf(state: MarathonState, copy: VolumeCopy, isNamed: boolean): VolumeSet | undefined {
   const { instanceId, appId, frameworkId, role, sinceMs } = copy;
@@ -129,6 +130,7 @@ export function subjectOf(state: MarathonState, set: VolumeSet, part: VolumePart
     target: set.owner,
     containerPath: set.isNamed || set.current?.volumes[0]?.name !== undefined ? undefined : part.containerPath,
     number: (instanceOf(state, set) ?? state.volumes.retained.get(keyOf(set)))?.number,
+    writers: writersOf(state, set),
     uuid: originOf(set, part) ?? "",
     sizeMiB: part.sizeMiB,
     usedMiB: state.volumes.reports.get(part.uuid ?? "")?.usedMiB,

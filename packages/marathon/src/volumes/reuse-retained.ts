@@ -62,6 +62,7 @@ export function instanceOfRetained(app: App, kept: RetainedVolumes, nowMs: numbe
     goal: "Stopped",
     condition: "Killed",
     number: app.instanceNumbers ? kept.number : undefined,
+    replica: kept.replica,
     sinceMs: nowMs,
     stoppedAtMs,
     createdAtMs: nowMs,

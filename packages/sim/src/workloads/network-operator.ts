@@ -1,4 +1,4 @@
-import type { MachineNetwork, Random } from "@mesolite/base";
+import { labelsWith, type MachineNetwork, type Random } from "@mesolite/base";
 import type { Acls } from "@mesolite/http-api";
 import type { MarathonState } from "@mesolite/marathon";
 import { simulatedRange } from "../containers/address-leases.ts";
@@ -64,6 +64,7 @@ function appOf(name: string): object {
     ...resources,
     cmd: "run",
     instances: 2,
+    labels: name === "web" ? {} : labelsWith({ composeService: name }),
     maxLaunchDelaySeconds: 60,
     container: { type: "DOCKER", docker: { image: "app" }, portMappings: [{ containerPort: 80 }], volumes },
     healthChecks: name === "web" ? [{ protocol: "TCP", intervalSeconds: 10, timeoutSeconds: 5 }] : [],
