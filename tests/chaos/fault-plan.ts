@@ -33,7 +33,7 @@ export function* faultPlan(seed: number, sessionMs: number): Generator<PlannedFa
 }
 
 /** mulberry32: 32 bits of state are enough to choose faults. */
-function generator(seed: number): () => number {
+export function generator(seed: number): () => number {
   let state = seed >>> 0;
   return () => {
     state = (state + 0x6d2b79f5) >>> 0;

@@ -49,12 +49,17 @@ async function injectFault({ cluster, history }: InjectorParts, planned: Planned
   const sinceMs = Date.now();
   for (const one of affected)
     history.push({ kind: "fault", role: one.role, fault, host: one.address, led: leaders.includes(one), atMs: sinceMs });
-  begin(member, fault);
-  await sleep(planned.durationMs);
-  finish(member, fault);
+  await applyFault(member, planned);
   await Promise.all(affected.map((one) => waitForRecovery(history, one)));
   await Promise.all(leaders.map((one) => waitForFailover(history, one, sinceMs)));
   for (const one of affected) history.push({ kind: "healed", role: one.role, host: one.address, atMs: Date.now() });
+}
+
+/** Resolves when the fault has ended. The daemon may still be recovering. */
+export async function applyFault(member: Member, { fault, durationMs }: PlannedFault): Promise<void> {
+  begin(member, fault);
+  await sleep(durationMs);
+  finish(member, fault);
 }
 
 function begin(member: Member, fault: PlannedFault["fault"]): void {

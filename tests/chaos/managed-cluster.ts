@@ -23,7 +23,7 @@ export async function addManagedCluster(directory: string, run: string): Promise
   const { a, b, c, load } = machines.byName;
   const masters = [a, b, c];
   const kills = new Map<string, number>();
-  const members = masters.flatMap((machine) => roles.map((role) => member(machine, role, kills)));
+  const members = masters.flatMap((machine) => roles.map((role) => managedMember(machine, role, kills)));
   return {
     members,
     loadHost: load.host,
@@ -56,7 +56,7 @@ function accessOf({ dirOnHost }: TestMachine, password: string): LoadAccess {
 }
 
 /** @param kills the number of injected kills for each `MACHINE ROLE` */
-function member(machine: TestMachine, role: Role, kills: Map<string, number>): Member {
+export function managedMember(machine: TestMachine, role: Role, kills = new Map<string, number>()): Member {
   const key = `${machine.name} ${role}`;
   return {
     role,

@@ -1,0 +1,178 @@
+// The life of one project: runs the deployers' commands, records them, and compares the containers with the model.
+import { eventually } from "../support/eventually.ts";
+import { editCommands, type Files, filesOf, movingTag } from "./checkout.ts";
+import { boxImage, type Cluster, curlCommand, type Deployer, team, waitMs } from "./cluster.ts";
+import { type Container, containersOf, mountsOf, readReplica, runIn, writeScript } from "./containers.ts";
+import {
+  type Ledger,
+  type Outcome,
+  outcomeOf,
+  type Problem,
+  problemsOf,
+  type Project,
+  recordWrite,
+  type Replica,
+  type Service,
+  stoppedReplicas,
+} from "./model.ts";
+
+export class Finding extends Error {
+  readonly rule: Problem["rule"] | undefined;
+
+  constructor(problems: readonly Problem[]) {
+    super(problems.map(({ rule, text }) => `${rule}: ${text}`).join("\n"));
+    this.rule = problems[0]?.rule;
+  }
+}
+
+export function expectNone(problems: readonly Problem[]): void {
+  if (problems.length > 0) throw new Finding(problems);
+}
+
+export interface Result {
+  readonly outcome: Outcome;
+  readonly output: string;
+}
+
+export class Trial {
+  readonly cluster: Cluster;
+  /** The name of the directory of both checkouts. */
+  readonly directory: string;
+  /** What must be running. */
+  project: Project;
+  ledger: Ledger = {};
+  /** The containers at the last check. */
+  replicas: readonly (Container & Replica)[] = [];
+  /** The successful releases, by their number. */
+  readonly releases = new Map<number, Project>();
+  /** The last value of each secret, which a rollback keeps. */
+  readonly secrets = new Map<string, Project["secret"]>();
+  /** The version that the moving tag has in the registry. */
+  newestImage = "";
+  deployer: Deployer = "ann";
+  readonly commands: string[] = [];
+  readonly results: Result[] = [];
+  readonly #checkouts: Record<Deployer, Files> = { ann: {}, bob: {} };
+  readonly #log: (text: string) => void;
+  #lastEntered = "";
+  #writes = 0;
+
+  constructor(cluster: Cluster, project: Project, log: (text: string) => void) {
+    this.cluster = cluster;
+    this.project = project;
+    this.directory = project.name;
+    this.#log = log;
+  }
+
+  get group(): string {
+    return `/${team}/${this.project.name}`;
+  }
+
+  appOf({ name }: Service): string {
+    return `${this.group}/${name}`;
+  }
+
+  record(line: string): void {
+    this.commands.push(line);
+    this.#log(`$ ${line}`);
+  }
+
+  /** Runs a command in the current deployer's checkout. Any outcome that is not allowed is a finding. */
+  async run(command: string, allowed: readonly Outcome[] = ["succeeded"]): Promise<Result> {
+    const { status, output } = await this.cluster.laptop.attempt(this.#inCheckout(command), 2 * waitMs);
+    const result = { outcome: outcomeOf(status, output), output };
+    this.results.push(result);
+    this.#log(output.trimEnd());
+    if (allowed.includes(result.outcome)) return result;
+    throw new Finding([{ rule: "outcome", text: `"${command}": ${result.outcome}, expected: ${allowed.join(" or ")}` }]);
+  }
+
+  /** Updates the current deployer's checkout. */
+  async checkOut(project: Project, change = (files: Files): Files => files): Promise<void> {
+    const files = change(filesOf(project, this.directory, this.deployer));
+    const commands = editCommands(this.#checkouts[this.deployer], files);
+    this.#checkouts[this.deployer] = files;
+    if (commands.length > 0) await this.cluster.laptop.run(this.#inCheckout(commands.join("\n")));
+  }
+
+  async publishImage(version: string): Promise<void> {
+    const tag = movingTag(this.directory);
+    const volume = this.project.services.flatMap(({ mounts }) => mounts).find(({ id }) => id === "image");
+    const changes = `-c 'ENV VERSION=${version}'${volume ? " -c 'VOLUME /mnt/image'" : ""}`;
+    const command = `docker commit ${changes} $(docker create ${boxImage}) ${tag}; docker push ${tag}; docker rmi ${tag}`;
+    await this.cluster.laptop.run(this.#inCheckout(command));
+    this.newestImage = version;
+  }
+
+  /** Checks that one of the projects runs now, with all its data, and makes it the expected one. */
+  async expectRunning(first = this.project, ...alternatives: readonly Project[]): Promise<void> {
+    const problems: Problem[] = [];
+    for (const project of [first, ...alternatives]) {
+      this.project = project;
+      const read = async (): Promise<(Container & Replica)[]> =>
+        Promise.all((await this.#containers()).map((container) => readReplica(container, project)));
+      this.replicas = await eventually("the containers can be read", read, waitMs);
+      const found = problemsOf(project, this.ledger, this.replicas);
+      if (found.length === 0) return void this.secrets.set(project.secret.name, project.secret);
+      problems.push(...found);
+    }
+    throw new Finding(problems);
+  }
+
+  async expectUnchanged(): Promise<void> {
+    const before = this.replicas;
+    await this.settle();
+    await this.expectRunning();
+    expectNone(stoppedReplicas(before, this.replicas));
+  }
+
+  /** Waits until no deployment is in progress, and Marathon has the wanted number of tasks, which are the running containers. */
+  async settle(): Promise<void> {
+    type App = { id: string; instances: number; lifecycle?: string; tasks?: { id: string; state: string }[] };
+    const get = <T>(path: string): Promise<T> => this.cluster.laptop.json<T>(curlCommand(this.cluster, path));
+    const isSettled = async (): Promise<boolean> => {
+      if ((await get<unknown[]>("/v2/deployments")).length > 0) return false;
+      const { apps } = await get<{ apps: App[] }>("/v2/apps?embed=apps.tasks");
+      const running = (await this.#containers()).map(({ task }) => task);
+      const services = apps.filter(({ id, lifecycle }) => id.startsWith(`${this.group}/`) && lifecycle !== "once");
+      const known = services
+        .flatMap(({ tasks = [] }) => tasks)
+        .filter(({ id, state }) => state === "TASK_RUNNING" && running.includes(id));
+      return known.length === running.length && known.length === services.reduce((sum, { instances }) => sum + instances, 0);
+    };
+    await eventually("the project's deployments finish, and its services run", isSettled, waitMs);
+  }
+
+  /** Has each replica of the last check write to each of its mounts. */
+  async write(): Promise<void> {
+    for (const replica of this.replicas) {
+      const mounts = mountsOf(this.project, replica);
+      if (mounts.length === 0) continue;
+      const write = `${this.directory}-${++this.#writes}`;
+      const script = writeScript(mounts, write);
+      this.record(`mesolite exec ${this.group}/${replica.service} -- sh -c '${script}'`);
+      await runIn(replica, script);
+      for (const mount of mounts) recordWrite(this.ledger, mount, replica, write);
+    }
+  }
+
+  /** Removes the project, in whatever state it is. */
+  async discard(): Promise<void> {
+    const { laptop, canRemoveVolumes } = this.cluster;
+    for (const name of new Set([this.directory, this.project.name]))
+      await laptop.attempt(`mesolite remove -r /${team}/${name} --force --yes${canRemoveVolumes ? " --volumes" : ""}`);
+  }
+
+  #containers(): Promise<Container[]> {
+    return containersOf(this.cluster.servers, this.group);
+  }
+
+  #inCheckout(command: string): string {
+    const path = `~/${this.deployer}/${this.directory}`;
+    const enter = `mkdir -p ${path}; cd ${path}; export MESOLITE_CONTEXT=${this.deployer}`;
+    if (enter !== this.#lastEntered) this.record(enter);
+    this.#lastEntered = enter;
+    this.record(command);
+    return `${enter}\n${command}`;
+  }
+}
