@@ -83,8 +83,8 @@ export function volumesOf({ volumes, instances }: MarathonState, { kind, appId, 
 export function holdsData(state: MarathonState, mount: DataMount): boolean {
   if (mount.kind === "host" || mount.kind === "external") return true;
   return volumesOf(state, mount).some(({ uuid }) => {
-    const { files, content } = state.volumes.reports.get(uuid) ?? {};
-    return files ? files.state === "written" || files.path !== undefined : content !== "unused";
+    const { files } = state.volumes.reports.get(uuid) ?? {};
+    return !files || files.state === "written" || files.path !== undefined;
   });
 }
 
