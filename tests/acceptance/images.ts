@@ -16,6 +16,7 @@ fi
 if [ ! -e "$PGDATA/PG_VERSION" ]; then
   initdb --username=postgres --auth=trust --data-checksums
   echo "host all all all trust" >> "$PGDATA/pg_hba.conf"
+  sync "$PGDATA/pg_hba.conf"
 fi
 exec postgres -c listen_addresses='*' -c unix_socket_directories=/tmp -c wal_level=minimal -c max_wal_senders=0
 `;
@@ -53,6 +54,7 @@ export function importImages(socket: string): void {
       "/usr/bin/locale",
       "/usr/bin/id",
       "/usr/bin/chown",
+      "/usr/bin/sync",
       "/usr/bin/setpriv",
       ...["postgres", "initdb", "psql", "pg_isready", "pgbench", "pg_amcheck"].map((name) => `${postgres}/bin/${name}`),
     ],
