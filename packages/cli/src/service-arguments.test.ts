@@ -1,0 +1,93 @@
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { serve } from "../test/serve.ts";
+import type { Task } from "./cluster/task.ts";
+import { programWith } from "./commands.ts";
+import { targetOf } from "./logs/find-tasks.ts";
+import { tasksForName } from "./logs/tasks-for-name.ts";
+import { serviceId } from "./service-arguments.ts";
+
+const compose = "services: { db: { image: 'a:${UNSET_TAG:?}' }, My_Tool: { image: a, profiles: [x] }, shop: { image: a } }";
+const whoami = "/v2/cluster/whoami";
+const memberOf = (...groups: string[]): object => ({ [whoami]: { role: "deployer", groups } });
+
+/** Enters a subdirectory of the project `shop`. @param responses bodies or statuses by path @returns Marathon's URL */
+function setUp(responses: object, text = compose): Promise<string> {
+  const [before, root] = [process.cwd(), mkdtempSync(join(tmpdir(), "services-"))];
+  mkdirSync(join(root, "shop/src"), { recursive: true });
+  if (text) writeFileSync(join(root, "shop/compose.yaml"), text);
+  process.chdir(join(root, "shop/src"));
+  const write = vi.spyOn(process.stderr, "write").mockReturnValue(true);
+  onTestFinished(() => {
+    write.mockRestore();
+    process.chdir(before);
+    rmSync(root, { recursive: true });
+  });
+  return serve(({ url = "" }, response) => {
+    const found = (responses as Record<string, unknown>)[url.split("?")[0]!] ?? 404;
+    if (typeof found === "number") response.writeHead(found).end("{}");
+    else response.end(JSON.stringify(found));
+  });
+}
+
+test.each<[string, object, string]>([
+  ["db", {}, "/shop/db"],
+  ["My_Tool", {}, "/shop/my-tool"],
+  ["db", { ...memberOf("/data"), "/v2/apps/db": 403 }, "/data/shop/db"],
+  ["db", memberOf("/a", "/b"), expect.stringContaining("Specify /a/shop/db or /b/shop/db")],
+  [
+    "db",
+    { [whoami]: { role: "viewer" }, "/v2/apps": { apps: [{ id: "/a/shop/db" }] } },
+    expect.stringContaining("Specify /a/shop/db"),
+  ],
+  ["db", { [whoami]: 502 }, expect.stringContaining("returned 502")],
+  ["db", { "/v2/apps/db": { app: { id: "/db" } } }, "db"],
+  ["db", { "/v2/groups/db": { id: "/db" } }, expect.stringContaining("Specify /shop/db or /db")],
+  ["shop", { "/v2/groups/shop": { id: "/shop" } }, "shop"],
+  ["/db", { [whoami]: 502 }, "/db"],
+  ["other", { [whoami]: 502 }, "other"],
+])("%s with %j is %s", async (name, responses, expected) => {
+  expect(await serviceId(name, await setUp(responses), "group").catch(({ message }: Error) => message)).toEqual(expected);
+});
+
+test.each([
+  ["", "db"],
+  [`${compose}\nx-mesolite: { id: /live }`, "/live/db"],
+  [`${compose}\nname: \${UNSET_NAME:?}`, expect.stringContaining("cannot be read")],
+  ["services: { db: [", expect.stringContaining("cannot be read")],
+  ["services: { web: [", "db"],
+])("with the file %j, db is %s", async (text, expected) => {
+  expect(await serviceId("db", await setUp({ [whoami]: 502 }, text)).catch(({ message }: Error) => message)).toEqual(expected);
+});
+
+test.each<[string, string[], unknown]>([
+  ["exec", ["db", "env"], "/shop/db"],
+  ["restart", ["shop"], "/shop/shop"],
+  ["remove", ["-r", "shop"], "shop"],
+  ["rebalance", ["db", "/x"], ["/shop/db", "/x"]],
+  ["volumes backup", ["db"], "/shop/db"],
+  ["job run", ["db"], "shop.db"],
+])("%s %j acts on %j", async (path, args, expected) => {
+  const url = await setUp({ "/v2/groups/shop": { id: "/shop" } });
+  const words = path.split(" ");
+  const program = await programWith(words[0]!);
+  let received: unknown;
+  const command = words.reduce((parent, word) => parent.commands.find((one) => one.name() === word)!, program);
+  command.action((first: unknown) => void (received = first));
+  await program.parseAsync([...words, "--marathon", url, "--master", url, ...args], { from: "user" });
+  expect(received).toEqual(expected);
+});
+
+test.each([
+  ["db", ["/shop/db", "/shop/db-admin", "/x"], "/shop/db"],
+  ["db", ["/x"], undefined],
+  ["web", ["/webshop", "/shop/web"], undefined],
+])("outside a project, and with a stopped app /web, %s among %j is %s", async (name, apps, expected) => {
+  const marathon = await setUp({ "/v2/apps/web": { app: { id: "/web" } } }, "");
+  const idOf = (app: string): string => `${app.slice(1).replace("/", "_")}.instance-0db00000-0000-1000-8000-000000000000._app.1`;
+  const tasks = apps.map((app) => ({ app, id: idOf(app) }) as Task);
+  const target = targetOf(await tasksForName(tasks, name, { marathon, master: "" }), name);
+  expect(typeof target === "object" ? target.name : target).toBe(expected);
+});
