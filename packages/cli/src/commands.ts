@@ -96,5 +96,6 @@ export async function programWith(name: string): Promise<Command> {
   if (serverCommands.has(name))
     program.hook("preAction", async () => (await import("./daemon/require-linux.ts")).requireLinux(`mesolite ${name}`));
   add(program);
+  if (!serverCommands.has(name)) (await import("./service-arguments.ts")).addServiceArguments(program);
   return program;
 }

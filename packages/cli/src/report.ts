@@ -17,6 +17,9 @@ export class CommandError extends Error {
 /** A server has rejected the credentials. A command that polls must stop, because retries would count as password guesses. */
 export class CredentialsError extends CommandError {}
 
+/** Nothing accepts connections at the address of a server. */
+export class UnreachableError extends CommandError {}
+
 /** Runs a command. If it throws an error that has an exit status, prints the message and exits with that status. */
 export async function report(run: () => Promise<void>): Promise<void> {
   try {

@@ -82,6 +82,11 @@ export class ClientError extends Error implements ErrorContext {
     return transientCodes.has(this.code) || [500, 502, 503, 504].includes(this.status);
   }
 
+  /** Whether the server lacks the route or the resource, or rejects this request or this user. Other errors say nothing about these. */
+  get isDeclined(): boolean {
+    return [400, 403, 404, 405, 422].includes(this.status) && this.code !== "invalidResponse";
+  }
+
   /** Whether it is certain that the request did not reach the server. Always false in browsers, which do not reveal this. */
   get isUnsent(): boolean {
     // In Node.js, `fetch` wraps the socket's error in another error.

@@ -1,17 +1,10 @@
 /** Finds the files of a project when the command names none, in the same order as Docker Compose. */
 import { delimiter, dirname, isAbsolute, join, resolve } from "node:path";
 import { err, ok, type Result } from "@mesolite/base";
+import { baseNames, overrideNames } from "./file-names.ts";
 import { problemLine, Problems } from "./problems.ts";
 import { projectVariables, type VariableSources } from "./project-variables.ts";
 import type { ReadFile } from "./read-file.ts";
-
-const baseNames = ["compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml"];
-const overrideNames = [
-  "compose.override.yml",
-  "compose.override.yaml",
-  "docker-compose.override.yml",
-  "docker-compose.override.yaml",
-];
 
 export interface FoundFiles {
   /** The base file and its overrides. Empty if there is no project. */

@@ -3,6 +3,7 @@ export { positionOfField } from "./field-positions.ts";
 export { defaultFilesIn, findProject } from "./find-project.ts";
 export { type ComposeFile, type ComposeInput, type DeployedApp, type NetworkState, type RoutingState } from "./load-project.ts";
 export type { Listing, LocalEntry, LocalFiles, MountInput, ProjectPath, Upload } from "./local-files.ts";
+export { outlineProject, type ProjectOutline } from "./outline-project.ts";
 export { problemLine } from "./problems.ts";
 export { type Handover } from "./project-volumes.ts";
 export type { ImagePin } from "./image-pin.ts";

@@ -104,7 +104,7 @@ const maxServices = 2000;
 const valuesPerFile = 20;
 
 /** Returns undefined if interpolation has failed, because the values would then cause further errors. @throws InvalidValue */
-export function loadProject(input: ComposeInput, problems: Problems): Project | undefined {
+export function loadProject(input: ComposeInput, problems: Problems, needsOnlyNames = false): Project | undefined {
   const { files, workingDirectory, projectDirectory = dirname(files[0].file), searchDirectory = projectDirectory } = input;
   const start: Position = { file: files[0].file, line: 1, path: "" };
   const readFile: ReadFile = (path) => {
@@ -123,7 +123,7 @@ export function loadProject(input: ComposeInput, problems: Problems): Project | 
     basename(directory);
   const variables: Variables = (variable) => (variable === "COMPOSE_PROJECT_NAME" ? name : given(variable));
   const root = combineDocuments(documents, { directory: projectDirectory, variables }, readFile, problems);
-  if (problems.hasErrors) return undefined;
+  if (problems.hasErrors && !needsOnlyNames) return undefined;
 
   const explicitId = optionalField(field(root, "x-mesolite"), "id", textOf);
   const segment = explicitId === undefined || input.projectName ? idSegmentOf(name) : posix.basename(explicitId);

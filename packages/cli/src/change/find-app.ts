@@ -1,5 +1,5 @@
 import type { App, Group, PodDefinition } from "@mesolite/api";
-import { marathonAt, optional } from "../cluster/request.ts";
+import { ifAvailable, marathonAt, optional } from "../cluster/request.ts";
 import { CommandError } from "../report.ts";
 
 export type FoundApp =
@@ -40,4 +40,13 @@ export async function findApp(name: string, marathon: string): Promise<FoundApp>
   if (!found) throw new CommandError(`App ${name} not found. Run "mesolite apps" to list the apps`);
   if (found.kind === "groups") throw new CommandError(`${found.id} is a group. Specify one of its apps`);
   return found;
+}
+
+/** Whether the name is the whole ID of an app, pod or job that the user may view. @throws CommandError */
+export async function isAppOrJob(name: string, marathon: string): Promise<boolean> {
+  const { apps, pods, jobs } = marathonAt(marathon);
+  const id = idOf(name);
+  if ((await ifAvailable(apps.get(id)))?.id === id) return true;
+  const [pod, job] = await Promise.all([ifAvailable(pods.get(id)), ifAvailable(jobs.get(name))]);
+  return pod?.id === id || job?.id === name;
 }

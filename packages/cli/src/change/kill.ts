@@ -5,6 +5,7 @@ import { clusterTasks } from "../cluster/cluster-tasks.ts";
 import { bestEffort, change, marathonAt } from "../cluster/request.ts";
 import { marathonId, shortId, type Task } from "../cluster/task.ts";
 import { targetOf } from "../logs/find-tasks.ts";
+import { tasksForName } from "../logs/tasks-for-name.ts";
 import { CommandError } from "../report.ts";
 import { type ConfirmOptions, requireConfirmation } from "../terminal/confirm.ts";
 import { print } from "../terminal/print.ts";
@@ -20,7 +21,9 @@ export async function kill(name: string, options: KillOptions): Promise<void> {
   const volumes = wipe ? await bestEffort(marathonAt(options.marathon).volumes.list()) : undefined;
   const stopped = stoppedOwner(volumes ?? [], tasks, name);
   if (!stopped && problem !== undefined && targetOf(tasks, name) === undefined) throw new CommandError(problem);
-  const task = stopped ? { id: stopped.instanceId, app: stopped.appId, host: stopped.host } : taskToKill(tasks, name);
+  const task = stopped
+    ? { id: stopped.instanceId, app: stopped.appId, host: stopped.host }
+    : taskToKill(await tasksForName(tasks, name, options), name);
   const what = `${stopped ? name : shortId(task)} of ${task.app} on ${machineName(task.host)}`;
   if (wipe) await requireConfirmation(`Delete the volumes of ${what} permanently?`, "Nothing was deleted.", options);
   await change(task.app, marathonAt(options.marathon).tasks.kill([task.id], { wipe }));

@@ -9,7 +9,7 @@ import { nodeTransport } from "@mesolite/client/node";
 import { layoutOf } from "@mesolite/member-server/layout";
 import { displayUrl } from "@mesolite/net";
 import { machineDirOf } from "../contexts/machine-context.ts";
-import { CommandError, CredentialsError } from "../report.ts";
+import { CommandError, CredentialsError, UnreachableError } from "../report.ts";
 import { problemText } from "./error-text.ts";
 import { contextOfUrl, serverGroupOf } from "./server-group.ts";
 import { withMachinesLoaded } from "./load-addresses.ts";
@@ -65,7 +65,23 @@ export async function fromMarathon<T>(marathon: string, request: Promise<T>): Pr
   throw new CommandError(`${displayUrl(marathon)} is not Marathon. Set the address with --marathon http://HOST:PORT`);
 }
 
-/** Waits for a read that only adds detail. Returns undefined if it fails for any reason. */
+/**
+ * Waits for a read whose result selects a behaviour. Returns undefined only if the server itself has declined the request.
+ * @throws CommandError if the result is unknown
+ */
+export async function ifAvailable<T>(request: Promise<T>): Promise<T | undefined> {
+  try {
+    return await withMachinesLoaded(request);
+  } catch (error) {
+    if (!(error instanceof ClientError)) throw error;
+    if (error.isDeclined) return undefined;
+    const message = readErrorText(error);
+    if (error.status === 401) throw new CredentialsError(message);
+    throw error.isUnsent ? new UnreachableError(message) : new CommandError(message);
+  }
+}
+
+/** Waits for a read that only adds detail. Returns undefined if it fails for any reason, so no decision may depend on it. */
 export async function bestEffort<T>(request: Promise<T>): Promise<T | undefined> {
   const outcome = await attempt(request);
   return outcome.kind === "found" ? outcome.value : undefined;

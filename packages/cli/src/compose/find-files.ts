@@ -89,7 +89,7 @@ function filesUnder(directory: string): string[] {
   }
 }
 
-function textOrNothing(file: string): string {
+export function textOrNothing(file: string): string {
   const bytes = readFile(file);
   const text = bytes?.ok ? decodeText(bytes.value) : undefined;
   return text?.ok ? text.value : "";

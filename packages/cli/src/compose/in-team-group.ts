@@ -3,7 +3,7 @@ import type { AppList, Group, Whoami } from "@mesolite/api";
 import { isComposeService, labelOf } from "@mesolite/base";
 import { clusterApiPath } from "@mesolite/client";
 import type { ConvertedProject } from "@mesolite/compose";
-import { bestEffort, marathonAt, optional } from "../cluster/request.ts";
+import { ifAvailable, marathonAt, optional } from "../cluster/request.ts";
 import { CommandError } from "../report.ts";
 import { convertReporting } from "./read-compose.ts";
 
@@ -19,11 +19,33 @@ export async function inTeamGroup(file: string, project: ConvertedProject, marat
     hasExplicitId,
   } = project;
   if (hasExplicitId || input.parentGroup !== undefined) return project;
+  const { parents, copies, role } = await parentGroupsOf(id, new Set(project.sources.keys()), marathon);
+  // A second copy would repeat the migrations and schedules of the first, with the same settings.
+  if (copies.length > 0 && role !== "viewer")
+    throw new CommandError(
+      `${file}: the project is already deployed as ${copies.map((parent) => parent + id).join(" and ")}. To update it, add --group ${copies.join(" or ")}. To create a separate project ${id}, add --group /`,
+    );
+  if (parents.length > 1)
+    throw new CommandError(`${file}: you belong to several groups. Select one with --group ${parents.join(" or ")}`);
+  return parents[0] === "/" ? project : convertReporting({ ...input, parentGroup: parents[0] }, true);
+}
+
+interface ParentGroups {
+  /** The groups that can contain the caller's project. */
+  readonly parents: readonly string[];
+  /** For a caller without a team: the groups in which the project is deployed instead. */
+  readonly copies: readonly string[];
+  readonly role?: Whoami["role"];
+}
+
+/** @param id the project's ID outside any team, which the `appIds` start with @throws CommandError */
+export async function parentGroupsOf(id: string, appIds: ReadonlySet<string>, marathon: string): Promise<ParentGroups> {
   const client = marathonAt(marathon);
-  const caller = await bestEffort(client.connection.get<Whoami>(`${clusterApiPath}/whoami`));
-  const own = caller?.role === "deployer" ? caller.groups.map((group) => posix.resolve("/", group)) : [];
-  if (caller?.role === "admin" || own.includes("/")) await requireNoTeamCopy(file, project, marathon);
-  if (own.length === 0 || own.includes("/")) return project;
+  const caller = await ifAvailable(client.connection.get<Whoami>(`${clusterApiPath}/whoami`));
+  if (!caller?.role) return { parents: ["/"], copies: [] };
+  const own = caller.role === "deployer" ? caller.groups.map((group) => posix.resolve("/", group)) : [];
+  if (own.length === 0 || own.includes("/"))
+    return { parents: ["/"], copies: await teamCopies(id, appIds, marathon), role: caller.role };
 
   let parents = own;
   if (own.length > 1 || own.includes(id)) {
@@ -31,27 +53,19 @@ export async function inTeamGroup(file: string, project: ConvertedProject, marat
     const possible = own.includes(id) ? ["/", ...own] : own;
     const groups = await Promise.all(possible.map((parent) => optional(client.groups.get(posix.join(parent, id)))));
     const deployed = possible.filter((_, i) => groups[i]?.apps?.some(isComposeService));
-    if (deployed[0] === "/") return project;
-    if (deployed.length > 0) parents = deployed;
+    if (deployed.length > 0) parents = deployed[0] === "/" ? ["/"] : deployed;
     else if (own.includes(id)) parents = [isEmpty(groups[0]) ? "/" : id];
   }
-  if (parents.length > 1)
-    throw new CommandError(`${file}: you belong to several groups. Select one with --group ${parents.join(" or ")}`);
-  return convertReporting({ ...input, parentGroup: parents[0] }, true);
+  return { parents, copies: [] };
 }
 
-/** A second copy would repeat the migrations and schedules of the first, with the same settings. @throws CommandError */
-async function requireNoTeamCopy(file: string, { group: { id }, sources }: ConvertedProject, marathon: string): Promise<void> {
+async function teamCopies(id: string, appIds: ReadonlySet<string>, marathon: string): Promise<readonly string[]> {
   const query = { id: `${id}/`, label: labelOf("composeService") };
   const ids =
-    (await bestEffort(marathonAt(marathon).connection.get<AppList>("/v2/apps", { query })))?.apps.map((app) => app.id) ?? [];
-  if (ids.some((appId) => posix.dirname(appId) === id)) return;
+    (await ifAvailable(marathonAt(marathon).connection.get<AppList>("/v2/apps", { query })))?.apps.map((app) => app.id) ?? [];
+  if (ids.some((appId) => posix.dirname(appId) === id)) return [];
   const parentOf = (appId: string): string => posix.dirname(posix.dirname(appId));
-  const parents = [...new Set(ids.filter((appId) => sources.has(appId.slice(parentOf(appId).length))).map(parentOf))];
-  if (parents.length > 0)
-    throw new CommandError(
-      `${file}: the project is already deployed as ${parents.map((parent) => parent + id).join(" and ")}. To update it, add --group ${parents.join(" or ")}. To create a separate project ${id}, add --group /`,
-    );
+  return [...new Set(ids.filter((appId) => appIds.has(appId.slice(parentOf(appId).length))).map(parentOf))];
 }
 
 function isEmpty(group: Group | undefined): boolean {

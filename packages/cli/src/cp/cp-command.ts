@@ -13,6 +13,7 @@ import { rankOf } from "../logs/logs-command.ts";
 import { type LogsOptions, selectTasks } from "../logs/logs.ts";
 import { note } from "../logs/note.ts";
 import { CommandError, report } from "../report.ts";
+import { serviceId } from "../service-arguments.ts";
 import { exitOnBrokenPipe } from "../terminal/print.ts";
 import { saveDownload } from "../terminal/save-download.ts";
 import { copyFromContainer, type CopyOptions, copyToContainer } from "./copy-container.ts";
@@ -74,7 +75,7 @@ function remotePath(text: string): { readonly name: string; readonly path: strin
 }
 
 async function oneTask(name: string, options: LogsOptions): Promise<Task> {
-  const { tasks, target, all } = await selectTasks(name, options);
+  const { tasks, target, all } = await selectTasks(await serviceId(name, options.marathon), options);
   if (new Set(tasks.filter(target.includes).flatMap(({ rank }) => rank ?? [])).size > 1)
     throw new CommandError(`${name} has several ranks. Select one with --rank`);
   const [task] = all;

@@ -8,6 +8,7 @@ import { standaloneContainers } from "../cluster/standalone-containers.ts";
 import { unauthenticatedText } from "../cluster/request.ts";
 import { clusterTasks } from "../cluster/cluster-tasks.ts";
 import { agentUrl } from "../cluster/credentials.ts";
+import { tasksForName } from "../logs/tasks-for-name.ts";
 import { print } from "../terminal/print.ts";
 import { shortId, type Task } from "../cluster/task.ts";
 import { targetOf } from "../logs/find-tasks.ts";
@@ -28,7 +29,8 @@ export async function exec(name: string, argv: readonly string[], options: ExecO
   if (value === undefined) throw new CommandError(`Specify a command. To open a shell: mesolite exec -it ${name} -- sh`);
   if (options.tty && options.interactive && !process.stdin.isTTY)
     throw new CommandError("-t requires standard input to be a terminal. Use -i without -t");
-  const { tasks, problem, hidden } = await clusterTasks(options);
+  const { tasks: listed, problem, hidden } = await clusterTasks(options);
+  const tasks = await tasksForName(listed, name, options);
   // If no task matches the name, it may be the ID of a standalone container. The agents are queried only in that case.
   const isTask = problem !== undefined || targetOf(tasks, name) !== undefined;
   const task = runningTask(isTask ? tasks : (await standaloneContainers(options)).tasks, name);

@@ -11,11 +11,8 @@ export interface Target {
 /** Maximum number of tasks listed in an error message. */
 const maxNamed = 10;
 
-/**
- * Resolves a name as an app ID (the leading "/" is optional), then as a task ID or a unique part of one. Returns undefined if
- * nothing matches, and an error message that lists the candidates if the name is ambiguous.
- */
-export function targetOf(tasks: readonly Task[], name: string): Target | string | undefined {
+/** Resolves a name as the whole ID of an app (the leading "/" is optional), a job or a task. */
+export function exactTargetOf(tasks: readonly Task[], name: string): Target | undefined {
   const isOfApp = ({ app }: Task): boolean => app === name || app === `/${name}`;
   const ofApp = tasks.find(isOfApp);
   if (ofApp !== undefined) return { kind: "app", name: ofApp.app, includes: isOfApp };
@@ -23,8 +20,24 @@ export function targetOf(tasks: readonly Task[], name: string): Target | string 
   const jobId = name.replace(/^\//, "").replaceAll("/", ".");
   if (tasks.some(({ app }) => app === jobId)) return { kind: "app", name: jobId, includes: ({ app }: Task) => app === jobId };
   const one = tasks.find((task) => task.id === name || shortId(task) === name);
-  if (one !== undefined) return { kind: "task", name: shortId(one), includes: ({ id }: Task) => id === one.id };
-  const parts = name === "" ? [] : tasks.filter(({ id }) => id.includes(name));
+  return one && { kind: "task", name: shortId(one), includes: ({ id }: Task) => id === one.id };
+}
+
+/**
+ * Resolves a name as a whole ID, then as the last segment of an app ID, then as a unique part of a task ID. Returns undefined if
+ * nothing matches, and an error message that lists the candidates if the name is ambiguous.
+ */
+export function targetOf(tasks: readonly Task[], name: string): Target | string | undefined {
+  const exact = exactTargetOf(tasks, name);
+  if (exact || name === "") return exact;
+  const named = name.includes("/") ? [] : tasks.filter(({ app }) => app.endsWith(`/${name}`));
+  const [app, otherApp] = new Set(named.map((task) => task.app));
+  if (app !== undefined && otherApp === undefined) return exactTargetOf(tasks, app);
+  // A short word such as "db" or "db1" occurs in many UUIDs by chance, so it can only be the beginning of one.
+  const isWord = /^[a-z]{2}\w?$/.test(name);
+  const searched = (id: string): string =>
+    isWord ? id.replace(/[\da-f]{8}-[\da-f-]{27}/, (uuid) => uuid.slice(0, name.length)) : id;
+  const parts = named.length > 0 ? named : tasks.filter(({ id }) => searched(id).includes(name));
   const instances = new Map(parts.map((task) => [instanceKey(task), task]));
   const [first] = instances;
   if (first === undefined) return undefined;

@@ -9,6 +9,7 @@ import { lastFailureText, noOutputText, noSandboxText, ranksText } from "./messa
 import { endText, note } from "./note.ts";
 import { withEndedTasks } from "./search-agents.ts";
 import { closeTask, type LogChoice, type OpenedTask, openTask, printTail } from "./task-logs.ts";
+import { tasksForName } from "./tasks-for-name.ts";
 import { Timeline } from "./timeline.ts";
 
 export interface LogsOptions extends LogChoice {
@@ -66,7 +67,9 @@ interface Selection {
 /** @throws CommandError */
 export async function selectTasks(name: string, options: LogsOptions): Promise<Selection> {
   const { tasks: listed, hidden } = await clusterTasks(options);
-  const tasks = await withEndedTasks(listed, name, options);
+  const known = await tasksForName(listed, name, options);
+  const searched = await withEndedTasks(known, name, options);
+  const tasks = searched === known ? known : await tasksForName(searched, name, options);
   const named = targetOf(tasks, name) ?? (await appWithoutTasks(name, options, hidden));
   if (typeof named === "string") throw new CommandError(named);
   const { rank } = options;

@@ -8,6 +8,7 @@ import { instanceKey, marathonId, shortId, type Task } from "../cluster/task.ts"
 import { accessProblemText, remoteTask } from "../exec/remote-task.ts";
 import { presentTasks, type Target, targetOf, withRank } from "../logs/find-tasks.ts";
 import { note } from "../logs/note.ts";
+import { tasksForName } from "../logs/tasks-for-name.ts";
 import { CommandError } from "../report.ts";
 import { cleanText } from "../terminal/print.ts";
 
@@ -45,7 +46,8 @@ export class ForwardTarget {
 
   /** @throws CommandError */
   static async open(name: string, options: TargetOptions): Promise<ForwardTarget> {
-    const { tasks, problem, hidden } = await clusterTasks(options);
+    const { tasks: listed, problem, hidden } = await clusterTasks(options);
+    const tasks = await tasksForName(listed, name, options);
     const missing = `${name} has no tasks. Run "mesolite ps" to list tasks${hidden === undefined ? "" : `. ${hidden}`}`;
     const named = problem ?? targetOf(tasks, name) ?? missing;
     if (typeof named === "string") throw new CommandError(named);

@@ -5,11 +5,12 @@ import { problemText } from "../cluster/error-text.ts";
 import { queueRequest } from "../job/jobs-api.ts";
 import { note } from "../logs/note.ts";
 import { CommandError } from "../report.ts";
+import { serviceId } from "../service-arguments.ts";
 import { cleanText } from "../terminal/print.ts";
 
 /** Looks up the app of `--app`, and reports what a run does not get from it. @returns its ID @throws CommandError */
 export async function appOfRun(name: string, marathon: string): Promise<string> {
-  const id = posix.resolve("/", name);
+  const id = posix.resolve("/", await serviceId(name, marathon));
   const app = await required(marathonAt(marathon).apps.get(id), ({ status, body }) =>
     status === 404 ? `The app ${id} does not exist. Run "mesolite apps" to list the apps` : problemText(body),
   );

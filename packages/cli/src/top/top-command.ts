@@ -3,6 +3,7 @@ import { addAddresses, type Addresses } from "../cluster/addresses.ts";
 import { problemText } from "../cluster/error-text.ts";
 import { marathonAt, masterAt, required } from "../cluster/request.ts";
 import { CommandError, report } from "../report.ts";
+import { serviceId } from "../service-arguments.ts";
 import { addListingOptions, type Listing, type ListingOptions, showListing } from "../terminal/listing.ts";
 import { agentsListing, appsListing, type SortKey, tasksListing } from "./top-listings.ts";
 
@@ -33,7 +34,11 @@ Examples:
   mesolite top agents --sort memory`,
     )
     .action((first: string | undefined, second: string | undefined, options: Options) =>
-      report(() => showListing(options, () => query(...viewAndApp(first, second), options))),
+      report(async () => {
+        const [view, name] = viewAndApp(first, second);
+        const appId = name && (await serviceId(name, options.marathon, "group"));
+        await showListing(options, () => query(view, appId, options));
+      }),
     );
 }
 

@@ -1,0 +1,23 @@
+import { isAppOrJob } from "../change/find-app.ts";
+import type { Addresses } from "../cluster/addresses.ts";
+import { contextOfUrl } from "../cluster/server-group.ts";
+import type { Task } from "../cluster/task.ts";
+import { UnreachableError } from "../report.ts";
+import { exactTargetOf, targetOf } from "./find-tasks.ts";
+
+/**
+ * Returns the tasks in which to look up a name. There are none if the name is that of an app or job without tasks, so that it does
+ * not match a part of another task's ID.
+ * @throws CommandError
+ */
+export async function tasksForName(tasks: readonly Task[], name: string, { marathon }: Addresses): Promise<readonly Task[]> {
+  // The beginning of a UUID needs no Marathon, which may be down.
+  if (/[\da-f]{8}/.test(name) || exactTargetOf(tasks, name) || targetOf(tasks, name) === undefined) return tasks;
+  try {
+    return (await isAppOrJob(name, marathon)) ? [] : tasks;
+  } catch (error) {
+    // Only the cluster of a context is known to have a Marathon.
+    if (error instanceof UnreachableError && contextOfUrl(marathon) === undefined) return tasks;
+    throw error;
+  }
+}
