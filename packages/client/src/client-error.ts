@@ -114,8 +114,27 @@ export function responseError(
   headers?: ClientError["headers"],
 ): ClientError {
   const fields = parseObject(body);
+  if (!fields && isProxyPage(context, status, body, headers)) {
+    const text = `${context.url} returned ${status} with a page that is not from Marathon`;
+    return new ClientError("invalidResponse", text, { ...context, status, body, headers });
+  }
   const message = typeof fields?.message === "string" ? fields.message : body.trim() || `HTTP status ${status}`;
   return new ClientError(codeOfResponse(status, body), message, { ...context, status, body, headers, details: fields?.details });
+}
+
+/**
+ * Whether a body that is not JSON comes from a proxy, whose status says nothing about the resource. Some proxies return 404 while
+ * their backend is down.
+ */
+function isProxyPage(
+  { service, url }: ErrorContext,
+  status: number,
+  body: string,
+  headers: ClientError["headers"] = {},
+): boolean {
+  if (service === "master" || service === "agent" || "x-marathon-leader" in headers) return false;
+  if (!url.includes("/v2/")) return false;
+  return status === 404 ? body !== "" : [400, 403, 405].includes(status) && body.trimStart().startsWith("<");
 }
 
 /**

@@ -381,7 +381,10 @@ export class MarathonClient {
         // has ACLs also supports dry runs, and serves this document to every caller.
         return this.#get("/v2/openapi.json", options).then(
           () => true,
-          () => false,
+          (failure: unknown) => {
+            if (failure instanceof ClientError && failure.isDeclined) return false;
+            throw failure;
+          },
         );
       }
     },

@@ -2,7 +2,7 @@ import { type AgentSummary, findMachine, type MissingAgentList, withMachineField
 import { displayUrl } from "@mesolite/net";
 import { fullDiskAttribute } from "@mesolite/resources";
 import type { Addresses } from "../cluster/addresses.ts";
-import { bestEffort, marathonAt, masterAt, optional } from "../cluster/request.ts";
+import { bestEffort, ifAvailable, marathonAt, masterAt, optional } from "../cluster/request.ts";
 import { CommandError } from "../report.ts";
 
 type Amounts = NonNullable<AgentSummary["resources"]>;
@@ -48,8 +48,8 @@ export async function agentStatuses({
   const client = masterAt(master);
   const [summary, missing = {}, unreachable] = await Promise.all([
     optional(client.connection.get<{ readonly slaves?: readonly SummarizedAgent[] }>("/state-summary")),
-    bestEffort(client.missingAgents()),
-    bestEffort(client.unreachableAgents()),
+    ifAvailable(client.missingAgents()),
+    ifAvailable(client.unreachableAgents()),
   ]);
   const registered = summary?.slaves;
   if (!registered)

@@ -1,5 +1,5 @@
 import type { Deployment } from "@mesolite/api";
-import { bestEffort, marathonAt, optional } from "../cluster/request.ts";
+import { ifAvailable, marathonAt, optional } from "../cluster/request.ts";
 
 /** The deployments in progress. Apache Marathon ignores `embed`, and older releases of Mesolite omit `pausedApps`. */
 export async function listDeployments(marathon: string): Promise<readonly Deployment[]> {
@@ -21,7 +21,7 @@ export function unfinishedIn({ waitsFor, currentActions }: Deployment): readonly
  * recent events.
  */
 export async function failureOf(marathon: string, deploymentId: string | undefined): Promise<string | undefined> {
-  for (const event of (await bestEffort(marathonAt(marathon).recentEvents())) ?? [])
+  for (const event of (await ifAvailable(marathonAt(marathon).recentEvents())) ?? [])
     if (event.eventType === "deployment_failed" && event.id === deploymentId) return event.reason;
   return undefined;
 }

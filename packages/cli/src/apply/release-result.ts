@@ -1,4 +1,4 @@
-import { bestEffort, marathonAt } from "../cluster/request.ts";
+import { ifAvailable, marathonAt } from "../cluster/request.ts";
 import { CommandError } from "../report.ts";
 
 /**
@@ -6,7 +6,7 @@ import { CommandError } from "../report.ts";
  * @throws CommandError if the release did not succeed
  */
 export async function releaseResult(marathon: string, id: string, version: string): Promise<string | undefined> {
-  const { releases = [], rollbackTarget } = (await bestEffort(marathonAt(marathon).releases.list(id))) ?? {};
+  const { releases = [], rollbackTarget } = (await ifAvailable(marathonAt(marathon).releases.list(id))) ?? {};
   const release = releases.find((one) => one.version === version && one.kind === "update");
   if (!release) return undefined;
   const { number, outcome, reason } = release;

@@ -4,7 +4,7 @@ import type * as api from "@mesolite/api";
 import { jobIdOfApp } from "@mesolite/api/job-id";
 import { isComposeService, spanText } from "@mesolite/base";
 import { hasMachineNames, machineName, withMachineNames } from "@mesolite/client";
-import { bestEffort, marathonAt, optional } from "../cluster/request.ts";
+import { bestEffort, ifAvailable, marathonAt, optional } from "../cluster/request.ts";
 import { print, writeErr } from "../terminal/print.ts";
 import { withProgress } from "../terminal/progress.ts";
 import { stderrLines } from "../explain/app-report.ts";
@@ -86,7 +86,7 @@ interface Wait extends Pick<Route, "isOurs"> {
 async function sample(wait: Wait): Promise<void> {
   const groups = new Set([...(wait.summaries?.keys() ?? [])].map((id) => id.split("/")[1]));
   const scope = groups.size === 1 ? { app: `/${[...groups][0]}` } : {};
-  const ours = (await bestEffort(marathonAt(wait.marathon).apps.summaries(scope)))?.filter(({ id }) => wait.isOurs(id));
+  const ours = (await ifAvailable(marathonAt(wait.marathon).apps.summaries(scope)))?.filter(({ id }) => wait.isOurs(id));
   wait.summaries = ours && new Map(ours.map((one) => [one.id, one]));
   wait.crashes.record(ours ?? [], performance.now());
 }
@@ -94,7 +94,7 @@ async function sample(wait: Wait): Promise<void> {
 /** @throws CommandError if the deployment was rolled back because a migration failed */
 async function requireNoFailedTask({ marathon, deploymentId }: Wait): Promise<void> {
   const client = marathonAt(marathon);
-  for (const event of (await bestEffort(client.recentEvents())) ?? []) {
+  for (const event of (await ifAvailable(client.recentEvents())) ?? []) {
     if (event.eventType !== "deployment_failed" || event.id !== deploymentId || event.reasonCode !== "taskFailed") continue;
     const ids = new Set(event.plan.steps.flatMap(({ actions }) => actions.map(({ app }) => app)));
     const failed = (await bestEffort(client.apps.summaries()))?.find(({ id, state }) => state === "failed" && ids.has(id));
@@ -228,7 +228,7 @@ async function outdatedText(marathon: string, app: App): Promise<string | undefi
   // A task with an older version is not necessarily outdated, because scaling also changes the app's version. If any version
   // differs, ask Marathon whether the definition differs too.
   if (!app.isPod && runningOf(app).every(({ version }) => version === app.version)) return undefined;
-  const explanation = await bestEffort(marathonAt(marathon).apps.explain(app.id));
+  const explanation = await ifAvailable(marathonAt(marathon).apps.explain(app.id));
   return explanation?.causes?.find(({ kind }) => kind === "outdated")?.text;
 }
 

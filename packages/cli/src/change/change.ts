@@ -1,7 +1,7 @@
 /** Changes the number of instances of an app or pod without a definition file. */
 import type { Group, Plan, Volume } from "@mesolite/api";
 import { isComposeService } from "@mesolite/base";
-import { attempt, bestEffort, change, marathonAt, optional } from "../cluster/request.ts";
+import { attempt, bestEffort, change, ifAvailable, marathonAt, optional } from "../cluster/request.ts";
 import { print } from "../terminal/print.ts";
 import { jobRequest } from "../job/jobs-api.ts";
 import { supportsDryRuns } from "../plan/dry-run.ts";
@@ -40,7 +40,7 @@ type RemoveOptions = Options & ConfirmOptions & { readonly recursive?: true; rea
 /** Removes an app, a pod or a job. With `recursive`, also removes a group and its contents. */
 export async function remove(name: string, options: RemoveOptions): Promise<void> {
   const client = marathonAt(options.marathon);
-  const job = name.includes("/") ? undefined : await bestEffort(client.jobs.get(name));
+  const job = name.includes("/") ? undefined : await ifAvailable(client.jobs.get(name));
   // A deployer's job `data.report` is in its group, but it may not read the app `/data.report`.
   const app = job && (await attempt(client.apps.get(idOf(name))));
   const found = app?.kind === "failed" && app.isForbidden ? undefined : await find(name, options.marathon);

@@ -2,7 +2,7 @@ import type { Volume } from "@mesolite/api";
 import { machineName } from "@mesolite/client";
 import type { Addresses } from "../cluster/addresses.ts";
 import { clusterTasks } from "../cluster/cluster-tasks.ts";
-import { bestEffort, change, marathonAt } from "../cluster/request.ts";
+import { change, ifAvailable, marathonAt } from "../cluster/request.ts";
 import { marathonId, shortId, type Task } from "../cluster/task.ts";
 import { targetOf } from "../logs/find-tasks.ts";
 import { tasksForName } from "../logs/tasks-for-name.ts";
@@ -18,7 +18,7 @@ export interface KillOptions extends Addresses, ConfirmOptions {
 export async function kill(name: string, options: KillOptions): Promise<void> {
   const { tasks, problem } = await clusterTasks(options);
   const { wipe } = options;
-  const volumes = wipe ? await bestEffort(marathonAt(options.marathon).volumes.list()) : undefined;
+  const volumes = wipe ? await ifAvailable(marathonAt(options.marathon).volumes.list()) : undefined;
   const stopped = stoppedOwner(volumes ?? [], tasks, name);
   if (!stopped && problem !== undefined && targetOf(tasks, name) === undefined) throw new CommandError(problem);
   const task = stopped

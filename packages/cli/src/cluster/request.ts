@@ -37,7 +37,7 @@ export async function attempt<T>(request: Promise<T>): Promise<Outcome<T>> {
     return { kind: "found", value: await withMachinesLoaded(request) };
   } catch (error) {
     if (!(error instanceof ClientError)) throw error;
-    if (error.status === 404) return { kind: "notFound" };
+    if (error.status === 404 && error.isDeclined) return { kind: "notFound" };
     return {
       kind: "failed",
       message: readErrorText(error),

@@ -4,7 +4,7 @@ import type { AppInput } from "@mesolite/api";
 import { isComposeService, networkLabels } from "@mesolite/base";
 import { clusterApiPath } from "@mesolite/client";
 import type { ConvertedProject, DeployedApp, NetworkState } from "@mesolite/compose";
-import { bestEffort, fromMarathon, marathonAt, optional } from "../cluster/request.ts";
+import { fromMarathon, ifAvailable, marathonAt, optional } from "../cluster/request.ts";
 import { CommandError } from "../report.ts";
 import { writeErr } from "../terminal/print.ts";
 
@@ -68,7 +68,7 @@ export async function chooseNetwork(
 /** Describes the effect of the project's first networks on the existing jobs of its group. */
 async function jobNotes(group: string, marathon: string): Promise<string[]> {
   const [joining, outside]: [string[], string[]] = [[], []];
-  for (const { id, run, gang } of (await bestEffort(marathonAt(marathon).jobs.list())) ?? []) {
+  for (const { id, run, gang } of (await ifAvailable(marathonAt(marathon).jobs.list())) ?? []) {
     if (posix.dirname(`/${id.replaceAll(".", "/")}`) !== group || run.networks[0]?.mode === "container") continue;
     const hasOwnNetwork = run.networks.length > 0 || gang || run.docker?.parameters?.some(({ key }) => /^net(work)?$/.test(key));
     ((run.docker ?? run.ucr) && !hasOwnNetwork ? joining : outside).push(id);
@@ -114,7 +114,7 @@ export async function warnOfFallback(file: string, text: string, marathon: strin
   const { id, apps } = JSON.parse(text) as { readonly id?: unknown; readonly apps?: unknown };
   if (typeof id !== "string" || !Array.isArray(apps)) return;
   const bridged = new Set(apps.flatMap((app?: AppInput) => (app && isComposeService(app) && isOnBridge(app) ? app.id : [])));
-  const deployed = await bestEffort(marathonAt(marathon).groups.get(id));
+  const deployed = await ifAvailable(marathonAt(marathon).groups.get(id));
   if (deployed?.apps?.some((app) => bridged.has(app.id) && isOnClusterNetwork(app)))
     writeErr(
       `${file}: warning: this takes ${id} off the cluster network, and ends its isolation. Apply the Compose file itself, or the output of "mesolite convert --cluster-network"\n`,

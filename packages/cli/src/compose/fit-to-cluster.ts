@@ -3,7 +3,7 @@ import type { AppInput, Team } from "@mesolite/api";
 import { propertiesOf } from "@mesolite/base";
 import { clusterApiPath } from "@mesolite/client";
 import type { ConvertedProject } from "@mesolite/compose";
-import { bestEffort, fromMarathon, marathonAt, optional } from "../cluster/request.ts";
+import { fromMarathon, ifAvailable, marathonAt, optional } from "../cluster/request.ts";
 import { mountInputFor } from "../files/mount-input.ts";
 import { AgentInspector } from "../image/agent-inspector.ts";
 import type { ImageOptions } from "../image/image-options.ts";
@@ -65,7 +65,7 @@ export async function fitToCluster(
 }
 
 async function grantedNetworks(group: string, marathon: string): Promise<readonly string[]> {
-  const listed = await bestEffort(
+  const listed = await ifAvailable(
     marathonAt(marathon).connection.get<{ teams?: readonly Partial<Team>[] }>(`${clusterApiPath}/teams`),
   );
   const team = listed?.teams?.find(({ name }) => name === group.split("/")[1]);

@@ -1,6 +1,6 @@
 import type { AppInput } from "@mesolite/api";
 import { isComposeService, labelsWith, propertiesOf } from "@mesolite/base";
-import { bestEffort, marathonAt } from "../cluster/request.ts";
+import { ifAvailable, marathonAt } from "../cluster/request.ts";
 
 /**
  * Adds the deployed image pins to the output of `convert`, so that applying it does not restart unchanged services.
@@ -9,7 +9,7 @@ import { bestEffort, marathonAt } from "../cluster/request.ts";
 export async function keepPins(text: string, marathon: string): Promise<string> {
   const group = JSON.parse(text) as { readonly id?: unknown; readonly apps?: unknown };
   if (typeof group.id !== "string" || !Array.isArray(group.apps)) return text;
-  const deployed = (await bestEffort(marathonAt(marathon).groups.get(group.id)))?.apps ?? [];
+  const deployed = (await ifAvailable(marathonAt(marathon).groups.get(group.id)))?.apps ?? [];
   const given = group.apps as readonly (AppInput | null)[];
   const apps = given.map((app) => {
     const [docker, current] = [app?.container?.docker, deployed.find(({ id }) => id === app?.id)];

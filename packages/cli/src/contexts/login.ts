@@ -6,11 +6,11 @@ import { fetchText } from "@mesolite/net";
 import { loginOf, type TypedLogin } from "../cluster/addresses.ts";
 import { masterOf } from "../cluster/marathons-master.ts";
 import { type Login, withLogin } from "../cluster/credentials.ts";
-import { invalidTokenText, marathonAt } from "../cluster/request.ts";
+import { ifAvailable, invalidTokenText, marathonAt } from "../cluster/request.ts";
 import { isListening } from "../cluster/server-group.ts";
 import { isLoopbackUrl } from "../doctor/plain-text.ts";
 import { clusterRequest } from "../membership/cluster-request.ts";
-import { CommandError } from "../report.ts";
+import { CommandError, CredentialsError } from "../report.ts";
 import { readHidden, readValue } from "../secret/read-value.ts";
 import { ask, isInteractive } from "../terminal/ask.ts";
 import { writeErr, writeOut } from "../terminal/print.ts";
@@ -61,7 +61,7 @@ export async function logIn(address: string | undefined, options: LoginOptions):
   };
   const anonymous = new ClusterClient({ url, transport: nodeTransport });
   const mayChoose = hasClusterApi && isInteractive() && !options.principal && !options.token;
-  const isSso = options.sso ?? (mayChoose && (await anonymous.call("GET /login").catch(() => undefined))?.hasSso);
+  const isSso = options.sso ?? (mayChoose && (await ifOffered(anonymous.call("GET /login")))?.hasSso);
   if (isSso && !options.sso) writeErr("This cluster has single sign-on. To use a password instead, add --user NAME.\n");
   const login = isSso
     ? await clusterRequest(singleSignOn(anonymous, new URL(url).origin))
@@ -159,12 +159,22 @@ function firstListening(urls: readonly string[]): Promise<string | undefined> {
     .finally(() => finished.abort());
 }
 
+/** An older release requires credentials for a route that it does not have. */
+function ifOffered<T>(request: Promise<T>): Promise<T | undefined> {
+  return ifAvailable(request).catch((error: unknown) => {
+    if (error instanceof CredentialsError) return undefined;
+    throw error;
+  });
+}
+
 async function statusOf(url: string, path: string): Promise<number> {
-  try {
-    return (await fetchText(url + path, { deadlineMs: timeoutMs, maxBytes: 1_000_000, maxRedirects: 0 })).status;
-  } catch (error) {
-    throw new CommandError(`No response from ${url}: ${errorMessage(error)}`);
-  }
+  const { status } = await fetchText(url + path, { deadlineMs: timeoutMs, maxBytes: 1_000_000, maxRedirects: 0 }).catch(
+    (error: unknown) => {
+      throw new CommandError(`No response from ${url}: ${errorMessage(error)}`);
+    },
+  );
+  if (status >= 500 || status === 429) throw new CommandError(`Cannot log in: ${url}${path} returned ${status}. Try again`);
+  return status;
 }
 
 /** @param check runs before any prompt, if there will be credentials */

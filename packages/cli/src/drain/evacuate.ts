@@ -4,6 +4,7 @@ import { type AgentSummary as Agent, ClientError, otherAgentsOf } from "@mesolit
 import { displayUrl } from "@mesolite/net";
 import type { Addresses } from "../cluster/addresses.ts";
 import { attempt, bestEffort, marathonAt, optional, required } from "../cluster/request.ts";
+import { contextOfUrl } from "../cluster/server-group.ts";
 import { CommandError } from "../report.ts";
 import { print } from "../terminal/print.ts";
 import { agentsOf, getAgent, isUnreachable } from "./agents.ts";
@@ -37,6 +38,12 @@ export async function planDrain(agent: Agent, addresses: Addresses, request: Eva
     } catch (error) {
       if (!(error instanceof ClientError)) throw error;
       const { code, status, message } = error;
+      // The cluster of a context has a Marathon, so its outage is no reason to stop tasks without replacing them.
+      const isUnknown = code === "unreachable" || code === "invalidResponse" || status === 401;
+      if (isUnknown && !request.force && contextOfUrl(error.url) !== undefined)
+        throw new CommandError(
+          `Cannot plan the evacuation of ${agent.hostname}: ${message}. Try again, or use --force to stop its tasks before their replacements start`,
+        );
       if (code === "unreachable" || code === "invalidResponse") return `No Marathon responds at ${url} (--marathon)`;
       if (status === 404 || status === 405) return `Marathon at ${url} does not support evacuations`;
       if (status === 401 || status === 403)
@@ -119,7 +126,7 @@ export async function endEvacuation({ id, hostname }: Agent, addresses: Addresse
     try {
       return (await marathonAt(addresses.marathon).evacuations.remove(id, reactivate && { reactivate })).status === 202;
     } catch (error) {
-      if (error instanceof ClientError && error.status === 404) return false;
+      if (error instanceof ClientError && error.status === 404 && error.isDeclined) return false;
       throw error;
     }
   };

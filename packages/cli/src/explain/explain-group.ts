@@ -1,6 +1,6 @@
 import type { AppSummary, Explanation, ReleaseList } from "@mesolite/api";
 import { scopeOf } from "../change/find-app.ts";
-import { bestEffort, marathonAt, optional } from "../cluster/request.ts";
+import { ifAvailable, marathonAt, optional } from "../cluster/request.ts";
 import { releaseTable } from "../rollout/releases.ts";
 import { sections, table } from "../terminal/listing.ts";
 import { appReport } from "./app-report.ts";
@@ -21,7 +21,7 @@ const maxReleases = 3;
 export async function explainGroup(name: string, marathon: string): Promise<GroupExplanation | undefined> {
   const client = marathonAt(marathon);
   const { id: groupId } = scopeOf(name);
-  const list = await bestEffort(client.releases.list(groupId));
+  const list = await ifAvailable(client.releases.list(groupId));
   if (!list?.releases) return undefined;
   const apps = (await optional(client.apps.summaries({ app: groupId }))) ?? [];
   const suspects = apps.toSorted((a, b) => Number(!a.reason) - Number(!b.reason)).slice(0, maxExplained);

@@ -53,6 +53,7 @@ export async function findExplanation(name: string, { marathon, master }: Addres
     throw new CommandError(
       `${name} is a standalone container on ${machineName(standalone.host)}: it does not need offers and is not restarted. Run "mesolite ps --standalone" to list standalone containers`,
     );
+  if (app.kind === "notFound" && job.kind === "failed" && !job.isForbidden) throw new CommandError(job.message);
   const ids = `App IDs begin with "/".`;
   if (app.kind === "notFound")
     throw new CommandError(

@@ -2,7 +2,7 @@ import type { Team } from "@mesolite/api";
 import { blobPath } from "@mesolite/base";
 import { ClientError, clusterApiPath, ImageClient } from "@mesolite/client";
 import type { ConvertedProject, MountInput } from "@mesolite/compose";
-import { bestEffort, marathonAt } from "../cluster/request.ts";
+import { ifAvailable, marathonAt } from "../cluster/request.ts";
 import { diskFiles } from "./disk-files.ts";
 
 /** Finds out which kinds of mounts the cluster offers to a project. */
@@ -13,7 +13,7 @@ export async function mountInputFor({ group, paths, input }: ConvertedProject, m
     paths.length === 0 ||
       new ImageClient(connection).missingBlobs([blobPath(group.id, "0".repeat(64))]).then(() => true, mayHaveStore),
     JSON.stringify(group).includes('"dvdi"')
-      ? bestEffort(connection.get<{ teams?: readonly Partial<Team>[] }>(`${clusterApiPath}/teams`))
+      ? ifAvailable(connection.get<{ teams?: readonly Partial<Team>[] }>(`${clusterApiPath}/teams`))
       : undefined,
   ]);
   const policy = listed?.teams?.find(({ name }) => name === group.id.split("/")[1])?.policy;
@@ -23,5 +23,8 @@ export async function mountInputFor({ group, paths, input }: ConvertedProject, m
 
 /** A viewer may plan without access to the store, and the upload reports any other failure. */
 function mayHaveStore(error: unknown): boolean {
-  return !(error instanceof ClientError && (error.code === "featureDisabled" || error.status === 404 || error.status === 405));
+  return !(
+    error instanceof ClientError &&
+    (error.code === "featureDisabled" || (error.isDeclined && [404, 405].includes(error.status)))
+  );
 }

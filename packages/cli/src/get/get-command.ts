@@ -2,7 +2,7 @@ import { type Command, Option } from "commander";
 import { find, findApp } from "../change/find-app.ts";
 import { type Addresses, addAddresses } from "../cluster/addresses.ts";
 import { problemText } from "../cluster/error-text.ts";
-import { bestEffort, fromMarathon, marathonAt, required } from "../cluster/request.ts";
+import { fromMarathon, ifAvailable, marathonAt, required } from "../cluster/request.ts";
 import { CommandError, report } from "../report.ts";
 import { exitOnBrokenPipe, print } from "../terminal/print.ts";
 import { appDefinitionOf, groupDefinitionOf, jobDefinitionOf, podDefinitionOf } from "./definition-of.ts";
@@ -35,7 +35,7 @@ async function currentDefinition(name: string, marathon: string): Promise<object
   const client = marathonAt(marathon);
   if (name === "/") return groupDefinitionOf(await fromMarathon(marathon, client.groups.get("/")));
   // A job comes first, because a leading slash can still select an app with the same name.
-  const job = /^[^/]+$/.test(name) ? await bestEffort(client.jobs.get(name)) : undefined;
+  const job = /^[^/]+$/.test(name) ? await ifAvailable(client.jobs.get(name)) : undefined;
   if (job) return jobDefinitionOf(job);
   const found = await find(name, marathon);
   if (!found)

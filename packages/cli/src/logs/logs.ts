@@ -118,7 +118,8 @@ async function appWithoutTasks(name: string, options: LogsOptions, hidden: strin
   const { marathon, follow } = options;
   const none = (message: string): CommandError => new CommandError(hidden === undefined ? message : `${message}. ${hidden}`);
   const client = marathonAt(marathon);
-  if ((await bestEffort(client.jobs.get(name)))?.id === name) {
+  const job = await attempt(client.jobs.get(name));
+  if (job.kind === "found" && job.value.id === name) {
     if (follow !== true && (await bestEffort(client.jobs.runs(name)))?.some(({ tasks }) => tasks.length === 0))
       throw new CommandError(`${name} is waiting to start. Run "mesolite queue" to see why`);
     if (follow !== true) throw none(`${name} has not had any tasks yet. Start it with "mesolite job run ${name}"`);
@@ -129,7 +130,8 @@ async function appWithoutTasks(name: string, options: LogsOptions, hidden: strin
   if (outcome.kind !== "found" || outcome.value === undefined) {
     if (appId !== "/" && (await bestEffort(client.groups.get(appId)))?.id === appId)
       throw none(`${appId} is a group. Specify one of its apps, which "mesolite apps ${appId}" lists`);
-    const unsure = outcome.kind === "failed" ? ` Could not check whether it is an app without tasks: ${outcome.message}` : "";
+    const failure = outcome.kind !== "failed" && job.kind === "failed" && !job.isForbidden && !name.includes("/") ? job : outcome;
+    const unsure = failure.kind === "failed" ? ` Could not check whether it is an app without tasks: ${failure.message}` : "";
     throw none(`App, job or task ${name} not found. Run "mesolite ps -a" to list all tasks.${unsure}`);
   }
   if (outcome.value.schedule !== undefined && name.includes("/")) return appWithoutTasks(jobIdOfApp(appId), options, hidden);

@@ -2,7 +2,7 @@ import type { MachineRole } from "@mesolite/api";
 import { spanText } from "@mesolite/base";
 import type { Command } from "commander";
 import { addAddresses } from "../cluster/addresses.ts";
-import { bestEffort } from "../cluster/request.ts";
+import { ifAvailable } from "../cluster/request.ts";
 import { clusterClientOf } from "../contexts/cluster-client.ts";
 import { CommandError, report } from "../report.ts";
 import { addListingOptions, type Listing, type ListingOptions, showListing, table } from "../terminal/listing.ts";
@@ -61,7 +61,7 @@ async function create(role: MachineRole, { expires, quiet, json }: Options, comm
   const [id, token] = [cleanText(created.id), cleanText(created.token)];
   if (quiet) return print(`${token}\n`);
   // Only in an existing ensemble does the cluster have a path of its own, above the masters' node.
-  const addresses = role === "master" ? await bestEffort(client.addresses()) : undefined;
+  const addresses = role === "master" ? await ifAvailable(client.addresses()) : undefined;
   const flag = addresses && !/^zk:\/\/[^/]+\/mesos$/.test(addresses.zookeeper) ? " --external-zk" : "";
   await print(
     `To add ${role === "master" ? "a master" : "an agent"}, run this command on the new machine:\n\n  sudo mesolite join ${token}${flag}\n\n` +

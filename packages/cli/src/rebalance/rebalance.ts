@@ -3,7 +3,7 @@ import { isUnfinishedMove, type Move, type RebalancePlan } from "@mesolite/api";
 import { ClientError, type MarathonClient } from "@mesolite/client";
 import type { Addresses } from "../cluster/addresses.ts";
 import { problemText } from "../cluster/error-text.ts";
-import { bestEffort, marathonAt, required } from "../cluster/request.ts";
+import { ifAvailable, marathonAt, required } from "../cluster/request.ts";
 import { acrossFailover } from "../drain/failover.ts";
 import { CommandError } from "../report.ts";
 import { type ConfirmOptions, requireConfirmation } from "../terminal/confirm.ts";
@@ -102,7 +102,7 @@ async function cancel(session: Session): Promise<readonly Move[]> {
   const { moves } = (await orFail(session.api.cancel(session))).body;
   if (moves.length > 0)
     await session.say(`Cancelled the move of ${instancesText(moves.length)}. Instances that have moved stay where they are\n`);
-  const listed = await bestEffort(session.api.moves(session));
+  const listed = await ifAvailable(session.api.moves(session));
   const stopping = listed?.filter(({ status }) => status === "stopping").length ?? 0;
   if (stopping === 1) await session.say("1 move is already stopping its old instance, and will finish\n");
   else if (stopping > 1) await session.say(`${stopping} moves are already stopping their old instances, and will finish\n`);

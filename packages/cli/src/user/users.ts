@@ -5,6 +5,7 @@ import { agentPassword, isClusterPassword } from "@mesolite/net";
 import type { Command } from "commander";
 import { targetOf } from "../cluster/addresses.ts";
 import { splitLogin } from "../cluster/credentials.ts";
+import { ifAvailable } from "../cluster/request.ts";
 import { clusterClientOf } from "../contexts/cluster-client.ts";
 import { updateContextFile, withContext } from "../contexts/context-file.ts";
 import { clusterRequest } from "../membership/cluster-request.ts";
@@ -64,9 +65,7 @@ export async function printIdentity(command: Command): Promise<void> {
 
 export async function removeUser(command: Command): Promise<void> {
   const [name = ""] = command.args;
-  const users = await clusterClientOf(command)
-    .users()
-    .catch(() => []);
+  const users = (await ifAvailable(clusterClientOf(command).users())) ?? [];
   await applied(clusterClientOf(command).removeUser(name));
   await printResult(
     command,
@@ -79,9 +78,7 @@ export async function removeUser(command: Command): Promise<void> {
   if (users.some((user) => user.name === name && user.role === "admin"))
     writeErr(`An administrator may have kept the cluster's keys. To replace them, run "mesolite cluster rotate-keys".\n`);
   // Removing a channel unasked could leave a team without notifications. An earlier release has none.
-  const { channels } = await clusterClientOf(command)
-    .call("GET /channels")
-    .catch(() => ({ channels: [] }));
+  const { channels = [] } = (await ifAvailable(clusterClientOf(command).call("GET /channels"))) ?? {};
   for (const { name: channel, target } of channels.filter(({ createdBy }) => createdBy === name))
     writeErr(
       `Warning: a channel that ${name} added still sends to ${cleanText(target)}. To stop that, run "mesolite notify remove ${channel}".\n`,

@@ -28,7 +28,14 @@ export async function checkDefinition({ method, path, body, isWhole }: Change): 
     });
     return { details: [], problems: [], warnings };
   } catch (error) {
-    if (!(error instanceof ClientError) || error.status < 400 || error.status >= 500) throw error;
+    if (
+      !(error instanceof ClientError) ||
+      error.status < 400 ||
+      error.status >= 500 ||
+      error.isTransient ||
+      error.code === "invalidResponse"
+    )
+      throw error;
     const details = error.violations.map(({ path: at, errors }) => ({
       path: at,
       errors: errors.map((reason) => messages.schemaErrors[reason] ?? reason),
