@@ -27,6 +27,8 @@ const manifests = readdirSync("packages")
   .join();
 const keyOfManifests = () => manifests;
 const plugins: Vite.Plugin[] = [
+  // Vitest loads `globalSetup` files in an environment of its own, to which `resolve` and `ssr` do not apply.
+  { name: "sources-in-global-setup", configEnvironment: (name) => (name === "__vitest__" ? ssr : undefined) },
   {
     name: "key-of-manifests",
     configureVitest: ({ experimental_defineCacheKeyGenerator }) => experimental_defineCacheKeyGenerator(keyOfManifests),
