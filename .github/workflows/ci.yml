@@ -11,7 +11,7 @@ concurrency:
 jobs:
   test:
     runs-on: ubuntu-24.04
-    timeout-minutes: 75
+    timeout-minutes: 90 # .ci/run has 60 minutes. The rest is for the virtual machine and its packages.
     steps:
       - uses: actions/checkout@v4
         with:
