@@ -1,3 +1,4 @@
+import { labelsWith } from "@mesolite/base";
 import { maxNotices, type NoticeReport } from "@mesolite/http-api";
 import { expect, it } from "vitest";
 import { appMetrics } from "../src/api/app-metrics.ts";
@@ -148,4 +149,18 @@ it("escapes the labels of metrics", () => {
   marathon.state.certificates.statuses.set("id", { host: 'a"', secret: "b\n", services: ["/c\\"], status: "failed" });
   const text = [...appMetrics(marathon.state, nowMs, () => true)].join("");
   for (const labels of [String.raw`id="/c\\"}`, String.raw`{host="a\"",source="secret:b\n"}`]) expect(text).toContain(labels);
+});
+
+it.each([
+  ["a Compose service", labelsWith({ composeService: "web" }), true],
+  ["another app", {}, undefined],
+])("reports %s without a healthy instance, and whether its port stays open", (_, labels, isOpen) => {
+  const c = cluster();
+  const healthChecks = [{ protocol: "COMMAND", command: { value: "curl" }, keepUntilHealthy: true }];
+  change(c, "POST", "/v2/apps", sleepApp("/web", 1, { labels, healthChecks, expose: { listenPort: 7090 } }));
+  c.update(c.running()[0]!.info.task_id.value, "TASK_RUNNING", { healthy: false });
+  expect(listed(c)).toEqual(["unhealthy /web 1"]);
+  expect(c.http("GET", "/v2/services/web").text.includes('"isFallback":true')).toBe(isOpen === true);
+  const { trafficProblems } = c.http("GET", "/v2/apps/web/explain").json;
+  expect(trafficProblems.find(({ code }) => code === "noServingInstance").usesFallback).toBe(isOpen);
 });

@@ -1,6 +1,7 @@
 import { once } from "node:events";
 import { connect } from "node:tls";
 import { expect, test } from "vitest";
+import { Balancer } from "../src/routing/balancer.ts";
 import { ca, closedPort, echoBackend, eventually, listener, ProxyLab, route, service, tcpBackend } from "./proxy-lab.ts";
 
 test("the HTTPS port passes on the hosts that have no route", async () => {
@@ -59,4 +60,23 @@ test("without a health check, the old instance serves until the new one listens"
 test("a port on which neither instance listens does not hold the old one", async () => {
   const lab = await ProxyLab.start([service("/web", [await closedPort(), await closedPort()], { awaitsListening: true })]);
   await eventually(lab.feed.drain("/web", "web.0")).toBe(true);
+});
+
+test.each([
+  ["a port", { routes: [], listeners: [listener(7090)] }, ["web.0"]],
+  ["the route for all hosts", { routes: [route({ host: "*" })] }, ["web.0"]],
+  ["the route for one host", {}, []],
+])("an unhealthy replica is the last resort only for a whole port: %s", (_, fields, expected) => {
+  const { routes, listeners, endpoints } = service("/web", [1, 2], fields);
+  const picked = (otherState) => {
+    const all = [
+      { ...endpoints[0], state: "unhealthy", isFallback: true },
+      { ...endpoints[1], state: otherState },
+    ];
+    const balancer = new Balancer("test");
+    const entry = { id: "/web", endpoints: new Map(all.map((one) => [one.id, one])) };
+    balancer.put({ service: entry, balancer, rule: routes[0] ?? listeners[0], rank: "" });
+    return balancer.instances.map(({ endpoint }) => endpoint.id);
+  };
+  expect([picked("serving"), picked("starting")]).toEqual([["web.1"], expected]);
 });
