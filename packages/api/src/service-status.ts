@@ -64,6 +64,7 @@ export const serviceProblemSchema = union(
         awaitingHealthCheck: integer(
           "The number of `starting` endpoints that run but have not passed a health check.",
         ).optional(),
+        usesFallback: boolean("Whether the published ports of a Compose service use its running instances instead.").optional(),
         text,
       },
       "No instance may receive traffic.",

@@ -136,6 +136,9 @@ const endpoint = object(
       endpointStates,
       "Only a `serving` instance receives new traffic. `starting`: it is not running, or has not passed its health checks yet. `notReady`: it has not passed its readiness checks. `draining`: it is about to be stopped.",
     ),
+    isFallback: boolean(
+      "Set for a running Compose replica that is not healthy. Its published ports use it while no instance is `serving`.",
+    ).optional(),
     weight: number("The relative share of new traffic. It is 1 unless a canary weight applies, and 0 means no traffic."),
     agentId: string("The ID of the agent."),
     host: string("The host name of the agent."),
@@ -323,6 +326,11 @@ export type RequestFailure = NonNullable<WatchReport["failedRequests"]>[number];
 
 export function listenersOf({ listeners, extendedListeners }: ServiceDefinition): readonly ServiceListener[] {
   return extendedListeners ? [...listeners, ...extendedListeners] : listeners;
+}
+
+/** Whether a rule stands for a whole port. A published port 80 is the route for all hosts. */
+export function isWholePort(rule: ServiceRoute | ServiceListener): boolean {
+  return "port" in rule || rule.host === "*";
 }
 
 /** Whether a proxy must not serve a rule unless it knows the settings of routes. */

@@ -1,4 +1,5 @@
 import type { ServiceEndpoint } from "@mesolite/api";
+import { isComposeService } from "@mesolite/base";
 import { type Instance, isUnreachable } from "../model/instance.ts";
 import { provenAtMs } from "../model/replace.ts";
 import type { App } from "../runspec/app/app.ts";
@@ -37,6 +38,11 @@ export function endpointStateOf(state: MarathonState, app: App, instance: Instan
   if (instance.goal !== "Running" || isBeingKilled(state.kills, instance)) return "draining";
   const own = stateByChecks(state, app, instance);
   return own === "serving" && lacksSidecars(state, app, instance) ? "notReady" : own;
+}
+
+/** As in Compose, a health check does not close a published port, because the check itself may be what is broken. */
+export function isFallback(app: App, { condition }: Instance, endpointState: ServiceEndpoint["state"]): boolean {
+  return condition === "Running" && (endpointState === "starting" || endpointState === "unhealthy") && isComposeService(app);
 }
 
 /** An instance is compared with this many others, so that the work for an app grows only linearly. */
@@ -80,7 +86,7 @@ function isServing(state: MarathonState, app: App, instance: Instance): boolean 
 export function mayHaveTraffic(state: MarathonState, app: App, instance: Instance): boolean {
   if (instance.condition !== "Running") return false;
   const published = state.services.published.get(app.id)?.endpoints.get(instance.id);
-  return published?.state === "serving" || stateByChecks(state, app, instance) === "serving";
+  return published?.state === "serving" || published?.isFallback === true || stateByChecks(state, app, instance) === "serving";
 }
 
 function stateByChecks(state: MarathonState, app: App, instance: Instance): ServiceEndpoint["state"] {

@@ -25,7 +25,8 @@ function problemText(problem: WithoutText<ServiceProblem>): string {
       const states = Object.entries(problem.states).map(
         ([state, count]) => `${count} ${state === "notReady" ? "not ready" : state}`,
       );
-      const text = `no instance can receive traffic: ${states.length > 0 ? states.join(", ") : "none is running"}`;
+      const outcome = problem.usesFallback ? "is healthy, so the published ports use the running ones" : "can receive traffic";
+      const text = `no instance ${outcome}: ${states.length > 0 ? states.join(", ") : "none is running"}`;
       const { awaitingHealthCheck: count } = problem;
       if (count === undefined) return text;
       const subject = count === 1 ? "1 instance is running but has" : `${count} instances are running but have`;

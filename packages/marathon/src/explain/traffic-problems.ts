@@ -1,5 +1,6 @@
 /** Finds the reasons why a service receives no traffic, or only a part of it. */
 import {
+  isWholePort,
   listenersOf,
   listenText,
   proxyGroupRank,
@@ -10,7 +11,7 @@ import {
   type WithoutText,
 } from "@mesolite/api";
 import { isSameJson } from "@mesolite/base";
-import { endpointStateOf } from "../endpoints/endpoint-state.ts";
+import { endpointStateOf, isFallback } from "../endpoints/endpoint-state.ts";
 import { hasLiveTask, isNew } from "../model/instance.ts";
 import { isInternal, joinedNetworks, withdrawnNetworks } from "../permissions/joined-networks.ts";
 import type { CanView } from "../permissions/permissions.ts";
@@ -149,14 +150,24 @@ function missingInstances(state: MarathonState, app: App, service: ServiceDefini
   if (targetPorts(service).size === 0) return [];
   const states: Record<string, number> = {};
   let awaitingHealthCheck = 0;
+  let usesFallback = false;
+  const hasPort = [...service.routes, ...listenersOf(service)].some(isWholePort);
   for (const instance of state.instances.ofApp(app.id)) {
     if (!hasLiveTask(instance)) continue;
     const name = endpointStateOf(state, app, instance);
     if (name === "serving") return [];
     states[name] = (states[name] ?? 0) + 1;
     if (name === "starting" && instance.condition === "Running") awaitingHealthCheck++;
+    usesFallback ||= hasPort && isFallback(app, instance, name);
   }
-  return [{ code: "noServingInstance", states, ...(awaitingHealthCheck > 0 && { awaitingHealthCheck }) }];
+  return [
+    {
+      code: "noServingInstance",
+      states,
+      ...(awaitingHealthCheck > 0 && { awaitingHealthCheck }),
+      ...(usesFallback && { usesFallback }),
+    },
+  ];
 }
 
 function certificateProblems({ certificates }: MarathonState, { routes }: ServiceDefinition): Problem[] {

@@ -1,5 +1,5 @@
 import type { ServiceEndpoint } from "@mesolite/api";
-import { endpointStateOf, launchedAppOf } from "../endpoints/endpoint-state.ts";
+import { endpointStateOf, isFallback, launchedAppOf } from "../endpoints/endpoint-state.ts";
 import { hostNameOf } from "../instances/replica-records.ts";
 import { hasLiveTask, type Instance, isNew } from "../model/instance.ts";
 import { reachableHost } from "../model/reachable-host.ts";
@@ -20,13 +20,15 @@ export function endpointOf(state: MarathonState, app: App, weights: Weights, ins
   const { task, agent, number, replica } = instance;
   if (!task || !agent || !hasLiveTask(instance)) return undefined;
   const address = task.ipAddresses.find(({ protocol }) => protocol === "IPv4") ?? task.ipAddresses[0];
+  const endpointState = endpointStateOf(state, app, instance);
   return {
     id: task.id,
     instanceId: instance.id,
     ...(task.containers && { taskIds: task.containers.map((container) => container.task.id) }),
     ...(number !== undefined && { number }),
     ...(replica !== undefined && { names: [...new Set([replicaNameOf(app.id, replica), hostNameOf(state, app.id, replica)])] }),
-    state: endpointStateOf(state, app, instance),
+    state: endpointState,
+    ...(isFallback(app, instance, endpointState) && { isFallback: true }),
     weight: isNew(app, instance) ? weights.current : weights.previous,
     agentId: agent.agentId,
     host: reachableHost(agent.host, agent.attributes),

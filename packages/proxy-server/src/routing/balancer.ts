@@ -1,7 +1,7 @@
 /** Chooses an instance for each request of one route or dedicated port. Nothing is computed for a route until it gets traffic. */
 import { createHash } from "node:crypto";
 import { isDeepStrictEqual } from "node:util";
-import { accessRuleNames, type ServiceEndpoint, type ServiceListener, type ServiceRoute } from "@mesolite/api";
+import { accessRuleNames, isWholePort, type ServiceEndpoint, type ServiceListener, type ServiceRoute } from "@mesolite/api";
 import { Backend } from "../backends/backend.ts";
 
 export type Rule = ServiceRoute | ServiceListener;
@@ -192,13 +192,18 @@ export class Balancer {
 
   #current(): Rotation {
     if (this.#rotation) return this.#rotation;
+    const serving = this.#rotationOf(({ state }) => state === "serving");
+    const fallsBack = serving.instances.length === 0 && this.primary !== undefined && isWholePort(this.primary.rule);
+    return (this.#rotation = fallsBack ? this.#rotationOf(({ isFallback }) => isFallback === true) : serving);
+  }
+
+  #rotationOf(isWanted: (endpoint: ServiceEndpoint) => boolean): Rotation {
     const instances: Instance[] = [];
     let weightSum = 0;
     for (const claim of this.#claims) {
       if (!sharesTraffic(claim, this.#claims[0]!)) continue;
       for (const endpoint of claim.service.endpoints.values()) {
-        const instance =
-          endpoint.state === "serving" && endpoint.weight > 0 && instanceAt(claim, endpoint, weightSum + endpoint.weight);
+        const instance = isWanted(endpoint) && endpoint.weight > 0 && instanceAt(claim, endpoint, weightSum + endpoint.weight);
         if (!instance) continue;
         weightSum = instance.weightSum;
         instances.push(instance);
@@ -206,7 +211,7 @@ export class Balancer {
     }
     const hasEqualWeights = instances.every(({ endpoint }) => endpoint.weight === instances[0]!.endpoint.weight);
     // An array that grew by `push` reserves room for 17 entries. The copy has the exact size.
-    return (this.#rotation = { instances: instances.slice(), hasEqualWeights });
+    return { instances: instances.slice(), hasEqualWeights };
   }
 }
 

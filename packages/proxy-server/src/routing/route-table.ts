@@ -93,7 +93,7 @@ export class RouteTable {
   }
 
   /**
-   * Applies a new, changed or removed service. When this returns, no new request goes to an endpoint that is not serving.
+   * Applies a new, changed or removed service. When this returns, no new request goes to an endpoint that is draining.
    * @param endpointIds if present, only these endpoints have changed
    */
   update(id: string, service: FollowedService | undefined, endpointIds?: readonly string[]): void {

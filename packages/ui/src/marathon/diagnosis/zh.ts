@@ -373,9 +373,10 @@ export const serviceProblem = renderer<ServiceProblem, "code">("code", {
     `代理组 ${groups.join(" 或 ")} 没有已连接的代理：请运行“mesolite proxy --marathon=URL --group=${groups[0]}”`,
   noHttpsPort: ({ host }) => `${host} 的路由需要 HTTPS，但其代理都没有 HTTPS 端口：请在启动代理时去掉 --no-https`,
   noDnsServer: () => "没有已连接的 DNS 服务器，因此无法访问该服务的名称和虚拟 IP：请在每个节点上运行“mesolite dns”",
-  noServingInstance: ({ states, awaitingHealthCheck }) => {
+  noServingInstance: ({ states, awaitingHealthCheck, usesFallback }) => {
     const counts = Object.entries(states).map(([state, count]) => `${count} 个实例${endpointStates[state] ?? state}`);
-    const text = `没有可以接收流量的实例：${counts.length > 0 ? counts.join("，") : "没有正在运行的实例"}`;
+    const outcome = usesFallback ? "没有健康的实例，因此已发布的端口使用正在运行的实例" : "没有可以接收流量的实例";
+    const text = `${outcome}：${counts.length > 0 ? counts.join("，") : "没有正在运行的实例"}`;
     if (awaitingHealthCheck === undefined) return text;
     return `${text}。${awaitingHealthCheck} 个实例正在运行，但尚未通过健康检查；“mesolite explain”会显示原因`;
   },
