@@ -8,6 +8,7 @@ import { findExecutor } from "./state/executor-table.ts";
 import { onContainerGpusSet, updateGpuAccess } from "./executors/gpu-access.ts";
 import { onRunTask, onRunTaskGroup } from "./executors/launch.ts";
 import { onContainerAddressed, onContainerExited, onContainerLaunchFailed, onContainerStarted } from "./executors/table.ts";
+import { onLayerDataFound } from "./tasks/layer-data.ts";
 import { onContainerThrottled } from "./tasks/throttling.ts";
 import { endDrain, onDrain } from "./lifecycle/drain.ts";
 import type { AgentEffect } from "./state/effect.ts";
@@ -128,6 +129,8 @@ function handle(turn: Turn, event: Exclude<AgentEvent, AgentStarted>): void {
       return onContainerLaunchFailed(turn, event);
     case "containerExited":
       return onContainerExited(turn, event);
+    case "layerDataFound":
+      return onLayerDataFound(turn, event);
     case "containerHeldBack":
       return onContainerThrottled(turn, event.containerId, event.message);
     case "containerGpusSet":

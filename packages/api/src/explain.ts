@@ -452,6 +452,10 @@ export const causeSchema = union(
       "Some instances have reached a resource limit but are still running. The other fields describe one of these instances.",
     ),
     object(
+      { kind: literal("dataOutsideVolumes"), path: string("The directory in the container."), taskId, text },
+      "A Compose service accumulates data that its next restart discards.",
+    ),
+    object(
       { kind: literal("beforeKill"), instances, host, message: statusMessage, text },
       "Instances are running their beforeKill command.",
     ),

@@ -9,6 +9,7 @@ export const noticeListSchema = object(
           kind: string("The kind of problem, such as `crashing` or `jobFailed`."),
           id: string("The ID of the app, pod, job, group or volume."),
           count: integer("The restarts, instances, percentage, release number or days that the kind refers to."),
+          path: string("For `dataOutsideVolumes`, the directory in the container.").optional(),
           sinceMs: number("When the problem began, if that is known.").optional(),
           untilMs: number("When a past failure stops being listed.").optional(),
           user: string("The Unix user of the tasks.").optional(),

@@ -131,6 +131,9 @@ export function propertyAt(path: string): keyof Properties | undefined {
 /** Holds a task's `BeforeKill` as JSON. */
 export const beforeKillLabel = "MESOLITE_BEFORE_KILL";
 
+/** Names, in a task's status, a directory in which data accumulates outside volumes. An empty value withdraws the report. */
+export const layerDataLabel = "MESOLITE_LAYER_DATA";
+
 /** Lists, in a task's status, the IDs of its GPUs. */
 export const gpuIdsLabel = "MESOLITE_GPU_IDS";
 

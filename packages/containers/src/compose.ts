@@ -50,6 +50,9 @@ export function composeContainerizers(backends: Backends): Containerizer {
         for (const stop of stops) stop();
       };
     },
+    onLayerData(listener): void {
+      for (const backend of all) backend.onLayerData?.(listener);
+    },
     onThrottled(listener: (throttled: ContainerThrottled) => void): () => void {
       const stops = all.map((backend) => backend.onThrottled(listener));
       return () => {

@@ -64,6 +64,12 @@ export interface ContainerThrottled {
   readonly message: string;
 }
 
+/** Data accumulates in a directory of a container's writable layer, or no longer does. */
+export interface LayerData {
+  readonly containerId: string;
+  readonly directory: string | undefined;
+}
+
 /** What a container engine stores for a container outside its sandbox. */
 export interface EngineStorage {
   /** The engine's directory for the container, which holds its log and is on the same disk as its writable layer. */
@@ -115,6 +121,9 @@ export interface Containerizer {
   setPaused?(containerId: string, isPaused: boolean): Promise<void>;
   /** Calls `listener` when a running container is throttled. Returns a function that removes the listener. */
   onThrottled(listener: (held: ContainerThrottled) => void): () => void;
+
+  /** Sets the only listener. It is called only if the disk isolator measures the containers. */
+  onLayerData?(listener: (found: LayerData) => void): void;
   /**
    * Calls `listener` for every exit. Nested containers exit before their parent. Returns a function that removes the listener.
    */

@@ -12,6 +12,7 @@ export const noticeKinds = [
   "releaseFailed",
   "backupFailed",
   "certificate",
+  "dataOutsideVolumes",
   "promotion",
   "slowDeployment",
 ] as const;
@@ -25,6 +26,8 @@ export interface Notice {
    * number of a group's release (0 for a single app), or the remaining days of a certificate. 0 for the other kinds.
    */
   readonly count: number;
+  /** For `dataOutsideVolumes`, the directory in the container. */
+  readonly path?: string | undefined;
   /** When the problem began, if that is known. */
   readonly sinceMs?: number | undefined;
   /** When a past failure stops being listed. */

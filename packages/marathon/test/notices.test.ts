@@ -1,4 +1,4 @@
-import { labelsWith } from "@mesolite/base";
+import { labelsWith, layerDataLabel } from "@mesolite/base";
 import { maxNotices, type NoticeReport } from "@mesolite/http-api";
 import { expect, it } from "vitest";
 import { appMetrics } from "../src/api/app-metrics.ts";
@@ -163,4 +163,20 @@ it.each([
   expect(c.http("GET", "/v2/services/web").text.includes('"isFallback":true')).toBe(isOpen === true);
   const { trafficProblems } = c.http("GET", "/v2/apps/web/explain").json;
   expect(trafficProblems.find(({ code }) => code === "noServingInstance").usesFallback).toBe(isOpen);
+});
+
+it("names the directory with data outside volumes, also after a failover, until the data or the task is gone", () => {
+  const c = cluster();
+  change(c, "POST", "/v2/apps", sleepApp("/web", 1, { labels: labelsWith({ composeService: "web" }) }));
+  const found = (value: string): void =>
+    c.update(c.running()[0]!.info.task_id.value, "TASK_RUNNING", { labels: { labels: [{ key: layerDataLabel, value }] } });
+  found("/srv/uploads");
+  c.restart();
+  expect(report(c).notices).toEqual([{ kind: "dataOutsideVolumes", id: "/web", count: 0, path: "/srv/uploads" }]);
+  expect(c.http("GET", "/v2/apps/web/explain").text).toContain("data accumulates in /srv/uploads");
+  found("");
+  expect(listed(c)).toEqual([]);
+  found("/srv/uploads");
+  fail(c);
+  expect(listed(c)).toEqual([]);
 });

@@ -36,6 +36,7 @@ export function containerEffects(
   tokens?: Pick<ExecutorTokens, "tokenOf">,
 ): { readonly [K in ContainerEffectKind]: (effect: Effect<K>) => void } {
   containerizer.onThrottled((held) => feed({ kind: "containerHeldBack", ...held }));
+  containerizer.onLayerData?.((found) => feed({ kind: "layerDataFound", ...found }));
   containerizer.onExit((exited) => feed({ kind: "containerExited", ...exited }));
 
   async function launch(spec: ContainerSpec, attempt: number): Promise<void> {

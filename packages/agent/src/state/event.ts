@@ -81,6 +81,13 @@ export interface ContainerHeldBack {
   readonly message: string;
 }
 
+/** Data accumulates outside the volumes of a running container. Without `directory`, it no longer does. */
+export interface LayerDataFound {
+  readonly kind: "layerDataFound";
+  readonly containerId: string;
+  readonly directory: string | undefined;
+}
+
 /** The result of `measureUsage`. A container that could not be measured has no sample. */
 export interface UsageMeasured {
   readonly kind: "usageMeasured";
@@ -149,6 +156,7 @@ export type AgentEvent =
   | ContainerLaunchFailed
   | ContainerExited
   | ContainerHeldBack
+  | LayerDataFound
   | UsageMeasured
   | ContainerGpusSet
   /**

@@ -20,7 +20,11 @@ export function report(turn: Turn, run: TaskRun, fields: StatusFields): TaskRun 
 }
 
 /** Sends TASK_RUNNING again, with the last results of the task's checks. */
-export function reportStillRunning(turn: Turn, run: TaskRun, fields: Pick<StatusFields, "reason" | "message">): TaskRun {
+export function reportStillRunning(
+  turn: Turn,
+  run: TaskRun,
+  fields: Pick<StatusFields, "reason" | "message" | "labels">,
+): TaskRun {
   const last = run.task.statuses.at(-1);
   const checks = { healthy: last?.healthy, checkStatus: run.check?.last ?? last?.check_status };
   return report(turn, run, { state: "TASK_RUNNING", source: "SOURCE_AGENT", ...checks, ...fields });

@@ -32,6 +32,7 @@ export interface StatusFields {
   readonly data?: Uint8Array;
   readonly checkStatus?: CheckStatusInfo;
   readonly limitation?: TaskResourceLimitation;
+  readonly labels?: Labels;
 }
 
 /** Builds a status update for a task that has a container. */
@@ -42,7 +43,7 @@ export function runStatus(turn: Turn, run: TaskRun, fields: StatusFields): inter
     executorId: run.kind === "command" ? run.task.info.task_id : { value: run.executorId },
     checkStatus: fields.checkStatus ?? (check && emptyStatus(check)),
     containerStatus: containerStatus(run, turn.state.hostNetworks),
-    labels: withGpuLabels(turn.state, run, undefined),
+    labels: withGpuLabels(turn.state, run, fields.labels),
   });
 }
 

@@ -1,9 +1,10 @@
 import type { Cause, Explanation } from "@mesolite/api";
 
-/** The causes that describe an idle app or job. A job is idle until its next run is due. */
+/** The causes that describe an app that runs as defined, or an idle job. A job is idle until its next run is due. */
 const normalCauses: ReadonlySet<Cause["kind"]> = new Set([
   "nothingToLaunch",
   "complete",
+  "dataOutsideVolumes",
   "notDue",
   "noSchedule",
   "waitsForJobs",

@@ -38,6 +38,7 @@ export interface DockerContainer {
   plannedAddresses: readonly string[];
   /** The pid of the main process, in the host's pid namespace. */
   pid?: number;
+  startedAtMs?: number;
   /** How many checks in a row got a response only from inside the container's network namespace. */
   insideOnlyChecks?: number;
   readonly cancel: AbortController;
@@ -86,6 +87,7 @@ export function updateFromInspect(container: DockerContainer, response: InspectR
   const assigned = isShared ? (container.parent?.addresses ?? []) : addressesOf(response);
   container.addresses = [...new Set([...container.plannedAddresses, ...assigned])];
   container.isTerminal = response.Config.Tty === true;
+  container.startedAtMs = Date.parse(response.State.StartedAt ?? "") || Date.now();
   if (response.State.Pid > 0) container.pid = response.State.Pid;
 }
 

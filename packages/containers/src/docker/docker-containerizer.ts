@@ -23,12 +23,13 @@ import {
 } from "@mesolite/base";
 import type {
   ContainerExited,
-  ContainerThrottled,
   Containerizer,
   ContainerSignal,
+  ContainerThrottled,
   EngineStorage,
   LaunchOutcome,
   LaunchProgress,
+  LayerData,
 } from "../containerizer.ts";
 import type { ContainerEntry } from "../container-entry.ts";
 import { dockerEntry } from "./docker-entry.ts";
@@ -199,6 +200,10 @@ export class DockerContainerizer implements Containerizer {
 
   onExit(listener: (exited: ContainerExited) => void): () => void {
     return this.#events.onExit(listener);
+  }
+
+  onLayerData(listener: (found: LayerData) => void): void {
+    this.#isolation.onLayerData = listener;
   }
 
   onThrottled(listener: (throttled: ContainerThrottled) => void): () => void {

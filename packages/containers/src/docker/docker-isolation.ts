@@ -2,10 +2,11 @@
 import type { ContainerSpec, Limitation } from "@mesolite/base";
 import { errorMessage } from "@mesolite/base/error-message";
 import { type Isolator, notifyStarted, recoverLimits, type RunningContainer } from "../isolators/isolator.ts";
-import type { ContainerThrottled } from "../containerizer.ts";
+import type { ContainerThrottled, LayerData } from "../containerizer.ts";
 import type { DockerContainer } from "./docker-container.ts";
 import { engineStorage } from "./engine-storage.ts";
 import type { Engine } from "./engine.ts";
+import { layerDirOf, LayerWatch } from "./layer-watch.ts";
 
 export interface DockerIsolationOptions {
   readonly engine: Engine;
@@ -20,6 +21,7 @@ export interface DockerIsolationOptions {
 const pollIntervalMs = 2000;
 
 export class DockerIsolation {
+  onLayerData: ((found: LayerData) => void) | undefined;
   readonly #options: DockerIsolationOptions;
   readonly #timer: NodeJS.Timeout;
   /** Maps each running container to the limit that it has exceeded, if any. */
@@ -53,9 +55,18 @@ export class DockerIsolation {
     clearInterval(this.#timer);
   }
 
-  #track({ containerId, engineId, pid }: DockerContainer): RunningContainer {
+  #track({ containerId, engineId, pid, startedAtMs = Date.now() }: DockerContainer): RunningContainer {
     this.#running.set(containerId, undefined);
-    const bytes = async (): Promise<number> => (await engineStorage(this.#options.engine, engineId)).layerBytes;
+    const watch = new LayerWatch(
+      () => layerDirOf(pid),
+      (directory) => this.onLayerData?.({ containerId, directory }),
+    );
+    const bytes = async (): Promise<number> => {
+      const { layerBytes } = await engineStorage(this.#options.engine, engineId);
+      // The search counts as part of the measurement, whose share of the time is limited.
+      await watch.measured(layerBytes, startedAtMs, Date.now());
+      return layerBytes;
+    };
     return { pid, writableLayer: { bytes, onLimit: (limitation) => this.#kill(containerId, limitation) } };
   }
 

@@ -2,6 +2,7 @@ import { appState, appStateEmbeds } from "@mesolite/api";
 import { oneLine } from "@mesolite/base";
 import { maxNotices, type Notice, noticeKinds, type NoticeReport } from "@mesolite/http-api";
 import { pauseSeconds } from "../deployments/deployment-timers.ts";
+import { dataOutsideVolumes } from "../explain/data-outside-volumes.ts";
 import { volumeProblemOf } from "../explain/volume-causes.ts";
 import type { CanView } from "../permissions/permissions.ts";
 import { releasesOf } from "../releases/release-history.ts";
@@ -69,6 +70,7 @@ export function appNotices(state: MarathonState, app: App, nowMs: number): Notic
     ofVolume,
     ofVolume?.kind === "dataLost" ? undefined : problemOf(state, app, nowMs),
     rolloutNotice(state, app, nowMs),
+    ...dataOutsideVolumes(state, app).map(({ kind, path }) => ({ kind, path, count: 0 })),
   ];
   return problems.flatMap((problem) => (problem ? { ...problem, id: app.id, user: userOf(app) } : []));
 }

@@ -25,6 +25,7 @@ import { launchTokensLeft } from "../state/launch-limits.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { unconfirmedSinceMs } from "../state/missing-agents.ts";
 import { dataCauses, operationCauses, delayCauses, newerCopyCauses, oldCopyCauses } from "./data-causes.ts";
+import { dataOutsideVolumes } from "./data-outside-volumes.ts";
 import { hostDataCauses } from "./host-data.ts";
 import { lifecycleCauses } from "./lifecycle-causes.ts";
 import { sidecarCauses } from "./linked-causes.ts";
@@ -254,7 +255,7 @@ function instanceCauses(state: MarathonState, app: App, nowMs: number): CauseDat
   const lost = instances.filter((instance) => isUnreachable(instance) && !instance.reservation);
   if (lost.length > 0)
     causes.push({ kind: "unreachable", instances: lost.length, host: lost[0]?.agent?.host, leftMs: replacedInMs(lost, nowMs) });
-  return causes;
+  return [...causes, ...dataOutsideVolumes(state, app)];
 }
 
 function heldBack(running: readonly Instance[]): CauseData[] {

@@ -20,6 +20,7 @@ import type {
 import { spanText, unreachable } from "@mesolite/base";
 import { moveText } from "../model/move.ts";
 import { watcherName } from "../services/watchers.ts";
+import { dataOutsideVolumesText } from "./data-outside-volumes.ts";
 import { lifecycleText } from "./lifecycle-causes.ts";
 import { namedVolumeText } from "./named-causes.ts";
 import { fieldOf } from "./patch-for-all.ts";
@@ -81,6 +82,8 @@ function causeText(cause: WithoutText<Cause>, nowMs: number): string {
       return `${count(cause.instances, "running instance fails", "running instances fail")} health checks${detail(cause.failure)}`;
     case "healthUnknown":
       return healthUnknownText(cause);
+    case "dataOutsideVolumes":
+      return dataOutsideVolumesText(cause);
     case "heldBack":
       return `${count(cause.instances, "task has", "tasks have")} reached a resource limit; the agent on ${cause.host} reports: ${cause.message}`;
     case "beforeKill":

@@ -72,6 +72,8 @@ export interface Task {
    * extent of the throttling.
    */
   readonly heldBack?: string;
+  /** The directory in which, according to the agent, data accumulates outside the task's volumes. */
+  readonly layerData?: string | undefined;
   readonly unreachableSinceMs?: number;
   readonly checkStatus?: CheckStatusInfo;
   /** The Mesos tasks of a pod. If set, the other fields describe the pod as a whole, and `id` is the executor ID. */

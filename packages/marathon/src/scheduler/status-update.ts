@@ -1,4 +1,4 @@
-import { beforeKillFailed, isSameJson, labelledNetworkId } from "@mesolite/base";
+import { beforeKillFailed, isSameJson, labelledNetworkId, layerDataLabel, oneLine } from "@mesolite/base";
 import { encodeBase64, type NetworkInfo, type TaskStatus } from "@mesolite/wire";
 import { reportUnhealthyKill } from "../health/apply-health.ts";
 import { failureCause, publishAlive } from "../health/check-result.ts";
@@ -224,6 +224,7 @@ export function withStatus(instance: Instance, status: TaskStatus, nowMs: number
     unreachableSinceMs: isReachable ? undefined : (task.unreachableSinceMs ?? unreachableTime(status, nowMs)),
     checkStatus: status.check_status ?? task.checkStatus,
     ...addressesAfter(task, status),
+    ...layerDataIn(status),
   };
   const healthy = status.healthy ?? instance.healthy;
   if (condition === instance.condition && hasFields(task, fields)) {
@@ -242,6 +243,13 @@ function hasFields(task: Task, fields: Partial<Task>): boolean {
 /** A Mesolite agent resends TASK_RUNNING with REASON_CONTAINER_LIMITATION when a limit throttles the task without killing it. */
 function throttlingMessage({ state, reason, message }: TaskStatus): string | undefined {
   return state === "TASK_RUNNING" && reason === "REASON_CONTAINER_LIMITATION" ? message : undefined;
+}
+
+const maxDirectoryLength = 200;
+
+function layerDataIn({ labels }: TaskStatus): Pick<Task, "layerData"> | undefined {
+  const label = labels?.labels?.find(({ key }) => key === layerDataLabel);
+  return label && { layerData: label.value ? oneLine(label.value, maxDirectoryLength) : undefined };
 }
 
 /** A reconciliation response may be older than a status update that has already arrived. */

@@ -82,14 +82,18 @@ function parseReport(body: string): NoticeReport {
   if (!Array.isArray(notices) || notices.length > maxNotices || !isCount(omitted))
     throw new HttpError(400, `Expected 'notices', a list of at most ${maxNotices} notices, and the number 'omitted'`);
   return {
-    notices: notices.filter(isNotice).map(({ kind, id, count, sinceMs, user }) => ({ kind, id, count, sinceMs, user })),
+    notices: notices
+      .filter(isNotice)
+      .map(({ kind, id, count, sinceMs, user, path }) => ({ kind, id, count, sinceMs, user, path })),
     omitted,
   };
 }
 
 function isNotice(value: unknown): value is Notice {
-  const { kind, id, count, sinceMs = 0, user = "" } = (value ?? {}) as Partial<Record<keyof Notice, unknown>>;
-  return noticeKinds.some((known) => known === kind) && isText(id) && isText(user) && isCount(count) && Number.isFinite(sinceMs);
+  const { kind, id, count, sinceMs = 0, user = "", path = "" } = (value ?? {}) as Partial<Record<keyof Notice, unknown>>;
+  return (
+    noticeKinds.some((known) => known === kind) && [id, user, path].every(isText) && isCount(count) && Number.isFinite(sinceMs)
+  );
 }
 
 function isText(value: unknown): boolean {

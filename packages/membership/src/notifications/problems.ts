@@ -78,6 +78,7 @@ const noticeRules: Readonly<Record<Notice["kind"], readonly [topic: string, titl
     "certificate",
     (id, days) => (days > 0 ? `A certificate of ${id} expires soon` : `A certificate of ${id} is missing or invalid`),
   ],
+  dataOutsideVolumes: ["layer", (id) => `${id} keeps data outside its volumes`],
   promotion: ["promotion", (id) => `The canaries of ${id} wait for a promotion`],
   slowDeployment: ["app", (id) => `The deployment of ${id} does not finish`],
 };
@@ -121,6 +122,7 @@ const causeKinds: Readonly<Record<string, string>> = {
   crashing: "tasksFail",
   jobFailed: "tasksFail",
   volumeFull: "volumeNearlyFull",
+  dataOutsideVolumes: "dataOutsideVolumes",
 };
 
 /** The texts of an explanation have no log lines, which are in separate fields. */

@@ -43,6 +43,7 @@ export const agentEvents = all<Exclude<AgentEvent["kind"], "started" | "messageR
   containerExited: true,
   containerGpusSet: true,
   containerHeldBack: true,
+  layerDataFound: true,
   containerLaunchFailed: true,
   containerStarted: true,
   containersRecovered: true,

@@ -54,8 +54,8 @@ export const machines: Readonly<Record<string, Machine>> = {
       rule("disconnected|registering|running", "containersRecovered", "occurs once, at the end of recovery"),
       rule(
         "recovering|disconnected|registering|running",
-        "agentDirectoriesFound completionTimeReached containerHeldBack shutdownGraceExpired unregisterRequested",
-        "the simulation never limits a task's run time or processes, and never unregisters an agent",
+        "agentDirectoriesFound completionTimeReached containerHeldBack layerDataFound shutdownGraceExpired unregisterRequested",
+        "the simulation never limits a task's run time or processes, has no writable layers, and never unregisters an agent",
       ),
       rule(
         "recovering|disconnected|registering|running",

@@ -165,7 +165,7 @@ function lineOf(item: Attention, nowMs: number): Line {
   }
 }
 
-function noticeText({ kind, id, count, sinceMs }: Notice, nowMs: number): Pick<Line, "word" | "tone" | "text"> {
+function noticeText({ kind, id, count, sinceMs, path = "" }: Notice, nowMs: number): Pick<Line, "word" | "tone" | "text"> {
   const time = span(nowMs - (sinceMs ?? nowMs));
   switch (kind) {
     case "crashing":
@@ -182,6 +182,8 @@ function noticeText({ kind, id, count, sinceMs }: Notice, nowMs: number): Pick<L
       return { word: messages.dataLost, tone: "bad", text: messages.lostVolume(id) };
     case "volumeFull":
       return { word: messages.lowSpace, tone: count < 100 ? "wait" : "bad", text: messages.fullVolume(id, count) };
+    case "dataOutsideVolumes":
+      return { word: messages.noVolume, tone: "wait", text: messages.dataOutsideVolumes(id, path) };
     case "jobFailed":
       return { word: messages.failed, tone: "bad", text: messages.failedJob(id, time) };
     case "failed":

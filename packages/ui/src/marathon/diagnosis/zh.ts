@@ -221,6 +221,8 @@ export const cause = renderer<Cause, "kind">("kind", {
     failure === undefined || graceLeftMs === undefined
       ? `${instances} 个运行中的实例还没有健康检查结果${delaySeconds ? `；首次检查在启动 ${delaySeconds} 秒后进行（delaySeconds）` : ""}`
       : `${instances} 个运行中的实例尚未通过健康检查，${span(graceLeftMs)}后宽限期结束，届时开始计入失败${quoted("检查结果", failure)}`,
+  dataOutsideVolumes: ({ path }) =>
+    `数据正在 ${path} 中累积，但该目录不在卷中，下次崩溃、重启或更新时将被丢弃。如需保留，请先用“mesolite cp”复制出来，再在该处挂载卷；如可丢弃，请将该目录列入“tmpfs”`,
   heldBack: ({ instances, host, message }) => `${instances} 个任务已达到资源限制${quoted(`节点 ${host} 报告`, message)}`,
   beforeKill: ({ instances, host }) =>
     `${instances} 个实例正在执行停止前命令（beforeKill），${instances > 1 ? "其中一个" : ""}位于节点 ${host}`,

@@ -1,0 +1,44 @@
+import { readFile } from "node:fs/promises";
+import { findLayerData } from "./find-layer-data.ts";
+
+/** What a container writes this soon after its start, it writes again at the next one. */
+const startupMs = 60_000;
+const minIntervalMs = 25_000;
+/** A report is repeated, because Marathon 0.4.0 ignores it and may have been upgraded since. */
+const repeatMs = 3_600_000;
+
+/** Follows the measurements of one container's writable layer, and reports a directory in which data accumulates. */
+export class LayerWatch {
+  readonly #layerDir: () => Promise<string | undefined>;
+  readonly #report: (directory: string | undefined) => void;
+  #searched = { atMs: 0, bytes: 0 };
+  #found: string | undefined;
+  #reported: string | undefined;
+  #reportedAtMs = 0;
+
+  /** @param report gets undefined when the data is gone */
+  constructor(layerDir: () => Promise<string | undefined>, report: (directory: string | undefined) => void) {
+    this.#layerDir = layerDir;
+    this.#report = report;
+  }
+
+  /** Searches the layer if its size has changed. Two searches must find data, so that a temporary file does not count. */
+  async measured(bytes: number, startedAtMs: number, nowMs: number): Promise<void> {
+    const sinceMs = startedAtMs + startupMs;
+    const isRepeatDue = this.#reported !== undefined && nowMs >= this.#reportedAtMs + repeatMs;
+    const isWanted = bytes !== this.#searched.bytes || this.#found !== this.#reported || isRepeatDue;
+    if (!isWanted || nowMs < Math.max(sinceMs, this.#searched.atMs + minIntervalMs)) return;
+    this.#searched = { atMs: nowMs, bytes };
+    const [before, layerDir] = [this.#found, await this.#layerDir()];
+    this.#found = layerDir === undefined ? undefined : await findLayerData(layerDir, sinceMs);
+    if (this.#found !== before || (this.#found === this.#reported && !isRepeatDue)) return;
+    [this.#reported, this.#reportedAtMs] = [this.#found, nowMs];
+    this.#report(this.#found);
+  }
+}
+
+/** Returns the writable layer of a process whose root is an overlay. Docker's containerd image store does not report it. */
+export async function layerDirOf(pid: number | undefined): Promise<string | undefined> {
+  const mounts = pid === undefined ? "" : await readFile(`/proc/${pid}/mounts`, "utf8").catch(() => "");
+  return /^\S+ \/ overlay \S*?,upperdir=(\/[^,\s]+)/m.exec(mounts)?.[1];
+}
