@@ -6,13 +6,14 @@ import { cluster } from "../../packages/marathon/test/cluster.ts";
 import { silentLog } from "../../packages/runtime/src/index.ts";
 import { SecretBox } from "../../packages/service/src/index.ts";
 
-test("re-encryption covers rotated values and ACME records, skips corrupt ones, and does not disturb concurrent requests", async () => {
+test("re-encryption covers rotated and pending values and ACME records, skips corrupt ones, and does not disturb concurrent requests", async () => {
   const [oldKey, newKey] = [Buffer.alloc(32, 1), Buffer.alloc(32, 2)];
   const [box, next, c] = [new SecretBox(oldKey), new SecretBox(newKey), cluster(1)];
   const { state } = c.marathon;
   const [value, rotated] = [encryptText(box, "now", "db"), encryptText(box, "earlier", "db")];
   const key = encryptText(box, "pem", acmeLabels.host("h"));
-  state.secrets.set("db", { name: "db", ...value, changedAt: "then", rotatedOut: [rotated.sealed] });
+  const pending = { ...encryptText(box, "next", "db"), release: "r", apps: [], awaits: ["d"] };
+  state.secrets.set("db", { name: "db", ...value, changedAt: "then", rotatedOut: [rotated.sealed], pending });
   state.secrets.set("corrupt", { name: "corrupt", ...value, changedAt: "then" });
   state.secrets.set("raced", { name: "raced", ...encryptText(box, "stale", "raced"), changedAt: "then" });
   const raced = { name: "raced", ...encryptText(box, "latest", "raced"), changedAt: "later" };
@@ -36,8 +37,11 @@ test("re-encryption covers rotated values and ACME records, skips corrupt ones, 
   reencryptor.start();
   onTestFinished(() => reencryptor.stop());
   await expect.poll(() => reencryptor.countPending()).toBe(0);
-  const changes = [value, rotated].map((one) => secretChangeOf(state, { name: "db", value: { ...one, sameAs: one.sealed } }));
-  expect(changes).toEqual(["refresh", "keep"]);
+  const changes = [value, rotated, pending].map((one) =>
+    secretChangeOf(state, { name: "db", value: { ...one, sameAs: one.sealed } }),
+  );
+  expect(changes).toEqual(["refresh", "keep", "refresh"]);
+  expect(decryptText(next, c.storedJson("secrets/db").pending, "db")).toBe("next");
 
   c.restart();
   const { secrets, certificates } = c.marathon.state;

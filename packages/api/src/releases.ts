@@ -17,7 +17,7 @@ export const releaseRequestSchema = object(
     projects: projectsSchema.optional(),
     secrets: record(
       secretValueSchema,
-      "The secrets by name. An empty object keeps the stored value. The apps in `definitions` are restarted if their instances have an older value of one of these secrets.",
+      "The secrets by name. An empty object keeps the stored value. A changed value lasts only if the release succeeds. The apps in `definitions` are restarted if their instances have an older value of one of these secrets.",
     ).optional(),
   },
   "Definitions and secrets, which are stored together or not at all.",
@@ -47,6 +47,10 @@ const releaseSchema = object(
       "The apps and pods that the release changed or restarted.",
     ),
     secrets: array(string(), "The secrets whose new values the release deployed."),
+    discardedSecrets: array(
+      string(),
+      "The secrets that keep their previous values, because the release did not succeed.",
+    ).optional(),
   },
   "An update of a whole group.",
 ).named("Release");

@@ -83,7 +83,11 @@ export class Reencryptor {
   *#candidates(): Generator<Candidate> {
     const { secrets, certificates } = this.#parts.state();
     for (const [name, record] of secrets) {
-      const values = [record, ...(record.rotatedOut ?? []).map((sealed) => ({ sealed }))];
+      const values = [
+        record,
+        ...(record.pending ? [record.pending] : []),
+        ...(record.rotatedOut ?? []).map((sealed) => ({ sealed })),
+      ];
       yield { kind: "secret", name, record, label: name, values };
     }
     for (const [name, record] of certificates.acmeHosts) {

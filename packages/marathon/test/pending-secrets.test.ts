@@ -22,7 +22,10 @@ function send(c: FakeCluster, method: string, path: string, body?: unknown): voi
   c.advance(60_000);
 }
 
-const body = (value: string, apps: object[] = shop) => ({ definitions: [{ id: "/shop", apps }], secrets: { "shop/key": { value } } });
+const body = (value: string, apps: object[] = shop) => ({
+  definitions: [{ id: "/shop", apps }],
+  secrets: { "shop/key": { value } },
+});
 const apply = (c: FakeCluster, value: string, apps?: object[]) => send(c, "POST", "/v2/releases?force=true", body(value, apps));
 const plan = (c: FakeCluster, value: string): Json => c.http("POST", "/v2/releases?dryRun=true", body(value)).json;
 const newest = (c: FakeCluster): Json => c.http("GET", "/v2/releases/shop").json.releases[0];

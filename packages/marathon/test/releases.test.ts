@@ -267,7 +267,7 @@ describe("the secrets of a release", () => {
     expect(taskOf(c, "/shop/web")).toBe(task);
   });
 
-  it("are not stored if the release is rejected, and reach the old instances after it has failed", () => {
+  it("are not stored if the release is rejected or misses its deadline", () => {
     const c = newCluster();
     apply(c, body("one"));
     const failing = body("two", "bad", { upgradeStrategy: { deadlineSeconds: 40 } });
@@ -275,7 +275,7 @@ describe("the secrets of a release", () => {
     expect(plan(c, failing).apps).toEqual([]);
     expect(c.http("POST", "/v2/releases", body("three")).status).toBe(409);
     c.advance(30_000);
-    expect([values(c), plan(c, body("two")).secrets[0].change]).toEqual([["one"], "refresh"]);
+    expect([values(c), plan(c, body("two")).secrets[0].change]).toEqual([["one"], "update"]);
     apply(c, body("two"));
     expect(values(c)).toEqual(["two"]);
   });

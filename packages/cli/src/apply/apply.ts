@@ -9,6 +9,7 @@ import { pathsReport } from "../files/paths-report.ts";
 import { uploadFiles, warnOfUnusedUploads } from "../files/upload-files.ts";
 import type { ImageOptions } from "../image/image-options.ts";
 import { pushImages } from "../image/project-images.ts";
+import { unreleasedSecretLines } from "../plan/secret-lines.ts";
 import type { ConfirmOptions } from "../terminal/confirm.ts";
 import { print, writeErr } from "../terminal/print.ts";
 import { supportsDryRuns, dryRunOf } from "../plan/dry-run.ts";
@@ -111,9 +112,7 @@ async function deploy(definitions: readonly Definition[], { isPlanned, continues
   try {
     await awaitResults(definitions, started, isPlanned, options);
   } catch (error) {
-    for (const { name, change } of requests.flatMap(({ forecast }) => forecast?.secrets ?? []))
-      if (change === "update")
-        writeErr(`Secret ${name} keeps its NEW value, which every instance gets at its next start, also after a rollback\n`);
+    for (const { forecast } of requests) for (const line of unreleasedSecretLines(forecast)) writeErr(`${line}\n`);
     throw error;
   }
 }

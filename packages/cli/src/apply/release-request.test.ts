@@ -59,7 +59,7 @@ test("apply sends a project and its secrets in one request, and reports the chan
   expect(output().replaceAll(path, "")).not.toMatch(/nothing to change|abc|YWJj/);
 });
 
-test("apply fails with its release", async () => {
+test("apply fails with its release, whose secret Marathon 0.4.0 keeps", async () => {
   const { path, stderr, options } = await setUp("update", "failed");
   await expect(apply([path], options)).rejects.toThrow("Release 2 of /shop failed: too slow");
   expect(stderr).toHaveBeenCalledWith(expect.stringContaining("Secret shop/key keeps its NEW value"));

@@ -1,4 +1,4 @@
-import type { SecretPlan } from "@mesolite/api";
+import type { Plan, SecretPlan } from "@mesolite/api";
 
 /** Describes what a release does with a secret. */
 export function secretLines(secret: SecretPlan): readonly string[] {
@@ -20,4 +20,12 @@ export function secretLines(secret: SecretPlan): readonly string[] {
 /** Returns a line for each secret that restarts an app. */
 export function secretReasons(secrets: readonly SecretPlan[], appId: string): readonly string[] {
   return secrets.flatMap(({ name, apps }) => (apps.includes(appId) ? `secret ${name}: gets the new value` : []));
+}
+
+/** Says what becomes of the changed secrets if `apply` ends without a success. A plan of Marathon 0.4.0 has no objections. */
+export function unreleasedSecretLines({ secrets = [], objections }: Partial<Plan> = {}): readonly string[] {
+  const text = objections
+    ? "keeps its previous value unless the release succeeds"
+    : "keeps its NEW value, which every instance gets at its next start, also after a rollback";
+  return secrets.flatMap(({ name, change }) => (change === "update" ? `Secret ${name} ${text}` : []));
 }

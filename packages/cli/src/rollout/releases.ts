@@ -37,7 +37,7 @@ export function releaseTable(id: string, releases: readonly Release[], width = 0
   return table(["RELEASE", "TIME (UTC)", "BY", "OUTCOME", "CHANGES"], rows, width);
 }
 
-function changesText(groupId: string, { kind, restores, changes, secrets }: Release): string {
+function changesText(groupId: string, { kind, restores, changes, secrets, discardedSecrets = [] }: Release): string {
   const nameOf = (id: string): string => id.slice(groupId.length + 1);
   const listed = (verb: string, names: readonly string[]): string[] => (names.length > 0 ? [`${verb} ${names.join(", ")}`] : []);
   const namesOf = (wanted: string): string[] => changes.flatMap((one) => (one.change === wanted ? nameOf(one.id) : []));
@@ -46,7 +46,11 @@ function changesText(groupId: string, { kind, restores, changes, secrets }: Rele
     ...changes.flatMap((one) => (one.change === "update" ? `${nameOf(one.id)}: ${one.fields.join(", ") || "restarted"}` : [])),
     ...listed("added", namesOf("create")),
     ...listed("removed", namesOf("remove")),
-    ...listed("secret", secrets),
+    ...listed(
+      "secret",
+      secrets.filter((name) => !discardedSecrets.includes(name)),
+    ),
+    ...listed("discarded the new value of", discardedSecrets),
   ].join("; ");
 }
 
@@ -63,11 +67,11 @@ export async function rollBackGroup(id: string, options: Options & { readonly to
   const report = planReport({ ...planned, deployments: [] }, { isBrief: true });
   await print(
     planned.apps.length > 0
-      ? `Rolling back ${id} to release ${to}. Data and secrets stay as they are, and no migration runs.\n${report}\n`
+      ? `Rolling back ${id} to release ${to}. Data stays as it is, and no migration runs.\n${report}\n`
       : `${id} already has the definitions of release ${to}. The next rollback goes further back.\n`,
   );
-  for (const name of new Set(releases.flatMap(({ number, secrets }) => (number > Number(to) ? secrets : []))))
-    await print(`Secret ${name} keeps its current value\n`);
+  const undone = releases.filter(({ number, outcome }) => number > Number(to) && outcome === "succeeded");
+  for (const name of new Set(undone.flatMap(({ secrets }) => secrets))) await print(`Secret ${name} keeps its current value\n`);
   requireConsent(planned, options);
   const accept = planned.objections && consentsOf(options);
   if (!force && planned.apps.some(({ waiting }) => waiting) && planned.apps.some((app) => app.change === "remove"))

@@ -7,7 +7,15 @@ import { type Caller, type CanView, forbidden, secretPath, viewOf } from "../per
 import { invalid, type Refusal } from "../refusal.ts";
 import { releaseLimits } from "../releases/record-releases.ts";
 import { releasesOf, rollbackTargetOf } from "../releases/release-history.ts";
-import { isWritten, restartUsers, secretChangeOf, type SentSecret } from "../releases/release-secrets.ts";
+import {
+  isWritten,
+  type ReleaseScope,
+  restartUsers,
+  scopeOf,
+  secretChangeOf,
+  type SentSecret,
+  stageSecrets,
+} from "../releases/release-secrets.ts";
 import { rollBackGroup } from "../releases/roll-back-group.ts";
 import { nested, violation } from "../runspec/failure.ts";
 import { absoluteId } from "../runspec/path-id.ts";
@@ -96,6 +104,7 @@ export const createRelease: Change = function* (now, _params, request) {
   const canView = viewOf(state, request);
   const visible = sent.filter(({ name, value }) => value ?? canView(secretPath(name)));
   let plans: readonly SecretPlan[] = [];
+  let scope: ReleaseScope | undefined;
   const { update, make } = yield* prepareApply(now, request, definitions, {
     isForced: stuck.length > 0,
     *afterEdit(draft) {
@@ -106,6 +115,7 @@ export const createRelease: Change = function* (now, _params, request) {
         yield 0.01;
       }
       plans = yield* restartUsers(state, draft, visible, canView);
+      if (visible.length > 0) scope = yield* scopeOf(draft);
     },
     secretsOf: (appId) => plans.flatMap(({ name, apps }) => (apps.includes(appId) ? name : [])),
   });
@@ -125,9 +135,8 @@ export const createRelease: Change = function* (now, _params, request) {
     make: (turn) => {
       const response = make(turn);
       if (response.status === 200) recordOrigins?.(turn);
-      // A task that was launched while the change was prepared has the old value.
-      const stamped = written.map((secret) => ({ ...secret, changedAt: turn.timestamp }));
-      if (response.status === 200 && stamped.length > 0) saveSecrets(turn, stamped);
+      const created = response.status === 200 && scope ? stageSecrets(turn, visible, scope) : [];
+      if (created.length > 0) saveSecrets(turn, created);
       return response;
     },
   };
@@ -153,8 +162,9 @@ function releaseJson(release: KeptRelease, canView: CanView): Release {
   const { number, version, principal, kind, restores, outcome } = release;
   const changes = release.changes.filter(({ id }) => canView(id));
   const secrets = release.secrets.filter((name) => canView(secretPath(name)));
+  const discardedSecrets = release.discardedSecrets?.filter((name) => canView(secretPath(name)));
   const reason = release.reason && release.content.apps.every(({ id }) => canView(id)) ? release.reason : undefined;
-  return { number, version, principal, kind, restores, outcome, reason, changes, secrets };
+  return { number, version, principal, kind, restores, outcome, reason, changes, secrets, discardedSecrets };
 }
 
 export const rollBackRelease: Change = function* (now, [path = ""], request) {

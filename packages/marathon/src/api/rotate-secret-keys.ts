@@ -25,7 +25,11 @@ export function storeReencryption(turn: Turn, change: Reencryption): void {
   };
   const [secret, host, account] = [secrets.get(name), certificates.acmeHosts.get(name), certificates.acmeAccount];
   if (kind === "secret" && secret) {
-    const converted = { ...convert(secret), rotatedOut: secret.rotatedOut?.map((sealed) => reencrypted(change, sealed)) };
+    const converted = {
+      ...convert(secret),
+      rotatedOut: secret.rotatedOut?.map((sealed) => reencrypted(change, sealed)),
+      pending: secret.pending && convert(secret.pending),
+    };
     secrets.set(name, converted);
     reencryptions.set(name, change);
     certificates.revision++;

@@ -6,6 +6,7 @@ import { type JobDefinition, type Secret, type SecretList, secretValueSchema } f
 import { err, isComposeService, ok, type Result } from "@mesolite/base";
 import { decodeBase64, encodeBase64, encodeUtf8 } from "@mesolite/wire";
 import { deadlineSeconds } from "../deployments/deployment-timers.ts";
+import { storeSecret } from "../deployments/settle-secrets.ts";
 import type { ApiResponse } from "../messages.ts";
 import { canDecrypt, reencrypted, type SealedValue, type SecretSeal, type StoredSecret } from "../model/stored-secret.ts";
 import { invalid, type Refusal } from "../refusal.ts";
@@ -63,7 +64,9 @@ export function sealValue(
   const sealed = encodeBase64(seal.encrypt(value.value, name));
   const stored = state.secrets.get(name);
   const known =
-    stored && (stored.keyId === seal.keyId || canDecrypt(state, stored)) ? [stored.sealed, ...(stored.rotatedOut ?? [])] : [];
+    stored && (stored.keyId === seal.keyId || canDecrypt(state, stored))
+      ? [stored.sealed, stored.pending?.sealed ?? [], stored.rotatedOut ?? []].flat()
+      : [];
   const sameAs = known.find((one) => one.length === sealed.length && (one === sealed || seal.matches?.(one, value.value, name)));
   return ok({ sealed, keyId: seal.keyId, sameAs });
 }
@@ -107,22 +110,29 @@ export const putSecret: Write = (turn, [name = ""], request) => {
   return json(secretJson(state, secret, usersBySecret(state, request, name).get(name)), isNew ? 201 : 200);
 };
 
+/** The result has no pending value, so no outcome of a release in progress reverts the request. */
 function withValue({ state, timestamp, principal }: Turn, name: string, { sealed, keyId, sameAs }: SealedValue): StoredSecret {
   const old = state.secrets.get(name);
-  if (old && old.sealed === reencrypted(state.reencryptions.get(name), sameAs))
-    return { ...old, changedAt: timestamp, valueSince: old.valueSince ?? old.changedAt };
+  const next = { name, sealed, keyId, changedAt: timestamp, changedBy: principal };
+  if (!old) return next;
+  const same = reencrypted(state.reencryptions.get(name), sameAs);
+  const replaced = [old.rotatedOut ?? [], old.sealed, old.pending?.sealed ?? []].flat().filter((one) => one !== same);
   const isInProject = (app: App): boolean => isComposeService(app) && namedSecrets(app).includes(name);
-  const replaced = old && [...state.root.apps.values()].some(isInProject) ? [...(old.rotatedOut ?? []), old.sealed] : undefined;
-  const rotatedOut = replaced?.toSpliced(1, replaced.length - maxRotatedOut);
-  return { name, sealed, keyId, changedAt: timestamp, changedBy: principal, rotatedOut };
+  const isRemembered = replaced.length > 0 && [...state.root.apps.values()].some(isInProject);
+  const rotatedOut = isRemembered ? replaced.toSpliced(1, replaced.length - maxRotatedOut) : undefined;
+  if (old.sealed === same)
+    return {
+      ...old,
+      changedAt: timestamp,
+      valueSince: old.valueSince ?? old.changedAt,
+      rotatedOut: rotatedOut ?? old.rotatedOut,
+      pending: undefined,
+    };
+  return { ...next, rotatedOut, release: old.pending?.sealed === same ? old.pending?.release : undefined };
 }
 
 export function saveSecrets(turn: Turn, secrets: readonly StoredSecret[]): void {
-  for (const secret of secrets) {
-    turn.state.secrets.set(secret.name, secret);
-    turn.persist(storeKeys.secret(secret.name), secret);
-  }
-  turn.state.certificates.revision++;
+  for (const secret of secrets) storeSecret(turn, secret);
   wakeUsers(turn, new Set(secrets.map(({ name }) => name)));
 }
 

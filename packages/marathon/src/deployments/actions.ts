@@ -214,7 +214,10 @@ function isSteady(turn: Turn, app: App, instance: Instance, leftMs = steadyInMs(
 
 /** Whether a new instance has run long enough to replace an old one. */
 function isProven(turn: Turn, app: App, instance: Instance, hasOldInstances: boolean): boolean {
-  const uptimeLeftMs = hasOldInstances ? Math.max(0, provenAtMs(app, instance) - turn.nowMs) : 0;
+  // The end of the update makes a pending secret permanent. Without checks, only uptime shows that its value works.
+  const testsSecret = instance.task?.pendingSecrets !== undefined && app.healthChecks.length + app.readinessChecks.length === 0;
+  const lastAtMs = testsSecret ? instance.sinceMs + steadyMs : 0;
+  const uptimeLeftMs = Math.max(0, (hasOldInstances ? provenAtMs(app, instance) : lastAtMs) - turn.nowMs);
   return isSteady(turn, app, instance, Math.max(uptimeLeftMs, steadyInMs(app, instance, turn.nowMs)));
 }
 

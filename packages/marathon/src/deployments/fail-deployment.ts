@@ -13,6 +13,7 @@ import { log, type ReadContext, type Turn } from "../turn.ts";
 import { putCompletion } from "../versions/record-completion.ts";
 import { failsDeployment } from "./actions.ts";
 import { deadlineSeconds } from "./deployment-timers.ts";
+import { holdersOfPending } from "./restore-secrets.ts";
 import { cancelIfActive, prepareOverdueRollback, revert } from "./roll-back.ts";
 import { lastWorking } from "./rollback-target.ts";
 
@@ -41,7 +42,9 @@ export function* prepareFailure(now: ReadContext, deploymentId: string): Sliced<
     ? { code: "taskFailed", message: `${failed.id} failed: ${completionOf(state, failed)?.message}` }
     : { code: "deadlineExceeded", message: `the deployment did not finish within ${seconds} s` };
   const target = targetsOf(now, deployment, migrations);
-  const canRollBack = Object.keys(plan.change.apps).some((id) => target(id, plan.version) !== undefined);
+  const canRollBack =
+    Object.keys(plan.change.apps).some((id) => target(id, plan.version) !== undefined) ||
+    holdersOfPending(state, state.root.apps, [plan.id]).length > 0;
   const update = canRollBack ? yield* revert(now, plan, target, "marathon", reason) : undefined;
   return (turn) => {
     const result = update?.make(turn);

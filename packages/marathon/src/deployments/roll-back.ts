@@ -12,6 +12,7 @@ import type { Sliced } from "../slices.ts";
 import { log, type ReadContext, type Turn } from "../turn.ts";
 import { healthOf } from "../versions/version-health.ts";
 import { deadlineSeconds } from "./deployment-timers.ts";
+import { holdersOfPending, restoreSecrets } from "./restore-secrets.ts";
 import { asVersion, lastPromoted, lastWorking, previousWorking } from "./rollback-target.ts";
 import { cancelDeployment } from "./run-deployments.ts";
 import { type Edit, synchronousEdit, nextVersion, type RootUpdate, type UpdateOptions, updateRoot } from "./update-root.ts";
@@ -47,7 +48,9 @@ export function* prepareOverdueRollback(now: ReadContext, deploymentId: string):
     const { before, after } = plan.change.apps[id] ?? {};
     return before && !after ? before : lastWorking(now, plan, id, version);
   };
-  const canRollBack = Object.keys(plan.change.apps).some((id) => target(id, plan.version));
+  const canRollBack =
+    Object.keys(plan.change.apps).some((id) => target(id, plan.version)) ||
+    holdersOfPending(now.state, now.state.root.apps, [plan.id]).length > 0;
   const update = canRollBack ? yield* revert(now, plan, target, "marathon", reason) : undefined;
   return (turn) => {
     const result = update?.make(turn);
@@ -74,6 +77,7 @@ export function* revert(
     }
     revertChange(draft, { ...plan.change, apps });
     if (by === "marathon") yield* releaseTakenClaims(draft, apps);
+    restoreSecrets(now.state, draft, [plan.id]);
     return ok(undefined);
   };
   const { prepared, make } = yield* updateRoot(now, edit, { by, force: true, returnsBecause: reason });
@@ -133,12 +137,13 @@ export function rollBackApp(
   if (!target.ok) return err({ kind: "conflict", message: target.error });
   const { value: app } = target;
   const created = Object.entries(plan?.change.groups ?? {}).filter(([, { before }]) => before === null);
+  // A version that never worked is deployed like any other change, with its canaries and its deadline.
+  const isUnproven = wanted !== undefined && healthOf(state, wanted) === "never";
   const edit = synchronousEdit((draft) => {
     if (app) putApp(draft, app);
     else revertChange(draft, { apps: { [id]: { before: null, after: null } }, groups: Object.fromEntries(created) });
+    if (plan && !isUnproven) restoreSecrets(state, draft, [plan.id]);
   });
-  // A version that never worked is deployed like any other change, with its canaries and its deadline.
-  const isUnproven = wanted !== undefined && healthOf(state, wanted) === "never";
   return ok(
     updateRoot(now, edit, {
       by,

@@ -19,6 +19,7 @@ import { log, type Turn } from "../turn.ts";
 import { forgetHealthyVersions } from "../versions/version-health.ts";
 import { advanceAction } from "./actions.ts";
 import { clearDeploymentTimers, recordPause, updateDeadline, watchDeadline, watchPause } from "./deployment-timers.ts";
+import { discardAbandonedSecrets, settleSecretsOfFinished, settleSecretsOfStopped } from "./settle-secrets.ts";
 import { deploymentOfApps } from "./split-plan.ts";
 import { startEarly } from "./start-early.ts";
 
@@ -45,6 +46,7 @@ export function startDeployment(turn: Turn, deployment: Deployment, encoded: Uin
 
 /** Resumes the deployments of the previous leader, and repeats the readiness checks of the instances that they launched. */
 export function resumeDeployments(turn: Turn): void {
+  discardAbandonedSecrets(turn);
   for (const deployment of [...turn.state.deployments.values()]) {
     const { plan } = deployment;
     for (const appId of affectedApps(plan)) turn.touchedApps.add(appId);
@@ -86,6 +88,7 @@ export function cancelDeployment(turn: Turn, deployment: Deployment, reason: Can
   );
   noteStopped(turn, deployment.plan, reason.code);
   turn.state.releases.endDeployment(turn, deployment.plan.id, reason);
+  settleSecretsOfStopped(turn, deployment.plan.id, reason, successor);
   publishFailed(turn, deployment.plan, reason);
 }
 
@@ -99,6 +102,7 @@ export function detachApps(turn: Turn, deployment: Deployment, reason: CancelRea
   const detached = affectedApps(deployment.plan).filter((id) => !others.has(id));
   noteStopped(turn, deployment.plan, reason.code, detached);
   turn.state.releases.endDeployment(turn, deployment.plan.id, reason);
+  settleSecretsOfStopped(turn, deployment.plan.id, reason, successor);
   const rest = deploymentOfApps(deployment, others);
   const { deployments } = turn.state;
   deployments.delete(rest.plan.id);
@@ -184,6 +188,7 @@ function advanceStep(turn: Turn, deployment: Deployment, touched: readonly strin
 
 function finish(turn: Turn, deployment: Deployment): void {
   const { plan } = deployment;
+  settleSecretsOfFinished(turn, plan.id);
   remove(turn, deployment);
   turn.state.counters["deployments.finished"]++;
   logChange(turn, plan, "finished");

@@ -6,6 +6,7 @@ import { containerTaskIdOf, executorIdOf, taskIdOf } from "../model/task-id.ts";
 import type { App } from "../runspec/app/app.ts";
 import { hasReplicas } from "../runspec/app/replica-names.ts";
 import { endpointsOf } from "../runspec/pod/pod.ts";
+import { pendingSecretsOf } from "../secrets/pending-secrets.ts";
 import { vacantOwners } from "../state/sidecars.ts";
 import type { Turn } from "../turn.ts";
 import { pinLaunch, pinRun } from "./pin-hosts.ts";
@@ -27,6 +28,8 @@ export function provision(
   reservation: Reservation | undefined,
 ): Provisioned {
   const incarnation = (instance.task?.incarnation ?? 0) + 1;
+  const task = newTask(instance.id, incarnation, app, hostPorts, turn.nowMs);
+  const pendingSecrets = pendingSecretsOf(turn.state, app);
   const next: Provisioned = {
     ...instance,
     role: app.role,
@@ -37,7 +40,7 @@ export function provision(
     sinceMs: turn.nowMs,
     healthy: undefined,
     agent: agentOfOffer(offer),
-    task: newTask(instance.id, incarnation, app, hostPorts, turn.nowMs),
+    task: pendingSecrets ? { ...task, pendingSecrets } : task,
     reservation,
     ...(hasReplicas(app) && { replica: claimReplica(turn, app, instance, offer.hostname) }),
     ...(app.sidecar && { ownerTaskId: vacantOwners(turn.state, app, offer.agent_id.value)[0]?.task?.id }),

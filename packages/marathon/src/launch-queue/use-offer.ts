@@ -19,6 +19,7 @@ import { hasReplicas, takesHostName } from "../runspec/app/replica-names.ts";
 import { isResident } from "../runspec/app/resident.ts";
 import { segmentsOf } from "../runspec/path-id.ts";
 import { podOf } from "../runspec/pod/pod.ts";
+import { withPendingReferences } from "../secrets/pending-secrets.ts";
 import { restrictedPortLabels } from "../services/published-definition.ts";
 import { launchTokensLeft, maxInstancesPerOffer } from "../state/launch-limits.ts";
 import { replacementIdOf } from "../state/move-state.ts";
@@ -127,15 +128,16 @@ export function launch(
   const marks = job
     ? { [jobPriorityLabel]: String(job.priority ?? 0), ...(job.gang && { [gangLabel]: app.id }) }
     : restrictedPortLabels(state, app, instance.task.hostPorts);
+  const withSecrets = (task: TaskInfo): TaskInfo => withPendingReferences(withRegistryLogin(state, app.id, task), instance.task);
   const taskOf = (spec: App): TaskInfo =>
-    withRegistryLogin(state, app.id, taskInfo(spec, instance.task.id, offer, fitted, config, random, enforceRole));
+    withSecrets(taskInfo(spec, instance.task.id, offer, fitted, config, random, enforceRole));
   if (job && instance.number !== undefined) {
     const rank = { rank: instance.number, size: job.parallelism ?? 1, hosts };
     const ranked = { ...app, env: { ...rankVariables(rank), ...app.env } };
     tasks.push(withLabels(taskOf(ranked), { ...marks, ...rankLabel(rank) }));
   } else if (pod) {
     const group = launchGroup(pod, instance.task, offer, fitted, config, must(state.frameworkId, "framework id"), enforceRole);
-    groups.push(mapGroupTasks(group, (task) => withLabels(withRegistryLogin(state, app.id, task), marks)));
+    groups.push(mapGroupTasks(group, (task) => withLabels(withSecrets(task), marks)));
   } else tasks.push(withLabels(withHostName(turn, taskOf(numbered(app, instance)), app, instance), marks));
   if (app.sidecar) tasks.push(joiningOwner(must(tasks.pop(), "the task of a sidecar"), app, instance));
   state.requests.growth.delete(instance.id);

@@ -60,6 +60,8 @@ export interface Task {
   readonly id: string;
   readonly incarnation: number;
   readonly stagedAtMs: number;
+  /** The secrets of which the task got a `PendingValue`. */
+  readonly pendingSecrets?: readonly { readonly name: string; readonly release: string }[] | undefined;
   readonly startedAtMs?: number;
   /** One entry for each port that is mapped to the host, in the order of the app's ports. */
   readonly hostPorts: readonly number[];

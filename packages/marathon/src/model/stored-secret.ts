@@ -20,6 +20,21 @@ export interface StoredSecret {
    * file, and must not undo the rotation.
    */
   readonly rotatedOut?: readonly string[] | undefined;
+  /** The `release` that the value had while it was pending. */
+  readonly release?: string | undefined;
+  readonly pending?: PendingValue | undefined;
+}
+
+/** The value of a release in progress. It replaces the stored value if the release succeeds, and is discarded otherwise. */
+export interface PendingValue extends Pick<StoredSecret, "sealed" | "keyId" | "changedBy"> {
+  /** The version of the release that first sent the value. */
+  readonly release: string;
+  /** The apps of the release that use the secret. */
+  readonly apps: readonly string[];
+  /** The deployments that have yet to finish. Never empty in the store. */
+  readonly awaits: readonly string[];
+  /** A forced change that did not send the value has replaced one of the deployments. */
+  readonly isTakenOver?: true | undefined;
 }
 
 /** A value in a request, as the core receives it. */

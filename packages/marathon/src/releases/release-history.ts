@@ -20,7 +20,7 @@ function withCurrentOutcome(state: MarathonState, release: KeptRelease): KeptRel
   const isCurrent = ({ id, versionInfo }: App): boolean =>
     state.root.apps.get(id)?.versionInfo.lastConfigChangeAt === versionInfo.lastConfigChangeAt;
   // A forced change, such as scaling, cancels the deployment but completes its work.
-  if (release.outcome === "cancelled" && apps.every(isCurrent) && haveWorked(state, apps))
+  if (release.outcome === "cancelled" && !release.discardedSecrets && apps.every(isCurrent) && haveWorked(state, apps))
     return { ...release, outcome: "succeeded", reason: undefined };
   // Without a health check, a deployment can finish before its tasks crash.
   const hasCrashed = (app: App): boolean =>

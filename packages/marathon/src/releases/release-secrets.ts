@@ -1,14 +1,18 @@
 /** Decides which secrets a release stores, and which apps it restarts for them. */
 import type { SecretPlan } from "@mesolite/api";
+import { discardPending, storePending } from "../deployments/settle-secrets.ts";
 import { markRestart } from "../deployments/update-root.ts";
-import { counts, hasLiveTask, isNew } from "../model/instance.ts";
-import { reencrypted, type SealedValue } from "../model/stored-secret.ts";
+import { counts, hasLiveTask, isNew, type Task } from "../model/instance.ts";
+import { canDecrypt, type PendingValue, reencrypted, type SealedValue, type StoredSecret } from "../model/stored-secret.ts";
 import type { CanView } from "../permissions/permissions.ts";
 import type { App } from "../runspec/app/app.ts";
+import { isWithin } from "../runspec/path-id.ts";
 import type { RootDraft } from "../runspec/root.ts";
-import { receivedSecrets } from "../runspec/secret-uses.ts";
+import { receivedSecrets, usedSecrets } from "../runspec/secret-uses.ts";
+import { getsPending, releaseOfValue } from "../secrets/pending-secrets.ts";
 import type { Sliced } from "../slices.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
+import type { Turn } from "../turn.ts";
 
 export interface SentSecret {
   readonly name: string;
@@ -20,13 +24,20 @@ export function isWritten({ change }: Pick<SecretPlan, "change">): boolean {
   return change === "create" || change === "update";
 }
 
-export function secretChangeOf({ secrets, reencryptions }: MarathonState, { name, value }: SentSecret): SecretPlan["change"] {
+export function secretChangeOf(state: MarathonState, { name, value }: SentSecret): SecretPlan["change"] {
+  const { secrets, reencryptions } = state;
   const stored = secrets.get(name);
   if (!value) return "refresh";
   if (!stored) return "create";
   const sameAs = reencrypted(reencryptions.get(name), value.sameAs);
-  if (sameAs === stored.sealed) return "refresh";
+  if (sameAs === stored.sealed || resentValue(state, { name, value })) return "refresh";
   return stored.rotatedOut?.some((sealed) => sealed === sameAs) ? "keep" : "update";
+}
+
+/** Returns the pending value of an earlier release, if the request has the same. */
+function resentValue({ secrets, reencryptions }: MarathonState, { name, value }: SentSecret): PendingValue | undefined {
+  const pending = secrets.get(name)?.pending;
+  return pending?.sealed === reencrypted(reencryptions.get(name), value?.sameAs) ? pending : undefined;
 }
 
 /** Restarts the apps of the request that do not have the latest values. @returns the secrets that there is something to say about */
@@ -47,13 +58,14 @@ export function* restartUsers(
       ];
     }),
   );
+  const resent = new Map(sent.map((one) => [one.name, resentValue(state, one)]));
   const named = draft.apps.changes();
   for (const app of [...draft.apps.whole.values()]) {
     const current = draft.before.apps.get(app.id);
     for (const plan of receivedSecrets(app).flatMap((name) => plans.get(name) ?? [])) {
       if (!named[app.id]) {
         if (isWritten(plan) && canView(app.id)) plan.otherApps.push(app.id);
-      } else if (isWritten(plan) || (current && hasOlderValue(state, current, plan))) {
+      } else if (isWritten(plan) || (current && hasOtherValue(state, current, plan, resent.get(plan.name)))) {
         plan.apps.push(app.id);
         if (current) draft.apps.set(app.id, markRestart(app, draft.version));
       }
@@ -64,10 +76,81 @@ export function* restartUsers(
 }
 
 /** A task gets its secrets at its launch. The old instances of a deployment in progress are replaced anyway. */
-function hasOlderValue({ instances, deployments }: MarathonState, app: App, { name, changedAt }: SecretPlan): boolean {
+function hasOtherValue(
+  state: MarathonState,
+  app: App,
+  { name, changedAt }: SecretPlan,
+  resent: PendingValue | undefined,
+): boolean {
   if (changedAt === undefined || !receivedSecrets(app).includes(name)) return false;
-  const [changedAtMs, isDeploying] = [Date.parse(changedAt), deployments.ofApp(app.id).length > 0];
-  return instances
+  if (resent) return !getsPending(app, resent);
+  const { pending, release } = state.secrets.get(name) ?? {};
+  if (pending && getsPending(app, pending)) return true;
+  const [changedAtMs, isDeploying] = [Date.parse(changedAt), state.deployments.ofApp(app.id).length > 0];
+  const isOther = (task: Task): boolean => {
+    const origin = releaseOfValue(task, name);
+    return origin === undefined ? task.stagedAtMs < changedAtMs : origin !== release;
+  };
+  return state.instances
     .ofApp(app.id)
-    .some((one) => counts(one) && hasLiveTask(one) && one.task!.stagedAtMs < changedAtMs && (!isDeploying || isNew(app, one)));
+    .some((one) => counts(one) && hasLiveTask(one) && isOther(one.task!) && (!isDeploying || isNew(app, one)));
+}
+
+/** The apps that a request defines or removes. */
+export interface ReleaseScope {
+  readonly version: string;
+  readonly appIds: ReadonlySet<string>;
+  /** App IDs by the name of a secret. */
+  readonly users: ReadonlyMap<string, readonly string[]>;
+}
+
+export function* scopeOf(draft: RootDraft): Sliced<ReleaseScope> {
+  const named = draft.apps.changes();
+  const users = new Map<string, string[]>();
+  for (const [id, { after }] of Object.entries(named)) {
+    for (const name of after ? usedSecrets(after) : []) {
+      if (!users.has(name)) users.set(name, []);
+      users.get(name)!.push(id);
+    }
+    yield 0.05;
+  }
+  return { version: draft.version, appIds: new Set(Object.keys(named)), users };
+}
+
+/**
+ * Stores the changed values as pending, after the deployments of the request have started.
+ * @returns the secrets to store immediately, because they have no value to return to
+ */
+export function stageSecrets(turn: Turn, sent: readonly SentSecret[], scope: ReleaseScope): readonly StoredSecret[] {
+  const { state, timestamp: changedAt, principal: changedBy } = turn;
+  const outdated = sent.flatMap((one) => {
+    const stored = state.secrets.get(one.name);
+    const pending = stored?.pending;
+    if (!pending || resentValue(state, one)) return [];
+    // Another project may use the secret too. Its release leaves the pending value alone, unless it has a new one.
+    const isReplaced = secretChangeOf(state, one) === "update" || pending.apps.some((id) => scope.appIds.has(id));
+    return isReplaced ? { ...stored, pending } : [];
+  });
+  discardPending(turn, outdated);
+  const releases = [...state.releases.all()].filter(({ version }) => version === scope.version);
+  const all = state.deployments.ofApps([...scope.appIds]);
+  const created: StoredSecret[] = [];
+  for (const { name, value } of sent) {
+    const [stored, resent] = [state.secrets.get(name), resentValue(state, { name, value })];
+    if (!value || !(resent || isWritten({ change: secretChangeOf(state, { name, value }) }))) continue;
+    const { sealed, keyId } = value;
+    if (!stored || !canDecrypt(state, stored)) {
+      created.push({ name, sealed, keyId, changedAt, changedBy });
+      continue;
+    }
+    const apps = [...new Set([...(resent?.apps ?? []), ...(scope.users.get(name) ?? [])])];
+    const awaits = new Set([
+      ...(resent?.awaits ?? []),
+      ...(apps.length > 0 ? state.deployments.ofApps(apps) : all).map(({ plan }) => plan.id),
+      ...releases.flatMap((release) => (apps.some((id) => isWithin(id, release.groupId)) ? release.awaits : [])),
+    ]);
+    const origin = resent ?? { sealed, keyId, changedBy, release: scope.version };
+    storePending(turn, stored, { ...origin, apps, awaits: [...awaits], isTakenOver: undefined });
+  }
+  return created;
 }

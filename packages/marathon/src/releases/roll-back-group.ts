@@ -1,4 +1,5 @@
 import { ok } from "@mesolite/base";
+import { restoreSecrets } from "../deployments/restore-secrets.ts";
 import type { Edit, RootUpdate } from "../deployments/update-root.ts";
 import type { DeploymentStep } from "../model/deployment.ts";
 import { counts, isNew } from "../model/instance.ts";
@@ -46,6 +47,8 @@ export function rollBackGroup(now: ReadContext, target: KeptRelease, by: Request
       yield 1;
     }
     restoreGroups(draft, target, later);
+    const stopped = state.deployments.ofApps(Object.keys(draft.apps.changes())).map(({ plan }) => plan.id);
+    restoreSecrets(state, draft, stopped);
     return ok(undefined);
   };
   return updateWithReleases(now, edit, {

@@ -39,6 +39,11 @@ export function routeSecrets(app: App): readonly string[] {
       ];
 }
 
+/** Returns the names of the stored secrets that the tasks or the routes use. */
+export function usedSecrets(app: App): readonly string[] {
+  return [...namedSecrets(app), ...routeSecrets(app)];
+}
+
 const none: readonly string[] = [];
 
 /**

@@ -19,7 +19,9 @@ export function withSecretValues(
   if (!accept?.operations) return call;
   const operations = withOperationSecrets(accept.operations, (secret) => {
     const name = secret.reference?.name ?? "";
-    const sealed = decodeBase64(secrets.get(name)?.sealed ?? "");
+    const stored = secrets.get(name);
+    const value = stored?.pending && stored.pending.release === secret.reference?.key ? stored.pending : stored;
+    const sealed = decodeBase64(value?.sealed ?? "");
     const data = sealed?.length ? decrypt(sealed, name) : undefined;
     // If there is no value, keep the reference. The agent then reports which secret the task is missing.
     return data ? { type: "VALUE", value: { data } } : secret;

@@ -32,7 +32,11 @@ export async function marathonChanges(current: Contents, backup: Contents): Prom
     // A group gets a new version whenever one of its apps does.
     if (kind === "group" && fields.length === 0) return;
     // Setting a value changes `changedAt`, and re-encrypting it does not.
-    if (kind === "secret" && now?.["changedAt"] && fields.every((name) => ["sealed", "keyId", "rotatedOut"].includes(name)))
+    if (
+      kind === "secret" &&
+      now?.["changedAt"] &&
+      fields.every((name) => ["sealed", "keyId", "rotatedOut", "pending"].includes(name))
+    )
       return;
     changes.push({ kind, id, action: "update", detail: kind === "secret" ? "value" : fields.join(", ") || "version" });
   };

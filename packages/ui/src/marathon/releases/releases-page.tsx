@@ -120,14 +120,15 @@ function columns(groupId: string, newest: Release | undefined, choose: (number: 
   ];
 }
 
-function changesText(groupId: string, { kind, restores, changes, secrets }: Release): string {
+function changesText(groupId: string, { kind, restores, changes, secrets, discardedSecrets = [] }: Release): string {
   return [
     ...(restores === undefined ? [] : [texts.rollbackTo(restores)]),
     ...(kind === "snapshot" ? [texts.snapshot] : []),
     ...changes.map(
       ({ id, change, fields }) => `${id.slice(groupId.length + 1)}: ${fields.join(", ") || texts.changeKinds[change]}`,
     ),
-    ...secrets.map((name) => texts.secret(name)),
+    ...secrets.filter((name) => !discardedSecrets.includes(name)).map((name) => texts.secret(name)),
+    ...discardedSecrets.map((name) => texts.discardedSecret(name)),
   ].join(" · ");
 }
 
