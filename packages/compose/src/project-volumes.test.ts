@@ -138,8 +138,6 @@ describe("the volumes of an image", () => {
     ["tmpfs: ['/data:size=1m']", "/data", /^$/],
     ["volumes: [/srv:/data/]", "/data", /^$/],
     ["x-mesolite: { keepAnonymousVolumes: false }", "/data", /^$/],
-    ["deploy: { mode: global }", "/data", /warning: .*does not survive/],
-    ["x-mesolite: { autoscale: { maxInstances: 2 } }", "/data", /warning: .*does not survive/],
   ])("do not tie a service with '%s' and %s to a machine", (keys, path, problems) => {
     expect(db(keys, found(path)).problems).toMatch(problems);
     expect(JSON.stringify(db(keys, found(path)).apps)).not.toMatch(/persistent|keepAnonymous/);
@@ -147,7 +145,50 @@ describe("the volumes of an image", () => {
 
   test("stay if the inspection fails", () => {
     expect(db("", failed, apps).apps).toEqual(apps);
-    expect(db("", failed).problems).toContain("no route to the registry. If the image has a VOLUME");
+  });
+
+  test.each(["deploy: { mode: global }", "x-mesolite: { autoscale: { maxInstances: 2 } }"])("are kept with '%s'", (keys) => {
+    expect(db(keys, found("/data"))).toMatchObject({ volumes: [apps[0]?.container?.volumes], problems: "" });
+  });
+
+  test.each([
+    ["upgradeStrategy: { maximumOverCapacity: 1 }", { upgradeStrategy: { maximumOverCapacity: 0 } }],
+    ["unreachableStrategy: { inactiveAfterSeconds: 5 }", {}],
+    ["acceptedResourceRoles: [shop]", {}],
+    ["role: '*'", {}],
+  ])("take precedence over '%s'", (setting, fields) => {
+    const result = db(`x-mesolite: { ${setting} }`, found("/data"));
+    expect(result.apps).toEqual([{ ...apps[0], ...fields }]);
+    expect(result.problems).toMatch(/warning: .*ignored.*keepAnonymousVolumes/);
+  });
+
+  test("are found by the agent if the first inspection fails, and stay where it has put them", () => {
+    const blind = db("", failed).apps;
+    const holder = { containerPath: "image-volumes", persistent: { imageVolumes: true } };
+    expect(blind[0]?.container?.volumes).toMatchObject([holder]);
+    expect(db("", failed, blind).apps).toEqual(blind);
+    const known = db("", found("/data"), blind).apps;
+    expect(known[0]?.container?.volumes).toMatchObject([holder, { containerPath: "/data", hostPath: "image-volumes/data-bd4741" }]);
+    for (const image of [failed, found("/data")]) expect(db("", image, known).apps).toEqual(known);
+    expect(db("", found(), blind).volumes).toEqual([undefined]);
+    expect(db("volumes: [/srv:/data]", found("/data"), blind).problems).toMatch(/error: .*would hide/);
+  });
+
+  test("are not replaced by empty ones after a removal", () => {
+    const again = (containerPath: string, image: ImageInspection) =>
+      on("services: { db: { image: db } }", {
+        volumes: [{ appId: "/shop/db", containerPath, state: "retained", retainedBecause: "appRemoved" }],
+        images: { "/shop/db": image },
+      });
+    expect(again("image-volumes", found("/data")).volumes[0]?.[1]?.hostPath).toBe("image-volumes/data-bd4741");
+    expect(again("data-bd4741", failed).problems).toMatch(/error: .*retained/);
+  });
+
+  test("must be known before a service without volumes gets another image", () => {
+    const cluster = { apps: db("", found()).apps, images: { "/shop/db": failed } };
+    expect(on("services: { db: { image: db } }", cluster).apps).toEqual(cluster.apps);
+    expect(on("services: { db: { image: other } }", cluster).problems).toMatch(/error: .*cannot inspect/);
+    expect(on("services: { db: { image: other, x-mesolite: { keepAnonymousVolumes: true } } }", cluster).volumes[0]).toHaveLength(1);
   });
 
   test("follow a new version of the image, with a warning about the data that stays behind", () => {

@@ -1,6 +1,6 @@
 /** Tests of how volumes are filled and mounted, shared by the Docker Engine and Podman. */
 import { randomUUID } from "node:crypto";
-import { chownSync, mkdirSync, readdirSync, statSync, writeFileSync } from "node:fs";
+import { chownSync, mkdirSync, readdirSync, statSync, writeFileSync, rmSync, symlinkSync } from "node:fs";
 import { connect, createServer } from "node:net";
 import { pipeline } from "node:stream";
 import { expect, onTestFinished, test } from "vitest";
@@ -120,6 +120,20 @@ export function testVolumes(fixture: () => UserTestFixture): void {
     expect(await task("other", "cat /site/index", volume())).toBe("hello\n");
     expect(await task("f", "cat /site/index", volume())).toBe("rows\n");
     expect(await task("f", "cat /site/index", volume())).toBe("hello\n");
+  });
+
+  test("a volume with imageVolumes keeps each VOLUME of the image, and never follows a link", async () => {
+    const data = volume({ imageVolumes: true });
+    const inHolder = (script: string): Promise<string> => run(script, data, { volumes: [] });
+    expect(await inHolder("cat /site/index; echo rows > /site/index")).toBe("hello\n");
+    expect(await inHolder("cat /site/index")).toBe("rows\n");
+    const directory = `${data.hostPath}/${readdirSync(data.hostPath).join()}`;
+    expect(statSync(directory).uid).toBe(33);
+    const other = volume().hostPath;
+    rmSync(directory, { recursive: true });
+    symlinkSync(other, directory);
+    expect(await inHolder("cat /site/index").catch(String)).toContain("without symbolic links");
+    expect(readdirSync(other)).toEqual([]);
   });
 
   test("a shared volume keeps the mode that its owner has set", async () => {
