@@ -146,6 +146,8 @@ export interface ContainerVolume {
    * owners and modes, like a Docker volume.
    */
   readonly copyImage?: boolean;
+  /** Whether the persistent volume has a subdirectory for each `VOLUME` of the image that no other mount covers. */
+  readonly imageVolumes?: boolean;
   /** The size limit of a persistent volume. */
   readonly sizeMiB?: number | undefined;
   readonly containerPath: string;

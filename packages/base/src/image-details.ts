@@ -37,3 +37,17 @@ function absolutePath(path: string): string {
   }
   return `/${names.join("/")}`;
 }
+
+/** Many stateless images declare these volumes. They hold nothing that is worth tying a service to a machine. */
+export function isScratchPath(path: string): boolean {
+  return /^(\/var)?\/(tmp$|run(\/|$))/.test(path);
+}
+
+/** The name must never change, because it connects a service to its data. @param sha256 the hash of `path`, in hexadecimal */
+export function anonymousVolumeName(path: string, sha256: string): string {
+  const readable = path
+    .slice(-24)
+    .replace(/[^A-Za-z0-9]+/g, "-")
+    .replace(/^-/, "");
+  return `${readable}-${sha256.slice(0, 6)}`;
+}

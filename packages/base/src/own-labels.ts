@@ -148,7 +148,7 @@ export const restrictedPortsLabel = "MESOLITE_RESTRICTED_PORTS";
 
 /**
  * The name of a task label. Its value is a JSON object that maps the path of a persistent volume in the sandbox (for a pod, in the
- * executor's sandbox) to the volume's `copyImage`.
+ * executor's sandbox) to the volume's `copyImage`, or to "imageVolumes" if that field is set.
  */
 export const copyImageLabel = "MESOLITE_COPY_IMAGE";
 

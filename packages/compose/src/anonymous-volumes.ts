@@ -1,23 +1,24 @@
 /** Decides which anonymous volumes of a service, including those of its image, become persistent volumes. */
 import { createHash } from "node:crypto";
 import { posix } from "node:path";
+import { anonymousVolumeName, isScratchPath } from "@mesolite/base";
 import type { Project } from "./load-project.ts";
 import { booleanOf, field, itemsOf, jsonOf, optionalField, textOf } from "./node-values.ts";
 import type { Node } from "./parse-tree.ts";
+import { InvalidValue } from "./problems.ts";
 
 /** A key in the `x-mesolite` of a service that is not an app field. */
 export const keepKey = "keepAnonymousVolumes";
 
-/** Many stateless images declare these. They hold nothing that is worth tying a service to a machine. */
-const scratchPattern = /^(\/var)?\/(tmp$|run(\/|$))/;
+/** The volume with `imageVolumes`, for an image that could not be inspected. The name connects a service to its data. */
+export const holderName = "image-volumes";
 
-/** The name must never change, because it connects a service to its data. */
 export function anonymousName(path: string): string {
-  const readable = path
-    .slice(-24)
-    .replace(/[^A-Za-z0-9]+/g, "-")
-    .replace(/^-/, "");
-  return `${readable}-${createHash("sha256").update(path).digest("hex").slice(0, 6)}`;
+  return anonymousVolumeName(path, createHash("sha256").update(path).digest("hex"));
+}
+
+export function heldName(path: string): string {
+  return `${holderName}/${anonymousName(path)}`;
 }
 
 /** Returns the named volume for an anonymous one that other services mount with `volumes_from`. */
@@ -49,30 +50,33 @@ interface ServicePaths {
   readonly shared: readonly string[];
 }
 
-/** Returns the sorted paths in the container. @throws InvalidValue */
-export function keptPathsOf(
+interface KeptVolumes {
+  /** The sorted paths in the container. */
+  readonly paths: readonly string[];
+  /** The paths whose data is in the volume `holderName`. Undefined if the service does not have that volume. */
+  readonly held?: readonly string[] | undefined;
+}
+
+/** @throws InvalidValue */
+export function keptVolumesOf(
   service: Node,
   appId: string,
   { listed, mounted, shared }: ServicePaths,
   project: Project,
-): readonly string[] {
+): KeptVolumes {
   const { cluster, problems } = project;
-  if (optionalField(field(service, "x-mesolite"), keepKey, booleanOf) === false || cluster?.isOlderRelease) return [];
+  if (optionalField(field(service, "x-mesolite"), keepKey, booleanOf) === false || cluster?.isOlderRelease) return { paths: [] };
   const { volumes = [], docker } = cluster?.apps.get(appId)?.container ?? {};
-  const deployed = volumes.flatMap(({ containerPath: path, hostPath }) => (hostPath === anonymousName(path) ? path : []));
+  const deployed = volumes.flatMap(({ containerPath: path, hostPath }) =>
+    hostPath === anonymousName(path) || hostPath === heldName(path) ? path : [],
+  );
   const { image, message } = cluster?.images.get(appId) ?? {};
   const position = field(service, "image") ?? service;
-  if (message !== undefined) {
-    const effect =
-      deployed.length > 0 ? "The service keeps its volumes" : "If the image has a VOLUME, its data does not survive a restart";
-    problems.warn(position, `cannot inspect the image: ${message}. ${effect}; apply the file again when this is fixed`);
-  }
   // Only an agent that can inspect images can also copy the data of a deployed Docker volume.
   const isInDocker = (path: string): boolean =>
     docker?.parameters?.some(({ key, value }) => key === "volume" && posix.resolve("/", value) === path) === true;
-  const wanted = image
-    ? [...listed, ...image.volumes.filter((path) => !scratchPattern.test(path))]
-    : [...listed.filter((path) => !isInDocker(path)), ...deployed];
+  const declared = image?.volumes.filter((path) => !isScratchPath(path));
+  const wanted = declared ? [...listed, ...declared] : [...listed.filter((path) => !isInDocker(path)), ...deployed];
   const covered = new Set(["/", ...mounted, ...parameterPaths(service)]);
   const paths = [...new Set(wanted)].filter((path) => !covered.has(path)).toSorted();
   for (const path of deployed.filter((one) => !paths.includes(one) && !shared.includes(one)))
@@ -80,14 +84,79 @@ export function keptPathsOf(
       position,
       `the service no longer uses its anonymous volume at ${path}, which is retained; "mesolite volumes restore TARGET --from ID" copies the data to another volume`,
     );
-  // For a service that already has data, Marathon rejects the conflicting setting instead.
-  const conflict = paths.length > 0 && deployed.length === 0 ? conflictOf(service) : undefined;
-  if (!conflict) return paths;
-  problems.warn(
-    conflict,
-    `with this setting, the data in ${paths.join(" and ")} does not survive a restart; mount a volume there, or set "x-mesolite: { ${keepKey}: false }"`,
-  );
-  return [];
+  // Marathon 0.4.0 rejects volumes for global and autoscaled services.
+  const scaling = cluster?.hasObjections === false && paths.length > 0 && deployed.length === 0 && automaticScaleOf(service);
+  if (scaling) {
+    problems.warn(
+      scaling,
+      `with this setting, the data in ${paths.join(" and ")} does not survive a restart until you upgrade the cluster and apply the file again`,
+    );
+    return { paths: [] };
+  }
+  const existing = existingVolumes(appId, project);
+  const hasHolder = existing.has(holderName);
+  // Marathon does not know which paths the agent keeps, so it cannot object.
+  const isNewMount = (path: string): boolean => !volumes.some(({ containerPath }) => posix.resolve("/", containerPath) === path);
+  const hiding =
+    hasHolder &&
+    docker &&
+    mounted.find(
+      (path) => declared?.includes(path) && isNewMount(path) && !docker.parameters?.some(({ value }) => value.includes(path)),
+    );
+  if (hiding)
+    problems.error(
+      position,
+      `the new mount at ${hiding} would hide the data that the service has there. Apply the file without that mount first, or set "x-mesolite: { ${keepKey}: false }" to start without the data`,
+    );
+  const held = hasHolder ? paths.filter((path) => !existing.has(anonymousName(path))) : [];
+  const isOpen = !image && (hasHolder || (message !== undefined && needsHolder(service, appId, paths, project)));
+  if (message !== undefined) {
+    const effect = isOpen
+      ? "The agent keeps any VOLUME that it finds, so each instance stays on its machine"
+      : "The service gets no new volumes";
+    problems.warn(position, `cannot inspect the image: ${message}. ${effect}; apply the file again when this is fixed`);
+  }
+  return { paths, held: isOpen || held.length > 0 ? held : undefined };
+}
+
+/** Returns the names of a service's volumes per instance, or of those that it had when it was removed. */
+function existingVolumes(appId: string, { cluster }: Project): ReadonlySet<string> {
+  const app = cluster?.apps.get(appId);
+  const volumes = app
+    ? app.container?.volumes?.filter(({ persistent }) => persistent)
+    : cluster?.volumes.filter(
+        ({ appId: owner, name, state, retainedBecause = "appRemoved" }) =>
+          owner === appId &&
+          name === undefined &&
+          state !== "deleting" &&
+          ["appRemoved", "restored", "discovered"].includes(retainedBecause),
+      );
+  return new Set(volumes?.map(({ containerPath }) => containerPath));
+}
+
+/** Decides about a service whose image cannot be inspected. @throws InvalidValue if no choice is safe */
+function needsHolder(service: Node, appId: string, paths: readonly string[], project: Project): boolean {
+  const { cluster } = project;
+  const { docker, volumes = [] } = cluster?.apps.get(appId)?.container ?? {};
+  const refusal = (consequence: string, remedy: string): InvalidValue =>
+    new InvalidValue(
+      field(service, "image") ?? service,
+      `cannot inspect the image, so ${consequence}: ${cluster?.images.get(appId)?.message}. Fix that, or ${remedy}`,
+    );
+  if (docker && docker.image === (cluster?.pins?.get(appId)?.reference ?? optionalField(service, "image", textOf))) return false;
+  const isUnplaced = (name: string): boolean => /-[0-9a-f]{6}$/.test(name) && !paths.some((path) => anonymousName(path) === name);
+  if (!docker && [...existingVolumes(appId, project)].some(isUnplaced))
+    throw refusal("the paths of the service's retained volumes are unknown", 'list those paths under "volumes"');
+  // Marathon 0.4.0 lacks `imageVolumes`.
+  if (cluster?.hasObjections === false)
+    throw refusal(
+      "the data in its VOLUME would be lost",
+      `upgrade the cluster. If it has no data, set "x-mesolite: { ${keepKey}: false }"`,
+    );
+  // With its first volume, a service stops before its replacement starts. A mistyped image would then cause an outage.
+  const stopsFirst = volumes.some(({ persistent, named, mode }) => (persistent ?? named) && mode !== "RO");
+  if (!docker || stopsFirst || field(field(service, "x-mesolite"), keepKey)) return true;
+  throw refusal("it is unknown whether it has a VOLUME", `set "${keepKey}" in "x-mesolite" to true or false`);
 }
 
 /** Returns the paths that Docker parameters mount. */
@@ -99,18 +168,36 @@ function parameterPaths(service: Node): readonly string[] {
     .flatMap((part) => (part.startsWith("/") ? posix.resolve(part) : []));
 }
 
-/** Returns a setting that an app with persistent volumes cannot have. */
-function conflictOf(service: Node): Node | undefined {
+function unless(node: Node | undefined, allowed: unknown): Node | undefined {
+  return node && JSON.stringify(jsonOf(node)) !== JSON.stringify(allowed) ? node : undefined;
+}
+
+function automaticScaleOf(service: Node): Node | undefined {
   const extension = field(service, "x-mesolite");
-  const unless = (node: Node | undefined, allowed: unknown): Node | undefined =>
-    node && JSON.stringify(jsonOf(node)) !== JSON.stringify(allowed) ? node : undefined;
   return (
     unless(field(field(service, "deploy"), "mode"), "replicated") ??
     unless(field(extension, "onEveryAgent"), false) ??
-    field(extension, "autoscale") ??
-    unless(field(field(extension, "upgradeStrategy"), "maximumOverCapacity"), 0) ??
-    unless(field(extension, "unreachableStrategy"), "disabled") ??
-    unless(field(extension, "acceptedResourceRoles"), ["*"]) ??
-    (optionalField(extension, "role", jsonOf) === "*" ? field(extension, "role") : undefined)
+    field(extension, "autoscale")
   );
+}
+
+/** Returns the fields that replace the settings in `x-mesolite` which an app with persistent volumes cannot have. */
+export function residentOverrides(service: Node, { problems }: Project): Readonly<Record<string, unknown>> {
+  const extension = field(service, "x-mesolite");
+  const replace = (node: Node | undefined, fields: object): object | undefined => {
+    if (node)
+      problems.warn(
+        node,
+        `ignored, because the service keeps data in anonymous volumes; if that data is disposable, set "x-mesolite: { ${keepKey}: false }"`,
+      );
+    return node && fields;
+  };
+  return {
+    ...replace(unless(field(field(extension, "upgradeStrategy"), "maximumOverCapacity"), 0), {
+      upgradeStrategy: { maximumOverCapacity: 0 },
+    }),
+    ...replace(unless(field(extension, "unreachableStrategy"), "disabled"), { unreachableStrategy: undefined }),
+    ...replace(unless(field(extension, "acceptedResourceRoles"), ["*"]), { acceptedResourceRoles: undefined }),
+    ...replace(optionalField(extension, "role", jsonOf) === "*" ? field(extension, "role") : undefined, { role: undefined }),
+  };
 }

@@ -258,7 +258,7 @@ function appOf(
     labels: labelsWith({ translatesTraefik: ofLabels !== undefined }),
   });
   const extension = {
-    ...extensionOf(node, ["id"], problems),
+    ...merged(extensionOf(node, ["id"], problems), draft.mounts?.overrides ?? {}),
     [keepKey]: undefined,
     ...(explicit !== undefined && { expose: explicit }),
   };

@@ -168,7 +168,10 @@ describe("the volumes of an image", () => {
     expect(blind[0]?.container?.volumes).toMatchObject([holder]);
     expect(db("", failed, blind).apps).toEqual(blind);
     const known = db("", found("/data"), blind).apps;
-    expect(known[0]?.container?.volumes).toMatchObject([holder, { containerPath: "/data", hostPath: "image-volumes/data-bd4741" }]);
+    expect(known[0]?.container?.volumes).toMatchObject([
+      holder,
+      { containerPath: "/data", hostPath: "image-volumes/data-bd4741" },
+    ]);
     for (const image of [failed, found("/data")]) expect(db("", image, known).apps).toEqual(known);
     expect(db("", found(), blind).volumes).toEqual([undefined]);
     expect(db("volumes: [/srv:/data]", found("/data"), blind).problems).toMatch(/error: .*would hide/);
@@ -188,7 +191,9 @@ describe("the volumes of an image", () => {
     const cluster = { apps: db("", found()).apps, images: { "/shop/db": failed } };
     expect(on("services: { db: { image: db } }", cluster).apps).toEqual(cluster.apps);
     expect(on("services: { db: { image: other } }", cluster).problems).toMatch(/error: .*cannot inspect/);
-    expect(on("services: { db: { image: other, x-mesolite: { keepAnonymousVolumes: true } } }", cluster).volumes[0]).toHaveLength(1);
+    expect(on("services: { db: { image: other, x-mesolite: { keepAnonymousVolumes: true } } }", cluster).volumes[0]).toHaveLength(
+      1,
+    );
   });
 
   test("follow a new version of the image, with a warning about the data that stays behind", () => {

@@ -2,7 +2,14 @@
 import { createHash } from "node:crypto";
 import { basename, posix, relative, resolve } from "node:path";
 import { composeDefaultVolumeMiB } from "@mesolite/base";
-import { anonymousName, keptPathsOf, sharedAnonymousName } from "./anonymous-volumes.ts";
+import {
+  anonymousName,
+  heldName,
+  holderName,
+  keptVolumesOf,
+  residentOverrides,
+  sharedAnonymousName,
+} from "./anonymous-volumes.ts";
 import { pathOf, type Project, readBytes, variablesAt } from "./load-project.ts";
 import type { ProjectPath } from "./local-files.ts";
 import { LocalPaths, type PathMount } from "./local-paths.ts";
@@ -33,6 +40,8 @@ export interface ServiceMounts {
   readonly hasLocalVolumes: boolean;
   /** As in `AppProperties`. */
   readonly limitedVolumes: readonly string[];
+  /** The app fields that take precedence over `x-mesolite`. */
+  readonly overrides: Readonly<Record<string, unknown>>;
   readonly configTexts: readonly string[];
   /** The services in `volumes_from`. */
   readonly lenders: readonly string[];
@@ -119,7 +128,7 @@ export function serviceMountsOf(
   const anonymous = new Map(mounts.filter(isAnonymous).map((one) => [pathOfMount(one), one]));
   const mounted = [...mounts, ...(localPaths?.nestedMounts(appId) ?? [])].map(pathOfMount).filter((path) => !anonymous.has(path));
   const shared = mounts.flatMap(({ type, source, target }) => (type === "shared" && source === appId ? target : []));
-  const keptPaths = keptPathsOf(service, appId, { listed: [...anonymous.keys()], mounted, shared }, project);
+  const { paths: keptPaths, held } = keptVolumesOf(service, appId, { listed: [...anonymous.keys()], mounted, shared }, project);
   const volumes: object[] = [];
   const volumeNodes: Node[] = [];
   const parameters: Parameter[] = [];
@@ -224,11 +233,24 @@ export function serviceMountsOf(
     problems.attempt(() => add(mount));
     while (volumeNodes.length < volumes.length) volumeNodes.push(mount.node);
   }
+  if (held) {
+    volumes.push({
+      containerPath: holderName,
+      persistent: { size: composeDefaultVolumeMiB, copyImage: true, imageVolumes: true },
+      mode: "RW",
+    });
+    volumeNodes.push(service);
+  }
   for (const path of keptPaths) {
     const { node = service, isNoCopy, isReadOnly } = anonymous.get(path) ?? {};
-    addPersistent(anonymousName(path), {}, !isNoCopy);
-    volumes.push({ containerPath: path, hostPath: anonymousName(path), mode: isReadOnly ? "RO" : "RW" });
-    volumeNodes.push(node, node);
+    const isHeld = held?.includes(path);
+    if (!isHeld) addPersistent(anonymousName(path), {}, !isNoCopy);
+    volumes.push({
+      containerPath: path,
+      hostPath: isHeld ? heldName(path) : anonymousName(path),
+      mode: isReadOnly ? "RO" : "RW",
+    });
+    while (volumeNodes.length < volumes.length) volumeNodes.push(node);
   }
   localPaths?.adviseReadOnly(appId, volumes);
   if (together.has(appId)) {
@@ -245,6 +267,7 @@ export function serviceMountsOf(
     hasLocalVolumes: volumes.some((volume) => "persistent" in volume || "named" in volume),
     limitedVolumes: limited,
     paths,
+    overrides: held || keptPaths.length > 0 ? residentOverrides(service, project) : {},
     lenders: volumesFromOf(service, project).map(({ name }) => name),
     configTexts: [
       ...configs.map((value) => new TextDecoder().decode(value)),

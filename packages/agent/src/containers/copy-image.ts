@@ -14,6 +14,7 @@ export function withCopyImage(spec: ContainerSpec, { labels }: Pick<TaskInfo, "l
       ? volume
       : around?.volumes.find((one) => one.isPersistent && one.hostPath === volume.persistentRoot);
     const copyImage = root && settings[root.containerPath];
+    if (copyImage === "imageVolumes") return { ...volume, copyImage: true, imageVolumes: true };
     return typeof copyImage === "boolean" ? { ...volume, copyImage } : volume;
   };
   return { ...spec, volumes: volumes.map(mark), docker: { ...docker, volumes: docker.volumes.map(mark) } };

@@ -29,6 +29,7 @@ import type { ContainerBody } from "./run-options.ts";
 import { parsePullConfig, readSandboxConfig, type SandboxConfig } from "./sandbox-config.ts";
 import { mountSubPaths, ownSubPaths } from "./sub-path-mounts.ts";
 import type { VolumeSeeder } from "./volume-seeder.ts";
+import { withImageVolumes } from "./with-image-volumes.ts";
 
 export interface DockerLaunchDependencies extends ImageProviders {
   readonly engine: Engine;
@@ -107,7 +108,8 @@ export async function launchDocker(
   if (defaults) body.value["Image"] = defaults.reference;
   if (spec.docker.startsInSandbox && !defaults?.directory) body.value["WorkingDir"] = dependencies.settings.sandboxDirectory;
   const giveUploads = await dependencies.launching.uploads.place(spec, body.value, signal);
-  const emptyVolumes = await dependencies.seeder.seed(spec, defaults?.reference ?? spec.docker.image, signal);
+  const mounted = withImageVolumes(spec, defaults?.volumes ?? [], body.value);
+  const emptyVolumes = await dependencies.seeder.seed(mounted, defaults?.reference ?? spec.docker.image, signal);
   const access = defaults && {
     spec,
     emptyVolumes,
@@ -125,7 +127,7 @@ export async function launchDocker(
   for (const { Type, Source } of body.value.HostConfig.Mounts ?? [])
     if (Type === "bind" && !existsSync(Source)) await createMountSource(Source);
   const subPaths = await mountSubPaths(
-    spec,
+    mounted,
     dependencies.files.subPathDirectory(spec.containerId),
     dependencies.settings.sandboxDirectory,
   );

@@ -1,6 +1,6 @@
 /** Finds and pulls images. Concurrent launches of the same image share one lookup and one pull. */
 import { hash } from "node:crypto";
-import { err, errorMessage, isStoredImage, ok, type Result } from "@mesolite/base";
+import { err, errorMessage, isStoredImage, ok, type Result, imageDetailsOf } from "@mesolite/base";
 import { type Engine, EngineError } from "./engine.ts";
 import { ensureHolderImage, holderImage } from "./holder-image.ts";
 import type { ImageGc } from "./image-gc.ts";
@@ -17,6 +17,7 @@ export interface ImageDefaults {
   readonly reference: string;
   readonly directory: string;
   readonly user: string;
+  readonly volumes: readonly string[];
 }
 
 interface ImageResponse {
@@ -133,7 +134,13 @@ export class ImagePuller {
 }
 
 function defaultsIn({ Id, Config }: ImageResponse, { full }: ImageName): ImageDefaults {
-  return { id: Id, reference: full, directory: Config?.WorkingDir ?? "", user: Config?.User ?? "" };
+  return {
+    id: Id,
+    reference: full,
+    directory: Config?.WorkingDir ?? "",
+    user: Config?.User ?? "",
+    volumes: imageDetailsOf(Id, Config).volumes,
+  };
 }
 
 /** Identifies a task's own credentials for an image. Those of the agent are available to every task. */

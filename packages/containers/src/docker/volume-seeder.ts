@@ -15,7 +15,7 @@ import { syncDirectory } from "@mesolite/runtime/replace-file";
 import { unlessAborted } from "../deadline.ts";
 import { systemPath } from "../process/system-program.ts";
 import { changeMode } from "../sandbox/access-group.ts";
-import { persistentDirectory } from "../sandbox/persistent-volumes.ts";
+import { persistentDirectory, withSubPath } from "../sandbox/persistent-volumes.ts";
 import { addVolumeNote, volumeWithNote } from "../sandbox/volume-notes.ts";
 import { type DockerSettings, ownerLabel, sourceOf } from "./create-body.ts";
 import { defuseArchive } from "./defuse-archive.ts";
@@ -29,6 +29,8 @@ interface Seeding {
   readonly spec: ContainerSpec;
   readonly image: string;
   readonly directory: string;
+  /** The volume, if `directory` is only a part of it. */
+  readonly root?: string;
   /** The mount point in the container. */
   readonly target: string;
   readonly isShared: boolean;
@@ -70,6 +72,9 @@ export class VolumeSeeder {
         // The agent creates a volume with the mode 700, and Docker with 755.
         if (addVolumeNote(directory, "keeps-mode") && (await isEmpty(directory))) changeMode(directory, (mode) => mode | 0o055);
         const isShared = volume.otherUsers !== undefined;
+        // The engine follows links, so a subdirectory is filled only if no other container can replace it after the check.
+        if (volume.imageVolumes && volume.isPersistent && !isShared)
+          await this.#fillSubdirectories({ spec, image, directory, signal });
         let isCopied = false;
         for (const { containerPath } of volume.copyImage ? mounts : []) {
           const target = posix.resolve(containerPath);
@@ -83,6 +88,21 @@ export class VolumeSeeder {
       });
     }
     return empty;
+  }
+
+  async #fillSubdirectories(whole: Omit<Seeding, "target" | "isShared">): Promise<void> {
+    for (const mount of volumesOf(whole.spec)) {
+      const { persistentRoot: root, subPath, containerPath } = mount;
+      if (root !== whole.directory || subPath === undefined) continue;
+      await withSubPath(mount, undefined);
+      await this.#fill({
+        ...whole,
+        root,
+        directory: `${root}/${subPath}`,
+        target: posix.resolve("/", containerPath),
+        isShared: false,
+      });
+    }
   }
 
   async #inTurn(directory: string, signal: AbortSignal, work: () => Promise<void>): Promise<void> {
@@ -154,14 +174,14 @@ export class VolumeSeeder {
   }
 
   /** Returns the container whose anonymous volume this volume replaces. Each container passes its volumes to one instance. */
-  async #claimPrevious({ spec, directory, target, isShared }: Seeding): Promise<string | undefined> {
+  async #claimPrevious({ spec, directory, root = directory, target, isShared }: Seeding): Promise<string | undefined> {
     const candidates = isShared ? [] : await previousContainers(this.#engine, this.#settings, spec, target);
     const own = new Set(volumesOf(spec).flatMap((volume) => persistentDirectory(volume) ?? []));
-    const heirOf = (id: string): string | undefined => volumeWithNote(directory, `replaces-${id}`);
+    const heirOf = (id: string): string | undefined => volumeWithNote(root, `replaces-${id}`);
     const free = candidates.filter(({ Id }) => heirOf(Id) === undefined);
     const chosen = candidates.find(({ Id }) => own.has(heirOf(Id) ?? "")) ?? free.find(({ State }) => !State.Running);
     if (!chosen && free.length > 0) throw new Error("the previous container of the app has the data, and is still running");
-    if (chosen) addVolumeNote(directory, `replaces-${chosen.Id}`);
+    if (chosen) addVolumeNote(root, `replaces-${chosen.Id}`);
     return chosen?.Id;
   }
 }

@@ -165,7 +165,8 @@ function stop(turn: Turn, appId: string): boolean {
 function retireReplaced(turn: Turn, app: App): boolean {
   const { instances } = turn.state;
   if (instances.countOf(app.id) === instances.tallyOf(app.id).counted) return true;
-  const isReplaced = (instance: Instance): boolean => !isNew(app, instance) && instance.condition === "UnreachableInactive";
+  const isReplaced = (instance: Instance): boolean =>
+    !isNew(app, instance) && instance.condition === "UnreachableInactive" && instance.goal !== "Stopped";
   retireInstances(turn, app.id, instances.ofApp(app.id).filter(isReplaced));
   return instances.countWhere(app.id, isReplaced) === 0;
 }

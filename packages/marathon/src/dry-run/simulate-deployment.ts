@@ -72,14 +72,15 @@ export function* simulateDeployment(
       if (action === "StopApplication") for (const instance of live) cluster.end(instance);
       else if (after?.onEveryAgent && action !== "StartApplication") {
         const isOld = (instance: Instance): boolean => action === "RestartApplication" && !isNew(after, instance);
-        for (const instance of live.filter(isOld)) cluster.end(instance);
+        const isHome = ({ reservation }: Instance): boolean => reservation !== undefined && isResident(after);
+        for (const instance of live.filter(isOld)) if (!isHome(instance)) cluster.end(instance);
         const outcome = newPlacementResult(
           after,
           live.filter((instance) => !isOld(instance)),
           lackOf(after),
         );
         outcome.stopped.push(...live.filter(isOld));
-        yield* cluster.cover(outcome);
+        yield* cluster.cover(outcome, [...dormantOf(now, after), ...outcome.stopped.filter(isHome)]);
         yield* cluster.preemptFor(outcome, launches.get(id));
         outcomes.set(id, outcome);
       } else if (after && action !== "StartApplication") {

@@ -183,15 +183,23 @@ export class SimulatedCluster {
   /**
    * Launches one instance on each matching agent that has none yet. If a matching agent does not have enough capacity, its
    * instance is counted as waiting.
+   * @param homes the stopped instances that have volumes
    */
-  *cover(outcome: PlacementResult): Sliced<void> {
+  *cover(outcome: PlacementResult, homes: readonly Instance[]): Sliced<void> {
+    const homeOn = new Map(homes.map((home) => [home.agent?.agentId, home]));
     const { app, placed } = outcome;
     const covered = new Set(placed.map(({ agent }) => agent?.agentId));
     let without = 0;
     for (const site of this.sites) {
       if (covered.has(site.offer.agent_id.value)) continue;
       outcome.waiting = 1;
-      if (!outcome.lack && (yield* this.#launchAt(outcome, site, 1)) > 0) continue;
+      const home = homeOn.get(site.offer.agent_id.value);
+      if (home) {
+        this.resume(outcome, home);
+        outcome.atHome.length = 0; // The match below decides whether the agent needs an instance.
+        yield 0.1;
+      } else if (!outcome.lack) yield* this.#launchAt(outcome, site, 1);
+      if (outcome.waiting === 0) continue;
       const offer = offerOf(site, app.role);
       const result = matchOffer(app, offer, new OfferPool(offer), placed, this.context);
       if (result.ok || result.mismatches.every(isTransient)) without++;

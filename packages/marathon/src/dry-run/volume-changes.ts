@@ -63,7 +63,7 @@ export function volumeChanges(now: ReadContext, before: App | null, after: App |
 function instancesAfter(now: ReadContext, app: App): readonly Instance[] {
   if (!isResident(app)) return [];
   const kept = now.state.instances.ofApp(app.id).filter((instance) => counts(instance) && instance.reservation);
-  return [...kept, ...dormantOf(now, app).slice(0, Math.max(0, app.instances - kept.length))];
+  return [...kept, ...dormantOf(now, app).slice(0, app.onEveryAgent ? Infinity : Math.max(0, app.instances - kept.length))];
 }
 
 /** Returns the paths of the volumes that an update adds, and for which some instance has no data. */

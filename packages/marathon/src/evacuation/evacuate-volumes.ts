@@ -47,7 +47,8 @@ export function evacuatedVolumes(
     if (volume.state === "deleting" || retainedBecause === "moved" || retainedBecause === "unfinished") return [];
     if (retainedBecause !== undefined && (name === undefined || retainedBecause === "replaced"))
       return { volume, status: "retained" };
-    if (!moveVolumes) return { volume, status: "stays" };
+    if (!moveVolumes || (name === undefined && state.root.apps.get(volume.appId)?.onEveryAgent))
+      return { volume, status: "stays" };
     if (failedMoves[id] !== undefined) return { volume, status: "failed", message: failedMoves[id] };
     if (operation) return { volume, status: "waiting", message: `waiting for its ${operation.kind} to finish` };
     const message = force || mayRestart(state, volume) ? undefined : "waiting for the app's other instances to become healthy";

@@ -1,4 +1,4 @@
-import { expungeInstance, retire } from "../instances/update-instance.ts";
+import { retire } from "../instances/update-instance.ts";
 import { constraintMismatches } from "../matching/match-offer.ts";
 import { hasLiveTask, isScheduled, type Instance } from "../model/instance.ts";
 import { unavailableSecrets } from "../model/stored-secret.ts";
@@ -42,8 +42,8 @@ export function updateCoverage(turn: Turn, appId: string): void {
   const coverage = known?.configVersion === configVersion ? known : startDiscovery(turn, app, configVersion);
   if (state.instances.tallyOf(appId).scheduled > 0) {
     // Instances of an `onEveryAgent` app must not wait for an offer, so remove any that do. Marathon creates a new instance when
-    // the agent's next offer arrives, regardless of how the last task terminated.
-    for (const instance of state.instances.ofApp(appId)) if (isScheduled(instance)) expungeInstance(turn, instance);
+    // the agent's next offer arrives, regardless of how the last task terminated. An instance with volumes is suspended until then.
+    for (const instance of state.instances.ofApp(appId)) if (isScheduled(instance)) retire(turn, instance);
   }
   waitForOffers(turn, app, coverage);
 }

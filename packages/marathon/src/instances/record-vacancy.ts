@@ -5,7 +5,7 @@ import { offerTimeoutMs } from "../state/coverage.ts";
 import type { Turn } from "../turn.ts";
 
 /**
- * Called when an instance is removed. If its app has `onEveryAgent` and still matches the agent, marks the agent as needing an
+ * Called when an instance has ended. If its app has `onEveryAgent` and still matches the agent, marks the agent as needing an
  * instance.
  */
 export function recordVacancy({ state, nowMs }: Turn, instance: Instance): void {

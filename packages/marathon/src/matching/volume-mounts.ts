@@ -47,12 +47,13 @@ export function copyImageLabels(
   definitionId: string,
   volumes: readonly (Pick<PodVolume, "name" | "persistent" | "named"> & { readonly files?: object })[],
 ): Labels {
-  const byPath = new Map<string, boolean>();
+  const byPath = new Map<string, boolean | "imageVolumes">();
   for (const { name, persistent, named, files } of volumes) {
     // With either value, the agent keeps the owners and modes of the files.
     const copyImage = named && files ? false : (persistent ?? named)?.copyImage;
     const path = named ? sandboxPathOf(fullVolumeName(named.name, definitionId)) : name;
-    if (copyImage !== undefined) byPath.set(path, copyImage || byPath.get(path) === true);
+    if (persistent?.imageVolumes) byPath.set(path, "imageVolumes");
+    else if (copyImage !== undefined) byPath.set(path, copyImage || byPath.get(path) === true);
   }
   return byPath.size === 0 ? {} : { [copyImageLabel]: JSON.stringify(Object.fromEntries(byPath)) };
 }

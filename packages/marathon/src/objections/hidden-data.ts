@@ -57,6 +57,7 @@ function lostBy(change: ReviewedChange, before: readonly DataMount[], { id, moun
   return [...new Set([...before, ...covering].map(({ path }) => path))].flatMap((path): Objection | [] => {
     const [old, next] = [mountAt(before, path), mountAt(after, path)];
     if (!old || (next && (locationOf(old, path) === locationOf(next, path) || follows(change, old, next)))) return [];
+    if (old.hasUnknownPaths && old.appId === id) return []; // The image has been inspected since, and may have no volumes.
     const isRemounted = isShownBy(after, old) && (!next || locationOf(next) === locationOf(old));
     const isAbandoned = old.kind === "named" && next && !change.update.after.tally.volumeUsers.get(old.source)?.length;
     if (isRemounted || !(old.isWritable || isAbandoned) || !holdsData(change.state, old)) return [];

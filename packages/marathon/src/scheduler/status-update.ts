@@ -7,6 +7,7 @@ import { recordHistory, taskFacts } from "../history/record-history.ts";
 import { recordRestart } from "../history/restarts.ts";
 import { requestKill } from "../instances/kill-service.ts";
 import { keepGeneratedName } from "../instances/replica-records.ts";
+import { recordVacancy } from "../instances/record-vacancy.ts";
 import { recordPreemption, recordTaskFailure } from "../instances/task-failure.ts";
 import { expungeInstance, putInstance } from "../instances/update-instance.ts";
 import { requestCleanup } from "../instances/volume-records.ts";
@@ -133,8 +134,10 @@ function settle(turn: Turn, before: Instance, next: Instance, status: TaskStatus
     // A kill is intentional and does not count as a failure.
     else if (before.condition !== next.condition && next.condition !== "Killed") addDelay(turn, next, status);
     recordTermination(turn, next, status);
-    // With `onEveryAgent`, the agent's next offer creates a new instance.
-    if (hasLostReservation(next) || turn.state.coverage.has(next.appId)) return expungeInstance(turn, publishing(turn, next));
+    // With `onEveryAgent`, the agent's next offer creates a new instance, or resumes the one that has volumes.
+    if (hasLostReservation(next) || (turn.state.coverage.has(next.appId) && !next.reservation))
+      return expungeInstance(turn, publishing(turn, next));
+    recordVacancy(turn, next);
   }
   // The replacement of a pinned instance waits for the same machine, with which the task may return.
   const isPinned = turn.state.hostPins.has(next.appId) && next.goal === "Running";
@@ -142,7 +145,9 @@ function settle(turn: Turn, before: Instance, next: Instance, status: TaskStatus
     return expungeInstance(turn, publishing(turn, next));
   // Mark an unreachable `onEveryAgent` instance as inactive immediately, unless the app sets a delay. Other apps wait, so that they
   // do not start a replacement too early. That is unnecessary here, because this instance is never replaced on another agent.
-  const isMissed = next.condition === "Unreachable" && (isPinned || turn.state.coverage.has(next.appId)) && !isAwaited(next);
+  const isCovering = turn.state.coverage.has(next.appId);
+  const isMissed =
+    next.condition === "Unreachable" && (isAwaited(next) ? isCovering && !!next.reservation : isPinned || isCovering);
   putInstance(turn, isMissed ? { ...next, condition: "UnreachableInactive" } : next);
   // If the instance was stopped while it was unreachable, kill its task now that it is reachable again.
   if (next.goal === "Stopped" && hasLiveTask(next) && !isUnreachable(next)) requestKill(turn, next.id);

@@ -70,6 +70,12 @@ export function planVolumeOperations(
     const all = [...group, ...others.map((set) => ({ set, parts: [] }))];
     const home = all.find(({ set }) => set.current)?.set.current?.agent;
     if (kind === "move" && to && to.agentId === home?.agentId) continue;
+    const fixed = all.find(({ set }) => !set.isNamed && state.root.apps.get(set.owner)?.onEveryAgent);
+    if (kind === "move" && fixed)
+      return err({
+        kind: "unprocessable",
+        message: `${fixed.set.owner} runs on every agent, so each of its volumes stays where it is`,
+      });
     const plan = isReplacing(request) ? planReplacing(context, all, home, to) : planReading(context, all);
     if (!plan.ok) return plan;
     const { sets } = plan.value;

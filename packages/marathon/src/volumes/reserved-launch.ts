@@ -41,18 +41,30 @@ export function candidatesWithVolumes(
   return [...ids].flatMap((id): LaunchCandidate[] => {
     const instance = state.instances.get(id);
     if (instance?.appId !== app.id || !isScheduled(instance) || !instance.reservation) return [];
-    const volumes = volumesAtLaunch(state, app, instance);
-    const reports = volumes.map(({ uuid }) => state.volumes.reports.get(uuid));
-    if (reports.some((report) => report?.isMissing && report.agentId === offer.agent_id.value)) return [];
-    const pool = new OfferPool(offer, { instanceId: id, volumes, others });
-    if (volumesExcept(confirmedVolumes(volumes), volumesIn(pool)).length > 0) return [];
-    // An instance normally keeps its reserved ports. However, they may be those of an older definition, and an
-    // instance that reuses retained volumes may have none.
-    const hasPorts = matchPorts(portsOf(app), pool.portRanges(new Set([app.role])), new Random(0)).ok;
-    if (!hasPorts) pool.addPortsOf(others);
-    chooseSizes(state, app, pool);
-    return [{ instance, pool }];
+    const pool = poolWithVolumes(state, app, instance, offer, others);
+    return pool ? [{ instance, pool }] : [];
   });
+}
+
+/** Returns the part of an offer that an instance may use, or undefined if the offer lacks one of its confirmed volumes. */
+export function poolWithVolumes(
+  state: MarathonState,
+  app: App,
+  instance: Instance,
+  offer: Offer,
+  others: OfferPool,
+): OfferPool | undefined {
+  const volumes = volumesAtLaunch(state, app, instance);
+  const reports = volumes.map(({ uuid }) => state.volumes.reports.get(uuid));
+  if (reports.some((report) => report?.isMissing && report.agentId === offer.agent_id.value)) return undefined;
+  const pool = new OfferPool(offer, { instanceId: instance.id, volumes, others });
+  if (volumesExcept(confirmedVolumes(volumes), volumesIn(pool)).length > 0) return undefined;
+  // An instance normally keeps its reserved ports. However, they may be those of an older definition, and an
+  // instance that reuses retained volumes may have none.
+  const hasPorts = matchPorts(portsOf(app), pool.portRanges(new Set([app.role])), new Random(0)).ok;
+  if (!hasPorts) pool.addPortsOf(others);
+  chooseSizes(state, app, pool);
+  return pool;
 }
 
 /** Compares the definition with the offer instead of with the record, so that a resize that was lost is repeated. */

@@ -44,9 +44,16 @@ export function volumesAtLaunch(
 }
 
 /** Returns the retained volumes that the next instances of an app will use. */
-export function reusableVolumes({ volumes, instances }: Owners, app: App): readonly RetainedVolumes[] {
+export function reusableVolumes(
+  { volumes, instances }: Owners,
+  app: App,
+  among?: readonly RetainedVolumes[],
+): readonly RetainedVolumes[] {
   if (volumes.retained.size === 0 || !isResident(app)) return [];
-  const usable = volumes.retained.ofApp(app.id).map((kept) => ({ ...kept, volumes: awaitedBy({ volumes }, app, kept) }));
+  const usable = (among ?? volumes.retained.ofApp(app.id)).map((kept) => ({
+    ...kept,
+    volumes: awaitedBy({ volumes }, app, kept),
+  }));
   return usable.filter((kept) => kept.volumes.length > 0 && !instances.get(kept.instanceId));
 }
 

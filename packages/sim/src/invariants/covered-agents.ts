@@ -8,13 +8,16 @@ export type CoverageView = Pick<MarathonState, "root" | "instances">;
 
 const withoutTask = new Set(["Scheduled", "Error", "Failed", "Finished", "Killed", "Gone", "Dropped", "Unknown"]);
 
-/** Checks after every Marathon event that no agent has two instances of an `onEveryAgent` app, even during an update. */
+/**
+ * Checks after every Marathon event that no agent has two instances of an `onEveryAgent` app, even during an update.
+ * A suspended instance counts, because a second one would hide its data.
+ */
 export function checkOnePerAgent({ root, instances }: CoverageView): void {
   for (const { id, onEveryAgent } of root.apps.values()) {
     if (!onEveryAgent) continue;
     const taken = new Set<string>();
-    for (const { agent, condition } of instances.ofApp(id)) {
-      if (!agent || withoutTask.has(condition)) continue;
+    for (const { agent, condition, reservation } of instances.ofApp(id)) {
+      if (!agent || (withoutTask.has(condition) && !reservation)) continue;
       if (taken.has(agent.agentId)) throw new Violation("every agent", `agent ${agent.agentId} has two instances of ${id}`);
       taken.add(agent.agentId);
     }

@@ -1,5 +1,5 @@
 import type { AgentState } from "@mesolite/agent";
-import type { ContainerSpec, ContainerVolume } from "@mesolite/base";
+import { type ContainerSpec, type ContainerVolume, isComposeService } from "@mesolite/base";
 import { agentOfOffer, type AgentReservations, allVolumes, holderOf, type MarathonEvent } from "@mesolite/marathon";
 import type { MasterState } from "@mesolite/master";
 import { scalarTotal } from "@mesolite/resources";
@@ -35,8 +35,10 @@ export class ResidentData {
     if (event.kind !== "apiRequest" || event.method !== "DELETE") return;
     const [, kind, name, rest] = /^\/v2\/(apps|pods|volumes)\/([^/:]+)(.*)$/.exec(event.path) ?? [];
     const isWipe = event.query["wipe"] !== undefined;
+    const keepsData = isComposeService(view.root.apps.get(`/${name}`)) && event.query["deleteVolumes"] === undefined;
     for (const { id, persistenceId, appId, instanceId } of allVolumes(view)) {
-      const isOfApp = appId === `/${name}` && (rest === "" || (isWipe && view.instances.get(instanceId) !== undefined));
+      const isOfApp =
+        appId === `/${name}` && ((rest === "" && !keepsData) || (isWipe && view.instances.get(instanceId) !== undefined));
       if (kind === "volumes" ? id === name : isOfApp) this.#deleted.add(persistenceId);
     }
   }

@@ -1,4 +1,4 @@
-import type { Random } from "@mesolite/base";
+import { type Random, labelsWith } from "@mesolite/base";
 import { allVolumes, type App, type MarathonState } from "@mesolite/marathon";
 import { AcknowledgedWrites, type Contents } from "../invariants/acknowledged-writes.ts";
 import { drawBeforeKill } from "../invariants/commands-before-kill.ts";
@@ -367,6 +367,10 @@ export class MarathonOperator {
         backoffSeconds: 1,
         maxLaunchDelaySeconds: 60,
         onEveryAgent: true,
+        ...(this.#data && {
+          labels: labelsWith({ composeService: "covering" }),
+          container: { type: "MESOS", volumes: [{ containerPath: "data", persistent: { size: 32 } }] },
+        }),
         ...change,
       };
       return this.write("create", coveringId, { method: "POST", path: "/v2/apps", body });

@@ -1,5 +1,6 @@
 /** The rules for definitions with `autoscale`: which are valid, and which instance count they get. */
 import { type Autoscale, autoscaleMetricNames } from "@mesolite/api";
+import { isComposeService } from "@mesolite/base";
 import { violation, type Violation } from "../failure.ts";
 import { podOf } from "../pod/pod.ts";
 import { serviceDefinitionOf } from "../service/service-definition.ts";
@@ -70,7 +71,8 @@ export function validateAutoscale(app: App): Violation[] {
 
 function conflictOf(app: App): string | undefined {
   if (app.onEveryAgent) return "onEveryAgent, which runs one instance per matching agent";
-  if (isResident(app))
+  // The image of a Compose service decides whether it has volumes.
+  if (isResident(app) && !isComposeService(app))
     return "persistent volumes, because scaling down would take the data of an instance offline. Scale the app manually";
   if (hasExternalVolume(app.container ?? {})) return "an external volume, which only one instance can use";
   return isSingleInstance(app.labels) ? "the label MARATHON_SINGLE_INSTANCE_APP" : undefined;

@@ -14,6 +14,8 @@ export interface DataMount {
   readonly source: string;
   readonly subPath?: string | undefined;
   readonly isWritable: boolean;
+  /** Set if only the agent knows the paths, because the image could not be inspected. `path` is then that in the sandbox. */
+  readonly hasUnknownPaths?: boolean | undefined;
   /** The local path whose files are uploaded into the volume. */
   readonly uploadedFrom?: string | undefined;
 }
@@ -29,7 +31,9 @@ export function dataOf(app: App): readonly DataMount[] {
     const [source = "", ...below] = (persistent ? containerPath : hostPath).split("/");
     // A volume that is mounted elsewhere also appears in the sandbox, where the program does not look for it.
     if (persistent && app.container?.volumes.some((other) => isWithin(other.hostPath ?? "", source))) return [];
-    return own.has(source) ? { ...mount, kind: "instance", source, subPath: below.join("/") || undefined } : [];
+    return own.has(source)
+      ? { ...mount, kind: "instance", source, hasUnknownPaths: persistent?.imageVolumes, subPath: below.join("/") || undefined }
+      : [];
   });
   const parameters = dockerMountsOf(app).flatMap(({ source, target }): DataMount | [] => {
     const kind = source.startsWith("/") ? "host" : "external";

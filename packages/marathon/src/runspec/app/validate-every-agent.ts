@@ -1,3 +1,4 @@
+import { isComposeService } from "@mesolite/base";
 import type { App } from "./app.ts";
 import { violation, type Violation } from "../failure.ts";
 import { isResident } from "./resident.ts";
@@ -11,7 +12,8 @@ export function validateEveryAgent(app: App): Violation[] {
   if (app.instances !== 1) found.push(notScalable);
   if (app.spread?.length) found.push(violation("/spread", "cannot be combined with onEveryAgent"));
   if (app.instanceNumbers) found.push(violation("/instanceNumbers", "cannot be combined with onEveryAgent"));
-  if (isResident(app))
+  // The image of a Compose service decides whether it has volumes.
+  if (isResident(app) && !isComposeService(app))
     found.push(violation("/container/volumes", "persistent volumes cannot be combined with onEveryAgent; use hostPath instead"));
   return found;
 }
