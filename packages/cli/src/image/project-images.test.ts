@@ -68,7 +68,8 @@ async function setUp(inspection: ImageInspection = { state: "failed" }, team = "
       environment: {},
       readFile: () => undefined,
     });
-    const chosen = await chooseImages(project!, { marathon, apps, inspectorOf: () => async () => inspection }, options);
+    const kept = [...apps].flatMap(([appId, app]) => (appId === "/shop/writer" ? { appId, image: app.container!.docker!.image } : []));
+    const chosen = await chooseImages(project!, { marathon, apps, kept, inspectorOf: () => async () => inspection }, options);
     for (const upload of new Set([...chosen.values()].flatMap((one) => one.upload ?? []))) await uploadImage(upload, marathon);
     for (const [id, { reference }] of chosen)
       apps.set(id, { container: { docker: { image: reference } }, labels: {} } as DeployedApp);
@@ -201,4 +202,16 @@ test("a team named library does not replace the images of other apps", async () 
   const text = JSON.stringify({ id: "/blog/web", container: { docker: { image: "app:1" } } });
   expect(await withPushedImages(text, marathon)).toBe(text);
   await expect(push("app:1", "/")).rejects.toThrow("belongs to a team");
+});
+
+test("a service with data keeps its image when another computer has a different one, until a pull is requested", async () => {
+  const { apply, setImage } = await setUp();
+  const services = "writer: { image: db }, web: { image: db }";
+  const [first] = await apply(services);
+  await setImage(["base", "v2"]);
+  const [writer, web] = await apply(services);
+  expect([writer, web === first]).toEqual([first, false]);
+  expect(await apply("renamed: { image: db }")).toEqual([first]);
+  expect(await apply(services, {}, { pull: "always" })).toEqual([web, web]);
+  expect(await apply("writer: { image: 'db:2' }")).toEqual([expect.stringContaining("db:2@")]);
 });
