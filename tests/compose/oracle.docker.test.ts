@@ -26,7 +26,7 @@ const commands = {
     reload() { :; }
     inside() { mesolite exec "/team/$PROJECT/$1" -- sh -c "$2"; }
     once() { app=$1; shift; mesolite run --app "/team/$PROJECT/$app" -- "$@"; }
-    down() { mesolite remove -r --force --yes "/team/$PROJECT" >&2; }`,
+    down() { mesolite remove -r --volumes --force --yes "/team/$PROJECT" >&2; }`,
   common: `soon() { for try in $(seq 60); do if said=$("$@"); then echo "$said"; return; fi; sleep 1; done; return 1; }
     get() { soon curl -fsS --max-time 5 "$@"; }`,
 };

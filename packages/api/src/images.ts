@@ -21,6 +21,7 @@ export const imageInspectionSchema = object(
         digest: string("The digest that pins the image, if it is from a registry or from the artifact store.").optional(),
         volumes: array(string(), "The paths of its `VOLUME` instructions."),
         ports: array(string(), "The ports of its `EXPOSE` instructions, such as `5432/tcp`."),
+        postgresVersion: string("The major version of PostgreSQL, from the variable `PG_MAJOR`.").optional(),
         healthCheck: healthCheck.optional(),
       },
       "The declarations of the image.",
@@ -35,3 +36,18 @@ export const imageInspectionSchema = object(
 ).named("ImageInspection");
 
 export type ImageInspection = Infer<typeof imageInspectionSchema>;
+
+const keptImageSchema = object(
+  {
+    appId: string("The ID of the service, which may have been removed."),
+    image: string("The image in its last definition."),
+    imageId: string("The pin of an image that exists only in the agents' engines.").optional(),
+  },
+  "The image that last wrote the data of a Compose service.",
+).named("KeptImage");
+
+export type KeptImage = Infer<typeof keptImageSchema>;
+
+export const keptImageListSchema = object({ images: array(keptImageSchema, "The images.") }, "A list of kept images.").named(
+  "KeptImageList",
+);

@@ -65,6 +65,6 @@ export * from "./framework-config.ts";
 export * from "./volumes.ts";
 export * from "./volume-operations.ts";
 export * from "./volume-backups.ts";
-export type { ImageInspection } from "./images.ts";
+export type { ImageInspection, KeptImage } from "./images.ts";
 export * from "./notifications.ts";
 export * from "./logins.ts";

@@ -6,6 +6,7 @@ const objectionCodes = {
   placementUnknown: "Working instances would stop, and the master has not reported whether their replacements can run.",
   contentMissing: "The cluster no longer has the image or the files that a rollback needs.",
   dataHidden: "A Compose service would no longer see its data.",
+  databaseVersion: "Another major version of PostgreSQL would start on existing data.",
   projectRenamed: "A project would start without the data that it has under another name.",
   serviceFromOtherFiles: "A service would be removed or replaced by other files than those that deployed it.",
   notFromProject: "The group of a project has members that are not its services.",

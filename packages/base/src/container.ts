@@ -465,6 +465,8 @@ export interface ImageDetails {
   /** `sha256:…`. Absent for an image that was built or loaded on the agent. */
   readonly digest?: string | undefined;
   readonly volumes: readonly string[];
+  /** The major version in `PG_MAJOR`. */
+  readonly postgresVersion?: string | undefined;
   /** Such as `5432/tcp`. */
   readonly ports: readonly string[];
   readonly healthCheck?: {

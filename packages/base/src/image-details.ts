@@ -4,7 +4,9 @@ type Fields = Readonly<Record<string, unknown>>;
 
 /** @param config `Config` in an engine's description of an image, or `config` in an image's JSON. It is untrusted. */
 export function imageDetailsOf(id: string, config: unknown): ImageDetails {
-  const { Volumes, ExposedPorts, Healthcheck } = fieldsOf(config);
+  const { Volumes, ExposedPorts, Healthcheck, Env } = fieldsOf(config);
+  const variables = Array.isArray(Env) ? Env.filter((entry) => typeof entry === "string") : [];
+  const postgresVersion = variables.findLast((entry) => /^PG_MAJOR=[\d.]{1,5}$/.test(entry))?.split("=")[1];
   const { Test, Interval, Timeout, StartPeriod, Retries } = fieldsOf(Healthcheck);
   const test = Array.isArray(Test) ? Test.filter((word) => typeof word === "string") : [];
   // Durations are in nanoseconds, and 0 selects the default.
@@ -21,6 +23,7 @@ export function imageDetailsOf(id: string, config: unknown): ImageDetails {
     id,
     volumes: Object.keys(fieldsOf(Volumes)).map(absolutePath),
     ports: Object.keys(fieldsOf(ExposedPorts)),
+    ...(postgresVersion && { postgresVersion }),
     ...(test.length > 1 && { healthCheck }),
   };
 }

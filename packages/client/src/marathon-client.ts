@@ -360,6 +360,9 @@ export class MarathonClient {
     /** `app` limits the list to an app, a pod or a group. */
     list: async ({ app, signal }: CallOptions & { readonly app?: string } = {}): Promise<readonly api.Volume[]> =>
       (await this.connection.get<api.VolumeList>("/v2/volumes", { signal, query: { app } })).volumes,
+    /** The images that last wrote the data of a Compose project. */
+    keptImages: async (group: string, { signal }: CallOptions = {}): Promise<readonly api.KeptImage[]> =>
+      (await this.connection.get<{ images: readonly api.KeptImage[] }>("/v2/kept-images", { signal, query: { group } })).images,
     /** Destroys a volume and its data. With `dryRun`, only checks that this is possible. */
     remove: (id: string, { dryRun, signal }: CallOptions & { readonly dryRun?: boolean } = {}): Promise<WriteResult> =>
       this.write("DELETE", `/v2/volumes/${encodeSegment(id)}`, { signal, query: { dryRun } }),

@@ -299,7 +299,7 @@ function withImageHosts(app: Fields, { node, mounts }: Draft, { cluster, problem
   if (onlyOn)
     problems.warn(
       field(node, "image") ?? node,
-      `the service can run only on ${onlyOn.join(", ")}, because another agent cannot pull the image; to lift this, push the image and apply the file again`,
+      `the service can run only on ${onlyOn.join(", ")}, because another agent cannot pull the image; to lift this, push the image and apply the file again with --pull`,
     );
   return merged(app, {
     constraints: [...constraints, ["hostname", "LIKE", pattern]],

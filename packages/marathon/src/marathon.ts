@@ -24,6 +24,7 @@ import { onRequestTimer } from "./launch-queue/send-requests.ts";
 import type { MarathonEffect, MarathonEvent, MarathonTimer, ProbeResult } from "./messages.ts";
 import { hasLiveTask, isScheduled } from "./model/instance.ts";
 import { canDecrypt } from "./model/stored-secret.ts";
+import { recordPostgresVersion } from "./objections/database-versions.ts";
 import { completeProbe } from "./probes/probe-queue.ts";
 import { onReadinessCheckDue, onReadinessProbed } from "./probes/readiness-checks.ts";
 import { watchHealth } from "./probes/watch-health.ts";
@@ -159,6 +160,8 @@ function handle(turn: Turn, event: Exclude<MarathonEvent, StartedEvent>, changes
     case "recordsReencrypted":
       for (const record of event.records) storeReencryption(turn, record);
       return void turn.effects.push({ kind: "reply", requestId: event.requestId, status: 204 });
+    case "postgresInspected":
+      return recordPostgresVersion(turn, event.digests, event.version);
     case "certificatesChecked":
       return onCertificatesChecked(turn, event);
     case "eventStreamAttached":

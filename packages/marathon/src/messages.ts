@@ -52,6 +52,8 @@ export type MarathonEvent =
   | { readonly kind: "networkChanged"; readonly network: MachineNetwork | null }
   /** An image has been stored or removed. */
   | { readonly kind: "imagesChanged"; readonly platforms: MarathonConfig["imagePlatforms"] }
+  /** The server has seen an image of PostgreSQL. `digests` includes its ID. */
+  | { readonly kind: "postgresInspected"; readonly digests: readonly string[]; readonly version: string }
   /** The --secret_key_file has changed. The first key encrypts. */
   | { readonly kind: "secretKeysChanged"; readonly keyIds: readonly string[] }
   /** The `reply` effect for `requestId` confirms that the records are durable. */

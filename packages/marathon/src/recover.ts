@@ -106,6 +106,7 @@ export function recoverState(
     deployments: recoverDeployments(all<DeploymentPlan>("deployments/").map(upgradeChange).map(upgradeProven)),
     evacuations: activeEvacuations(all(storeKeys.evacuation("")), instances),
     moves: newMoveState(all(storeKeys.move(""))),
+    postgresVersions: new Map(read(storeKeys.postgresVersions) as [string, string][] | undefined),
     hostPins: newHostPins(all(storeKeys.hostPin("/"))),
     replicas: new Map(all<ReplicaRecord>(storeKeys.replicas("/")).map((record) => [record.appId, record])),
     queue: new Map(),

@@ -50,6 +50,7 @@ export const storeKeys = {
   evacuation: (agentId: string): string => `evacuations/${agentId}`,
   lastAutoscaling: (appId: string): string => `last-autoscaling${appId}`,
   move: (instanceId: string): string => `moves/${instanceId}`,
+  postgresVersions: "postgres-versions",
   hostPin: (appId: string): string => `host-pins${appId}`,
   replicas: (appId: string): string => `replicas${appId}`,
   completion: (appId: string): string => `completions${appId}`,

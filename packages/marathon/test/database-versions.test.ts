@@ -21,8 +21,10 @@ function running(image: string): FakeCluster {
   return c;
 }
 
-const objects = ({ objections = [] }: { objections?: readonly Objection[] }): boolean => objections.some(({ code, consent }) => code === "databaseVersion" && consent === "dataLoss");
-const objectsTo = (c: FakeCluster, app: object): boolean => objects(c.http("PUT", "/v2/groups/shop?dryRun=true", { apps: [app] }).json);
+const objects = ({ objections = [] }: { objections?: readonly Objection[] }): boolean =>
+  objections.some(({ code, consent }) => code === "databaseVersion" && consent === "dataLoss");
+const objectsTo = (c: FakeCluster, app: object): boolean =>
+  objects(c.http("PUT", "/v2/groups/shop?dryRun=true", { apps: [app] }).json);
 
 test.each([
   ["postgres:16", "postgres:17-alpine", true],
@@ -59,13 +61,15 @@ test.each([
   expect([status, objects(json)]).toEqual([200, expected]);
 });
 
-test.each([false, true])("a writer's image is kept for as long as its data, with deleteVolumes=%s", (isDeleted) => {
-  const c = running(`db@${old}`);
-  deploy(c, db("reader", { id: "/shop/reader", mode: "RO" }));
-  const kept = (): unknown => c.http("GET", "/v2/kept-images?group=/shop").json.images;
-  const images = [{ appId: "/shop/db", image: `db@${old}` }];
-  expect(kept()).toEqual(images);
-  c.http("DELETE", `/v2/groups/shop?deleteVolumes=${isDeleted}`);
-  c.restart();
-  expect(kept()).toEqual(isDeleted ? [] : images);
+test("the image of a writer is kept for as long as its data", () => {
+  for (const isDeleted of [false, true]) {
+    const c = running(`db@${old}`);
+    deploy(c, db("reader", { id: "/shop/reader", mode: "RO" }));
+    const kept = (): unknown => c.http("GET", "/v2/kept-images?group=/shop").json.images;
+    const images = [{ appId: "/shop/db", image: `db@${old}` }];
+    expect(kept()).toEqual(images);
+    c.http("DELETE", `/v2/groups/shop?deleteVolumes=${isDeleted}`);
+    c.restart();
+    expect(kept()).toEqual(isDeleted ? [] : images);
+  }
 });

@@ -95,7 +95,7 @@ it("every route of the core returns a success that matches the document", () => 
   send("PUT", "/v2/apps/db", { expose: { host: "db.example.com" } });
   get("/v2/apps::summary");
   send("POST", "/v2/services::plan", { group: "/g", ports: [{ appId: "/g/a", port: "dns", listen: "53/udp" }] });
-  get("/v2/networks", "/v2/services", "/v2/services/db", "/v2/services::watchers");
+  get("/v2/kept-images", "/v2/networks", "/v2/services", "/v2/services/db", "/v2/services::watchers");
   send("PUT", "/v2/apps/db", { instances: 0 });
   const [move] = send("POST", "/v2/volume-operations", { kind: "move", target: "/db" }).operations;
   get("/v2/volume-operations?target=/db", `/v2/volume-operations/${move.id}`, "/v2/volume-backups?target=/db");

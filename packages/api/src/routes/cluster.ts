@@ -2,6 +2,7 @@
 import { certificateListSchema } from "../certificates.ts";
 import { evacuationListSchema, evacuationRequestSchema, evacuationSchema } from "../evacuations.ts";
 import { defaultHistoryLimit, historyKinds, historySchema, maxHistoryLimit } from "../history.ts";
+import { keptImageListSchema } from "../images.ts";
 import { dryRun, embed, force, type Operation, optionalText } from "../operation.ts";
 import { queueSchema } from "../queue.ts";
 import { moveListSchema, rebalancePlanSchema, rebalanceRequestSchema } from "../rebalance.ts";
@@ -101,6 +102,13 @@ export const clusterOperations = {
     },
     responses: { 200: returns(historySchema) },
     errors: { 404: ["appNotFound"], 422: ["invalidParameter"] },
+  },
+  listKeptImages: {
+    method: "GET",
+    path: "/v2/kept-images",
+    summary: "List the images that Compose services keep because they have data",
+    query: { group: optionalText("The group of the project.") },
+    responses: { 200: returns(keptImageListSchema) },
   },
   listVolumes: {
     method: "GET",

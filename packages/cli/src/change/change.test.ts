@@ -121,3 +121,17 @@ test.each([
   await remove(id, { ...options, recursive: true });
   expect(write.mock.calls.join()).toContain(`are kept, with their data. To delete them, run "mesolite volumes delete ${names}"`);
 });
+
+test("with --volumes, deletes what a removed project has left, except what is still mounted", async () => {
+  const volumes = [
+    { id: "aaaa", appId: "/old/db", state: "retained" },
+    { id: "bbbb", appId: "/old/media", name: "/old/media", state: "suspended", usedBy: ["/web"] },
+  ];
+  const { requests, options } = await marathon({ "/v2/volumes": { volumes } });
+  const write = vi.spyOn(process.stderr, "write").mockReturnValue(true);
+  onTestFinished(() => write.mockRestore());
+  await expect(remove("/old", { ...options, recursive: true, yes: true })).rejects.toThrow("not found");
+  await expect(remove("/old", { ...options, volumes: true })).rejects.toThrow("not found");
+  await remove("/old", { ...options, recursive: true, volumes: true, wait: false });
+  expect(requests).toEqual(["DELETE /v2/volumes/aaaa?dryRun=true", "DELETE /v2/volumes/aaaa"]);
+});

@@ -45,7 +45,8 @@ export async function fitToCluster(
       !deployed || propertiesOf(deployed).imageHosts !== undefined,
     );
   };
-  const pins = await chooseImages(project, { marathon, apps, inspectorOf }, options);
+  const kept = (hasObjections && (await optional(marathonAt(marathon).volumes.keptImages(group.id)))) || [];
+  const pins = await chooseImages(project, { marathon, apps, kept, inspectorOf }, options);
   const images = new Map([...pins].flatMap(([id, { inspection }]) => (inspection ? [[id, inspection] as const] : [])));
   const { isOlderRelease } = inspector;
   const [mounts, volumes = []] = await Promise.all([

@@ -68,7 +68,9 @@ async function setUp(inspection: ImageInspection = { state: "failed" }, team = "
       environment: {},
       readFile: () => undefined,
     });
-    const kept = [...apps].flatMap(([appId, app]) => (appId === "/shop/writer" ? { appId, image: app.container!.docker!.image } : []));
+    const kept = [...apps].flatMap(([appId, app]) =>
+      appId === "/shop/writer" ? { appId, image: app.container!.docker!.image } : [],
+    );
     const chosen = await chooseImages(project!, { marathon, apps, kept, inspectorOf: () => async () => inspection }, options);
     for (const upload of new Set([...chosen.values()].flatMap((one) => one.upload ?? []))) await uploadImage(upload, marathon);
     for (const [id, { reference }] of chosen)
@@ -211,7 +213,8 @@ test("a service with data keeps its image when another computer has a different 
   await setImage(["base", "v2"]);
   const [writer, web] = await apply(services);
   expect([writer, web === first]).toEqual([first, false]);
-  expect(await apply("renamed: { image: db }")).toEqual([first]);
+  // Every inspection fails in this cluster.
+  await expect(apply("renamed: { image: db }")).rejects.toThrow("the image that wrote the service's data is not available");
   expect(await apply(services, {}, { pull: "always" })).toEqual([web, web]);
   expect(await apply("writer: { image: 'db:2' }")).toEqual([expect.stringContaining("db:2@")]);
 });

@@ -1,5 +1,5 @@
 /** Decides which image each service of a project runs. Nothing is sent to the cluster's store before `pushImages`. */
-import type { ImageList } from "@mesolite/api";
+import type { ImageList, KeptImage } from "@mesolite/api";
 import { imageDetailsOf, imageIdLabel, isStoredImage, must, parseStoredImage, storedImageText } from "@mesolite/base";
 import type { ConvertedProject, DeployedApp, ServiceImage } from "@mesolite/compose";
 import { failOnFile } from "../artifact/artifacts-api.ts";
@@ -7,6 +7,7 @@ import { print } from "../terminal/print.ts";
 import { withProgress } from "../terminal/progress.ts";
 import type { ImageOptions } from "./image-options.ts";
 import { platformProblem } from "./images.ts";
+import { inspectKept, isKept, isPinOf, keepImage } from "./keep-image.ts";
 import { findEngine, inspectLocal, type LocalEngine, type LocalImage, noEngineText } from "./local-engine.ts";
 import { type Inspect, pinImage, type PinnedImage } from "./pin-image.ts";
 import { type BuiltService, hasBuild, imageError, isSameName, memoized, missingSource, ProjectBuilds } from "./project-builds.ts";
@@ -21,8 +22,11 @@ interface ChosenImage extends PinnedImage {
 interface Cluster {
   readonly marathon: string;
   readonly apps: ReadonlyMap<string, DeployedApp>;
+  readonly kept: readonly KeptImage[];
   readonly inspectorOf: (appId: string) => Inspect;
 }
+
+type Copy = (image: ServiceImage, local: LocalImage, target: ImageTarget) => Promise<ChosenImage>;
 
 /** A build that has to run. */
 interface PendingBuild {
@@ -86,7 +90,7 @@ class ImageChooser {
     for (const [id, image] of project.images) {
       const builder = hasBuild(image) ? image : builders.find(({ name }) => isSameName(name, image.name));
       if (builder) planned.push(this.#planBuild(id, builder).then((plan) => [id, plan]));
-      else others.push(this.#named(id, image).then((chosen) => [id, chosen]));
+      else others.push(this.#keptOrNamed(id, image).then((chosen) => [id, chosen]));
     }
     const chosen = await Promise.all([Promise.all(planned).then((plans) => this.#build(plans)), Promise.all(others)]);
     const inspected = chosen
@@ -95,7 +99,42 @@ class ImageChooser {
         id,
         "inspection" in image ? image : { ...image, inspection: await inspectorOf(id)(image.reference) },
       ]);
-    return new Map(await Promise.all(inspected));
+    const images = new Map(await Promise.all(inspected));
+    // Marathon compares the versions of PostgreSQL that it has seen, and an older release may have deployed the previous image.
+    for (const [id, image] of images)
+      for (const kept of image.inspection?.image?.postgresVersion ? this.#keptFor(id) : [])
+        if (!isKept(kept, image)) await inspectKept(kept, inspectorOf(id));
+    return images;
+  }
+
+  /** A new service may be one that has left the file, under another name. */
+  #keptFor(appId: string): readonly KeptImage[] {
+    const { project, apps, kept } = this.#parts;
+    const own = kept.filter((one) => one.appId === appId);
+    return own.length > 0 || apps.has(appId) ? own : kept.filter((one) => !project.images.has(one.appId));
+  }
+
+  async #keptOrNamed(appId: string, image: ServiceImage): Promise<ChosenImage> {
+    const { project, apps, options, pushed, inspectorOf } = this.#parts;
+    const { name } = image;
+    if ((options.pull ?? image.policy) !== "missing" || name.includes("@")) return this.#named(appId, image);
+    const names = [
+      name,
+      storedImageText(targetOf(`${project.group.id}/local`, name)),
+      (await pushed.find(project.group.id, name)) ?? name,
+    ];
+    const kept = this.#keptFor(appId).find((one) => names.some((each) => isPinOf(one, each)));
+    if (!kept) return this.#named(appId, image);
+    const findCopy: Copy = async (_, local, target) =>
+      this.#stored(target, sourceOfLocal(local)) ?? { reference: "", inspection: undefined };
+    const pin = await keepImage(name, kept, await this.#named(appId, image, undefined, findCopy), inspectorOf(appId));
+    // The cluster's store drops the images of a removed project after a while.
+    if (!apps.has(appId) && isStoredImage(kept.image) && pin.inspection?.state === "failed")
+      throw imageError(
+        image,
+        `the image that wrote the service's data is not available: ${pin.inspection.message}. To run the current ${name} on that data, add --pull`,
+      );
+    return pin;
   }
 
   async #planBuild(appId: string, image: BuiltService): Promise<ChosenImage | PendingBuild> {
@@ -169,7 +208,12 @@ class ImageChooser {
   }
 
   /** @param built where to store the local image of a service that has `build` */
-  async #named(appId: string, image: ServiceImage, built?: ImageTarget): Promise<ChosenImage> {
+  async #named(
+    appId: string,
+    image: ServiceImage,
+    built?: ImageTarget,
+    copy: Copy = this.#copy.bind(this),
+  ): Promise<ChosenImage> {
     const { project, apps, options, pushed, inspectorOf } = this.#parts;
     const { name } = image;
     const policy = options.pull ?? image.policy;
@@ -180,14 +224,13 @@ class ImageChooser {
     const isCopied = !built && !name.includes("@") && current.startsWith(`${storedImageText(target)}@`);
     const pinning = isCopied && policy !== "always" ? undefined : pinImage(name, policy, apps.get(appId), inspectorOf(appId));
     const [pin, local] = await Promise.all([pinning, name.includes("@") || isStoredImage(name) ? undefined : this.#local(name)]);
-    if (!pin || (isCopied && !pin.reference.includes("@")))
-      return local ? this.#copy(image, local, target) : { reference: current };
+    if (!pin || (isCopied && !pin.reference.includes("@"))) return local ? copy(image, local, target) : { reference: current };
     if (!local || !pin.inspection) return pin;
     const { image: found, copies = [] } = pin.inspection;
-    if (!found) return pin.reference.includes("@") || pin.labels?.[imageIdLabel] ? pin : this.#copy(image, local, target);
+    if (!found) return pin.reference.includes("@") || pin.labels?.[imageIdLabel] ? pin : copy(image, local, target);
     if ([found, ...copies].some(({ id }) => id === local.id))
-      return this.#shouldUnify(appId, pin) ? this.#copy(image, local, target) : pin;
-    if (policy === "never") return this.#copy(image, local, target);
+      return this.#shouldUnify(appId, pin) ? copy(image, local, target) : pin;
+    if (policy === "never") return copy(image, local, target);
     const warning = `the cluster's ${name} differs from the one that was built on this computer; to deploy that one, run "mesolite image push ${name}"`;
     return local.isBuiltHere && policy !== "always" ? { warning, ...pin } : pin;
   }

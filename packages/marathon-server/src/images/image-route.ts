@@ -1,3 +1,4 @@
+import type { ImageInspection } from "@mesolite/api";
 import { errorMessage, type ImageQuery, type ImageReport, isStoredImage, must, parseStoredImage } from "@mesolite/base";
 import { type Caller, forbiddenArtifact, imageLookup } from "@mesolite/marathon";
 import { agentAuthorization, clusterUrl, fetchText, type HttpRequest, type HttpResponse, jsonResponse } from "@mesolite/net";
@@ -5,7 +6,7 @@ import { activeAgents } from "../dry-run/dry-run-with-cluster.ts";
 import { errorResponse } from "../http/error-response.ts";
 import type { MarathonOptions } from "../marathon-options.ts";
 import { findImage, type ImageAgent } from "./find-image.ts";
-import { imagePinner, type StoredImageParts } from "./stored-image-routes.ts";
+import { imagePinner, type StoredImageParts, reportImage } from "./stored-image-routes.ts";
 
 interface ImageRouteParts extends StoredImageParts {
   readonly options: Pick<MarathonOptions, "secrets">;
@@ -44,7 +45,12 @@ export async function inspectImage(parts: ImageRouteParts, request: HttpRequest,
     ask: (pull) => askAgent(parts, id, { image, pull, isConfined, pullConfig: pull === "never" ? undefined : pullConfig }),
   }));
   const has = (name: string): boolean => request.query.get(name) === "true";
-  return jsonResponse(await findImage(agents, { forcesPull: forcesPull || has("pull"), locates: has("locate") }));
+  return respond(parts, await findImage(agents, { forcesPull: forcesPull || has("pull"), locates: has("locate") }));
+}
+
+function respond(parts: ImageRouteParts, inspection: ImageInspection): HttpResponse {
+  if (inspection.image) reportImage(parts, inspection.image);
+  return jsonResponse(inspection);
 }
 
 async function inspectStored(parts: ImageRouteParts, caller: Caller, reference: string): Promise<HttpResponse> {
@@ -52,7 +58,7 @@ async function inspectStored(parts: ImageRouteParts, caller: Caller, reference: 
   const pinned = imagePinner(parts, caller)(reference);
   if (!pinned.ok) return pinned.error.isForbidden ? errorResponse(403, "forbidden", pinned.error.message) : failed(pinned.error);
   const details = must(parts.images, "the image store").details(must(parseStoredImage(pinned.value), "the pinned name"));
-  return details.then((image) => jsonResponse({ state: "found", image }), failed);
+  return details.then((image) => respond(parts, { state: "found", image }), failed);
 }
 
 async function askAgent(parts: ImageRouteParts, agentId: string, query: ImageQuery): Promise<ImageReport> {

@@ -9,8 +9,16 @@ import {
   type StoredImageName,
   storedImagePrefix,
   storedImageText,
+  type ImageDetails,
 } from "@mesolite/base";
-import { type ArtifactAction, type Caller, forbiddenArtifact, type MarathonState, viewOf } from "@mesolite/marathon";
+import {
+  type ArtifactAction,
+  type Caller,
+  forbiddenArtifact,
+  type MarathonState,
+  viewOf,
+  type MarathonEvent,
+} from "@mesolite/marathon";
 import { type PinImage, platformOf, readRequest } from "@mesolite/marathon/stored-content";
 import { type Handler, HttpError, type HttpRequest, type HttpResponse, jsonResponse } from "@mesolite/net";
 import { decodePath } from "@mesolite/service";
@@ -25,12 +33,22 @@ export interface StoredImageParts {
   /** Undefined if the artifact store is disabled. */
   readonly images?: ImageStore | undefined;
   readonly state: () => MarathonState;
+  readonly dispatch: (event: MarathonEvent) => boolean;
   readonly authorization?: (() => string) | undefined;
 }
 
 /** The configuration of an image has a few kilobytes. */
 const maxBodyBytes = 2 ** 19;
 const nameRule = `must be ${storedImagePrefix}GROUP/NAME:TAG, with a group and a name in lower case`;
+
+/** Reports to the core what its plans need to know about an image. */
+export function reportImage(
+  { dispatch }: StoredImageParts,
+  { id, digest = id, postgresVersion: version }: Pick<ImageDetails, "id" | "digest" | "postgresVersion">,
+): void {
+  if (typeof version === "string")
+    dispatch({ kind: "postgresInspected", digests: [id, digest].filter((one) => typeof one === "string"), version });
+}
 
 export function storedImageHandlers(
   parts: StoredImageParts,
@@ -86,6 +104,7 @@ export function storedImageHandlers(
       const body = await readBody(request, imagePushSchema);
       if (!body.ok) return body.error;
       const image = await store.put(name, body.value, caller(request).principal);
+      reportImage(parts, await store.details({ ...name, id: image.id }));
       return jsonResponse((await inSlices(store.describe([image], viewOf(state(), caller(request)))))[0]);
     }),
     getImageManifest: withStore(async (store, request) => {

@@ -5,6 +5,7 @@ import { forbidden, type MarathonAction } from "../permissions/permissions.ts";
 import { jobPath } from "../runspec/job/run-spec.ts";
 import { absoluteId } from "../runspec/path-id.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
+import { listKeptImages } from "./kept-images.ts";
 import { json, refusalResponse } from "./responses.ts";
 import { listAppSummaries } from "./app-summaries.ts";
 import { applyDefinitions } from "./apply.ts";
@@ -194,6 +195,7 @@ const handlers: Readonly<Record<CoreOperationId, Handler>> = {
   ...serviceHandlers,
   getService: readApp(getService),
   getHistory: { read: getHistory },
+  listKeptImages: { read: listKeptImages },
   listVolumes: { read: listVolumes },
   deleteVolume,
   resizeVolume: { change: resizeVolume },

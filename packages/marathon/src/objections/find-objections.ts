@@ -2,6 +2,7 @@
 import type { Objection } from "@mesolite/api";
 import type { Query } from "../messages.ts";
 import type { Refusal } from "../refusal.ts";
+import { databaseVersions } from "./database-versions.ts";
 import { hiddenData } from "./hidden-data.ts";
 import { foreignMembers, servicesFromOtherFiles } from "./other-files.ts";
 import { renamedProjects } from "./renamed-project.ts";
@@ -14,6 +15,7 @@ const rules: readonly Rule[] = [
   foreignMembers,
   servicesFromOtherFiles,
   renamedProjects,
+  databaseVersions,
   hiddenData,
 ];
 

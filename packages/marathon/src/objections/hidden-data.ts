@@ -39,7 +39,7 @@ export const hiddenData: Rule = function* (change) {
 };
 
 /** Returns the services of a group that earlier changes have removed. */
-function removedServices({ origins, root }: MarathonState, groupId: string): readonly ServiceData[] {
+export function removedServices({ origins, root }: MarathonState, groupId: string): readonly ServiceData[] {
   return origins.ofGroup(groupId).flatMap(({ id, removed }) => (removed && !root.apps.has(id) ? removed : []));
 }
 

@@ -74,6 +74,8 @@ export interface MarathonState {
   readonly deployments: DeploymentIndex;
   readonly evacuations: Evacuations;
   readonly moves: MoveState;
+  /** The major versions of the inspected PostgreSQL images, by ID and by digest, oldest first. */
+  readonly postgresVersions: Map<string, string>;
   readonly hostPins: HostPins;
   /** Keyed by app ID. */
   readonly replicas: Map<string, ReplicaRecord>;

@@ -1,5 +1,5 @@
 import type { ProjectOrigin, ServiceInput } from "@mesolite/api";
-import { isSameJson } from "@mesolite/base";
+import { isSameJson, propertiesOf } from "@mesolite/base";
 import type { App } from "../runspec/app/app.ts";
 import { type DataMount, dataOf } from "../runspec/app/data-mounts.ts";
 import { parentId } from "../runspec/path-id.ts";
@@ -21,6 +21,8 @@ export interface ServiceData {
   readonly id: string;
   /** The last segment of the image's name, without the tag. */
   readonly program: string;
+  readonly image: string;
+  readonly imageId?: string | undefined;
   readonly mounts: readonly DataMount[];
 }
 
@@ -37,7 +39,13 @@ interface Store {
 
 export function serviceDataOf(app: App): ServiceData {
   const program = app.container?.docker?.image.split("/").at(-1)?.split(/[:@]/)[0] ?? "";
-  return { id: app.id, program, mounts: dataOf(app) };
+  return {
+    id: app.id,
+    program,
+    image: app.container?.docker?.image ?? "",
+    imageId: propertiesOf(app).imageId,
+    mounts: dataOf(app),
+  };
 }
 
 /** What Marathon knows about Compose services beyond their definitions. A record outlives its service while that has volumes. */

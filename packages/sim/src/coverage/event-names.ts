@@ -170,6 +170,7 @@ export const marathonEvents = all<MarathonKind | Exclude<scheduler.Event_Type, "
   clockSet: true,
   networkChanged: true,
   imagesChanged: true,
+  postgresInspected: true,
   secretKeysChanged: true,
   recordsReencrypted: true,
   eventStreamAttached: true,

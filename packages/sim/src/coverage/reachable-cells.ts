@@ -225,7 +225,7 @@ export const machines: Readonly<Record<string, Machine>> = {
       ),
       rule(
         "ScaleApplication|RestartApplication|StopApplication",
-        "networkChanged imagesChanged",
+        "networkChanged imagesChanged postgresInspected",
         "randomly drawn clusters have no cluster network and no artifact store",
       ),
       rule(
