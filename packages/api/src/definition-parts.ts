@@ -251,9 +251,12 @@ export const persistentVolume = object(
     profileName: text("The profile that the disk must have.").optional(),
     constraints: diskConstraints.lateDefault([]),
     copyImage,
-    imageVolumes: boolean(
-      "Whether each `VOLUME` of an app's image that no other mount covers is kept in a subdirectory of this volume. Mesolite only.",
-    ).optional("`false`"),
+    imageVolumes: array(
+      path("A path in the container."),
+      "If present, each `VOLUME` of an app's image that no other mount covers is kept in a subdirectory of this volume. The list has the paths that are known, for plans. Mesolite only.",
+    )
+      .max(256)
+      .optional(),
     backup: volumeBackup.optional(),
   },
   "Disk space that is reserved for one instance. The instance always restarts on the same agent and keeps its data.",

@@ -17,10 +17,6 @@ export function anonymousName(path: string): string {
   return anonymousVolumeName(path, createHash("sha256").update(path).digest("hex"));
 }
 
-export function heldName(path: string): string {
-  return `${holderName}/${anonymousName(path)}`;
-}
-
 /** Returns the named volume for an anonymous one that other services mount with `volumes_from`. */
 export function sharedAnonymousName(appId: string, path: string): string {
   return `${posix.basename(appId)}-${anonymousName(path)}`;
@@ -67,8 +63,8 @@ export function keptVolumesOf(
   const { cluster, problems } = project;
   if (optionalField(field(service, "x-mesolite"), keepKey, booleanOf) === false || cluster?.isOlderRelease) return { paths: [] };
   const { volumes = [], docker } = cluster?.apps.get(appId)?.container ?? {};
-  const deployed = volumes.flatMap(({ containerPath: path, hostPath }) =>
-    hostPath === anonymousName(path) || hostPath === heldName(path) ? path : [],
+  const deployed = volumes.flatMap(({ containerPath: path, hostPath, persistent }) =>
+    hostPath === anonymousName(path) ? path : (persistent?.imageVolumes ?? []),
   );
   const { image, message } = cluster?.images.get(appId) ?? {};
   const position = field(service, "image") ?? service;
@@ -95,8 +91,9 @@ export function keptVolumesOf(
   }
   const existing = existingVolumes(appId, project);
   const hasHolder = existing.has(holderName);
-  // Marathon does not know which paths the agent keeps, so it cannot object.
-  const isNewMount = (path: string): boolean => !volumes.some(({ containerPath }) => posix.resolve("/", containerPath) === path);
+  // Until the definition lists the paths that the agent keeps, Marathon cannot object.
+  const isNewMount = (path: string): boolean =>
+    !deployed.includes(path) && !volumes.some(({ containerPath }) => posix.resolve("/", containerPath) === path);
   const hiding =
     hasHolder &&
     docker &&
@@ -108,7 +105,9 @@ export function keptVolumesOf(
       position,
       `the new mount at ${hiding} would hide the data that the service has there. Apply the file without that mount first, or set "x-mesolite: { ${keepKey}: false }" to start without the data`,
     );
-  const held = hasHolder ? paths.filter((path) => !existing.has(anonymousName(path))) : [];
+  const held = hasHolder
+    ? paths.filter((path) => !existing.has(anonymousName(path)) && (declared ?? deployed).includes(path))
+    : [];
   const isOpen = !image && (hasHolder || (message !== undefined && needsHolder(service, appId, paths, project)));
   if (message !== undefined) {
     const effect = isOpen

@@ -164,14 +164,11 @@ describe("the volumes of an image", () => {
 
   test("are found by the agent if the first inspection fails, and stay where it has put them", () => {
     const blind = db("", failed).apps;
-    const holder = { containerPath: "image-volumes", persistent: { imageVolumes: true } };
+    const holder = { containerPath: "image-volumes", persistent: { imageVolumes: [] } };
     expect(blind[0]?.container?.volumes).toMatchObject([holder]);
     expect(db("", failed, blind).apps).toEqual(blind);
     const known = db("", found("/data"), blind).apps;
-    expect(known[0]?.container?.volumes).toMatchObject([
-      holder,
-      { containerPath: "/data", hostPath: "image-volumes/data-bd4741" },
-    ]);
+    expect(known[0]?.container?.volumes).toMatchObject([{ ...holder, persistent: { imageVolumes: ["/data"] } }]);
     for (const image of [failed, found("/data")]) expect(db("", image, known).apps).toEqual(known);
     expect(db("", found(), blind).volumes).toEqual([undefined]);
     expect(db("volumes: [/srv:/data]", found("/data"), blind).problems).toMatch(/error: .*would hide/);
@@ -183,7 +180,7 @@ describe("the volumes of an image", () => {
         volumes: [{ appId: "/shop/db", containerPath, state: "retained", retainedBecause: "appRemoved" }],
         images: { "/shop/db": image },
       });
-    expect(again("image-volumes", found("/data")).volumes[0]?.[1]?.hostPath).toBe("image-volumes/data-bd4741");
+    expect(again("image-volumes", found("/data")).volumes[0]).toMatchObject([{ persistent: { imageVolumes: ["/data"] } }]);
     expect(again("data-bd4741", failed).problems).toMatch(/error: .*retained/);
   });
 

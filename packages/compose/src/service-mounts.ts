@@ -2,14 +2,7 @@
 import { createHash } from "node:crypto";
 import { basename, posix, relative, resolve } from "node:path";
 import { composeDefaultVolumeMiB } from "@mesolite/base";
-import {
-  anonymousName,
-  heldName,
-  holderName,
-  keptVolumesOf,
-  residentOverrides,
-  sharedAnonymousName,
-} from "./anonymous-volumes.ts";
+import { anonymousName, holderName, keptVolumesOf, residentOverrides, sharedAnonymousName } from "./anonymous-volumes.ts";
 import { pathOf, type Project, readBytes, variablesAt } from "./load-project.ts";
 import type { ProjectPath } from "./local-files.ts";
 import { LocalPaths, type PathMount } from "./local-paths.ts";
@@ -236,21 +229,20 @@ export function serviceMountsOf(
   if (held) {
     volumes.push({
       containerPath: holderName,
-      persistent: { size: composeDefaultVolumeMiB, copyImage: true, imageVolumes: true },
+      persistent: { size: composeDefaultVolumeMiB, copyImage: true, imageVolumes: held },
       mode: "RW",
     });
     volumeNodes.push(service);
   }
-  for (const path of keptPaths) {
+  for (const path of keptPaths.filter((one) => !held?.includes(one))) {
     const { node = service, isNoCopy, isReadOnly } = anonymous.get(path) ?? {};
-    const isHeld = held?.includes(path);
-    if (!isHeld) addPersistent(anonymousName(path), {}, !isNoCopy);
+    addPersistent(anonymousName(path), {}, !isNoCopy);
     volumes.push({
       containerPath: path,
-      hostPath: isHeld ? heldName(path) : anonymousName(path),
+      hostPath: anonymousName(path),
       mode: isReadOnly ? "RO" : "RW",
     });
-    while (volumeNodes.length < volumes.length) volumeNodes.push(node);
+    volumeNodes.push(node, node);
   }
   localPaths?.adviseReadOnly(appId, volumes);
   if (together.has(appId)) {

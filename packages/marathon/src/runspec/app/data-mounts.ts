@@ -22,18 +22,20 @@ export interface DataMount {
 
 export function dataOf(app: App): readonly DataMount[] {
   const own = new Set(localVolumesOf(app).map(({ containerPath }) => containerPath));
-  const volumes = (app.container?.volumes ?? []).flatMap((volume): DataMount | [] => {
+  const volumes = (app.container?.volumes ?? []).flatMap((volume): DataMount | DataMount[] => {
     const { containerPath, hostPath = "", named, persistent, external, mode, files } = volume;
     const mount = { appId: app.id, path: normalisePath(containerPath), isWritable: mode !== "RO", uploadedFrom: files?.source };
     if (named) return { ...mount, kind: "named", source: fullVolumeName(named.name, app.id), subPath: named.subPath };
     if (external) return { ...mount, kind: "external", source: external.name ?? "" };
     if (hostPath.startsWith("/")) return { ...mount, kind: "host", source: normalisePath(hostPath) };
     const [source = "", ...below] = (persistent ? containerPath : hostPath).split("/");
+    const held = persistent?.imageVolumes?.map(normalisePath);
+    if (held?.length)
+      return held.map((path) => ({ ...mount, path, kind: "instance", source, subPath: encodeURIComponent(path) }));
+    if (held) return { ...mount, kind: "instance", source, hasUnknownPaths: true };
     // A volume that is mounted elsewhere also appears in the sandbox, where the program does not look for it.
     if (persistent && app.container?.volumes.some((other) => isWithin(other.hostPath ?? "", source))) return [];
-    return own.has(source)
-      ? { ...mount, kind: "instance", source, hasUnknownPaths: persistent?.imageVolumes, subPath: below.join("/") || undefined }
-      : [];
+    return own.has(source) ? { ...mount, kind: "instance", source, subPath: below.join("/") || undefined } : [];
   });
   const parameters = dockerMountsOf(app).flatMap(({ source, target }): DataMount | [] => {
     const kind = source.startsWith("/") ? "host" : "external";
