@@ -1,13 +1,10 @@
 // Draws a project, and renders it as the files of a deployer's checkout.
-import { boxImage, type Deployer, hostPath, registry } from "./cluster.ts";
+import { boxImage, hostPath, registry } from "./cluster.ts";
 import type { Kind, Mount, Project, Service } from "./model.ts";
 import type { Random } from "./random.ts";
 
 /** The content of each file, by its relative path. */
 export type Files = Readonly<Record<string, string>>;
-
-/** A file in `uploads` that is not in version control. */
-export const untrackedUpload = "photo";
 
 /** Each project has only some kinds of mounts, because a refusal that one kind causes would hide the faults of the others. */
 export function drawProject(name: string, random: Random): Project {
@@ -19,18 +16,24 @@ export function drawProject(name: string, random: Random): Project {
     setting: "first",
     mounts: kinds.map((kind) => ({ id: kind, kind, source: kind.toLowerCase(), target: `/mnt/${kind.toLowerCase()}` })),
   });
+  const services = [
+    service("web", []),
+    service("db", some("named", "anonymous", "image", "perReplica", "byHostName")),
+    service("app", some("uploads", "sources", "file", "hostPath")),
+  ];
   return {
     name,
-    services: [
-      service("web", []),
-      service("db", some("named", "anonymous", "image", "perReplica", "byHostName")),
-      service("app", some("uploads", "sources", "file", "hostPath")),
-    ],
+    services,
+    photos: hasUploads(services) ? ["photo"] : [],
     code: "first",
     image: "first",
     variable: { name: "API_KEY", value: random.word("key") },
     secret: drawSecret("password", random),
   };
+}
+
+export function hasUploads(services: readonly Service[]): boolean {
+  return services.some(({ mounts }) => mounts.some(({ kind }) => kind === "uploads"));
 }
 
 export function drawSecret(name: string, random: Random): Project["secret"] {
@@ -43,7 +46,7 @@ export function movingTag(directory: string): string {
 }
 
 /** @param directory the name of the checkout's directory, which is the project's name unless the file has another */
-export function filesOf(project: Project, directory: string, deployer: Deployer): Files {
+export function filesOf(project: Project, directory: string): Files {
   const { name, services, secret, variable } = project;
   const mounts = services.flatMap((service) => service.mounts);
   const definitions = {
@@ -62,7 +65,7 @@ export function filesOf(project: Project, directory: string, deployer: Deployer)
     ".env": `${variable.name}=${variable.value}`,
     "secret.txt": secret.file,
     "site/code": project.code,
-    ...Object.assign({}, ...mounts.map((mount) => contentOf(mount, project, deployer))),
+    ...Object.assign({}, ...mounts.map((mount) => contentOf(mount, project))),
   };
 }
 
@@ -102,9 +105,8 @@ function declarationOf({ kind, source }: Mount): object {
   return kind === "named" || kind === "byHostName" ? { [source]: {} } : {};
 }
 
-function contentOf({ kind, source }: Mount, { code }: Project, deployer: Deployer): Files {
+function contentOf({ kind, source }: Mount, { code, photos }: Project): Files {
   if (kind === "sources") return { [`${source}/code`]: code, [`${source}/app.log`]: "local" };
-  if (kind === "uploads")
-    return { [`${source}/index`]: "tracked", ...(deployer === "ann" && { [`${source}/${untrackedUpload}`]: "jpeg" }) };
+  if (kind === "uploads") return Object.fromEntries(["index", ...photos].map((name) => [`${source}/${name}`, name]));
   return kind === "file" ? { [source]: "local" } : {};
 }

@@ -1,5 +1,5 @@
 // The changes that a deployer makes to the files. Each row is an action, and is also combined with Ctrl-C, faults and rollbacks.
-import { drawSecret } from "./checkout.ts";
+import { drawSecret, hasUploads } from "./checkout.ts";
 import type { Kind, Mount, Project, Service } from "./model.ts";
 import type { Random } from "./random.ts";
 
@@ -22,6 +22,12 @@ export const edits = {
   "edit-replicas": (project, random) => {
     const service = pickService(project, random);
     service.replicas = service.replicas === 1 ? 2 : 1;
+  },
+  "add-photo": ({ services, photos }, random) => {
+    if (hasUploads(services)) photos.push(random.word("photo"));
+  },
+  "fresh-checkout": (project) => {
+    project.photos = [];
   },
   "rename-service": (project, random) => {
     const service = pickService(project, random);

@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import {
+  afterConsent,
   exposedValues,
   type Kind,
   type Ledger,
@@ -14,6 +15,7 @@ import {
   type Replica,
   type Service,
   stoppedReplicas,
+  withPhotos,
 } from "./model.ts";
 
 const mountOf = (kind: Kind): Mount => ({ id: "data", kind, source: "data", target: "/data" });
@@ -22,6 +24,7 @@ const settings = { setting: "one", code: "one", image: "one", variable: "key1", 
 function projectOf(kind: Kind, service: Partial<Service> = {}, mount: Partial<Mount> = {}): Project {
   return {
     name: "shop",
+    photos: [],
     services: [{ id: "db", name: "db", replicas: 1, setting: "one", mounts: [{ ...mountOf(kind), ...mount }], ...service }],
     code: "one",
     image: "one",
@@ -99,6 +102,13 @@ test("data is at stake when a name that identifies it changes", () => {
     ["named", { ...projectOf("named"), name: "store" }],
   ] as const)
     expect(mountsAtStake(projectOf(kind), after)).toEqual(["data"]);
+});
+
+test("consent gives up only the data at stake", () => {
+  const before = { ...projectOf("named"), photos: ["photo"] };
+  const ledger = withPhotos({ data: [["a"]], uploads: [["b"]] }, before);
+  expect(afterConsent(ledger, before, projectOf("named"))).toEqual({ data: [["a"]], uploads: [["b"]] });
+  expect(afterConsent(ledger, before, { ...projectOf("anonymous"), photos: ["photo"] })).toEqual({ uploads: [["b", "photo"]] });
 });
 
 test("a refusal needs both the exit status and the message", () => {

@@ -15,7 +15,7 @@ export const mountKinds = {
   perReplica: { isShared: false, knownBy: ["service", "source", "target"] },
   /** A named volume with a directory for each host name, as RabbitMQ has. */
   byHostName: { isShared: false, knownBy: ["service", "source"] },
-  /** A relative directory with a file that only the first deployer has. */
+  /** A relative directory with the project's photos, to which the service adds files. */
   uploads: { isShared: true, knownBy: ["source"] },
   /** A relative directory with code, and a log to which the service appends. */
   sources: { isShared: true, knownBy: ["source"] },
@@ -49,6 +49,8 @@ export interface Project {
   name: string;
   services: Service[];
   code: string;
+  /** The files in `uploads` that are not in version control. Once they are deployed, they are data. */
+  photos: string[];
   /** The version of the image of `db`. */
   image: string;
   variable: { name: string; value: string };
@@ -82,10 +84,28 @@ export function outcomeOf(status: number | null, output: string): Outcome {
   return status === 1 && output.includes("Nothing was changed") ? "refused" : "failed";
 }
 
-/** Returns the mounts that justify a refusal of a change. Consent to lose data gives up these, and no others. */
+/** Returns the mounts that justify a refusal of a change. */
 export function mountsAtStake(before: Project, after: Project): string[] {
   const kept = identitiesOf(after);
   return [...identitiesOf(before)].filter(([id, identity]) => kept.get(id) !== identity).map(([id]) => id);
+}
+
+/** Returns the deployed photos that a checkout or an earlier release lacks. They also justify a refusal. */
+export function photosAtStake(before: Project, after: Project): string[] {
+  return before.photos.filter((photo) => !after.photos.includes(photo));
+}
+
+/** Returns the writes that are still due after the user has consented to the data loss of a change. */
+export function afterConsent(ledger: Ledger, before: Project, after: Project): Ledger {
+  const [mounts, photos] = [mountsAtStake(before, after), photosAtStake(before, after)];
+  const kept = Object.entries(ledger).filter(([id]) => !mounts.includes(id));
+  return Object.fromEntries(
+    kept.map(([id, lists]) => [id, lists.map((list) => list.filter((write) => !photos.includes(write)))]),
+  );
+}
+
+export function withPhotos(ledger: Ledger, { photos }: Project): Ledger {
+  return { ...ledger, uploads: [[...new Set([...(ledger["uploads"]?.[0] ?? []), ...photos])]] };
 }
 
 function identitiesOf({ name, services }: Project): Map<string, string> {

@@ -1,10 +1,9 @@
 // The actions that apply, roll back or remove the project.
 import { isDeepStrictEqual } from "node:util";
-import { untrackedUpload } from "./checkout.ts";
 import { boxImage, waitMs } from "./cluster.ts";
 import { type Edit, edited, edits, pickService, serviceOf } from "./edits.ts";
 import { crashAll, injectFault } from "./faults.ts";
-import { exposedValues, mountsAtStake, type Outcome, type Project } from "./model.ts";
+import { afterConsent, exposedValues, mountsAtStake, type Outcome, photosAtStake, type Project } from "./model.ts";
 import type { Random } from "./random.ts";
 import { expectNone, type Trial } from "./trial.ts";
 
@@ -16,8 +15,6 @@ const applyBriefly = "mesolite apply --yes --timeout 8secs";
 const anyOutcome: readonly Outcome[] = ["succeeded", "refused", "failed"];
 
 export async function create(trial: Trial, random: Random): Promise<void> {
-  trial.deployer = "ann";
-  trial.ledger["uploads"] = [[untrackedUpload]];
   await trial.publishImage(trial.project.image);
   await release(trial, random, trial.project);
 }
@@ -68,6 +65,7 @@ export async function forgetEnvFile(trial: Trial): Promise<void> {
 
 /** Applies another project that gets the same name from its directory. */
 export async function applyOtherFile(trial: Trial, random: Random): Promise<void> {
+  await trial.checkOut(trial.project);
   const other = `../other/${trial.directory}`;
   const path = random.pick(["compose.monitoring.yaml", `${other}/compose.yaml`]);
   const write = `mkdir -p ${other}; echo 'services: { metrics: { image: "${boxImage}" } }' > ${path}`;
@@ -182,13 +180,13 @@ function rollBack(trial: Trial, random: Random, target: Project, options: string
 
 /** A change may be refused only if data is at stake. The deployer then abandons it or consents, after which it must succeed. */
 async function request(trial: Trial, random: Random, next: Project, command: string): Promise<void> {
-  const atStake = mountsAtStake(trial.project, next);
+  const atStake = [...mountsAtStake(trial.project, next), ...photosAtStake(trial.project, next)];
   const consents = random.coin();
   let result = await trial.run(command, atStake.length > 0 ? ["succeeded", "refused"] : ["succeeded"]);
   if (result.outcome === "refused") {
     await trial.expectUnchanged();
     if (!consents) return;
-    for (const id of atStake) delete trial.ledger[id];
+    trial.ledger = afterConsent(trial.ledger, trial.project, next);
     result = await trial.run(`${command} --accept-data-loss`);
   }
   await trial.expectRunning(next);

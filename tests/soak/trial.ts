@@ -14,6 +14,7 @@ import {
   type Replica,
   type Service,
   stoppedReplicas,
+  withPhotos,
 } from "./model.ts";
 
 export class Finding extends Error {
@@ -89,8 +90,10 @@ export class Trial {
 
   /** Updates the current deployer's checkout. */
   async checkOut(project: Project, change = (files: Files): Files => files): Promise<void> {
-    const files = change(filesOf(project, this.directory, this.deployer));
+    const files = change(filesOf(project, this.directory));
     const commands = editCommands(this.#checkouts[this.deployer], files);
+    if (Object.keys(this.#checkouts[this.deployer]).length === 0)
+      commands.unshift(`git init -q; git remote add origin ~/${this.directory}.git`);
     this.#checkouts[this.deployer] = files;
     if (commands.length > 0) await this.cluster.laptop.run(this.#inCheckout(commands.join("\n")));
   }
@@ -112,9 +115,13 @@ export class Trial {
       const read = async (): Promise<(Container & Replica)[]> =>
         Promise.all((await this.#containers()).map((container) => readReplica(container, project)));
       this.replicas = await eventually("the containers can be read", read, waitMs);
-      const found = problemsOf(project, this.ledger, this.replicas);
-      if (found.length === 0) return void this.secrets.set(project.secret.name, project.secret);
+      const ledger = withPhotos(this.ledger, project);
+      const found = problemsOf(project, ledger, this.replicas);
       problems.push(...found);
+      if (found.length > 0) continue;
+      this.ledger = ledger;
+      this.secrets.set(project.secret.name, project.secret);
+      return;
     }
     throw new Finding(problems);
   }
