@@ -10,8 +10,6 @@ import { expectNone, type Trial } from "./trial.ts";
 const timeout = `--timeout ${waitMs / 1_000}secs`;
 /** Scripts always pass `--yes`, so it must not count as consent to lose data. */
 const apply = `mesolite apply --yes ${timeout}`;
-/** For a release that can never finish. */
-const applyBriefly = "mesolite apply --yes --timeout 8secs";
 const anyOutcome: readonly Outcome[] = ["succeeded", "refused", "failed"];
 
 export async function create(trial: Trial, random: Random): Promise<void> {
@@ -89,7 +87,7 @@ export async function releaseCrashingService(trial: Trial, random: Random): Prom
   const next = edited(trial.project, random, edits["edit-secret"], edits["edit-code"]);
   pickService(next, random).keys = { command: ["false"], healthcheck: { test: ["CMD", "false"] } };
   await trial.checkOut(next);
-  await trial.run(applyBriefly, ["failed"]);
+  await trial.run(`${apply} --no-wait; sleep ${random.below(10)}`);
   await trial.run(`mesolite rollback ${trial.group} ${timeout}`);
   await trial.expectRunning();
   await crashAll(trial);
@@ -99,7 +97,7 @@ export async function releaseOversizedService(trial: Trial, random: Random): Pro
   const next = structuredClone(trial.project);
   Object.assign(serviceOf(next, "db"), { keys: { mem_reservation: "900g" } }, random.coin() && { name: random.word("db") });
   await trial.checkOut(next);
-  await trial.run(applyBriefly, ["refused"]);
+  await trial.run(`${apply} --no-wait`, ["refused"]);
   await trial.expectUnchanged();
 }
 
