@@ -14,7 +14,7 @@ export class KeptHostNames {
     const { hostname } = container;
     if (hostname === undefined) throw new Violation("hostNames", `task ${task_id.value} has no host name`);
     for (const id of resources.flatMap(({ disk, shared }) => (shared ? [] : (disk?.persistence?.id ?? [])))) {
-      const known = this.#byVolume.get(id) ?? hostname;
+      const known: string = this.#byVolume.get(id) ?? hostname;
       if (known !== hostname) throw new Violation("hostNames", `${hostname} got the volume ${id}, which ${known} has used`);
       this.#byVolume.set(id, hostname);
     }
