@@ -95,7 +95,7 @@ const eventFields = {
       principal,
       reason: string("A human-readable explanation of why the deployment stopped."),
       reasonCode: enumOf(
-        ["cancelled", "deadlineExceeded", "rolledBack", "superseded", "taskFailed"],
+        ["cancelled", "deadlineExceeded", "rolledBack", "stepFailed", "superseded", "taskFailed"],
         "A machine-readable code for why the deployment stopped. Mesolite only.",
       ),
     },

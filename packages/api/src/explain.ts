@@ -567,6 +567,7 @@ export const causeSchema = union(
     object(
       {
         kind: literal("waitsForVolumeOperation"),
+        copiesApp: string("Present if a release copies the data of this app into the target.").optional(),
         operationId: string("The ID of the operation."),
         operation: volumeOperationSchema.fields.kind,
         target: volumeOperationSchema.fields.target,

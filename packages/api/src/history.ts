@@ -52,7 +52,7 @@ const historyEntry = object(
     host: string("The host name of the task's agent.").optional(),
     state: string("The state in which the task failed, such as `TASK_FAILED`.").optional(),
     reason: string(
-      "The reason of the status update, such as `REASON_CONTAINER_LIMITATION_MEMORY`. For `deploymentStopped`: `cancelled`, `deadlineExceeded`, `rolledBack`, `superseded` or `taskFailed`.",
+      "The reason of the status update, such as `REASON_CONTAINER_LIMITATION_MEMORY`. For `deploymentStopped`: `cancelled`, `deadlineExceeded`, `rolledBack`, `stepFailed`, `superseded` or `taskFailed`.",
     ).optional(),
   },
   "An event in the history of an app or pod.",

@@ -116,6 +116,18 @@ const appPlanSchema = object(
       "The canary phase. Present if the update pauses after it has replaced the canary instances.",
     ).optional(),
     volumes: array(volumeChangeSchema, "The affected persistent volumes.").optional(),
+    copies: array(
+      object(
+        {
+          appId: string("The app that has the original."),
+          containerPath: string("The path of the original."),
+          to: string("The full name of the named volume."),
+        },
+        "A copy of an instance's volume.",
+      ),
+      "The named volumes that get existing data before the app starts. Each is listed with its first user.",
+    ).optional(),
+    isIsolatedLater: boolean("True if a second step restarts the app again, to isolate it.").optional(),
     addedVolumes: array(string(), "The new volumes that existing instances get.").optional(),
     warnings: array(string(), "The warnings in English.").optional(),
     warningDetails: array(planWarningSchema, "The same warnings as in `warnings`, with codes and parameters.").optional(),

@@ -7,6 +7,26 @@ import { projectOriginSchema } from "./objections.ts";
 
 export const projectsSchema = record(projectOriginSchema, "The groups in `definitions` that are Compose projects, by ID.");
 
+export const releaseStepsSchema = object(
+  {
+    copies: array(
+      object(
+        {
+          from: string("The ID of an instance's volume that the definitions no longer have."),
+          to: string("The full name of a named volume that only the new definitions mount."),
+        },
+        "A copy into a named volume.",
+      ),
+      "The data that the deployment copies before it starts the users of the named volumes. If a copy fails, it rolls back.",
+    ).optional(),
+    isolateLater: array(
+      string(),
+      "The IDs of apps that first run with host ports and without internal networks, so that instances on Docker's bridge can reach them. The deployment then restarts them as defined.",
+    ).optional(),
+  },
+  "The additional steps of a release's deployment.",
+);
+
 export const releaseRequestSchema = object(
   {
     definitions: definitionsSchema,
@@ -15,6 +35,7 @@ export const releaseRequestSchema = object(
       "The IDs of deployed apps in `definitions` that are neither changed, retried, nor restarted for a secret.",
     ).optional(),
     projects: projectsSchema.optional(),
+    ...releaseStepsSchema.fields,
     secrets: record(
       secretValueSchema,
       "The secrets by name. An empty object keeps the stored value. A changed value lasts only if the release succeeds. The apps in `definitions` are restarted if their instances have an older value of one of these secrets.",
@@ -63,5 +84,6 @@ export const releaseListSchema = object(
   "The releases of a group.",
 ).named("ReleaseList");
 
+export type ReleaseSteps = Infer<typeof releaseStepsSchema>;
 export type Release = Infer<typeof releaseSchema>;
 export type ReleaseList = Infer<typeof releaseListSchema>;

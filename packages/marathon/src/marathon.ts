@@ -1,6 +1,6 @@
 import { must, unreachable, type Core } from "@mesolite/base";
 import { type ChangeState, newChangeState } from "./api/change-state.ts";
-import { continueChange, performWrite, resumeAfterAgentList, rollBackOverdue } from "./api/perform-change.ts";
+import { continueChange, performWrite, queueChange, resumeAfterAgentList, rollBackOverdue } from "./api/perform-change.ts";
 import { onSecretKeysChanged, storeReencryption } from "./api/rotate-secret-keys.ts";
 import { recordUsage } from "./autoscale/instance-usage.ts";
 import { recordRequestRates } from "./autoscale/request-rates.ts";
@@ -279,6 +279,8 @@ function onTimer(turn: Turn, timer: MarathonTimer, changes: ChangeState): void {
       return turn.touchUnsettled();
     case "steadyCheck":
       return void turn.touchedApps.add(timer.appId);
+    case "isolationDue":
+      return queueChange(changes, turn, timer);
     case "deploymentOverdue":
       return rollBackOverdue(changes, turn, timer.deploymentId);
     case "pauseEnded":

@@ -183,6 +183,7 @@ export type MarathonTimer =
   /** A volume operation may retry, or has reached a timeout. */
   | { readonly kind: "volumeOperationCheck" }
   /** A deployment has reached its deadline. */
+  | { readonly kind: "isolationDue"; readonly deploymentId: string }
   | { readonly kind: "deploymentOverdue"; readonly deploymentId: string }
   /** The canaries of an app have run for their `pauseSeconds`. */
   | { readonly kind: "pauseEnded"; readonly deploymentId: string; readonly appId: string }

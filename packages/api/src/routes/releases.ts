@@ -18,7 +18,7 @@ export const releaseOperations = {
     body: json(releaseRequestSchema),
     responses: { 200: changed([applyResultSchema], "All definitions and secrets were accepted.") },
     errors: {
-      ...changeErrors("appNotFound", "groupNotFound"),
+      ...changeErrors("appNotFound", "groupNotFound", "volumeNotFound"),
       409: ["lockedByDeployment", "alreadyExists", "changeRefused", "conflict", "featureDisabled"],
     },
   },

@@ -36,8 +36,8 @@ interface Applied {
 
 export const applyDefinitions: Change = (now, _params, request) => prepareApply(now, request, request.body);
 
-interface ApplyOptions extends Pick<ReleaseOptions, "secretsOf"> {
-  readonly afterEdit?: (draft: RootDraft) => Sliced<void>;
+interface ApplyOptions extends Pick<ReleaseOptions, "secretsOf" | "copies" | "isolateLater"> {
+  readonly afterEdit?: ((draft: RootDraft) => Sliced<void>) | undefined;
   /** Whether to cancel conflicting deployments even if the request does not ask for that. */
   readonly isForced?: boolean;
 }
@@ -46,7 +46,7 @@ export function* prepareApply(
   now: ReadContext,
   request: ApiRequestEvent,
   body: unknown,
-  { afterEdit, secretsOf, isForced = false }: ApplyOptions = {},
+  { afterEdit, secretsOf, isForced = false, copies, isolateLater }: ApplyOptions = {},
 ): Sliced<PreparedChange> {
   if (!Array.isArray(body)) return refused(invalid([violation("/", "must be a list of apps, pods, groups or lists of apps")]));
   const definitions: readonly unknown[] = body;
@@ -55,6 +55,14 @@ export function* prepareApply(
     const refusal = id === undefined ? undefined : forbiddenIfHidden(now.state, request, id, !now.state.root.apps.has(id));
     if (refusal) return refused(refusal);
     yield 0.01;
+  }
+  if (isolateLater?.length) {
+    // The second step has no client to reject, so its definitions are validated now.
+    const last = yield* prepareApply({ state: now.state, nowMs: now.nowMs, isDryRun: true }, request, body, {
+      afterEdit,
+      isForced,
+    });
+    if (last.update?.ok === false) return refused(last.update.error);
   }
   const applied: Applied = { groups: [], apps: new Map() };
   const indexOf = (id: string): number | undefined =>
@@ -67,6 +75,8 @@ export function* prepareApply(
   const update = updateWithReleases(now, edit, {
     groupIds: () => definedGroups(applied.groups),
     secretsOf,
+    copies,
+    isolateLater,
     continues: flag(request.query, "continues"),
     by: request,
     force: isForced || flag(request.query, "force"),

@@ -21,9 +21,9 @@ export interface PreparedChange {
   readonly make: (turn: Turn) => ApiResponse;
 }
 
-/** A deployment that missed its deadline and must be rolled back. */
-export interface OverdueDeployment {
-  readonly kind: "deploymentOverdue";
+/** A change that a deployment needs: its rollback after a failure or its deadline, or its second step. */
+export interface DeploymentChange {
+  readonly kind: "deploymentOverdue" | "isolationDue";
   readonly deploymentId: string;
 }
 
@@ -36,7 +36,7 @@ export interface ChangeState {
   inProgress:
     | { readonly requestId?: string; readonly principal?: string | undefined; readonly work: Sliced<PreparedChange> }
     | undefined;
-  readonly waiting: (ApiRequestEvent | OverdueDeployment)[];
+  readonly waiting: (ApiRequestEvent | DeploymentChange)[];
   /** The requests that wait for the master's agent list. */
   readonly awaitingAgents: ApiRequestEvent[];
   /** The requests that have waited for that list. They do not wait a second time. */

@@ -1,5 +1,6 @@
 import type { Deployment as DeploymentJson } from "@mesolite/api";
 import { pauseSeconds } from "../deployments/deployment-timers.ts";
+import { interruptionRefusal } from "../deployments/follow-copies.ts";
 import { nextToPromote, promote } from "../deployments/promote.ts";
 import { rollBackDeployment } from "../deployments/roll-back.ts";
 import { cancelDeployment } from "../deployments/run-deployments.ts";
@@ -10,6 +11,7 @@ import { forbidden, type CanView, viewOf } from "../permissions/permissions.ts";
 import { canViewOutput } from "../permissions/agent-files.ts";
 import { absoluteId } from "../runspec/path-id.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
+import { pendingCopies } from "../state/release-copies.ts";
 import { deploymentStarted, flag, json, refusalResponse } from "./responses.ts";
 import { readinessResults } from "./app-info.ts";
 import { prepareWithResponse, refused } from "./change-responses.ts";
@@ -73,7 +75,9 @@ export const deleteDeployment: Change = function* (now, [id = ""], request) {
   const deployment = now.state.deployments.get(id);
   if (!deployment) return refused({ kind: "deploymentNotFound", id });
   if (flag(request.query, "force")) {
-    const refusal = forbiddenToControl(now.state, request, deployment);
+    const refusal =
+      forbiddenToControl(now.state, request, deployment) ??
+      interruptionRefusal(pendingCopies(now.state, deployment.plan), now.state.root);
     if (refusal) return refused(refusal);
     return {
       make: (turn) => {

@@ -2,15 +2,16 @@
  * Applies changes one at a time. A long change is split into slices, so that other events can be handled in between. Later
  * changes wait in a queue.
  */
-import { extendAfterPreemption } from "../deployments/deployment-timers.ts";
+import { extendDeadline } from "../deployments/deployment-timers.ts";
 import { failedAppOf, prepareFailure } from "../deployments/fail-deployment.ts";
 import type { ApiResponse, ApiRequestEvent } from "../messages.ts";
 import { viewOf } from "../permissions/permissions.ts";
+import { prepareIsolation } from "../releases/isolate-release.ts";
 import { runSlice, type Sliced } from "../slices.ts";
 import { clearTimer, type ReadContext, setTimer, type Turn } from "../turn.ts";
 import { pollReservations } from "../volumes/poll-reservations.ts";
 import { errorResponse, flag } from "./responses.ts";
-import type { ChangeState, PreparedChange, OverdueDeployment } from "./change-state.ts";
+import type { ChangeState, PreparedChange, DeploymentChange } from "./change-state.ts";
 import { findRoute, normalizePath, withCommonHeaders } from "./find-route.ts";
 import { labelWarnings, warningHeader } from "./warning-header.ts";
 import { findObjections, refusalOf } from "../objections/find-objections.ts";
@@ -34,10 +35,15 @@ export function performWrite(changes: ChangeState, turn: Turn, event: ApiRequest
     );
 }
 
-/** Queues the rollback of a failed or overdue deployment. Marathon initiates this change, so the queue limit does not apply. */
+/** Queues the rollback of a failed or overdue deployment. */
 export function rollBackOverdue(changes: ChangeState, turn: Turn, deploymentId: string): void {
-  if (!failedAppOf(turn.state, deploymentId) && extendAfterPreemption(turn, deploymentId)) return;
-  changes.waiting.push({ kind: "deploymentOverdue", deploymentId });
+  if (!failedAppOf(turn.state, deploymentId) && extendDeadline(turn, deploymentId)) return;
+  queueChange(changes, turn, { kind: "deploymentOverdue", deploymentId });
+}
+
+/** Marathon initiates this change, so the queue limit does not apply. */
+export function queueChange(changes: ChangeState, turn: Turn, change: DeploymentChange): void {
+  changes.waiting.push(change);
   scheduleNextStep(changes, turn);
 }
 
@@ -48,9 +54,9 @@ export function continueChange(changes: ChangeState, turn: Turn): void {
   if (next) begin(changes, turn, next);
 }
 
-function begin(changes: ChangeState, turn: Turn, event: ApiRequestEvent | OverdueDeployment): void {
-  if (event.kind === "deploymentOverdue") {
-    changes.inProgress = { work: overdueWork(turn, event) };
+function begin(changes: ChangeState, turn: Turn, event: ApiRequestEvent | DeploymentChange): void {
+  if (event.kind !== "apiRequest") {
+    changes.inProgress = { work: deploymentWork(turn, event) };
     return advance(changes, turn);
   }
   const found = findRoute(event.method, normalizePath(event.path));
@@ -131,8 +137,8 @@ function* withLabelWarnings(now: ReadContext, request: ApiRequestEvent, work: Sl
   };
 }
 
-function* overdueWork(now: ReadContext, { deploymentId }: OverdueDeployment): Sliced<PreparedChange> {
-  const end = yield* prepareFailure(now, deploymentId);
+function* deploymentWork(now: ReadContext, { kind, deploymentId }: DeploymentChange): Sliced<PreparedChange> {
+  const end = yield* (kind === "isolationDue" ? prepareIsolation : prepareFailure)(now, deploymentId);
   return {
     make(turn) {
       end(turn);

@@ -1,5 +1,13 @@
 /** The routes that create, list and roll back releases. Apache Marathon has none of them. */
-import { type ProjectOrigin, projectsSchema, type Release, type ReleaseList, type SecretPlan } from "@mesolite/api";
+import {
+  type ProjectOrigin,
+  projectsSchema,
+  type Release,
+  type ReleaseList,
+  type ReleaseSteps,
+  releaseStepsSchema,
+  type SecretPlan,
+} from "@mesolite/api";
 import { err, ok, type Result } from "@mesolite/base";
 import { resetDelay } from "../launch-queue/delay-launches.ts";
 import type { ApiRequestEvent } from "../messages.ts";
@@ -40,6 +48,7 @@ interface SealedRelease {
   readonly secrets: readonly SentSecret[];
   /** Absent in the recordings of release 0.4.0. */
   readonly projects?: Readonly<Record<string, ProjectOrigin>>;
+  readonly steps?: ReleaseSteps;
 }
 
 /** The secrets of a request are encrypted without a pause, and this many take about 10 ms. */
@@ -56,6 +65,8 @@ export const sealRelease: SealBody = (_params, body, seal, state) => {
     secrets = {},
     keep = [],
     projects = {},
+    copies,
+    isolateLater,
     ...unknown
   } = isObject(body) ? body : ({} as Record<string, unknown>);
   if (!Array.isArray(definitions) || !isObject(secrets) || Object.keys(unknown).length > 0)
@@ -65,6 +76,10 @@ export const sealRelease: SealBody = (_params, body, seal, state) => {
     return rejected("/projects", "must not exceed 1 MiB; split the project");
   const origins = readJson(projectsSchema, projects);
   if (!origins.ok) return err(refusalResponse(invalid(nested("/projects", origins.error.violations))));
+  if ([copies, isolateLater].some((list) => Array.isArray(list) && list.length > releaseLimits.apps))
+    return rejected("/", `copies and isolateLater can each have ${releaseLimits.apps} entries`);
+  const steps = readJson(releaseStepsSchema, { copies, isolateLater });
+  if (!steps.ok) return err(refusalResponse(invalid(steps.error.violations)));
   const sent: SentSecret[] = [];
   let length = 0;
   for (const [name, given] of Object.entries(secrets)) {
@@ -79,7 +94,7 @@ export const sealRelease: SealBody = (_params, body, seal, state) => {
     if (sent.push({ name, value: value.value }) > maxSecrets || length > maxSealedLength)
       return rejected("/secrets", `a release can have ${maxSecrets} secrets with 1.5 MiB in total; set the others separately`);
   }
-  return ok({ definitions, keep, secrets: sent, projects: origins.value } satisfies SealedRelease);
+  return ok({ definitions, keep, secrets: sent, projects: origins.value, steps: steps.value } satisfies SealedRelease);
 };
 
 function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
@@ -88,7 +103,7 @@ function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
 
 export const createRelease: Change = function* (now, _params, request) {
   const { state } = now;
-  const { definitions, keep, secrets: sent, projects: origins = {} } = request.body as SealedRelease;
+  const { definitions, keep, secrets: sent, projects: origins = {}, steps } = request.body as SealedRelease;
   const ids = (definitions as readonly ({ readonly id?: unknown } | null)[]).map((definition) => definition?.id);
   const projects = new Map(Object.entries(origins));
   const unlisted = [...projects.keys()].find((id) => id !== absoluteId(id) || !ids.includes(id));
@@ -106,6 +121,7 @@ export const createRelease: Change = function* (now, _params, request) {
   let plans: readonly SecretPlan[] = [];
   let scope: ReleaseScope | undefined;
   const { update, make } = yield* prepareApply(now, request, definitions, {
+    ...steps,
     isForced: stuck.length > 0,
     *afterEdit(draft) {
       if (!request.query["accept"]?.includes("removal")) orphans = yield* keepOrphans(state, draft, projects);

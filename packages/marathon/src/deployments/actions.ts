@@ -24,6 +24,7 @@ import { endedOf, hasFailed } from "../state/completions.ts";
 import { isDiscoveringAgents, sized } from "../state/coverage.ts";
 import { isBeingKilled } from "../state/kill-state.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
+import { pendingCopies } from "../state/release-copies.ts";
 import { replacedWriters } from "../state/volume-hand-over.ts";
 import { setTimer, type Turn } from "../turn.ts";
 import { canariesOf, heldUpdateOf } from "../versions/canaries.ts";
@@ -42,6 +43,8 @@ export function advanceAction(turn: Turn, plan: DeploymentPlan, action: Deployme
   yieldToDeployment(turn, action.app);
   const found = turn.state.root.apps.get(action.app);
   const isPlaced = action.action === "ScaleApplication" || action.action === "RestartApplication";
+  // The old instance serves until the copy stops it.
+  if (isPlaced && pendingCopies(turn.state, plan).some(({ users }) => users.includes(action.app))) return "inProgress";
   if (found?.lifecycle === "once" && isPlaced) {
     if ((action.action === "RestartApplication" ? runMigration : skipMigration)(turn, found)) return "done";
     if (!failsDeployment(turn.state, plan, action)) return "inProgress";

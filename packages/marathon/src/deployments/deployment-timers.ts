@@ -5,6 +5,8 @@
 import { type Deployment, type DeploymentPlan, isPaused } from "../model/deployment.ts";
 import { isScheduled } from "../model/instance.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
+import { copyFailureOf } from "../state/release-copies.ts";
+import { volumeOperationOf } from "../state/volume-operation-state.ts";
 import { clearTimer, setTimer, type Turn } from "../turn.ts";
 
 /** Starts the deadline timer of a deployment, using the shortest deadline among its apps. */
@@ -27,18 +29,24 @@ export function updateDeadline(turn: Turn, before: Deployment, after: Deployment
 
 /**
  * Restarts the deadline of an overdue deployment if one of its instances was preempted during the last period, or is still waiting
- * after a preemption. The delay then says nothing about the new version.
+ * after a preemption, or if it has been copying a volume. The delay then says nothing about the new version.
  * @returns whether the deadline was restarted
  */
-export function extendAfterPreemption(turn: Turn, deploymentId: string): boolean {
+export function extendDeadline(turn: Turn, deploymentId: string): boolean {
   const { deployments, preemptions, instances } = turn.state;
   const plan = deployments.get(deploymentId)?.plan;
-  if (!plan) return false;
+  if (!plan || copyFailureOf(turn.state, plan) !== undefined) return false;
   const sinceMs = Math.max(Date.parse(plan.version), turn.nowMs - (deadlineSeconds(plan) ?? 0) * 1000);
-  const isDelayed = [...preemptions].some(([appId, { instanceId, taskId, atMs }]) => {
+  const isPreempted = [...preemptions].some(([appId, { instanceId, taskId, atMs }]) => {
     const instance = instances.get(instanceId);
     return appId in plan.change.apps && (atMs > sinceMs || (instance?.task?.id === taskId && isScheduled(instance)));
   });
+  const isCopying = (plan.copies ?? []).some(({ operationId }) => {
+    const { step, order, finishedAtMs = Infinity } = volumeOperationOf(turn.state, operationId) ?? { finishedAtMs: 0 };
+    // Without a transfer, this step waits for the deployment.
+    return finishedAtMs > sinceMs && (step !== "copying" || order !== undefined);
+  });
+  const isDelayed = isPreempted || isCopying;
   if (isDelayed) watchDeadline(turn, plan);
   return isDelayed;
 }

@@ -1,4 +1,4 @@
-/** Ends a deployment whose migration has failed, so that the previous version keeps serving. */
+/** Ends a deployment whose migration or copy has failed, so that the previous version keeps serving. */
 import { type Deployment, isBusyWith, migrationsOf, previousOf } from "../model/deployment.ts";
 import { hasLiveTask, isNew } from "../model/instance.ts";
 import type { CancelReason } from "../outbox/deployment-events.ts";
@@ -9,6 +9,7 @@ import { ancestorsOf } from "../runspec/path-id.ts";
 import type { Sliced } from "../slices.ts";
 import { completionOf, endedOf } from "../state/completions.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
+import { appsOfCopy, copyFailureOf, pendingCopies } from "../state/release-copies.ts";
 import { log, type ReadContext, type Turn } from "../turn.ts";
 import { putCompletion } from "../versions/record-completion.ts";
 import { failsDeployment } from "./actions.ts";
@@ -34,13 +35,16 @@ export function* prepareFailure(now: ReadContext, deploymentId: string): Sliced<
   const { plan } = deployment;
   const failed = failedAppOf(state, deploymentId);
   const seconds = deadlineSeconds(plan);
-  if (!failed && seconds === undefined) return () => {};
+  const copyFailure = copyFailureOf(state, plan);
+  if (!failed && copyFailure === undefined && seconds === undefined) return () => {};
   const migrations = migrationsOf(plan).flatMap((id) => state.root.apps.get(id) ?? []);
   const unfinished = migrations.filter((app) => endedOf(state, app) === 0);
-  if (!failed && unfinished.length === 0) return yield* prepareOverdueRollback(now, deploymentId);
+  if (!failed && unfinished.length === 0 && !plan.copies) return yield* prepareOverdueRollback(now, deploymentId);
   const reason: CancelReason = failed
     ? { code: "taskFailed", message: `${failed.id} failed: ${completionOf(state, failed)?.message}` }
-    : { code: "deadlineExceeded", message: `the deployment did not finish within ${seconds} s` };
+    : copyFailure !== undefined
+      ? { code: "stepFailed", message: copyFailure }
+      : { code: "deadlineExceeded", message: `the deployment did not finish within ${seconds} s` };
   const target = targetsOf(now, deployment, migrations);
   const canRollBack =
     Object.keys(plan.change.apps).some((id) => target(id, plan.version) !== undefined) ||
@@ -71,9 +75,11 @@ function targetsOf(
     for (const next of app ? wantedBy(state.root, app) : []) below.add(next);
   }
   const hasRemovals = Object.values(plan.change.apps).some(({ after }) => !after);
+  const uncopied = new Set(pendingCopies(state, plan).flatMap(appsOfCopy));
   return (id, version) => {
     const [before, after] = [previousOf(plan, id), plan.change.apps[id]?.after];
     if (!after) return before;
+    if (uncopied.has(id)) return plan.change.apps[id]?.before;
     const isBusy = isBusyWith(deployment, id);
     const hasRun = completionOf(state, after) ?? state.instances.ofApp(id).some((one) => isNew(after, one) && hasLiveTask(one));
     if (isBusy && !open.has(id) && !hasRun) return before;

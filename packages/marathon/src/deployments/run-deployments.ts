@@ -14,8 +14,9 @@ import { type CancelReason, publishFailed, publishStep, publishSucceeded } from 
 import { awaitReadiness, forgetReadiness } from "../probes/readiness-checks.ts";
 import { msOfTimestamp } from "../runspec/timestamp.ts";
 import { appsPerSlice } from "../slices.ts";
+import { copyFailureOf } from "../state/release-copies.ts";
 import { storeKeys } from "../store-keys.ts";
-import { log, type Turn } from "../turn.ts";
+import { log, setTimer, type Turn } from "../turn.ts";
 import { forgetHealthyVersions } from "../versions/version-health.ts";
 import { advanceAction } from "./actions.ts";
 import { clearDeploymentTimers, recordPause, updateDeadline, watchDeadline, watchPause } from "./deployment-timers.ts";
@@ -52,6 +53,8 @@ export function resumeDeployments(turn: Turn): void {
     for (const appId of affectedApps(plan)) turn.touchedApps.add(appId);
     noteChange(turn, plan);
     checkReadinessOfRunning(turn, plan, msOfTimestamp(plan.version));
+    if (copyFailureOf(turn.state, plan) !== undefined)
+      setTimer(turn, `failed/${plan.id}`, turn.nowMs, { kind: "deploymentOverdue", deploymentId: plan.id });
     watchDeadline(turn, plan);
     if (deployment.open.size === 0) advance(turn, deployment, []);
   }
@@ -80,7 +83,7 @@ function checkReadinessOfRunning(turn: Turn, plan: DeploymentPlan, sinceMs = Inf
  * @param successor the plan that replaces the deployment; readiness results are kept for the apps that are in both plans
  */
 export function cancelDeployment(turn: Turn, deployment: Deployment, reason: CancelReason, successor?: DeploymentPlan): void {
-  remove(turn, deployment, successor);
+  removeDeployment(turn, deployment, successor);
   log(
     turn,
     "warn",
@@ -132,7 +135,7 @@ function namesOf(plan: DeploymentPlan): string {
  * Removes a finished or cancelled deployment. If the deployment deleted apps, their records are removed too, unless the apps have
  * since been created again.
  */
-function remove(turn: Turn, deployment: Deployment, successor?: DeploymentPlan): void {
+export function removeDeployment(turn: Turn, deployment: Deployment, successor?: DeploymentPlan): void {
   const { plan } = deployment;
   turn.state.deployments.delete(plan.id);
   turn.persist(storeKeys.deployment(plan.id), undefined);
@@ -176,7 +179,8 @@ function advanceStep(turn: Turn, deployment: Deployment, touched: readonly strin
   watchPause(turn, deployment, wasPaused);
   if (!isStepFinished(deployment)) return undefined;
   if (stepIndex >= plan.steps.length) {
-    finish(turn, deployment);
+    if (plan.isolates) setTimer(turn, `isolation/${plan.id}`, turn.nowMs, { kind: "isolationDue", deploymentId: plan.id });
+    else finish(turn, deployment);
     return undefined;
   }
   publishStep(turn, "deployment_step_success", deployment);
@@ -189,7 +193,7 @@ function advanceStep(turn: Turn, deployment: Deployment, touched: readonly strin
 function finish(turn: Turn, deployment: Deployment): void {
   const { plan } = deployment;
   settleSecretsOfFinished(turn, plan.id);
-  remove(turn, deployment);
+  removeDeployment(turn, deployment);
   turn.state.counters["deployments.finished"]++;
   logChange(turn, plan, "finished");
   turn.state.releases.endDeployment(turn, plan.id);

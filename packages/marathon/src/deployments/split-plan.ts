@@ -15,6 +15,8 @@ export function planOfApps(plan: DeploymentPlan, appIds: ReadonlySet<string>, id
     toKill: pick(plan.toKill),
     unmigrated: plan.unmigrated && pick(plan.unmigrated),
     proven: plan.proven && pick(plan.proven),
+    copies: plan.copies?.filter(({ users }) => users.some((user) => appIds.has(user))),
+    isolates: plan.isolates?.filter(({ appId }) => appIds.has(appId) || !plan.change.apps[appId]),
     promoted: plan.promoted && pick(plan.promoted),
   };
 }

@@ -1,6 +1,14 @@
 import { err, ok, type Result } from "@mesolite/base";
 import { encodeUtf8 } from "@mesolite/wire";
-import { affectedApps, beginDeployment, type Deployment, type DeploymentPlan, migrationsOf } from "../model/deployment.ts";
+import { passOnReplica } from "../instances/replica-records.ts";
+import {
+  affectedApps,
+  beginDeployment,
+  type Deployment,
+  type DeploymentPlan,
+  migrationsOf,
+  type ReleaseCopy,
+} from "../model/deployment.ts";
 import { type CancelReason, planText } from "../outbox/deployment-events.ts";
 import { errorResponseOf, invalid, type Refusal } from "../refusal.ts";
 import type { Requester } from "../permissions/conceal.ts";
@@ -23,16 +31,21 @@ import { validateRoot } from "../runspec/validate-root.ts";
 import type { Sliced } from "../slices.ts";
 import { maxRunningDeployments } from "../state/launch-limits.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
+import { hasSwitched, pendingCopies } from "../state/release-copies.ts";
 import type { ReadContext, Turn } from "../turn.ts";
 import { inheritedRollouts } from "../versions/canaries.ts";
+import { cancelVolumeOperation } from "../volume-operations/end-operation.ts";
+import { type CopyRequest, planCopies, type PlannedCopy, startCopies } from "../volume-operations/plan-copies.ts";
 import { validateMounts } from "../volumes/mount-conflicts.ts";
 import { releaseRemovedApps, deletionRefusal, destroyedBy, type Removal } from "../volumes/remove-volumes.ts";
 import { validateResizes } from "../volumes/validate-resizes.ts";
+import { deferIsolation, inheritedIsolation } from "./deferred-isolation.ts";
 import { encodeUpdate, type EncodedUpdate } from "./encode-update.ts";
+import { followCopies, interruptedCopies, interruptionRefusal } from "./follow-copies.ts";
 import { addImpliedRestarts } from "./implied-restarts.ts";
 import { planDeployment } from "./plan.ts";
 import { applyPolicyDefaults, keepRoles } from "./policy-defaults.ts";
-import { cancelDeployment, detachApps, startDeployment } from "./run-deployments.ts";
+import { cancelDeployment, detachApps, removeDeployment, startDeployment } from "./run-deployments.ts";
 import { saveRoot } from "./save-root.ts";
 import { planOfApps } from "./split-plan.ts";
 import { unfinishedRestarts, withApps } from "./unfinished-restarts.ts";
@@ -56,6 +69,12 @@ export interface UpdateOptions {
   readonly reorder?: (steps: DeploymentPlan["steps"]) => DeploymentPlan["steps"];
   /** Divides the changed apps into sets that each get their own deployment. */
   readonly partition?: (after: Root, appIds: readonly string[]) => readonly ReadonlySet<string>[];
+  /** The volumes of instances whose data the deployment copies into named volumes. */
+  readonly copies?: readonly CopyRequest[] | undefined;
+  /** The apps that the deployment isolates in a second step. */
+  readonly isolateLater?: readonly string[] | undefined;
+  /** A deployment that has finished its steps, and continues with this update. It has already run the migrations. */
+  readonly secondStepOf?: Deployment;
 }
 
 /** Modifies a draft or rejects the request. A rejected edit has no effect. */
@@ -112,6 +131,9 @@ export interface PreparedUpdate {
   readonly encoded: EncodedUpdate;
   /** The deployments that start in place of `deployment`, if the update is partitioned. */
   readonly parts: readonly EncodedDeployment[];
+  readonly copies: readonly PlannedCopy[];
+  /** The copies of other deployments that the update cancels. */
+  readonly interrupted: readonly ReleaseCopy[];
 }
 
 interface EncodedDeployment {
@@ -123,16 +145,20 @@ function* prepare(now: ReadContext, edit: Edit, options: UpdateOptions): Sliced<
   const { state } = now;
   const before = state.root;
   const draft = draftOf(before, nextVersion(now), state.config.newGroupEnforceRole === "top");
+  // A copy can switch between two slices. `apply` notices that, because this list is older than the edit.
+  const pending = [...state.deployments.values()].flatMap(({ plan }) => pendingCopies(state, plan));
   const edited = yield* edit(draft);
   if (!edited.ok) return edited;
+  const isBackward = options.returnsBecause !== undefined || options.isRestore === true;
+  yield* followCopies(state, draft, options.isRestore === true);
+  const deferred = yield* deferIsolation(state, draft, options.isolateLater ?? []);
   const named = newApps(draft).map(({ id }) => id);
   yield* keepAutoscaledCounts(draft);
   const reserved = new ReservedPorts(state.config.daemonPorts, state.services.watchers);
   const ports = yield* assignPorts(state, draft, reserved);
   yield* keepRoles(state, draft);
   yield* setVersions(before, draft);
-  const isBackward = options.returnsBecause !== undefined || options.isRestore === true;
-  const migrations = isBackward ? [] : yield* addImpliedRestarts(state, draft, named);
+  const migrations = isBackward || options.secondStepOf ? [] : yield* addImpliedRestarts(state, draft, named);
   yield* applyPolicyDefaults(state, draft, options.by !== "marathon");
   yield* deriveClaims(draft);
   const diff = changeOf(draft);
@@ -142,7 +168,7 @@ function* prepare(now: ReadContext, edit: Edit, options: UpdateOptions): Sliced<
   yield changed;
   // A conflicting deployment may finish before this change is applied. That is harmless: the new deployment still takes over its
   // apps, and finds that they need no more work.
-  const conflicting = conflictsOf(state, diff);
+  const conflicting = conflictsOf(state, diff).filter((one) => one !== options.secondStepOf);
   const refusal =
     options.by === "marathon"
       ? undefined
@@ -162,6 +188,13 @@ function* prepare(now: ReadContext, edit: Edit, options: UpdateOptions): Sliced<
   if (unfit.length > 0) return err(invalid(groupByPath(unfit)));
   const taken = options.by === "marathon" ? undefined : yield* forbiddenNames(state, options.by, diff);
   if (taken) return err(taken);
+  const interrupted = interruptedCopies(pending, conflicting, diff, options.detaches === true);
+  const needed = interruptionRefusal(interrupted, after);
+  if (needed) return err(needed);
+  const planned = options.by === "marathon" ? ok([]) : yield* planCopies(now, after, options.copies ?? [], options.by);
+  if (!planned.ok) return planned;
+  const copies = planned.value;
+  const isolates = [...deferred, ...(isBackward || options.detaches ? [] : inheritedIsolation(conflicting, diff))];
   const restarting = unfinishedRestarts(conflicting, after);
   // A new deployment normally finishes the rolling updates that it interrupts. A rollback finishes them only for the apps that the
   // rollback itself changes. Rollbacks do not pause for canaries, so including another app would replace all of its instances
@@ -175,10 +208,12 @@ function* prepare(now: ReadContext, edit: Edit, options: UpdateOptions): Sliced<
   yield unfinished.size / appsPerWorkUnit;
   const isOldMigration = (id: string): boolean => isBackward && diff.apps[id]?.after?.lifecycle === "once";
   const mustRestart = new Set([...unfinished, ...migrations].filter((id) => !isOldMigration(id)));
-  const principal = options.by === "marathon" ? undefined : options.by.principal;
+  const principal = options.by === "marathon" ? options.secondStepOf?.plan.principal : options.by.principal;
   const forward = {
-    ...planDeployment(state.random.uuid(), after, change, options.toKill ?? {}, mustRestart),
+    ...planDeployment(options.secondStepOf?.plan.id ?? state.random.uuid(), after, change, options.toKill ?? {}, mustRestart),
     ...(principal !== undefined && { principal }),
+    ...(copies.length > 0 && { copies: copies.map(({ copy }) => copy) }),
+    ...(isolates.length > 0 && { isolates }),
   };
   const plan: DeploymentPlan =
     options.returnsBecause === undefined
@@ -193,11 +228,11 @@ function* prepare(now: ReadContext, edit: Edit, options: UpdateOptions): Sliced<
     const [obstacle] = destroyedBy(state, removal, change).flatMap((volume) => deletionRefusal(state, by, volume) ?? []);
     if (obstacle) return err(obstacle);
   }
-  if (now.isDryRun) return ok({ deployment, after, removal, encoded: emptyEncoding, parts: [] });
+  if (now.isDryRun) return ok({ deployment, after, removal, copies, interrupted, encoded: emptyEncoding, parts: [] });
   planText(plan); // Serialize the plan now, so that the deployment's events find the text in the cache.
   yield affected;
   const parts = yield* partsOf(state, plan, options.partition?.(after, affectedApps(plan)) ?? []);
-  return ok({ deployment, after, removal, parts, encoded: yield* encodeUpdate(plan, state) });
+  return ok({ deployment, after, removal, copies, interrupted, parts, encoded: yield* encodeUpdate(plan, state) });
 }
 
 /**
@@ -210,6 +245,7 @@ function* partsOf(
   sets: readonly ReadonlySet<string>[],
 ): Sliced<EncodedDeployment[]> {
   const parts: EncodedDeployment[] = [];
+  if (whole.copies ?? whole.isolates) return parts; // These steps can span the sets.
   if (sets.length < 2 || sets.length > maxRunningDeployments(state)) return parts;
   for (const appIds of sets) {
     const plan = planOfApps(whole, appIds, parts.length === 0 ? whole.id : state.random.uuid());
@@ -239,11 +275,18 @@ function apply(turn: Turn, prepared: PreparedUpdate, options: UpdateOptions): Re
   const refusal = checkLimits(turn, conflicting, options.force);
   if (refusal) return err(refusal);
   const destroyed = removal ? destroyedBy(turn.state, removal, plan.change) : [];
+  const switched = prepared.interrupted.find((copy) => hasSwitched(turn.state, copy));
+  if (switched) return err({ kind: "conflict", message: `The copy to ${switched.to} has just finished. Try again` });
+  for (const { copy } of prepared.copies) if (!after.apps.has(copy.from.appId)) passOnReplica(turn, copy);
   saveRoot(turn, after, plan.change, encoded);
   // Behind a migration, the deployment stops the removed apps, which also retains their volumes.
   if (removal || migrationsOf(plan).length === 0) releaseRemovedApps(turn, plan.change, destroyed);
   const reason: CancelReason = options.returnsBecause ?? { code: "superseded", message: "cancelled by a forced change" };
-  for (const other of conflicting) (options.detaches ? detachApps : cancelDeployment)(turn, other, reason, plan);
+  if (options.secondStepOf) removeDeployment(turn, options.secondStepOf);
+  for (const other of conflicting)
+    if (other !== options.secondStepOf) (options.detaches ? detachApps : cancelDeployment)(turn, other, reason, plan);
+  for (const { operationId } of prepared.interrupted) cancelVolumeOperation(turn, { id: operationId });
+  startCopies(turn, prepared.copies);
   const fitsParts = parts.length > 0 && turn.state.deployments.size + parts.length <= maxRunningDeployments(turn.state);
   for (const part of fitsParts ? parts : [{ deployment, bytes: encoded.deployment }])
     startDeployment(turn, part.deployment, part.bytes);

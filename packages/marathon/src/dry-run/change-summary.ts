@@ -40,6 +40,7 @@ export function* summarizeChange(
   const apps: AppPlan[] = [];
   // Clients up to 0.4.0 announce every volume in the plan of a removal as deleted, so the retained ones are left out.
   const deletions = removal && deletionsByApp(now, removal, plan.change);
+  const isolated = new Set(plan.isolates?.map(({ appId }) => appId));
   const listed = new Set<string>();
   for (const [id, { before, after }] of Object.entries(plan.change.apps)) {
     const runsOnce = after?.lifecycle === "once" ? restarting.has(id) : undefined;
@@ -50,6 +51,9 @@ export function* summarizeChange(
     const unlisted = resized.filter((volume) => !listed.has(volume.id) && listed.add(volume.id));
     const volumes = deletions ? (deletions.get(id) ?? []) : [...volumeChanges(now, before, after), ...unlisted];
     const added = before && after ? addedVolumes(now, before, after) : [];
+    const copies = plan.copies?.flatMap(({ from: { appId, containerPath }, to, users }) =>
+      users[0] === id ? { appId, containerPath, to } : [],
+    );
     const replacesAll = restarts && canaries === undefined && !plan.isReturn && state.instances.countWhere(id, counts) > 0;
     const warnings = after
       ? warningsOf(sized(state, after), root, { replacesAll, unchanged, labelIssues: newLabelIssuesOf(before, after) })
@@ -65,6 +69,8 @@ export function* summarizeChange(
       stopsFirst: restarts && !runsOnce && after && stopsFirst(sized(state, after)) ? true : undefined,
       canary: canaries === undefined ? undefined : { ...after?.upgradeStrategy.canary, instances: canaries },
       volumes: volumes.length > 0 ? volumes : undefined,
+      copies: copies?.length ? copies : undefined,
+      isIsolatedLater: isolated.has(id) || undefined,
       addedVolumes: added.length > 0 ? added : undefined,
       ...(warnings.length > 0 && { warnings: warnings.map(({ text }) => text), warningDetails: warnings }),
       ...movesOf(

@@ -8,6 +8,7 @@ import type { App } from "../runspec/app/app.ts";
 import { volumeNamesOf } from "../runspec/app/named-mounts.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
 import { newerCopyOf, supersedes, isMarkedOutdated } from "../state/newer-copies.ts";
+import { pendingCopiesOf } from "../state/release-copies.ts";
 import { operationBlocking, operationBlockingAll, operationOfVolume } from "../state/volume-operation-state.ts";
 import { isVolumeLost } from "../state/volume-reports.ts";
 import { mountedVolumes } from "../volumes/mounted-volumes.ts";
@@ -59,13 +60,14 @@ export function operationCauses(
   state: MarathonState,
   app: App,
 ): WithoutText<Extract<Cause, { kind: "waitsForVolumeOperation" }>>[] {
-  for (const instance of state.volumeOperations.active.size === 0 ? [] : state.instances.ofApp(app.id)) {
-    const found = awaitedOperation(state, app, instance);
-    if (!found) continue;
-    const { id: operationId, kind: operation, target, message } = found;
-    return [{ kind: "waitsForVolumeOperation", operationId, operation, target, message }];
-  }
-  return [];
+  const { active } = state.volumeOperations;
+  if (active.size === 0) return [];
+  const copy = pendingCopiesOf(state, app.id).find(({ users }) => users.includes(app.id));
+  let found = copy && active.get(copy.operationId);
+  for (const instance of state.instances.ofApp(app.id)) found ??= awaitedOperation(state, app, instance);
+  if (!found) return [];
+  const { id: operationId, kind: operation, target, message, copiedFrom } = found;
+  return [{ kind: "waitsForVolumeOperation", operationId, operation, target, message, copiesApp: copiedFrom?.appId }];
 }
 
 export function delayCauses(state: MarathonState, app: App): WithoutText<Extract<Cause, { kind: "volumeOperationDelayed" }>>[] {

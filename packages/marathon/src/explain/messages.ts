@@ -107,6 +107,8 @@ function causeText(cause: WithoutText<Cause>, nowMs: number): string {
     case "waitsForData":
       return dataText(cause);
     case "waitsForVolumeOperation":
+      if (cause.copiesApp !== undefined)
+        return `the release is copying the data of ${cause.copiesApp} to ${cause.target} (operation ${cause.operationId})${detail(cause.message)}`;
       return `waiting for the ${cause.operation} of ${cause.target} to finish (operation ${cause.operationId})${detail(cause.message)}`;
     case "volumeOperationDelayed":
       return `the ${cause.operation} of ${cause.target} is delayed (operation ${cause.operationId})${detail(cause.message)}`;

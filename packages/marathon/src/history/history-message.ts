@@ -5,6 +5,7 @@ const stopReasons: Readonly<Record<string, string>> = {
   cancelled: "Deployment was cancelled",
   deadlineExceeded: "Deployment exceeded its deadline",
   rolledBack: "Deployment was rolled back",
+  stepFailed: "Deployment failed, because it could not copy a volume or isolate a service",
   taskFailed: "Deployment failed, because a task that it needs has failed",
   superseded: "Deployment was superseded by a forced change",
 };

@@ -1,6 +1,7 @@
 /** Remembers the host names of the replicas of Compose services. Instances and retained volumes have only the replica's number. */
 import { isSameJson, networkLabels } from "@mesolite/base";
 import type { TaskStatus } from "@mesolite/wire";
+import type { ReleaseCopy } from "../model/deployment.ts";
 import { counts, type Instance } from "../model/instance.ts";
 import type { Replica, ReplicaRecord } from "../model/replica.ts";
 import type { App } from "../runspec/app/app.ts";
@@ -107,6 +108,21 @@ export function replicasOf(state: MarathonState, app: App): readonly Replica[] {
     .filter((one) => rivals.every(({ spec }) => likeness(one, spec) <= likeness(one, app)))
     .sort((a, b) => likeness(b, app) - likeness(a, app) || (b.removedAtMs ?? Infinity) - (a.removedAtMs ?? Infinity));
   return (predecessor ?? own)?.replicas ?? [];
+}
+
+/**
+ * Records that a named volume gets the data of a replica whose service is being removed, or has been. The service that takes over
+ * the volume then continues that replica.
+ */
+export function passOnReplica(turn: Turn, { from: { appId, instanceId }, to }: ReleaseCopy): void {
+  const { root, replicas, instances, volumes } = turn.state;
+  const number = (instances.get(instanceId) ?? volumes.retained.get(instanceId))?.replica;
+  if (number === undefined) return;
+  const [app, known] = [root.apps.get(appId), replicas.get(appId)];
+  const traits = app ? traitsOf(app) : known;
+  const first = { number, hostName: hostNameOf(turn.state, appId, number) };
+  const others = known?.replicas.filter((one) => one.number !== number) ?? [];
+  keepRemoved(turn, { ...traits, appId, replicas: [first, ...others], data: [...new Set([...(traits?.data ?? []), to])] });
 }
 
 function likeness(record: ReplicaRecord, app: App): number {

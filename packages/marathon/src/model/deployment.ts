@@ -1,6 +1,7 @@
 import type { DeploymentAction as ActionJson, DeploymentStep as StepJson } from "@mesolite/api";
 import type { App } from "../runspec/app/app.ts";
 import type { RootChange } from "../runspec/root.ts";
+import type { VolumeOrigin } from "./volume-operation.ts";
 
 type ActionName = "StartApplication" | "StopApplication" | "ScaleApplication" | "RestartApplication";
 
@@ -66,6 +67,25 @@ export interface DeploymentPlan {
   readonly promoted?: Readonly<Record<string, true>> | undefined;
   /** Whether the canaries of all apps are promoted. Only older releases store this. */
   readonly isPromoted?: true;
+  readonly copies?: readonly ReleaseCopy[] | undefined;
+  /** After its last step, the deployment continues with a second plan, which isolates these apps. */
+  readonly isolates?: readonly DeferredIsolation[] | undefined;
+}
+
+/** A volume operation that must fill a named volume before its users are deployed. If it fails, the deployment fails. */
+export interface ReleaseCopy {
+  readonly from: VolumeOrigin;
+  readonly to: string;
+  readonly users: readonly string[];
+  readonly operationId: string;
+}
+
+export interface DeferredIsolation {
+  readonly appId: string;
+  /** The container ports that lose their host port. */
+  readonly ports: readonly number[];
+  /** Whether the app's networks become internal. */
+  readonly isInternal: boolean;
 }
 
 /** The action of another app in the same plan. Without `until`, the action must have finished. */

@@ -51,6 +51,15 @@ export interface TransferOrder {
   readonly transfer: Transfer;
 }
 
+/** The per-instance volume that a release has copied into a named volume. */
+export interface VolumeOrigin {
+  readonly appId: string;
+  readonly instanceId: string;
+  readonly containerPath: string;
+  /** The version of the release. */
+  readonly version: string;
+}
+
 /** The stored form of an operation. */
 export interface VolumeOperationRecord extends Pick<
   VolumeOperation,
@@ -63,6 +72,8 @@ export interface VolumeOperationRecord extends Pick<
   readonly request: VolumeOperationRequest;
   readonly principal?: string | undefined;
   readonly sets: readonly VolumeSet[];
+  /** Set for the restore of a release. Its source is still in use, so the operation stops that instance too. */
+  readonly copiedFrom?: VolumeOrigin | undefined;
   /** The agent of the new volumes. Without it, Marathon chooses one. */
   readonly to?: AgentInfo | undefined;
   readonly waitsForCapacity?: boolean | undefined;

@@ -51,12 +51,13 @@ export function succeeds(next: ServiceData, old: ServiceData): boolean {
   );
 }
 
-function lostBy(change: ReviewedChange, before: readonly DataMount[], { id, mounts: after }: ServiceData): Objection[] {
+function lostBy(change: ReviewedChange, mounts: readonly DataMount[], { id, mounts: after }: ServiceData): Objection[] {
+  const before = mounts.map((mount) => beforeCopy(change, mount));
   // A new volume inside an old one covers a part of it. An upload or a read-only mount is meant to do that.
   const covering = after.filter(({ isWritable, uploadedFrom }) => isWritable && uploadedFrom === undefined);
   return [...new Set([...before, ...covering].map(({ path }) => path))].flatMap((path): Objection | [] => {
     const [old, next] = [mountAt(before, path), mountAt(after, path)];
-    if (!old || (next && (locationOf(old, path) === locationOf(next, path) || follows(change, old, next)))) return [];
+    if (!old || (next && (locationOf(old, path) === locationOf(next, path) || follows(change, old, next, path)))) return [];
     if (old.hasUnknownPaths && old.appId === id) return []; // The image has been inspected since, and may have no volumes.
     const isRemounted = isShownBy(after, old) && (!next || locationOf(next) === locationOf(old));
     const isAbandoned = old.kind === "named" && next && !change.update.after.tally.volumeUsers.get(old.source)?.length;
@@ -66,9 +67,22 @@ function lostBy(change: ReviewedChange, before: readonly DataMount[], { id, moun
   });
 }
 
-/** Whether the change copies the data of one mount into another. */
-function follows(_change: ReviewedChange, _from: DataMount, _to: DataMount): boolean {
-  return false;
+/** Whether the change copies the data of one mount into another, or an earlier release did so when it removed the service. */
+function follows({ state, update }: ReviewedChange, old: DataMount, next: DataMount, path: string): boolean {
+  if (old.kind !== "instance" || next.kind !== "named") return false;
+  const earlier = state.root.apps.has(old.appId) ? undefined : state.volumes.named.get(next.source)?.copiedFrom;
+  const from = update.deployment.plan.copies?.find(({ to }) => to === next.source)?.from ?? earlier;
+  if (from?.appId !== old.appId || from.containerPath !== old.source) return false;
+  return locationOf({ ...old, kind: "named", source: next.source }, path) === locationOf(next, path);
+}
+
+/** If the change cancels a copy, the data of its named volume is still in the original. */
+function beforeCopy({ update }: ReviewedChange, mount: DataMount): DataMount {
+  const { from } = update.interrupted.find(({ to }) => mount.kind === "named" && to === mount.source) ?? {};
+  const original: DataMount = from ? { ...mount, kind: "instance", appId: from.appId, source: from.containerPath } : mount;
+  const owner = from && update.after.apps.get(from.appId);
+  // When the original returns to its service, the other users lose nothing that they have ever seen.
+  return owner && isShownBy(dataOf(owner), original) ? { ...original, isWritable: false } : original;
 }
 
 /** Returns the current volumes behind a mount. Marathon does not know those of Docker. */

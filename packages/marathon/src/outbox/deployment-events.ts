@@ -44,7 +44,7 @@ export function publishSucceeded(turn: Turn, plan: DeploymentPlan): void {
  * Why a deployment stopped before completion. The `deployment_failed` event reports the two fields as `reasonCode` and `reason`.
  */
 export interface CancelReason {
-  readonly code: "cancelled" | "deadlineExceeded" | "rolledBack" | "superseded" | "taskFailed";
+  readonly code: "cancelled" | "deadlineExceeded" | "rolledBack" | "stepFailed" | "superseded" | "taskFailed";
   readonly message: string;
 }
 

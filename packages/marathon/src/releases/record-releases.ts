@@ -24,7 +24,7 @@ export interface ReleaseOptions extends UpdateOptions {
   /** Returns the secrets whose new values an app gets. */
   readonly secretsOf?: (appId: string) => readonly string[];
   readonly restores?: KeptRelease;
-  /** The update is the second step of the newest release, so a rollback undoes both. */
+  /** The update is the second step of the newest release, so a rollback undoes both. A CLI of release 0.4.0 sends it. */
   readonly continues?: boolean;
 }
 
@@ -114,6 +114,24 @@ function* prepareRelease(
     };
     releases.put(turn, release, next.bytes);
     evictOldest(turn, groupId);
+  };
+}
+
+/** Gives the newest release the definitions of its second step, so that a rollback to it does not restore the first. */
+export function* prepareAmendment(
+  state: MarathonState,
+  groupId: string,
+  { after, deployment: { plan } }: PreparedUpdate,
+): Sliced<(turn: Turn) => void> {
+  const ids =
+    state.releases
+      .of(groupId)
+      .at(-1)
+      ?.content.apps.map(({ id }) => id) ?? [];
+  const next = ids.some((id) => plan.change.apps[id]) ? yield* contentOf(after, groupId, ids) : undefined;
+  return (turn) => {
+    const last = turn.state.releases.of(groupId).at(-1);
+    if (last && next) turn.state.releases.put(turn, { ...last, content: next.content }, next.bytes);
   };
 }
 

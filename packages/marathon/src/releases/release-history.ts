@@ -24,7 +24,10 @@ function withCurrentOutcome(state: MarathonState, release: KeptRelease): KeptRel
     return { ...release, outcome: "succeeded", reason: undefined };
   // Without a health check, a deployment can finish before its tasks crash.
   const hasCrashed = (app: App): boolean =>
-    isCurrent(app) && state.failures.get(app.id)?.version === release.version && !haveWorked(state, [app]);
+    isCurrent(app) &&
+    app.version >= release.version &&
+    state.failures.get(app.id)?.version === app.version &&
+    !haveWorked(state, [app]);
   const crashed = release.outcome === "succeeded" ? apps.find(hasCrashed) : undefined;
   return crashed ? { ...release, outcome: "failed", reason: `${crashed.id} did not keep running` } : release;
 }

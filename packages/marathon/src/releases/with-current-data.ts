@@ -1,13 +1,14 @@
 /** Adapts a definition of an earlier release to what has happened to its volumes since. */
 import type { NamedVolume, PodVolume } from "@mesolite/api";
 import { labelsWith, propertiesOf, unlimitedVolumeMiB } from "@mesolite/base";
-import type { App, Volume } from "../runspec/app/app.ts";
+import { withSuccessors } from "../deployments/follow-copies.ts";
+import type { App } from "../runspec/app/app.ts";
 import { fullVolumeName, namedMountsOf, volumeNamesOf } from "../runspec/app/named-mounts.ts";
 import { isResident, localVolumesOf } from "../runspec/app/resident.ts";
 import { podAsApp } from "../runspec/pod/pod-as-app.ts";
-import { inRole } from "../runspec/team-role.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
-import { isOldCopy, type NamedVolumeRecord } from "../state/volume-state.ts";
+import { pendingCopiesOf, successorsOf } from "../state/release-copies.ts";
+import { isOldCopy } from "../state/volume-state.ts";
 import { healthOf } from "../versions/version-health.ts";
 
 /** @param usedThen the named volumes of the app's release */
@@ -69,28 +70,20 @@ function sizeOf(reservedMiB: number | undefined, { type, size }: Pick<NamedVolum
 }
 
 /** Replaces the per-instance volumes whose data has become a named volume. The retained originals are out of date. */
-function withHandOvers({ root, volumes: { named } }: MarathonState, app: App, usedThen: ReadonlySet<string>): App {
+function withHandOvers(state: MarathonState, app: App, usedThen: ReadonlySet<string>): App {
   const { id, container } = app;
-  if (!container || app.pod) return app;
-  const current = root.apps.get(id);
-  const successors = new Map<string, NamedVolumeRecord>();
+  if (!container) return app;
+  const { named } = state.volumes;
+  const current = state.root.apps.get(id);
+  const successors = successorsOf(state, app);
+  // A CLI of release 0.4.0 makes the copy itself, so the named volume has no recorded origin.
   for (const { containerPath: key } of localVolumesOf(app)) {
-    if (localVolumesOf(current ?? {}).some(({ containerPath }) => containerPath === key)) continue;
+    if (successors.has(key) || localVolumesOf(current ?? {}).some(({ containerPath }) => containerPath === key)) continue;
     const paths = [key, ...container.volumes.flatMap(({ hostPath, containerPath }) => (hostPath === key ? containerPath : []))];
     const atSamePath = current && namedMountsOf(current).find(({ containerPath }) => paths.includes(containerPath));
     const record = named.get(fullVolumeName(key, id)) ?? (atSamePath && named.get(atSamePath.name));
-    if (record && !usedThen.has(record.appId)) successors.set(key, record);
+    if (record && !usedThen.has(record.appId) && !pendingCopiesOf(state, id).some(({ to }) => to === record.appId))
+      successors.set(key, record);
   }
-  const [first] = successors.values();
-  if (!first) return app;
-  const volumes = container.volumes.flatMap(({ hostPath, persistent, ...volume }, i): Volume | readonly Volume[] => {
-    const [key = "", ...below] = (persistent ? volume.containerPath : (hostPath ?? "")).split("/");
-    const name = successors.get(key)?.appId;
-    if (name === undefined) return container.volumes[i]!;
-    if (persistent && container.volumes.some((other) => other.hostPath?.split("/")[0] === key)) return [];
-    return { ...volume, named: { name, subPath: below.join("/") || undefined } };
-  });
-  // Only a single instance hands over its volume, and it is scaled to 0 for the copy.
-  const moved = { ...app, instances: 1, container: { ...container, volumes } };
-  return isResident(moved) ? moved : inRole({ ...moved, residency: undefined }, first.role);
+  return withSuccessors(state, app, successors);
 }

@@ -11,7 +11,7 @@ export interface ReleaseRecord extends Release {
   readonly awaits: readonly string[];
 }
 
-/** Stored apart from the record, because it is large and never changes. */
+/** Stored apart from the record, because it is large and rarely changes. */
 export interface ReleaseContent {
   readonly apps: readonly App[];
   readonly groups: readonly GroupNode[];

@@ -60,7 +60,7 @@ export class VolumeOperations {
 type Relation = "volume" | "user" | "agent" | "holder" | "instance" | "name" | "unplaced" | "paused" | "starting" | "runs";
 
 function* keysOf(record: VolumeOperationRecord): Generator<`${Relation} ${string}`> {
-  const { step, sets, order, holdId } = record;
+  const { step, sets, order, holdId, copiedFrom } = record;
   if (step !== "waiting") for (const id of record.stops) yield `user ${id}`;
   if (step === "starting") {
     yield `starting ${sets[0]?.next?.agent.agentId}`;
@@ -70,8 +70,9 @@ function* keysOf(record: VolumeOperationRecord): Generator<`${Relation} ${string
   for (const { instanceId } of partialCopiesOf(record)) yield `holder ${instanceId}`;
   if (holdId !== undefined) yield `holder ${holdId}`;
   if (order) yield `agent ${order.agentId}`;
+  if (copiedFrom && (step === "stopping" || step === "finishing")) yield `instance ${copiedFrom.instanceId}`;
   for (const { owner, isNamed, current } of sets) {
-    if (!current) yield isNamed ? `name ${owner}` : `unplaced ${owner}`;
+    if (!current || copiedFrom) yield isNamed ? `name ${owner}` : `unplaced ${owner}`;
     else if (step === "stopping" || step === "finishing") yield isNamed ? `name ${owner}` : `instance ${current.instanceId}`;
     else if (record.holdsRuns && isNamed) yield `runs ${owner}`;
     else if (order && !isReplacing(record)) yield `paused ${isNamed ? owner : current.instanceId}`;

@@ -1,5 +1,6 @@
 import type { AgentInfo, Instance } from "../model/instance.ts";
 import { confirmedVolumes, type ReservedVolume } from "../model/reservation.ts";
+import type { VolumeOrigin } from "../model/volume-operation.ts";
 import { VolumeReports } from "./volume-reports.ts";
 
 /** Persistent volumes that were created for one instance. The labels of their reservation name that instance. */
@@ -72,6 +73,8 @@ export interface VolumeDeletion extends InstanceVolumes {
  */
 export interface NamedVolumeRecord extends InstanceVolumes {
   readonly volumes: readonly [ReservedVolume];
+  /** Stays through moves and restores, because rollbacks need it. */
+  readonly copiedFrom?: VolumeOrigin | undefined;
   /** The configurations that were launched with the volume and may still have tasks. Their definitions may be gone. */
   readonly mountedBy?: readonly VolumeMounter[];
   /** Tasks that have no instance any more, and may still be writing. No writer is launched until the master reports their end. */

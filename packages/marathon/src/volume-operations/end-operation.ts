@@ -4,7 +4,7 @@ import { resetDelay } from "../launch-queue/delay-launches.ts";
 import { isReplacing, partialCopiesOf, type VolumeOperationRecord } from "../model/volume-operation.ts";
 import { wantRevive } from "../state/revive-state.ts";
 import { storeKeys } from "../store-keys.ts";
-import { log, type Turn } from "../turn.ts";
+import { log, setTimer, type Turn } from "../turn.ts";
 import { pollWithin } from "../volumes/track-named.ts";
 import { enterStep } from "./put-operation.ts";
 
@@ -42,6 +42,9 @@ export function endOperation(
     if (wasStopped) recordHistory(turn, appId, { code: "restarted", principal, detail });
   }
   enterStep(turn, { ...record, finishedAtMs: turn.nowMs }, step, message);
+  for (const { plan } of step === "done" ? [] : turn.state.deployments.ofApps(record.stops))
+    if (plan.copies?.some(({ operationId }) => operationId === id))
+      setTimer(turn, `failed/${plan.id}`, turn.nowMs, { kind: "deploymentOverdue", deploymentId: plan.id });
   const similar = [...finished.values()].filter(({ isScheduled }) => !isScheduled === !record.isScheduled);
   for (const old of similar.slice(0, -maxFinished)) {
     finished.delete(old.id);

@@ -50,8 +50,8 @@ export function fitOffer(
     }
   }
   const tasks: FittedTask[] = [];
-  // On the same agent, the users continue with the resources that they have.
-  if (offer.agent_id.value === homeOf(record)?.agentId) return ok({ disks, tasks });
+  // On the same agent, the users continue with the resources that they have. A release places its users itself.
+  if (record.copiedFrom || offer.agent_id.value === homeOf(record)?.agentId) return ok({ disks, tasks });
   const context = { config: state.config, random: state.random, nowMs, homeRegion: state.homeRegion };
   for (const { spec, isJob } of usersOf(state, record.sets)) {
     const app = withoutVolumes(spec, offer.allocation_info?.role ?? spec.role);

@@ -23,16 +23,16 @@ export function nextTransfer(state: MarathonState, record: VolumeOperationRecord
 }
 
 /** Only a copy of a volume that is in use needs a second pass while the users are stopped. */
-function fillsOf(state: MarathonState, { sets, step }: VolumeOperationRecord): readonly Transfer[] {
+function fillsOf(state: MarathonState, { sets, step, copiedFrom }: VolumeOperationRecord): readonly Transfer[] {
   const fills = sets.flatMap((set) =>
     set.parts.map((part, i) => {
       const volume = must(set.next?.volumes[i], "new volume");
       return { ...part, to: locationOf(set, volume), maxBytes: limitOf(state, set, volume) * 2 ** 20 };
     }),
   );
-  const copies = (isOwn: boolean, isFinal: boolean): readonly CopyTransfer[] => {
+  const copies = (isInUse: boolean, isFinal: boolean): readonly CopyTransfer[] => {
     const found = fills.flatMap(({ source, uuid, to }) =>
-      source?.kind === "copy" && (source.uuid === uuid) === isOwn ? { ...source, to } : [],
+      source?.kind === "copy" && (source.uuid === uuid || copiedFrom !== undefined) === isInUse ? { ...source, to } : [],
     );
     return [...new Set(found.map(({ agentId }) => agentId))].map((sourceAgentId) => {
       const volumes = found.flatMap(({ agentId, from, to }) => (agentId === sourceAgentId ? { from, to } : []));

@@ -168,14 +168,15 @@ function groupsOf(
   }
   if (original && usable.filter(({ set }) => !set.isNamed).length > 1)
     return conflict(`${name} has several instances. Name the volume to fill by its ID, which \`mesolite volumes\` shows`);
-  const { active } = state.volumeOperations;
-  const top = topGroupOf(usable[0].set.owner);
-  const own = [...active.values()].filter(({ sets }) => topGroupOf(sets[0]?.owner ?? "") === top).length;
-  if (active.size + groups.size > maxActive || own + groups.size > maxActivePerGroup) {
-    const limits = `At most ${maxActivePerGroup} volume operations per top-level group, and ${maxActive} in total, can be in progress`;
-    return conflict(`${limits}. Retry later, or name single volumes`);
-  }
-  return ok([...groups.values()]);
+  const limit = limitText(state, usable[0].set.owner, groups.size);
+  return limit === undefined ? ok([...groups.values()]) : conflict(`${limit}, or name single volumes`);
+}
+
+/** Returns an error message if `added` more operations on the volumes of `owner` would be too many. */
+export function limitText({ volumeOperations: { active } }: MarathonState, owner: string, added: number): string | undefined {
+  const own = [...active.values()].filter(({ sets }) => topGroupOf(sets[0]?.owner ?? "") === topGroupOf(owner)).length;
+  if (active.size + added <= maxActive && own + added <= maxActivePerGroup) return undefined;
+  return `At most ${maxActivePerGroup} volume operations per top-level group, and ${maxActive} in total, can be in progress. Retry later`;
 }
 
 function findAgent({ agents, missing }: MarathonState, text: string): AgentInfo | undefined {
@@ -228,7 +229,7 @@ function planReading({ state, request, canRead }: SourceContext, all: readonly S
 }
 
 /** An operation can wait for one that only reads. After any other, its volumes would be old copies. */
-function busyText(state: MarathonState, { id: ownId, sets, volumeIds }: VolumeOperationRecord): string | undefined {
+export function busyText(state: MarathonState, { id: ownId, sets, volumeIds }: VolumeOperationRecord): string | undefined {
   const { volumeOperations } = state;
   const pending = sets.find((set) => isBeingCreated(state, set) && !isAgentAbsent(state, set.current?.agent.agentId ?? ""));
   if (pending) return `The volumes of ${pending.owner} are being created. Retry when its task has started`;

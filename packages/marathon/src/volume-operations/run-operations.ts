@@ -7,7 +7,7 @@ import { unreachable } from "@mesolite/base";
 import { requestKill } from "../instances/kill-service.ts";
 import { scalarNames, wantedAmount } from "../matching/match-offer.ts";
 import type { TransferReportedEvent } from "../messages.ts";
-import { counts, type Instance, isHealthy, isUnreachable } from "../model/instance.ts";
+import { counts, hasLiveTask, type Instance, isHealthy, isUnreachable } from "../model/instance.ts";
 import { volumesExcept } from "../model/reservation.ts";
 import { machineOf, isReplacing, type VolumeOperationRecord } from "../model/volume-operation.ts";
 import { isRunSpecId } from "../runspec/path-id.ts";
@@ -180,18 +180,33 @@ function prepareStop(turn: Turn, record: VolumeOperationRecord): void {
   const { state } = turn;
   const problem = switchProblem(state, record);
   if (problem !== undefined) return endOperation(turn, record, "failed", problem);
+  if (record.copiedFrom && usersOf(state, record.sets).every(({ id, isJob }) => isJob || awaitsItsStep(state, id)))
+    return putMessage(turn, record, "Waiting for the earlier steps of the release");
   const mustFinish = ({ appId }: Instance): boolean => isRunSpecId(appId) || state.root.apps.get(appId)?.lifecycle === "once";
-  const run = liveUsersOf(state, record.sets).find((one) => mustFinish(one) && !isLost(state, one));
+  const run = instancesToStop(state, record).find((one) => mustFinish(one) && !isLost(state, one));
   if (run && !record.holdsRuns) return void putOperation(turn, { ...record, holdsRuns: true });
   if (run)
     return putMessage(turn, record, `Waiting for the ${isRunSpecId(run.appId) ? "job run" : "migration"} ${run.appId} to finish`);
-  enterStep(turn, { ...record, stops: usersOf(state, record.sets).map(({ id }) => id) }, "stopping");
+  const stops = record.copiedFrom ? record.stops : usersOf(state, record.sets).map(({ id }) => id);
+  enterStep(turn, { ...record, stops }, "stopping");
+}
+
+/** The first action for a new app launches nothing, so it does not count. */
+function awaitsItsStep({ deployments }: MarathonState, appId: string): boolean {
+  return deployments
+    .ofApp(appId)
+    .some(({ lastSteps, stepIndex, early }) => (lastSteps.get(appId) ?? 0) > stepIndex && !early.has(appId));
+}
+
+function instancesToStop(state: MarathonState, { sets, copiedFrom }: VolumeOperationRecord): readonly Instance[] {
+  const source = copiedFrom && state.instances.get(copiedFrom.instanceId);
+  return [...liveUsersOf(state, sets), ...(source && hasLiveTask(source) ? [source] : [])];
 }
 
 /** The instances keep their goal, so they start again however the operation ends. */
 function stopUsers(turn: Turn, record: VolumeOperationRecord): void {
   const { state } = turn;
-  const live = liveUsersOf(state, record.sets);
+  const live = instancesToStop(state, record);
   const reachable = live.filter((one) => !isLost(state, one));
   if (reachable.length < live.length && nextTransfer(state, record))
     return endOperation(turn, record, "failed", `${record.from} is not reachable, so the last changes cannot be copied`);
@@ -207,6 +222,7 @@ function finish(turn: Turn, record: VolumeOperationRecord): void {
 
 /** The data is safe by now. The operation ends when each app serves from it, so that the next replica can follow. */
 function awaitUsers(turn: Turn, record: VolumeOperationRecord): void {
+  if (record.copiedFrom) return endOperation(turn, record, "done"); // The release waits for its users itself.
   const { root, instances } = turn.state;
   const awaited = record.stops.find((appId) => {
     const app = root.apps.get(appId);

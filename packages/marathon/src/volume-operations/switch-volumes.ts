@@ -31,7 +31,8 @@ export function switchVolumes(turn: Turn, record: VolumeOperationRecord): void {
   for (const set of sets) {
     const { current } = set;
     const next = { ...must(set.next, "new volumes"), sinceMs: nowMs };
-    if (set.isNamed) putNamed(turn, { ...next, volumes: [must(next.volumes[0], "named volume")] });
+    const copiedFrom = record.copiedFrom ?? state.volumes.named.get(set.owner)?.copiedFrom;
+    if (set.isNamed) putNamed(turn, { ...next, copiedFrom, volumes: [must(next.volumes[0], "named volume")] });
     else
       replaceInstance(turn, set, {
         ...next,
@@ -75,7 +76,8 @@ export function unreserveOnDrained({ state, effects }: Turn, agents: readonly Ag
   }
 }
 
-function switchText({ kind, backup }: VolumeOperationRecord, host: string): string {
+function switchText({ kind, backup, copiedFrom, target }: VolumeOperationRecord, host: string): string {
+  if (copiedFrom) return `the data of ${copiedFrom.appId} was copied to ${target} on ${host}`;
   if (kind === "move") return `its volumes were moved to ${host}`;
   if (kind === "import") return `a tar file was imported into a new volume on ${host}`;
   return `its volumes were restored on ${host} from ${backup ? `the backup of ${backup.time}` : "another volume"}`;

@@ -203,6 +203,7 @@ export const marathonEvents = all<MarathonKind | Exclude<scheduler.Event_Type, "
   unsettledApps: true,
   steadyCheck: true,
   deploymentOverdue: true,
+  isolationDue: true,
   pauseEnded: true,
   drainTimedOut: true,
   publishServices: true,

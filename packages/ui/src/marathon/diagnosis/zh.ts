@@ -244,8 +244,10 @@ export const cause = renderer<Cause, "kind">("kind", {
   unreachable: ({ instances, host, leftMs }) =>
     `${instances} 个实例所在的节点${host === undefined ? "" : `（${host}${instances > 1 ? " 等" : ""}）`}已失联${leftMs === undefined ? "" : `。若节点未恢复，将在 ${span(leftMs)}后开始替换`}`,
   waitsForData,
-  waitsForVolumeOperation: ({ operation, target, message }) =>
-    `正在等待 ${target} 的卷${{ move: "迁移", backup: "备份", restore: "恢复", export: "导出", import: "导入" }[operation]}完成${quoted("详情", message)}`,
+  waitsForVolumeOperation: ({ operation, target, message, copiesApp }) =>
+    copiesApp
+      ? `此次发布正在将 ${copiesApp} 的数据复制到 ${target}${quoted("详情", message)}`
+      : `正在等待 ${target} 的卷${{ move: "迁移", backup: "备份", restore: "恢复", export: "导出", import: "导入" }[operation]}完成${quoted("详情", message)}`,
   volumeOperationDelayed: ({ target, message }) => `${target} 的卷操作正在等待或重试${quoted("详情", message)}`,
   newerVolumeCopy: ({ host, volumeId, target, needsChoice }) => {
     const id = volumeId.slice(0, 8);

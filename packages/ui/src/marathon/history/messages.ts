@@ -5,6 +5,7 @@ const stopReasons: Readonly<Record<string, string>> = {
   cancelled: "部署已取消",
   deadlineExceeded: "部署超过期限",
   rolledBack: "部署已回滚",
+  stepFailed: "部署未能复制卷或隔离服务",
   taskFailed: "部署所需的任务失败",
   superseded: "部署被强制更改取代",
 };
