@@ -1,7 +1,8 @@
 import { Random } from "@mesolite/base";
 import { type Fault, faultKinds, runFaultPhase } from "./faults/fault-phase.ts";
+import { checkTwoStepMoves, movingPrefix } from "./invariants/two-step-moves.ts";
 import { Violation } from "./violation.ts";
-import { actOnNetworks, teamAcls } from "./workloads/network-operator.ts";
+import { actOnNetworks, moveProject, teamAcls } from "./workloads/network-operator.ts";
 import { World } from "./world.ts";
 
 const faultPhaseMs = 10 * 60_000;
@@ -10,10 +11,15 @@ const settleMs = 15 * 60_000;
 
 /**
  * Moves apps and pods between networks while daemons crash, and withdraws a network from their policy halfway.
- * @returns the endpoints that served on the cluster network, and those that started without the withdrawn network
+ * @returns the endpoints that served on the cluster network, those that started without the withdrawn network, and the
+ * number of services that a second step has isolated
  * @throws Violation
  */
-export function runNetworks(seed: number): { readonly served: readonly string[]; readonly restricted: readonly string[] } {
+export function runNetworks(seed: number): {
+  readonly served: readonly string[];
+  readonly restricted: readonly string[];
+  readonly isolated: number;
+} {
   const draw = new Random(seed ^ 0x4e7);
   const agents = Array.from({ length: 3 }, () => ({ cpus: 8, memMiB: 4096 }));
   const [masters, marathons] = [draw.pick([1, 3]), draw.pick([1, 3])];
@@ -24,6 +30,13 @@ export function runNetworks(seed: number): { readonly served: readonly string[];
   for (const other of [...world.frameworks, world.keeper, world.tenants, clients.canaries]) other?.stop();
   for (let atMs = 5_000; atMs < faultPhaseMs; atMs += draw.int(8_000))
     queue.after(atMs, () => actOnNetworks(draw, world.leadingMarathon?.marathon?.state, clients.operators.marathon));
+  for (let atMs = 5_000; atMs < faultPhaseMs; atMs += 30_000) {
+    const id = `${movingPrefix}${Math.floor(atMs / 30_000) % 3}`;
+    queue.after(atMs, () => moveProject(id, world.leadingMarathon?.marathon?.state, clients.operators.marathon));
+  }
+  const checkMoves = (): number =>
+    world.leadingMarathon?.marathon ? checkTwoStepMoves(world.leadingMarathon.marathon.state) : 0;
+  for (let atMs = 0; atMs < faultPhaseMs; atMs += 1_000) queue.after(atMs, checkMoves);
   queue.after(faultPhaseMs / 2, () => world.reloadMarathonAcls(teamAcls(false)));
   world.run(30_000);
   runFaultPhase(world, draw, faultPhaseMs, Object.fromEntries(faultKinds.map((kind) => [kind, 0])) as Record<Fault, number>);
@@ -33,7 +46,7 @@ export function runNetworks(seed: number): { readonly served: readonly string[];
     world.run(60_000);
   }
   checkSettled(world);
-  return { served: [...members.served], restricted: [...members.restricted] };
+  return { served: [...members.served], restricted: [...members.restricted], isolated: checkMoves() };
 }
 
 /** The addresses that get traffic are exactly those of the running containers. */

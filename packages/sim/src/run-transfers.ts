@@ -3,6 +3,7 @@ import { allVolumes, holderOf } from "@mesolite/marathon";
 import { type Fault, faultKinds, runFaultPhase } from "./faults/fault-phase.ts";
 import { volumesOf } from "./invariants/complete-copies.ts";
 import { Violation } from "./violation.ts";
+import { actOnNaming, namingSetupMs } from "./workloads/naming-operator.ts";
 import { actOnVolumes } from "./workloads/transfer-operator.ts";
 import { World } from "./world.ts";
 
@@ -16,6 +17,19 @@ const settleMs = 15 * 60_000;
  * @throws Violation
  */
 export function runTransfers(seed: number): number {
+  return runWithFaults(seed, 30_000, (draw, { leadingMarathon, clients }) =>
+    actOnVolumes(draw, leadingMarathon, clients.operators.marathon),
+  );
+}
+
+/** Like `runTransfers`, but with releases that copy volumes of instances into named volumes, and their rollbacks. */
+export function runReleaseCopies(seed: number): number {
+  return runWithFaults(seed, namingSetupMs, (draw, { leadingMarathon, clients }, atMs) =>
+    actOnNaming(draw, leadingMarathon?.marathon?.state, clients.operators.marathon, atMs),
+  );
+}
+
+function runWithFaults(seed: number, setupMs: number, act: (draw: Random, world: World, atMs: number) => void): number {
   const draw = new Random(seed ^ 0x7a45f);
   const agents = Array.from({ length: 3 }, () => ({ cpus: 8, memMiB: 4096 }));
   const world = new World(seed, { agents, frameworks: 1, masters: 1, marathons: draw.chance(0.5) ? 3 : 1 });
@@ -23,9 +37,8 @@ export function runTransfers(seed: number): number {
   world.start();
   for (const other of [clients.machines, clients.evacuations, clients.jobs, clients.batch, world.tenants]) other?.settle();
   for (const other of [...world.frameworks, world.keeper, world.tenants, clients.canaries]) other?.stop();
-  for (let atMs = 5_000; atMs < faultPhaseMs; atMs += draw.int(8_000))
-    queue.after(atMs, () => actOnVolumes(draw, world.leadingMarathon, clients.operators.marathon));
-  world.run(30_000);
+  for (let atMs = 5_000; atMs < faultPhaseMs; atMs += draw.int(8_000)) queue.after(atMs, () => act(draw, world, atMs));
+  world.run(setupMs);
   runFaultPhase(world, draw, faultPhaseMs, Object.fromEntries(faultKinds.map((kind) => [kind, 0])) as Record<Fault, number>);
   world.heal();
   // A fault may have deactivated an agent. It can be reactivated only once it has reregistered.
@@ -43,6 +56,8 @@ function checkSettled({ leadingMarathon, agents, copies }: World): void {
   if (!state) throw new Violation("copies", "no Marathon leads at quiescence");
   const [active] = state.volumeOperations.active.values();
   if (active) throw new Violation("copies", `the ${active.kind} of ${active.target} is still ${active.step}: ${active.message}`);
+  const copying = [...state.deployments.values()].find(({ plan }) => plan.copies);
+  if (copying) throw new Violation("copies", `deployment ${copying.plan.id} has not ended after its copy`);
   const held = agents.flatMap(({ agent }) => agent?.state.kept.resources ?? []).filter(holderOf);
   const ids = held.flatMap(({ disk }) => disk?.persistence?.id ?? []);
   copies.checkNoneIncomplete(ids);

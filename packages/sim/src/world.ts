@@ -14,6 +14,7 @@ import { amounts } from "./invariants/amounts.ts";
 import { CompleteCopies } from "./invariants/complete-copies.ts";
 import { DrainedEndpoints } from "./invariants/drained-endpoints.ts";
 import { KeptHostNames } from "./invariants/kept-host-names.ts";
+import { FollowingData } from "./invariants/following-data.ts";
 import { KeptVolumes } from "./invariants/kept-volumes.ts";
 import { NamedData } from "./invariants/named-data.ts";
 import { NetworkMembers } from "./invariants/network-members.ts";
@@ -118,6 +119,7 @@ export class World {
   /** Tracks the persistent volumes of Marathon's apps. */
   readonly data = new ResidentData();
   readonly copies = new CompleteCopies();
+  readonly #following = new FollowingData(this.copies);
   /** Undefined if the cluster has no service watchers. */
   readonly endpoints: DrainedEndpoints | undefined;
   readonly backups = new MarathonBackups(() => {
@@ -375,7 +377,7 @@ export class World {
           path.includes("#")
             ? this.data.isDeleted(path) || this.copies.isDisposable(path)
             : (this.keeper?.unwanted.has(id) ?? false),
-        { launched: (spec) => [this.data, this.copies].forEach((check) => check.launched(spec)) },
+        { launched: (spec) => [this.data, this.copies, this.#following].forEach((check) => check.launched(spec)) },
       ),
       observe: (node) => {
         this.watch.agentStepped(node, total, this.agents);
@@ -475,7 +477,8 @@ export class World {
         if (event.kind === "started") this.clients.jobs?.runs.checkRecovered(node.marathon.state);
       },
       before: (event, { marathon }) => {
-        if (event.kind === "timer" && event.timer.kind === "deploymentOverdue") this.clients.operators.marathon.overdue();
+        if (event.kind === "timer" && ["deploymentOverdue", "isolationDue"].includes(event.timer.kind))
+          this.clients.operators.marathon.overdue();
         if (marathon) this.data.beforeStep(marathon.state, event);
         this.coverage.marathon(marathon, event);
       },

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { runTransfers } from "../src/index.ts";
+import { runReleaseCopies } from "../src/run-transfers.ts";
 
 test("volume operations leave one complete copy and never two writers", () => {
   expect([1, 2, 3].reduce((sum, seed) => sum + runTransfers(seed), 0)).toBeGreaterThan(10);
@@ -7,4 +8,12 @@ test("volume operations leave one complete copy and never two writers", () => {
 
 test.each(Array.from({ length: 12 }, (_, i) => 4 + i))("volume operations, seed %i", { tags: ["slow"] }, (seed) => {
   expect(() => runTransfers(seed)).not.toThrow();
+});
+
+test("data follows into a named volume through failed copies, rollbacks and crashes", () => {
+  expect(runReleaseCopies(1) + runReleaseCopies(2)).toBeGreaterThan(3);
+});
+
+test.each(Array.from({ length: 8 }, (_, i) => 3 + i))("copies of releases, seed %i", { tags: ["slow"] }, (seed) => {
+  expect(() => runReleaseCopies(seed)).not.toThrow();
 });

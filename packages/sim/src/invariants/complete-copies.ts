@@ -35,11 +35,11 @@ export class CompleteCopies {
   readonly #superseded = new Set<string>();
 
   stepped({ volumeOperations }: Pick<MarathonState, "volumeOperations">): void {
-    for (const { sets } of volumeOperations.active.values()) {
+    for (const { sets, copiedFrom } of volumeOperations.active.values()) {
       for (const { parts, next } of sets) {
         for (const [i, { uuid }] of (next?.volumes ?? []).entries()) {
           const { source, uuid: old } = parts[i] ?? {};
-          const successorOf = source?.kind === "copy" && source.uuid === old ? old : undefined;
+          const successorOf = source?.kind === "copy" && (source.uuid === old || copiedFrom) ? source.uuid : undefined;
           if (!this.#created.has(uuid)) this.#created.set(uuid, { successorOf });
         }
       }

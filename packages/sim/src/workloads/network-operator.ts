@@ -46,6 +46,22 @@ export function actOnNetworks(random: Random, state: MarathonState | undefined, 
   else operator.write("update", id, { method: "PUT", path: `${path}${id}`, body });
 }
 
+/** Deploys a project on Docker's bridge, or moves it to the cluster network in two steps. */
+export function moveProject(id: string, state: MarathonState | undefined, operator: MarathonOperator): void {
+  const ids = [`${id}/front`, `${id}/back`];
+  const mode = state?.root.apps.get(`${id}/front`)?.networks[0]?.mode;
+  if (!state || mode === "container") return;
+  const apps = ids.map((appId) => ({
+    ...appOf(appId),
+    id: appId,
+    user: "app",
+    networks: [mode ? { mode: "container", name: "default" } : { mode: "container/bridge" }],
+    env: { [networksVariable]: mode ? `${id}/default` : "" },
+  }));
+  const body = { definitions: [{ id, apps }], isolateLater: mode ? ids : [] };
+  operator.write("reapply", "*", { method: "POST", path: "/v2/releases", body });
+}
+
 const resources = { cpus: 0.01, mem: 8 };
 
 const pod = {
