@@ -120,6 +120,37 @@ describe("a project that 4ebc1bbc deployed", () => {
   });
 });
 
+describe("an anonymous volume that gets a name", () => {
+  const file = (mounts: string) => `services: { db: { image: db, volumes: [${mounts}] } }\nvolumes: { rows: {} }`;
+  const images = { "/shop/db": found("/data") };
+  const { apps } = on(file(""), { images });
+  const data = {
+    id: "v1",
+    appId: "/shop/db",
+    containerPath: apps[0]!.container!.volumes![0]!.containerPath,
+    state: "in-use",
+  } as const;
+
+  test.each<[string, Cluster]>([
+    ["the image declares it", { apps, images, volumes: [data] }],
+    ["the file lists it", { apps: on(file("/data")).apps, volumes: [data] }],
+    ["a replica has been scaled down", { apps, images, volumes: [{ ...data, id: "v2", state: "suspended" }, data] }],
+    ["the project was removed", { images, volumes: [{ ...data, state: "retained", retainedBecause: "appRemoved" }] }],
+  ])("hands over its data if %s", (_, cluster) => {
+    expect(on(file("rows:/data/"), cluster)).toMatchObject({ handovers: ["v1 /shop/rows"], problems: "" });
+  });
+
+  test.each<[string, string, Cluster]>([
+    ["the path differs", "rows:/other", { volumes: [data] }],
+    ["only a part is mounted", "{ type: volume, source: rows, target: /data, volume: { subpath: a } }", { volumes: [data] }],
+    ["each replica has data", "rows:/data", { volumes: [data, { ...data, id: "v2" }] }],
+    ["the named volume exists", "rows:/data", { volumes: [data, { name: "/shop/rows" }] }],
+    ["the service has left it", "rows:/data", { apps: on(file("/srv:/data")).apps, volumes: [{ ...data, state: "retained" }] }],
+  ])("is not copied if %s", (_, mounts, cluster) => {
+    expect(on(file(mounts), { apps, images, ...cluster }).handovers).toEqual([]);
+  });
+});
+
 describe("the volumes of an image", () => {
   const db = (keys: string, image: ImageInspection, apps: readonly App[] = []) =>
     on(`services: { db: { image: db, ${keys} } }`, { apps, images: { "/shop/db": image } });
