@@ -250,7 +250,7 @@ function appOf(
   routes: ServiceRoutes | undefined,
   project: Project,
 ): Fields {
-  const { cluster, network, problems } = project;
+  const { cluster, problems } = project;
   const { node, image, mode } = draft;
   const { explicit, ofLabels, uses = [] } = routes ?? {};
   const app = merged(draft.app, {
@@ -273,7 +273,6 @@ function appOf(
   const onNetwork = networks && {
     uses: [...portUsesOf(merged(app, extension)), ...uses.filter((use) => portOfName(use) === undefined)],
     deployed: cluster?.apps.get(appId),
-    keepsHostPorts: network?.isFirstStep === true && network.isolation === true,
   };
   const routed = uses.flatMap((use) => portOfName(use) ?? []);
   const { portMappings, expose = [] } =

@@ -5,7 +5,6 @@ export { type ComposeFile, type ComposeInput, type DeployedApp, type NetworkStat
 export type { Listing, LocalEntry, LocalFiles, MountInput, ProjectPath, Upload } from "./local-files.ts";
 export { outlineProject, type ProjectOutline } from "./outline-project.ts";
 export { problemLine } from "./problems.ts";
-export { type Handover } from "./project-volumes.ts";
 export type { ImagePin } from "./image-pin.ts";
 export type { PullPolicy, ServiceBuild, ServiceImage } from "./service-image.ts";
 export { portRequestsOf, positionOfPort, withPlannedPorts } from "./published-ports.ts";

@@ -24,11 +24,8 @@ export type DeployedApp = Pick<App, "id" | "instances" | "labels" | "container">
 /** The state of the cluster network. It is empty if no cluster was contacted. */
 export interface NetworkState {
   readonly isolation?: boolean;
-  /**
-   * Set while old instances are on Docker's bridge, which isolated containers cannot exchange traffic with. The services then keep
-   * their host ports, and none is internal.
-   */
-  readonly isFirstStep?: boolean;
+  /** The IDs of the apps that Marathon isolates in a second step, because old instances are still on Docker's bridge. */
+  readonly isolateLater?: readonly string[];
   readonly teams?: ReadonlySet<string>;
   /** The IDs of the networks that services outside the project are on. */
   readonly usedByOthers?: ReadonlySet<string>;

@@ -7,7 +7,7 @@ import { booleanOf, field, jsonOf, mibOf, optionalField, textOf, warnOfOtherKeys
 import type { Node } from "./parse-tree.ts";
 import { InvalidValue } from "./problems.ts";
 
-/** A per-instance volume whose data `apply` copies into a new named volume. */
+/** A per-instance volume whose data the release copies into a new named volume. */
 export interface Handover {
   readonly from: Volume;
   /** The full name of the named volume. */
@@ -48,10 +48,8 @@ export function projectVolumeOf(key: string, declaration: Node, users: readonly 
   );
   const [user, second] = users;
   const isOwn = holder ? holder.id === user && holder.path === key : earlier.some(({ appId }) => appId === user);
-  const sources = [["in-use", "missing"], ["suspended"], ["retained"]]
-    .map((states) => earlier.filter(({ state }) => states.includes(state)))
-    .find((volumes) => volumes.length > 0);
-  const [from] = sources ?? [];
+  const sources = latestOf(earlier);
+  const [from] = sources;
 
   if (cluster?.isOlderRelease || (perReplica ?? (isOwn && second === undefined))) {
     const remedy = perReplica ? 'remove "perReplica"' : "upgrade the cluster";
@@ -69,7 +67,7 @@ export function projectVolumeOf(key: string, declaration: Node, users: readonly 
       );
     return { name: undefined, settings, omitsCopyImage: holder && isOwn ? holder.copyImage === undefined : !perReplica };
   }
-  if (sources && sources.length > 1) {
+  if (sources.length > 1) {
     const remedy =
       from?.state === "in-use" ? `Scale ${from.appId} to 1 first` : 'Remove the others with "mesolite volumes delete"';
     throw new InvalidValue(
@@ -83,6 +81,37 @@ export function projectVolumeOf(key: string, declaration: Node, users: readonly 
       `the data of ${from.appId} would replace ${fullName}, which ${named.usedBy[0]} uses; set another "name"`,
     );
   return { name, settings, handover: from && { from, to: fullName } };
+}
+
+/**
+ * Returns the copy with which an anonymous volume keeps its data when a new named volume is mounted at its path. There is none if
+ * several volumes have data, and Marathon then objects to the change.
+ * @param mounts where the services mount the whole named volume
+ */
+export function anonymousHandoverOf(
+  name: string,
+  mounts: readonly { readonly appId: string; readonly path: string }[],
+  { id, cluster }: Project,
+): Handover | undefined {
+  const to = posix.resolve(id, name);
+  const current = (cluster?.volumes ?? []).filter(isCurrent);
+  if (current.some((volume) => volume.name === to)) return undefined;
+  const [from, second] = mounts.flatMap(({ appId, path }) => {
+    const [app, key] = [cluster?.apps.get(appId), anonymousName(path)];
+    if (app && !app.container?.volumes?.some(({ hostPath }) => hostPath === key)) return [];
+    return latestOf(
+      current.filter((one) => one.appId === appId && one.containerPath === key && (app ?? one.retainedBecause !== "dropped")),
+    );
+  });
+  return from && !second ? { from, to } : undefined;
+}
+
+/** Returns the volumes that were in use most recently. */
+function latestOf(volumes: readonly Volume[]): readonly Volume[] {
+  const byState = [["in-use", "missing"], ["suspended"], ["retained"]].map((states) =>
+    volumes.filter(({ state }) => states.includes(state)),
+  );
+  return byState.find((some) => some.length > 0) ?? [];
 }
 
 /** Converts an anonymous volume that `volumes_from` shares. @throws InvalidValue */

@@ -9,7 +9,7 @@ import { LocalPaths, type PathMount } from "./local-paths.ts";
 import { booleanOf, entriesOf, field, optionalField, textOf, warnOfOtherKeys } from "./node-values.ts";
 import type { Node } from "./parse-tree.ts";
 import { InvalidValue } from "./problems.ts";
-import { type ProjectVolume, projectVolumeOf, sharedVolumeOf, teamVolumeOf } from "./project-volumes.ts";
+import { anonymousHandoverOf, type ProjectVolume, projectVolumeOf, sharedVolumeOf, teamVolumeOf } from "./project-volumes.ts";
 import { declarationOf, isAnonymous, localKeyOf, type Mount, readMounts, volumesFromOf } from "./read-mounts.ts";
 import { appsOnSameMachine, isDockerSocket, sameMachineVolume } from "./same-machine.ts";
 import type { Parameter } from "./service-keys.ts";
@@ -95,10 +95,17 @@ export function localVolumesOf(project: Project): ReadonlyMap<string, ProjectVol
       const name = external?.options["dvdi/driver"] === "local" ? teamVolumeOf(external.name, declaration, project) : undefined;
       if (external && name === undefined) return;
       const volume: ProjectVolume = external ? { name, settings: {} } : projectVolumeOf(key, declaration, users, project);
-      volumes.set(key, volume);
-      if (!volume.handover) return;
-      if (filled.has(volume.handover.to)) throw new InvalidValue(declaration, 'another volume with data has the same "name"');
-      filled.add(volume.handover.to);
+      const places = users.flatMap((appId) =>
+        (byApp.get(appId) ?? [])
+          .filter(({ type, source, subpath }) => type === "volume" && source === key && subpath === undefined)
+          .map(({ target }) => ({ appId, path: posix.resolve("/", target) })),
+      );
+      const handover =
+        volume.handover ?? (volume.name === undefined ? undefined : anonymousHandoverOf(volume.name, places, project));
+      volumes.set(key, { ...volume, handover });
+      if (!handover) return;
+      if (filled.has(handover.to)) throw new InvalidValue(declaration, 'another volume with data has the same "name"');
+      filled.add(handover.to);
     });
   }
   for (const { type, source, target, node } of [...byApp.values()].flat())
@@ -120,7 +127,9 @@ export function serviceMountsOf(
   const pathOfMount = ({ target }: Mount): string => posix.resolve("/", target);
   const anonymous = new Map(mounts.filter(isAnonymous).map((one) => [pathOfMount(one), one]));
   const mounted = [...mounts, ...(localPaths?.nestedMounts(appId) ?? [])].map(pathOfMount).filter((path) => !anonymous.has(path));
-  const shared = mounts.flatMap(({ type, source, target }) => (type === "shared" && source === appId ? target : []));
+  const shared = mounts.flatMap((one) =>
+    (one.type === "shared" ? one.source : localVolumes.get(one.source)?.handover?.from.appId) === appId ? pathOfMount(one) : [],
+  );
   const { paths: keptPaths, held } = keptVolumesOf(service, appId, { listed: [...anonymous.keys()], mounted, shared }, project);
   const volumes: object[] = [];
   const volumeNodes: Node[] = [];

@@ -139,7 +139,7 @@ function addLinks({ name, node }: Service, joined: ReadonlyMap<string, Membershi
   }
 }
 
-function networksField({ name, node, mode }: Service, memberships: readonly Membership[], project: Project): object[] {
+function networksField({ name, node }: Service, memberships: readonly Membership[], project: Project): object[] {
   const byId = new Map<string, Membership>();
   for (const one of memberships) byId.set(one.id, { ...one, aliases: [...(byId.get(one.id)?.aliases ?? []), ...one.aliases] });
   const all = [...byId.values()];
@@ -149,7 +149,6 @@ function networksField({ name, node, mode }: Service, memberships: readonly Memb
       field(node, "networks") ?? node,
       `a service can join ${maxNetworksPerContainer} networks, so it does not join ${omitted.join(", ")}`,
     );
-  const staysOpen = project.network?.isFirstStep && mode !== "none" && all.every(({ isInternal }) => isInternal);
   // The order is fixed, so that reordering the file restarts nothing.
   return all
     .toSorted((a, b) => (a.id < b.id ? -1 : 1))
@@ -160,7 +159,7 @@ function networksField({ name, node, mode }: Service, memberships: readonly Memb
         project.problems.warn(node, `has too many names on ${id}, so these do not resolve: ${names.splice(end).join(", ")}`);
       const labels = {
         ...(names.length > 0 && { [networkLabels.aliases]: names.join() }),
-        ...(isInternal && !staysOpen && { [networkLabels.internal]: "true" }),
+        ...(isInternal && { [networkLabels.internal]: "true" }),
       };
       return { mode: "container", name: id, labels };
     });

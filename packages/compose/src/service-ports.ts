@@ -26,9 +26,7 @@ interface PortSources extends PortOwner {
   /** The TCP ports that Traefik's labels and `forwardAuth` name. */
   readonly routed: readonly number[];
   /** Present if the service is on the cluster network. */
-  readonly onNetwork:
-    | { readonly uses: readonly PortUse[]; readonly deployed: DeployedApp | undefined; readonly keepsHostPorts: boolean }
-    | undefined;
+  readonly onNetwork: { readonly uses: readonly PortUse[]; readonly deployed: DeployedApp | undefined } | undefined;
 }
 
 /** The ports of a service that other services use, if nothing indicates which ports it has. */
@@ -67,7 +65,7 @@ export function servicePortsOf(service: Node, sources: PortSources, problems: Pr
       return {
         name: portName(port),
         containerPort: port,
-        hostPort: hostPorts.get(port) ?? (!onNetwork || onNetwork.keepsHostPorts ? 0 : undefined),
+        hostPort: hostPorts.get(port) ?? (onNetwork ? undefined : 0),
         clusterPort: port,
         ...(used.has("udp") && { protocol: used.has("tcp") ? "udp,tcp" : "udp" }),
         ...(Object.keys(labels).length > 0 && { labels }),

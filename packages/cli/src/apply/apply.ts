@@ -3,7 +3,6 @@ import { spanText } from "@mesolite/base/span-text";
 import type { Addresses } from "../cluster/addresses.ts";
 import { lockedText } from "../cluster/request.ts";
 import { storeSecrets } from "../compose/deploy-project.ts";
-import { handOverVolumes } from "../compose/hand-over-volumes.ts";
 import type { ProjectOptions } from "../compose/project-options.ts";
 import { pathsReport } from "../files/paths-report.ts";
 import { uploadFiles, warnOfUnusedUploads } from "../files/upload-files.ts";
@@ -50,44 +49,15 @@ type Accepted = DeploymentResult | ApplyResult | Job;
  * @throws CommandError if a definition is rejected, or if an app is not running after its deployment
  */
 export async function apply(files: readonly string[], options: ApplyOptions): Promise<void> {
-  const { wait, marathon, timeout } = options;
+  const { force, marathon, timeout } = options;
   const read = jobsInOrder(await readDefinitions(files, options));
   const isPlanned = await supportsDryRuns(marathon);
   const compose = read.find(({ project }) => project);
   if (compose && !isPlanned)
     throw new CommandError(`${compose.file}: Apache Marathon cannot run a Compose project. Use Mesolite's Marathon`);
   const definitions = await forCluster(read, marathon, timeout, options);
-  const moving = definitions.filter(({ project }) => project?.input.network?.isFirstStep);
-  const remind = (): void => {
-    for (const { file } of moving)
-      writeErr(`${file}: the project is not isolated yet. Apply the file again to complete its move\n`);
-  };
-  try {
-    await deploy(definitions, { isPlanned, continues: false }, options);
-    if (!wait || moving.length === 0) return remind();
-    for (const { file } of moving)
-      await print(`${file}: all services are on the cluster network. The second step isolates them\n`);
-    await deploy(
-      await forCluster(moving, marathon, timeout, { build: options.build === false ? false : undefined }),
-      { isPlanned, continues: true },
-      options,
-    );
-  } catch (error) {
-    remind();
-    throw error;
-  }
-}
-
-interface Step {
-  readonly isPlanned: boolean;
-  /** Whether this is the second step of a move to the cluster network. */
-  readonly continues: boolean;
-}
-
-async function deploy(definitions: readonly Definition[], { isPlanned, continues }: Step, options: ApplyOptions): Promise<void> {
-  const { force, marathon } = options;
   const requests: readonly Request[] = isPlanned
-    ? await printPlans(definitions, await dryRunAll(definitions, marathon, { ...options, continues }), options)
+    ? await printPlans(definitions, await dryRunAll(definitions, marathon, options), options)
     : definitions.map((definition) => ({ definition }));
   await print(await pathsReport(definitions, marathon, "notable"));
   await uploadFiles(definitions, options);
@@ -95,7 +65,6 @@ async function deploy(definitions: readonly Definition[], { isPlanned, continues
   for (const project of projects) await pushImages(project, marathon);
   for (const { definition, parts = [definition], release } of requests)
     for (const { file, project } of parts) if (project && !release) await storeSecrets(file, project, marathon);
-  for (const project of projects) await handOverVolumes(project, marathon, options);
   const started: StartedRequest[] = [];
   for (const request of requests) {
     const { definition, parts = [definition], release, forecast } = request;

@@ -1,4 +1,4 @@
-import type { AppInput, SecretInput } from "@mesolite/api";
+import type { AppInput, ReleaseSteps, SecretInput } from "@mesolite/api";
 import type { ConvertedProject } from "@mesolite/compose";
 import type { Definition } from "./read-definitions.ts";
 import { identifyCheckout } from "../compose/identify-checkout.ts";
@@ -7,7 +7,7 @@ import { identifyCheckout } from "../compose/identify-checkout.ts";
  * Returns a request that also carries the secrets and origins of the Compose projects, so that Marathon stores everything or nothing. Returns
  * undefined if the definitions need no more than their own route.
  */
-export function releaseRequestOf(file: string, parts: readonly Definition[], continues: boolean): Definition | undefined {
+export function releaseRequestOf(file: string, parts: readonly Definition[]): Definition | undefined {
   const projects = parts.flatMap(({ project }) => project ?? []);
   const secrets = new Map<string, SecretInput>(projects.flatMap(usedSecrets).map((name) => [name, {}]));
   for (const { name, value } of projects.flatMap((project) => project.secrets))
@@ -16,13 +16,19 @@ export function releaseRequestOf(file: string, parts: readonly Definition[], con
   const origins = projects.flatMap(({ group, origin }) =>
     origin ? [[group.id, { ...origin, directory: undefined, ...identifyCheckout(origin.directory) }] as const] : [],
   );
-  const described = origins.length > 0 ? `,"projects":${JSON.stringify(Object.fromEntries(origins))}` : "";
-  if (secrets.size + keep.length + origins.length === 0 && !continues) return undefined;
+  const steps: ReleaseSteps = {
+    copies: projects.flatMap(({ handovers }) => handovers.map(({ from, to }) => ({ from: from.id, to }))),
+    isolateLater: projects.flatMap(({ input }) => input.network?.isolateLater ?? []),
+  };
+  // Marathon 0.4.0 rejects these fields. Its projects have no origin.
+  const described =
+    origins.length > 0 ? `,${JSON.stringify({ projects: Object.fromEntries(origins), ...steps }).slice(1, -1)}` : "";
+  if (secrets.size + keep.length + origins.length === 0) return undefined;
   return {
     file,
     text: `{"definitions":[${parts.map(({ text }) => text).join(",")}],"keep":${JSON.stringify(keep)},"secrets":${JSON.stringify(Object.fromEntries(secrets))}${described}}`,
     route: {
-      path: continues ? "/v2/releases?continues=true" : "/v2/releases",
+      path: "/v2/releases",
       method: "POST",
       isOurs: (id) => parts.some(({ route }) => route?.isOurs(id)),
     },

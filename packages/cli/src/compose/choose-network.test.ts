@@ -9,6 +9,7 @@ import { apply } from "../apply/apply.ts";
 
 interface Group {
   readonly apps: readonly AppInput[];
+  readonly isolateLater?: readonly string[];
 }
 
 const shop = "name: shop\nservices:\n  db: { image: postgres, expose: [7000] }\n  web: { image: app }\n";
@@ -44,16 +45,17 @@ async function startMarathon(jobs: readonly object[] = []) {
       const [path = "", query = ""] = request.url?.split("?") ?? [];
       if (query.includes("dryRun")) return response.end('{"steps":[],"apps":[],"deployments":[]}');
       if (request.method !== "PUT" && path !== "/v2/releases") return response.end(JSON.stringify(responses[path] ?? []));
-      sent.push(path === "/v2/releases" ? JSON.parse(body).definitions[0] : JSON.parse(body));
+      const { definitions = [JSON.parse(body)], isolateLater } = JSON.parse(body);
+      sent.push({ ...definitions[0], isolateLater });
       responses["/v2/groups/shop"] = { apps: sent.at(-1)?.apps.map(withDefaults) };
       return response.end('{"deploymentId":"d"}');
     });
   });
-  return async (content: string, network?: object, wait = true) => {
-    responses["/v2/info"] = { network, marathon_config: { cluster_api: true } };
+  return async (content: string, network?: object, objections = true) => {
+    responses["/v2/info"] = { network, marathon_config: { cluster_api: true, objections } };
     writeFileSync(`${dir}/file.yaml`, content);
     stderr.mockClear();
-    await apply([dir], { wait, master: "", marathon });
+    await apply([dir], { wait: true, master: "", marathon });
     return { sent: sent.splice(0), said: stderr.mock.calls.join("") };
   };
 }
@@ -81,30 +83,30 @@ test("a new project has only its declared ports, and loses one that leaves the f
   expect((await applied(shop.replace("7000", "7001"), isolated)).sent.map(summary)).toEqual(["/shop/default 7001"]);
 });
 
+const both = ["/shop/db", "/shop/web"];
+
 test.each([
-  ["the same file", shop, ready, ["/shop/default 7000 5432"]],
-  ["a file without its port", shop.replace("7000", ""), ready, ["/shop/default 7000 5432"]],
-  ["isolation", shop, isolated, ["/shop/default host:7000 host:5432", "/shop/default 7000 5432"]],
-  [
-    "an internal network",
-    `${shop}networks: { default: { internal: true } }`,
-    ready,
-    ["/shop/default 7000 5432", "/shop/default internal 7000 5432"],
-  ],
-])("a move with %s keeps the ports, and a further apply changes nothing", async (_, content, network, steps) => {
+  ["the same file", shop, ready, "/shop/default 7000 5432", []],
+  ["a file without its port", shop.replace("7000", ""), ready, "/shop/default 7000 5432", []],
+  ["isolation", `${shop}  alone: { image: a, network_mode: none }`, isolated, "/shop/default 7000 5432", both],
+  ["an internal network", `${shop}networks: { default: { internal: true } }`, ready, "/shop/default internal 7000 5432", both],
+])("a move with %s keeps the ports, and a further apply changes nothing", async (_, content, network, result, later) => {
   const applied = await startMarathon();
   await applied(shop);
   const move = await applied(content, network);
-  expect(move.sent.map(summary)).toEqual(steps);
-  expect(move.said).toContain(steps.length === 1 ? "restarts its services once" : "in two steps");
-  expect(await applied(content, network)).toEqual({ sent: move.sent.slice(-1), said: expect.not.stringContaining("move") });
+  expect([move.sent.map(summary), move.sent[0]?.isolateLater]).toEqual([[result], later]);
+  expect(move.said).toContain(later.length === 0 ? "restarts its services once" : "in two steps");
+  expect(await applied(content, network)).toEqual({
+    sent: [{ ...move.sent[0], isolateLater: [] }],
+    said: expect.not.stringContaining("move"),
+  });
 });
 
-test("without waiting, the next apply takes the second step", async () => {
+test("Marathon 0.4.0 gets no move that needs two steps", async () => {
   const applied = await startMarathon();
-  await applied(shop);
-  expect((await applied(shop, isolated, false)).said).toContain("not isolated yet");
-  expect((await applied(shop, isolated, false)).sent.map(summary)).toEqual(["/shop/default 7000 5432"]);
+  await applied(shop, undefined, false);
+  await expect(applied(shop, isolated, false)).rejects.toThrow("too old to move the project");
+  expect((await applied(shop, ready, false)).sent.map(summary)).toEqual(["/shop/default 7000 5432"]);
 });
 
 test("a project never leaves the cluster network silently", async () => {

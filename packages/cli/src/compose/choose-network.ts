@@ -47,22 +47,26 @@ export async function chooseNetwork(
   const moving = apps.filter((app) => isOnBridge(deployed.get(String(app.id)) ?? {}) && isOnClusterNetwork(app));
   const isInternal = ({ networks }: AppInput): boolean =>
     networks?.every(({ labels }) => labels?.[networkLabels.internal] === "true") === true;
-  const isFirstStep =
+  const hasTwoSteps =
     !hasMoved && moving.length > 0 && (isolation || moving.some(isInternal)) && haveTraffic([...deployed.values()]);
+  // A service with "network_mode: none" has no peers, and must never be open.
+  const hasPeers = (app: AppInput): boolean =>
+    isOnClusterNetwork(app) && !app.networks?.[0]?.name?.startsWith(`${project.group.id}/none/`);
+  const isolateLater = hasTwoSteps ? apps.filter(hasPeers).map(({ id }) => String(id)) : [];
   const notes: string[] = [];
   if (moving.length > 0) {
-    const effect = isFirstStep
+    const effect = hasTwoSteps
       ? " in two steps, so that old and new instances can reach each other. The first restarts its services, and the second restarts those that it isolates"
       : ", which restarts its services once";
     notes.push(`the project moves to the cluster network${effect}. Volumes keep their data`);
     if (isolation) notes.push("after the move, apps outside the project's networks can reach only its published ports");
   }
   if (!hasMoved && apps.some(isOnClusterNetwork)) notes.push(...(await jobNotes(project.group.id, marathon)));
-  if (!project.hasNetworksKey) return { network: { isolation, isFirstStep }, notes };
+  if (!project.hasNetworksKey) return { network: { isolation, isolateLater }, notes };
   if (!isolation)
     notes.push('only internal networks are isolated, until an administrator runs "mesolite config set network.isolation true"');
   const others = await othersOf(project.group.id, marathon, marathon_config["cluster_api"] === true);
-  return { network: { isolation, isFirstStep, ...others }, notes };
+  return { network: { isolation, isolateLater, ...others }, notes };
 }
 
 /** Describes the effect of the project's first networks on the existing jobs of its group. */

@@ -4,13 +4,13 @@ import { marathonAt, optional } from "../cluster/request.ts";
 import { cleanText, writeErr } from "../terminal/print.ts";
 
 /** Replaces the published ports that the cluster cannot provide, and says so at their lines. @throws CommandError */
-export async function fitPorts(project: ConvertedProject, marathon: string, isQuiet: boolean): Promise<ConvertedProject> {
+export async function fitPorts(project: ConvertedProject, marathon: string): Promise<ConvertedProject> {
   const body = { group: project.group.id, ports: portRequestsOf(project) };
   const response =
     body.ports.length === 0
       ? undefined
       : await optional(marathonAt(marathon).write<PortPlan>("POST", "/v2/services::plan", { body }));
   const { apps, problems } = withPlannedPorts(project, response?.body.ports);
-  if (!isQuiet) for (const problem of problems) writeErr(`${cleanText(problemLine(problem))}\n`);
+  for (const problem of problems) writeErr(`${cleanText(problemLine(problem))}\n`);
   return { ...project, group: { ...project.group, apps } };
 }

@@ -9,6 +9,7 @@ import { AgentInspector } from "../image/agent-inspector.ts";
 import type { ImageOptions } from "../image/image-options.ts";
 import type { Inspect } from "../image/pin-image.ts";
 import { chooseImages } from "../image/project-images.ts";
+import { CommandError } from "../report.ts";
 import { writeErr } from "../terminal/print.ts";
 import { chooseNetwork } from "./choose-network.ts";
 import { deployedGroup } from "./deploy-project.ts";
@@ -27,10 +28,7 @@ export async function fitToCluster(
   timeoutMs = defaultTimeoutMs,
   options: ImageOptions = {},
 ): Promise<ConvertedProject> {
-  const { input } = project;
-  const isSecondStep = input.network?.isFirstStep === true;
-  // The constraints that the first step has added must not limit the search for the images.
-  const { group } = isSecondStep ? convertReporting({ ...input, cluster: undefined, localFiles: "deferred" }, true) : project;
+  const { input, group } = project;
   const { marathon_config } = await fromMarathon(marathon, marathonAt(marathon).info());
   const hasObjections = marathon_config?.["objections"] === true;
   const apps = new Map((await deployedGroup(file, project, marathon, hasObjections))?.apps?.map((app) => [app.id, app]));
@@ -53,16 +51,22 @@ export async function fitToCluster(
     mountInputFor(project, marathon),
     optional(marathonAt(marathon).volumes.list({ app: `/${group.id.split("/")[1]}` })),
   ]);
-  if (!isSecondStep) for (const note of notes) writeErr(`${file}: ${note}\n`);
+  for (const note of notes) writeErr(`${file}: ${note}\n`);
   const fitted = convertReporting(
     { ...input, ...mounts, network, cluster: { apps, volumes, images, pins, isOlderRelease, hasObjections, ...routing } },
-    isSecondStep,
+    false,
   );
-  for (const { from, to } of fitted.handovers)
-    writeErr(
-      `${file}: the volume ${from.containerPath} of ${from.appId} becomes ${to}. Its service is stopped during the copy, and the old volume is retained\n`,
-    );
-  return fitPorts(fitted, marathon, isSecondStep);
+  if (!hasObjections) requireNoSteps(file, fitted);
+  return fitPorts(fitted, marathon);
+}
+
+/** Marathon 0.4.0 would deploy the definitions without these steps. @throws CommandError */
+function requireNoSteps(file: string, { handovers: [copy], input }: ConvertedProject): void {
+  if (!copy && !input.network?.isolateLater?.length) return;
+  const step = copy
+    ? `copy the data of ${copy.from.appId} to ${copy.to}`
+    : "move the project to the cluster network in two steps";
+  throw new CommandError(`${file}: this Marathon is too old to ${step}. Upgrade the cluster first. Nothing was changed`);
 }
 
 async function grantedNetworks(group: string, marathon: string): Promise<readonly string[]> {

@@ -20,8 +20,6 @@ export interface PlannedRequest {
 }
 
 interface DryRunOptions {
-  /** Whether this is the second step of the projects' newest releases. */
-  readonly continues?: boolean;
   readonly removeOrphans?: boolean | undefined;
 }
 
@@ -73,10 +71,10 @@ export async function dryRunAll(
 async function dryRunRequest(
   { definition, parts }: Pick<PlannedRequest, "definition" | "parts">,
   marathon: string,
-  { continues = false, removeOrphans }: DryRunOptions,
+  { removeOrphans }: DryRunOptions,
 ): Promise<DryRunResult> {
   const [all, isQuiet] = [parts ?? [definition], parts !== undefined];
-  const release = releaseRequestOf(definition.file, all, continues);
+  const release = releaseRequestOf(definition.file, all);
   if (release) {
     const forecast = await attempt(dryRunOf(release, marathon, { isQuiet, removeOrphans }));
     if (!(forecast instanceof CommandError)) return { release, forecast };

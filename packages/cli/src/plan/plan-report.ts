@@ -50,6 +50,11 @@ function appLines(app: AppPlan, secrets: readonly string[], isBrief: boolean): s
     ...(app.change === "update" ? secrets.map((text) => `  ${text}`) : []),
     ...downtimeLines(app),
     ...canaryLines(app),
+    ...(app.copies ?? []).map(
+      ({ appId, containerPath, to }) =>
+        `  copies the volume "${containerPath}" of ${appId} to ${to}; the service stops for the last changes`,
+    ),
+    ...(app.isIsolatedLater ? ["  restarts once more in a second step, which isolates it"] : []),
     ...volumeLines(app.volumes ?? []),
     ...(app.addedVolumes ?? []).map((path) => `  creates the volume ${JSON.stringify(path)}`),
     ...(app.warnings ?? []).map((warning) => `  warning: ${warning}`),
