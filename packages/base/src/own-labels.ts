@@ -56,9 +56,6 @@ const list = (label: string, separator: string): Format<readonly string[]> => ({
   write: (items) => items.join(separator) || undefined,
 });
 
-export const composeServiceLabel = "MESOLITE_COMPOSE_SERVICE";
-export const imageIdLabel = "MESOLITE_IMAGE_ID";
-
 const formats: { readonly [Name in keyof Properties]-?: Format<NonNullable<Properties[Name]>> } = {
   composeService: text("MESOLITE_COMPOSE_SERVICE"),
   limitedVolumes: list("MESOLITE_COMPOSE_LIMITED_VOLUMES", "/"),

@@ -1,4 +1,3 @@
-import { imageIdLabel } from "@mesolite/base";
 import { expect, test } from "vitest";
 import { serve } from "../../test/serve.ts";
 import { keepPins } from "./keep-pins.ts";
@@ -23,7 +22,7 @@ const group = (image: string, labels = {}, forcePullImage = false) => ({
 
 test.each([
   ["digest", group("a:1@sha256:1")],
-  ["image ID", group("a:1", { [imageIdLabel]: "sha256:1" })],
+  ["image ID", group("a:1", { MESOLITE_IMAGE_ID: "sha256:1" })],
 ])("the output of convert keeps a deployed %s, unless it asks for another image", async (_, deployed) => {
   const marathon = await serve((_request, response) => void response.end(JSON.stringify(deployed)));
   const sent = async (given: object) => JSON.parse(await keepPins(JSON.stringify(given), marathon));

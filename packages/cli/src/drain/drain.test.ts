@@ -3,6 +3,7 @@ import { text } from "node:stream/consumers";
 import type { master } from "@mesolite/wire";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { serve } from "../../test/serve.ts";
+import { useServerGroup } from "../cluster/server-group.ts";
 import { drain, undrain } from "./drain.ts";
 import type { AgentSummary as Agent } from "@mesolite/client";
 
@@ -221,6 +222,16 @@ test.each([
   const { marathon } = await marathonWith(() => [status, { message: "no" }]);
   await drain("node-a", { ...addresses, marathon });
   expect(lines[0]).toContain(reason);
+  expect(calls.map(({ type }) => type)).toEqual(["DRAIN_AGENT"]);
+});
+
+test("a proxy's error page for the Marathon of a context stops tasks only with --force", async () => {
+  const { calls, addresses } = await masterWith([{}, {}, drained]);
+  const proxy = await serve((_, response) => response.writeHead(404).end("404 page not found"));
+  const marathon = useServerGroup({ kind: "marathon", urls: [`${proxy}/live`], context: "live" });
+  await expect(drain("node-a", { ...addresses, marathon })).rejects.toThrow("Cannot plan the evacuation");
+  expect(calls).toEqual([]);
+  await drain("node-a", { ...addresses, marathon, force: true });
   expect(calls.map(({ type }) => type)).toEqual(["DRAIN_AGENT"]);
 });
 

@@ -58,5 +58,5 @@ export class AgentInspector {
 }
 
 function isRejection(error: unknown): boolean {
-  return error instanceof ClientError && [400, 403, 422].includes(error.status);
+  return error instanceof ClientError && error.isDeclined && [400, 403, 422].includes(error.status);
 }

@@ -1,4 +1,3 @@
-import { imageIdLabel } from "@mesolite/base";
 import type { DeployedApp, PullPolicy } from "@mesolite/compose";
 import { expect, test } from "vitest";
 import { pinImage, type PinnedImage } from "./pin-image.ts";
@@ -18,7 +17,7 @@ function pinned(
   label?: string,
 ): Promise<PinnedImage> {
   const deployed = image
-    ? ({ container: { docker: { image } }, labels: { [imageIdLabel]: label } } as unknown as DeployedApp)
+    ? ({ container: { docker: { image } }, labels: { MESOLITE_IMAGE_ID: label } } as unknown as DeployedApp)
     : undefined;
   const copies = Object.entries(agents).map(([host, id]) => ({ host, id }));
   return pinImage(name, policy, deployed, async (reference, isFresh) => {
@@ -59,7 +58,7 @@ test.each([
   ["no agent", {}, "x", "x", false],
 ])("an image in the agents' engines is pinned by ID: %s", async (_, agents, before, after, warns) => {
   const { reference, labels, warning } = await pinned("a", "missing", { agents }, before && "a", before);
-  expect([reference, labels, warning !== undefined]).toEqual(["a", { [imageIdLabel]: after }, warns]);
+  expect([reference, labels, warning !== undefined]).toEqual(["a", { MESOLITE_IMAGE_ID: after }, warns]);
 });
 
 test("with an older Marathon, each launch pulls", async () => {

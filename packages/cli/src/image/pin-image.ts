@@ -1,6 +1,6 @@
 /** Pins an image from a registry by its digest, and an image that exists only in the agents' engines by its ID. */
 import type { ImageInspection } from "@mesolite/api";
-import { imageIdLabel, isStoredImage, parseImageReference } from "@mesolite/base";
+import { isStoredImage, labelsWith, parseImageReference, propertiesOf } from "@mesolite/base";
 import { machineName } from "@mesolite/client";
 import type { DeployedApp, ImagePin, PullPolicy } from "@mesolite/compose";
 
@@ -31,8 +31,8 @@ export async function pinImage(
   if (isPinned && !pulled?.image?.digest) return { reference: current, inspection: await inspect(current), ...stale };
 
   const found = pulled?.image ? pulled : await inspect(name);
-  const label = current === name ? deployed?.labels[imageIdLabel] : undefined;
-  const kept: PinnedImage = { reference: name, labels: label === undefined ? {} : { [imageIdLabel]: label }, inspection: found };
+  const label = current === name ? propertiesOf(deployed).imageId : undefined;
+  const kept: PinnedImage = { reference: name, labels: labelsWith({ imageId: label }), inspection: found };
   if (!found?.image) return { ...kept, forcePull: policy === "always" && label === undefined, ...loginAdvice(name, found) };
   const isUnchanged = label !== undefined && !followsTag && idLabelOf(found, label) === label;
   // Some engines also give a digest to an image that they have built, so only a pull proves that other agents can get it.
@@ -47,7 +47,7 @@ export async function pinImage(
   // A service that an older release deployed is pinned when its registry is available again.
   if (pulled && found.image.digest && current === name && label === undefined)
     return { ...kept, forcePull: forcePullImage, ...stale };
-  return { ...kept, labels: { [imageIdLabel]: idLabelOf(found, label) }, ...stale, ...mixedCopies(name, found) };
+  return { ...kept, labels: labelsWith({ imageId: idLabelOf(found, label) }), ...stale, ...mixedCopies(name, found) };
 }
 
 /** Keeps the deployed label unless an agent's copy contradicts it, so that an agent that is down causes no update. */

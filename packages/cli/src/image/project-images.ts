@@ -1,6 +1,6 @@
 /** Decides which image each service of a project runs. Nothing is sent to the cluster's store before `pushImages`. */
 import type { ImageList, KeptImage } from "@mesolite/api";
-import { imageDetailsOf, imageIdLabel, isStoredImage, must, parseStoredImage, storedImageText } from "@mesolite/base";
+import { imageDetailsOf, isStoredImage, must, parseStoredImage, propertiesOf, storedImageText } from "@mesolite/base";
 import type { ConvertedProject, DeployedApp, ServiceImage } from "@mesolite/compose";
 import { failOnFile } from "../artifact/artifacts-api.ts";
 import { print } from "../terminal/print.ts";
@@ -227,7 +227,7 @@ class ImageChooser {
     if (!pin || (isCopied && !pin.reference.includes("@"))) return local ? copy(image, local, target) : { reference: current };
     if (!local || !pin.inspection) return pin;
     const { image: found, copies = [] } = pin.inspection;
-    if (!found) return pin.reference.includes("@") || pin.labels?.[imageIdLabel] ? pin : copy(image, local, target);
+    if (!found) return pin.reference.includes("@") || propertiesOf(pin).imageId ? pin : copy(image, local, target);
     if ([found, ...copies].some(({ id }) => id === local.id))
       return this.#shouldUnify(appId, pin) ? copy(image, local, target) : pin;
     if (policy === "never") return copy(image, local, target);
@@ -238,9 +238,9 @@ class ImageChooser {
   /** Whether an update would run different images under one name, although all those agents could run the same stored one. */
   #shouldUnify(appId: string, { labels, inspection }: PinnedImage): boolean {
     const { apps, store } = this.#parts;
-    const [label, copies] = [labels?.[imageIdLabel], inspection?.copies ?? []];
+    const [label, copies] = [propertiesOf({ labels }).imageId, inspection?.copies ?? []];
     const [platform, other] = store?.platforms ?? [];
-    const isUpdate = label !== undefined && label !== apps.get(appId)?.labels[imageIdLabel];
+    const isUpdate = label !== undefined && label !== propertiesOf(apps.get(appId)).imageId;
     return isUpdate && new Set(copies.map(({ id }) => id)).size > 1 && !other && (platform?.agents ?? 0) >= copies.length;
   }
 

@@ -1,9 +1,9 @@
 /** Finds images in the cluster's store by the names that they had in a local engine. */
 import type { ImageList, StoredImage, Team } from "@mesolite/api";
 import { isStoredImage, parseImageReference, storedImageText } from "@mesolite/base";
-import { clusterApiPath, ImageClient } from "@mesolite/client";
+import { type ClientError, clusterApiPath, ImageClient } from "@mesolite/client";
 import { artifactTimeoutMs } from "../artifact/artifacts-api.ts";
-import { bestEffort, marathonAt, required } from "../cluster/request.ts";
+import { ifAvailable, marathonAt, required } from "../cluster/request.ts";
 
 /** The group of the images that an administrator pushes for the apps outside all teams. */
 export const sharedGroup = "library";
@@ -39,8 +39,8 @@ async function listOfGroup(marathon: string, group: string): Promise<ImageList |
   const name = group.split("/")[1] || sharedGroup;
   const request = imagesAt(marathon)
     .list({ name })
-    .catch((error: { status?: number; code?: string }) => {
-      if ([400, 403, 404, 405, 422].includes(error.status ?? 0) || error.code === "featureDisabled") return undefined;
+    .catch((error: Partial<ClientError>) => {
+      if (error.isDeclined || error.code === "featureDisabled") return undefined;
       throw error;
     });
   const list = await imageRequest("Cannot list the stored images", request);
@@ -82,5 +82,5 @@ export class PushedImages {
 /** Whether one of these top-level groups belongs to a team. */
 export async function hasTeam(marathon: string, groups: readonly (string | undefined)[]): Promise<boolean> {
   const request = marathonAt(marathon).connection.get<{ teams?: readonly Team[] }>(`${clusterApiPath}/teams`);
-  return (await bestEffort(request))?.teams?.some(({ name }) => groups.includes(name)) === true;
+  return (await ifAvailable(request))?.teams?.some(({ name }) => groups.includes(name)) === true;
 }

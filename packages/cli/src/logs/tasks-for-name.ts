@@ -1,3 +1,4 @@
+import { displayUrl } from "@mesolite/net";
 import { isAppOrJob } from "../change/find-app.ts";
 import type { Addresses } from "../cluster/addresses.ts";
 import { contextOfUrl } from "../cluster/server-group.ts";
@@ -17,7 +18,7 @@ export async function tasksForName(tasks: readonly Task[], name: string, { marat
     return (await isAppOrJob(name, marathon)) ? [] : tasks;
   } catch (error) {
     // Only the cluster of a context is known to have a Marathon.
-    if (error instanceof UnreachableError && contextOfUrl(marathon) === undefined) return tasks;
+    if (error instanceof UnreachableError && contextOfUrl(displayUrl(marathon)) === undefined) return tasks;
     throw error;
   }
 }
