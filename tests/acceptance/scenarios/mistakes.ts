@@ -14,7 +14,7 @@ export function mistakes(): void {
     for (const file of [moved, renamed]) {
       on.laptop.write("changed.yaml", file);
       const result = await on.laptop.attempt("mesolite apply changed.yaml --context ann --timeout 20secs");
-      expect(result).toEqual({ status: 1, output: expect.stringMatching(/Nothing was changed[^]*--force/) });
+      expect(result).toEqual({ status: 1, output: expect.stringMatching(/--force[^]*Nothing was changed/) });
     }
     expect(await runningIds("/shop/db")).toEqual(before);
   });
