@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import * as fs from "node:fs";
 import { tmpdir } from "node:os";
-import { type ContainerSpec, type ContainerVolume, type UploadEntry, uploadIndexLines, type UploadSource } from "@mesolite/base";
+import { type ContainerSpec, type ContainerVolume, type UploadEntry, uploadIndexLines, type UploadSource, type UploadTerms } from "@mesolite/base";
 import { expect, onTestFinished, test } from "vitest";
 import type { ContainerBody } from "../docker/run-options.ts";
 import { Uploads } from "./uploads.ts";
@@ -41,7 +41,12 @@ function agent() {
   const seed = (tree: Tree, earlier: readonly Tree[] = []) =>
     launch({ persistentRoot: volume, files: { ...blob(tree), earlier: earlier.map((one) => blob(one).uri) } });
   const status = async () => (await uploads.statuses([volume], true)).get(volume);
-  return { work, volume, outside, uploads, blob, launch, seed, status };
+  const release = (tree: Tree, terms: UploadTerms = {}, cutBytes = 0) =>
+    launch({ persistentRoot: volume, files: { ...blob(tree, cutBytes), terms: { isRequired: true, ...terms } } });
+  const undo = (failed: Tree, tree: Tree) => release(tree, { isRequired: false, undoes: blob(failed).uri });
+  const preview = (tree: Tree) => uploads.preview(volume, blob(tree));
+  const write = (path: string, text: string) => fs.writeFileSync(`${volume}/${path}`, text);
+  return { release, undo, preview, write, work, volume, outside, uploads, blob, launch, seed, status };
 }
 
 function treeAt(root: string): Tree {
@@ -81,18 +86,18 @@ test.each<Tree>([
   await expect(launch({ files: blob(tree) })).rejects.toThrow(/at \/conf: entry \d of the archive is invalid/);
 });
 
-const first: Tree = { a: "1", old: {}, "old/x": "1", kind: "file", z: "1" };
-const second: Tree = { a: "2", old: "now a file", kind: {}, "kind/x": "2", added: "2", z: "2" };
+const first: Tree = { a: "1", old: {}, "old/x": "moved", kind: "file", z: "1" };
+const second: Tree = { a: "2", old: "now a file", kind: {}, "kind/x": "moved", added: "2", z: "2" };
 
 test("replaces and restores uploaded files, and keeps those that a task has added", async () => {
-  const { seed, volume, status } = agent();
+  const { seed, release, volume, status } = agent();
   expect(await status()).toEqual({ state: "empty" });
   await seed(first);
   fs.writeFileSync(`${volume}/log`, "own");
   fs.chmodSync(`${volume}/a`, 0o600);
   for (const tree of [second, first]) {
-    await seed(tree);
-    expect([treeAt(volume), await status()]).toEqual([{ ...tree, log: "own" }, { state: "uploaded" }]);
+    await release(tree, { mayRemove: true });
+    expect([treeAt(volume), await status()]).toEqual([{ ...tree, log: "own" }, { state: "uploaded", path: "log" }]);
   }
 });
 
@@ -102,15 +107,20 @@ test.each([
   ["a-wal", "a", "commit"],
   ["a-wal", "a", ""],
   ["added", "added", "own"],
-  ["old/own", "old/own", "own"],
+  ["old/own", "old", "own"],
 ])("changes nothing after a task has written %s", async (file, path, content) => {
-  const { seed, volume, status } = agent();
+  const { seed, release, preview, volume, status } = agent();
   await seed(first);
   if (content === undefined) fs.rmSync(`${volume}/${file}`);
   else fs.writeFileSync(`${volume}/${file}`, content);
   const before = treeAt(volume);
-  await seed(second);
-  expect([treeAt(volume), await status()]).toEqual([before, { state: "written", path }]);
+  const { conflicts } = await preview(second);
+  expect(conflicts?.paths).toEqual([path]);
+  await expect(release(second, { mayRemove: true })).rejects.toThrow(`a task have changed ${path}.`);
+  await release(second, { isRequired: false, mayRemove: true });
+  expect([treeAt(volume), await status()]).toEqual([before, { state: "written", path, isBehind: true }]);
+  await release(second, { mayRemove: true, overwrites: conflicts?.digest });
+  expect([treeAt(volume), await status()]).toMatchObject([second, { state: "uploaded" }]);
 });
 
 test("adds nothing to the data in a volume that started empty", async () => {
@@ -121,19 +131,22 @@ test("adds nothing to the data in a volume that started empty", async () => {
 });
 
 test("does not follow a link that has replaced a directory", async () => {
-  const { seed, volume, outside, status } = agent();
+  const { seed, release, preview, volume, outside, status } = agent();
   await seed({ a: "1", sub: {} });
   fs.rmdirSync(`${volume}/sub`);
   fs.symlinkSync(outside, `${volume}/sub`);
   await seed({ a: "1", sub: {}, "sub/x": "2" });
-  expect([treeAt(outside), await status()]).toEqual([{}, { state: "written", path: "sub" }]);
+  expect([treeAt(outside), await status()]).toEqual([{}, { state: "written", path: "sub", isBehind: true }]);
+  const tree = { a: "1", sub: {}, "sub/x": "2" };
+  await release(tree, { overwrites: (await preview(tree)).conflicts?.digest });
+  expect([treeAt(outside), treeAt(volume)]).toEqual([{}, tree]);
 });
 
 test.each([first, second])("recovers from an interrupted update", async (tree) => {
-  const { seed, launch, blob, volume } = agent();
+  const { seed, release, undo, volume } = agent();
   await seed(first);
-  await expect(launch({ persistentRoot: volume, files: blob(second, 1) })).rejects.toThrow("damaged");
-  await seed(tree);
+  await expect(release(second, {}, 1)).rejects.toThrow("damaged");
+  await (tree === first ? undo(second, first) : release(second));
   expect(treeAt(volume)).toEqual(tree);
 });
 
@@ -162,4 +175,102 @@ test("returns to the files of a running container when that of another version h
   await seed(second);
   await uploads.remove("c");
   expect([await status(), treeAt(volume)]).toEqual([{ state: "uploaded" }, first]);
+});
+
+test("updates code beside the files that a task has changed or deleted", async () => {
+  const { release, write, volume, status } = agent();
+  await release({ code: "1", settings: "1", installer: "1", dropped: "1", "app.log": "laptop" });
+  for (const path of ["settings", "dropped", "app.log"]) write(path, "9");
+  fs.rmSync(`${volume}/installer`);
+  for (const code of ["2", "3"]) {
+    await release({ code, settings: "1", installer: "1", "app.log": `checkout ${code}` });
+    expect([treeAt(volume), (await status())?.state]).toEqual([{ code, settings: "9", dropped: "9", "app.log": "9" }, "uploaded"]);
+  }
+});
+
+test.each<[string, Tree, Tree]>([
+  ["a task has written there", { a: "1", b: "2" }, { own: "9" }],
+  ["its directory would be emptied", { ".htaccess": "1" }, {}],
+])("deletes a file only with consent if %s", async (_, checkout, own) => {
+  for (const mayRemove of [false, true]) {
+    const { release, preview, write, volume } = agent();
+    await release({ ...checkout, photo: "only copy" });
+    for (const path of Object.keys(own)) write(path, "9");
+    expect((await preview(checkout)).removals?.paths).toEqual(["photo"]);
+    await expect(release(checkout, { undoes: hashOf("another upload") })).rejects.toThrow("the upload lacks photo");
+    await release(checkout, { isRequired: false, mayRemove });
+    expect(treeAt(volume)).toEqual({ ...checkout, ...own, ...(!mayRemove && { photo: "only copy" }) });
+  }
+});
+
+test("deletes a source file from a path that no task has written to", async () => {
+  const { release, volume } = agent();
+  await release({ main: "1", unused: "2" });
+  fs.mkdirSync(`${volume}/mount-point`);
+  await release({ main: "1" });
+  expect(treeAt(volume)).toEqual({ main: "1", "mount-point": {} });
+});
+
+test("does not extend a consent to a file that a task writes after the plan", async () => {
+  const { release, preview, write, volume } = agent();
+  await release({ a: "1", b: "1" });
+  write("a", "9");
+  const overwrites = (await preview({ a: "2", b: "2" })).conflicts?.digest;
+  write("b", "9");
+  await expect(release({ a: "2", b: "2" }, { overwrites })).rejects.toThrow("changed a, b");
+  expect(treeAt(volume)).toEqual({ a: "9", b: "9" });
+});
+
+test("keeps a file that a task writes during the update", async () => {
+  const { release, write, volume } = agent();
+  const tree = (text: string): Tree => Object.fromEntries([..."abcz"].map((path) => [path, text]));
+  await release(tree("1"));
+  const watcher = fs.watch(volume).once("change", () => write("z", "own"));
+  onTestFinished(() => watcher.close());
+  await expect(release(tree("2"))).rejects.toThrow('"z" during the update');
+  expect(treeAt(volume)).toMatchObject({ z: "own" });
+});
+
+test("undoes a failed release, except for the writes of tasks", async () => {
+  const { release, undo, write, volume } = agent();
+  const [good, bad] = [{ code: "1", state: "1" }, { code: "2", state: "2", plugin: "broken", copied: "own" }];
+  await release(good);
+  write("copied", "own");
+  await release(bad);
+  write("state", "9");
+  await undo(bad, good);
+  expect(treeAt(volume)).toEqual({ code: "1", state: "9", copied: "own" });
+});
+
+test.each<[Tree, string, Tree]>([
+  [{ pg: {}, "pg/PG_VERSION": "16", "pg/a": "1", "pg/b": "1" }, "pg/wal", { pg: {}, "pg/PG_VERSION": "16", "pg/a": "2", "pg/c": "2" }],
+  [{ "app.db": "1" }, "app.db-wal", { "app.db": "2" }],
+  [{ "app.db": "1" }, "app.db", { "app.db": "1", "app.db-wal": "2" }],
+])("never mixes a local database into a live one (%#)", async (database, path, stale) => {
+  const [mixed, alone] = [agent(), agent()];
+  await mixed.release({ code: "1", ...database });
+  await alone.release(database);
+  for (const { write } of [mixed, alone]) write(path, "9");
+  await mixed.release({ code: "2", ...stale }, { mayRemove: true });
+  expect(treeAt(mixed.volume)).toEqual({ code: "2", ...database, [path]: "9" });
+  expect(await alone.status()).toEqual({ state: "written", path });
+});
+
+test("repairs a single file that was written only in part", async () => {
+  const { release, undo, volume } = agent();
+  await release({ a: "old" });
+  await expect(release({ a: "new" }, {}, 1)).rejects.toThrow("damaged");
+  await undo({ a: "new" }, { a: "old" });
+  expect(treeAt(volume)).toEqual({ a: "old" });
+});
+
+test.each(["restored", "moved by 0.4.0", "frozen by 0.4.0"])("updates the code in a volume that was %s", async (kind) => {
+  const { seed, blob, write, volume, work } = agent();
+  const [old, record] = [{ code: "1", state: "1" }, `${work}/volumes/notes/shop/v/files.json`];
+  await seed(old);
+  write("state", "9");
+  if (kind === "restored") fs.rmSync(`${work}/volumes/notes`, { recursive: true });
+  else fs.writeFileSync(record, JSON.stringify(kind.startsWith("moved") ? {} : { sha256: blob(old).uri, atMs: 1, conflict: "state" }));
+  await seed({ ...old, code: "2", added: "2" }, [old]);
+  expect(treeAt(volume)).toEqual({ code: "2", added: "2", state: "9" });
 });
