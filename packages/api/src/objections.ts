@@ -7,6 +7,9 @@ const objectionCodes = {
   contentMissing: "The cluster no longer has the image or the files that a rollback needs.",
   dataHidden: "A Compose service would no longer see its data.",
   databaseVersion: "Another major version of PostgreSQL would start on existing data.",
+  filesConflict: "An upload would overwrite files that a service has changed.",
+  filesDeleted: "An upload lacks files of a volume that may be data.",
+  filesUnchecked: "An agent has not reported what an upload would change in a volume.",
   projectRenamed: "A project would start without the data that it has under another name.",
   serviceFromOtherFiles: "A service would be removed or replaced by other files than those that deployed it.",
   notFromProject: "The group of a project has members that are not its services.",
@@ -35,6 +38,10 @@ export type Objection = Infer<typeof objectionSchema>;
 export const enforcement = {
   enforce: boolean("Rejects the change with status 409 if its plan has objections. Mesolite only.").default(false),
   accept: array(consentSchema, "With `enforce`, the kinds of harm that the caller accepts.").optional(),
+  uploadIndex: array(
+    string("UPLOAD:INDEX"),
+    "The hashes of uploaded files, and of a blob with only their index, which is enough for a plan.",
+  ).optional(),
 };
 
 const name = (description: string): ReturnType<typeof string> => string(description).max(1000);

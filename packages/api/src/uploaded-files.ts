@@ -7,7 +7,7 @@ export const uploadedFiles = object(
     sha256: string("The hash of the upload, which belongs to the definition's top-level group.", { pattern: /^[0-9a-f]{64}$/ }),
     uid: integer("The user that gets the files if the container starts as root.").optional(),
   },
-  "Uploaded files for a container with an image. Each container gets its own copy. Together with `named`, they are placed in that volume instead, and are replaced there until a task changes one of them. Mesolite only.",
+  "Uploaded files for a container with an image. Each container gets its own copy. Together with `named`, they are placed in that volume instead, where an update replaces those that no task has changed. Mesolite only.",
 ).named("UploadedFiles");
 
 export const explainedFiles = array(

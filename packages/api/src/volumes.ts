@@ -10,9 +10,10 @@ export const volumeSchema = object(
       {
         state: enumOf(
           ["empty", "uploaded", "written"],
-          "`uploaded`: a new version replaces the uploaded files. `written`: a task has changed them, so they are data.",
+          "`uploaded`: a new version replaces the uploaded files that no task has changed. `written`: the volume has only data, or `isBehind`.",
         ),
         path: string("A file that a task has changed, removed or added.").optional(),
+        isBehind: boolean("A conflict at `path` has left a running task with the files of an earlier version.").optional(),
       },
       "Present for a named volume that is empty or has received uploaded files.",
     ).optional(),

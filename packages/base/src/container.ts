@@ -2,6 +2,7 @@
  * The types that the agent core and the containerizers exchange. They are plain data without wire types, so a containerizer does
  * not depend on Mesos messages.
  */
+import type { UploadTerms } from "./uploaded-files.ts";
 
 /** A container's environment variables. A later definition of a name overrides an earlier one. */
 export type Environment = Readonly<Record<string, string>>;
@@ -119,9 +120,18 @@ export interface UploadSource {
   readonly uri: string;
   /** Earlier uploads to the same volume, by which an agent recognizes a moved or restored copy. */
   readonly earlier?: readonly string[] | undefined;
+  readonly terms?: UploadTerms | undefined;
   /** The user that gets the files if the container starts as root. */
   readonly uid?: number | undefined;
-  readonly owner: FetchOwner;
+  /** Absent if the agent reads the upload for Marathon, and not for a task. */
+  readonly owner?: FetchOwner;
+}
+
+/** The body of an agent's `POST /volumes/files`. */
+export interface UploadQuery extends Pick<UploadSource, "uri" | "earlier"> {
+  readonly volume: { readonly role: string; readonly persistenceId: string };
+  /** The hash of a blob with only the upload's index, which a client sends before a dry run. */
+  readonly index?: string | undefined;
 }
 
 export interface ContainerVolume {

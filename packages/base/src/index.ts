@@ -41,6 +41,7 @@ export type * from "./volume-transfer.ts";
 export * from "./blobs.ts";
 export * from "./image-details.ts";
 export * from "./stored-image.ts";
+export * from "./live-state.ts";
 export * from "./uploaded-files.ts";
 export * from "./image-reference.ts";
 export * from "./check-output.ts";

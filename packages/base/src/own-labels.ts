@@ -149,7 +149,7 @@ export const restrictedPortsLabel = "MESOLITE_RESTRICTED_PORTS";
  */
 export const copyImageLabel = "MESOLITE_COPY_IMAGE";
 
-/** A task label. Its JSON value maps a container path to `uri`, `earlier`, `uid` and, in a persistent volume, the sandbox `path` to mount. */
+/** A task label. Its JSON value maps a container path to `uri`, `earlier`, `terms`, `uid` and, in a persistent volume, the sandbox `path` to mount. */
 export const uploadsLabel = "MESOLITE_FILES";
 
 /** Marks a task of a job. The value is an integer, and lower priorities give way first. */

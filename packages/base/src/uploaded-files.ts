@@ -19,8 +19,43 @@ export interface UploadEntry {
 
 /** An agent's report on a volume. `path` is a file that a task has changed, removed or added. */
 export interface UploadStatus {
+  /** `written`: uploads are not placed, because the volume has only data or `isBehind`. Agents of 0.4.0 report it after any change. */
   readonly state: "empty" | "uploaded" | "written";
   readonly path?: string | undefined;
+  /** A conflict at `path` has left a running task with an earlier upload than its own. */
+  readonly isBehind?: boolean | undefined;
+}
+
+/** What an upload would destroy in a volume: the response to an agent's `POST /volumes/files`. */
+export interface UploadLosses {
+  /** Files that both the upload and a task have changed. */
+  readonly conflicts?: FileList | undefined;
+  /** Files that the upload lacks, and that may be data. */
+  readonly removals?: FileList | undefined;
+}
+
+export interface FileList {
+  readonly count: number;
+  /** The first few. */
+  readonly paths: readonly string[];
+  /** A hash of all paths. */
+  readonly digest: string;
+}
+
+export function fileListText({ count, paths }: FileList): string {
+  return paths.join(", ") + (count > paths.length ? ` and ${count - paths.length} more` : "");
+}
+
+/** Marathon's instructions for placing an upload in a volume. Without any, the task starts and nothing is lost. */
+export interface UploadTerms {
+  /** A deployment waits for the result, so the launch fails if the upload cannot be placed in full. */
+  readonly isRequired?: boolean | undefined;
+  /** The digest of the conflicts that a user has given up. */
+  readonly overwrites?: string | undefined;
+  /** A user has given up the files that the upload lacks. */
+  readonly mayRemove?: boolean | undefined;
+  /** The upload of a failed deployment. The files that it has added are removed. */
+  readonly undoes?: string | undefined;
 }
 
 /** The sandbox path of a mount from `uploadsLabel` in the task's volumes. An agent that ignores the label rejects the task, and quotes this path. */

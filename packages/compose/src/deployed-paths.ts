@@ -15,7 +15,7 @@ export interface PathVolume {
   readonly mounts: readonly AppVolume[];
   readonly files: AppVolume["files"];
   readonly status: Volume["files"];
-  /** Whether a service has changed the uploaded files, or has written to a volume without any. */
+  /** Whether the volume has only data: a database that is in use, or the files of a service and no upload. */
   readonly isData: boolean;
   readonly hasInactiveWriter: boolean;
 }
@@ -66,7 +66,7 @@ export class DeployedPaths {
       mounts,
       files,
       status,
-      isData: status ? status.state === "written" : volume !== undefined && !files,
+      isData: status ? status.state === "written" && !status.isBehind : volume !== undefined && !files,
       hasInactiveWriter: mounts.some(({ isInactive, mode }) => isInactive && mode !== "RO"),
     };
   }

@@ -50,6 +50,8 @@ export interface ProjectPath {
   readonly volume?: string | undefined;
   /** Set for data that is already deployed, and that ignores no local files. */
   readonly isSettled?: boolean;
+  /** Whether the upload goes to a volume that may already have files. */
+  readonly isMerged?: boolean;
   readonly upload?: Upload | undefined;
   readonly deployedSha256?: string | undefined;
 }

@@ -1,6 +1,6 @@
 /**
  * Decides what each local path becomes. A path that no service writes to is uploaded, and each container gets a copy. Any other is
- * a named volume, which gets the local files until a service has changed them. Paths are identified by `localKeyOf`.
+ * a named volume, into which the agent merges the local files. Paths are identified by `localKeyOf`.
  */
 import { posix, resolve } from "node:path";
 import type { AppVolume } from "@mesolite/api";
@@ -155,7 +155,13 @@ export class LocalPaths {
   }
 
   #belongsTo(outer: string, volume: PathVolume, key: string, isWritten: boolean): boolean {
-    if (isWritten && (volume.isData || volume.mounts.some(({ named }) => named?.subPath === below(outer, key)))) return true;
+    if (
+      isWritten &&
+      (volume.isData ||
+        volume.status?.path !== undefined ||
+        volume.mounts.some(({ named }) => named?.subPath === below(outer, key)))
+    )
+      return true;
     if (!this.#uses.has(outer)) return !this.#hasContent(key);
     // In a volume of its own, a database cannot turn the configuration around it into data.
     return !isWritten || !this.#hasContent(outer) || (volume.isKnown && !this.#overrides.has(key));
@@ -239,8 +245,18 @@ export class LocalPaths {
     if (!first || (!hasContent && (isKnown || !hasStructure))) return kept;
     const upload = this.#local.pack(isFile ? [emptyDirectory, { ...first, path: posix.basename(source) }] : entries);
     const description =
-      hasContent && !isDeclared ? `configuration in the volume ${volume}, until a service changes it` : kept.description;
-    return { source, volume, files: this.#filesOf(source, upload, files), description, upload, deployedSha256: files?.sha256 };
+      hasContent && !isDeclared
+        ? `configuration in the volume ${volume}, except for the files that a service changes`
+        : kept.description;
+    return {
+      source,
+      volume,
+      files: this.#filesOf(source, upload, files),
+      description,
+      upload,
+      deployedSha256: files?.sha256,
+      isMerged: isKnown,
+    };
   }
 
   /** The first owner stays, so that applying the project as another user changes nothing. */

@@ -10,6 +10,10 @@ import {
   type CanView,
   viewOf,
   type Caller,
+  type DryRun,
+  type DryRunResponse,
+  type Sliced,
+  type UploadChecks,
 } from "@mesolite/marathon";
 import {
   type HttpResponse,
@@ -36,6 +40,7 @@ import type { EventBus } from "./events/event-bus.ts";
 import { indexPage } from "./http/index-page.ts";
 import { connectionRoute } from "./explain/connection-route.ts";
 import { explainWithCluster } from "./explain/explain-with-cluster.ts";
+import { checkUploads } from "./dry-run/check-uploads.ts";
 import { dryRunWithCluster } from "./dry-run/dry-run-with-cluster.ts";
 import { rejectionOnFullDisk } from "./full-disk.ts";
 import { inspectImage } from "./images/image-route.ts";
@@ -231,16 +236,17 @@ async function handleApiRequest(
       parts.audit?.recordSubjects(request.raw, auditSubjects(parts.state(), request.path, result.event.body));
     const rejection = rejectionOnFullDisk(result.event, parts.diskShortage());
     if (rejection !== undefined) return errorResponse(503, "diskFull", rejection);
-    const checked =
-      result.check && (await dryRunWithCluster(await inSlices(result.check), parts.state(), parts.authorization?.()));
-    if (checked?.rejection) return toResponse(checked.rejection);
-    const event = await withRestoreContent(parts, result.event);
+    const checked = result.check && (await completeDryRun(parts, result.check, request.query));
+    if (checked?.response.rejection) return toResponse(checked.response.rejection);
+    const event = await withRestoreContent(parts, {
+      ...result.event,
+      ...(checked?.uploadChecks && { uploadChecks: checked.uploadChecks }),
+    });
     if (!event.ok) return event.error;
     const reply = await parts.pending.request(requestId, request.response, () => parts.dispatch(event.value));
     return toResponse({ ...reply, headers: { ...result.headers, ...reply.headers } });
   }
-  if (result.kind === "dryRun")
-    return toResponse(await dryRunWithCluster(await inSlices(result.work), parts.state(), parts.authorization?.()));
+  if (result.kind === "dryRun") return toResponse((await completeDryRun(parts, result.work, request.query)).response);
   if (result.kind === "response") return toResponse(result.response);
   return toResponse(
     await explainWithCluster(result, {
@@ -249,6 +255,18 @@ async function handleApiRequest(
       authorization: parts.authorization?.(),
     }),
   );
+}
+
+/** Adds the facts that the agents and the master have. */
+async function completeDryRun(
+  parts: MarathonHttpParts,
+  work: Sliced<DryRun>,
+  query: URLSearchParams,
+): Promise<{ readonly response: DryRunResponse; readonly uploadChecks: UploadChecks | undefined }> {
+  const { uploads = [], ...dryRun } = await inSlices(work);
+  const uploadChecks = uploads.length > 0 ? await checkUploads(parts, uploads, query.getAll("uploadIndex")) : undefined;
+  const respond: DryRun["respond"] = (capacities, preemptions) => dryRun.respond(capacities, preemptions, uploadChecks);
+  return { response: await dryRunWithCluster({ ...dryRun, respond }, parts.state(), parts.authorization?.()), uploadChecks };
 }
 
 function toResponse({

@@ -11,7 +11,7 @@ import type { AgentCheckedEvent, CheckAgentEffect, DrainFacts } from "./model/ag
 import type { AgentInfo } from "./model/instance.ts";
 import type { BackupsCheckedEvent } from "./model/volume-backup.ts";
 import type { TransferOrder } from "./model/volume-operation.ts";
-import type { VolumesMeasuredEvent } from "./model/volume-report.ts";
+import type { UploadChecks, VolumesMeasuredEvent } from "./model/volume-report.ts";
 
 /** The input events of the Marathon core. */
 export type MarathonEvent =
@@ -146,6 +146,8 @@ export interface ApiRequestEvent {
   readonly remoteAddress: string;
   /** The authenticated principal. */
   readonly principal?: string | undefined;
+  /** For an enforced change: what its uploads would destroy. The server process has asked the agents. */
+  readonly uploadChecks?: UploadChecks | undefined;
   readonly drainFacts?: DrainFacts | undefined;
   /** Set in the recordings of older releases, whose server deleted evacuations with a request that needs no permission. */
   readonly isInternal?: true;

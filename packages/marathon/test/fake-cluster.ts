@@ -37,6 +37,7 @@ import {
   type TaskStatus,
 } from "@mesolite/wire";
 import type { AgentReservations } from "../src/messages.ts";
+import type { UploadCheck, UploadChecks } from "../src/model/volume-report.ts";
 
 export interface FakeAgent {
   readonly id: string;
@@ -96,6 +97,8 @@ export class FakeCluster {
     keyId: "k1",
     encrypt: (value, name) => encodeUtf8(`${name}:${decodeUtf8(value)}`).reverse(),
   };
+  uploadCheck: UploadCheck = { kind: "compared" };
+  #uploadChecks: UploadChecks | undefined;
   hasContent: (() => boolean) | undefined;
   readonly logs: string[] = [];
   /** The states that a launched task goes through. By default it ends up in TASK_RUNNING. */
@@ -217,7 +220,10 @@ export class FakeCluster {
     if (result.kind === "response") return result.response;
     if (result.kind === "explain") return result.respond(this.#clusterFacts);
     if (result.kind === "dryRun") {
-      const { roles, respond } = runToCompletion(result.work);
+      const { roles, uploads = [], ...dryRun } = runToCompletion(result.work);
+      this.#uploadChecks = Object.fromEntries(uploads.map(({ key }) => [key, this.uploadCheck]));
+      const respond: typeof dryRun.respond = (capacities, preemptions) =>
+        dryRun.respond(capacities, preemptions, this.#uploadChecks);
       if (!this.reportsCapacity) return runToCompletion(respond({ code: "notRegistered" }));
       const capacities = roles.map((role) => this.availableCapacity(role));
       const { lookup, ...response } = runToCompletion(respond(capacities));
@@ -227,7 +233,7 @@ export class FakeCluster {
     const checked =
       result.check && (this.#answer(requestId, { kind: "dryRun", work: result.check }) as { rejection?: ApiResponse });
     if (checked?.rejection) return checked.rejection;
-    this.dispatch(result.event);
+    this.dispatch(checked ? { ...result.event, uploadChecks: this.#uploadChecks } : result.event);
     while (!this.#replies.has(requestId) && this.fireDue());
     const reply = this.#replyTo(requestId);
     return { ...reply, headers: { ...result.headers, ...reply.headers } };

@@ -74,11 +74,11 @@ export class ArtifactClient implements ArtifactSource {
     return prefix === undefined ? uri : `artifact:///${uri.slice(prefix.length)}`;
   }
 
-  async resolve(uri: string, owner: FetchOwner, signal: AbortSignal): Promise<ArtifactContent> {
+  async resolve(uri: string, owner: FetchOwner | undefined, signal: AbortSignal): Promise<ArtifactContent> {
     // The URI is untrusted, and the request has the agent's credential. It must not select another route or add parameters.
     const { pathname } = new URL(uri.replace(/^artifact:\/+/i, `http://store${root}`));
     if (!pathname.startsWith(root) || pathname === root) throw new Error("expected artifact:///PATH, with the path of a file");
-    return this.#request("HEAD", `${pathname}?${queryOf(owner)}`, signal, async ({ headers }) => {
+    return this.#request("HEAD", `${pathname}?${owner ? queryOf(owner) : ""}`, signal, async ({ headers }) => {
       const sha256 = /^"([0-9a-f]{64})"$/.exec(headers.etag ?? "")?.[1];
       if (sha256 === undefined) throw new FinalError("the leading Marathon runs an older release of Mesolite");
       return { sha256, sizeBytes: Number(headers["content-length"]) };

@@ -70,7 +70,7 @@ import { imageRoute, type InspectImage } from "../containers/image-route.ts";
 import type { AdoptedExecutors } from "../executors/adopted-executors.ts";
 import { probeRoute } from "../network-probe/probe-route.ts";
 import type { UsageSampler } from "../usage/usage-sampler.ts";
-import { addTransferRoutes } from "../volumes/transfer-routes.ts";
+import { addTransferRoutes, addUploadRoute } from "../volumes/transfer-routes.ts";
 import type { Transfers } from "../volumes/transfers.ts";
 import { performContainerCall } from "./perform-container-call.ts";
 
@@ -137,11 +137,13 @@ export function agentHttp(parts: AgentHttpParts): RequestListener {
       return containerAccess(inState(principal), containerId);
     },
   });
-  addTransferRoutes(app, parts.transfers, {
+  const volumeAccess = {
     requiresPrincipal,
     acls: () => options.acls?.current,
     isRecovering: () => core.state.phase === "recovering",
-  });
+  };
+  addTransferRoutes(app, parts.transfers, volumeAccess);
+  addUploadRoute(app, parts.transfers, parts.uploads, volumeAccess);
   app
     .within("readwrite")
     .route("POST", "/images/inspect", (request) => imageRoute(request, viewers.current(request.principal), parts.inspectImage));

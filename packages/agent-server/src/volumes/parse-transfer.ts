@@ -1,4 +1,4 @@
-import type { CopyTransfer, Transfer, TransferRequest } from "@mesolite/base";
+import type { CopyTransfer, Transfer, TransferRequest, UploadQuery } from "@mesolite/base";
 import { HttpError } from "@mesolite/net";
 
 /** Returns the path of the first invalid field. Unknown fields are allowed, because Marathon may be newer than the agent. */
@@ -77,6 +77,13 @@ export function parseTransferRequest(body: Uint8Array): TransferRequest {
 /** @throws HttpError */
 export function parseCopyTransfer(body: Uint8Array): CopyTransfer {
   return parse(body, copy);
+}
+
+/** @throws HttpError */
+export function parseUploadQuery(body: Uint8Array): UploadQuery {
+  const hash = is((value) => typeof value === "string" && /^[\da-f]{64}$/.test(value));
+  const uri = is((value) => typeof value === "string" && /^(artifact|https?):\/\/.*\/[\da-f]{64}$/.test(value));
+  return parse(body, object({ volume: location, uri, earlier: optional(list(hash)), index: optional(hash) }));
 }
 
 function parse<T>(body: Uint8Array, check: Check): T {

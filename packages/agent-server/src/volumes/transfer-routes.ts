@@ -1,7 +1,9 @@
+import { errorMessage } from "@mesolite/base";
+import type { Launching } from "@mesolite/containers";
 import { type Acls, refusalText } from "@mesolite/http-api";
 import { type Handler, HttpError, type HttpRequest, jsonResponse, taken } from "@mesolite/net";
 import type { guardedApp } from "@mesolite/service";
-import { parseCopyTransfer, parseTransferRequest } from "./parse-transfer.ts";
+import { parseCopyTransfer, parseTransferRequest, parseUploadQuery } from "./parse-transfer.ts";
 import type { Transfers } from "./transfers.ts";
 
 interface TransferAccess {
@@ -58,6 +60,24 @@ export function addTransferRoutes(app: ReturnType<typeof guardedApp>, transfers:
   app.within("none").route("POST", "/volumes/grants/:id/:volume/:command", async (request): Promise<typeof taken> => {
     await transfers.grants.serve(request);
     return taken;
+  });
+}
+
+/** Reports what an upload would destroy. The response names a volume's files, so it needs the same permission as a transfer. */
+export function addUploadRoute(
+  app: ReturnType<typeof guardedApp>,
+  transfers: Transfers,
+  uploads: Launching["uploads"],
+  access: TransferAccess,
+): void {
+  app.within("readwrite").route("POST", "/volumes/files", async (request) => {
+    authorize(request, access);
+    const { volume, uri, earlier, index } = parseUploadQuery(await request.readBody(maxBodyBytes));
+    try {
+      return jsonResponse(await uploads.preview(transfers.directoryOf(volume), { uri, earlier, index }));
+    } catch (error) {
+      throw new HttpError(503, errorMessage(error));
+    }
   });
 }
 

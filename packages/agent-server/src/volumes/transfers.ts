@@ -3,7 +3,7 @@ import { execFile } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { mkdir, readdir } from "node:fs/promises";
 import { promisify } from "node:util";
-import { isOutOfSpace, oneLine, type TransferRequest, type TransferStatus } from "@mesolite/base";
+import { isOutOfSpace, oneLine, type TransferRequest, type TransferStatus, type VolumeLocation } from "@mesolite/base";
 import { allowEndlessBody, HttpError, type HttpRequest } from "@mesolite/net";
 import type { Log } from "@mesolite/runtime";
 import { Grants } from "./copy/grants.ts";
@@ -53,6 +53,11 @@ export class Transfers {
       () => {},
     );
     this.grants = new Grants(options.guard, (message) => options.log.warn(message));
+  }
+
+  /** @throws TransferError */
+  directoryOf(location: VolumeLocation): string {
+    return this.#options.guard.volume(location).path;
   }
 
   markOutdated(persistenceId: string): Promise<void> {

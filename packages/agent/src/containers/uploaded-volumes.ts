@@ -1,10 +1,20 @@
-import { type ContainerVolume, err, type FetchOwner, ok, type Result, uploadPlaceholder, uploadsLabel } from "@mesolite/base";
+import {
+  type ContainerVolume,
+  err,
+  type FetchOwner,
+  ok,
+  type Result,
+  uploadPlaceholder,
+  uploadsLabel,
+  type UploadTerms,
+} from "@mesolite/base";
 import type { ContainerInfo, TaskInfo, Volume } from "@mesolite/wire";
 import { containerVolumes } from "./docker-spec.ts";
 
 interface Listed {
   readonly uri: string;
   readonly earlier?: readonly string[];
+  readonly terms?: UploadTerms;
   readonly uid?: number;
   readonly path?: string;
 }
@@ -31,14 +41,14 @@ export function uploadedVolumes(
   const listed = parsed(labels?.labels?.findLast(({ key }) => key === uploadsLabel)?.value);
   const volumes: ContainerVolume[] = [];
   for (const { container_path, mode } of wanted) {
-    const { uri, earlier, uid, path } = listed.get(container_path) ?? {};
+    const { uri, earlier, terms, uid, path } = listed.get(container_path) ?? {};
     if (uri === undefined) return err(`Volume ${container_path}: the label ${uploadsLabel} does not name its files`);
     const source = path === undefined ? undefined : ({ type: "SANDBOX_PATH", sandbox_path: { type: "SELF", path } } as const);
     const mounts = source
       ? containerVolumes([{ container_path, mode, source }], { persistent, sharedDir: undefined, around: undefined })
       : ok([{ containerPath: container_path, readOnly: mode === "RO" }]);
     if (!mounts.ok) return mounts;
-    volumes.push(...mounts.value.map((mount) => ({ ...mount, files: { uri, earlier, uid, owner } })));
+    volumes.push(...mounts.value.map((mount) => ({ ...mount, files: { uri, earlier, terms, uid, owner } })));
   }
   return ok(volumes);
 }

@@ -5,7 +5,7 @@ import { lockedText } from "../cluster/request.ts";
 import { storeSecrets } from "../compose/deploy-project.ts";
 import type { ProjectOptions } from "../compose/project-options.ts";
 import { pathsReport } from "../files/paths-report.ts";
-import { uploadFiles, warnOfUnusedUploads } from "../files/upload-files.ts";
+import { checkPlacedUploads, uploadFiles } from "../files/upload-files.ts";
 import type { ImageOptions } from "../image/image-options.ts";
 import { pushImages } from "../image/project-images.ts";
 import { unreleasedSecretLines } from "../plan/secret-lines.ts";
@@ -103,7 +103,7 @@ async function awaitResults(
     results.push(...lines.flatMap((line) => line ?? []));
     if (wait && isPlanned && lines.includes(undefined)) await requireNotReverted(request, parts, marathon);
   }
-  if (wait) await warnOfUnusedUploads(definitions, marathon);
+  if (wait) await checkPlacedUploads(definitions, marathon);
   if (wait && isPlanned && started.length > 0)
     await printAppliedServices(marathon, (id) => definitions.some(({ route }) => route?.isOurs(id)), projects);
   if (missing.length > 0) {

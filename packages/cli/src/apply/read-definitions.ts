@@ -23,6 +23,8 @@ export interface Definition {
   readonly project?: ConvertedProject;
   /** The local paths that the definition mounts. */
   readonly paths?: readonly ProjectPath[] | undefined;
+  /** The result of `uploadIndexes`. */
+  readonly uploadIndex?: readonly string[];
 }
 
 /** Help text for the file argument of commands that take definitions. */

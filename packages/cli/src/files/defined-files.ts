@@ -42,7 +42,14 @@ export function withHashedFiles<D extends WithPaths>(definition: D): D {
       throw new CommandError(`${file}: ${source} must be a directory to fill a named volume`);
     const upload = diskFiles.pack(entries);
     files.sha256 = upload.sha256;
-    return [{ source, upload, description: isNamed ? "configuration in a volume, until a task changes it" : "configuration" }];
+    return [
+      {
+        source,
+        upload,
+        isMerged: isNamed,
+        description: isNamed ? "configuration in a volume, except for the files that a task changes" : "configuration",
+      },
+    ];
   });
   return { ...definition, text: paths.length === 0 ? text : JSON.stringify(value), paths };
 }

@@ -20,7 +20,7 @@ import { CommandError } from "../report.ts";
 
 /** Every change uploads the whole archive, and every launch may copy it. */
 const maxUploadBytes = 2 * 2 ** 30;
-/** Tools create these on each computer. Python would also rewrite its cache, which would turn the code into data. */
+/** Tools create these on each computer. Python would also rewrite its cache, which would then conflict with every upload. */
 const generatedNames: ReadonlySet<string> = new Set([".DS_Store", "__pycache__"]);
 
 export const diskFiles: LocalFiles = {

@@ -1,7 +1,7 @@
 /** The part of a plan that says what each local path becomes, and which of its files change. */
 import { posix } from "node:path";
 import { artifactRoute, artifactSizeText } from "@mesolite/api";
-import { blobPath, isSameUploadEntry, readUploadIndex, type UploadEntry, type UploadIndex } from "@mesolite/base";
+import { blobPath, isSameUploadEntry, LiveState, readUploadIndex, type UploadEntry, type UploadIndex } from "@mesolite/base";
 import type { ProjectPath } from "@mesolite/compose";
 import { filesText } from "../artifact/artifacts-api.ts";
 import { marathonAt } from "../cluster/request.ts";
@@ -33,7 +33,12 @@ export async function pathsReport(
       const before = isChanged(path)
         ? await indexAt(marathon, blobPath(owner, deployedSha256)).catch(() => undefined)
         : undefined;
-      const changes = before && upload ? changeLines(source, before.entries, upload.entries) : isChanged(path) ? ["changed"] : [];
+      const changes =
+        before && upload
+          ? changeLines(source, before.entries, upload.entries, path.isMerged)
+          : isChanged(path)
+            ? ["changed"]
+            : [];
       const [first, ...notes] = description.split("\n");
       return [
         `  ${cleanText(source).padEnd(width)}  ${first}${sizeText(path)}`,
@@ -65,13 +70,22 @@ async function indexAt(marathon: string, path: string): Promise<UploadIndex> {
   return readUploadIndex(texts());
 }
 
-export function changeLines(source: string, before: UploadIndex["entries"], entries: readonly UploadEntry[]): readonly string[] {
+export function changeLines(
+  source: string,
+  before: UploadIndex["entries"],
+  entries: readonly UploadEntry[],
+  isMerged = false,
+): readonly string[] {
   const after = new Map(entries.map((entry) => [entry.path, entry]));
-  const lines = [...new Set([...before.keys(), ...after.keys()])].sort().flatMap((path) => {
+  const paths = [...new Set([...before.keys(), ...after.keys()])].sort();
+  const live = new LiveState();
+  for (const path of paths) live.add(path);
+  const lines = paths.flatMap((path) => {
+    const note = isMerged && live.unitOf(path) !== undefined ? " (ignored if a service has written to this log or database)" : "";
     const [old, next, name] = [before.get(path), after.get(path), path || posix.basename(source)];
-    if (!old || !next) return `${old ? "removed" : "added"} ${name}`;
+    if (!old || !next) return `${old ? "removed" : "added"} ${name}${note}`;
     const mode = old.mode === next.mode ? "" : ` (mode ${old.mode.toString(8)} to ${next.mode.toString(8)})`;
-    return isSameUploadEntry(old, next) ? [] : `changed ${name}${mode}`;
+    return isSameUploadEntry(old, next) ? [] : `changed ${name}${mode}${note}`;
   });
   return lines.length > maxChanges ? [...lines.slice(0, maxChanges), `and ${lines.length - maxChanges} more`] : lines;
 }

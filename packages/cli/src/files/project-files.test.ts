@@ -99,12 +99,14 @@ test("gives the same result in another checkout, and where paths are missing", (
   expect(convert({ web }, { "site/.gitkeep": "" }, state).apps).toEqual(first.apps);
 });
 
-test("refreshes a writable path until a service has written to it", () => {
+test("refreshes a writable path unless it has only data", () => {
   const first = convert({ web }, files);
   const changed = { ...files, "site/index": "2", "data/db": "local" };
   const refreshed = convert({ web }, changed, first.deployed()).mounts;
   expect(refreshed[1]).toEqual(first.mounts[1]);
   expect(refreshed[2]?.files).not.toEqual(first.mounts[2]?.files);
+  for (const status of [{ state: "uploaded" }, { state: "written", isBehind: true }] as const)
+    expect(convert({ web }, changed, first.deployed({ ...status, path: "app.log" })).mounts[2]).toEqual(refreshed[2]);
   const kept = convert({ web }, changed, first.deployed({ state: "written", path: "index" }));
   expect(kept.apps).toEqual(first.apps);
   expect(kept.paths[2]?.description).toMatch(

@@ -1,10 +1,11 @@
+import { createHash } from "node:crypto";
 import { Readable } from "node:stream";
 import { artifactRoute, artifactSizeText } from "@mesolite/api";
-import { blobPath } from "@mesolite/base";
+import { blobPath, uploadIndexLines } from "@mesolite/base";
 import { ImageClient } from "@mesolite/client";
 import type { Upload } from "@mesolite/compose";
 import { artifactRequest, artifactTimeoutMs } from "../artifact/artifacts-api.ts";
-import { bestEffort, marathonAt } from "../cluster/request.ts";
+import { change, marathonAt } from "../cluster/request.ts";
 import { uploadStream } from "../cluster/upload.ts";
 import { CommandError } from "../report.ts";
 import { type ConfirmOptions, requireConfirmation } from "../terminal/confirm.ts";
@@ -89,20 +90,50 @@ async function send({ path, source, upload }: Blob, marathon: string, show: (tex
   });
 }
 
-/** An agent may find a service's file in the way only when it places the new files. Call this after the deployment. */
-export async function warnOfUnusedUploads(definitions: readonly WithPaths[], marathon: string): Promise<void> {
+/**
+ * Sends the list of files of each upload for an existing volume, so that a plan can compare them without their content.
+ * @returns the values of the query parameter `uploadIndex`
+ */
+export async function uploadIndexes(definitions: readonly WithPaths[], marathon: string): Promise<readonly string[]> {
+  const pairs = new Map<string, string>();
+  for (const { text, paths = [] } of definitions) {
+    const merged = paths.filter(({ isMerged, upload, deployedSha256 }) => isMerged && upload?.sha256 !== deployedSha256);
+    for (const { owner, files } of merged.length > 0 ? filesVolumesIn(JSON.parse(text)) : []) {
+      const upload = merged.find((path) => path.upload?.sha256 === files.sha256)?.upload;
+      if (!upload || pairs.has(blobPath(owner, upload.sha256))) continue;
+      const index = Buffer.from([...uploadIndexLines(upload.entries)].join(""));
+      const sha256 = createHash("sha256").update(index).digest("hex");
+      const headers = { "Content-Type": "application/octet-stream", "Content-Length": `${index.length}` };
+      const options = { query: { sha256 }, headers, isReadOnly: true };
+      const request = uploadStream(marathon, artifactRoute(blobPath(owner, sha256)), () => Readable.from(index), options);
+      await artifactRequest("Cannot compare the files", request);
+      pairs.set(blobPath(owner, upload.sha256), `${upload.sha256}:${sha256}`);
+    }
+  }
+  return [...pairs.values()];
+}
+
+/**
+ * Call this after the deployment. An agent starts a task despite a conflict if the change came from an older client, and an agent of
+ * 0.4.0 always does.
+ * @throws CommandError if a service runs with the files of an earlier version
+ */
+export async function checkPlacedUploads(definitions: readonly WithPaths[], marathon: string): Promise<void> {
   for (const { file, paths = [] } of definitions) {
-    const changed = paths.filter(
-      ({ volume, upload, deployedSha256 }) => volume && upload && deployedSha256 && upload.sha256 !== deployedSha256,
-    );
-    const group = changed[0]?.volume?.replace(/\/[^/]*$/, "");
-    const volumes = group === undefined ? [] : ((await bestEffort(marathonAt(marathon).volumes.list({ app: group }))) ?? []);
-    for (const { name, files } of volumes) {
-      const source = changed.find(({ volume }) => volume === name)?.source;
-      if (source !== undefined && files?.state === "written")
-        writeErr(
-          `${file}: warning: ${source} may not have been updated. It is data now, because a service has written ${files.path}\n`,
+    const merged = paths.filter(({ isMerged }) => isMerged);
+    const group = merged[0]?.volume?.replace(/\/[^/]*$/, "");
+    const volumes =
+      group === undefined ? [] : await change("Checking the uploaded files", marathonAt(marathon).volumes.list({ app: group }));
+    for (const { name, files, state } of volumes) {
+      const path = merged.find(({ volume }) => volume === name);
+      if (!path || state !== "in-use" || files?.state !== "written") continue;
+      const cause = `because a service has written ${files.path}`;
+      if (files.isBehind)
+        throw new CommandError(
+          `${file}: ${path.source} still has the files of an earlier version, ${cause}. Change one of its files and apply again to see your options`,
         );
+      if (path.upload?.sha256 !== path.deployedSha256)
+        writeErr(`${file}: warning: ${path.source} may not have been updated. It is data now, ${cause}\n`);
     }
   }
 }

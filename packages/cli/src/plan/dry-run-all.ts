@@ -8,6 +8,7 @@ import { inProjectTerms } from "../compose/deploy-project.ts";
 import { CommandError } from "../report.ts";
 import { writeErr } from "../terminal/print.ts";
 import { dryRunOf } from "./dry-run.ts";
+import { uploadIndexes } from "../files/upload-files.ts";
 
 /** A request to Marathon and the result of its dry run. */
 export interface PlannedRequest {
@@ -74,14 +75,16 @@ async function dryRunRequest(
   { removeOrphans }: DryRunOptions,
 ): Promise<DryRunResult> {
   const [all, isQuiet] = [parts ?? [definition], parts !== undefined];
-  const release = releaseRequestOf(definition.file, all);
-  if (release) {
+  const uploadIndex = await uploadIndexes(all, marathon);
+  const request = releaseRequestOf(definition.file, all);
+  if (request) {
+    const release = { ...request, uploadIndex };
     const forecast = await attempt(dryRunOf(release, marathon, { isQuiet, removeOrphans }));
     if (!(forecast instanceof CommandError)) return { release, forecast };
     if (!(forecast instanceof MissingRouteError))
       return parts ? forecast : new CommandError(forecast.message.replace(/^( *)\/\(0\)/gm, "$1"));
   }
-  const forecast = await attempt(dryRunOf(definition, marathon, { isQuiet }));
+  const forecast = await attempt(dryRunOf({ ...definition, uploadIndex }, marathon, { isQuiet }));
   if (forecast instanceof CommandError) return forecast;
   const own = new Set(all.flatMap(({ project }) => project?.secrets.map(({ name }) => name) ?? []));
   if (own.size === 0) return { forecast };

@@ -29,7 +29,7 @@ export interface ArtifactSource {
   /** Converts a URL of the store to an `artifact:` URI, and returns any other URI unchanged. */
   normalize(uri: string): string;
   /** Returns the content that an `artifact:` URI names now, if the owner may read it. */
-  resolve(uri: string, owner: FetchOwner, signal: AbortSignal): Promise<ArtifactContent>;
+  resolve(uri: string, owner: FetchOwner | undefined, signal: AbortSignal): Promise<ArtifactContent>;
   /** Writes the verified content to a file that only the agent can read. */
   download(content: ArtifactContent, file: string, signal: AbortSignal): Promise<void>;
 }

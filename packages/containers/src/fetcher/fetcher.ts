@@ -117,10 +117,14 @@ export class Fetcher {
   /** Calls `use` with a file that has the content of a blob. @throws an error with a user-facing message */
   async withBlob<T>({ uri, owner }: UploadSource, signal: AbortSignal, use: (file: string) => Promise<T>): Promise<T> {
     const value = this.#options.artifacts?.normalize(uri) ?? uri;
-    const wanted = { value, owner, cache: true, extract: false, executable: false };
+    const wanted = { value, cache: true, extract: false, executable: false };
     const plan = planFetch(wanted);
     if (!plan.ok) throw new Error(plan.error);
-    const outcome = await this.#intoCache({ ...plan.value, uri: value }, wanted, { user: undefined, signal });
+    const { artifacts } = this.#options;
+    const outcome =
+      plan.value.source.kind === "artifact"
+        ? artifacts && (await this.#artifact(artifacts, value, owner, signal))
+        : await this.#intoCache({ ...plan.value, uri: value }, wanted, { user: undefined, signal });
     if (!outcome) throw new Error("the agent needs --marathon to read the artifact store");
     if (outcome.kind !== "cached") throw new Error(failureOf(outcome, value).error);
     return use(outcome.value.file).finally(() => outcome.value.release());
@@ -187,7 +191,7 @@ export class Fetcher {
   }
 
   /** The store resolves the name for every task, so the cache can serve neither a replaced file nor another team's. */
-  async #artifact(store: ArtifactSource, uri: string, owner: FetchOwner, signal: AbortSignal): Promise<CacheOutcome> {
+  async #artifact(store: ArtifactSource, uri: string, owner: FetchOwner | undefined, signal: AbortSignal): Promise<CacheOutcome> {
     try {
       const content = await store.resolve(uri, owner, signal);
       const outcome = await this.#content(store, content, signal);

@@ -1,7 +1,7 @@
 /** Reads and writes uploaded files in a directory that tasks may change at the same time. No link is ever followed. */
 import { createHash } from "node:crypto";
 import { createReadStream, type Stats } from "node:fs";
-import { chmod, chown, lchown, lstat, mkdir, open, opendir, readlink, rename, stat, symlink, unlink } from "node:fs/promises";
+import { chmod, chown, lchown, lstat, mkdir, open, opendir, readlink, rename, rm, stat, symlink, unlink } from "node:fs/promises";
 import { posix } from "node:path";
 import { maxUploadEntries, readUploadIndex, type UploadEntry, type UploadIndex } from "@mesolite/base";
 import { openEntry, pathOf, withDirectory } from "../sandbox/directory-handle.ts";
@@ -131,7 +131,8 @@ export function writeEntry(root: string, entry: ArchivedEntry, { isDurable, isIn
     }
     const temporary = `${posix.dirname(path)}/${temporaryName}`;
     await unlink(temporary).catch(ignoreMissing);
-    if (entry.type === "file") await write(temporary, "wx");
+    if (entry.type === "file")
+      await write(temporary, "wx").catch((error: unknown) => rm(temporary, { force: true }).then(() => Promise.reject(error)));
     else await symlink(entry.target ?? "", temporary).then(() => lchown(temporary, uid, gid));
     await rename(temporary, path);
   });

@@ -1,27 +1,26 @@
 /**
- * Keeps uploaded files in a volume. The agent records what it has put there, and replaces that with another upload only as a whole,
- * and only if no task has changed any of it. Files that tasks have added stay.
+ * Keeps uploaded files in a volume. The agent records what it has put there, and so can tell the changes of tasks from those of the
+ * next upload. It discards a task's change only if Marathon passes on a user's consent.
  */
-import { execFile } from "node:child_process";
+import { createHash } from "node:crypto";
 import { createReadStream } from "node:fs";
-import { readdir, readFile, rm, rmdir, stat, unlink } from "node:fs/promises";
-import { promisify } from "node:util";
-import { isSameUploadEntry, isUploadContent, type UploadEntry, type UploadIndex, type UploadStatus } from "@mesolite/base";
-import { replaceFile } from "@mesolite/runtime/replace-file";
-import { systemPath } from "../process/system-program.ts";
-import { addVolumeNote, hasVolumeNote, notesOf } from "../sandbox/volume-notes.ts";
+import { readdir, readFile, rm, stat } from "node:fs/promises";
 import {
-  archivedEntries,
-  atEntry,
-  findEntry,
-  giveEntries,
-  hasEntry,
-  ignoreMissing,
-  readIndex,
-  statOf,
-  temporaryName,
-  writeEntry,
-} from "./file-tree.ts";
+  type FileList,
+  fileListText,
+  isUploadContent,
+  oneLine,
+  type UploadIndex,
+  type UploadLosses,
+  type UploadStatus,
+  type UploadTerms,
+} from "@mesolite/base";
+import { replaceFile } from "@mesolite/runtime/replace-file";
+import { addVolumeNote, hasVolumeNote, notesOf } from "../sandbox/volume-notes.ts";
+import { applyMerge, isSingleFile } from "./apply-merge.ts";
+import { findEntry, giveEntries, hasEntry, ignoreMissing, readIndex, statOf, temporaryName } from "./file-tree.ts";
+import { type Entries, paced, PlacedFiles } from "./placed-files.ts";
+import { emptiesDirectory, type Merge, type MergeOptions, planMerge } from "./plan-merge.ts";
 
 /** The note `files.json`. The index of each upload that it names is the note `files-HASH`. */
 interface SeedRecord {
@@ -29,17 +28,27 @@ interface SeedRecord {
   readonly atMs?: number | undefined;
   /** Uploads whose placement was interrupted. */
   readonly pending?: readonly string[] | undefined;
+  /** The entries that the interrupted placement was overwriting, and whose content therefore does not matter. */
+  readonly overwritten?: readonly string[] | undefined;
   /** A task's file that was in the way of the latest upload. */
   readonly conflict?: string | undefined;
+  /** A file that a task had written before `atMs`. */
+  readonly written?: string | undefined;
+  readonly adopted?: readonly string[] | undefined;
+  /** The volume was moved, restored or imported, and `sha256` is the upload that it resembles most. */
+  readonly isRecognized?: boolean | undefined;
 }
 
-type Entries = UploadIndex["entries"];
+export interface WantedUpload {
+  readonly sha256: string;
+  /** The newest first. */
+  readonly earlier: readonly string[];
+  readonly signal: AbortSignal;
+  /** Calls `use` with a local copy of a blob. */
+  readonly withArchive: <T>(sha256: string, use: (file: string) => Promise<T>) => Promise<T>;
+}
 
-/** Calls `use` with a local copy of a blob. */
-export type WithArchive = <T>(sha256: string, use: (file: string) => Promise<T>) => Promise<T>;
-
-/** For more files, one flush of the file system is faster. */
-const maxSingleFlushes = 100;
+const maxListedPaths = 10;
 /** Limits the downloads that can delay the first launch after a move. */
 const maxRecognizedBytes = 256 * 2 ** 20;
 /** Each index is held in memory. The files of a forgotten upload count as those of a task. */
@@ -59,34 +68,52 @@ export class SeededVolume {
     this.#notes = notes;
   }
 
-  /** Returns undefined for a volume with files of which the agent has no record. */
-  async status(): Promise<UploadStatus | undefined> {
-    const record = await this.#record();
-    if (!record) return (await this.#firstContent()) === undefined ? { state: "empty" } : undefined;
-    const { conflict, atMs } = record;
-    const path =
-      conflict !== undefined && (await statOf(this.#directory, conflict)) ? conflict : await this.#written(record, atMs);
-    return path === undefined ? { state: "uploaded" } : { state: "written", path };
+  /**
+   * Returns undefined for a volume with files of which the agent has no record.
+   * @param running the upload of the container that started last
+   */
+  async status(running: WantedUpload | undefined): Promise<UploadStatus | undefined> {
+    const record = (await this.#record()) ?? (running && (await this.#recognize(running, false)));
+    const placed = await this.#placed(record ?? {});
+    if (!record || !(await placed.hasContent())) {
+      const path = await this.#firstContent();
+      return path === undefined ? { state: record?.sha256 ? "uploaded" : "empty" } : record && { state: "written", path };
+    }
+    const path = await writtenPath(record, placed);
+    if (path !== undefined && (await hasOnlyLiveState(placed))) return { state: "written", path };
+    const obstacle = running && running.sha256 !== record.sha256 ? (record.conflict ?? path) : undefined;
+    return obstacle === undefined ? { state: "uploaded", path } : { state: "written", path: obstacle, isBehind: true };
   }
 
-  /** @returns the path of a task's file, if that has prevented the update */
-  async update(
-    sha256: string,
-    earlier: readonly string[],
-    withArchive: WithArchive,
-    signal: AbortSignal,
-  ): Promise<string | undefined> {
+  /** Changes nothing in the volume. @param index a blob that begins with the upload's index */
+  async preview(upload: WantedUpload, index: string): Promise<UploadLosses> {
+    const record = (await this.#record()) ?? (await this.#recognize(upload, true));
+    const [placed, { entries }] = [await this.#placed(record), await upload.withArchive(index, readIndex)];
+    return lossesOf(record, placed, entries, await planMerge(placed, entries, optionsOf(record, upload)));
+  }
+
+  /**
+   * @returns a message about the part of the upload that was not placed
+   * @throws before any change, if the upload is required and would destroy more than the terms allow
+   */
+  async update(upload: WantedUpload, terms: UploadTerms): Promise<string | undefined> {
     addVolumeNote(this.#directory, "keeps-mode");
-    const record = (await this.#record()) ?? (await this.#recognize([sha256, ...earlier], withArchive));
-    if (record.sha256 === sha256 && !record.pending) {
-      if (record.conflict !== undefined) await this.#save({ ...record, conflict: undefined });
+    const record = (await this.#record()) ?? (await this.#recognize(upload, terms.isRequired === true));
+    if (record.sha256 === upload.sha256 && !record.pending) {
+      if (record.conflict !== undefined || record.isRecognized)
+        await this.#save({ ...record, conflict: undefined, isRecognized: undefined });
       return undefined;
     }
-    // The first check avoids a download. The second one sees the writes during the download.
-    return (
-      (await this.#written(record, record.atMs)) ??
-      withArchive(sha256, async (file) => (await this.#written(record)) ?? this.#replace(record, sha256, file, signal))
-    );
+    let isFetched = false;
+    const replace = (file: string): Promise<string | undefined> => {
+      isFetched = true;
+      return this.#replace(record, upload, terms, file);
+    };
+    return upload.withArchive(upload.sha256, replace).catch((error: Error) => {
+      // A lost blob must not keep a task from its data.
+      if (isFetched || terms.isRequired || (record.conflict === undefined && !record.isRecognized)) throw error;
+      return `nothing was updated: ${error.message}`;
+    });
   }
 
   /**
@@ -103,93 +130,77 @@ export class SeededVolume {
     addVolumeNote(this.#directory, "has-owner");
   }
 
-  async #replace(record: SeedRecord, sha256: string, file: string, signal: AbortSignal): Promise<string | undefined> {
-    const root = this.#directory;
-    const index = await readIndex(file);
+  async #replace(record: SeedRecord, upload: WantedUpload, terms: UploadTerms, archive: string): Promise<string | undefined> {
+    const { sha256, signal } = upload;
+    const [index, placed] = [await readIndex(archive), await this.#placed(record)];
     const wanted = index.entries;
     if (wanted.get("")?.type !== "directory") throw new Error("the upload for a volume must be a directory");
-    const current = await this.#entries(record.sha256);
-    const known = [current, ...(await this.#pending(record))];
-    const conflict = await this.#conflict(wanted, known);
-    if (conflict !== undefined) {
-      await this.#save({ ...record, conflict });
-      return conflict;
+    const written = await writtenPath(record, placed);
+    const options = optionsOf(record, upload);
+    let merge = await planMerge(placed, wanted, options);
+    const { conflicts, removals } = await lossesOf({ ...record, written }, placed, wanted, merge);
+    const isUndo = terms.undoes !== undefined && [record.sha256, ...(record.pending ?? [])].includes(terms.undoes);
+    const kept = terms.mayRemove || isUndo ? undefined : removals;
+    const isAccepted = conflicts !== undefined && conflicts.digest === terms.overwrites;
+    const overwritten = new Set([...options.overwritten, ...(isAccepted ? merge.conflicts : [])]);
+    if (kept || isAccepted) merge = await planMerge(placed, wanted, { ...options, overwritten, mayRemove: !kept });
+    const open = await listOf(merge.conflicts);
+    const problem = open
+      ? `both the upload and a task have changed ${fileListText(open)}`
+      : kept && `the upload lacks ${fileListText(kept)}, which may be data`;
+    if (problem !== undefined && terms.isRequired) throw new Error(`${problem}. Roll back, and apply again to see your options`);
+    // Half of an upload may not work. In these cases, however, the files that the volume has are no better.
+    const mustProceed = isUndo || record.pending || (record.isRecognized && record.sha256 !== undefined);
+    if (open && !mustProceed) {
+      if (await this.#record()) await this.#save({ ...record, conflict: open.paths[0] });
+      return `nothing was updated, because ${problem}`;
     }
-    await this.#keepIndex(sha256, file, index);
-    await this.#save({ sha256: record.sha256, pending: [...new Set([...(record.pending ?? []), sha256])].slice(-maxPending) });
-    for (const entries of known.toReversed())
-      for (const entry of [...entries.values()].reverse()) {
-        if (wanted.get(entry.path)?.type === entry.type || !(await hasEntry(root, entry))) continue;
-        if (entry.type !== "directory") await atEntry(root, entry.path, unlink);
-        else await atEntry(root, entry.path, rmdir).catch(() => undefined); // It has a task's files.
-      }
-    let count = 0;
-    for (const entry of archivedEntries(file, index)) {
-      signal.throwIfAborted();
-      if (!record.pending && isSameUploadEntry(entry, current.get(entry.path)) && (await statOf(root, entry.path))) continue;
-      await writeEntry(root, entry, { isDurable: ++count <= maxSingleFlushes, isInPlace: wanted.size === 2 });
-    }
-    if (count > maxSingleFlushes) await promisify(execFile)("sync", ["-f", root], { env: { PATH: systemPath() } });
-    await this.#save({ sha256, atMs: Date.now() - clockSlackMs });
-    return undefined;
+    const stillAdopted = (record.adopted ?? []).filter((path) => wanted.has(path) && !merge.writes.has(path));
+    const adopted = [...new Set([...stillAdopted, ...merge.adopted])];
+    await this.#keepIndex(sha256, archive, index);
+    await this.#save({
+      sha256: record.sha256,
+      pending: [...new Set([...(record.pending ?? []), sha256])].slice(-maxPending),
+      overwritten: [...overwritten, ...(isSingleFile(index) ? merge.writes.keys() : [])],
+      adopted: [...(record.adopted ?? []), ...merge.adopted],
+      written,
+    });
+    await applyMerge(this.#directory, merge, { archive, index, overwritten, signal });
+    await this.#save({ sha256, atMs: Date.now() - clockSlackMs, written, adopted });
+    return problem && `some files were kept, because ${problem}`;
   }
 
-  /** Returns a path that shows that the volume holds data. */
-  async #written(record: SeedRecord, verifiedAtMs = 0): Promise<string | undefined> {
-    const root = this.#directory;
-    const [current, pending] = [[...(await this.#entries(record.sha256)).values()], await this.#pending(record)];
-    if (pending.length === 0 && !current.some(isUploadContent)) return this.#firstContent();
-    const isIntact = async (entry: UploadEntry): Promise<boolean> => {
-      // SQLite keeps committed changes beside a database file that is still unchanged. An empty log means that it is open.
-      if (await statOf(root, `${entry.path}-wal`).catch(() => undefined)) return false;
-      if (await hasEntry(root, entry, verifiedAtMs)) return true;
-      const wasChanging = pending.some((entries) => !isSameUploadEntry(entry, entries.get(entry.path)));
-      return wasChanging && this.#isReplaceable(entry.path, pending);
-    };
-    for (const entry of current) if (entry.type !== "directory" && !(await isIntact(entry).catch(() => false))) return entry.path;
-    return undefined;
-  }
-
-  /** Returns a task's file at a path that the new upload needs. */
-  async #conflict(wanted: Entries, known: readonly Entries[]): Promise<string | undefined> {
-    for (const { path, type } of wanted.values()) {
-      const stats = await statOf(this.#directory, path);
-      if (stats?.isDirectory() && type !== "directory") {
-        const added = await findEntry(this.#directory, path, (entry) => !known.some((entries) => entries.has(entry.path)));
-        if (added !== undefined) return added;
-      }
-      if (stats && !(await this.#isReplaceable(path, [...known, wanted]))) return path;
-    }
-    return undefined;
-  }
-
-  /** An empty file may be a mount point, or the result of a power cut. */
-  async #isReplaceable(path: string, uploads: readonly Entries[]): Promise<boolean> {
-    const stats = await statOf(this.#directory, path);
-    if (!stats || (stats.isFile() && stats.size === 0)) return true;
-    for (const entry of uploads.flatMap((entries) => entries.get(path) ?? []))
-      if (await hasEntry(this.#directory, entry)) return true;
-    return false;
-  }
-
-  /** The record does not follow a volume through a move or a restore. This finds the largest upload that the volume has in full. */
-  async #recognize(candidates: readonly string[], withArchive: WithArchive): Promise<SeedRecord> {
+  /**
+   * The record does not follow a volume through a move or a restore. This finds the upload that the volume resembles most.
+   * @param isNew the upload has not been deployed, so files that differ from it are not a task's changes to it
+   */
+  async #recognize({ sha256: own, earlier, withArchive, signal }: WantedUpload, isNew: boolean): Promise<SeedRecord> {
     if ((await this.#firstContent()) === undefined) return {};
-    let best: SeedRecord = {};
-    let [bestSize, bytes, isCertain] = [0, 0, true];
-    for (const sha256 of candidates) {
+    addVolumeNote(this.#directory, "keeps-mode");
+    let best: string | undefined;
+    let [bestScore, bytes, isCertain] = [0, 0, true];
+    for (const [i, sha256] of (isNew ? earlier : [own, ...earlier]).entries()) {
       if (bytes > maxRecognizedBytes) break;
-      // A lost blob must not keep a task from its data.
       await withArchive(sha256, async (file) => {
         bytes += (await stat(file)).size;
         const index = await readIndex(file);
-        if (index.entries.size <= bestSize) return;
+        let [equal, changed, missing] = [0, 0, 0];
+        for await (const entry of paced(index.entries.values())) {
+          if (!isUploadContent(entry)) continue;
+          if (await hasEntry(this.#directory, entry)) equal++;
+          else if (await statOf(this.#directory, entry.path)) changed++;
+          else missing++;
+        }
+        // Without better evidence, the differences from the newest upload are the work of tasks.
+        if (i === 0 ? equal + changed === 0 : equal - missing <= bestScore) return;
         await this.#keepIndex(sha256, file, index);
-        if ((await this.#written({ sha256 })) === undefined) [best, bestSize] = [{ sha256 }, index.entries.size];
+        [best, bestScore] = [sha256, Math.max(0, equal - missing)];
       }).catch(() => (isCertain = false));
     }
-    if (isCertain || bestSize > 0) await this.#save(best);
-    return best;
+    signal.throwIfAborted();
+    const record = { sha256: best, isRecognized: true };
+    if (isCertain || best !== undefined) await this.#save(record);
+    return record;
   }
 
   #firstContent(): Promise<string | undefined> {
@@ -200,13 +211,15 @@ export class SeededVolume {
     return sha256 === undefined ? new Map() : (await readIndex(`${this.#notes}/files-${sha256}`)).entries;
   }
 
-  #pending({ pending = [] }: SeedRecord): Promise<readonly Entries[]> {
-    return Promise.all(pending.map((sha256) => this.#entries(sha256)));
+  async #placed({ sha256, pending = [] }: SeedRecord): Promise<PlacedFiles> {
+    const interrupted = await Promise.all(pending.map((one) => this.#entries(one)));
+    return new PlacedFiles(this.#directory, [await this.#entries(sha256), ...interrupted]);
   }
 
   async #record(): Promise<SeedRecord | undefined> {
     const text = await readFile(`${this.#notes}/files.json`, "utf8").catch(ignoreMissing);
-    return text === undefined ? undefined : (JSON.parse(text) as SeedRecord);
+    // 0.4.0 stored an empty record for a moved volume in which a task had changed any file.
+    return text === undefined || text === "{}" ? undefined : (JSON.parse(text) as SeedRecord);
   }
 
   #keepIndex(sha256: string, archive: string, { offset }: UploadIndex): Promise<void> {
@@ -219,4 +232,38 @@ export class SeededVolume {
     for (const name of await readdir(this.#notes))
       if (name.startsWith("files-") && !used.includes(name)) await rm(`${this.#notes}/${name}`);
   }
+}
+
+function optionsOf({ adopted, overwritten }: SeedRecord, { signal }: WantedUpload): MergeOptions {
+  return { adopted: new Set(adopted), overwritten: new Set(overwritten), mayRemove: true, signal };
+}
+
+async function writtenPath({ written, atMs }: SeedRecord, placed: PlacedFiles): Promise<string | undefined> {
+  return written ?? (placed.uploads[0].size === 0 ? undefined : placed.firstWritten("", atMs));
+}
+
+async function hasOnlyLiveState(placed: PlacedFiles): Promise<boolean> {
+  const isLive = await placed.liveState();
+  for await (const entry of paced(placed.uploads[0].values()))
+    if (isUploadContent(entry) && !(await isLive(entry.path))) return false;
+  return true;
+}
+
+async function lossesOf(record: SeedRecord, placed: PlacedFiles, wanted: Entries, merge: Merge): Promise<UploadLosses> {
+  const { conflicts, removedFiles } = merge;
+  const mayBeData =
+    removedFiles.length > 0 &&
+    ((await emptiesDirectory(placed.uploads[0], wanted, removedFiles)) || (await writtenPath(record, placed)) !== undefined);
+  return { conflicts: await listOf(conflicts), removals: mayBeData ? await listOf(removedFiles) : undefined };
+}
+
+async function listOf(all: Iterable<string>): Promise<FileList | undefined> {
+  const hash = createHash("sha256");
+  const paths: string[] = [];
+  let count = 0;
+  for await (const path of paced(all)) {
+    hash.update(`${path}\0`);
+    if (++count <= maxListedPaths) paths.push(oneLine(path, 200));
+  }
+  return count === 0 ? undefined : { count, paths, digest: hash.digest("hex") };
 }

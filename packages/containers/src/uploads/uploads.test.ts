@@ -1,7 +1,14 @@
 import { createHash } from "node:crypto";
 import * as fs from "node:fs";
 import { tmpdir } from "node:os";
-import { type ContainerSpec, type ContainerVolume, type UploadEntry, uploadIndexLines, type UploadSource, type UploadTerms } from "@mesolite/base";
+import {
+  type ContainerSpec,
+  type ContainerVolume,
+  type UploadEntry,
+  uploadIndexLines,
+  type UploadSource,
+  type UploadTerms,
+} from "@mesolite/base";
 import { expect, onTestFinished, test } from "vitest";
 import type { ContainerBody } from "../docker/run-options.ts";
 import { Uploads } from "./uploads.ts";
@@ -97,7 +104,10 @@ test("replaces and restores uploaded files, and keeps those that a task has adde
   fs.chmodSync(`${volume}/a`, 0o600);
   for (const tree of [second, first]) {
     await release(tree, { mayRemove: true });
-    expect([treeAt(volume), await status()]).toEqual([{ ...tree, log: "own" }, { state: "uploaded", path: "log" }]);
+    expect([treeAt(volume), await status()]).toEqual([
+      { ...tree, log: "own" },
+      { state: "uploaded", path: "log" },
+    ]);
   }
 });
 
@@ -184,7 +194,10 @@ test("updates code beside the files that a task has changed or deleted", async (
   fs.rmSync(`${volume}/installer`);
   for (const code of ["2", "3"]) {
     await release({ code, settings: "1", installer: "1", "app.log": `checkout ${code}` });
-    expect([treeAt(volume), (await status())?.state]).toEqual([{ code, settings: "9", dropped: "9", "app.log": "9" }, "uploaded"]);
+    expect([treeAt(volume), (await status())?.state]).toEqual([
+      { code, settings: "9", dropped: "9", "app.log": "9" },
+      "uploaded",
+    ]);
   }
 });
 
@@ -233,7 +246,10 @@ test("keeps a file that a task writes during the update", async () => {
 
 test("undoes a failed release, except for the writes of tasks", async () => {
   const { release, undo, write, volume } = agent();
-  const [good, bad] = [{ code: "1", state: "1" }, { code: "2", state: "2", plugin: "broken", copied: "own" }];
+  const [good, bad] = [
+    { code: "1", state: "1" },
+    { code: "2", state: "2", plugin: "broken", copied: "own" },
+  ];
   await release(good);
   write("copied", "own");
   await release(bad);
@@ -243,7 +259,11 @@ test("undoes a failed release, except for the writes of tasks", async () => {
 });
 
 test.each<[Tree, string, Tree]>([
-  [{ pg: {}, "pg/PG_VERSION": "16", "pg/a": "1", "pg/b": "1" }, "pg/wal", { pg: {}, "pg/PG_VERSION": "16", "pg/a": "2", "pg/c": "2" }],
+  [
+    { pg: {}, "pg/PG_VERSION": "16", "pg/a": "1", "pg/b": "1" },
+    "pg/wal",
+    { pg: {}, "pg/PG_VERSION": "16", "pg/a": "2", "pg/c": "2" },
+  ],
   [{ "app.db": "1" }, "app.db-wal", { "app.db": "2" }],
   [{ "app.db": "1" }, "app.db", { "app.db": "1", "app.db-wal": "2" }],
 ])("never mixes a local database into a live one (%#)", async (database, path, stale) => {
@@ -270,7 +290,11 @@ test.each(["restored", "moved by 0.4.0", "frozen by 0.4.0"])("updates the code i
   await seed(old);
   write("state", "9");
   if (kind === "restored") fs.rmSync(`${work}/volumes/notes`, { recursive: true });
-  else fs.writeFileSync(record, JSON.stringify(kind.startsWith("moved") ? {} : { sha256: blob(old).uri, atMs: 1, conflict: "state" }));
+  else
+    fs.writeFileSync(
+      record,
+      JSON.stringify(kind.startsWith("moved") ? {} : { sha256: blob(old).uri, atMs: 1, conflict: "state" }),
+    );
   await seed({ ...old, code: "2", added: "2" }, [old]);
   expect(treeAt(volume)).toEqual({ code: "2", added: "2", state: "9" });
 });

@@ -3,13 +3,21 @@ import { existsSync } from "node:fs";
 import { mkdir, readdir, rm, stat, writeFile } from "node:fs/promises";
 import { posix } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { type ContainerSpec, type ContainerVolume, type UploadSource, type UploadStatus, volumesOf } from "@mesolite/base";
+import {
+  type ContainerSpec,
+  type ContainerVolume,
+  type UploadLosses,
+  type UploadQuery,
+  type UploadSource,
+  type UploadStatus,
+  volumesOf,
+} from "@mesolite/base";
 import { guardDisk } from "../download/guard-disk.ts";
 import type { Fetcher } from "../fetcher/fetcher.ts";
 import { addLine } from "../sandbox/add-line.ts";
 import { makeBelow } from "../sandbox/directory-handle.ts";
 import { archivedEntries, giveEntries, readIndex, writeEntry } from "./file-tree.ts";
-import { SeededVolume, type WithArchive } from "./seeded-volume.ts";
+import { SeededVolume, type WantedUpload } from "./seeded-volume.ts";
 
 /** The directory of the containers' copies, in the work directory. It is outside the sandboxes, which viewers can browse. */
 export const copiesDirectoryName = "uploaded-files";
@@ -21,6 +29,9 @@ const restoreTimeoutMs = 5 * 60_000;
 const statusTtlMs = 5 * 60_000;
 /** Each check holds an index of up to 32 MiB in memory. */
 const concurrentChecks = 4;
+/** Marathon does not wait much longer for a preview, so a slower result is kept for the next attempt. The launch compares again. */
+const slowPreviewMs = 3_000;
+const maxPreviews = 64;
 
 type Give = (uid: number) => Promise<void>;
 
@@ -38,6 +49,8 @@ export class Uploads {
   /** The volumes of the containers with uploaded files, in the order of their launches. */
   readonly #mounts = new Map<string, readonly ContainerVolume[]>();
   readonly #runningChecks = new Set<Promise<unknown>>();
+  /** By volume and upload. */
+  readonly #previews = new Map<string, Promise<UploadLosses>>();
   #checks = new Map<string, Check>();
 
   constructor(workDir: string, fetcher: Pick<Fetcher, "withBlob">) {
@@ -77,12 +90,8 @@ export class Uploads {
         placed.push({ ...volume, hostPath: `${base}/${i}` });
       } else placed.push(volume);
       if (!files || persistentRoot === undefined) continue;
-      const written = await this.#seed(files, persistentRoot, signal).catch(fail);
-      if (written !== undefined)
-        addLine(
-          spec.sandboxDir,
-          `The files at ${containerPath} were not updated, because a task has written ${JSON.stringify(written)}`,
-        );
+      const note = await this.#seed(files, persistentRoot, signal).catch(fail);
+      if (note !== undefined) addLine(spec.sandboxDir, `Uploaded files at ${containerPath}: ${note}`);
       if (!readOnly) gives.push((uid) => this.#inTurn(persistentRoot, (seeded) => seeded.giveTo(uid, files.uid)));
     }
     await makeMountPoints(placed, spec.docker?.parameters ?? []);
@@ -119,13 +128,44 @@ export class Uploads {
     return new Map([...checks].map(([path, { status }]) => [path, status]));
   }
 
-  async #statusOf(directory: string): Promise<UploadStatus | undefined> {
+  /** Returns what an upload would destroy in a volume. @throws an error with a user-facing message */
+  async preview(directory: string, query: Omit<UploadQuery, "volume">): Promise<UploadLosses> {
+    const upload = this.#wanted(query, AbortSignal.timeout(restoreTimeoutMs));
+    const key = `${directory} ${upload.sha256}`;
+    const known = this.#previews.get(key);
+    if (known) return known;
+    if (this.#previews.size >= maxPreviews) throw new Error("the agent is comparing too many uploads");
+    const startMs = performance.now();
+    const losses = this.#check(directory, (volume) => volume.preview(upload, query.index ?? upload.sha256));
+    const forget = (): boolean => this.#previews.get(key) === losses && this.#previews.delete(key);
+    this.#previews.set(key, losses);
+    await losses.then(
+      () => (performance.now() - startMs < slowPreviewMs ? forget() : setTimeout(forget, statusTtlMs).unref()),
+      forget,
+    );
+    return losses;
+  }
+
+  #statusOf(directory: string): Promise<UploadStatus | undefined> {
+    return this.#check(directory, (volume) => {
+      const running = this.#latest(directory);
+      return volume.status(running && this.#wanted(running, AbortSignal.timeout(restoreTimeoutMs)));
+    }).catch(() => undefined);
+  }
+
+  async #check<T>(directory: string, work: (volume: SeededVolume) => Promise<T>): Promise<T> {
     await this.#queues.get(directory); // A download to one volume must not delay the checks of others.
     const running = this.#runningChecks;
     while (running.size >= concurrentChecks) await Promise.race(running);
-    const status = this.#inTurn(directory, (volume) => volume.status()).catch(() => undefined);
-    running.add(status);
-    return status.finally(() => running.delete(status));
+    const result = this.#inTurn(directory, work);
+    const end: Promise<unknown> = Promise.allSettled([result]).then(() => running.delete(end));
+    running.add(end);
+    return result;
+  }
+
+  /** Returns the upload of the container that was launched last on a volume. */
+  #latest(directory: string): UploadSource | undefined {
+    return [...this.#mounts.values()].flat().findLast((one) => one.files && one.persistentRoot === directory)?.files;
   }
 
   /** A rollback does not restart the containers that a failed update has not reached, so they get their files back here. */
@@ -134,12 +174,11 @@ export class Uploads {
     this.#mounts.delete(containerId);
     for (const { files, persistentRoot } of own) {
       if (!files || persistentRoot === undefined) continue;
-      const latest = [...this.#mounts.values()]
-        .flat()
-        .findLast((one) => one.files && one.persistentRoot === persistentRoot)?.files;
+      const latest = this.#latest(persistentRoot);
+      const terms = { undoes: files.terms?.isRequired ? files.uri.slice(-64) : undefined };
       // After a failure, the next launch places its files.
       if (latest && latest.uri.slice(-64) !== files.uri.slice(-64))
-        this.#seed(latest, persistentRoot, AbortSignal.timeout(restoreTimeoutMs)).catch(() => undefined);
+        this.#seed({ ...latest, terms }, persistentRoot, AbortSignal.timeout(restoreTimeoutMs)).catch(() => undefined);
     }
   }
 
@@ -158,12 +197,20 @@ export class Uploads {
     return paths;
   }
 
-  #seed({ uri, owner, earlier = [] }: UploadSource, directory: string, signal: AbortSignal): Promise<string | undefined> {
-    const withArchive: WithArchive = (sha256, use) =>
+  #seed(source: UploadSource, directory: string, signal: AbortSignal): Promise<string | undefined> {
+    return this.#inTurn(directory, (volume) => {
+      const check = this.#checks.get(directory);
+      if (check) check.atMs = -Infinity;
+      if (check?.status?.isBehind) check.status = undefined;
+      for (const key of this.#previews.keys()) if (key.startsWith(`${directory} `)) this.#previews.delete(key);
+      return guardDisk((stop) => volume.update(this.#wanted(source, stop), source.terms ?? {}), directory, signal);
+    });
+  }
+
+  #wanted({ uri, owner, earlier = [] }: UploadSource, signal: AbortSignal): WantedUpload {
+    const withArchive: WantedUpload["withArchive"] = (sha256, use) =>
       this.#fetcher.withBlob({ uri: uri.slice(0, -64) + sha256, owner }, signal, use);
-    return this.#inTurn(directory, (volume) =>
-      guardDisk((stop) => volume.update(uri.slice(-64), earlier, withArchive, stop), directory, signal),
-    );
+    return { sha256: uri.slice(-64), earlier, signal, withArchive };
   }
 
   #inTurn<T>(directory: string, work: (volume: SeededVolume) => Promise<T>): Promise<T> {

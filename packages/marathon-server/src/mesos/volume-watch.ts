@@ -158,9 +158,11 @@ function reportOf({ id, sizeMiB, freeMiB, disk, usedMiB, isMissing, content, fil
   return [{ uuid: id.slice(id.lastIndexOf("#") + 1), sizeMiB, freeMiB, ...optional, isMissing: isMissing === true || undefined }];
 }
 
-function uploadStatusOf({ state: given, path }: Listed): UploadStatus | undefined {
+function uploadStatusOf({ state: given, path, isBehind }: Listed): UploadStatus | undefined {
   const state = (["empty", "uploaded", "written"] as const).find((known) => known === given);
-  return state && { state, path: typeof path === "string" ? oneLine(path, 200) : undefined };
+  return (
+    state && { state, path: typeof path === "string" ? oneLine(path, 200) : undefined, isBehind: isBehind === true || undefined }
+  );
 }
 
 function isAmount(value: unknown): value is number {

@@ -28,6 +28,7 @@ import type { ReviewedChange } from "../objections/reviewed-change.ts";
 import { masked } from "../objections/variables.ts";
 import type { PlanAdditions } from "./change-state.ts";
 import { withCommonHeaders } from "./find-route.ts";
+import { uploadLookups } from "../volumes/upload-changes.ts";
 
 /**
  * Implements `?dryRun=true`: prepares the change as usual, but only reports what the change would do. A dry run does not modify
@@ -52,11 +53,16 @@ export function* dryRunChange(
   const secrets = preview && new Map([...state.secrets, ...preview.secrets.map((secret) => [secret.name, secret] as const)]);
   const then = secrets ? { ...now, state: { ...now.state, secrets } } : now;
   const reviewed: ReviewedChange = { state: now.state, update: update.value, projects, canView: viewOf(state, request) };
-  const objections = [...(yield* findObjections(reviewed)), ...(yield* missingContent(reviewed, hasContent))];
   return {
     roles: [...new Set(launched)],
-    respond: (capacities, preemptions) =>
-      planResponse(then, reviewed, capacities, preemptions, request.query, { ...preview?.plan, objections }),
+    uploads: uploadLookups(now.state, plan),
+    *respond(capacities, preemptions, uploadChecks) {
+      const objections = [
+        ...(yield* findObjections({ ...reviewed, uploadChecks })),
+        ...(yield* missingContent(reviewed, hasContent)),
+      ];
+      return yield* planResponse(then, reviewed, capacities, preemptions, request.query, { ...preview?.plan, objections });
+    },
   };
 }
 

@@ -4,6 +4,8 @@ import type { PreemptionLookup } from "../dry-run/preemptions.ts";
 import type { WithoutProblem } from "../explain/messages.ts";
 import type { ApiResponse } from "../messages.ts";
 import type { Sliced } from "../slices.ts";
+import type { UploadChecks } from "../model/volume-report.ts";
+import type { UploadLookup } from "../volumes/upload-changes.ts";
 
 /** A change that was prepared but will not be applied. */
 export interface DryRun {
@@ -14,6 +16,8 @@ export interface DryRun {
   readonly roles: readonly string[];
   /** Set if the result depends on every agent. Otherwise, a part of a large cluster may be enough. */
   readonly needsAllAgents?: boolean | undefined;
+  /** The requests to agents whose results are the `uploadChecks`. */
+  readonly uploads?: readonly UploadLookup[];
   /**
    * @param capacities the available capacity of each role, or the reason why it is unknown
    * @param preemptions the master's response to the `lookup` of an earlier response for the same capacities
@@ -21,6 +25,7 @@ export interface DryRun {
   respond(
     capacities: readonly AvailableCapacity[] | WithoutProblem<MasterProblem>,
     preemptions?: Preemptions,
+    uploadChecks?: UploadChecks,
   ): Sliced<DryRunResponse>;
 }
 

@@ -107,8 +107,8 @@ function* dryRun(state: MarathonState, headers: ApiResponse["headers"], work: Sl
   const { respond: respondWith, ...needs } = yield* work;
   return {
     ...needs,
-    *respond(capacities, preemptions) {
-      const result = yield* respondWith(capacities, preemptions);
+    *respond(...facts) {
+      const result = yield* respondWith(...facts);
       return { ...result, ...withCommonHeaders(state, { ...result, headers: { ...headers, ...result.headers } }) };
     },
   };

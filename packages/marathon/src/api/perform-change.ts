@@ -116,7 +116,13 @@ function* enforcing({ state }: ReadContext, request: ApiRequestEvent, work: Slic
   const prepared = yield* work;
   const { update, projects = new Map() } = prepared;
   if (!update?.ok || !flag(request.query, "enforce")) return prepared;
-  const objections = yield* findObjections({ state, update: update.value, projects, canView: viewOf(state, request) });
+  const objections = yield* findObjections({
+    state,
+    update: update.value,
+    projects,
+    canView: viewOf(state, request),
+    uploadChecks: request.uploadChecks,
+  });
   const refusal = refusalOf(objections, request.query);
   return refusal ? refused(refusal) : prepared;
 }

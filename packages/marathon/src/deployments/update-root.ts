@@ -50,10 +50,12 @@ import { saveRoot } from "./save-root.ts";
 import { planOfApps } from "./split-plan.ts";
 import { unfinishedRestarts, withApps } from "./unfinished-restarts.ts";
 import { validateLinks } from "./validate-links.ts";
+import type { UploadChecks } from "../model/volume-report.ts";
+import { recordUploadTerms } from "../volumes/upload-changes.ts";
 
 export interface UpdateOptions {
   /** The caller whose permissions are checked. Changes that Marathon makes itself are not checked. */
-  readonly by: Requester | "marathon";
+  readonly by: (Requester & { readonly uploadChecks?: UploadChecks | undefined }) | "marathon";
   /** Cancels conflicting deployments instead of rejecting the update. */
   readonly force: boolean;
   readonly toKill?: DeploymentPlan["toKill"];
@@ -278,6 +280,7 @@ function apply(turn: Turn, prepared: PreparedUpdate, options: UpdateOptions): Re
   const switched = prepared.interrupted.find((copy) => hasSwitched(turn.state, copy));
   if (switched) return err({ kind: "conflict", message: `The copy to ${switched.to} has just finished. Try again` });
   for (const { copy } of prepared.copies) if (!after.apps.has(copy.from.appId)) passOnReplica(turn, copy);
+  recordUploadTerms(turn, plan, options.by === "marathon" ? undefined : options.by.uploadChecks);
   saveRoot(turn, after, plan.change, encoded);
   // Behind a migration, the deployment stops the removed apps, which also retains their volumes.
   if (removal || migrationsOf(plan).length === 0) releaseRemovedApps(turn, plan.change, destroyed);

@@ -11,9 +11,12 @@ export function describeFiles({ volumes }: Pick<MarathonState, "volumes">, { id,
     const [volume, source] = [fullVolumeName(named.name, id), files.source ?? containerPath];
     const status = volumes.reports.get(volumes.named.get(volume)?.volumes[0].uuid ?? "")?.files;
     const isData = status?.state === "written";
-    const text = isData
-      ? `${source} is data, because a task has written ${status.path}. Updates and rollbacks leave it alone. To replace it, use "mesolite volumes import ${volume}"`
-      : `${source} is configuration in the volume ${volume}. Updates and rollbacks replace it, until a task changes one of its files`;
+    const written = status?.path === undefined ? "" : `, such as ${status.path}`;
+    const text = status?.isBehind
+      ? `${source} still has the files of an earlier version, because a task has written ${status.path}. Change one of its files and apply again to see your options`
+      : isData
+        ? `${source} is data, because a task has written ${status.path}. Updates and rollbacks leave it alone. To replace it, use "mesolite volumes import ${volume}"`
+        : `${source} is configuration in the volume ${volume}. Updates and rollbacks replace its files, except those that a task has written${written}`;
     if (status) found.set(volume, { source, volume, isData, text });
   }
   return found.size === 0 ? undefined : [...found.values()];

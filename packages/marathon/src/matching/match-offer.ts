@@ -1,4 +1,4 @@
-import { type Random, must } from "@mesolite/base";
+import { type Random, must, type UploadSource } from "@mesolite/base";
 import { fromMillis, fullDiskAttribute, hasMarker, noImagesAttribute, noVolumesAttribute, toMillis } from "@mesolite/resources";
 import type { Offer, Resource } from "@mesolite/wire";
 import type { MarathonConfig } from "../config.ts";
@@ -20,8 +20,8 @@ import { platformMismatches } from "./platform-mismatches.ts";
 import { matchPorts, type PortMatch } from "./port-match.ts";
 
 export interface Match {
-  /** The hashes of the uploads that each named volume may hold from other versions. */
-  readonly earlierUploads?: ReadonlyMap<string, readonly string[]>;
+  /** For the uploads in named volumes, by container path. */
+  readonly uploads?: ReadonlyMap<string, Pick<UploadSource, "earlier" | "terms">>;
   /** The task's resources, excluding its volumes. */
   readonly resources: readonly Resource[];
   /** The executor's resources, if the app defines any. */

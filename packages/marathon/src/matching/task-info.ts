@@ -60,7 +60,7 @@ export function taskInfo(
       ...app.labels,
       ...beforeKillLabels(app),
       ...copyImageLabels(app.id, volumes),
-      ...uploadLabels(app, config, match.earlierUploads),
+      ...uploadLabels(app, config, match.uploads),
     }),
     discovery: discoveryInfo(app, place),
     limits: limits(app),

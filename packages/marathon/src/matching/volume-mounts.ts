@@ -1,6 +1,6 @@
 /** How a task's description refers to the volumes among its resources. */
 import type { NamedVolume, PodVolume } from "@mesolite/api";
-import { blobPath, copyImageLabel, uploadPlaceholder, uploadsLabel } from "@mesolite/base";
+import { blobPath, copyImageLabel, uploadPlaceholder, uploadsLabel, type UploadSource } from "@mesolite/base";
 import type { Volume } from "@mesolite/wire";
 import type { MarathonConfig } from "../config.ts";
 import type { App, Labels } from "../runspec/app/app.ts";
@@ -31,13 +31,14 @@ export const uploadSource: Volume["source"] = { type: "SANDBOX_PATH", sandbox_pa
 export function uploadLabels(
   { id, container }: App,
   config: MarathonConfig,
-  earlierUploads?: ReadonlyMap<string, readonly string[]>,
+  uploads?: ReadonlyMap<string, Pick<UploadSource, "earlier" | "terms">>,
 ): Labels {
   const entries = (container?.volumes ?? []).flatMap(({ files, named, containerPath }) => {
     if (!files) return [];
     const uri = artifactUrl(`artifact://${blobPath(id, files.sha256)}`, config);
-    const earlier = named && earlierUploads?.get(fullVolumeName(named.name, id))?.filter((hash) => hash !== files.sha256);
-    return [[containerPath, { uri, earlier, uid: files.uid, path: named && mountedPath(id, named) }] as const];
+    return [
+      [containerPath, { uri, ...uploads?.get(containerPath), uid: files.uid, path: named && mountedPath(id, named) }] as const,
+    ];
   });
   return entries.length === 0 ? {} : { [uploadsLabel]: JSON.stringify(Object.fromEntries(entries)) };
 }

@@ -1,4 +1,4 @@
-import type { UploadStatus } from "@mesolite/base";
+import type { UploadLosses, UploadStatus } from "@mesolite/base";
 
 /** An agent's report on one of its volumes. */
 export interface VolumeReport {
@@ -20,6 +20,14 @@ export interface VolumeReport {
   /** The volume's directory does not exist. */
   readonly isMissing?: boolean | undefined;
 }
+
+/** An agent's comparison of a new upload with a volume. `unsupported`: the agent runs 0.4.0. */
+export type UploadCheck =
+  | ({ readonly kind: "compared" } & UploadLosses)
+  | { readonly kind: "unsupported" }
+  | { readonly kind: "failed"; readonly reason: string };
+
+export type UploadChecks = Readonly<Record<string, UploadCheck>>;
 
 /** The volumes of an agent have changed since its last report. */
 export interface VolumesMeasuredEvent {

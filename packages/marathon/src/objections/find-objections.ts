@@ -4,6 +4,7 @@ import type { Query } from "../messages.ts";
 import type { Refusal } from "../refusal.ts";
 import { databaseVersions } from "./database-versions.ts";
 import { hiddenData } from "./hidden-data.ts";
+import { lostFiles } from "./lost-files.ts";
 import { foreignMembers, servicesFromOtherFiles } from "./other-files.ts";
 import { renamedProjects } from "./renamed-project.ts";
 import type { Rule } from "./reviewed-change.ts";
@@ -17,6 +18,7 @@ const rules: readonly Rule[] = [
   renamedProjects,
   databaseVersions,
   hiddenData,
+  lostFiles,
 ];
 
 export const findObjections: Rule = function* (change) {

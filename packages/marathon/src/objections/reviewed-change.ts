@@ -3,6 +3,7 @@ import type { PreparedUpdate } from "../deployments/update-root.ts";
 import type { CanView } from "../permissions/permissions.ts";
 import type { Sliced } from "../slices.ts";
 import type { MarathonState } from "../state/marathon-state.ts";
+import type { UploadChecks } from "../model/volume-report.ts";
 
 /** The Compose projects of a request, by the IDs of their groups. */
 export type Projects = ReadonlyMap<string, ProjectOrigin>;
@@ -13,6 +14,7 @@ export interface ReviewedChange {
   readonly update: PreparedUpdate;
   readonly projects: Projects;
   readonly canView: CanView;
+  readonly uploadChecks?: UploadChecks | undefined;
 }
 
 export type Rule = (change: ReviewedChange) => Sliced<readonly Objection[]>;

@@ -1,3 +1,4 @@
+import type { UploadTerms } from "@mesolite/base";
 import type { AgentInfo, Instance } from "../model/instance.ts";
 import { confirmedVolumes, type ReservedVolume } from "../model/reservation.ts";
 import type { VolumeOrigin } from "../model/volume-operation.ts";
@@ -79,6 +80,12 @@ export interface NamedVolumeRecord extends InstanceVolumes {
   readonly mountedBy?: readonly VolumeMounter[];
   /** Tasks that have no instance any more, and may still be writing. No writer is launched until the master reports their end. */
   readonly strayTaskIds?: readonly string[] | undefined;
+  /** The terms of the latest change of the volume's upload. Another copy of the volume does not inherit them. */
+  readonly upload?: Omit<UploadTerms, "isRequired"> & {
+    readonly sha256: string;
+    /** The deployment of an enforced change. */
+    readonly requiredBy?: { readonly appId: string; readonly version: string } | undefined;
+  };
 }
 
 export interface VolumeMounter extends Pick<Instance, "appId" | "configVersion"> {

@@ -8,9 +8,10 @@ import { appIdOfTask, instanceIdOf } from "../model/task-id.ts";
 import type { App } from "../runspec/app/app.ts";
 import { namedMountsOf, sandboxPathOf, volumeNamesOf } from "../runspec/app/named-mounts.ts";
 import type { NamedVolumeRecord, VolumeMounter } from "../state/volume-state.ts";
-import { liveInstancesOf, specsOfVolume } from "../state/volume-users.ts";
+import { liveInstancesOf } from "../state/volume-users.ts";
 import { log, type Turn } from "../turn.ts";
 import { addVolumes } from "./reserve-operations.ts";
+import { recentUploads, uploadTermsOf } from "./upload-changes.ts";
 
 /** An offer, and the operations that have been planned for it. */
 interface Accept {
@@ -40,19 +41,12 @@ export function withNamedVolumes(turn: Turn, spec: App, accept: Accept, match: M
       disk: { ...resource.disk, volume: { container_path: sandboxPathOf(name), mode: isWritable ? "RW" : "RO" } },
     };
   });
-  const seeded = mounts.filter(({ upload }) => upload !== undefined);
-  const earlierUploads = new Map(seeded.map(({ name }) => [name, recentUploads(turn, name)]));
-  return { ...match, resources: [...match.resources, ...volumes], earlierUploads };
-}
-
-/** An agent downloads these to recognize a moved or restored volume, which is rarely more than a few versions behind. */
-const maxRecentUploads = 10;
-
-function recentUploads({ state }: Turn, name: string): readonly string[] {
-  const users = specsOfVolume(state, name).slice(0, maxRecentUploads);
-  const versions = users.flatMap(({ id }) => [...(state.versions.get(id)?.values() ?? [])].reverse());
-  const hashes = versions.flatMap(namedMountsOf).flatMap((mount) => (mount.name === name ? (mount.upload ?? []) : []));
-  return [...new Set(hashes)].slice(0, maxRecentUploads);
+  const uploads = mounts.flatMap(({ name, upload, containerPath }) => {
+    if (upload === undefined) return [];
+    const earlier = recentUploads(turn.state, name).filter((hash) => hash !== upload);
+    return [[containerPath, { earlier, terms: uploadTermsOf(turn.state, name, upload) }] as const];
+  });
+  return { ...match, resources: [...match.resources, ...volumes], uploads: new Map(uploads) };
 }
 
 /** The record is stored before the offer is accepted, so no other launch creates the same volume. */
