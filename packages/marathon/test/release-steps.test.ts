@@ -154,6 +154,17 @@ describe("the copy of a release", () => {
     expect(JSON.stringify(c.running(id)[0]?.info.container)).toContain('"shop-db-1"');
   });
 
+  it("can still be made by the requests of a CLI of release 0.4.0", () => {
+    const c = running();
+    send(c, "PUT", "/v2/apps/shop/db", { instances: 0 });
+    send(c, "POST", "/v2/volume-operations", { kind: "restore", target: "/shop/rows", from: listed(c)[0]?.id });
+    report(c);
+    send(c, "PUT", "/v2/groups/shop", { apps: [named()] });
+    expect(places(c, "/shop/db")).toEqual(onNamed);
+    send(c, "POST", `${route}/shop/rollback`);
+    expect([commands(c), places(c, "/shop/db")]).toEqual([["v1"], onNamed]);
+  });
+
   it("stops nothing while the release waits for a dependency", () => {
     const c = running();
     release(c, [named("/shop/db", { dependencies: ["/shop/first"] }), sleepApp("/shop/first", 1, { cmd: "bad" })], 1);

@@ -70,10 +70,11 @@ function* keysOf(record: VolumeOperationRecord): Generator<`${Relation} ${string
   for (const { instanceId } of partialCopiesOf(record)) yield `holder ${instanceId}`;
   if (holdId !== undefined) yield `holder ${holdId}`;
   if (order) yield `agent ${order.agentId}`;
-  if (copiedFrom && (step === "stopping" || step === "finishing")) yield `instance ${copiedFrom.instanceId}`;
+  const isStopped = step === "stopping" || step === "finishing";
+  if (copiedFrom && isStopped) yield `instance ${copiedFrom.instanceId}`;
   for (const { owner, isNamed, current } of sets) {
     if (!current || copiedFrom) yield isNamed ? `name ${owner}` : `unplaced ${owner}`;
-    else if (step === "stopping" || step === "finishing") yield isNamed ? `name ${owner}` : `instance ${current.instanceId}`;
+    else if (isStopped) yield isNamed ? `name ${owner}` : `instance ${current.instanceId}`;
     else if (record.holdsRuns && isNamed) yield `runs ${owner}`;
     else if (order && !isReplacing(record)) yield `paused ${isNamed ? owner : current.instanceId}`;
   }
