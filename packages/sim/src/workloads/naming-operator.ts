@@ -1,4 +1,4 @@
-import type { Random } from "@mesolite/base";
+import { labelsWith, type Random } from "@mesolite/base";
 import { allVolumes, type MarathonState } from "@mesolite/marathon";
 import { namingGroup } from "../invariants/following-data.ts";
 import type { MarathonOperator } from "./marathon-operator.ts";
@@ -18,6 +18,7 @@ export function actOnNaming(random: Random, state: MarathonState | undefined, op
   const app = (volume: object): object => ({
     id: appId,
     cmd: `db ${atMs}`,
+    labels: labelsWith({ composeService: "db" }),
     cpus: 0.1,
     mem: 16,
     maxLaunchDelaySeconds: 60,
@@ -33,6 +34,8 @@ export function actOnNaming(random: Random, state: MarathonState | undefined, op
     });
   const current = state.root.apps.get(appId);
   if (!current) return release({ persistent: { size: 10 } });
+  // Marathon must refuse this mistake, which would start the service on an empty volume.
+  if (random.chance(0.2)) return release({ named: { name: "typo" } });
   const named = { named: { name: "rows" } };
   if (current.container?.volumes[0]?.persistent) {
     const original = [...allVolumes(state)].find((one) => one.appId === appId);
