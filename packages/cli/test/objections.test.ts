@@ -13,7 +13,7 @@ import { rollBack } from "../src/rollout/rollout.ts";
 import { serve } from "./serve.ts";
 
 async function setUp() {
-  const c = cluster(2);
+  const c = cluster(2, { artifactStoreUrl: "http://store" });
   const hooks = { beforeCommit: () => {} };
   const marathon = await serve((request, response) => {
     void text(request).then((body) => {
@@ -82,6 +82,7 @@ describe("data", () => {
     ["covering a part of a volume", named, db(["data:/d", "other:/d/rows"])],
     ["mounting a subdirectory", named, db([{ type: "volume", source: "data", target: "/d", volume: { subpath: "x" } }])],
     ["changing a host path", db(["/srv/a:/d"]), db(["/srv/b:/d"])],
+    ["changing a shared host path", db(["/nfs/a:/d"], "db", { labels: { MESOLITE_PORTABLE_PATHS: "/nfs" } }), db(["/nfs/b:/d"])],
     ["replacing a host path", db(["/srv/a:/d"]), named],
     ["replacing a volume with one of a driver", named, { ...named, volumes: { data: { driver: "cloud" } } }],
     ["replacing an NFS volume", { ...named, volumes: { data: { driver_opts: { type: "nfs", device: ":/x" } } } }, named],
@@ -115,6 +116,19 @@ describe("data", () => {
     report("empty");
     hooks.beforeCommit = () => {};
     expect(await run(db(["other:/d"]))).toBe("applied");
+  });
+
+  test("uploads that no service has changed can get another path only with the same files", async () => {
+    const { c } = await setUp();
+    const put = (name: string, digit: string) => {
+      const volume = { containerPath: "/d", mode: "RW", named: { name }, files: { source: name, sha256: digit.repeat(64) } };
+      const container = { type: "DOCKER", docker: { image: "web" }, volumes: [volume] };
+      return c.http("PUT", "/v2/apps/shop/web?enforce=true", { labels: { MESOLITE_COMPOSE_SERVICE: "web" }, container });
+    };
+    expect(put("uploads", "a")).toMatchObject({ status: 201 });
+    c.advance(30_000);
+    measure(c, () => ({ files: { state: "uploaded" } }));
+    expect([put("media", "b").status, put("media", "a").status]).toEqual([409, 200]);
   });
 
   test("is protected after the removal of its project and a failover", async () => {

@@ -66,3 +66,8 @@ it.each([
 it("all labels of another app can be removed", () => {
   expect(updated("PUT", path, { labels }, { MESOLITE_IMAGE_ID: "sha256:1" }).labels).toEqual(labels);
 });
+
+it("an editor that changes the image, and sends the old pin back, gets the new image", () => {
+  const edited = { ...app, labels: own, container: { ...container, docker: { image: "db:2" } } };
+  expect(updated("PUT", `${path}?partialUpdate=false`, edited).labels).toEqual({ ...own, MESOLITE_IMAGE_ID: undefined });
+});

@@ -25,8 +25,8 @@ async function watching(body: unknown, errorCode?: string) {
     feed: ({ volumes }) => reports.push(volumes),
     idle: () => Promise.resolve(),
   });
-  const request = (method = "GET", path = "/v2/volumes", text = "") =>
-    watch.refreshFor(method, path, new URLSearchParams(), Buffer.from(text));
+  const request = (method = "GET", path = "/v2/volumes", text = "", query = "") =>
+    watch.refreshFor(method, path, new URLSearchParams(query), Buffer.from(text));
   return { reports, scopes, request };
 }
 
@@ -61,4 +61,11 @@ it.each([
   const { reports, request } = await watching({}, code);
   await request();
   await expect.poll(() => reports).toEqual(expected);
+});
+
+it("measures before a change whose objections depend on whether a volume is empty", async () => {
+  const { scopes, request } = await watching({ agentId: "a", volumes: [volume] });
+  await request("POST", "/v2/releases/shop/rollback");
+  await request("PUT", "/v2/apps/shop/db", '{"container":{}}', "enforce=true");
+  expect(scopes).toEqual(["/shop", "/shop/db"]);
 });
