@@ -27,4 +27,11 @@ export function withKeptLabels(sent: RawApp, current: App | undefined, isWhole: 
   return { ...sent, labels, container: { ...sent.container, portMappings } };
 }
 
+/** An editor of one app sends all labels back. With the pin of the previous image, the agent would not run the new one. */
+export function withoutStalePin(sent: RawApp, current: App): RawApp {
+  const [image, { imageId }] = [sent.container?.docker?.image, propertiesOf(current)];
+  const isStale = imageId && image && image !== current.container?.docker?.image && propertiesOf(sent).imageId === imageId;
+  return isStale ? { ...sent, labels: labelsWith({ imageId: undefined }, sent.labels) } : sent;
+}
+
 type Port = Partial<Record<"containerPort" | "hostPort" | "protocol", number | string | undefined>>;
