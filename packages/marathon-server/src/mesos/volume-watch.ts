@@ -171,10 +171,12 @@ function isAmount(value: unknown): value is number {
 
 /** Returns the app or group whose volumes matter to a request, or undefined if none do. */
 function scopeOf(method: string, path: string, query: URLSearchParams, body: Uint8Array): string | undefined {
-  const [, id, action] = /^\/v2\/(?:apps|pods|groups)\/(.+?)(?:(?:\/|::)(explain|rollback))?$/.exec(path) ?? [];
+  const [, id, action] = /^\/v2\/(?:apps|pods|groups|releases)\/(.+?)(?:(?:\/|::)(explain|rollback))?$/.exec(path) ?? [];
   if (action !== undefined) return id;
   if (method === "GET") return path === "/v2/volumes" ? (query.get("app") ?? "/") : undefined;
   if (path.startsWith("/v2/volume") || path.startsWith("/v2/deployments/")) return "/";
   const text = Buffer.from(body.buffer, body.byteOffset, body.byteLength);
-  return text.includes('"persistent"') || text.includes('"named"') ? (id ?? "/") : undefined;
+  // A definition that drops its last volume does not mention one.
+  const isReviewed = (query.has("enforce") || query.has("dryRun")) && text.includes('"container"');
+  return isReviewed || text.includes('"persistent"') || text.includes('"named"') ? (id ?? "/") : undefined;
 }

@@ -61,7 +61,10 @@ function lostBy(change: ReviewedChange, mounts: readonly DataMount[], { id, moun
     if (old.hasUnknownPaths && old.appId === id) return []; // The image has been inspected since, and may have no volumes.
     const isRemounted = isShownBy(after, old) && (!next || locationOf(next) === locationOf(old));
     const isAbandoned = old.kind === "named" && next && !change.update.after.tally.volumeUsers.get(old.source)?.length;
-    if (isRemounted || !(old.isWritable || isAbandoned) || !holdsData(change.state, old)) return [];
+    // The volume may have the only copy of files that an earlier checkout uploaded.
+    const losesUpload = old.upload !== undefined && next?.isWritable && next.upload !== old.upload;
+    const hasData = losesUpload ? volumesOf(change.state, old).length > 0 : holdsData(change.state, old);
+    if (isRemounted || !(old.isWritable || isAbandoned) || !hasData) return [];
     const text = `${id} would no longer see the data at ${path}, which is in ${sourceText(old)}. To keep using it, ${remedyOf(id, old, next)}. To continue without it, use --accept-data-loss; the old data is not deleted.`;
     return { code: "dataHidden", id, text, consent: "dataLoss" };
   });

@@ -1,6 +1,6 @@
 /** Which lasting data an app sees at which path, for every kind of mount. */
 import type { App } from "./app.ts";
-import { dockerMountsOf, hostDataOf, isWithin, normalisePath } from "./host-data.ts";
+import { dockerMountsOf, isSystemPath, isWithin, normalisePath } from "./host-data.ts";
 import { fullVolumeName } from "./named-mounts.ts";
 import { localVolumesOf } from "./resident.ts";
 
@@ -18,13 +18,21 @@ export interface DataMount {
   readonly hasUnknownPaths?: boolean | undefined;
   /** The local path whose files are uploaded into the volume. */
   readonly uploadedFrom?: string | undefined;
+  /** The hash of those files. */
+  readonly upload?: string | undefined;
 }
 
 export function dataOf(app: App): readonly DataMount[] {
   const own = new Set(localVolumesOf(app).map(({ containerPath }) => containerPath));
   const volumes = (app.container?.volumes ?? []).flatMap((volume): DataMount | DataMount[] => {
     const { containerPath, hostPath = "", named, persistent, external, mode, files } = volume;
-    const mount = { appId: app.id, path: normalisePath(containerPath), isWritable: mode !== "RO", uploadedFrom: files?.source };
+    const mount = {
+      appId: app.id,
+      path: normalisePath(containerPath),
+      isWritable: mode !== "RO",
+      uploadedFrom: files?.source,
+      upload: files?.sha256,
+    };
     if (named) return { ...mount, kind: "named", source: fullVolumeName(named.name, app.id), subPath: named.subPath };
     if (external) return { ...mount, kind: "external", source: external.name ?? "" };
     if (hostPath.startsWith("/")) return { ...mount, kind: "host", source: normalisePath(hostPath) };
@@ -44,7 +52,7 @@ export function dataOf(app: App): readonly DataMount[] {
       : [];
   });
   return [...volumes, ...parameters].map((mount) =>
-    mount.kind === "host" && !hostDataOf(app).includes(mount.source) ? { ...mount, isWritable: false } : mount,
+    mount.kind === "host" && isSystemPath(mount.source) ? { ...mount, isWritable: false } : mount,
   );
 }
 

@@ -46,7 +46,7 @@ export function isWithin(path: string, parent: string): boolean {
   return path === parent || path.startsWith(parent === "/" ? parent : `${parent}/`);
 }
 
-function isSystemPath(path: string): boolean {
+export function isSystemPath(path: string): boolean {
   if (systemRoots.has(path) || /\.sock(et)?$/.test(path)) return true;
   return !isWithin(path, mediaPath) && systemPaths.some((parent) => isWithin(path, parent));
 }
