@@ -13,7 +13,7 @@ import { rollBack } from "../src/rollout/rollout.ts";
 import { serve } from "./serve.ts";
 
 async function setUp() {
-  const c = cluster(2, { artifactStoreUrl: "http://store" });
+  const c = cluster(2);
   const hooks = { beforeCommit: () => {} };
   const marathon = await serve((request, response) => {
     void text(request).then((body) => {
