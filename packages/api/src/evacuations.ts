@@ -75,7 +75,7 @@ const evacuatedVolume = object(
     containerPath: string("The path in the container."),
     status: enumOf(
       ["stays", "retained", "waiting", "moving", "failed"],
-      "`stays`: the volume would move with `moveVolumes`. `retained`: it has no owner, and stays in any case.",
+      "`stays`: the volume would move with `moveVolumes`, unless its app runs on every agent. `retained`: it has no owner, and stays in any case.",
     ),
     message: string("Why the move waits or has failed. In a dry run, why it would fail.").optional(),
     operation: volumeOperationSchema.describe("The move that is in progress.").optional(),

@@ -21,7 +21,9 @@ export function checkDrainCall(state: MarathonState, agentId: string, checkId: n
   if ((type === "REACTIVATE_AGENT") !== (drain.step === "cancelling")) fail(`while ${drain.step}`);
   if (!marksGone && type !== "DRAIN_AGENT") return;
   if (drain.lastStep !== (marksGone ? "markGone" : "drain")) fail(`whose last step is ${drain.lastStep}`);
-  const volume = [...allVolumes(state)].find((one) => one.agentId === agentId && ["in-use", "suspended"].includes(one.state));
+  // The volumes of a global service belong to their machine. The plan of the drain lists them as staying.
+  const movable = [...allVolumes(state)].filter(({ appId }) => !state.root.apps.get(appId)?.onEveryAgent);
+  const volume = movable.find((one) => one.agentId === agentId && ["in-use", "suspended"].includes(one.state));
   if (moveVolumes && volume) fail(`which still has volume ${volume.id}`);
   // With markGone, instances with volumes are kept running, and the agent may be lost.
   const ids = marksGone ? [] : [...(instanceIds?.values() ?? [])].flat();
