@@ -1,4 +1,3 @@
-// @module-tag slow
 // Backups and exports of a volume that a task keeps writing to, read back with plain restic and tar.
 import { execFileSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from "node:fs";

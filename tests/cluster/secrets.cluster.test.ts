@@ -1,4 +1,3 @@
-// @module-tag slow
 /** Passes a secret through a whole cluster, and checks that it appears only in the tasks that use it. */
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
