@@ -139,7 +139,9 @@ export async function dropServiceAndReturn(trial: Trial, random: Random): Promis
 }
 
 export function pressCtrlC(trial: Trial, random: Random): Promise<void> {
-  return disturbRelease(trial, random, () => trial.run(`timeout -s INT ${(3 + random.below(40)) / 10} ${apply}`, anyOutcome));
+  // The delay is a part of the first release's duration, so that the signal can hit every phase on a fast or a busy host.
+  const delayMs = 100 + random.below(trial.results[0]?.durationMs ?? 0);
+  return disturbRelease(trial, random, () => trial.run(`timeout -s INT ${delayMs / 1_000} ${apply}`, anyOutcome));
 }
 
 export function releaseDuringFault(trial: Trial, random: Random): Promise<void> {

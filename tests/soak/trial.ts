@@ -33,6 +33,7 @@ export function expectNone(problems: readonly Problem[]): void {
 export interface Result {
   readonly outcome: Outcome;
   readonly output: string;
+  readonly durationMs: number;
 }
 
 export class Trial {
@@ -80,8 +81,9 @@ export class Trial {
 
   /** Runs a command in the current deployer's checkout. Any outcome that is not allowed is a finding. */
   async run(command: string, allowed: readonly Outcome[] = ["succeeded"]): Promise<Result> {
+    const startedMs = performance.now();
     const { status, output } = await this.cluster.laptop.attempt(this.#inCheckout(command), 2 * waitMs);
-    const result = { outcome: outcomeOf(status, output), output };
+    const result = { outcome: outcomeOf(status, output), output, durationMs: performance.now() - startedMs };
     this.results.push(result);
     this.#log(output.trimEnd());
     if (allowed.includes(result.outcome)) return result;
