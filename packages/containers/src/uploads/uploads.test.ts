@@ -298,3 +298,17 @@ test.each(["restored", "moved by 0.4.0", "frozen by 0.4.0"])("updates the code i
   await seed({ ...old, code: "2", added: "2" }, [old]);
   expect(treeAt(volume)).toEqual({ code: "2", added: "2", state: "9" });
 });
+
+test("does not place a refused upload when the previous container is removed late", async () => {
+  const { release, blob, write, volume, uploads, status } = agent();
+  const old = { code: "1", photo: "only copy" };
+  await release(old);
+  await uploads.remove("c");
+  await uploads.recover([specOf("old", [{ persistentRoot: volume, files: { ...blob(old), terms: { isRequired: true } } }])]);
+  write("code", "9");
+  await expect(release({ code: "2" })).rejects.toThrow("changed code");
+  await uploads.remove("old");
+  await status();
+  expect(treeAt(volume)).toEqual({ ...old, code: "9" });
+  await expect(release({ code: "2" })).rejects.toThrow("changed code");
+});
