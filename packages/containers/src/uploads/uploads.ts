@@ -170,7 +170,10 @@ export class Uploads {
 
   /** A rollback does not restart the containers that a failed update has not reached, so they get their files back here. */
   #release(containerId: string): void {
-    const own = this.#mounts.get(containerId) ?? [];
+    // If another container was launched later, that launch decides which files the volume has.
+    const own = (this.#mounts.get(containerId) ?? []).filter(
+      ({ files, persistentRoot }) => persistentRoot !== undefined && files === this.#latest(persistentRoot),
+    );
     this.#mounts.delete(containerId);
     for (const { files, persistentRoot } of own) {
       if (!files || persistentRoot === undefined) continue;
