@@ -16,6 +16,7 @@ import {
   type Service,
   stoppedReplicas,
   withPhotos,
+  withVolumeNames,
 } from "./model.ts";
 
 const mountOf = (kind: Kind): Mount => ({ id: "data", kind, source: "data", target: "/data" });
@@ -109,6 +110,12 @@ test("consent gives up only the data at stake", () => {
   const ledger = withPhotos({ data: [["a"]], uploads: [["b"]] }, before);
   expect(afterConsent(ledger, before, projectOf("named"))).toEqual({ data: [["a"]], uploads: [["b"]] });
   expect(afterConsent(ledger, before, { ...projectOf("anonymous"), photos: ["photo"] })).toEqual({ uploads: [["b", "photo"]] });
+});
+
+test("a rollback keeps the name of a volume that had none, and reverts any other", () => {
+  const before = projectOf("named", {}, { source: "new" });
+  expect(withVolumeNames(projectOf("anonymous"), before)).toEqual(before);
+  expect(withVolumeNames(projectOf("named"), before)).toEqual(projectOf("named"));
 });
 
 test("a refusal needs both the exit status and the message", () => {

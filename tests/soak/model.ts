@@ -104,6 +104,17 @@ export function afterConsent(ledger: Ledger, before: Project, after: Project): L
   );
 }
 
+/** A rollback leaves data where it is, so a volume that has got a name keeps it, and so must the file. */
+export function withVolumeNames(rolledBack: Project, before: Project): Project {
+  const named = before.services.flatMap(({ mounts }) => mounts).filter(({ kind }) => kind === "named");
+  const project = structuredClone(rolledBack);
+  for (const mount of project.services.flatMap(({ mounts }) => mounts)) {
+    const source = named.find(({ id }) => id === mount.id)?.source;
+    if (source !== undefined && mount.kind !== "named") Object.assign(mount, { kind: "named", source });
+  }
+  return project;
+}
+
 export function withPhotos(ledger: Ledger, { photos }: Project): Ledger {
   return { ...ledger, uploads: [[...new Set([...(ledger["uploads"]?.[0] ?? []), ...photos])]] };
 }

@@ -3,7 +3,15 @@ import { isDeepStrictEqual } from "node:util";
 import { boxImage, waitMs } from "./cluster.ts";
 import { type Edit, edited, edits, pickService, serviceOf } from "./edits.ts";
 import { crashAll, injectFault } from "./faults.ts";
-import { afterConsent, exposedValues, mountsAtStake, type Outcome, photosAtStake, type Project } from "./model.ts";
+import {
+  afterConsent,
+  exposedValues,
+  mountsAtStake,
+  type Outcome,
+  photosAtStake,
+  type Project,
+  withVolumeNames,
+} from "./model.ts";
 import type { Random } from "./random.ts";
 import { expectNone, type Trial } from "./trial.ts";
 
@@ -173,19 +181,25 @@ async function release(trial: Trial, random: Random, next: Project, command = ap
   await request(trial, random, next, command);
 }
 
-function rollBack(trial: Trial, random: Random, target: Project, options: string): Promise<void> {
+async function rollBack(trial: Trial, random: Random, target: Project, options: string): Promise<void> {
   const secret = trial.secrets.get(target.secret.name) ?? target.secret;
-  return request(trial, random, { ...target, secret }, `mesolite rollback ${trial.group} ${options}`);
+  const before = trial.project;
+  const outcome = await request(trial, random, { ...target, secret }, `mesolite rollback ${trial.group} ${options}`);
+  if (outcome === "succeeded") trial.project = withVolumeNames(trial.project, before);
 }
 
-/** A change may be refused only if data is at stake. The deployer then abandons it or consents, after which it must succeed. */
-async function request(trial: Trial, random: Random, next: Project, command: string): Promise<void> {
+/**
+ * A change may be refused only if data is at stake. The deployer then abandons it or consents, after which it must succeed.
+ * @returns the outcome without consent
+ */
+async function request(trial: Trial, random: Random, next: Project, command: string): Promise<Outcome> {
   const atStake = [...mountsAtStake(trial.project, next), ...photosAtStake(trial.project, next)];
   const consents = random.coin();
   let result = await trial.run(command, atStake.length > 0 ? ["succeeded", "refused"] : ["succeeded"]);
-  if (result.outcome === "refused") {
+  const { outcome } = result;
+  if (outcome === "refused") {
     await trial.expectUnchanged();
-    if (!consents) return;
+    if (!consents) return outcome;
     trial.ledger = afterConsent(trial.ledger, trial.project, next);
     result = await trial.run(`${command} --accept-data-loss`);
   }
@@ -193,4 +207,5 @@ async function request(trial: Trial, random: Random, next: Project, command: str
   expectNone(exposedValues(next, result.output));
   const number = /^Release (\d+) of \S+ succeeded/m.exec(result.output)?.[1];
   if (number) trial.releases.set(Number(number), next);
+  return outcome;
 }
