@@ -50,6 +50,23 @@ const planWarningSchema = union(
       "A volume keeps its size, because its data does not fit in the requested size, or its agent has no room.",
     ),
     object({ code: literal("ignoredLabel"), ...labelIssueFields, text }, "A load balancer label has no effect."),
+    object(
+      {
+        code: literal("setuidWithheld"),
+        grant: string("How an administrator can allow it, in English. Absent if the definition has to change.").optional(),
+        text,
+      },
+      "Setuid programs have no effect, because the container may not run as root.",
+    ),
+    object(
+      {
+        code: literal("capabilitiesWithheld"),
+        capabilities: array(string(), "The names of the capabilities."),
+        grant: string("How an administrator can allow the first of them, in English. Absent for a pod.").optional(),
+        text,
+      },
+      "The policy removes some of Docker's default capabilities.",
+    ),
   ],
   "A valid setting that probably does not have the intended effect.",
 ).named("PlanWarning");

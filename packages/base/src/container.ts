@@ -174,6 +174,13 @@ export interface ContainerVolume {
   readonly driverOptions?: Readonly<Record<string, string>>;
 }
 
+/** With these default capabilities of Docker, a team could leave device nodes or files with capabilities on the agent's disk. */
+export const withheldCapabilities: readonly string[] = ["MKNOD", "SETFCAP"];
+
+export function listsCapability(parameters: DockerSpec["parameters"], option: "cap-add" | "cap-drop", name: string): boolean {
+  return parameters.some(({ key, value }) => key === option && [name, `CAP_${name}`, "ALL"].includes(value.toUpperCase()));
+}
+
 export interface DockerSpec {
   readonly image: string;
   /** The IDs in the app's `imageId`. */
@@ -182,6 +189,8 @@ export interface DockerSpec {
   readonly owner?: FetchOwner;
   /** Set for a team's task, which must not use an image that another task's password has pulled. */
   readonly isConfined?: true;
+  /** The container has `NET_RAW` only on the cluster network, whose filter drops forged packets. Docker's bridges do not. */
+  readonly limitsRawSockets?: true;
   readonly network: "HOST" | "BRIDGE" | "NONE" | "USER";
   readonly userNetwork?: string;
   /** The ID of the container whose network this one shares as a sidecar. */

@@ -23,6 +23,9 @@ const translations = ["prerouting", "output"].map(
 const sendOnDevice = `socket S, AF_INET, SOCK_DGRAM, 0; setsockopt S, SOL_SOCKET, 25, $ARGV[0] or die;
   send S, $ARGV[2], 0, pack_sockaddr_in(80, inet_aton($ARGV[1]))`;
 
+/** Sends an Ethernet header from a packet socket. The arguments are the index of the device, and the header in hex. */
+const sendFrame = `socket S, 17, 3, 0 or die; send S, pack("H120", $ARGV[1]), 0, pack("S n i x12", 17, 0, $ARGV[0]) or die`;
+
 async function startLab() {
   const master = await fakeMaster({ tasks: [] });
   const [one, two] = await Promise.all([
@@ -93,6 +96,10 @@ async function checkIsolation({ one, two, outside, bridged, web, cache, blog, db
   blog.ip(`address add ${web.address}/32 dev eth0`);
   for (const { address } of [cache, db]) await blog.send(address, "forbidden: wrong source", web.address);
   blog.ip(`address delete ${web.address}/32 dev eth0`);
+
+  const invented = "06:00:00:00:00:99";
+  blog.run(["perl", "-e", sendFrame, blog.ip("link show eth0").split(":")[0], `ffffffffffff${invented.replaceAll(":", "")}88b5`]);
+  expect(one.run(["bridge", "fdb", "show"])).not.toContain(invented);
 }
 
 async function checkSwitchingIsolation({ one, two, outside, bridged, web, cache, blog, db }) {

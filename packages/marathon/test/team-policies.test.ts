@@ -2,6 +2,7 @@
 import { containerUserLabel, Random } from "@mesolite/base";
 import { describe, expect, it } from "vitest";
 import { sleepApp } from "./fake-cluster.ts";
+import { machineNetwork } from "./networked-apps.ts";
 import { type Teams, teams } from "./teams.ts";
 
 const policyOf = (team: string, more: object = {}) => ({
@@ -341,5 +342,41 @@ describe("a wildcard certificate from ACME", () => {
     setAcls(policies());
     expect(ann("PATCH", "/v2/apps/eng/web?force=true", { instances: 2 }).status).toBe(200);
     expect(ann("PATCH", "/v2/apps/eng/web?force=true", { expose: { ...expose, group: "own" } })).toMatchObject(denied);
+  });
+});
+
+describe("the privileges of a container", () => {
+  const joined = { networks: [{ mode: "container", name: "/eng/default" }] };
+  const raw = image({ "cap-add": "NET_RAW" });
+  const lacks = (...capabilities: string[]) => [
+    { capabilities, text: expect.stringContaining(`--docker-parameter cap-add=${capabilities[0]}`) },
+  ];
+  function plan(app: object, policy = {}) {
+    const t = teams(policies(policy));
+    t.c.dispatch({ kind: "networkChanged", network: machineNetwork });
+    return t.ann("POST", "/v2/apps?dryRun=true", web(app));
+  }
+
+  it.each([
+    ["the cluster network", { ...image(), ...joined }, {}, lacks("MKNOD", "SETFCAP")],
+    ["Docker's bridge", image(), {}, lacks("NET_RAW", "MKNOD", "SETFCAP")],
+    ["a grant", raw, { docker_parameters: ["cap-add=NET_RAW"] }, lacks("MKNOD", "SETFCAP")],
+    ["the host network", { ...image(), networks: [] }, {}, [{ code: "setuidWithheld" }]],
+    ["a team without root", image(), { container_root: false }, [{ text: expect.stringContaining("eng --container-root") }]],
+    ["dropped capabilities", image({ "cap-drop": "ALL" }), {}, []],
+    ["a command", {}, {}, []],
+  ])("are in the plan for %s", (_, app, policy, warnings) => {
+    expect(plan(app, policy).json.apps[0].warningDetails ?? []).toMatchObject(warnings);
+  });
+
+  it("include NET_RAW only on the cluster network", () => {
+    const ofDocker = { ...raw, networks: [{ mode: "container", name: "lan" }] };
+    const responses = [
+      plan({ ...raw, ...joined }),
+      plan(raw),
+      plan({ ...raw, networks: [] }),
+      plan(ofDocker, { networks: ["lan"] }),
+    ];
+    expect(responses.map(({ status }) => status)).toEqual([200, 403, 403, 403]);
   });
 });

@@ -6,9 +6,11 @@ import {
   type DockerPortMapping,
   type DockerSpec,
   err,
+  listsCapability,
   noNewPrivilegesLabel,
   ok,
   type Result,
+  withheldCapabilities,
 } from "@mesolite/base";
 import { rangesTotal } from "@mesolite/resources";
 import type { ContainerInfo, ContainerInfo_DockerInfo, TaskInfo, Volume } from "@mesolite/wire";
@@ -58,30 +60,30 @@ export function dockerSpec(
     privileged: docker.privileged ?? false,
     forcePullImage: docker.force_pull_image ?? false,
     // The task's own parameters come after those derived from `linux_info`, so they take precedence.
-    parameters: [...linux.value, ...(docker.parameters ?? []), ...securityParameters(task)],
+    ...withSecurity(task, [...linux.value, ...(docker.parameters ?? [])]),
     hostname: container.hostname,
     volumes: volumes.value,
     pullConfig: config && encryptedSecret(config),
   });
 }
 
-/**
- * Root could use these default capabilities of Docker against the agent or other tasks: to leave device nodes or files with
- * capabilities in its sandbox and volumes, and to forge packets on the bridge.
- */
-const unsafeCapabilities = ["MKNOD", "NET_RAW", "SETFCAP"];
-
-function securityParameters({ labels }: Pick<TaskInfo, "labels">): DockerSpec["parameters"] {
+/** Adds the decisions of a policy to the task's own parameters, which that policy has allowed. */
+function withSecurity(
+  { labels }: Pick<TaskInfo, "labels">,
+  own: DockerSpec["parameters"],
+): Pick<DockerSpec, "parameters" | "limitsRawSockets"> {
   const all = labels?.labels ?? [];
   const isLimited = all.some(({ key, value }) => key === noNewPrivilegesLabel && value === "true");
   const isConfined = all.some(({ key, value }) => key === confinedLabel && value === undefined);
   const user = isConfined ? all.find(({ key }) => key === containerUserLabel) : undefined;
-  return [
-    ...(isLimited ? [{ key: "security-opt", value: "no-new-privileges" }] : []),
-    ...(user
-      ? [{ key: "user", value: user.value ?? "" }, ...unsafeCapabilities.map((value) => ({ key: "cap-drop", value }))]
-      : []),
-  ];
+  if (!user) return { parameters: isLimited ? [...own, { key: "security-opt", value: "no-new-privileges" }] : own };
+  // The task could have chosen root, so a setuid program gives it nothing more.
+  const isWithheld = (name: string): boolean => !listsCapability(own, "cap-add", name);
+  const dropped = withheldCapabilities.filter(isWithheld).map((value) => ({ key: "cap-drop", value }));
+  return {
+    parameters: [...own, { key: "user", value: user.value ?? "" }, ...dropped],
+    ...(isWithheld("NET_RAW") && { limitsRawSockets: true }),
+  };
 }
 
 function portMappings(task: Launchable, docker: ContainerInfo_DockerInfo, network: string): Result<readonly DockerPortMapping[]> {

@@ -13,6 +13,7 @@ export function planReport(plan: Plan, { isBrief = false } = {}): string {
     ...secrets.map(secretLines),
     ...groups.map(groupLines),
     ...apps.map((app) => appLines(app, secretReasons(secrets, app.id), isBrief)),
+    ...policyLines(apps).map((line) => [line]),
   ].flatMap((one) => (isBrief ? one : [...one, ""]));
   if (steps.length > 1 && apps.length > 1 && !isBrief)
     lines.push("Steps, in order", ...steps.map((step, i) => `  ${i + 1}. ${stepText(step)}`), "");
@@ -25,6 +26,18 @@ export function planReport(plan: Plan, { isBrief = false } = {}): string {
 
 export function orphanReport({ orphans = [] }: Plan): string {
   return orphans.map((id) => `${id} is from another Compose file, and stays. To remove it, use --remove-orphans\n`).join("");
+}
+
+function policyWarnings({ warningDetails = [] }: AppPlan): string[] {
+  return warningDetails.flatMap(({ code, text }) => (code === "setuidWithheld" || code === "capabilitiesWithheld" ? text : []));
+}
+
+/** The services of a project usually have the same warning, so it is printed once. */
+function policyLines(apps: readonly AppPlan[]): string[] {
+  return [...new Set(apps.flatMap(policyWarnings))].map((text) => {
+    const ids = apps.filter((app) => policyWarnings(app).includes(text)).map(({ id }) => id);
+    return `In ${ids.slice(0, maxPlaces).join(", ")}${ids.length > maxPlaces ? " and others" : ""}, ${text}`;
+  });
 }
 
 const groupTexts = { create: "a new group", update: "a changed group", remove: "the group is removed" } as const;
@@ -57,7 +70,7 @@ function appLines(app: AppPlan, secrets: readonly string[], isBrief: boolean): s
     ...(app.isIsolatedLater ? ["  restarts once more in a second step, which isolates it"] : []),
     ...volumeLines(app.volumes ?? []),
     ...(app.addedVolumes ?? []).map((path) => `  creates the volume ${JSON.stringify(path)}`),
-    ...(app.warnings ?? []).map((warning) => `  warning: ${warning}`),
+    ...(app.warnings ?? []).filter((text) => !policyWarnings(app).includes(text)).map((warning) => `  warning: ${warning}`),
     ...(places.length > 0 && !isBrief ? [`  fits, for example on ${shortened(places).join(", ")}`] : []),
     ...(app.preempts ?? []).map(({ text }) => `  ${withMachineNames(text)}`),
     ...(app.outage && !app.outage.secrets ? [`  STOPS ${count(app.outage.instances)} without a replacement`] : []),

@@ -139,6 +139,7 @@ export async function launchDocker(
   const joined = await attachments.attach(spec, body.value, reserved.value);
   if (!joined.ok) return joined;
   const network = attachments.networkOf(spec.containerId);
+  if (spec.docker.limitsRawSockets && !network) dropRawSockets(body.value);
   container.plannedAddresses = [...(network?.ipAddresses ?? []), ...plan.value.addresses];
   dependencies.files.writeAddresses(spec.containerId, container.plannedAddresses);
   if (network) progress({ kind: "addressed", network });
@@ -167,6 +168,10 @@ export async function launchDocker(
 
 function userOf(body: ContainerBody): string {
   return (body["User"] as string | undefined) ?? "";
+}
+
+function dropRawSockets({ HostConfig }: ContainerBody): void {
+  HostConfig["CapDrop"] = [...((HostConfig["CapDrop"] as readonly string[] | undefined) ?? []), "NET_RAW"];
 }
 
 function addGroups({ HostConfig }: ContainerBody, groups: readonly number[]): void {

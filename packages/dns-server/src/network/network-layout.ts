@@ -13,6 +13,8 @@ export interface NetworkLayout {
   readonly gateway: string;
   readonly daemon: string;
   readonly bridgeMac: string;
+  /** The device group of the bridge's ports. iproute2 accepts 31 bits. */
+  readonly portGroup: number;
   /** A bridge without ports, which discards what it is sent. */
   readonly sink: string;
   /** The name of the nftables tables, in the families `ip` and `bridge`. */
@@ -30,6 +32,7 @@ export function networkLayout(network: MachineNetwork): NetworkLayout {
     gateway: gatewayAddress(subnet),
     daemon: daemonAddress(subnet),
     bridgeMac: `02:4d${hex(subnet).replaceAll(/../g, ":$&")}`,
+    portGroup: subnet.first >>> 1,
     sink: `mlsink${hex(range)}`,
     table: `mesolite_network_${range.text.replaceAll(/\D/g, "_")}`,
   };

@@ -152,7 +152,7 @@ export function requireMarks({ network }: NetworkLayout, devices: readonly strin
 }
 
 /** Turns flooding off, and lets each container reach itself through a virtual IP. */
-export async function configurePorts({ network }: NetworkLayout, ports: readonly string[]): Promise<Result<void>> {
+export async function configurePorts({ network, portGroup }: NetworkLayout, ports: readonly string[]): Promise<Result<void>> {
   const commands: string[] = [];
   for (const name of ports) {
     // iproute2 has `bcast_flood` only since 5.18, whereas /sys may belong to another network namespace.
@@ -160,7 +160,7 @@ export async function configurePorts({ network }: NetworkLayout, ports: readonly
       () => "",
       () => "bcast_flood off",
     );
-    commands.push(`link set dev ${name} type bridge_slave flood off mcast_flood off hairpin on ${broadcast}`);
+    commands.push(`link set dev ${name} group ${portGroup} type bridge_slave flood off mcast_flood off hairpin on ${broadcast}`);
   }
   return runBatch("ip", commands);
 }

@@ -48,9 +48,10 @@ export function isIntact(errors: string): boolean {
 
 /**
  * Ties each address to its MAC address. Not every kernel can match the bridge of a port, so the rules select frames by their
- * addresses. Any other frame goes nowhere, because the ports do not flood.
+ * addresses. A raw socket can invent a MAC address. Such a frame is dropped by the group of its port, before the bridge learns
+ * the address or floods the frame to a port that is not configured yet.
  */
-function bridgeTable({ table, range, subnet, bridgeMac }: NetworkLayout): string {
+function bridgeTable({ table, range, subnet, bridgeMac, portGroup }: NetworkLayout): string {
   return `table bridge ${table} {
   set senders { type ether_addr . ipv4_addr; }
   set macs { type ether_addr; }
@@ -64,6 +65,7 @@ function bridgeTable({ table, range, subnet, bridgeMac }: NetworkLayout): string
     type filter hook prerouting priority -200;
     ether daddr ${bridgeMac} goto sent
     ether saddr @macs goto sent
+    iifgroup ${portGroup} drop
     ether daddr @macs drop
     ip saddr ${subnet.text} drop
     arp saddr ip ${subnet.text} drop

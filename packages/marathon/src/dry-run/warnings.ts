@@ -11,10 +11,15 @@ interface Planned {
   /** The volumes that cannot get the requested size. */
   readonly unchanged: readonly MountedVolume[];
   readonly labelIssues: readonly LabelIssue[];
+  readonly ofPolicy: readonly WithoutText<PlanWarning>[];
 }
 
 /** Returns warnings about settings that are valid but probably do not have the intended effect. */
-export function warningsOf(app: App, root: Root, { replacesAll, unchanged, labelIssues }: Planned): readonly PlanWarning[] {
+export function warningsOf(
+  app: App,
+  root: Root,
+  { replacesAll, unchanged, labelIssues, ofPolicy }: Planned,
+): readonly PlanWarning[] {
   const { deadlineSeconds = Infinity, canary } = app.upgradeStrategy;
   const warnings: WithoutText<PlanWarning>[] = app.dependencies
     .filter((id) => !root.apps.has(id) && !root.groups.has(id))
@@ -26,5 +31,5 @@ export function warningsOf(app: App, root: Root, { replacesAll, unchanged, label
   for (const [containerPath, { sizeMiB, wantedMiB }] of byPath)
     warnings.push({ code: "volumeKeepsSize", containerPath, sizeMiB, requestedMiB: wantedMiB });
   for (const issue of labelIssues) warnings.push({ code: "ignoredLabel", ...issue });
-  return warnings.map((warning) => ({ ...warning, text: warningText(warning) }));
+  return [...warnings, ...ofPolicy].map((warning) => ({ ...warning, text: warningText(warning) }));
 }

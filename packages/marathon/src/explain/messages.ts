@@ -547,6 +547,12 @@ export function warningText(warning: WithoutText<PlanWarning>): string {
       return `the dependency ${warning.dependency} does not exist and is ignored`;
     case "deadlineTooShort":
       return `the deadline of ${warning.deadlineSeconds} s is too short: a new instance must run for ${warning.minSeconds} s before the deployment can continue`;
+    case "setuidWithheld":
+      return `the policy disables sudo and other setuid programs. ${warning.grant ?? "They work in a container that has its own network, mounts only host paths that the policy lists exactly, and does not run as one of the policy's Unix users"}`;
+    case "capabilitiesWithheld": {
+      const names = warning.capabilities.map((name) => (name === "NET_RAW" ? "NET_RAW (ping)" : name)).join(", ");
+      return `the policy removes Docker's capabilities ${names}${warning.grant ? `. If you need one, list it in cap_add. ${warning.grant}` : ""}`;
+    }
     case "canariesCoverAll":
       return "all instances would be canaries, so the update runs without a pause";
     case "volumeKeepsSize":

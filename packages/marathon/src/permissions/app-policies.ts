@@ -14,6 +14,7 @@ import type { TaskInfo } from "@mesolite/wire";
 import type { MarathonConfig } from "../config.ts";
 import type { Forbidden } from "../refusal.ts";
 import type { App } from "../runspec/app/app.ts";
+import { sharedNamespaces } from "../runspec/app/sidecar-settings.ts";
 import { jobPath, runSpecOf, type StoredJob } from "../runspec/job/run-spec.ts";
 import { timestampOf } from "../runspec/timestamp.ts";
 import { hostAccessOf } from "./host-access.ts";
@@ -65,11 +66,20 @@ export function* policyDenials(
 /** On the cluster network, only another group's network needs an entry in the policy, and that entry is its ID. */
 function accessToCheck(config: MarathonConfig, app: App): readonly HostAccess[] {
   const byName = new Map(requestedNetworks(config, app).map((network) => [network.name, network]));
+  // Such a container has the capability anyway, and names it after `cap-drop=ALL`.
+  const hasRawSockets = isOnClusterNetwork(config, app) && appPolicyOf(config.acls, app.id)?.policy.container_root;
   return hostAccessOf(app).flatMap((access) => {
+    if (hasRawSockets && access.rule === "docker_parameters" && /^cap-add=(CAP_)?NET_RAW$/i.test(access.value)) return [];
     const network = access.rule === "networks" ? byName.get(access.value) : undefined;
     if (!network || network.mayBeDocker) return access;
     return network.isAllowed ? [] : { ...access, value: network.id };
   });
+}
+
+/** Whether the tasks run on the cluster network or not at all. A sidecar may get the network of its owner instead. */
+export function isOnClusterNetwork(config: MarathonConfig, app: App): boolean {
+  const networks = sharedNamespaces(app).includes("network") ? [] : requestedNetworks(config, app);
+  return networks.length > 0 && networks.every(({ mayBeDocker }) => !mayBeDocker);
 }
 
 export function defaultUserOf(app: App): string | undefined {

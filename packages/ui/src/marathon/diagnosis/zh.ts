@@ -406,6 +406,10 @@ export const warning = renderer<PlanWarning, "code">("code", {
   missingDependency: ({ dependency }) => `依赖项 ${dependency} 不存在，将被忽略`,
   deadlineTooShort: ({ deadlineSeconds, minSeconds }) =>
     `新实例至少运行 ${minSeconds} 秒才算成功，因此无法满足 ${deadlineSeconds} 秒的期限`,
+  setuidWithheld: ({ grant }) =>
+    `策略禁用了 sudo 等 setuid 程序。${grant ?? "容器须有自己的网络，只挂载策略明确列出的主机路径，且不以策略中的 Unix 用户运行，才能使用这些程序"}`,
+  capabilitiesWithheld: ({ capabilities, grant }) =>
+    `策略移除了 Docker 的默认能力 ${capabilities.join("、")}${grant ? `。如有需要，请在 cap_add 中列出，并请管理员授权（${grant}）` : ""}`,
   canariesCoverAll: () => "金丝雀实例已涵盖全部实例，因此更新不会暂停",
   volumeKeepsSize: ({ containerPath, sizeMiB, requestedMiB }) =>
     `卷“${containerPath}”将保持现有的 ${mib(sizeMiB)}，不会调整为定义中的 ${mib(requestedMiB)}`,
