@@ -115,6 +115,17 @@ const volume = object(
       "A volume that is provided by a Docker volume driver. It follows the app when the app moves to another agent. An app with such a volume can have only one instance.",
     ).optional(),
     secret: text(`${secretKey} The value of that secret is mounted as a file at \`containerPath\`.`).optional(),
+    secretFile: object(
+      {
+        mode: natural("The permission bits, such as 256 for 0400."),
+        uid: natural("The owner."),
+        gid: natural("The group."),
+        followsUser: boolean(
+          "Give a file that is not world-readable to the container's user instead, unless that is root.",
+        ).optional("`false`"),
+      },
+      "The mode and owner of the file of `secret`, in a container with an image. By default, every user of the container can read it.",
+    ).optional(),
   },
   "A volume. Set exactly one of `hostPath`, `persistent`, `named`, `external`, `secret` and `files`, or `named` with `files`.",
 ).named("AppVolume");

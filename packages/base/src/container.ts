@@ -167,6 +167,8 @@ export interface ContainerVolume {
    * an environment.
    */
   readonly secret?: string;
+  /** The mode and owner of the file of `secret`, in a container with an image. See `Volume.SecretFile`. */
+  readonly secretFile?: { readonly mode: number; readonly uid: number; readonly gid: number; readonly followsUser: boolean };
   /** An alternative to a host path: a Docker volume driver and a volume name. */
   readonly driver?: string;
   readonly volumeName?: string;

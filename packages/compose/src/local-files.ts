@@ -1,4 +1,5 @@
 /** The reader's access to the files that services mount. */
+import type { AppVolume } from "@mesolite/api";
 import type { UploadEntry } from "@mesolite/base";
 
 export interface LocalEntry extends UploadEntry {
@@ -35,6 +36,8 @@ export interface LocalFiles {
 }
 
 export interface MountInput {
+  /** Returns the mode and owner of the file at an absolute path. Absent if the cluster cannot give them to a secret. */
+  readonly statSecret?: ((path: string) => AppVolume["secretFile"]) | undefined;
   /** Absent if the cluster cannot store uploads. With `deferred`, mounts of local paths are left to a later conversion. */
   readonly localFiles?: LocalFiles | "deferred" | undefined;
   /** The Docker volumes that the policy of the project's team allows. Absent outside a team. */

@@ -220,10 +220,11 @@ function longSyntax(node: Node, { problems }: Project): Mount {
   };
 }
 
-function fileMount(node: Node, type: "secrets" | "configs", { problems, localFiles }: Project): Mount {
+function fileMount(node: Node, type: "secrets" | "configs", { problems, localFiles, statSecret }: Project): Mount {
   const options = node.kind === "map" ? node : undefined;
-  const withAccess = type === "configs" && localFiles ? options : undefined;
-  warnOfOtherKeys(options, ["source", "target", ...(withAccess ? ["mode", "uid", "gid"] : [])], problems);
+  const withAccess = (type === "configs" ? localFiles : statSecret) ? options : undefined;
+  const accessKeys = ["mode", "uid", "gid", ...(type === "secrets" ? ["x-mesolite"] : [])];
+  warnOfOtherKeys(options, ["source", "target", ...(withAccess ? accessKeys : [])], problems);
   const source = textOf(options ? requiredField(options, "source") : node);
   const path = optionalField(options, "target", textOf) ?? source;
   const target = path.startsWith("/") ? path : `${type === "secrets" ? "/run/secrets" : ""}/${path}`;

@@ -12,6 +12,7 @@ import { InvalidValue } from "./problems.ts";
 import { anonymousHandoverOf, type ProjectVolume, projectVolumeOf, sharedVolumeOf, teamVolumeOf } from "./project-volumes.ts";
 import { declarationOf, isAnonymous, localKeyOf, type Mount, readMounts, volumesFromOf } from "./read-mounts.ts";
 import { appsOnSameMachine, isDockerSocket, sameMachineVolume } from "./same-machine.ts";
+import { secretFileOf } from "./secret-file.ts";
 import type { Parameter } from "./service-keys.ts";
 
 /** A value that `apply` stores as a secret before it deploys the project. */
@@ -141,9 +142,9 @@ export function serviceMountsOf(
   const configs: Uint8Array[] = [];
   const paths: ProjectPath[] = [];
 
-  function addFile(containerPath: string, { name, value }: StoredFile, isConfig: boolean): void {
+  function addFile(containerPath: string, { name, value }: StoredFile, isConfig: boolean, secretFile?: object): void {
     secrets.set(name, { source: name });
-    volumes.push({ containerPath, secret: name });
+    volumes.push({ containerPath, secret: name, ...(secretFile && { secretFile }) });
     if (value) stored.push({ name, value });
     if (value && isConfig) configs.push(value);
   }
@@ -169,9 +170,12 @@ export function serviceMountsOf(
     const existing = externalName(declaration, source);
     const keys = existing === undefined ? ["file", "environment", "content"] : [];
     warnOfOtherKeys(declaration, [...keys, "external", "name", "labels"], problems);
+    if (type === "secrets") {
+      const file = existing === undefined ? storedFile(declaration, type, source, project) : { name: existing };
+      return addFile(target, file, false, secretFileOf(mount, declaration, appId, project));
+    }
     if (existing !== undefined) return addFile(target, { name: existing }, false);
-    if (type === "secrets" || !project.localFiles)
-      return addFile(target, storedFile(declaration, type, source, project), type === "configs");
+    if (!project.localFiles) return addFile(target, storedFile(declaration, type, source, project), true);
     const content =
       optionalField(declaration, "file", (file) => localKeyOf(file, textOf(file), project)) ??
       inlineContent(declaration, project);

@@ -79,6 +79,19 @@ test("secrets become variables and read-only files that any image user can read,
   ).toBe("x");
 });
 
+test.each([
+  ["1234", true, "own readable"],
+  ["1234", false, ""],
+  ["70", false, "own readable"],
+  ["1234:71", false, "readable"],
+  ["0", true, "readable"],
+])("a secret of 70:71 with mode 0440, for the user %s and followsUser %s, is '%s'", async (user, followsUser, expected) => {
+  const secretFile = { mode: 0o440, uid: 70, gid: 71, followsUser };
+  const volumes = [{ containerPath: "/run/db", readOnly: true, secret: encrypted("x"), secretFile }];
+  const command = "echo $(test -O /run/db && echo own; test -r /run/db && echo readable)";
+  expect(await run(world.command(command, {}, { volumes, parameters: [{ key: "user", value: user }] }))).toBe(`${expected}\n`);
+});
+
 test("a secret can hold the credentials for an image's registry", async () => {
   const registry = await startRegistry("user:secret");
   const image = `${registry.host}/team/secret-tool`;

@@ -157,3 +157,21 @@ it("report the jobs that use them after jobs are updated, deleted and recovered"
   c.restart();
   expect([users("old"), users("new")]).toEqual([[], ["a", "b"]]);
 });
+
+it("a volume passes the mode and owner of its secret to the agent, but no setuid bit", () => {
+  const c = cluster(1);
+  c.http("PUT", "/v2/secrets/key", { value: "x" });
+  const statuses = [0o4755, 0o400].map((mode) => {
+    const volumes = [{ containerPath: "/key", secret: "s", secretFile: { mode, uid: 70, gid: 71, followsUser: true } }];
+    const container = { type: "DOCKER", docker: { image: "web" }, volumes };
+    return c.http("POST", "/v2/apps", sleepApp("/web", 1, { container, secrets: { s: { source: "key" } } })).status;
+  });
+  c.advance(10_000);
+  expect(statuses).toEqual([422, 201]);
+  expect(c.running("/web")[0]?.info.container?.volumes?.[0]?.secret_file).toEqual({
+    mode: 0o400,
+    uid: 70,
+    gid: 71,
+    follows_user: true,
+  });
+});

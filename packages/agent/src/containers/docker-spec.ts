@@ -126,7 +126,13 @@ function containerVolume(
 ): Result<ContainerVolume> {
   const base = { containerPath: volume.container_path, readOnly: volume.mode === "RO" };
   const source = volume.source;
-  if (source?.secret) return ok({ containerPath: volume.container_path, readOnly: true, secret: encryptedSecret(source.secret) });
+  if (source?.secret) {
+    const file = volume.secret_file;
+    const access = file && {
+      secretFile: { mode: file.mode & 0o777, uid: file.uid, gid: file.gid, followsUser: file.follows_user === true },
+    };
+    return ok({ ...base, readOnly: true, secret: encryptedSecret(source.secret), ...access });
+  }
   if (source?.type === "DOCKER_VOLUME" && source.docker_volume) {
     const { name, driver = oldDriver, driver_options } = source.docker_volume;
     const options = driver_options?.parameter?.map(({ key, value }) => [key, value] as const);

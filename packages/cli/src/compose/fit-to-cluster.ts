@@ -16,6 +16,7 @@ import { deployedGroup } from "./deploy-project.ts";
 import { fitPorts } from "./fit-ports.ts";
 import { convertReporting } from "./read-compose.ts";
 import { routingStateOf } from "./routing-state.ts";
+import { statSecret } from "./stat-secret.ts";
 
 /** Enough for an image of several gigabytes on a slow link. */
 const defaultTimeoutMs = 30 * 60_000;
@@ -53,7 +54,13 @@ export async function fitToCluster(
   ]);
   for (const note of notes) writeErr(`${file}: ${note}\n`);
   const fitted = convertReporting(
-    { ...input, ...mounts, network, cluster: { apps, volumes, images, pins, isOlderRelease, hasObjections, ...routing } },
+    {
+      ...input,
+      ...mounts,
+      ...(hasObjections && { statSecret }),
+      network,
+      cluster: { apps, volumes, images, pins, isOlderRelease, hasObjections, ...routing },
+    },
     false,
   );
   if (!hasObjections) requireNoSteps(file, fitted);

@@ -3,6 +3,7 @@
  * There are two steps. `shareWithContainer` runs before the container is created, because the create request must list the user's
  * groups. `chownForContainer` runs afterwards, because a user name can only be looked up in an existing container.
  */
+import { chmod, chown } from "node:fs/promises";
 import { relative } from "node:path";
 import { type ContainerSpec, type ContainerVolume, ok, type Result, volumesOf } from "@mesolite/base";
 import { shareDirectory } from "../sandbox/access-group.ts";
@@ -45,6 +46,7 @@ export async function chownForContainer(
   // exist in the image.
   const uid = knownUid(user) ?? (await readUsers()).get(nameOf(user)) ?? 0;
   await giveUploads?.(uid);
+  if (isRoot()) await ownSecretFiles(volumes, uid);
   if (uid === 0) {
     const hasPersistent = volumes.some((volume) => persistentDirectory(volume) !== undefined);
     const maySwitch = hasPersistent && [...(await readUsers()).values()].some((other) => other !== 0);
@@ -61,6 +63,16 @@ export async function chownForContainer(
   if (!shared.ok) return shared;
   await createMountSources(spec.sandboxDir, volumes, owner);
   return ok(owner);
+}
+
+/** The files are in a directory that only the agent can enter, so the same IDs on the machine gain no access. */
+async function ownSecretFiles(volumes: readonly ContainerVolume[], containerUid: number): Promise<void> {
+  for (const { hostPath, secretFile } of volumes) {
+    if (!secretFile || hostPath === undefined) continue;
+    const { mode, uid, gid, followsUser } = secretFile;
+    await chown(hostPath, followsUser && containerUid !== 0 && (mode & 0o004) === 0 ? containerUid : uid, gid);
+    await chmod(hostPath, mode);
+  }
 }
 
 /** Creates missing mount sources in the sandbox or in a persistent volume. If the engine created them, root would own them. */

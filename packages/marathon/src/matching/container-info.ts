@@ -117,7 +117,7 @@ function boundPorts(container: Container, place: TaskPlacement, network: string 
 }
 
 function wireVolume(volume: Volume, { id, secrets, container }: App): WireVolume {
-  if (volume.secret !== undefined) return secretVolume(volume.containerPath, secretOf(secrets, volume.secret));
+  if (volume.secret !== undefined) return secretVolume(volume.containerPath, secretOf(secrets, volume.secret), volume.secretFile);
   if (volume.external) return wireExternal(volume);
   const mount = { mode: volume.mode ?? "RW", container_path: volume.containerPath };
   if (volume.files) return { ...mount, source: uploadSource };
@@ -127,6 +127,7 @@ function wireVolume(volume: Volume, { id, secrets, container }: App): WireVolume
 }
 
 /** A volume that mounts the value of a secret as a file. */
-export function secretVolume(container_path: string, secret: Secret): WireVolume {
-  return { mode: "RO", container_path, source: { type: "SECRET", secret } };
+export function secretVolume(container_path: string, secret: Secret, file?: Volume["secretFile"]): WireVolume {
+  const access = file && { secret_file: { mode: file.mode, uid: file.uid, gid: file.gid, follows_user: file.followsUser } };
+  return { mode: "RO", container_path, source: { type: "SECRET", secret }, ...access };
 }

@@ -219,9 +219,11 @@ export interface Volume {
   readonly host_path?: string | undefined;
   readonly image?: Image | undefined;
   readonly source?: Volume_Source | undefined;
+  readonly secret_file?: Volume_SecretFile | undefined;
 }
 
 export function writeVolume(w: Writer, m: Volume): void {
+  if (m.secret_file !== undefined) { const at = w.open(); writeVolume_SecretFile(w, m.secret_file); w.close(8002, at); }
   if (m.source !== undefined) { const at = w.open(); writeVolume_Source(w, m.source); w.close(42, at); }
   if (m.image !== undefined) { const at = w.open(); writeImage(w, m.image); w.close(34, at); }
   if (m.mode === undefined) throw missing();
@@ -260,6 +262,12 @@ export function readVolume(r: Reader, into?: Volume): Volume {
         r.close(outer);
         break;
       }
+      case 8002: {
+        const outer = r.open();
+        m.secret_file = readVolume_SecretFile(r, m.secret_file);
+        r.close(outer);
+        break;
+      }
       default:
         r.skip(tag);
     }
@@ -281,6 +289,9 @@ export function textVolume(m: Volume): string {
   if (m.source !== undefined) {
     text += ',"source":' + textVolume_Source(m.source);
   }
+  if (m.secret_file !== undefined) {
+    text += ',"secret_file":' + textVolume_SecretFile(m.secret_file);
+  }
   return `${text}}`;
 }
 
@@ -290,6 +301,69 @@ export const Volume: MessageCodec<Volume> = /* @__PURE__ */ messageCodec<Volume>
   ["host_path", 2, "optional", "string"],
   ["image", 4, "optional", "message", () => Image],
   ["source", 5, "optional", "message", () => Volume_Source],
+  ["secret_file", 1000, "optional", "message", () => Volume_SecretFile],
+]);
+
+/** mesos.v1.Volume.SecretFile */
+export interface Volume_SecretFile {
+  readonly mode: number;
+  readonly uid: number;
+  readonly gid: number;
+  readonly follows_user?: boolean | undefined;
+}
+
+export function writeVolume_SecretFile(w: Writer, m: Volume_SecretFile): void {
+  if (m.follows_user !== undefined) w.bool(32, m.follows_user);
+  if (m.gid === undefined) throw missing();
+  w.uint32(24, m.gid);
+  if (m.uid === undefined) throw missing();
+  w.uint32(16, m.uid);
+  if (m.mode === undefined) throw missing();
+  w.uint32(8, m.mode);
+}
+
+const ShapeVolume_SecretFile = /* @__PURE__ */ shape();
+export function readVolume_SecretFile(r: Reader, into?: Volume_SecretFile): Volume_SecretFile {
+  const m = (into ?? new ShapeVolume_SecretFile()) as Mutable<Volume_SecretFile>;
+  while (r.pos < r.end) {
+    const tag = r.tag();
+    switch (tag) {
+      case 8:
+        m.mode = r.uint32();
+        break;
+      case 16:
+        m.uid = r.uint32();
+        break;
+      case 24:
+        m.gid = r.uint32();
+        break;
+      case 32:
+        m.follows_user = r.bool();
+        break;
+      default:
+        r.skip(tag);
+    }
+  }
+  if (m.mode === undefined || m.uid === undefined || m.gid === undefined) r.incomplete = true;
+  return m;
+}
+
+export function textVolume_SecretFile(m: Volume_SecretFile): string {
+  let text = "";
+  text += '{"mode":' + jsonPlain(m.mode);
+  text += ',"uid":' + jsonPlain(m.uid);
+  text += ',"gid":' + jsonPlain(m.gid);
+  if (m.follows_user !== undefined) {
+    text += ',"follows_user":' + jsonPlain(m.follows_user);
+  }
+  return `${text}}`;
+}
+
+export const Volume_SecretFile: MessageCodec<Volume_SecretFile> = /* @__PURE__ */ messageCodec<Volume_SecretFile>("mesos.v1.Volume.SecretFile", writeVolume_SecretFile, readVolume_SecretFile, textVolume_SecretFile, [
+  ["mode", 1, "required", "uint32"],
+  ["uid", 2, "required", "uint32"],
+  ["gid", 3, "required", "uint32"],
+  ["follows_user", 4, "optional", "bool"],
 ]);
 
 /** Numbers of mesos.v1.Volume.Mode. */

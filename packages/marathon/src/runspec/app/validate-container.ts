@@ -65,6 +65,13 @@ function validateVolume(
   );
   if (kinds.length !== 1)
     return [violation(path, "must have exactly one of hostPath, persistent, named, external, secret, files")];
+  if (volume.secretFile) {
+    const { mode, uid, gid } = volume.secretFile;
+    if (volume.secret === undefined || !app.container?.docker)
+      return [violation(`${path}/secretFile`, "needs secret and an image")];
+    if (mode > 0o777 || [mode, uid, gid].some((value) => value < 0 || value >= 2 ** 31))
+      return [violation(`${path}/secretFile`, "mode must be from 0 to 511 (0777), and uid and gid from 0 to 2147483647")];
+  }
   if (isLocalVolume(volume))
     return [...validateLocalVolume(volume, path), ...validateBackup(app, volume.persistent.backup, `${path}/persistent/backup`)];
   if (volume.named)

@@ -1,0 +1,47 @@
+/** Decides the mode and owner of a secret's file in a container. */
+import { resolve } from "node:path";
+import type { AppVolume } from "@mesolite/api";
+import { pathOf, type Project } from "./load-project.ts";
+import { booleanOf, field, optionalField, warnOfOtherKeys } from "./node-values.ts";
+import type { Node } from "./parse-tree.ts";
+import type { Mount } from "./read-mounts.ts";
+
+const readableByAll: NonNullable<AppVolume["secretFile"]> = { mode: 0o444, uid: 0, gid: 0, followsUser: true };
+
+/**
+ * The local file counts only for a new mount, because its mode and owner differ between checkouts.
+ * @throws InvalidValue
+ */
+export function secretFileOf(
+  { node, target, access = {} }: Mount,
+  declaration: Node,
+  appId: string,
+  project: Project,
+): AppVolume["secretFile"] {
+  const { statSecret, cluster, problems, workingDirectory } = project;
+  if (!statSecret) return undefined;
+  const extension = node.kind === "map" ? field(node, "x-mesolite") : undefined;
+  warnOfOtherKeys(extension, ["applyMode"], problems);
+  const local = optionalField(declaration, "file", (file) => statSecret(resolve(workingDirectory, pathOf(file))));
+  const deployed = cluster?.apps
+    .get(appId)
+    ?.container?.volumes?.find((one) => one.containerPath === target && one.secret !== undefined);
+  const base = deployed?.secretFile ?? local ?? readableByAll;
+  const { mode = base.mode, uid = base.uid, gid = base.gid } = access;
+  // Up to 0.4.0, every user could read the file, and the service may depend on that.
+  if (deployed && !deployed.secretFile && !optionalField(extension, "applyMode", booleanOf)) {
+    if (isPrivate(mode) || (access.mode ?? access.uid ?? access.gid) !== undefined)
+      problems.warn(
+        node,
+        `${target} stays readable by every user of the container, as it was deployed. To give it its mode and owner, add "x-mesolite: { applyMode: true }" beside "source"`,
+      );
+    return undefined;
+  }
+  if (local && access.mode === undefined && isPrivate(local.mode) !== isPrivate(mode))
+    problems.warn(node, `${target} keeps its deployed mode 0${mode.toString(8)}. To change it, set "mode" beside "source"`);
+  return { mode: mode & 0o777, uid, gid, followsUser: base.followsUser === true && access.uid === undefined };
+}
+
+function isPrivate(mode: number): boolean {
+  return (mode & 0o004) === 0;
+}
