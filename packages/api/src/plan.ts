@@ -13,7 +13,7 @@ const differenceSchema = object(
     path: string("The path of the field, in the same format as in validation errors, such as /healthChecks(0)/path."),
     before: unknown("The current value. Absent if the field is added.").optional(),
     after: unknown("The new value. Absent if the field is removed.").optional(),
-    isMasked: boolean("True if the values are hidden, because they may come from variables of a Compose project.").optional(),
+    isMasked: boolean("True if the values are masked, because they may come from variables of a Compose project.").optional(),
     containerPath: string("For a change of uploaded files, the path at which they are mounted.").optional(),
   },
   "A field that changes.",

@@ -107,8 +107,8 @@ export class MarathonClient {
     this.connection = new Connection("marathon", options);
   }
 
-  info(options?: CallOptions): Promise<api.Info> {
-    return this.connection.get("/v2/info", options);
+  info(options?: EmbedOptions<"hasObjections">): Promise<api.Info> {
+    return this.#get("/v2/info", options);
   }
 
   leader(options?: CallOptions): Promise<api.Leader> {

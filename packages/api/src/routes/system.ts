@@ -31,6 +31,7 @@ export const systemOperations = {
     method: "GET",
     path: "/v2/info",
     summary: "Get the version, configuration and framework ID",
+    query: { embed: embed(["hasObjections"]) },
     responses: { 200: returns(infoSchema) },
   },
   getLeader: {

@@ -52,7 +52,7 @@ async function startMarathon(jobs: readonly object[] = []) {
     });
   });
   return async (content: string, network?: object, objections = true) => {
-    responses["/v2/info"] = { network, marathon_config: { cluster_api: true, objections } };
+    responses["/v2/info"] = { network, marathon_config: { cluster_api: true }, hasObjections: objections };
     writeFileSync(`${dir}/file.yaml`, content);
     stderr.mockClear();
     await apply([dir], { wait: true, master: "", marathon });

@@ -30,8 +30,7 @@ export async function fitToCluster(
   options: ImageOptions = {},
 ): Promise<ConvertedProject> {
   const { input, group } = project;
-  const { marathon_config } = await fromMarathon(marathon, marathonAt(marathon).info());
-  const hasObjections = marathon_config?.["objections"] === true;
+  const { hasObjections = false } = await fromMarathon(marathon, marathonAt(marathon).info({ embed: ["hasObjections"] }));
   const apps = new Map((await deployedGroup(file, project, marathon, hasObjections))?.apps?.map((app) => [app.id, app]));
   const { network: chosen, notes } = await chooseNetwork(file, project, apps, marathon);
   const network = chosen && project.hasNetworksKey ? { ...chosen, granted: await grantedNetworks(group.id, marathon) } : chosen;

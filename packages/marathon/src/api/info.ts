@@ -58,9 +58,10 @@ export const getInfo: Read = (state, _params, request) => {
     elected: true,
     leader: config.leaderHostPort,
     frameworkId: state.frameworkId,
-    marathon_config: { ...(isShown ? marathonConfig(state) : navigationConfig(state)), objections: true },
+    marathon_config: isShown ? marathonConfig(state) : navigationConfig(state),
     zookeeper_config: isShown ? zookeeperConfig(state) : {},
     http_config: isShown ? config.info.http : {},
+    hasObjections: request.query["embed"]?.includes("hasObjections") || undefined,
     groupsWithoutPolicy: unlimited.length > 0 ? unlimited : undefined,
     network: network ? { isReady: network.isReady, isolation: network.isolation, range: network.range } : undefined,
   });
