@@ -51,10 +51,7 @@ describe("apply", () => {
     });
   });
 
-  test.each([
-    ["done", "/v2/groups/shop", undefined],
-    ["failed", '/v2/apps/shop/db {"instances":1}', expect.stringMatching(/failed: the disk is full.*db starts again/s)],
-  ])("stops a renamed service, and after a copy that is %s sends %s", async (step, last, error) => {
+  test("does not rename a service whose volume Marathon 0.4.0 cannot copy", async () => {
     const container = { volumes: [{ containerPath: "data", persistent: {} }] };
     const responses: Record<string, unknown> = {
       "/v2/groups/shop": {
@@ -63,8 +60,6 @@ describe("apply", () => {
       },
       "/v2/images::inspect": { state: "found", image: { volumes: [] } },
       "/v2/volumes": { volumes: [{ id: "v", appId: "/shop/db", containerPath: "data", state: "in-use" }] },
-      "/v2/volume-operations": { operations: [{ id: "o" }] },
-      "/v2/volume-operations/o": { step, message: "the disk is full" },
       "/v2/apps": { apps: [] },
     };
     const writes: string[] = [];
@@ -81,13 +76,8 @@ describe("apply", () => {
     const path = directoryWith({
       "compose.yaml": "name: shop\nservices: { pg: { image: db, volumes: [data:/d] } }\nvolumes: { data: }",
     });
-    expect(await apply([path], { wait: false, master: "", marathon }).catch(({ message }: Error) => message)).toEqual(error);
-    expect(writes).toEqual([
-      "/v2/images::inspect",
-      '/v2/apps/shop/db {"instances":0}',
-      '/v2/volume-operations {"kind":"restore","target":"/shop/data","from":"v"}',
-      last,
-    ]);
+    await expect(apply([path], { wait: false, master: "", marathon })).rejects.toThrow(/upgrade/i);
+    expect(writes).toEqual(["/v2/images::inspect"]);
   });
 
   test("tells a deployer how to move the project into its group", async () => {

@@ -1,4 +1,4 @@
-import { Checkbox, NumberInput } from "@mantine/core";
+import { NumberInput } from "@mantine/core";
 import { useQuery, useQueryClient } from "@tanstack/react-query";
 import { type ReactNode, useEffect, useState } from "react";
 import type { App } from "./app.ts";
@@ -114,12 +114,17 @@ function Destroy({ app, close, onDestroyed }: Props & { onDestroyed: (() => void
     >
       <p>{messages.destroyPlan}</p>
 
-      <Checkbox
-        label={messages.deleteData}
-        description={messages.dataIsRetained}
-        checked={deletesVolumes}
-        onChange={(event) => setDeletesVolumes(event.currentTarget.checked)}
-      />
+      <p>
+        <label>
+          <input
+            type="checkbox"
+            checked={deletesVolumes}
+            onChange={({ currentTarget }) => setDeletesVolumes(currentTarget.checked)}
+          />{" "}
+          {messages.deleteData}
+        </label>
+      </p>
+      <p className="muted">{messages.dataIsRetained}</p>
     </ChangeDialog>
   );
 }
