@@ -37,7 +37,7 @@ const { output } = await build.write({
     groups: [
       {
         name: "base",
-        test: /packages\/base\/src\/(flags\/|(assert|bytes|cluster-network|daemons|duration|ipv4-range|log-index|one-line|result|span-text)\.ts)/,
+        test: /packages\/base\/src\/(flags\/|(assert|bytes|cluster-network|daemons|duration|ipv4-range|log-index|one-line|own-labels|result|span-text)\.ts)/,
       },
       // The group also takes the modules that these import: the contexts file, output and error reporting.
       {

@@ -38,7 +38,7 @@ const probes: Readonly<Record<string, Probe>> = {
 };
 
 /** These scripts write the build that other tests are using, or run these tests, so `.ci/run` starts them instead. */
-const startedByCi = ["soak", "build", "check", "test:system", "test:acceptance", "soak"];
+const startedByCi = ["build", "check", "test:system", "test:acceptance", "soak"];
 
 describe("npm scripts", () => {
   test("every script that the manual names exists, and every script is started here or by CI", () => {

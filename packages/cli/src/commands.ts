@@ -1,4 +1,5 @@
 import type { Command } from "commander";
+import { addServiceArguments } from "./service-arguments.ts";
 
 /** The commands of `mesolite`. Each entry loads its code on demand, and returns a function that adds the command to the program. */
 export const commands: Readonly<Record<string, () => Promise<(program: Command) => void>>> = {
@@ -96,6 +97,6 @@ export async function programWith(name: string): Promise<Command> {
   if (serverCommands.has(name))
     program.hook("preAction", async () => (await import("./daemon/require-linux.ts")).requireLinux(`mesolite ${name}`));
   add(program);
-  if (!serverCommands.has(name)) (await import("./service-arguments.ts")).addServiceArguments(program);
+  if (!serverCommands.has(name)) addServiceArguments(program);
   return program;
 }

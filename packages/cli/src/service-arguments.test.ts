@@ -7,7 +7,7 @@ import type { Task } from "./cluster/task.ts";
 import { programWith } from "./commands.ts";
 import { targetOf } from "./logs/find-tasks.ts";
 import { tasksForName } from "./logs/tasks-for-name.ts";
-import { serviceId } from "./service-arguments.ts";
+import { serviceId } from "./service-id.ts";
 
 const compose = "services: { db: { image: 'a:${UNSET_TAG:?}' }, My_Tool: { image: a, profiles: [x] }, shop: { image: a } }";
 const whoami = "/v2/cluster/whoami";

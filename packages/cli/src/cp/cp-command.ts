@@ -13,7 +13,7 @@ import { rankOf } from "../logs/logs-command.ts";
 import { type LogsOptions, selectTasks } from "../logs/logs.ts";
 import { note } from "../logs/note.ts";
 import { CommandError, report } from "../report.ts";
-import { serviceId } from "../service-arguments.ts";
+import { serviceId } from "../service-id.ts";
 import { exitOnBrokenPipe } from "../terminal/print.ts";
 import { saveDownload } from "../terminal/save-download.ts";
 import { copyFromContainer, type CopyOptions, copyToContainer } from "./copy-container.ts";

@@ -1,5 +1,4 @@
 import { displayUrl } from "@mesolite/net";
-import { isAppOrJob } from "../change/find-app.ts";
 import type { Addresses } from "../cluster/addresses.ts";
 import { contextOfUrl } from "../cluster/server-group.ts";
 import type { Task } from "../cluster/task.ts";
@@ -14,6 +13,7 @@ import { exactTargetOf, targetOf } from "./find-tasks.ts";
 export async function tasksForName(tasks: readonly Task[], name: string, { marathon }: Addresses): Promise<readonly Task[]> {
   // The beginning of a UUID needs no Marathon, which may be down.
   if (/[\da-f]{8}/.test(name) || exactTargetOf(tasks, name) || targetOf(tasks, name) === undefined) return tasks;
+  const { isAppOrJob } = await import("../change/find-app.ts");
   try {
     return (await isAppOrJob(name, marathon)) ? [] : tasks;
   } catch (error) {

@@ -5,7 +5,7 @@ import { problemText } from "../cluster/error-text.ts";
 import { queueRequest } from "../job/jobs-api.ts";
 import { note } from "../logs/note.ts";
 import { CommandError } from "../report.ts";
-import { serviceId } from "../service-arguments.ts";
+import { serviceId } from "../service-id.ts";
 import { cleanText } from "../terminal/print.ts";
 
 /** Looks up the app of `--app`, and reports what a run does not get from it. @returns its ID @throws CommandError */

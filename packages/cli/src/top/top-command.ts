@@ -3,7 +3,7 @@ import { addAddresses, type Addresses } from "../cluster/addresses.ts";
 import { problemText } from "../cluster/error-text.ts";
 import { marathonAt, masterAt, required } from "../cluster/request.ts";
 import { CommandError, report } from "../report.ts";
-import { serviceId } from "../service-arguments.ts";
+import { serviceId } from "../service-id.ts";
 import { addListingOptions, type Listing, type ListingOptions, showListing } from "../terminal/listing.ts";
 import { agentsListing, appsListing, type SortKey, tasksListing } from "./top-listings.ts";
 
