@@ -3,7 +3,7 @@
  * that point.
  */
 import { execFileSync } from "node:child_process";
-import { writeFileSync } from "node:fs";
+import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, expect, test } from "vitest";
@@ -37,6 +37,7 @@ test("a launch fails instead of hanging if its supervisor is killed", async () =
   const spec = world.command("sleep 1000");
   const launched = containerizer.launch(spec, 1);
   const script = `${spec.containerId}/launch.1`;
+  await expect.poll(() => existsSync(join(world.directory, "run/containers", spec.containerId, "record.1"))).toBe(true);
   let pids: number[] = [];
   while (pids.length === 0) {
     await sleep(100);
