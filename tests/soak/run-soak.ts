@@ -49,7 +49,11 @@ export async function runSoak(options: Options): Promise<Counts> {
     const machines = await openMachines(scratch.path, options.release);
     const work = async (): Promise<void> =>
       soak(await startCluster(machines, options.release), replays.length > 0 ? replays : drawSequences(options), options, counts);
-    await Promise.race([work(), interrupted]).finally(() => machines.close());
+    try {
+      await Promise.race([work(), interrupted]);
+    } finally {
+      await machines.close();
+    }
   } catch (error) {
     counts.failed++;
     console.log(`FAILED: soak: ${inspect(error)}`);
