@@ -113,15 +113,15 @@ function sourceText({ kind, appId, source, subPath, uploadedFrom }: DataMount): 
 }
 
 function remedyOf(id: string, old: DataMount, next: DataMount | undefined): string {
-  if (old.kind === "instance" && old.appId !== id)
-    return `keep the name ${lastSegmentOf(old.appId)}, mount a named volume at ${old.path} and apply; then rename the service`;
-  if (
-    old.kind === "named" &&
-    next?.kind === "named" &&
-    old.path === next.path &&
-    old.source !== next.source &&
-    !next.uploadedFrom
-  )
-    return `keep the previous mount, or mount a volume that has "name: ${parentId(old.source) === parentId(id) ? lastSegmentOf(old.source) : old.source}"`;
-  return "keep the previous mounts";
+  const { kind, appId, source, path, uploadedFrom } = old;
+  if (kind === "instance" && appId !== id)
+    return `keep the name ${lastSegmentOf(appId)}, mount a named volume at ${path} and apply; then rename the service`;
+  if (next && next.path.length > path.length) return `remove the mount at ${next.path}`;
+  if (kind === "instance")
+    return `keep its volume at ${path}. The data of a single replica can also move to a new named volume there`;
+  const name = kind === "named" && parentId(source) === parentId(id) ? lastSegmentOf(source) : source;
+  const isOtherVolume = kind === "named" && next?.kind === "named" && next.source !== source && !next.uploadedFrom;
+  return isOtherVolume
+    ? `keep the previous mount, or mount a volume that has "name: ${name}"`
+    : `keep the previous mount of ${uploadedFrom ?? name} at ${path}`;
 }
