@@ -26,7 +26,17 @@ export async function startPrivatePodman({ netns }: PrivateDockerdOptions): Prom
   const podman = ["podman", `--root=${directory}/data`, `--runroot=${directory}/run`, `--tmpdir=${directory}/tmp`];
   // Podman and its network plugins keep more state in these two directories, whatever its options say.
   const hideState = 'mount -t tmpfs tmpfs /run && mount -t tmpfs tmpfs /var/lib && exec "$@"';
-  const [program = "", ...args] = [...netnsPrefix(netns), "unshare", "--mount", "sh", "-c", hideState, "sh", ...podman];
+  const [program = "", ...args] = [
+    ...netnsPrefix(netns),
+    "unshare",
+    "--mount",
+    "--propagation=slave",
+    "sh",
+    "-c",
+    hideState,
+    "sh",
+    ...podman,
+  ];
   const log = openSync(join(directory, "log"), "a");
   const child = spawn(program, [...args, "system", "service", "--time=0", `unix://${socket}`], {
     stdio: ["ignore", log, log],

@@ -31,9 +31,9 @@ export interface DockerWorld extends ContractHarness {
 }
 
 /** @param socketPath the socket of an engine other than the host's */
-export function dockerWorld(socketPath = engineSocket): DockerWorld {
+export function dockerWorld(socketPath = engineSocket, parent = tmpdir()): DockerWorld {
   importShellImage(socketPath, shellImage);
-  const directory = mkdtempSync(join(tmpdir(), "mesolite-docker-"));
+  const directory = mkdtempSync(join(parent, "mesolite-docker-"));
   const owner = join(directory, "work");
   const log: string[] = [];
   const base = { runtimeDir: join(directory, "run"), owner, log: (message: string) => void log.push(message) };

@@ -1,7 +1,7 @@
 /** The Docker containerizer on Podman's Docker-compatible socket. */
 import { execFileSync } from "node:child_process";
 import { randomBytes } from "node:crypto";
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { docker } from "../../../tests/docker/image.ts";
 import { addNetns, type Netns } from "../../../tests/support/machines/netns.ts";
@@ -15,6 +15,7 @@ import { FakeLeaseServer } from "./fake-lease-server.ts";
 import { killLogWriter } from "./task-output.ts";
 import { launched, nestedIn, runToExit } from "./run-to-exit.ts";
 
+let shared: string;
 let netns: Netns;
 let podman: PrivatePodman;
 let world: DockerWorld;
@@ -22,9 +23,13 @@ let containerizer: DockerContainerizer;
 
 const { beforeAll, afterAll } = onMachineWith("podman", "netns");
 beforeAll(async () => {
+  // This Podman has its own mount namespace, which receives the agent's mounts only below a shared one.
+  shared = mkdtempSync("/tmp/mesolite-podman-");
+  chmodSync(shared, 0o755);
+  execFileSync("mount", ["--bind", "--make-shared", shared, shared]);
   netns = addNetns();
   podman = await startPrivatePodman({ netns: netns.name });
-  world = dockerWorld(podman.socket);
+  world = dockerWorld(podman.socket, shared);
   containerizer = await world.make({ switchUser: true });
   await containerizer.recover([]);
 });
@@ -35,6 +40,8 @@ afterAll(async () => {
   } finally {
     await podman?.stop();
     netns?.remove();
+    execFileSync("umount", ["--lazy", shared]);
+    rmSync(shared, { recursive: true });
   }
 });
 
@@ -47,6 +54,21 @@ test("output reaches the sandbox byte for byte on both streams", async () => {
   writeFileSync(`${spec.sandboxDir}/input`, input);
   await runToExit(containerizer, spec);
   expect(["stdout", "stderr"].map((name) => readFileSync(`${spec.sandboxDir}/${name}`).equals(input))).toEqual([true, true]);
+});
+
+test("a launch fails, instead of getting an empty directory, if Podman does not see the mount of a subpath", async () => {
+  const parent = `${shared}/private`;
+  mkdirSync(parent);
+  execFileSync("mount", ["--bind", "--make-private", parent, parent]);
+  const hidden = dockerWorld(podman.socket, parent);
+  const own = await hidden.make();
+  onTestFinished(() => own.close().then(() => hidden.remove()));
+  const root = `${hidden.directory}/volume`;
+  mkdirSync(`${root}/a`, { recursive: true });
+  const mount = { hostPath: `${root}/a`, persistentRoot: root, subPath: "a", containerPath: "/sub", readOnly: false };
+  await expect(runToExit(own, hidden.command("echo row > /sub/table", {}, { volumes: [mount] }))).rejects.toThrow(
+    /not a directory/i,
+  );
 });
 
 test("the containers of a pod share its network, with the address from the parameter mac-address", async () => {
