@@ -5,7 +5,7 @@
  */
 import { execFile } from "node:child_process";
 import { existsSync } from "node:fs";
-import { chown, mkdir, opendir, rmdir, stat, writeFile } from "node:fs/promises";
+import { chown, mkdir, opendir, rmdir, stat, unlink, writeFile } from "node:fs/promises";
 import { resolve } from "node:path";
 import { promisify } from "node:util";
 import { type ContainerSpec, volumesOf } from "@mesolite/base";
@@ -27,11 +27,14 @@ export async function mountSubPaths(spec: ContainerSpec, base: string, mappedSan
     await releaseSubPaths(base);
     await mkdir(base, { recursive: true, mode: 0o700 });
     // An engine that does not see the agent's mounts then fails to find the source, instead of mounting an empty directory.
+    // Podman creates missing sources, which it cannot do below a file.
+    await writeFile(`${base}/sources`, "");
     await run("mount", "-n", "-t", "tmpfs", "-o", "mode=700,size=1m", "subpaths", base);
+    await mkdir(`${base}/sources`);
   }
   const mounts: SubPathMount[] = [];
   for (const [i, volume] of volumes.entries()) {
-    const Source = canMount ? `${base}/${i}` : (volume.hostPath ?? "");
+    const Source = canMount ? `${base}/sources/${i}` : (volume.hostPath ?? "");
     const bind = async (opened: string): Promise<void> => {
       if (!canMount) return;
       await ((await stat(opened)).isFile() ? writeFile(Source, "") : mkdir(Source));
@@ -58,10 +61,11 @@ export async function ownSubPaths(mounts: readonly SubPathMount[], uid: number):
   }
 }
 
-/** Never removes files, because they would be those of a volume. */
+/** Never removes recursively, because that could reach the files of a volume. */
 export async function releaseSubPaths(base: string): Promise<void> {
   if (!existsSync(base)) return;
   await run("umount", "-n", "--lazy", base).catch(() => undefined);
+  await unlink(`${base}/sources`).catch(() => undefined);
   await rmdir(base).catch(() => undefined);
 }
 
