@@ -60,13 +60,12 @@ test("a launch fails, instead of getting an empty directory, if Podman does not 
   const parent = `${shared}/private`;
   mkdirSync(parent);
   execFileSync("mount", ["--bind", "--make-private", parent, parent]);
-  const hidden = dockerWorld(podman.socket, parent);
-  const own = await hidden.make();
-  onTestFinished(() => own.close().then(() => hidden.remove()));
-  const root = `${hidden.directory}/volume`;
+  const own = await world.make({ runtimeDir: `${parent}/run` });
+  onTestFinished(() => own.close());
+  const root = `${parent}/volume`;
   mkdirSync(`${root}/a`, { recursive: true });
   const mount = { hostPath: `${root}/a`, persistentRoot: root, subPath: "a", containerPath: "/sub", readOnly: false };
-  await expect(runToExit(own, hidden.command("echo row > /sub/table", {}, { volumes: [mount] }))).rejects.toThrow(
+  await expect(runToExit(own, world.command("echo row > /sub/table", {}, { volumes: [mount] }))).rejects.toThrow(
     /not a directory/i,
   );
 });
