@@ -91,3 +91,13 @@ test.each([
   const target = targetOf(await tasksForName(tasks, name, { marathon, master: "" }), name);
   expect(typeof target === "object" ? target.name : target).toBe(expected);
 });
+
+test("in a project's directory, a name that is not one of its services does not select another project's task", async () => {
+  const options = { marathon: await setUp({}), master: "" };
+  const id = "live_postgres.instance-0db00000-0000-1000-8000-000000000000._app.1";
+  const tasks = [{ app: "/live/postgres", id } as Task];
+  for (const name of ["postgres", "postg"])
+    await expect(tasksForName(tasks, name, options)).rejects.toThrow("specify /live/postgres");
+  for (const name of ["live/postgres", "0db00", "live_postgres", id])
+    expect(await tasksForName(tasks, name, options)).toEqual(tasks);
+});

@@ -131,6 +131,22 @@ describe("data", () => {
     expect([put("media", "b").status, put("media", "a").status]).toEqual([409, 200]);
   });
 
+  test("an objection to several renames names only the service and the path that lose data", async () => {
+    const { run } = await setUp();
+    const project = (web: object, name: string) => ({ services: { ...web, ...db(["/srv/rows:/rows"], name).services } });
+    await run(project(db(["data:/app", "other:/app/uploads"], "web").services, "db"));
+    const refusal = await run(project(db(["other:/app/uploads"], "front").services, "pg"));
+    expect(refusal.match(/^.* data at \S+/gm)).toEqual(["/shop/front would no longer see the data at /app,"]);
+  });
+
+  test("a directory of a volume can get its own mount as the refusal advises", async () => {
+    const { run } = await setUp();
+    await run(named);
+    expect(await run(db(["data:/d", "other:/d/rows"]))).toContain('"name: data" there, with "subpath: rows"');
+    const part = { type: "volume", source: "other", target: "/d/rows", volume: { subpath: "rows" } };
+    expect(await run({ ...db(["data:/d", part]), volumes: { data: {}, other: { name: "data" } } })).toBe("applied");
+  });
+
   test("is protected after the removal of its project and a failover", async () => {
     const { c, run } = await setUp();
     await run(named);
