@@ -20,6 +20,10 @@ export async function serviceIdOrExit(name: string, marathon: string, accepted: 
   return id;
 }
 
+export function isInProject(): boolean {
+  return nearestBaseFile() !== undefined || mayListFiles();
+}
+
 function nearestBaseFile(directory = workingDirectory()): string | undefined {
   const file = baseNames.map((name) => join(directory, name)).find((path) => existsSync(path));
   return file ?? (dirname(directory) === directory ? undefined : nearestBaseFile(dirname(directory)));

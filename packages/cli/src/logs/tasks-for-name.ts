@@ -2,7 +2,7 @@ import { displayUrl } from "@mesolite/net";
 import type { Addresses } from "../cluster/addresses.ts";
 import { contextOfUrl } from "../cluster/server-group.ts";
 import type { Task } from "../cluster/task.ts";
-import { UnreachableError } from "../report.ts";
+import { CommandError, UnreachableError } from "../report.ts";
 import { exactTargetOf, targetOf } from "./find-tasks.ts";
 
 /**
@@ -15,7 +15,7 @@ export async function tasksForName(tasks: readonly Task[], name: string, { marat
   if (/[\da-f]{8}/.test(name) || exactTargetOf(tasks, name) || targetOf(tasks, name) === undefined) return tasks;
   const { isAppOrJob } = await import("../change/find-app.ts");
   try {
-    return (await isAppOrJob(name, marathon)) ? [] : tasks;
+    if (await isAppOrJob(name, marathon)) return [];
   } catch (error) {
     // Only the cluster of a context is known to have a Marathon.
     if (error instanceof UnreachableError && contextOfUrl(displayUrl(marathon)) === undefined) return tasks;
