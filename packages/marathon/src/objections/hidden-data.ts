@@ -22,6 +22,7 @@ export const hiddenData: Rule = function* (change) {
     yield 1;
   }
   const removedByGroup = byParent(removed, ({ id }) => id);
+  const createdByGroup = byParent(created, ({ id }) => id);
   for (const service of created) {
     const groupId = parentId(service.id);
     const earlier = removedServices(state, groupId).filter(({ program }) => program === service.program);
@@ -29,9 +30,12 @@ export const hiddenData: Rule = function* (change) {
     if (own) found.push(...lostBy(change, own.mounts, service));
     const others = [...(removedByGroup.get(groupId) ?? []), ...(own ? [] : earlier)];
     for (const other of others.filter(({ id }) => !update.after.apps.has(id))) {
-      // Of several services that are renamed together, each keeps its own volume.
-      const mounts = other.mounts.filter((mount) => !created.some((one) => isShownBy(one.mounts, mount)));
-      if (succeeds(service, other)) found.push(...lostBy(change, mounts, service));
+      // Of several services that are renamed together, each follows the one that it resembles most.
+      const likeness = likenessOf(service, other);
+      const isTaken = (mount: DataMount): boolean => created.some((one) => one !== service && isShownBy(one.mounts, mount));
+      const rivals = createdByGroup.get(groupId) ?? [];
+      if (likeness > 0 && rivals.every((one) => likenessOf(one, other) <= likeness))
+        found.push(...lostBy(change, other.mounts, service, isTaken));
       yield 1 + created.length / 10;
     }
   }
@@ -43,21 +47,31 @@ export function removedServices({ origins, root }: MarathonState, groupId: strin
   return origins.ofGroup(groupId).flatMap(({ id, removed }) => (removed && !root.apps.has(id) ? removed : []));
 }
 
-/** Whether a new service looks like an old one under another name. */
-export function succeeds(next: ServiceData, old: ServiceData): boolean {
+/** Rates how much a new service looks like an old one under another name: by its data, its paths or its image. 0 means not at all. */
+export function likenessOf(next: ServiceData, old: ServiceData): number {
   const [now = [], then = []] = [next, old].map(({ mounts }) => mounts.filter(({ isWritable }) => isWritable));
-  return then.some(
-    (mount) => isShownBy(now, mount) || now.some(({ path }) => path === mount.path || next.program === old.program),
-  );
+  if (then.some((mount) => isShownBy(now, mount))) return 3;
+  if (then.some((mount) => now.some(({ path }) => path === mount.path))) return 2;
+  return then.length > 0 && now.length > 0 && next.program === old.program ? 1 : 0;
 }
 
-function lostBy(change: ReviewedChange, mounts: readonly DataMount[], { id, mounts: after }: ServiceData): Objection[] {
+function lostBy(
+  change: ReviewedChange,
+  mounts: readonly DataMount[],
+  { id, mounts: after }: ServiceData,
+  isTaken?: (mount: DataMount) => boolean,
+): Objection[] {
   const before = mounts.map((mount) => beforeCopy(change, mount));
   // A new volume inside an old one covers a part of it. An upload or a read-only mount is meant to do that.
   const covering = after.filter(({ isWritable, uploadedFrom }) => isWritable && uploadedFrom === undefined);
   return [...new Set([...before, ...covering].map(({ path }) => path))].flatMap((path): Objection | [] => {
     const [old, next] = [mountAt(before, path), mountAt(after, path)];
-    if (!old || (next && (locationOf(old, path) === locationOf(next, path) || follows(change, old, next, path)))) return [];
+    if (
+      !old ||
+      isTaken?.(old) ||
+      (next && (locationOf(old, path) === locationOf(next, path) || follows(change, old, next, path)))
+    )
+      return [];
     if (old.hasUnknownPaths && old.appId === id) return []; // The image has been inspected since, and may have no volumes.
     const isRemounted = isShownBy(after, old) && (!next || locationOf(next) === locationOf(old));
     const isAbandoned = old.kind === "named" && next && !change.update.after.tally.volumeUsers.get(old.source)?.length;
@@ -116,10 +130,14 @@ function remedyOf(id: string, old: DataMount, next: DataMount | undefined): stri
   const { kind, appId, source, path, uploadedFrom } = old;
   if (kind === "instance" && appId !== id)
     return `keep the name ${lastSegmentOf(appId)}, mount a named volume at ${path} and apply; then rename the service`;
-  if (next && next.path.length > path.length) return `remove the mount at ${next.path}`;
+  const name = kind === "named" && parentId(source) === parentId(id) ? lastSegmentOf(source) : source;
+  if (next && next.path.length > path.length) {
+    const subPath = [old.subPath ?? [], next.path.slice(path.length + 1)].flat().join("/");
+    const share = kind === "named" ? `, or mount a volume that has "name: ${name}" there, with "subpath: ${subPath}"` : "";
+    return `remove the mount at ${next.path}${share}`;
+  }
   if (kind === "instance")
     return `keep its volume at ${path}. The data of a single replica can also move to a new named volume there`;
-  const name = kind === "named" && parentId(source) === parentId(id) ? lastSegmentOf(source) : source;
   const isOtherVolume = kind === "named" && next?.kind === "named" && next.source !== source && !next.uploadedFrom;
   return isOtherVolume
     ? `keep the previous mount, or mount a volume that has "name: ${name}"`

@@ -24,7 +24,7 @@ function objectionsOf({ app: { id, container }, containerPath, record }: UploadC
     return [{ code: "filesUnchecked", id, text, consent: "downtime" }];
   }
   const found: Objection[] = [];
-  const asData = `declare the path as data with "x-mesolite: { paths: { ${source}: data } }"`;
+  const asData = `stop all uploads to the path, including code, with "x-mesolite: { paths: { ${source}: data } }"`;
   if (check.conflicts) {
     const text = `${id}: both this version and a service have changed these files of ${source}: ${fileListText(check.conflicts)}. To keep the service's files, apply with your copies reverted or removed, or ${asData}. To overwrite them, use --accept-data-loss, but replace a database only as a whole, with "mesolite volumes import ${record.appId}".`;
     found.push({ code: "filesConflict", id, text, consent: "dataLoss" });

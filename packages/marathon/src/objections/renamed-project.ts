@@ -6,7 +6,7 @@ import { parentId } from "../runspec/path-id.ts";
 import { appsWithin, byParent } from "../runspec/root.ts";
 import type { Sliced } from "../slices.ts";
 import { type ServiceData, serviceDataOf, type ServiceSource } from "../state/service-origins.ts";
-import { holdsData, succeeds, volumesOf } from "./hidden-data.ts";
+import { holdsData, likenessOf, volumesOf } from "./hidden-data.ts";
 import { isSameCheckout } from "./other-files.ts";
 import { lastSegmentOf, type ReviewedChange, type Rule } from "./reviewed-change.ts";
 
@@ -34,7 +34,7 @@ export const renamedProjects: Rule = function* (change) {
       const isRenamed = left.some((other) => {
         const source = state.origins.get(other.id)?.source;
         const isSameProject = source ? isSameSource(source, origin) : shapeOf(others) === shapeOf(services);
-        return origin.namedBy !== "command" && isSameProject && services.some((service) => succeeds(service, other));
+        return origin.namedBy !== "command" && isSameProject && services.some((service) => likenessOf(service, other) > 0);
       });
       if (!isRenamed && fixed === undefined) continue;
       const separate = fixed === undefined ? `name it with "--project-name ${lastSegmentOf(id)}"` : "use --accept-data-loss";
