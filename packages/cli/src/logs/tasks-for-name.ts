@@ -18,7 +18,13 @@ export async function tasksForName(tasks: readonly Task[], name: string, { marat
     if (await isAppOrJob(name, marathon)) return [];
   } catch (error) {
     // Only the cluster of a context is known to have a Marathon.
-    if (error instanceof UnreachableError && contextOfUrl(displayUrl(marathon)) === undefined) return tasks;
-    throw error;
+    if (!(error instanceof UnreachableError && contextOfUrl(displayUrl(marathon)) === undefined)) throw error;
   }
+  // The project's own services have been resolved already, so this is a mistyped or former name.
+  const other = tasks.find(({ app }) => app.lastIndexOf("/") > 0 && app.includes(name));
+  if (other && (await import("../service-id.ts")).isInProject())
+    throw new CommandError(
+      `The Compose project in this directory has no service ${name}. For the app with a similar name, specify ${other.app}`,
+    );
+  return tasks;
 }
