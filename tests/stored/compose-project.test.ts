@@ -34,8 +34,7 @@ test("its data is protected before any newer client has applied it", () => {
   const renamed = JSON.stringify(release).replace('"data"', '"other"').replace("/shop/queue", "/shop/jobs");
   const { objections } = c.http("POST", "/v2/releases?enforce=true&accept=downtime", renamed).json;
   expect(objections).toMatchObject(["/shop/db", "/shop/jobs"].map((id) => ({ code: "dataHidden", id })));
-  const { apps } = c.http("DELETE", "/v2/groups/shop?dryRun=true").json;
-  expect(apps.flatMap((app: { volumes?: object[] }) => app.volumes ?? [])).toMatchObject([
-    { appId: "/shop/queue", action: "retain" },
-  ]);
+  expect(c.http("DELETE", "/v2/groups/shop").status).toBe(200);
+  const states = c.http("GET", "/v2/volumes").json.volumes.map(({ state }: { state: string }) => state);
+  expect(states).toEqual(Array(2).fill(expect.stringMatching(/in-use|retained/)));
 });

@@ -147,6 +147,18 @@ describe("data", () => {
     expect(await run({ ...db(["data:/d", part]), volumes: { data: {}, other: { name: "data" } } })).toBe("applied");
   });
 
+  test.each([
+    ["directory", undefined, 409],
+    ["file", "settings", 200],
+  ])("an uploaded %s inside a volume with data (subpath %s) gets status %i", async (_, subPath, status) => {
+    const { c, run } = await setUp();
+    await run(named);
+    const { container } = c.http("GET", "/v2/apps/shop/db").json.app;
+    const files = { source: "./x", sha256: "a".repeat(64) };
+    container.volumes.push({ containerPath: "/d/x", mode: "RW", named: { name: "x", subPath }, files });
+    expect(c.http("PUT", "/v2/apps/shop/db?enforce=true", { container }).status).toBe(status);
+  });
+
   test("is protected after the removal of its project and a failover", async () => {
     const { c, run } = await setUp();
     await run(named);

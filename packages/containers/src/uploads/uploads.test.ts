@@ -216,6 +216,14 @@ test.each<[string, Tree, Tree]>([
   }
 });
 
+test("a few photos among many other files need consent, unless they are renamed", async () => {
+  const { release, preview } = agent();
+  const tracked = { "a.png": "1", "b.png": "2", "c.png": "3" };
+  await release({ ...tracked, "customer.JPG": "only copy" });
+  expect((await preview(tracked)).removals?.paths).toEqual(["customer.JPG"]);
+  expect((await preview({ ...tracked, "d.jpg": "only copy" })).removals).toBeUndefined();
+});
+
 test("deletes a source file from a path that no task has written to", async () => {
   const { release, volume } = agent();
   await release({ main: "1", unused: "2" });
