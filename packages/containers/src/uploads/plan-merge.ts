@@ -96,11 +96,13 @@ function hasSameContent(a: UploadEntry, b: UploadEntry | undefined): boolean {
   return a.type === b?.type && a.sha256 === b.sha256 && a.target === b.target;
 }
 
+const mediaOrDocument = /\.(jpe?g|png|gif|webp|avif|heic|tiff?|mp[34]|mov|webm|wav|pdf|docx?|xlsx?|pptx?|od[tsp]|csv|zip|gz)$/i;
+
 /**
- * Whether a directory loses most of its files, and not by a rename. That is typical of a checkout which lacks the data that the first
- * upload has brought. Hidden files do not count, because they keep such a directory in Git.
+ * Whether a directory loses a photo, a document or most of its files, and not by a rename. That is typical of a checkout which lacks
+ * the data that the first upload has brought. Hidden files do not count, because they keep such a directory in Git.
  */
-export async function emptiesDirectory(current: Entries, wanted: Entries, removedFiles: readonly string[]): Promise<boolean> {
+export async function lacksData(current: Entries, wanted: Entries, removedFiles: readonly string[]): Promise<boolean> {
   const isCounted = (path: string): boolean => !posix.basename(path).startsWith(".");
   const balances = new Map<string, number>();
   const count = (path: string, change: number): void => {
@@ -111,6 +113,10 @@ export async function emptiesDirectory(current: Entries, wanted: Entries, remove
     if (type !== "directory") count(path, 1);
     if (type === "file" && !current.has(path)) added.add(sha256);
   }
-  for await (const path of paced(removedFiles)) if (!added.has(current.get(path)?.sha256)) count(path, -1);
+  for await (const path of paced(removedFiles)) {
+    if (added.has(current.get(path)?.sha256)) continue;
+    if (mediaOrDocument.test(path)) return true;
+    count(path, -1);
+  }
   return [...balances.values()].some((balance) => balance < 0);
 }

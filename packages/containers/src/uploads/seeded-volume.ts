@@ -20,7 +20,7 @@ import { addVolumeNote, hasVolumeNote, notesOf } from "../sandbox/volume-notes.t
 import { applyMerge, isSingleFile } from "./apply-merge.ts";
 import { findEntry, giveEntries, hasEntry, ignoreMissing, readIndex, statOf, temporaryName } from "./file-tree.ts";
 import { type Entries, paced, PlacedFiles } from "./placed-files.ts";
-import { emptiesDirectory, type Merge, type MergeOptions, planMerge } from "./plan-merge.ts";
+import { lacksData, type Merge, type MergeOptions, planMerge } from "./plan-merge.ts";
 
 /** The note `files.json`. The index of each upload that it names is the note `files-HASH`. */
 interface SeedRecord {
@@ -253,7 +253,7 @@ async function lossesOf(record: SeedRecord, placed: PlacedFiles, wanted: Entries
   const { conflicts, removedFiles } = merge;
   const mayBeData =
     removedFiles.length > 0 &&
-    ((await emptiesDirectory(placed.uploads[0], wanted, removedFiles)) || (await writtenPath(record, placed)) !== undefined);
+    ((await lacksData(placed.uploads[0], wanted, removedFiles)) || (await writtenPath(record, placed)) !== undefined);
   return { conflicts: await listOf(conflicts), removals: mayBeData ? await listOf(removedFiles) : undefined };
 }
 

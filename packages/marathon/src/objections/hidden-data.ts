@@ -62,8 +62,8 @@ function lostBy(
   isTaken?: (mount: DataMount) => boolean,
 ): Objection[] {
   const before = mounts.map((mount) => beforeCopy(change, mount));
-  // A new volume inside an old one covers a part of it. An upload or a read-only mount is meant to do that.
-  const covering = after.filter(({ isWritable, uploadedFrom }) => isWritable && uploadedFrom === undefined);
+  // A new volume inside an old one covers a part of it. An uploaded single file or a read-only mount is meant to do that.
+  const covering = after.filter(({ isWritable, upload, subPath }) => isWritable && !(upload && subPath));
   return [...new Set([...before, ...covering].map(({ path }) => path))].flatMap((path): Objection | [] => {
     const [old, next] = [mountAt(before, path), mountAt(after, path)];
     if (
