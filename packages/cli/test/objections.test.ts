@@ -136,7 +136,7 @@ describe("data", () => {
     const project = (web: object, name: string) => ({ services: { ...web, ...db(["/srv/rows:/rows"], name).services } });
     await run(project(db(["data:/app", "other:/app/uploads"], "web").services, "db"));
     const refusal = await run(project(db(["other:/app/uploads"], "front").services, "pg"));
-    expect(refusal.match(/^.* data at \S+/gm)).toEqual(["/shop/front would no longer see the data at /app,"]);
+    expect(refusal.match(/^.*? data at \S+/gm)).toEqual(["/shop/front would no longer see the data at /app,"]);
   });
 
   test("a directory of a volume can get its own mount as the refusal advises", async () => {
