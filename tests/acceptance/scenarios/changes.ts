@@ -74,7 +74,8 @@ export function changes(): void {
     on.laptop.write("mail/compose.yaml", composeFile);
     on.laptop.write("mail/.env", `BROKER_PASSWORD=${password}\n`);
     await apply();
-    await withChannel('channel.queue_declare("outbox", durable=True)');
+    // Mnesia may log the outcome of a transaction after its fsync, so only the next declaration makes the queue durable.
+    for (const queue of ["outbox", "other"]) await withChannel(`channel.queue_declare("${queue}", durable=True)`);
     // RabbitMQ synchronizes confirmed messages, but not every file of its first start.
     await on.laptop.run(command(`exec ${broker} -- find /var/lib/rabbitmq -exec sync {} +`));
   });
