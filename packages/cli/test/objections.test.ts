@@ -159,6 +159,15 @@ describe("data", () => {
     expect(c.http("PUT", "/v2/apps/shop/db?enforce=true", { container }).status).toBe(status);
   });
 
+  test("naming a volume needs consent if a stopped replica has its own data", async () => {
+    const { c, run } = await setUp();
+    await run(db(["/d"], "db", { scale: 2 }));
+    await run(db(["/d"]));
+    expect(await run(named)).toMatch(/data that its stopped replicas have at \/d.*--accept-data-loss/);
+    expect(await run(named, { acceptDataLoss: true })).toBe("applied");
+    expect(c.http("GET", "/v2/volume-operations").json.operations).toMatchObject([{ target: "/shop/data" }]);
+  });
+
   test("is protected after the removal of its project and a failover", async () => {
     const { c, run } = await setUp();
     await run(named);
