@@ -66,12 +66,8 @@ function lostBy(
   const covering = after.filter(({ isWritable, upload, subPath }) => isWritable && !(upload && subPath));
   return [...new Set([...before, ...covering].map(({ path }) => path))].flatMap((path): Objection | [] => {
     const [old, next] = [mountAt(before, path), mountAt(after, path)];
-    if (
-      !old ||
-      isTaken?.(old) ||
-      (next && (locationOf(old, path) === locationOf(next, path) || follows(change, old, next, path)))
-    )
-      return [];
+    if (!old || isTaken?.(old) || (next && locationOf(old, path) === locationOf(next, path))) return [];
+    if (next && follows(change, old, next, path)) return uncopied(change, old, next);
     if (old.hasUnknownPaths && old.appId === id) return []; // The image has been inspected since, and may have no volumes.
     const isRemounted = isShownBy(after, old) && (!next || locationOf(next) === locationOf(old));
     const isAbandoned = old.kind === "named" && next && !change.update.after.tally.volumeUsers.get(old.source)?.length;
@@ -91,6 +87,13 @@ function follows({ state, update }: ReviewedChange, old: DataMount, next: DataMo
   const from = update.deployment.plan.copies?.find(({ to }) => to === next.source)?.from ?? earlier;
   if (from?.appId !== old.appId || from.containerPath !== old.source) return false;
   return locationOf({ ...old, kind: "named", source: next.source }, path) === locationOf(next, path);
+}
+
+/** A copy takes the data of one replica. The others would have seen theirs again when the service was scaled up. */
+function uncopied({ state, update }: ReviewedChange, old: DataMount, { appId: id, source }: DataMount): Objection | [] {
+  if (!update.copies.some(({ copy }) => copy.to === source) || volumesOf(state, old).length < 2) return [];
+  const text = `${id} would no longer see the data that its stopped replicas have at ${old.path}, because only one volume is copied to ${source}. To keep using it, keep the previous mount. To continue without it, use --accept-data-loss; the old data is not deleted.`;
+  return { code: "dataHidden", id, text, consent: "dataLoss" };
 }
 
 /** If the change cancels a copy, the data of its named volume is still in the original. */
