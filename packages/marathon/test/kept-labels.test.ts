@@ -71,3 +71,14 @@ it("an editor that changes the image, and sends the old pin back, gets the new i
   const edited = { ...app, labels: own, container: { ...container, docker: { image: "db:2" } } };
   expect(updated("PUT", `${path}?partialUpdate=false`, edited).labels).toEqual({ ...own, MESOLITE_IMAGE_ID: undefined });
 });
+
+it("a conversion that does not know the mode of a secret keeps it", () => {
+  const c = new FakeCluster(agents(1)).start();
+  const modeAfter = (secretFile?: object) => {
+    const volumes = [{ containerPath: "/key", secret: "key", secretFile }];
+    const apps = [{ ...app, labels: service, secrets: { key: { source: "shop/key" } }, container: { ...container, volumes } }];
+    expect(c.http("PUT", "/v2/groups/shop?force=true", { apps }).status).toBeLessThan(300);
+    return c.marathon.state.root.apps.get(id)?.container?.volumes[0]?.secretFile?.mode;
+  };
+  expect([modeAfter({ mode: 0o400 }), modeAfter(), modeAfter({ mode: 0o440 })]).toEqual([0o400, 0o400, 0o440]);
+});
