@@ -6,7 +6,8 @@ import type { App, RawApp } from "./app.ts";
  * the result of a conversion, so it has all the labels that it needs.
  */
 export function withKeptLabels(sent: RawApp, current: App | undefined, isWhole: boolean): RawApp {
-  if (!current || current.pod || !isComposeService(current) || (isWhole && isComposeService(sent))) return sent;
+  if (!current || current.pod || !isComposeService(current)) return sent;
+  if (isWhole && isComposeService(sent)) return withSecretFiles(sent, current);
   const { portablePaths: _, imageId, entrypointArgs = 0, ...others } = propertiesOf(current);
   const kept = isWhole ? undefined : current;
   const { container = kept?.container, args = kept?.args } = sent;
@@ -25,6 +26,16 @@ export function withKeptLabels(sent: RawApp, current: App | undefined, isWhole: 
     labels: { ...labelsWith(propertiesOf(ports.get(keyOf(port)))), ...port.labels },
   }));
   return { ...sent, labels, container: { ...sent.container, portMappings } };
+}
+
+/** `convert` and the CLI of 0.4.0 omit the mode and owner of a secret, which would make the file readable by all. */
+function withSecretFiles(sent: RawApp, current: App): RawApp {
+  const deployed = new Map(current.container?.volumes.map(({ containerPath, secretFile }) => [containerPath, secretFile]));
+  const volumes = sent.container?.volumes?.map((volume) => {
+    const secretFile = volume.secret !== undefined && !volume.secretFile && deployed.get(volume.containerPath);
+    return secretFile ? { ...volume, secretFile } : volume;
+  });
+  return sent.container && volumes ? { ...sent, container: { ...sent.container, volumes } } : sent;
 }
 
 /** An editor of one app sends all labels back. With the pin of the previous image, the agent would not run the new one. */
