@@ -77,8 +77,10 @@ it("a conversion that does not know the mode of a secret keeps it", () => {
   const modeAfter = (secretFile?: object) => {
     const volumes = [{ containerPath: "/key", secret: "key", secretFile }];
     const apps = [{ ...app, labels: service, secrets: { key: { source: "shop/key" } }, container: { ...container, volumes } }];
-    expect(c.http("PUT", "/v2/groups/shop?force=true", { apps }).status).toBeLessThan(300);
+    expect(c.http("PUT", "/v2/groups/shop?force=true", { apps }).text).toContain("deploymentId");
     return c.marathon.state.root.apps.get(id)?.container?.volumes[0]?.secretFile?.mode;
   };
-  expect([modeAfter({ mode: 0o400 }), modeAfter(), modeAfter({ mode: 0o440 })]).toEqual([0o400, 0o400, 0o440]);
+  expect([modeAfter({ mode: 0o400, uid: 0, gid: 0 }), modeAfter(), modeAfter({ mode: 0o440, uid: 0, gid: 0 })]).toEqual([
+    0o400, 0o400, 0o440,
+  ]);
 });
