@@ -128,24 +128,28 @@ test("a creation that never reached the agent is repeated", () => {
 });
 
 /** The agent becomes unreachable before it reports the volume's first task. Another agent registers later. */
-function unconfirmed(appId: string, hostname: string): FakeCluster {
+function unconfirmed(appId: string, hostname: string, volumes?: object[]): FakeCluster {
   const c = cluster(1);
   c.outcome = () => [];
-  deploy(c, user("/shop/db"));
+  deploy(c, user("/shop/db", volumes));
   c.outcome = () => ["TASK_RUNNING"];
   c.obeysKills = false;
   c.update([...c.tasks.keys()][0]!, "TASK_UNREACHABLE");
   const agent = c.agents.pop()!;
   if (appId !== "/shop/db") c.http("DELETE", "/v2/apps/shop/db?force=true");
-  deploy(c, user(appId));
+  deploy(c, user(appId, volumes));
   c.advance(400_000);
   c.agents.push({ ...agent, id: "agent-new", hostname });
   c.advance(20_000);
   return c;
 }
 
-test.each(["/shop/db", "/shop/renamed"])("a new volume of %s is missing if its machine has a new ID and lacks it", (id) => {
-  const c = unconfirmed(id, "host-0");
+test.each([
+  ["named", "/shop/db", undefined],
+  ["named", "/shop/renamed", undefined],
+  ["per-instance", "/shop/db", [{ containerPath: "data", persistent: { size: 10 } }]],
+])("a new %s volume of %s is missing if its machine has a new ID and lacks it", (_, id, volumes) => {
+  const c = unconfirmed(id, "host-0", volumes);
   expect([listed(c), c.running()]).toMatchObject([[{ state: "missing" }], []]);
   expect(explained(c, id)).toContain("missing");
   expect(c.http("DELETE", `/v2/volumes/${listed(c)[0]?.id}`).status).toBe(202);

@@ -174,3 +174,20 @@ describe("a task with a persistent volume", () => {
     expect(world.last("t")).toMatchObject({ state: "TASK_DROPPED", reason: "REASON_RESOURCES_UNKNOWN" });
   });
 });
+
+it("drops a task whose unreserved port is still reserved on the agent, because the master would offer that port twice", () => {
+  const ports = (begin: number, end = begin): Resource => ({
+    name: "ports",
+    type: "RANGES",
+    ranges: { range: [{ begin, end }] },
+  });
+  const world = new World({ agentInfo: { ...agentInfo, resources: [...agentInfo.resources, ports(1, 9)] } }).up();
+  checkpoint(world, { ...ports(5), role: "web", reservation: { principal: "ops" } });
+  for (const port of [4, 5])
+    world.run(
+      commandTask(`t${port}`, { resources: [scalar("cpus", 1), { ...scalar("cpus", 1), scalar: undefined, ...ports(port) }] }),
+    );
+  expect(world.boxes.size).toBe(1);
+  world.register();
+  expect(world.last("t5")).toMatchObject({ state: "TASK_DROPPED", reason: "REASON_RESOURCES_UNKNOWN" });
+});

@@ -69,3 +69,18 @@ it("measures before a change whose objections depend on whether a volume is empt
   await request("PUT", "/v2/apps/shop/db", '{"container":{}}', "enforce=true");
   expect(scopes).toEqual(["/shop", "/shop/db"]);
 });
+
+it("no longer reports a volume as empty once its agent fails to confirm that", async () => {
+  const written = { state: "written", path: "a" };
+  const body = {
+    agentId: "a",
+    volumes: [{ state: "empty" }, { state: "uploaded" }, written].map((files) => ({ ...volume, files })),
+  };
+  const { reports, request } = await watching(body);
+  await request();
+  body.agentId = "b";
+  await request();
+  expect(reports.at(-1)).toEqual(
+    [undefined, undefined, written].map((files) => ({ ...volume, id: undefined, uuid: "u", files })),
+  );
+});
