@@ -103,7 +103,8 @@ function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
 
 export const createRelease: Change = function* (now, _params, request) {
   const { state } = now;
-  const { definitions, keep, secrets: sent, projects: origins = {}, steps } = request.body as SealedRelease;
+  const { definitions, keep, secrets, projects: origins = {}, steps } = request.body as SealedRelease;
+  const sent = secrets.map((one) => ({ ...one, principal: request.principal }));
   const ids = (definitions as readonly ({ readonly id?: unknown } | null)[]).map((definition) => definition?.id);
   const projects = new Map(Object.entries(origins));
   const unlisted = [...projects.keys()].find((id) => id !== absoluteId(id) || !ids.includes(id));
@@ -135,8 +136,8 @@ export const createRelease: Change = function* (now, _params, request) {
     },
     secretsOf: (appId) => plans.flatMap(({ name, apps }) => (apps.includes(appId) ? name : [])),
   });
-  const written = sent.flatMap(({ name, value }) =>
-    value && isWritten({ change: secretChangeOf(state, { name, value }) })
+  const written = sent.flatMap(({ name, value, principal }) =>
+    value && isWritten({ change: secretChangeOf(state, { name, value, principal }) })
       ? { name, sealed: value.sealed, keyId: value.keyId, changedAt: timestampOf(now.nowMs), changedBy: request.principal }
       : [],
   );

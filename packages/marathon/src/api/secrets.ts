@@ -8,7 +8,14 @@ import { decodeBase64, encodeBase64, encodeUtf8 } from "@mesolite/wire";
 import { deadlineSeconds } from "../deployments/deployment-timers.ts";
 import { storeSecret } from "../deployments/settle-secrets.ts";
 import type { ApiResponse } from "../messages.ts";
-import { canDecrypt, reencrypted, type SealedValue, type SecretSeal, type StoredSecret } from "../model/stored-secret.ts";
+import {
+  canDecrypt,
+  reencrypted,
+  remembered,
+  type SealedValue,
+  type SecretSeal,
+  type StoredSecret,
+} from "../model/stored-secret.ts";
 import { invalid, type Refusal } from "../refusal.ts";
 import { forbidden, secretPath, viewOf, type Caller } from "../permissions/permissions.ts";
 import type { App } from "../runspec/app/app.ts";
@@ -30,9 +37,6 @@ import type { Params, Read, Write } from "./request.ts";
  * sends the task's secrets to the agent.
  */
 const maxBytes = 64 * 1024;
-
-/** The number of rotated values that a secret remembers: the first, which a release has usually stored, and the latest. */
-const maxRotatedOut = 4;
 
 /** Encrypts the secrets in the body of a write, before it reaches the core. */
 export type SealBody = (
@@ -119,13 +123,14 @@ function withValue({ state, timestamp, principal }: Turn, name: string, { sealed
   const replaced = [old.rotatedOut ?? [], old.sealed, old.pending?.sealed ?? []].flat().filter((one) => one !== same);
   const isInProject = (app: App): boolean => isComposeService(app) && namedSecrets(app).includes(name);
   const isRemembered = replaced.length > 0 && [...state.root.apps.values()].some(isInProject);
-  const rotatedOut = isRemembered ? replaced.toSpliced(1, replaced.length - maxRotatedOut) : undefined;
+  const rotatedOut = isRemembered ? remembered(replaced) : undefined;
   if (old.sealed === same)
     return {
       ...old,
       changedAt: timestamp,
       valueSince: old.valueSince ?? old.changedAt,
       rotatedOut: rotatedOut ?? old.rotatedOut,
+      releasedBy: undefined,
       pending: undefined,
     };
   return { ...next, rotatedOut, release: old.pending?.sealed === same ? old.pending?.release : undefined };

@@ -1,6 +1,6 @@
 /** Keeps or discards the pending values of secrets when their deployments end. */
 import type { DeploymentPlan } from "../model/deployment.ts";
-import type { PendingValue, StoredSecret } from "../model/stored-secret.ts";
+import { type PendingValue, remembered, type StoredSecret } from "../model/stored-secret.ts";
 import type { CancelReason } from "../outbox/deployment-events.ts";
 import { namedSecrets, usedSecrets } from "../runspec/secret-uses.ts";
 import { getsPending, type PendingSecret, pendingSecrets } from "../secrets/pending-secrets.ts";
@@ -19,8 +19,11 @@ export function storeSecret(turn: Turn, secret: StoredSecret): void {
 /** Stores a pending value. If it awaits no deployment, it becomes the value of the secret. */
 export function storePending(turn: Turn, secret: StoredSecret, pending: PendingValue): void {
   const { sealed, keyId, changedBy, release, awaits } = pending;
-  if (awaits.length > 0) storeSecret(turn, { ...secret, pending });
-  else storeSecret(turn, { name: secret.name, sealed, keyId, changedAt: turn.timestamp, changedBy, release });
+  if (awaits.length > 0) return storeSecret(turn, { ...secret, pending });
+  // Without authentication, an outdated file cannot be told from a deliberate return to its value.
+  const rotatedOut = changedBy === undefined ? undefined : remembered([...(secret.rotatedOut ?? []), secret.sealed]);
+  const { name } = secret;
+  storeSecret(turn, { name, sealed, keyId, changedAt: turn.timestamp, changedBy, release, rotatedOut, releasedBy: changedBy });
 }
 
 export function settleSecretsOfFinished(turn: Turn, deploymentId: string): void {

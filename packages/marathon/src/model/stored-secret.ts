@@ -16,13 +16,22 @@ export interface StoredSecret {
   readonly valueSince?: string | undefined;
   readonly changedBy?: string | undefined;
   /**
-   * The ciphertexts that were replaced outside a release, oldest first. A release with one of these values comes from an outdated
-   * file, and must not undo the rotation.
+   * The ciphertexts that were replaced, oldest first. A release with one of these values comes from an outdated file, and must not
+   * undo the rotation.
    */
   readonly rotatedOut?: readonly string[] | undefined;
+  /** The principal whose release stored the value. That principal's file is current, so its releases may restore an earlier value. */
+  readonly releasedBy?: string | undefined;
   /** The `release` that the value had while it was pending. */
   readonly release?: string | undefined;
   readonly pending?: PendingValue | undefined;
+}
+
+const maxRotatedOut = 4;
+
+/** Returns the replaced values that a secret remembers: the first, which most checkouts have, and the latest. */
+export function remembered(replaced: readonly string[]): readonly string[] {
+  return replaced.toSpliced(1, replaced.length - maxRotatedOut);
 }
 
 /** The value of a release in progress. It replaces the stored value if the release succeeds, and is discarded otherwise. */

@@ -18,19 +18,21 @@ export interface SentSecret {
   readonly name: string;
   /** Absent if the request keeps the stored value. */
   readonly value?: SealedValue | undefined;
+  readonly principal?: string | undefined;
 }
 
 export function isWritten({ change }: Pick<SecretPlan, "change">): boolean {
   return change === "create" || change === "update";
 }
 
-export function secretChangeOf(state: MarathonState, { name, value }: SentSecret): SecretPlan["change"] {
+export function secretChangeOf(state: MarathonState, { name, value, principal }: SentSecret): SecretPlan["change"] {
   const { secrets, reencryptions } = state;
   const stored = secrets.get(name);
   if (!value) return "refresh";
   if (!stored) return "create";
   const sameAs = reencrypted(reencryptions.get(name), value.sameAs);
   if (sameAs === stored.sealed || resentValue(state, { name, value })) return "refresh";
+  if (principal !== undefined && principal === stored.releasedBy) return "update";
   return stored.rotatedOut?.some((sealed) => sealed === sameAs) ? "keep" : "update";
 }
 
@@ -135,9 +137,9 @@ export function stageSecrets(turn: Turn, sent: readonly SentSecret[], scope: Rel
   const releases = [...state.releases.all()].filter(({ version }) => version === scope.version);
   const all = state.deployments.ofApps([...scope.appIds]);
   const created: StoredSecret[] = [];
-  for (const { name, value } of sent) {
+  for (const { name, value, principal } of sent) {
     const [stored, resent] = [state.secrets.get(name), resentValue(state, { name, value })];
-    if (!value || !(resent || isWritten({ change: secretChangeOf(state, { name, value }) }))) continue;
+    if (!value || !(resent || isWritten({ change: secretChangeOf(state, { name, value, principal }) }))) continue;
     const { sealed, keyId } = value;
     if (!stored || !canDecrypt(state, stored)) {
       created.push({ name, sealed, keyId, changedAt, changedBy });
