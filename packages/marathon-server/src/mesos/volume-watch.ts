@@ -56,14 +56,16 @@ export class VolumeWatch {
     const scope = scopeOf(method, path, query, body);
     const ids = scope === undefined ? [] : [...this.#parts.agentIds(`/${scope.split("/").filter(Boolean).join("/")}`)];
     if (ids.length === 0 || ids.length > maxConcurrentRequests) return;
+    const late = new Set(ids);
     const updates = ids.flatMap((id) => {
       const hasFailed = this.#addresses.has(id) && this.#addresses.get(id) === undefined;
-      const update = this.#update(id, true);
+      const update = this.#update(id, true).finally(() => late.delete(id));
       return hasFailed ? [] : update.then((hasChanged) => (hasChanged ? this.#parts.idle() : undefined));
     });
     let timer: NodeJS.Timeout | undefined;
     await Promise.race([Promise.all(updates), new Promise((resolve) => (timer = setTimeout(resolve, maxWaitMs)))]);
     clearTimeout(timer);
+    if ([...late].filter((id) => this.#report(id, unconfirmed(this.#parts.known(id)))).length > 0) await this.#parts.idle();
   }
 
   async #poll(): Promise<void> {
@@ -76,14 +78,14 @@ export class VolumeWatch {
     await Promise.all(Array.from({ length: maxConcurrentRequests }, work));
   }
 
-  /** @returns whether the report has changed. After a failure, the core keeps the previous report. */
+  /** @returns whether the report has changed */
   #update(agentId: string, isFresh: boolean): Promise<boolean> {
     const key = `${agentId} ${isFresh}`;
     const update =
       this.#inFlight.get(key) ??
       this.#fetch(agentId, isFresh)
         .catch(() => void this.#addresses.set(agentId, undefined))
-        .then((volumes) => volumes !== undefined && this.#report(agentId, volumes))
+        .then((volumes) => this.#report(agentId, volumes ?? unconfirmed(this.#parts.known(agentId))))
         .finally(() => this.#inFlight.delete(key));
     this.#inFlight.set(key, update);
     return update;
@@ -142,6 +144,13 @@ export class VolumeWatch {
     ];
     return code === "agentGone" || code === "agentNotFound";
   }
+}
+
+/** Returns the part of a report that stays valid while its agent does not respond. A task may have written to an empty volume since. */
+function unconfirmed(volumes: Volumes): Volumes {
+  return volumes === "gone"
+    ? volumes
+    : volumes.map((one) => (one.files?.path === undefined ? { ...one, files: undefined } : one));
 }
 
 type Listed = Readonly<Record<string, unknown>>;
