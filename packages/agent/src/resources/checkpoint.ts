@@ -4,6 +4,7 @@ import {
   isPersistentVolume,
   isSameVolume,
   normalize,
+  rangesTotal,
   type Resources,
   resourcesEqual,
   toPostRefinement,
@@ -80,11 +81,19 @@ function changedInfo(state: AgentState): AgentInfo | undefined {
 }
 
 /**
- * Whether a task uses reservations or volumes that this agent does not have. This can happen if the agent never received the
- * master's message that creates them.
+ * Whether a task uses reservations or volumes that this agent does not have, or unreserved ports that it has reserved. This can
+ * happen if the agent never received the master's message that changes them.
  */
 export function usesUnknownResources({ kept }: AgentState, resources: Resources): boolean {
-  return unallocate(checkpointedOf(toPostRefinement(resources))).some((used) => !containsResources(kept.resources, [used]));
+  const all = toPostRefinement(resources);
+  if (unallocate(checkpointedOf(all)).some((used) => !containsResources(kept.resources, [used]))) return true;
+  const ports = rangesTotal(
+    all.filter(({ reservations }) => !reservations?.length),
+    "ports",
+  );
+  return rangesTotal(kept.resources, "ports").some((held) =>
+    ports.some(({ begin, end }) => begin <= held.end && held.begin <= end),
+  );
 }
 
 function checkpointProblem({ info }: AgentState, resources: Resources): string | undefined {
