@@ -3,7 +3,7 @@ import { allVolumes, holderOf } from "@mesolite/marathon";
 import { type Fault, faultKinds, runFaultPhase } from "./faults/fault-phase.ts";
 import { volumesOf } from "./invariants/complete-copies.ts";
 import { Violation } from "./violation.ts";
-import { actOnNaming, namingSetupMs } from "./workloads/naming-operator.ts";
+import { actOnNaming } from "./workloads/naming-operator.ts";
 import { actOnVolumes } from "./workloads/transfer-operator.ts";
 import { World } from "./world.ts";
 
@@ -17,19 +17,19 @@ const settleMs = 15 * 60_000;
  * @throws Violation
  */
 export function runTransfers(seed: number): number {
-  return runWithFaults(seed, 30_000, (draw, { leadingMarathon, clients }) =>
+  return runWithFaults(seed, (draw, { leadingMarathon, clients }) =>
     actOnVolumes(draw, leadingMarathon, clients.operators.marathon),
   );
 }
 
 /** Like `runTransfers`, but with releases that copy volumes of instances into named volumes, and their rollbacks. */
 export function runReleaseCopies(seed: number): number {
-  return runWithFaults(seed, namingSetupMs, (draw, { leadingMarathon, clients }, atMs) =>
+  return runWithFaults(seed, (draw, { leadingMarathon, clients }, atMs) =>
     actOnNaming(draw, leadingMarathon?.marathon?.state, clients.operators.marathon, atMs),
   );
 }
 
-function runWithFaults(seed: number, setupMs: number, act: (draw: Random, world: World, atMs: number) => void): number {
+function runWithFaults(seed: number, act: (draw: Random, world: World, atMs: number) => void): number {
   const draw = new Random(seed ^ 0x7a45f);
   const agents = Array.from({ length: 3 }, () => ({ cpus: 8, memMiB: 4096 }));
   const world = new World(seed, { agents, frameworks: 1, masters: 1, marathons: draw.chance(0.5) ? 3 : 1 });
@@ -38,7 +38,7 @@ function runWithFaults(seed: number, setupMs: number, act: (draw: Random, world:
   for (const other of [clients.machines, clients.evacuations, clients.jobs, clients.batch, world.tenants]) other?.settle();
   for (const other of [...world.frameworks, world.keeper, world.tenants, clients.canaries]) other?.stop();
   for (let atMs = 5_000; atMs < faultPhaseMs; atMs += draw.int(8_000)) queue.after(atMs, () => act(draw, world, atMs));
-  world.run(setupMs);
+  world.run(30_000);
   runFaultPhase(world, draw, faultPhaseMs, Object.fromEntries(faultKinds.map((kind) => [kind, 0])) as Record<Fault, number>);
   world.heal();
   // A fault may have deactivated an agent. It can be reactivated only once it has reregistered.
@@ -65,6 +65,8 @@ function checkSettled({ leadingMarathon, agents, copies }: World): void {
   if (leaked) throw new Violation("copies", `${leaked.name} is still reserved for ${holderOf(leaked)?.instanceId}`);
   const mounted = new Set(agents.flatMap(({ host }) => host.alive().flatMap(volumesOf)));
   for (const { id, appId, state: status, persistenceId } of allVolumes(state)) {
+    // The launch that would have created the volume never reached its agent.
+    if (status === "missing" && copies.launchesOn(id) === 0 && !copies.isDisposable(id)) continue;
     if (status !== "deleting" && !ids.includes(persistenceId)) throw new Violation("copies", `volume ${id} of ${appId} is lost`);
     if ((status === "in-use") !== mounted.has(id))
       throw new Violation("copies", `volume ${id} of ${appId} is ${status}, and ${mounted.has(id) ? "a" : "no"} task uses it`);

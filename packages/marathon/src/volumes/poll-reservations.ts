@@ -7,13 +7,13 @@
 import { hasMarker, noVolumesAttribute } from "@mesolite/resources";
 import { minPollIntervalMs, putDeletion, removeDeletion, requestCleanup, schedulePoll } from "../instances/volume-records.ts";
 import type { AgentReservations } from "../messages.ts";
-import { type AgentInfo, hasLiveTask } from "../model/instance.ts";
+import { type AgentInfo, hasLiveTask, isUnreachable } from "../model/instance.ts";
 import { confirmedVolumes, hasVolume, volumeOf } from "../model/reservation.ts";
 import { replaceKnownAgents } from "../state/known-agents.ts";
 import { recordActiveAgents } from "../state/spread-state.ts";
 import { type InstanceVolumes, volumesOfInstance } from "../state/volume-state.ts";
 import type { Turn } from "../turn.ts";
-import { adoptDiscovered, checkNamedVolumes, pollWithin } from "./track-named.ts";
+import { absentPollIntervalMs, adoptDiscovered, checkNamedVolumes, hasSuccessor, pollWithin } from "./track-named.ts";
 import { discoverVolumes, ownReservations, unwantedResources, awaitsUnmount } from "./unowned-reservations.ts";
 
 /**
@@ -74,6 +74,7 @@ function compareReservations(turn: Turn, agents: readonly AgentReservations[]): 
   for (const [instanceId, { agentId }] of cleanups) if (!activeAgents.has(agentId)) cleanups.delete(instanceId);
   checkDeletions(turn, listed, activeAgents);
   findMissing(turn, listed, activeAgents, holders);
+  findNeverCreated(turn, listed, activeAgents);
   checkNamedVolumes(turn, listed, activeAgents);
 }
 
@@ -121,5 +122,15 @@ function findMissing(
     const holder = holders.get(instanceId);
     const { agentId } = holder?.host === agent.host ? holder : agent;
     for (const { uuid } of confirmedVolumes(volumes)) if (activeAgents.has(agentId) && !listed.has(uuid)) missing.add(uuid);
+  }
+}
+
+/** Reports the volumes of an unconfirmed launch as missing if their machine has returned without them. Only a client may give them up. */
+function findNeverCreated(turn: Turn, listed: ReadonlySet<string>, activeAgents: ReadonlySet<string>): void {
+  for (const instance of turn.state.instances.withReservation()) {
+    const { agent, reservation } = instance;
+    if (!agent || reservation?.isConfirmed !== false || !isUnreachable(instance)) continue;
+    if (!hasSuccessor(turn, agent, activeAgents)) pollWithin(turn, absentPollIntervalMs);
+    else for (const { uuid } of reservation.volumes) if (!listed.has(uuid)) turn.state.volumes.missing.add(uuid);
   }
 }

@@ -16,7 +16,7 @@ import { isAgentGone, isRejectedByAgent } from "./confirm.ts";
 import { requestResize } from "./resize-named.ts";
 
 /** How often Marathon looks for the agent of a volume that has unreachable users. It may return under a new ID. */
-const absentPollIntervalMs = 15_000;
+export const absentPollIntervalMs = 15_000;
 
 /**
  * Called after a status update has been applied.
@@ -130,7 +130,11 @@ export function checkNamedVolumes(turn: Turn, listed: ReadonlySet<string>, activ
 }
 
 /** Whether an agent's host is registered only under another ID, as happens if the agent never received its first ID. */
-function hasSuccessor({ state: { agents } }: Turn, { agentId, host }: AgentInfo, activeAgents: ReadonlySet<string>): boolean {
+export function hasSuccessor(
+  { state: { agents } }: Turn,
+  { agentId, host }: AgentInfo,
+  activeAgents: ReadonlySet<string>,
+): boolean {
   return !agents.byId.has(agentId) && [...activeAgents].some((id) => agents.byId.get(id)?.agent.host === host);
 }
 

@@ -60,6 +60,8 @@ export class AutomaticRollbacks {
   /** The app versions that were healthy, each as an app ID with a configuration version. */
   readonly #healthy = new Set<string>();
   #deploymentIds: ReadonlySet<string> = new Set();
+  /** After a failed copy, an app must return to the version that mounts its data, whether or not that was healthy. */
+  #copyingAppIds: readonly string[] = [];
 
   stepped({ instances, deployments, versions }: RolloutView & Pick<MarathonState, "versions">, event: MarathonEvent): void {
     for (const { appId, runSpecVersion, configVersion, condition, healthy } of instances.all()) {
@@ -71,9 +73,11 @@ export class AutomaticRollbacks {
     const isAutomatic = event.kind === "timer" && event.timer.kind === "changeContinued";
     for (const { plan } of isAutomatic ? deployments.values() : []) {
       if (!plan.isReturn || this.#deploymentIds.has(plan.id)) continue;
-      for (const { before, after } of Object.values(plan.change.apps)) if (before && after) this.#check(after);
+      for (const { before, after } of Object.values(plan.change.apps))
+        if (before && after && !this.#copyingAppIds.includes(after.id)) this.#check(after);
     }
     this.#deploymentIds = new Set(deployments.keys());
+    this.#copyingAppIds = [...deployments.values()].flatMap(({ plan }) => plan.copies?.map(({ from }) => from.appId) ?? []);
   }
 
   #check({ id, instances, version, versionInfo }: App): void {

@@ -5,15 +5,11 @@ import type { MarathonOperator } from "./marathon-operator.ts";
 
 /** A volume gets its name only once, so there are several projects. */
 const projects = 5;
-/** Until the faults begin, the operator only creates the projects. Marathon promises nothing for a task that it has never seen run. */
-export const namingSetupMs = 120_000;
 
 /** Deploys a project with a per-instance volume, gives that volume a name, or undoes a release in one of several ways. */
 export function actOnNaming(random: Random, state: MarathonState | undefined, operator: MarathonOperator, atMs: number): void {
   if (!state) return;
-  const ids = Array.from({ length: projects }, (_, i) => `/${namingGroup}/p${i}`);
-  const id = atMs < namingSetupMs ? ids.find((one) => !state.root.groups.has(one)) : random.pick(ids);
-  if (id === undefined) return;
+  const id = `/${namingGroup}/p${random.int(projects)}`;
   const appId = `${id}/db`;
   const app = (volume: object): object => ({
     id: appId,
