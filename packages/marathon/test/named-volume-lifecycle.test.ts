@@ -230,3 +230,13 @@ test("a resize that its agent has missed is repeated when the agent returns", ()
   c.advance(130_000);
   expect([sizes(c), c.running().length, c.tasks.size]).toEqual([[500], 1, 2]);
 });
+
+test("a user that stops for its update gets its room back before an app that has waited for room", () => {
+  const c = cluster(1);
+  const cpus = c.agents[0]!.cpus;
+  deploy(c, user("/shop/db", undefined, { cpus }));
+  deploy(c, user("/shop/waiting", [mount("other")], { cpus }));
+  c.advance(600_000);
+  deploy(c, user("/shop/db", undefined, { cpus, cmd: "next" }));
+  expect(c.running().map(({ info }) => info.command?.value)).toEqual(["next"]);
+});
