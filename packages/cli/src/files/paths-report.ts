@@ -83,7 +83,8 @@ export function changeLines(
   const lines = paths.flatMap((path) => {
     const note = isMerged && live.unitOf(path) !== undefined ? " (ignored if a service has written to this log or database)" : "";
     const [old, next, name] = [before.get(path), after.get(path), path || posix.basename(source)];
-    if (!old || !next) return `${old ? "removed" : "added"} ${name}${note}`;
+    if (!old) return `added ${name}${note}`;
+    if (!next) return `removed ${name}${note || (isMerged ? " (stays if a service has changed it)" : "")}`;
     const mode = old.mode === next.mode ? "" : ` (mode ${old.mode.toString(8)} to ${next.mode.toString(8)})`;
     return isSameUploadEntry(old, next) ? [] : `changed ${name}${mode}${note}`;
   });

@@ -32,15 +32,22 @@ export function queuedApps(turn: Turn): string[] {
 }
 
 /**
- * Returns `queuedApps` in the order in which they are matched against an offer. The apps for which the master saves up come
- * first, and the largest of them leads. Otherwise smaller tasks would use up the offer that the master has collected for it.
+ * Returns `queuedApps` in the order in which they are matched against an offer. Apps that return to their volumes come first.
+ * Next are those for which the master saves up, led by the largest. Otherwise smaller tasks would use up the offer collected for it.
  */
 export function launchableApps(turn: Turn): string[] {
   const queued = queuedApps(turn);
-  const savedFor = new Set([...startingUsers(turn.state), ...turn.state.requests.savedFor]);
+  const returning = queued.filter((id) => returnsToVolume(turn.state, id));
+  const savedFor = new Set([...startingUsers(turn.state), ...returning, ...turn.state.requests.savedFor]);
   if (savedFor.size === 0) return queued;
   const waiting = new Set(queued.filter((id) => savedFor.has(id)));
   return [...savedFor].filter((id) => waiting.has(id)).concat(queued.filter((id) => !waiting.has(id)));
+}
+
+/** A named volume reserves only disk. Its writer stops before an update, and has no other machine if a waiting app takes its place. */
+function returnsToVolume({ volumes, instances }: MarathonState, appId: string): boolean {
+  const { counted, scheduled } = instances.tallyOf(appId);
+  return counted === scheduled && volumes.named.mountedBy(appId).length > 0;
 }
 
 /** Whether an instance of the app may be launched now, from any of its definitions. */
