@@ -60,7 +60,7 @@ export interface Project {
   otherServices?: object;
 }
 
-/** What a running container reports. */
+/** The report of a running container. */
 export interface Replica {
   readonly container: string;
   readonly service: string;

@@ -40,7 +40,7 @@ export class Trial {
   readonly cluster: Cluster;
   /** The name of the directory of both checkouts. */
   readonly directory: string;
-  /** What must be running. */
+  /** The project that must be running. */
   project: Project;
   ledger: Ledger = {};
   /** The containers at the last check. */

@@ -8,7 +8,7 @@ interface Labelled {
   readonly labels?: Labels | undefined;
 }
 
-/** What the labels of an app say about it. Its tasks have the same labels. */
+/** The properties that the labels of an app encode. Its tasks have the same labels. */
 export interface AppProperties {
   /** The name of the Compose service from which the app was converted. */
   readonly composeService?: string | undefined;
@@ -30,7 +30,7 @@ export interface AppProperties {
   readonly portablePaths?: readonly string[] | undefined;
 }
 
-/** What the labels of a Compose service's port mapping say about it. */
+/** The properties that the labels of a Compose service's port mapping encode. */
 interface PortProperties {
   /** The port has both protocols, but publishes only this one on its fixed host port. */
   readonly publishedProtocol?: string | undefined;

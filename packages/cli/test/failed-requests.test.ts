@@ -18,7 +18,7 @@ const faults: Readonly<Record<string, (response: ServerResponse) => unknown>> = 
   "a proxy's 404": (response) => response.writeHead(404).end("404 page not found"),
 };
 
-/** What the servers around Marathon's core return to a deployer. */
+/** The responses that a deployer gets from the servers around Marathon's core. */
 const served: Readonly<Record<string, readonly [number, object]>> = {
   "GET /v2/cluster/whoami": [200, { role: "deployer", groups: ["/data"] }],
   "PUT /v2/groups?dryRun=true": [403, { code: "forbidden", message: "not the root group" }],

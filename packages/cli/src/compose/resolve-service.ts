@@ -11,7 +11,7 @@ import { textOrNothing } from "./find-files.ts";
 import { parentGroupsOf } from "./in-team-group.ts";
 import { variableSourcesOf } from "./variable-sources.ts";
 
-/** What a command's argument can name. A command that accepts a volume also accepts a group, and either accepts an app. */
+/** The kinds of object that an argument can name. A command that accepts a volume also accepts a group, and either accepts an app. */
 export type Accepted = "app" | "group" | "volume" | "job";
 
 /** @param baseFile the nearest Compose file with a default name @throws CommandError */

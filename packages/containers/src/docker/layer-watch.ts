@@ -1,7 +1,7 @@
 import { readFile } from "node:fs/promises";
 import { findLayerData } from "./find-layer-data.ts";
 
-/** What a container writes this soon after its start, it writes again at the next one. */
+/** Files that a container writes this soon after its start are written again at the next one. */
 const startupMs = 60_000;
 const minIntervalMs = 25_000;
 /** A report is repeated, because Marathon 0.4.0 ignores it and may have been upgraded since. */

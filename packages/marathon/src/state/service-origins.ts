@@ -16,7 +16,7 @@ export interface ServiceSource extends Pick<ProjectOrigin, "namedBy"> {
   readonly maskedFields: readonly string[];
 }
 
-/** What identifies a service and its data under another name. */
+/** The facts that identify a service and its data under another name. */
 export interface ServiceData {
   readonly id: string;
   /** The last segment of the image's name, without the tag. */
@@ -48,7 +48,7 @@ export function serviceDataOf(app: App): ServiceData {
   };
 }
 
-/** What Marathon knows about Compose services beyond their definitions. A record outlives its service while that has volumes. */
+/** The facts about Compose services that their definitions lack. A record outlives its service while that has volumes. */
 export class ServiceOrigins {
   readonly #byGroup = new Map<string, Map<string, ServiceOrigin>>();
 
