@@ -25,6 +25,7 @@ const v2 = (hex: string) => Buffer.from(`0d0a0d0a000d0a515549540a${hex}`, "hex")
 test("X-Forwarded-Port is the port that the client used", async () => {
   const lab = await start([trusted]);
   const portFor = async (headers) => (await lab.send("/", { headers })).echo.headers["x-forwarded-port"];
+  expect([await portFor({ host: "shop.test" }), await portFor({ host: "shop.test:9080" })]).toEqual(["80", "9080"]);
   expect(await portFor({ "x-forwarded-proto": "https" })).toBe("443");
   expect(await portFor({ "x-forwarded-for": "192.0.2.1" })).toBe("80");
   expect(await portFor({ "x-forwarded-proto": "https", host: "shop.test:8443" })).toBe("8443");

@@ -57,7 +57,7 @@ describe("forwarding", () => {
         "content-length": "5",
         "x-forwarded-for": "127.0.0.1",
         "x-forwarded-host": "Shop.test:8000",
-        "x-forwarded-port": String(lab.proxy.port),
+        "x-forwarded-port": "8000",
         "x-forwarded-proto": "http",
       },
     });
