@@ -21,8 +21,8 @@ export interface Client {
 
 export interface Admission {
   readonly client: Client;
-  /** The port that the client connected to. With the PROXY protocol, that is the load balancer's port. */
-  readonly localPort: number;
+  /** The destination port in a PROXY header. */
+  readonly announcedPort: number | undefined;
 }
 
 export interface LoadBalancers {
@@ -55,17 +55,17 @@ export class Clients {
   admit(socket: Socket, accept: (admission: Admission) => void): void {
     socket.on("error", () => {}); // Every error is followed by `close`.
     const { maxConnections, headerTimeoutMs } = this.#limits;
-    const { remoteAddress, localPort = 0 } = socket;
+    const { remoteAddress } = socket;
     if (remoteAddress === undefined) return void socket.destroy();
     const peer = unmapped(remoteAddress);
     if (this.#sockets.size >= maxConnections)
       return this.#reject(socket, peer, `the limit --max_connections=${maxConnections} is reached`);
     this.#sockets.add(socket.once("close", () => this.#sockets.delete(socket)));
-    if (!this.#balancers.proxyProtocol.has(peer)) return this.#admitFrom(socket, peer, localPort, accept);
+    if (!this.#balancers.proxyProtocol.has(peer)) return this.#admitFrom(socket, peer, undefined, accept);
     peek(socket, headerTimeoutMs, proxyHeaderBytes, (bytes) => {
       if (!bytes) return;
       const header = parseProxyHeader(socket.read(proxyHeaderBytes(bytes)) as Buffer);
-      if (header) this.#admitFrom(socket, header.address ?? peer, header.port ?? localPort, accept);
+      if (header) this.#admitFrom(socket, header.address ?? peer, header.port, accept);
       else this.#reject(socket, peer, "the address is in --proxy_protocol and sent no valid PROXY header");
     });
   }
@@ -112,7 +112,7 @@ export class Clients {
     await Promise.all([...this.#sockets].map((socket) => new Promise((resolve) => socket.once("close", resolve).destroy())));
   }
 
-  #admitFrom(socket: Socket, address: string, localPort: number, accept: (admission: Admission) => void): void {
+  #admitFrom(socket: Socket, address: string, announcedPort: number | undefined, accept: (admission: Admission) => void): void {
     const limit = this.#limits.maxConnectionsPerClient;
     const isTrusted = this.#balancers.trusted.has(address);
     const usage = this.#usageOf(address);
@@ -123,7 +123,7 @@ export class Clients {
       usage.connections--;
       this.#dropIfUnused(usage);
     });
-    accept({ client: { address, isTrusted, usage }, localPort });
+    accept({ client: { address, isTrusted, usage }, announcedPort });
   }
 
   #usageOf(address: string): Usage {

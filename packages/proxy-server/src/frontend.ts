@@ -115,8 +115,8 @@ export class Frontend {
     this.#http1.close();
   }
 
-  #acceptPlain(socket: Socket, { client, localPort }: Admission, listen: string | undefined): void {
-    const connection = { client, socket, isTls: false, localPort, listen };
+  #acceptPlain(socket: Socket, { client, announcedPort }: Admission, listen: string | undefined): void {
+    const connection = { client, socket, isTls: false, announcedPort, listen };
     peek(socket, this.#context.limits.headerTimeoutMs, prefaceBytes, (bytes) => {
       if (!bytes) return;
       if (isHttp2Preface(bytes)) return this.#http2.accept(socket, connection);
@@ -147,7 +147,13 @@ export class Frontend {
   #onSecure(socket: TLSSocket): void {
     const admission = this.clients.admissionOf(socket);
     if (!admission) return void socket.destroy();
-    const connection = { client: admission.client, socket, isTls: true, localPort: admission.localPort, listen: undefined };
+    const connection = {
+      client: admission.client,
+      socket,
+      isTls: true,
+      announcedPort: admission.announcedPort,
+      listen: undefined,
+    };
     if (socket.alpnProtocol === "h2") this.#http2.accept(socket, connection);
     else this.#http1.accept(socket, connection);
   }

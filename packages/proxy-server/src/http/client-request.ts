@@ -12,7 +12,8 @@ export interface ClientConnection {
   readonly client: Client;
   readonly socket: Socket;
   readonly isTls: boolean;
-  readonly localPort: number;
+  /** The port that the client used, if a load balancer has reported it. */
+  readonly announcedPort: number | undefined;
   /** The listener, if the port belongs to one service. */
   readonly listen: string | undefined;
   signedIn?: SignedInConnections;

@@ -82,7 +82,7 @@ function authRequest({ request, traffic }: ForwarderOwner, { headers, target }: 
     client: { ...request.connection.client, address: traffic.client },
     socket: request.connection.socket,
     isTls: isHttps(request, headers),
-    localPort: clientPort(request, headers, target.authority),
+    announcedPort: clientPort(request, headers, target.authority),
     listen: undefined,
   };
   return { ...request, connection, method: "GET", takeSocket: undefined };

@@ -115,11 +115,12 @@ export function isHttps({ connection }: ClientRequest, { forwarded }: RequestHea
   return protocols === undefined ? connection.isTls : listItems(protocols)[0] === "https";
 }
 
-/** Returns the port that the original client used. */
+/** Returns the port that the original client used. A router may have translated it, so the proxy's own port is no evidence. */
 export function clientPort(request: ClientRequest, headers: RequestHeaders, host: string): number {
-  const { forwarded } = headers;
-  if (!forwarded?.size) return request.connection.localPort;
-  const port = /:(\d{1,5})$/.exec(listItems(forwarded.get("x-forwarded-host") ?? host)[0]!)?.[1];
+  const [{ forwarded }, { announcedPort }] = [headers, request.connection];
+  if (!forwarded?.size && announcedPort !== undefined) return announcedPort;
+  const original = forwarded?.get("x-forwarded-host");
+  const port = /:(\d{1,5})$/.exec(original === undefined ? host : listItems(original)[0]!)?.[1];
   return Number(port ?? (isHttps(request, headers) ? 443 : 80));
 }
 
