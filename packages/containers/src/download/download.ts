@@ -2,7 +2,8 @@
 import type { IncomingMessage } from "node:http";
 import { type FileHandle, rm } from "node:fs/promises";
 import { redactUrlIn } from "@mesolite/base";
-import { type HttpRequestOptions, credentialsIn, httpRequest } from "./http-request.ts";
+import { credentialsIn } from "@mesolite/net/proxies";
+import { type HttpRequestOptions, httpRequest } from "./http-request.ts";
 import { openTarget } from "./open-target.ts";
 
 export interface DownloadOptions extends HttpRequestOptions {

@@ -3,8 +3,8 @@
  * agent validates every message from it.
  */
 import type { Socket } from "node:net";
+import type { FetchProxies } from "@mesolite/net/proxies";
 import type { FetchPlan } from "./fetch-plan.ts";
-import type { FetchProxies } from "./proxies.ts";
 
 export interface FetchItem extends FetchPlan {
   /** The URI as the task specifies it. */

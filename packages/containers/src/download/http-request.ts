@@ -1,11 +1,9 @@
 /** Sends an HTTP request, directly or through a proxy, and tolerates the malformed responses of old and hand-written servers. */
 import { type ClientRequest, type IncomingMessage, request as plainRequest, type RequestOptions } from "node:http";
 import { request as secureRequest } from "node:https";
-import { isIP, type Socket } from "node:net";
-import { connect as secure } from "node:tls";
+import { type FetchProxies, proxyCredentials, proxyOf, throughProxy } from "@mesolite/net/proxies";
 import { trustedCertificates } from "@mesolite/net/trusted-certificates";
 import { endWithBareLineFeeds } from "../bare-line-feeds.ts";
-import { type FetchProxies, proxyOf } from "./proxies.ts";
 
 export interface HttpRequestOptions {
   readonly proxies: FetchProxies;
@@ -32,11 +30,8 @@ export async function httpRequest(
     const forProxy = { ...headers, host: url.host, ...proxyCredentials(proxy) };
     return responseOf(requestTo(proxy, { headers: forProxy, path: bare(url).href, agent: false }), stallTimeoutMs);
   }
-  const socket = await tunnel(url, proxy, stallTimeoutMs);
-  const host = url.hostname.replace(/^\[|\]$/g, "");
-  const servername = isIP(host) === 0 ? host : "";
-  const createConnection = (): Socket => secure({ socket, host, servername, secureContext: trustedCertificates() });
-  return responseOf(secureRequest(bare(url), { ...lenient, headers, createConnection }), stallTimeoutMs);
+  const tunnel = await throughProxy(proxy, url, AbortSignal.timeout(stallTimeoutMs), trustedCertificates());
+  return responseOf(secureRequest(bare(url), { ...lenient, headers, ...tunnel }), stallTimeoutMs);
 }
 
 function requestTo(url: URL, options: RequestOptions): ClientRequest {
@@ -62,44 +57,12 @@ function responseOf(request: ClientRequest, timeoutMs: number): Promise<Incoming
       resolve(response);
     };
     request.on("response", arrived);
-    request.on("connect", arrived);
     request.on("error", (error) => {
       clearTimeout(timer);
       reject(error); // Has no effect once the headers have arrived. The response stream then reports the error.
     });
     request.end();
   });
-}
-
-async function tunnel(url: URL, proxy: URL, timeoutMs: number): Promise<Socket> {
-  const path = `${url.hostname}:${url.port || 443}`;
-  const headers = { host: path, ...proxyCredentials(proxy) };
-  const { statusCode, socket } = await responseOf(
-    requestTo(proxy, { method: "CONNECT", path, headers, agent: false }),
-    timeoutMs,
-  );
-  if (statusCode === 200) return socket;
-  socket.destroy();
-  throw new Error(`the proxy ${proxy.host} responded with status ${statusCode} instead of 200`);
-}
-
-function proxyCredentials(proxy: URL): { readonly "proxy-authorization"?: string } {
-  const credentials = credentialsIn(proxy);
-  return credentials === undefined ? {} : { "proxy-authorization": credentials };
-}
-
-/** Returns the Basic authorization for `https://user:password@host/…`, as curl sends it. */
-export function credentialsIn({ username, password }: URL): string | undefined {
-  if (username === "" && password === "") return undefined;
-  return `Basic ${Buffer.from(`${decoded(username)}:${decoded(password)}`).toString("base64")}`;
-}
-
-function decoded(part: string): string {
-  try {
-    return decodeURIComponent(part);
-  } catch {
-    return part; // Decoding fails if the text contains a literal percent sign.
-  }
 }
 
 function bare(url: URL): URL {

@@ -4,9 +4,9 @@ import { createServer, type Server } from "node:http";
 import { connect, type AddressInfo, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { fetchProxies, proxyOf } from "@mesolite/net/proxies";
 import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
 import { httpRequest } from "./http-request.ts";
-import { fetchProxies, proxyOf } from "./proxies.ts";
 import { describeFetchError } from "./fetch-error.ts";
 
 const chosen = (variables: Readonly<Record<string, string>>, url: string) => {

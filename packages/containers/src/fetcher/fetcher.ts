@@ -16,6 +16,7 @@ import {
   type Result,
   type UploadSource,
 } from "@mesolite/base";
+import { fetchProxies } from "@mesolite/net/proxies";
 import { ownerTag, type ScriptRunner } from "../process/script-runner.ts";
 import type { SystemUser } from "../sandbox/system-user.ts";
 import type { Sandbox } from "../sandbox/create-sandbox.ts";
@@ -25,7 +26,6 @@ import { planFetch } from "../download/fetch-plan.ts";
 import { type FetchOutcome, FetchProcesses } from "./fetch-processes.ts";
 import type { FetchItem, FetchWork } from "../download/fetch-protocol.ts";
 import { guardDisk } from "../download/guard-disk.ts";
-import { fetchProxies } from "../download/proxies.ts";
 import { describeFetchError } from "../download/fetch-error.ts";
 
 export interface FetcherOptions {

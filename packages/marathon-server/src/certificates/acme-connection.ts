@@ -7,6 +7,7 @@ import type { IncomingHttpHeaders, IncomingMessage } from "node:http";
 import { request } from "node:https";
 import { createSecureContext, type SecureContext } from "node:tls";
 import { readResponseText } from "@mesolite/net";
+import { environmentProxy, throughProxy } from "@mesolite/net/proxies";
 import { trustedCertificates } from "@mesolite/net/trusted-certificates";
 import type { AcmeOptions } from "../acme-options.ts";
 
@@ -141,7 +142,11 @@ export class AcmeConnection {
 
   async #send(method: string, url: string, body?: string): Promise<AcmeResponse> {
     const headers = { "User-Agent": "mesolite", ...(body !== undefined && { "Content-Type": "application/jose+json" }) };
-    const options = { method, headers, secureContext: this.#trusted, agent: false, signal: this.#signal };
+    const proxy = environmentProxy(new URL(url));
+    const route = proxy
+      ? await throughProxy(proxy, new URL(url), AbortSignal.timeout(requestTimeoutMs), this.#trusted)
+      : { agent: false };
+    const options = { method, headers, secureContext: this.#trusted, ...route, signal: this.#signal };
     const sent = request(url, options);
     const timer = setTimeout(() => sent.destroy(new Error(`no response within ${requestTimeoutMs / 1000} s`)), requestTimeoutMs);
     try {

@@ -46,7 +46,14 @@ function run(
 ): Promise<{ readonly status: number | string | null; readonly output: string }> {
   return new Promise((resolve, reject) => {
     signal.throwIfAborted();
-    const env = { PATH: process.env["PATH"], HOME: dir, LEGO_CA_CERTIFICATES: caFile, ...environment, LEGO_LOG_FORMAT: "text" };
+    const inherited = Object.entries(process.env).filter(([name]) => /^(PATH|(HTTPS?|NO)_PROXY)$/i.test(name));
+    const env = {
+      ...Object.fromEntries(inherited),
+      HOME: dir,
+      LEGO_CA_CERTIFICATES: caFile,
+      ...environment,
+      LEGO_LOG_FORMAT: "text",
+    };
     const child = spawn("lego", args, { cwd: dir, env, detached: true, stdio: ["ignore", "pipe", "pipe"] });
     let output = "";
     let failure: Error | undefined;

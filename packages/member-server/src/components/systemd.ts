@@ -91,12 +91,15 @@ export const clockWaitScript = [
 ].join("; ");
 const clockWait = { command: "timeout", args: ["30", "sh", "-c", clockWaitScript] };
 
+/** For `https_proxy` and `no_proxy`. A proxy's URL may have a password, and every user can read a unit's own variables. */
+const proxyVariables = "EnvironmentFile=-/etc/mesolite/http-proxy.env";
+
 const settings: Readonly<Record<ComponentName | "member", { title: string; after?: string; service?: readonly string[] }>> = {
-  member: { title: "member daemon", service: [`ExecStartPre=-${commandLine(clockWait)}`] },
+  member: { title: "member daemon", service: [`ExecStartPre=-${commandLine(clockWait)}`, proxyVariables] },
   zookeeper: { title: "ZooKeeper", service: ["SuccessExitStatus=143"] },
   // Units stop in the reverse order, so the leaders can resign before ZooKeeper stops.
   master: { title: "master", after: unitOf("zookeeper") },
-  marathon: { title: "Marathon", after: unitOf("zookeeper") },
+  marathon: { title: "Marathon", after: unitOf("zookeeper"), service: [proxyVariables] },
   // The DNS server reports that it is ready when it has published the resolver that the agent gives to tasks.
   dns: { title: "DNS server", service: ["Type=notify", "NotifyAccess=all"] },
   proxy: { title: "load balancer" },
@@ -104,7 +107,7 @@ const settings: Readonly<Record<ComponentName | "member", { title: string; after
   agent: {
     title: "agent",
     after: `docker.service ${unitOf("dns")}`,
-    service: ["KillMode=process", "OOMPolicy=continue", "TasksMax=infinity"],
+    service: ["KillMode=process", "OOMPolicy=continue", "TasksMax=infinity", proxyVariables],
   },
 };
 

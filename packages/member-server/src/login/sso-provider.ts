@@ -7,8 +7,9 @@ import type { SessionRequest } from "@mesolite/api";
 import { errorMessage, oneLine } from "@mesolite/base";
 import { clusterApiPath } from "@mesolite/client";
 import type { SsoIdentity } from "@mesolite/membership";
+import { environmentProxy } from "@mesolite/net/proxies";
 import * as oidc from "openid-client";
-import { Agent, fetch } from "undici";
+import { Agent, fetch, ProxyAgent } from "undici";
 import { ClusterError } from "../cluster-error.ts";
 import type { loginFlags } from "../settings/login-flags.ts";
 
@@ -94,7 +95,10 @@ async function withProvider<T>(
   const [issuer, secret, ca] = [setting("issuer"), setting("client_secret"), setting("issuer_ca")];
   if (issuer === undefined) throw new ClusterError("notFound", "This cluster has no single sign-on. Log in with a password");
   if (isAtLimit(client)) throw new ClusterError("tooManyRequests", "Too many logins are in progress. Retry later");
-  const dispatcher = new Agent({ maxResponseSize, connect: ca === undefined ? {} : { ca } });
+  const [proxy, tls] = [environmentProxy(new URL(issuer)), ca === undefined ? {} : { ca }];
+  const dispatcher = proxy
+    ? new ProxyAgent({ maxResponseSize, uri: proxy.href, requestTls: tls })
+    : new Agent({ maxResponseSize, connect: tls });
   const authenticate: oidc.ClientAuth = (server, ...rest) => {
     const isBasic = server.token_endpoint_auth_methods_supported?.includes("client_secret_basic") ?? true;
     return (secret === undefined ? oidc.None() : isBasic ? oidc.ClientSecretBasic(secret) : oidc.ClientSecretPost(secret))(

@@ -1,12 +1,13 @@
 import { createHash, createHmac } from "node:crypto";
 import { once } from "node:events";
-import { request as httpRequest } from "node:http";
+import { request as httpRequest, type RequestOptions } from "node:http";
 import { request as httpsRequest } from "node:https";
 import { type BlockList, connect, type LookupFunction } from "node:net";
 import { errorMessage, isLoopback, oneLine } from "@mesolite/base";
 import { type ChannelRecord, type Message, messageLines, messageSubject, slackText } from "@mesolite/membership";
+import { environmentProxy, proxyCredentials, throughProxy } from "@mesolite/net/proxies";
 import { hostOfUrl, loginOfUrl, mailRouteOf } from "./channel-url.ts";
-import { resolveDestination } from "./destination.ts";
+import { InternalAddressError, resolveDestination } from "./destination.ts";
 
 export const secretPrefix = "whsec_";
 const timeoutMs = 10_000;
@@ -26,21 +27,40 @@ export async function sendMessage(channel: ChannelRecord, message: Message, bloc
   const url = new URL(channel.url);
   const signal = AbortSignal.timeout(timeoutMs);
   try {
-    const addresses = await resolveDestination(hostOfUrl(url), blocked);
-    const connection: Connection = {
-      lookup: (_host, _options, done) => process.nextTick(done, null, addresses),
-      autoSelectFamily: true,
-      signal,
-    };
-    if (channel.format === "heartbeat") await request(url, connection);
-    else if (channel.format === "mail") await mail(url, connection, message);
-    else if (channel.format === "slack") await request(url, connection, JSON.stringify({ text: slackText(message) }));
-    else await request(url, connection, JSON.stringify(message), signatureHeaders(channel.secret, message));
+    const send = async (body?: string, headers?: Record<string, string>): Promise<void> =>
+      request(url, { ...(await routeTo(url, blocked, signal)), signal }, body, headers);
+    if (channel.format === "heartbeat") await send();
+    else if (channel.format === "mail") await mail(url, await directConnection(url, blocked, signal), message);
+    else if (channel.format === "slack") await send(JSON.stringify({ text: slackText(message) }));
+    else await send(JSON.stringify(message), signatureHeaders(channel.secret, message));
     return undefined;
   } catch (error) {
     const first: unknown = error instanceof AggregateError ? error.errors[0] : error;
     return signal.aborted ? `no response within ${timeoutMs / 1_000} s` : oneLine(errorMessage(first), 200);
   }
+}
+
+async function directConnection(url: URL, blocked: BlockList | undefined, signal: AbortSignal): Promise<Connection> {
+  const addresses = await resolveDestination(hostOfUrl(url), blocked);
+  return { lookup: (_host, _options, done) => process.nextTick(done, null, addresses), autoSelectFamily: true, signal };
+}
+
+/** A proxy looks a name up again, and could get an internal address. Only a certificate for that name then rules out an internal service. */
+async function routeTo(url: URL, blocked: BlockList | undefined, signal: AbortSignal): Promise<RequestOptions> {
+  const proxy = environmentProxy(url);
+  if (!proxy) return { ...(await directConnection(url, blocked, signal)), agent: false };
+  if (url.protocol === "https:") {
+    // A machine behind a proxy often cannot resolve outside names.
+    const failure: unknown = blocked && (await resolveDestination(hostOfUrl(url), blocked).catch((error: unknown) => error));
+    if (failure instanceof InternalAddressError) throw failure;
+    return throughProxy(proxy, url, signal);
+  }
+  const target = new URL(url.origin + url.pathname + url.search);
+  const [checked] = blocked ? await resolveDestination(hostOfUrl(url), blocked) : [];
+  if (checked) target.hostname = checked.family === 6 ? `[${checked.address}]` : checked.address;
+  // Many proxies allow tunnels only to port 443.
+  const headers = { host: url.host, ...proxyCredentials(proxy) };
+  return { protocol: proxy.protocol, hostname: hostOfUrl(proxy), port: proxy.port, path: target.href, headers, agent: false };
 }
 
 /** The same in every attempt, so that a receiver can drop a repetition. */
@@ -58,11 +78,11 @@ function signatureHeaders(secret: string, message: Message): Record<string, stri
   return { "webhook-id": id, "webhook-timestamp": String(seconds), "webhook-signature": `v1,${signature}` };
 }
 
-function request(url: URL, connection: Connection, body?: string, more?: Record<string, string>): Promise<void> {
+function request(url: URL, route: RequestOptions, body?: string, more?: Record<string, string>): Promise<void> {
   const headers = { "user-agent": "Mesolite", ...(body && { "content-type": "application/json" }), ...more };
-  const options = { ...connection, method: body ? "POST" : "GET", headers, agent: false };
+  const options = { ...route, method: body ? "POST" : "GET", headers: Object.assign(headers, route.headers) };
   return new Promise((resolve, reject) => {
-    const sent = (url.protocol === "https:" ? httpsRequest : httpRequest)(url, options, (response) => {
+    const sent = ((route.protocol ?? url.protocol) === "https:" ? httpsRequest : httpRequest)(url, options, (response) => {
       const { statusCode = 0 } = response.destroy();
       if (statusCode >= 200 && statusCode < 300) resolve();
       else reject(new Error(`the server responded with status ${statusCode}`));

@@ -1,5 +1,5 @@
 /**
- * Reads the proxy settings from the agent's environment as libcurl does: `http_proxy`, `https_proxy`, `all_proxy` and `no_proxy`.
+ * Reads the proxy settings from the environment as libcurl does: `http_proxy`, `https_proxy`, `all_proxy` and `no_proxy`.
  */
 import { BlockList, isIP } from "node:net";
 
@@ -26,6 +26,15 @@ export function fetchProxies(variables: Variables, warn: (message: string) => vo
 export function proxyOf(url: URL, proxies: FetchProxies): URL | undefined {
   const proxy = url.protocol === "https:" ? proxies.https : proxies.http;
   return proxy === undefined || isExcepted(url, proxies.except) ? undefined : new URL(proxy);
+}
+
+/** Returns the proxy that this process's environment sets for `url`. A proxy cannot reach this machine's loopback addresses. */
+export function environmentProxy(url: URL): URL | undefined {
+  if (isExcepted(url, "localhost 127.0.0.0/8 ::1")) return undefined;
+  return proxyOf(
+    url,
+    fetchProxies(process.env, () => {}),
+  );
 }
 
 /**
@@ -72,8 +81,6 @@ function proxyUrl(text: string | undefined, warn: (message: string) => void): st
   const url = /^[a-z][a-z0-9+.-]*:\/\//i.test(text) ? text : `http://${text}`;
   if (/^https?:\/\//i.test(url) && URL.canParse(url)) return url;
   const shown = url.replace(/\/\/.*@/, "//…@"); // Hide the credentials, which may include a password.
-  warn(
-    `Ignoring the proxy ${shown} from the environment: expected http://HOST:PORT or https://HOST:PORT; the fetcher connects directly`,
-  );
+  warn(`Ignoring the proxy ${shown} from the environment: expected http://HOST:PORT or https://HOST:PORT`);
   return undefined;
 }

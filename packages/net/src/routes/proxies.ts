@@ -1,0 +1,61 @@
+/** Connections through the HTTP proxy of a network that has no direct route to the internet. */
+import type { RequestOptions } from "node:http";
+import { connect, isIP, type Socket } from "node:net";
+import { connect as connectTls, type SecureContext } from "node:tls";
+import { trustedCertificates } from "../tls/trusted-certificates.ts";
+import { requestTunnel } from "./request-tunnel.ts";
+
+export * from "./proxy-settings.ts";
+
+/** Returns a connection to the host and port of `url`. */
+export async function proxyTunnel(proxy: URL, url: URL, signal: AbortSignal): Promise<Socket> {
+  const to = endpointOf(proxy);
+  const socket = proxy.protocol === "https:" ? connectTls({ ...to, secureContext: trustedCertificates() }) : connect(to);
+  const address = `${url.hostname}:${endpointOf(url).port}`;
+  const status = await requestTunnel(socket.setNoDelay(), address, proxyCredentials(proxy), signal).catch(
+    (cause: NodeJS.ErrnoException) => {
+      throw new Error(`no response from the proxy ${proxy.host}: ${signal.aborted ? "timed out" : cause.message || cause.code}`, {
+        cause,
+      });
+    },
+  );
+  if (status !== 200) throw new Error(`the proxy ${proxy.host} responded with status ${status} instead of 200`);
+  return socket;
+}
+
+/** Opens a tunnel, and returns the options that send one request through it. The request must have no `agent`. */
+export async function throughProxy(
+  proxy: URL,
+  url: URL,
+  signal: AbortSignal,
+  secureContext?: SecureContext,
+): Promise<RequestOptions> {
+  const socket = await proxyTunnel(proxy, url, signal);
+  return url.protocol === "https:"
+    ? { defaultPort: 443, createConnection: () => connectTls({ ...endpointOf(url), socket, secureContext }) }
+    : { defaultPort: 80, createConnection: () => socket };
+}
+
+function endpointOf({ hostname, port, protocol }: URL): { host: string; port: number; servername: string } {
+  const host = hostname.replace(/^\[|\]$/g, "");
+  return { host, port: Number(port || (protocol === "https:" ? 443 : 80)), servername: isIP(host) === 0 ? host : "" };
+}
+
+export function proxyCredentials(proxy: URL): { readonly "proxy-authorization"?: string } {
+  const credentials = credentialsIn(proxy);
+  return credentials === undefined ? {} : { "proxy-authorization": credentials };
+}
+
+/** Returns the Basic authorization for `https://user:password@host/…`, as curl sends it. */
+export function credentialsIn({ username, password }: URL): string | undefined {
+  if (username === "" && password === "") return undefined;
+  return `Basic ${Buffer.from(`${decoded(username)}:${decoded(password)}`).toString("base64")}`;
+}
+
+function decoded(part: string): string {
+  try {
+    return decodeURIComponent(part);
+  } catch {
+    return part; // Decoding fails if the text contains a literal percent sign.
+  }
+}
