@@ -69,6 +69,23 @@ export const clusterApiOperations = {
     query: { machines: boolean("Also lists the name and address of every machine.").default(false) },
     response: cluster.clusterAddressesSchema,
   },
+  checkDaemonAddress: {
+    method: "GET",
+    path: "/daemons/{address}",
+    access: "principal",
+    summary: "Check that an address belongs to a daemon to which Marathon may open a tunnel",
+    params: { address: "IP:PORT" },
+    errors: ["machineNotFound"],
+  },
+  setPublicAddress: {
+    method: "POST",
+    path: "/machines/{name}/public-address",
+    access: "principal",
+    summary: "Set or remove a machine's public address; only for administrators and that machine",
+    params: machine,
+    body: cluster.publicAddressRequestSchema,
+    errors: ["machineNotFound"],
+  },
   getStatus: {
     method: "GET",
     path: "/status",

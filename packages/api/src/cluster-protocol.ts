@@ -54,6 +54,11 @@ export const joinRequestSchema = protocolVersionsSchema.extend(
     publicKey,
     nowMs: integer("The time on the machine's clock, in milliseconds since the epoch."),
     usedRanges: usedRangesSchema.optional(),
+    publicAddress: machineSchema.fields.publicAddress,
+    callback: object(
+      { ports: array(integer(), "Some of the machine's ports.").max(7), greeting: string("The text that they send.").max(100) },
+      "The master must be able to connect to these ports.",
+    ).optional(),
     // Without the signature, any holder of a token could obtain another machine's password.
     signature: string("Proves that the sender has the private key.").max(1_000),
   },

@@ -26,12 +26,18 @@ const portsSchema = object(
 );
 export type MachinePorts = Infer<typeof portsSchema>;
 
+const publicAddress = string("The IPv4 address or host name at which users reach the machine, if it differs from `ip`.")
+  .max(100)
+  .optional();
+export const publicAddressRequestSchema = object({ publicAddress }, "The new public address. Without one, it is removed.");
+
 export const machineSchema = object(
   {
     id: string("A random ID. A machine that is set up again under the same name gets a new one."),
     name: string("The unique name, which is also the agent's attribute `machine`."),
     role: machineRole,
     ip: string("The address at which other machines reach this one."),
+    publicAddress,
     ports: portsSchema,
     zookeeperId: integer("The server ID of a master in the managed ensemble. IDs are never reused.").optional(),
     state: enumOf(["joining", "member"], "A machine is joining until it reports that its daemons are running."),
@@ -100,6 +106,7 @@ export const clusterAddressesSchema = object(
     name: string("The name of the cluster."),
     cluster: array(string(), "The URLs of the cluster API on the master machines."),
     marathon: array(string(), "The URLs of all Marathon instances."),
+    publicMarathon: array(string(), "Their URLs at the public addresses, if a master has one.").optional(),
     master: array(string(), "The URLs of all masters."),
     zookeeper: string("The zk:// address of the masters, without credentials."),
     ca: string("After a key rotation: the CA certificates that a client should trust, in PEM format.").optional(),
@@ -109,6 +116,8 @@ export const clusterAddressesSchema = object(
         name: string("The name of the machine."),
         ip: string("Its address, which the master and Marathon report as the host name."),
         agentId: string("The ID with which its agent last registered.").optional(),
+        publicAddress,
+        isResponder: boolean("Set for the machine that has received the request.").optional(),
       }),
       "All machines, if the request asks for them.",
     ).optional(),

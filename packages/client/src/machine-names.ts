@@ -2,18 +2,50 @@
  * The daemons of a cluster from `mesolite init` report a machine's address as its host name, because clients connect to it. The CLI
  * and the web UI replace it with the machine's name when they display it. Each shows one cluster, so the list is global.
  */
-import type { ConnectionStep } from "@mesolite/api";
+import { type ConnectionStep, listenersOf, type ServiceStatus } from "@mesolite/api";
 
 export interface NamedMachine {
   readonly name: string;
   readonly ip: string;
   readonly agentId?: string | undefined;
+  readonly publicAddress?: string | undefined;
+  readonly isResponder?: boolean | undefined;
 }
 
-let machinesByIp: ReadonlyMap<string, NamedMachine> = new Map();
+let machinesByIp = new Map<string, NamedMachine>();
 
-export function setMachines(machines: readonly NamedMachine[]): void {
+/** @param host the host from which the list came. It is a public address of that machine, unless it is the end of an SSH tunnel */
+export function setMachines(machines: readonly NamedMachine[], host?: string): void {
   machinesByIp = new Map(machines.map((machine) => [machine.ip, machine]));
+  const responder = machines.find(({ isResponder, publicAddress }) => isResponder && !publicAddress);
+  if (responder && host && !machinesByIp.has(host) && !/^(localhost$|127\.|\[::1\]$)/.test(host))
+    machinesByIp.set(responder.ip, { ...responder, publicAddress: host });
+}
+
+/** Shows a service at the machines' public addresses. A port that has such an address is not also listed at private ones. */
+export function withPublicAddresses(service: ServiceStatus): ServiceStatus {
+  const all = service.addresses.map((one) => {
+    const ip = /^(?:https?:\/\/)?([\d.]+)(?:[:/]|$)/.exec(one.address)?.[1] ?? "";
+    const machine = one.kind === "dns" ? undefined : machinesByIp.get(ip);
+    // A port or a route that is limited to the private address is not served at the public one.
+    if (
+      !machine ||
+      listenersOf(service).some(({ address, portIndex }) => address === ip && portIndex === one.portIndex) ||
+      service.routes.some(({ host }) => host === ip)
+    )
+      return { one };
+    const { publicAddress } = machine;
+    return {
+      one: { ...one, address: one.address.replace(ip, publicAddress ?? ip) },
+      port: one.kind + one.address.replace(ip, ""),
+      publicAddress,
+    };
+  });
+  const published = new Set(all.flatMap(({ port, publicAddress }) => (publicAddress ? port : [])));
+  return {
+    ...service,
+    addresses: all.flatMap(({ one, port, publicAddress }) => (publicAddress || !published.has(port) ? one : [])),
+  };
 }
 
 export function hasMachineNames(): boolean {

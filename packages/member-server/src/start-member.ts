@@ -5,6 +5,7 @@ import { hostAndPort, machineUrl, registerLink } from "@mesolite/membership";
 import { type HttpListening, isTlsProblem, listenHttp, tlsFrom } from "@mesolite/net";
 import { type Log, StartError } from "@mesolite/runtime";
 import { AuditLog, Cleanup, type Daemon, type Failure, ThrottledLog } from "@mesolite/service";
+import { addressRoutes } from "./http/address-routes.ts";
 import { sessionRoutes } from "./login/session-routes.ts";
 import { tokenRoutes } from "./login/token-routes.ts";
 import { ownAddresses } from "./notifications/destination.ts";
@@ -211,7 +212,10 @@ async function open({ dir, log, ...options }: MemberOptions, cleanup: Cleanup): 
     };
     api.serveMaster({
       ...local,
-      ...bindRoutes({ ...machineRoutes, ...removalRoutes, ...backupRoutes, ...statusRoutes, ...settingsRoutes }, context),
+      ...bindRoutes(
+        { ...addressRoutes, ...machineRoutes, ...removalRoutes, ...backupRoutes, ...statusRoutes, ...settingsRoutes },
+        context,
+      ),
       ...bindRoutes(upgradeRoutes, { ...context, packages: upgrades.packages }),
       ...bindRoutes(notificationRoutes, { ...context, notifier, waiting: new Set<string>() }),
       ...bindRoutes({ ...joinTokenRoutes, ...evacuationRoutes, ...userRoutes, ...frameworkRoutes, ...teamRoutes }, context),

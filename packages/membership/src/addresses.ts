@@ -11,6 +11,20 @@ export function machineUrl({ ip, ports }: Pick<Machine, "ip" | "ports">, daemon:
   return `https://${hostAndPort(ip, ports[daemon])}`;
 }
 
+/** Returns the URL at which users reach a master's Marathon. */
+export function loginUrlOf({ ip, publicAddress = ip, ports }: Pick<Machine, "ip" | "publicAddress" | "ports">): string {
+  return machineUrl({ ip: publicAddress, ports }, "marathon");
+}
+
+/** Whether IP:PORT is a port that authenticates users. Those of ZooKeeper and of tasks rely on the firewall. */
+export function isDaemonAddress({ machines }: Pick<ClusterState, "machines">, address: string): boolean {
+  return machines.some(
+    ({ ip, role, state, ports: { cluster, agent, master, marathon } }) =>
+      state === "member" &&
+      [cluster, agent, ...(role === "master" ? [master, marathon] : [])].some((port) => hostAndPort(ip, port) === address),
+  );
+}
+
 /** Returns the masters that clients may use. A machine that is still joining is in no address list. */
 export function memberMasters({ masters }: Pick<MachineView, "masters">): readonly Machine[] {
   return masters.filter(({ state }) => state === "member");
@@ -31,19 +45,23 @@ export function zookeeperUrl(view: Topology, node: "mesos" | "marathon" | "clust
 
 export function addressesOf(view: Topology): ClusterAddresses {
   const urls = (daemon: keyof MachinePorts): string[] => memberMasters(view).map((master) => machineUrl(master, daemon));
+  const publicMarathon = memberMasters(view).flatMap((master) => (master.publicAddress ? loginUrlOf(master) : []));
   return {
     clusterId: view.clusterId,
     name: view.name,
     cluster: urls("cluster"),
     marathon: urls("marathon"),
+    ...(publicMarathon.length > 0 && { publicMarathon }),
     master: urls("master"),
     zookeeper: zookeeperUrl(view, "mesos"),
   };
 }
 
 /** Returns the address of the web UI: the public one, or else that of a master. */
-export function webUrlOf({ settings }: ClusterState, master: Pick<Machine, "ip" | "ports">): string {
+export function webUrlOf({ settings, machines }: ClusterState, master: Pick<Machine, "ip" | "ports">): string {
   const host = settings?.values["proxy.web_host"];
   const port = settings?.values["proxy.https_port"] ?? "443";
-  return host ? `https://${host}${port === "443" ? "" : `:${port}`}` : machineUrl(master, "marathon");
+  return host
+    ? `https://${host}${port === "443" ? "" : `:${port}`}`
+    : loginUrlOf(machines.find(({ ip }) => ip === master.ip) ?? master);
 }

@@ -28,7 +28,7 @@ export const joinTimeoutMs = 10 * 60_000;
 export const maxClockSkewMs = 30_000;
 
 /** The properties that a machine chooses for itself, and the ID that it gets if it is new. */
-export type Applicant = Pick<MachineRecord, "id" | "name" | "role" | "ip" | "ports" | "keySha256">;
+export type Applicant = Pick<MachineRecord, "id" | "name" | "role" | "ip" | "publicAddress" | "ports" | "keySha256">;
 
 /** Omits the fields that are not part of the API. */
 export function publicMachine(record: MachineRecord): Machine {
@@ -41,7 +41,11 @@ export function mastersOf(state: ClusterState): readonly Machine[] {
 }
 
 /** Checks the values that end up in certificates, principals and configuration files. The caller checks the syntax of the IP address. */
-export function checkApplicant({ name, ports }: Pick<Applicant, "name" | "ports">): Result<undefined, Refusal> {
+export function checkApplicant({
+  name,
+  ports,
+  publicAddress,
+}: Pick<Applicant, "name" | "ports" | "publicAddress">): Result<undefined, Refusal> {
   const isHostName = name.length <= 64 && name.split(".").every((label) => /^[a-z\d]([\w-]*[a-z\d])?$/i.test(label));
   // A name that looks like an IP address would be certified as that address.
   if (!isHostName || /^[\d.]+$/.test(name)) {
@@ -51,7 +55,28 @@ export function checkApplicant({ name, ports }: Pick<Applicant, "name" | "ports"
   const numbers = Object.values(ports);
   if (numbers.some((port) => !Number.isInteger(port) || port < 1 || port > 65_535) || new Set(numbers).size < numbers.length)
     return refuse("invalidField", "The ports of a machine must differ from each other, and be between 1 and 65535");
-  return ok(undefined);
+  return checkPublicAddress(publicAddress);
+}
+
+const hostName = /^([a-z\d]([a-z\d-]*[a-z\d])?\.)*[a-z]([a-z\d-]*[a-z\d])?$/i;
+const ipv4Address = /^(?!0\.)((25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)(\.(?!$)|$)){4}$/;
+
+export function checkPublicAddress(address: string | undefined): Result<undefined, Refusal> {
+  if (address === undefined || (address.length <= 100 && (hostName.test(address) || ipv4Address.test(address))))
+    return ok(undefined);
+  const rule = "expected an IPv4 address or a host name of at most 100 characters, without a scheme or a port";
+  return refuse("invalidField", `${JSON.stringify(address.slice(0, 100))} is not a valid public address: ${rule}`);
+}
+
+export function setPublicAddress(
+  state: ClusterState,
+  name: string,
+  publicAddress: string | undefined,
+): Result<ClusterState, Refusal> {
+  const [machine, checked] = [state.machines.find((one) => one.name === name), checkPublicAddress(publicAddress)];
+  if (!machine) return refuse("machineNotFound", `The cluster has no machine named ${name.slice(0, 100)}`);
+  if (!checked.ok) return checked;
+  return ok(machine.publicAddress === publicAddress ? state : replace(state, machine, { ...machine, publicAddress }));
 }
 
 /** Adds the first master of a new or restored cluster. It is a member immediately, because no other master could admit it. */

@@ -4,7 +4,7 @@ import { ClientError } from "@mesolite/client";
 import type { Layout, MachineConfig } from "@mesolite/member-server";
 import { defaultMachineDir } from "@mesolite/member-server/layout";
 import { certificateSha256, journalPath, type LocalClients, readWelcome } from "@mesolite/member-server/setup";
-import { machineUrl } from "@mesolite/membership";
+import { loginUrlOf, type MachineView } from "@mesolite/membership";
 import { registerMachineContext } from "../contexts/machine-context.ts";
 import { containerNetworkWarnings } from "../doctor/container-network.ts";
 import { CommandError } from "../report.ts";
@@ -15,13 +15,24 @@ export function readyLine({ name, role, ip }: MachineConfig, { addresses }: Loca
   return `The ${role} ${name} (${ip}) is ready in the cluster ${addresses.name}.\n`;
 }
 
+interface Requested {
+  readonly isJoining: boolean;
+  readonly publicAddress: string | undefined;
+}
+
 /** Prints everything in one write, so that a script that waits for "is ready" has the rest too. */
-export async function announce(layout: Layout, config: MachineConfig, clients: LocalClients, isJoining: boolean): Promise<void> {
+export async function announce(
+  layout: Layout,
+  config: MachineConfig,
+  clients: LocalClients,
+  { isJoining, publicAddress }: Requested,
+): Promise<void> {
   if (layout.dir !== defaultMachineDir) registerContext(layout, clients.addresses.name);
   const welcome = await readWelcome(layout);
   const paragraphs = [
     ...(welcome ? [await joinCommands(config, clients, existsSync(journalPath(layout)))] : []),
-    ...(config.role === "master" ? [accessText(layout, config, welcome?.adminPassword)] : []),
+    ...(config.role === "master" ? [accessText(layout, config, publicAddress, welcome?.adminPassword)] : []),
+    ...(publicAddress === undefined ? [] : await savePublicAddress(config, clients, publicAddress)),
     ...(config.zookeeperId !== undefined && clients.addresses.master.length === 2 ? [twoMasters] : []),
     ...(await awaitNetwork(clients.member, config, isJoining)),
     ...(await containerNetworkWarnings(clients.member)),
@@ -66,13 +77,34 @@ These tokens expire at ${new Date(agent.expiresAtMs).toISOString().slice(0, 16).
   }
 }
 
-function accessText(layout: Layout, config: MachineConfig, adminPassword: string | undefined): string {
-  const url = machineUrl(config, "marathon");
+/** A new machine has already joined with the address, but one that is set up again has not. @returns a warning */
+async function savePublicAddress({ name }: MachineConfig, { cluster }: LocalClients, publicAddress: string): Promise<string[]> {
+  try {
+    await cluster.call("POST /machines/{name}/public-address", { params: { name }, body: { publicAddress } });
+    return [];
+  } catch (error) {
+    if (!(error instanceof ClientError)) throw error;
+    return [
+      `Warning: the public address was not saved: ${error.message}. Run "mesolite cluster public-address ${name} ${publicAddress}".\n`,
+    ];
+  }
+}
+
+function accessText(
+  layout: Layout,
+  config: MachineConfig,
+  requested: string | undefined,
+  adminPassword: string | undefined,
+): string {
+  const { masters } = JSON.parse(readFileSync(layout.view, "utf8")) as MachineView;
+  const publicAddress = requested ?? masters.find(({ id }) => id === config.id)?.publicAddress;
+  const url = loginUrlOf({ ...config, publicAddress });
+  const hint = publicAddress === undefined ? " (any address that leads to this port works)" : "";
   const account =
     adminPassword === undefined
       ? ""
       : `User:     admin\nPassword: ${adminPassword}\n\nSave the password now. It is not shown again.\n`;
-  return `To use the cluster from another computer:
+  return `To use the cluster from another computer${hint}:
 
   mesolite login ${url} --ca-hash sha256:${certificateSha256(readFileSync(layout.ca, "utf8"))}
 

@@ -110,7 +110,11 @@ function dirOption(): Option {
 function addSetupOptions(command: Command): Command {
   return command
     .allowExcessArguments()
-    .option("--ip <address>", "address at which other machines reach this one; default: the address of the outgoing route")
+    .option(
+      "--ip <address>",
+      "address at which other machines reach this one; default: that of the outgoing route, but init prefers a private network card",
+    )
+    .option("--public-address <host>", "address or name at which users reach this machine, if it differs from --ip")
     .option("--name <name>", "unique name of this machine; default: its host name")
     .addOption(dirOption())
     .option("--foreground", "run the daemons as child processes instead of installing systemd units")

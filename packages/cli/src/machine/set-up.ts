@@ -38,6 +38,7 @@ export interface SetupOptions extends AdoptOptions {
   readonly foreground?: true;
   readonly dir?: string;
   readonly ip?: string;
+  readonly publicAddress?: string;
   readonly name?: string;
   readonly installZookeeper?: true;
   readonly installPackages?: true;
@@ -86,7 +87,7 @@ export async function member({ dir }: Pick<SetupOptions, "dir">): Promise<void> 
 }
 
 async function setUp(goal: SetupRequest["goal"], options: SetupOptions): Promise<void> {
-  const { name, ip, daemonFlags } = options;
+  const { name, ip, publicAddress, daemonFlags } = options;
   checkAdoptOptions(options);
   // Tasks that run as other users must be able to reach their sandboxes. Files with secrets have their own modes.
   process.umask(0o022);
@@ -102,7 +103,7 @@ async function setUp(goal: SetupRequest["goal"], options: SetupOptions): Promise
   };
   const request = { goal, layout, supervisor, name, ip, flags, systemd, report, mayInstall, confirmDroppedFlags } as const;
   const isJoining = !existsSync(layout.context);
-  const complete: SetupRequest = { ...request, daemons: services, settingFiles };
+  const complete: SetupRequest = { ...request, publicAddress, daemons: services, settingFiles };
   if (!options.adopt) await requireNoPendingAdoption(layout);
   const work = options.adopt
     ? adoptOrUndo(complete, options)
@@ -112,10 +113,15 @@ async function setUp(goal: SetupRequest["goal"], options: SetupOptions): Promise
   report(`Starting the ${config.role} ${config.name} at ${config.ip}`);
   if (supervisor === "foreground") {
     report(`The daemons log to ${layout.logs}`);
-    return runMember(layout, async () => announce(layout, config, await waitUntilServing({ layout, config, report }), isJoining));
+    return runMember(layout, async () =>
+      announce(layout, config, await waitUntilServing({ layout, config, report }), { isJoining, publicAddress }),
+    );
   }
   await startMemberUnit(systemd, layout.dir, { needsJava: config.zookeeperId !== undefined }).catch(asCommandError);
-  await announce(layout, config, await waitUntilServing({ layout, config, report, timeoutMs: startTimeoutMs }), isJoining);
+  await announce(layout, config, await waitUntilServing({ layout, config, report, timeoutMs: startTimeoutMs }), {
+    isJoining,
+    publicAddress,
+  });
 }
 
 function backupFile(file: string, options: InitOptions): BackupFile {

@@ -1,9 +1,9 @@
 import type { Command } from "commander";
 import { addAddresses } from "../cluster/addresses.ts";
 import { clusterClientOf } from "../contexts/cluster-client.ts";
-import { report } from "../report.ts";
+import { CommandError, report } from "../report.ts";
 import { addListingOptions, type ListingOptions, showListing } from "../terminal/listing.ts";
-import { exitOnBrokenPipe } from "../terminal/print.ts";
+import { exitOnBrokenPipe, print } from "../terminal/print.ts";
 import { clusterRequest } from "./cluster-request.ts";
 import { recoverCluster, type RecoverOptions, removeMachine, type RemoveOptions } from "./removal.ts";
 import type { RotateKeysOptions } from "./rotate-keys.ts";
@@ -16,7 +16,7 @@ const yesHelp = "do not ask for confirmation (required without a terminal)";
 export function addClusterCommand(program: Command): void {
   const cluster = program
     .command("cluster")
-    .usage("[status] | upgrade FILE... | rotate-keys | remove NAME | recover")
+    .usage("[status] | upgrade FILE... | rotate-keys | public-address NAME HOST | remove NAME | recover")
     .description("Show, upgrade and repair a cluster from mesolite init")
     .hook("preSubcommand", exitOnBrokenPipe);
   addListingOptions(addAddresses(cluster.command("status", { isDefault: true })))
@@ -56,6 +56,21 @@ that fails returns to its previous version, and the upgrade stops. Run the comma
     .option("-y, --yes", yesHelp)
     .action((options: RotateKeysOptions, command: Command) =>
       report(async () => (await import("./rotate-keys.ts")).rotateKeys(options, command)),
+    );
+  addAddresses(cluster.command("public-address <name> [host]"))
+    .description("set the address or host name at which users reach a machine")
+    .option("--unset", "remove the public address")
+    .addHelpText(
+      "after",
+      "\nWith a public address, a master's Marathon listens on all interfaces. It restarts when that changes.",
+    )
+    .action((name: string, publicAddress: string | undefined, { unset }: { readonly unset?: true }, command: Command) =>
+      report(async () => {
+        if ((publicAddress === undefined) === !unset) throw new CommandError("Give either a host or --unset");
+        const request = { params: { name }, body: { publicAddress } };
+        await clusterRequest(clusterClientOf(command).call("POST /machines/{name}/public-address", request));
+        await print(`${name} now has ${unset ? "no public address" : `the public address ${publicAddress}`}.\n`);
+      }),
     );
   addAddresses(cluster.command("remove <name>").alias("rm"))
     .description("remove a dead machine, revoke its identity, and mark its agent as gone")

@@ -15,18 +15,21 @@ export function statusText(status: ClusterStatus): string {
   const machines = status.machines.toSorted(
     (a, b) => b.role.localeCompare(a.role) || a.name.localeCompare(b.name, "en", { numeric: true }),
   );
+  const hasPublic = machines.some(({ publicAddress }) => publicAddress);
   const rows = machines.map((machine) => {
     const { name, role, ip, report } = machine;
     const details = report
       ? [report.zookeeper ?? "-", versionText(report), dayOf(report.certificateExpiresAtMs)]
       : ["-", "-", "-"];
     if (status.network) details.push(machine.subnet ?? "-");
+    if (hasPublic) details.push(machine.publicAddress ?? "-");
     if (status.upgrade?.machine === name) return [name, role, ip, "upgrading", ...details];
     // A master of an older release reports no health.
     return [name, role, ip, machine.health ?? machineHealth(machine, report?.warnings ?? []), ...details];
   });
   const header = ["NAME", "ROLE", "ADDRESS", "STATE", "ZOOKEEPER", "VERSION", "CERTIFICATE EXPIRES"];
   if (status.network) header.push("SUBNET");
+  if (hasPublic) header.push("PUBLIC ADDRESS");
   const tables = [summary, [header, ...rows]].map((table) => columns(table.map((row) => row.map(cleanText))));
   const warnings = status.warnings.map(({ text }) => `Warning: ${cleanText(text)}\n`).join("");
   return [...tables, ...(warnings === "" ? [] : [warnings])].join("\n");

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ServiceStatus } from "@mesolite/api";
+import { withPublicAddresses } from "@mesolite/client";
 import type { ConvertedProject } from "@mesolite/compose";
 import { idOf } from "../change/find-app.ts";
 import type { Addresses } from "../cluster/addresses.ts";
@@ -31,7 +32,8 @@ async function serviceListing(name: string | undefined, { marathon, json }: Addr
     // `--watch` compares this value, so it must have everything that the text shows.
     json: { services, certificates },
     text: () =>
-      (named ? serviceDetails(named) : serviceTable(services)) + certificateTable(certificates, named ? [named] : services),
+      (named ? serviceDetails(withPublicAddresses(named)) : serviceTable(services.map(withPublicAddresses))) +
+      certificateTable(certificates, named ? [named] : services),
   };
 }
 
@@ -61,7 +63,7 @@ async function confirmedServices(marathon: string, isOurs: (id: string) => boole
     const isPending = services.some(({ problems }) =>
       problems.some((one) => one.code === "portNotOpen" && one.reason === "pending"),
     );
-    if (!isPending || performance.now() > untilMs) return services;
+    if (!isPending || performance.now() > untilMs) return services.map(withPublicAddresses);
     await sleep(pauseMs);
   }
 }

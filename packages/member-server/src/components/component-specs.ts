@@ -29,8 +29,11 @@ interface Machine {
 /** Flag values by name. An undefined value leaves the daemon's default. */
 type Settings = Readonly<Record<string, string | number | true | undefined>>;
 
-/** Returns the specs of all daemons. An agent machine runs only `agent`, `dns` and `proxy`. Reads `layout.view`. */
-export function componentSpecs(machine: Machine): ComponentSpecs {
+/**
+ * Returns the specs of all daemons. An agent machine runs only `agent`, `dns` and `proxy`. Reads `layout.view`.
+ * @param isPublic whether the machine has a public address, which may be on another interface
+ */
+export function componentSpecs(machine: Machine, isPublic = false): ComponentSpecs {
   const { layout, config } = machine;
   const view = JSON.parse(readFileSync(layout.view, "utf8")) as MachineView;
   const zookeeper: Settings = { zk_ssl_ca_file: view.externalZooKeeper === undefined ? layout.ca : undefined };
@@ -52,7 +55,13 @@ export function componentSpecs(machine: Machine): ComponentSpecs {
   const digests: Settings = { zk_digests_file: existsSync(layout.zkDigests) ? layout.zkDigests : undefined };
   return {
     master: spec("master", { ...masterSettings(machine), ...zookeeper, ...digests, cluster: view.name }),
-    marathon: spec("marathon", { ...marathonSettings(machine), ...zookeeper, ...digests, ...network(layout.networkOfMarathon) }),
+    marathon: spec("marathon", {
+      ...marathonSettings(machine),
+      ...(isPublic && { https_address: proxyAddressOf(config.ip) }),
+      ...zookeeper,
+      ...digests,
+      ...network(layout.networkOfMarathon),
+    }),
     dns: spec("dns", { ...dnsSettings(machine), ...zookeeper, ...network(layout.network) }),
     proxy: spec("proxy", { ...proxySettings(machine), ipv6: view.servesIpv6, ...network(layout.network) }),
     agent: spec("agent", { ...agentSettings(machine), ...zookeeper, ...network(layout.network) }),

@@ -15,6 +15,7 @@ export interface EnrollmentOptions extends Pick<
 > {
   /** The caller must make sure that no other `init` or `join` runs in this directory. */
   readonly dir: string;
+  readonly publicAddress?: string | undefined;
   readonly ports?: Partial<MachinePorts> | undefined;
 }
 
@@ -25,8 +26,13 @@ export interface Enrollment {
 }
 
 /** @throws ClusterError `invalidField` */
-export function checkedMachine({ name, ip, ports }: EnrollmentOptions): Pick<Machine, "name" | "ip" | "ports"> {
-  const machine = { name, ip, ports: { ...defaultPorts, ...ports } };
+export function checkedMachine({
+  name,
+  ip,
+  publicAddress,
+  ports,
+}: EnrollmentOptions): Pick<Machine, "name" | "ip" | "publicAddress" | "ports"> {
+  const machine = { name, ip, ...(publicAddress && { publicAddress }), ports: { ...defaultPorts, ...ports } };
   checkIp(ip);
   orThrow(checkApplicant(machine));
   return machine;

@@ -27,6 +27,7 @@ import type { MachineConfig } from "../machine/machine-config.ts";
 import { makeMachineDirectories, writeJson } from "../machine/machine-files.ts";
 import { type NetworkHost, networkHost } from "../network/network-host.ts";
 import { usedRanges } from "../network/used-ranges.ts";
+import { withCallback } from "./callback.ts";
 import {
   checkedMachine,
   type Enrollment,
@@ -69,7 +70,10 @@ export async function joinCluster(options: JoinClusterOptions): Promise<Enrollme
     const client = new ClusterClient({ url, transport: clusterTransport({ ca }), timeoutMs: requestTimeoutMs });
     const request = { ...joinRequest(token, machine, key, Date.now()), usedRanges: used };
     try {
-      return { ca, body: await client.call("POST /machines", { body: request }) };
+      return {
+        ca,
+        body: await withCallback(machine, (callback) => client.call("POST /machines", { body: { ...request, callback } })),
+      };
     } catch (error) {
       mayBeAdmitted ||= !(error instanceof ClientError && (error.isUnsent || (error.status >= 400 && error.status < 500)));
       throw error;

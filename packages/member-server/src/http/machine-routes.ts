@@ -31,8 +31,9 @@ import {
   standingRefusals,
   validate,
 } from "@mesolite/membership";
-import { type HttpRequest, type HttpResponse, jsonResponse, responseSignal, textResponse } from "@mesolite/net";
+import { clientAddress, type HttpRequest, type HttpResponse, jsonResponse, responseSignal, textResponse } from "@mesolite/net";
 import { ClusterError, orThrow } from "../cluster-error.ts";
+import { checkCallback } from "../enrollment/callback.ts";
 import { checkClock, checkIp, longPollMs, signedBytes } from "../enrollment/protocol.ts";
 import { certificateSha256, issueCertificate, keySha256, maxCaLinks, parsePublicKey, sha256 } from "../machine/certificates.ts";
 import { derivedPassword } from "../machine/derived-secrets.ts";
@@ -101,7 +102,7 @@ function callingMachine({ principal }: Caller, state: ClusterState): MachineReco
 async function join(request: HttpRequest, context: MasterContext): Promise<HttpResponse> {
   const { store, keys, log } = context;
   const body = await readJoinRequest(request);
-  const { name, role, ip } = body;
+  const { name, role, ip, publicAddress } = body;
   const token = { id: body.tokenId, secretSha256: sha256(body.tokenSecret) };
   // Checking the token first keeps requests without a valid token out of the queue of changes.
   orThrow(checkJoinToken(await store.read(), token, role, Date.now()));
@@ -119,7 +120,17 @@ async function join(request: HttpRequest, context: MasterContext): Promise<HttpR
   // Unknown fields must not get into the cluster state.
   const { cluster, agent, master, marathon, zookeeper, zookeeperQuorum, zookeeperElection } = body.ports;
   const ports = { cluster, agent, master, marathon, zookeeper, zookeeperQuorum, zookeeperElection };
-  const applicant = { id: randomUUID(), name, role, ip, ports, keySha256: keySha256(publicKey) };
+  const applicant = {
+    id: randomUUID(),
+    name,
+    role,
+    ip,
+    ...(publicAddress && { publicAddress }),
+    ports,
+    keySha256: keySha256(publicKey),
+  };
+  // Any other refusal, such as an address in use, is the better explanation.
+  if (joinMachine(store.current, applicant, token, Date.now()).ok) await checkCallback(body, clientAddress(request.raw));
   const isRefused = !checkNetworkJoin(store.current, applicant, body.usedRanges).ok;
   const usage = await surveyUsage(context, isRefused ? store.current.machines.slice(0, maxSurveyedMachines) : []);
   const state = await store.change((before) => {

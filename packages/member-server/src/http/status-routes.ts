@@ -45,9 +45,17 @@ const inProgress = new WeakMap<SettingsContext["store"], Promise<ClusterStatus>>
 export const statusRoutes = {
   getOpenApi: () => jsonResponse(clusterOpenApiDocument(releaseInfo().version)),
   getWhoami: (_request, caller) => jsonResponse(caller),
-  getAddresses(request, _caller, { replica, keys }) {
+  getAddresses(request, _caller, { replica, keys, config }) {
     const isListed = booleanParameter(request, "machines");
-    const machines = isListed ? replica.state.machines.map(({ name, ip, agentId }) => ({ name, ip, agentId })) : undefined;
+    const machines = isListed
+      ? replica.state.machines.map(({ id, name, ip, agentId, publicAddress }) => ({
+          name,
+          ip,
+          agentId,
+          publicAddress,
+          isResponder: id === config.id || undefined,
+        }))
+      : undefined;
     const trust = keys.retired && {
       ca: trustedCas({ ...keys, next: undefined }),
       caHashes: pastAndCurrentCas(keys)

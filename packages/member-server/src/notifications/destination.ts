@@ -33,7 +33,7 @@ export function internalAddresses(machines: ClusterStatus["machines"], ranges: r
     ...fixedRanges,
     ...ranges,
     ...local,
-    ...machines.flatMap(({ ip, report }) => [ip, ...(report?.addresses ?? [])]),
+    ...machines.flatMap(({ ip, publicAddress, report }) => [ip, publicAddress, ...(report?.addresses ?? [])]),
   ]) {
     const [address = "", prefix] = range?.split("/") ?? [];
     const [family, bits] = isIP(address) === 4 ? (["ipv4", 32] as const) : (["ipv6", 128] as const);

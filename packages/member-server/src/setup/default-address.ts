@@ -25,6 +25,15 @@ export async function defaultAddress(peer = unroutedAddress): Promise<string> {
   );
 }
 
+/** If an address is public, returns the only private address of the host's other network cards. VPNs and bridges do not count. */
+export function privateAddressBeside(routed: string, interfaces = networkInterfaces()): string | undefined {
+  const isPrivate = (address: string): boolean => /^(10|172\.(1[6-9]|2\d|3[01])|192\.168)\./.test(address);
+  const found = Object.entries(interfaces)
+    .filter(([name, entries]) => /^(eth|en|bond|vlan)[^:]*$/.test(name) && !entries?.some(({ address }) => address === routed))
+    .flatMap(([, entries = []]) => entries.map(({ address }) => address).filter(isPrivate));
+  return found.length === 1 && !isPrivate(routed) ? found[0] : undefined;
+}
+
 /** Returns this host's address in the subnet of one of the given addresses, if it has exactly one. */
 export function addressInNetworkOf(ips: readonly string[]): string | undefined {
   const found = ownAddresses().filter(({ address, cidr }) => {

@@ -4,7 +4,7 @@ import { rm, rmdir } from "node:fs/promises";
 import { hostname } from "node:os";
 import { dirname } from "node:path";
 import { errorMessage, ok } from "@mesolite/base";
-import { checkApplicant, type JoinToken, parseJoinToken } from "@mesolite/membership";
+import { checkApplicant, checkPublicAddress, type JoinToken, parseJoinToken } from "@mesolite/membership";
 import { clusterPassword } from "@mesolite/net";
 import { silentLog, StartError } from "@mesolite/runtime";
 import { refuseUnmanaged } from "../adopt/machine/index.ts";
@@ -28,7 +28,7 @@ import {
 } from "../machine/machine-files.ts";
 import { repairFromSpareCopies } from "../machine/spare-copies.ts";
 import { installZooKeeper } from "../zookeeper/install-zookeeper.ts";
-import { checkAddress, defaultAddress } from "./default-address.ts";
+import { checkAddress, defaultAddress, privateAddressBeside } from "./default-address.ts";
 import { type Findings, preflight } from "./preflight.ts";
 import { checkNetworkRange, installNetworkPackages } from "./prepare-network.ts";
 import { planSetUpAgain } from "./rerun.ts";
@@ -61,6 +61,7 @@ export async function setUpMachine(request: SetupRequest): Promise<MachineConfig
 export async function setUpLockedMachine(request: SetupRequest): Promise<MachineConfig> {
   const { goal, layout } = request;
   const token = tokenOf(request);
+  orThrow(checkPublicAddress(request.publicAddress));
   await repairFromSpareCopies(layout);
   const before = await readMachineConfig(layout);
   if (!before && request.refusesExisting) await refuseUnmanaged(request);
@@ -128,13 +129,18 @@ async function planNewMachine(request: SetupRequest, token: JoinToken | undefine
     );
   const { flags, ports } = requestedFlags(request);
   const masters = token?.addresses.map((master) => master.ip) ?? [];
-  const ip = request.ip ?? (await defaultAddress(masters[0]));
+  const routed = request.ip ?? (await defaultAddress(masters[0]));
+  const isFreeChoice = goal.command === "init" && !goal.backup && !request.adopted && request.ip === undefined;
+  const ip = (isFreeChoice ? privateAddressBeside(routed) : undefined) ?? routed;
+  const { publicAddress = ip === routed ? undefined : routed } = request;
+  if (ip !== routed)
+    request.report(`The cluster's own traffic uses the private address ${ip}, and users connect to ${publicAddress}`);
   checkAddress(ip, masters);
   const name = request.name ?? hostname();
   const checked = checkApplicant({ name, ports });
   if (!checked.ok) throw new StartError(`${checked.error.message}. See --name in \`mesolite ${goal.command} --help\``);
   const machine = { name, role: token?.role ?? "master", ip, ports, flags };
-  const options = { ...machine, dir: layout.dir, supervisor };
+  const options = { ...machine, publicAddress, dir: layout.dir, supervisor };
   if (goal.command === "join") {
     const apply = async (): Promise<void> => {
       await rm(layout.welcome, { force: true });

@@ -45,6 +45,7 @@ export interface SetupRequest {
   readonly layout: Layout;
   readonly supervisor: MachineConfig["supervisor"];
   readonly name?: string | undefined;
+  readonly publicAddress?: string | undefined;
   readonly ip?: string | undefined;
   /** Replaces the stored flags. */
   readonly flags?: MachineConfig["flags"] | undefined;

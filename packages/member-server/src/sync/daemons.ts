@@ -157,10 +157,11 @@ export class Daemons {
   #specOf(name: ServiceComponent): ProcessSpec {
     const { config } = this.#identity;
     const webHost = name === "marathon" ? operatorFlag(config.flags, "proxy", "web_host") : undefined;
-    const words = [...(config.flags[name] ?? []), ...reservationFlagsOf(name, config), webHost ?? ""];
+    const isPublic = name === "marathon" && this.#replica.view.masters.some((one) => one.id === config.id && one.publicAddress);
+    const words = [...(config.flags[name] ?? []), ...reservationFlagsOf(name, config), webHost ?? "", String(isPublic)];
     const known = this.#specs.get(name);
     if (known && isDeepStrictEqual(known.words, words)) return known.spec;
-    const spec = componentSpecs(this.#identity)[name];
+    const spec = componentSpecs(this.#identity, isPublic)[name];
     this.#specs.set(name, { words, spec });
     return spec;
   }

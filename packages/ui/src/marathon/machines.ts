@@ -14,7 +14,7 @@ export const machines = queryOptions({
       "/v2/cluster/addresses",
       { query: { machines: true } },
     );
-    setMachines(listed);
+    setMachines(listed, location.hostname);
     return listed;
   },
   refetchInterval: pollMs,

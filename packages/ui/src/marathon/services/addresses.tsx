@@ -1,4 +1,5 @@
 import type { ServiceAddress } from "@mesolite/api";
+import { withPublicAddresses } from "@mesolite/client";
 import { useQuery } from "@tanstack/react-query";
 import type { ReactNode } from "react";
 import { isGone } from "../api.ts";
@@ -15,9 +16,8 @@ export function Addresses({ appId }: { appId: string }): ReactNode {
     <section className="card pad addresses" aria-label={messages.addresses}>
       <h2>{messages.addresses}</h2>
       <ul>
-        {service?.addresses.map((one) => (
-          <Address key={one.address} {...one} isIsolated={isIsolated} />
-        ))}
+        {service &&
+          withPublicAddresses(service).addresses.map((one) => <Address key={one.address} {...one} isIsolated={isIsolated} />)}
         {service?.addresses.length === 0 && <li className="muted">{messages.noAddress}</li>}
         {error && !service && <li className="muted">{messages.notLoaded}</li>}
       </ul>

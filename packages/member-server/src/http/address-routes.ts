@@ -1,0 +1,21 @@
+/** The routes for clients that cannot reach the machines' own addresses. */
+import { publicAddressRequestSchema } from "@mesolite/api";
+import { isDaemonAddress, machinePrincipal, setPublicAddress } from "@mesolite/membership";
+import { ClusterError } from "../cluster-error.ts";
+import type { MasterContext } from "../masters/open-master.ts";
+import { readJsonBody, type Routes } from "./route.ts";
+
+export const addressRoutes = {
+  checkDaemonAddress({ params: { address = "" } }, _caller, { replica }) {
+    if (isDaemonAddress(replica.state, address)) return { status: 204 };
+    throw new ClusterError("machineNotFound", "No daemon of the cluster has that address");
+  },
+  async setPublicAddress(request, caller, { store }) {
+    const { name = "" } = request.params;
+    if (caller.role !== "admin" && caller.principal !== machinePrincipal(name))
+      throw new ClusterError("forbidden", "Only administrators may change the addresses of other machines");
+    const { publicAddress } = await readJsonBody(request, publicAddressRequestSchema, 1_000);
+    await store.change((state) => setPublicAddress(state, name, publicAddress));
+    return { status: 204 };
+  },
+} satisfies Routes<MasterContext>;
