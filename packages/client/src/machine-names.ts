@@ -2,7 +2,7 @@
  * The daemons of a cluster from `mesolite init` report a machine's address as its host name, because clients connect to it. The CLI
  * and the web UI replace it with the machine's name when they display it. Each shows one cluster, so the list is global.
  */
-import { type ConnectionStep, listenersOf, type ServiceStatus } from "@mesolite/api";
+import type { ConnectionStep, ServiceStatus } from "@mesolite/api";
 
 export interface NamedMachine {
   readonly name: string;
@@ -24,28 +24,24 @@ export function setMachines(machines: readonly NamedMachine[], host?: string): v
 
 /** Shows a service at the machines' public addresses. A port that has such an address is not also listed at private ones. */
 export function withPublicAddresses(service: ServiceStatus): ServiceStatus {
-  const all = service.addresses.map((one) => {
+  if (machinesByIp.size === 0) return service;
+  const { addresses, routes, extendedListeners = [] } = service;
+  const all = addresses.map((one) => {
     const ip = /^(?:https?:\/\/)?([\d.]+)(?:[:/]|$)/.exec(one.address)?.[1] ?? "";
-    const machine = one.kind === "dns" ? undefined : machinesByIp.get(ip);
-    // A port or a route that is limited to the private address is not served at the public one.
-    if (
-      !machine ||
-      listenersOf(service).some(({ address, portIndex }) => address === ip && portIndex === one.portIndex) ||
-      service.routes.some(({ host }) => host === ip)
-    )
-      return { one };
-    const { publicAddress } = machine;
+    // A port or a route that names the private address is not served at the public one.
+    const isNamed =
+      routes.some(({ host }) => host === ip) ||
+      extendedListeners.some(({ address, portIndex }) => address === ip && portIndex === one.portIndex);
+    const machine = one.kind === "dns" || isNamed ? undefined : machinesByIp.get(ip);
+    const host = machine?.publicAddress;
     return {
-      one: { ...one, address: one.address.replace(ip, publicAddress ?? ip) },
-      port: one.kind + one.address.replace(ip, ""),
-      publicAddress,
+      shown: { ...one, address: one.address.replace(ip, host ?? ip) },
+      port: machine && one.kind + one.address.replace(ip, ""),
+      host,
     };
   });
-  const published = new Set(all.flatMap(({ port, publicAddress }) => (publicAddress ? port : [])));
-  return {
-    ...service,
-    addresses: all.flatMap(({ one, port, publicAddress }) => (publicAddress || !published.has(port) ? one : [])),
-  };
+  const published = new Set(all.filter(({ host }) => host).map(({ port }) => port));
+  return { ...service, addresses: all.filter(({ port, host }) => host ?? !published.has(port)).map(({ shown }) => shown) };
 }
 
 export function hasMachineNames(): boolean {

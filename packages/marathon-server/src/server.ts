@@ -13,6 +13,7 @@ import { marathonPaths } from "./coordination-paths.ts";
 import type { MarathonOptions } from "./marathon-options.ts";
 import { MarathonTerm } from "./marathon-term.ts";
 import { errorResponse } from "./http/error-response.ts";
+import { DaemonTunnels } from "./web/daemon-tunnels.ts";
 import { WebCertificate } from "./web/web-certificate.ts";
 import { WebGateway } from "./web/web-gateway.ts";
 
@@ -111,11 +112,21 @@ async function start(options: MarathonOptions, server: ServerContext): Promise<P
     else writeResponse(request, response, errorResponse(503, "unavailable", "Marathon is starting; retry later"), plainOptions);
   };
   server.onStop(() => proxy?.close());
+  const tunnels =
+    gateway &&
+    new DaemonTunnels({
+      authenticate: (request) => {
+        gateway.clients.restore(request);
+        return authenticator.enter(request, wholeApi).principal;
+      },
+      isDaemon: (address, authorization) => clusterApi.isDaemon(address, authorization),
+    });
   const listeners = await openListeners(
     options,
     server,
     limitRequests(handleRequest, options.maxRequests),
     certificate?.contextFor,
+    tunnels?.onConnect,
   );
   const config = reachedAt(options.core, listeners);
   self = config.leaderHostPort;

@@ -9,6 +9,7 @@ import { ClusterClient } from "@mesolite/client";
 import { defaultPorts, formatJoinToken, type JoinToken, parseJoinToken } from "@mesolite/membership";
 import { eventually } from "../../../tests/support/eventually.ts";
 import { orThrow } from "../src/cluster-error.ts";
+import { withCallback } from "../src/enrollment/callback.ts";
 import { createCluster } from "../src/enrollment/create-cluster.ts";
 import { joinRequest } from "../src/enrollment/protocol.ts";
 import { publicPem } from "../src/machine/certificates.ts";
@@ -157,4 +158,47 @@ test("an adopted cluster rejects a master that would ignore its secret key", { t
   await expect(a.client().connection.request("POST", "/v2/cluster/machines", { body })).rejects.toMatchObject({
     code: "versionTooOld",
   });
+});
+
+test("a machine is not admitted if the master cannot connect to it", async () => {
+  const { cluster, a } = await withFakeZooKeeper();
+  const machine = { name: "b", role: "agent", ip: cluster.machine("b").options.ip, ports: cluster.ports } as const;
+  const key = generateKeyPairSync("rsa", { modulusLength: 2048 }).privateKey;
+  const request = joinRequest(orThrow(parseJoinToken(await a.token("agent"))), machine, key, Date.now());
+  const join = (callback) => a.client().call("POST /machines", { body: { ...request, callback } });
+  await expect(join({ ports: [cluster.ports.agent], greeting: "x" })).rejects.toThrow(`TCP port ${cluster.ports.agent}.`);
+  await expect(withCallback(machine, (other) => join({ ...other, greeting: "x" }))).rejects.toThrow("cannot connect");
+  expect(a.state.machines).toHaveLength(1);
+});
+
+test("only administrators and the machine itself set a public address, and tunnels lead only to daemons", async () => {
+  const { cluster, a } = await withFakeZooKeeper();
+  const b = await cluster.add("b", "agent", a);
+  const set = (name: string, publicAddress?: string, client = a.client()) =>
+    client.call("POST /machines/{name}/public-address", { params: { name }, body: { publicAddress } });
+  await set("a", "a.test");
+  await set("b", "203.0.113.2", a.client(b.credential));
+  await expect(set("a", "evil.test", a.client(b.credential))).rejects.toMatchObject({ code: "forbidden" });
+  for (const address of ["", "https://a.test", "a.test:8443", "1.2.3", "256.1.1.1", "0.0.0.0", "u@a.test"])
+    await expect(set("a", address)).rejects.toMatchObject({ code: "invalidField" });
+  expect((await a.client().addresses()).publicMarathon).toEqual([`https://a.test:${cluster.ports.marathon}`]);
+  await set("a");
+  expect((await a.client().addresses()).publicMarathon).toBeUndefined();
+
+  const isOpen = (ip: string, port: number) =>
+    a
+      .client()
+      .call("GET /daemons/{address}", { params: { address: `${ip}:${port}` } })
+      .then(
+        () => true,
+        () => false,
+      );
+  const { agent, master, zookeeper } = cluster.ports;
+  const ips = [a.options.ip, b.options.ip, "127.0.0.1"];
+  const open = await Promise.all(ips.map((ip) => Promise.all([agent, master, zookeeper].map((port) => isOpen(ip, port)))));
+  expect(open).toEqual([
+    [true, true, false],
+    [true, false, false],
+    [false, false, false],
+  ]);
 });

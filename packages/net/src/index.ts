@@ -28,7 +28,7 @@ export { clientAddress, responseSignal, trustForwardedAddress, useLastHeaderLine
 export { allowEndlessBody, KeptConnections } from "./http/keep-alive.ts";
 export * from "./http/listen-http.ts";
 export { ReusedConnection } from "./http/reused-connection.ts";
-export { fetchText, openUrl, displayUrl, readResponseText } from "./http/open-url.ts";
+export { fetchText, openUrl, displayUrl, authorizationOf, readResponseText } from "./http/open-url.ts";
 export * from "./http/origin-guard.ts";
 export * from "./http/send-file.ts";
 export { Slices, type StreamedBody } from "./http/slices.ts";
@@ -39,6 +39,7 @@ export * from "./http/write-chunks.ts";
 export * from "./libprocess/libprocess-node.ts";
 export * from "./libprocess/node-options.ts";
 export * from "./listen-fault.ts";
+export { dialOutward, dialWithGateways } from "./routes/client-routes.ts";
 export type { CallOutcome, ContentKind } from "./scheduler/api-connection.ts";
 export * from "./scheduler/find-leader.ts";
 export * from "./scheduler/master-locator.ts";
@@ -53,7 +54,7 @@ export { isTlsProblem, TlsProblem } from "./tls/tls-problem.ts";
 export { FromFiles } from "./tls/from-files.ts";
 export * from "./tokens/token-keys.ts";
 export * from "./tokens/token-signer.ts";
-export { agentUnit, certifiedPeer, frameworkUnit } from "./tls/peer-certificate.ts";
+export { agentUnit, certifiedPeer, clusterCaPrefix, frameworkUnit, masterUnit } from "./tls/peer-certificate.ts";
 export {
   agentAuthorization,
   agentPassword,

@@ -3,12 +3,13 @@ import {
   chooseContext,
   type Context,
   ContextError,
+  contextTls,
   isContextsZooKeeper,
   localContext,
   type SelectedContext,
-  tlsTrusting,
   urlsOf,
 } from "@mesolite/client/contexts";
+import { basicAuthorization } from "@mesolite/http-api";
 import type { Tls } from "@mesolite/net";
 
 export type ServerKind = "master" | "marathon";
@@ -58,11 +59,17 @@ export function clusterAccess(
     const latest = context.clusterId === undefined ? undefined : readableContext(selected.name)?.context;
     return latest && latest.clusterId === context.clusterId ? urlsOf(latest, kind) : urls;
   };
+  const login = preferred ?? loginOf(context) ?? {};
   return {
     addresses: urls,
-    login: preferred ?? loginOf(context) ?? {},
-    context: { name: selected.name, tls: tlsTrusting(context.ca), latestUrls },
+    login,
+    context: { name: selected.name, tls: contextTls(selected, authorizationOf(login)), latestUrls },
   };
+}
+
+function authorizationOf({ credential, token }: Login): (() => string) | undefined {
+  if (token !== undefined) return () => `Bearer ${typeof token === "string" ? token : token()}`;
+  return credential && (() => basicAuthorization(credential));
 }
 
 /** The commas in a ZooKeeper address, a path or a password do not separate addresses. */

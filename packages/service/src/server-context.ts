@@ -3,7 +3,7 @@
 import type { RequestListener } from "node:http";
 import { type Store, StoreError } from "@mesolite/coordination";
 import type { AuthConfig } from "@mesolite/http-api";
-import { type LibprocessNode, listenFault, listenHttp, nodeProblem, type Tls } from "@mesolite/net";
+import { type LibprocessNode, listenFault, listenHttp, type ListenHttpOptions, nodeProblem, type Tls } from "@mesolite/net";
 import type { Log } from "@mesolite/runtime";
 import { type AuditLog, openAuditLog } from "./audit/audit-log.ts";
 import { HttpAuthenticator } from "./auth/http-authenticator.ts";
@@ -55,6 +55,7 @@ export interface HttpListenOptions {
   /** The flags that an error message names, such as `--ip` and `--port`. */
   readonly flags: { readonly address: string; readonly port: string };
   readonly tls?: Tls | undefined;
+  readonly onConnect?: ListenHttpOptions["onConnect"];
 }
 
 export interface CoordinatorChoice {
@@ -140,7 +141,7 @@ export class ServerContext {
   }
 
   /** Serves HTTP or HTTPS. @returns the port @throws StartError */
-  async listenHttp({ host, port, flags, tls }: HttpListenOptions, listener: RequestListener): Promise<number> {
+  async listenHttp({ host, port, flags, tls, onConnect }: HttpListenOptions, listener: RequestListener): Promise<number> {
     const listening = await this.#listen({ host, port, flags }, () =>
       listenHttp({
         ...(host === undefined ? {} : { host }),
@@ -148,6 +149,7 @@ export class ServerContext {
         sockets: this.#handover?.sockets,
         listener: this.#tracked(this.#handover?.marking(listener) ?? listener),
         tls,
+        onConnect,
         note: (line, peer) => this.peerLog.write(peer, line),
       }),
     );

@@ -1,7 +1,7 @@
 /** The detailed view of one app or pod. */
 import type { App, AppSummary, PodStatus } from "@mesolite/api";
 import { spanText } from "@mesolite/base/span-text";
-import { withMachineField, withMachineNames } from "@mesolite/client";
+import { withMachineField, withMachineNames, withPublicAddresses } from "@mesolite/client";
 import { hasEnded, plainState } from "../cluster/master-tasks.ts";
 import { bestEffort, marathonAt, optional } from "../cluster/request.ts";
 import { shortId } from "../cluster/task.ts";
@@ -38,7 +38,9 @@ export async function appDetails(summary: AppSummary, marathon: string): Promise
   ]);
   if (!details) throw new CommandError(`${id} has been removed`);
   const { settings, tasks, lastFailure } = details;
-  const addresses = service?.addresses.filter(({ unserved }) => !unserved).map(({ address }) => address) ?? [];
+  const served = (status = service): string[] =>
+    status?.addresses.filter(({ unserved }) => !unserved).map(({ address }) => address) ?? [];
+  const addresses = served();
   const needsDiagnosis = reason !== undefined || (service?.problems.length ?? 0) > 0;
   const text = (width: number, nowMs: number): string =>
     sections(
@@ -53,7 +55,7 @@ export async function appDetails(summary: AppSummary, marathon: string): Promise
         Version: `${version} (${agoText(version, nowMs)})`,
         Resources: `${cpus} ${cpus === 1 ? "CPU" : "CPUs"} and ${mem} MiB of memory for each instance`,
         ...settings,
-        Addresses: addresses.join(" "),
+        Addresses: served(service && withPublicAddresses(service)).join(" "),
       }),
       table(
         ["TASK", "STATE", "FOR", "HEALTH", ...machineColumn("MACHINE"), "ADDRESS", "VERSION"],

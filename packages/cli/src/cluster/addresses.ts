@@ -1,4 +1,4 @@
-import { clusterUrl } from "@mesolite/net";
+import { clusterTls, clusterUrl, dialOutward, Tls, useClusterTls } from "@mesolite/net";
 import { type Command, Option } from "commander";
 import { CommandError, report } from "../report.ts";
 import { applyContext, matchingUrls } from "../contexts/apply-context.ts";
@@ -116,6 +116,8 @@ async function resolveAddresses(action: Command): Promise<void> {
   // An address of another cluster disables the whole context, so its credentials cannot leak and two clusters are never mixed.
   if (foreign !== undefined && !isTyped(foreign) && (isTyped("context") || isTyped("dir")))
     writeErr(`Warning: MESOLITE_${foreign.toUpperCase()} is set, so --${isTyped("context") ? "context" : "dir"} is ignored\n`);
+  if (kinds.some((kind) => valueOf(kind).startsWith("https:")))
+    useClusterTls(new Tls({ ...clusterTls().settings, dial: dialOutward }));
   const marathons = await serversOf("marathon", valueOf("marathon"), login);
   set("marathon", urlOf({ ...marathons, onLocated: loadMachines }));
   if (!isGroup(marathons)) loadMachines(valueOf("marathon"));

@@ -1,5 +1,5 @@
-import { isContextsZooKeeper, tlsTrusting, urlsOf } from "@mesolite/client/contexts";
-import { useClusterTls } from "@mesolite/net";
+import { contextTls, isContextsZooKeeper, urlsOf, userTls } from "@mesolite/client/contexts";
+import { authorizationOf, useClusterTls } from "@mesolite/net";
 import { type Login, splitAddresses, splitLogin, withLogin } from "../cluster/credentials.ts";
 import { discoverMaster } from "../cluster/marathons-master.ts";
 import { type ServerKind, useServerGroup } from "../cluster/server-group.ts";
@@ -7,9 +7,9 @@ import { type Context, loginOfContext } from "./context.ts";
 import type { SelectedContext } from "./select-context.ts";
 import { contextUpdater } from "./update-context.ts";
 
-/** Applies {@link tlsTrusting} to this process. */
+/** Applies {@link userTls} to this process. */
 export function trustOnly(ca: string | undefined): void {
-  useClusterTls(tlsTrusting(ca));
+  useClusterTls(userTls({ ca }));
 }
 
 /**
@@ -37,9 +37,10 @@ export function applyContext(
   login: Login | undefined,
 ): (kind: ServerKind, urls?: readonly string[]) => string {
   const { context } = selected;
-  trustOnly(context.ca);
   const onLocated = contextUpdater(selected);
   const credentials = login ?? loginOfContext(context);
+  const { Authorization: authorization } = authorizationOf(new URL(withLogin(context.marathon[0] ?? "", credentials)));
+  useClusterTls(contextTls(selected, authorization === undefined ? undefined : () => authorization));
   const groupOf = (kind: ServerKind, urls = urlsOf(context, kind)): string => {
     if (urls.length === 0) return "";
     const asksMarathon = kind === "master" && context.clusterId === undefined;

@@ -128,16 +128,17 @@ function show(wanted: string | undefined, { dir, json, ca }: ShowOptions): void 
     if (context.ca === undefined) throw new CommandError(`The context "${name}" has no CA of its own`);
     return writeOut(context.ca);
   }
-  const { marathon, master, cluster, zookeeper, loginUrl, principal } = context;
+  const { marathon, master, cluster, zookeeper, loginUrl, publicMarathon, principal } = context;
   const hash = context.ca === undefined ? undefined : hashOrProblem(context.ca);
   if (json) {
-    const fields = { name, principal, marathon, master, cluster, zookeeper, loginUrl, caHash: hash, machineDir };
+    const fields = { name, principal, marathon, master, cluster, zookeeper, loginUrl, publicMarathon, caHash: hash, machineDir };
     return writeOut(`${JSON.stringify(fields, undefined, 2)}\n`);
   }
   const rows = Object.entries({
     Name: name,
     User: userOf(context),
     "Login URL": loginUrl,
+    "Public URLs": publicMarathon?.join(", "),
     Marathon: marathon.join(", "),
     Masters: master.join(", "),
     "Cluster API": cluster?.join(", "),

@@ -1,8 +1,8 @@
 import { errorMessage } from "@mesolite/base/error-message";
-import { urlsOf } from "@mesolite/client/contexts";
+import { urlsOf, userTls } from "@mesolite/client/contexts";
 import { ClientError, ClusterClient } from "@mesolite/client";
 import { nodeTransport } from "@mesolite/client/node";
-import { fetchText } from "@mesolite/net";
+import { fetchText, openUrl } from "@mesolite/net";
 import { loginOf, type TypedLogin } from "../cluster/addresses.ts";
 import { masterOf } from "../cluster/marathons-master.ts";
 import { type Login, withLogin } from "../cluster/credentials.ts";
@@ -75,12 +75,11 @@ export async function logIn(address: string | undefined, options: LoginOptions):
   const trusted = withCurrentCa(ca, found.cas ?? {});
   if (ca && trusted && (options.caHash ?? options.caFile) && caHash(trusted) !== caHash(ca))
     writeErr(`Warning: the cluster has replaced that CA. Use --ca-hash ${caHash(trusted)} from now on.\n`);
-  const mayBePublic = hasClusterApi && (trusted === undefined || trusted !== found.cas?.ca);
   const context: Context = {
     ...found.context,
     ca: trusted,
     ...credentials,
-    ...(mayBePublic && (await publicHostFields(url, trusted, found.context))),
+    ...(hasClusterApi && contextProblem(found.context) === undefined && (await routeFields(url, trusted, found))),
   };
   const problem = contextProblem(context);
   if (problem !== undefined) throw new CommandError(`${url} returned invalid addresses: ${problem}`);
@@ -96,12 +95,27 @@ export async function logIn(address: string | undefined, options: LoginOptions):
   warnOfOverrides();
 }
 
-/** At a public host name, another CA has verified the server. The daemons' own addresses need the cluster's CA. */
-async function publicHostFields(url: string, trusted: string | undefined, { loginUrl }: Context): Promise<Partial<Context>> {
-  if (!url.startsWith("https:")) return {};
-  const { text: ca } = await fetchText(`${url}/v2/cluster/ca`, { deadlineMs: timeoutMs, maxBytes: 100_000, maxRedirects: 0 });
-  if (trusted?.trim() === ca.trim()) return {};
-  return { publicUrl: url, ca: loginUrl === undefined ? ca + (trusted ?? "").replace(ca, "") : trusted };
+/** Finds out whether this computer reaches the cluster's own addresses, and which CA verifies them. */
+async function routeFields(url: string, trusted: string | undefined, { context, cas }: Found): Promise<Partial<Context>> {
+  const ca =
+    cas?.ca ?? (await fetchText(`${url}/v2/cluster/ca`, { deadlineMs: timeoutMs, maxBytes: 100_000, maxRedirects: 0 })).text;
+  const isInside =
+    (urlsOf(context, "cluster").includes(url) && !context.publicMarathon?.includes(url)) ||
+    (await reachesAny(context.marathon, ca));
+  const loginUrl = isInside ? undefined : url;
+  if (!url.startsWith("https:") || trusted?.trim() === ca.trim()) return { loginUrl };
+  // At a public host name, another CA has verified the server.
+  return isInside ? { publicUrl: url, ca: ca + (trusted ?? "").replace(ca, "") } : { publicUrl: url, loginUrl, clusterCa: ca };
+}
+
+/** The certificate matters, because a host in this computer's own network may have the same private address. */
+function reachesAny(urls: readonly string[], ca: string): Promise<boolean> {
+  const finished = new AbortController();
+  const options = { tls: userTls({ ca }), signal: finished.signal, silenceMs: reachTimeoutMs, maxRedirects: 0 };
+  const probes = urls.map(async (url) => (await openUrl(`${url}/v2/cluster/ca`, options)).on("error", () => {}).destroy());
+  return Promise.any(probes)
+    .then(Boolean, () => false)
+    .finally(() => finished.abort());
 }
 
 /** Reports the variables that take precedence over the current context. */
@@ -209,10 +223,9 @@ interface Found {
 async function fromClusterApi(url: string, login: Login | undefined): Promise<Found> {
   const client = new ClusterClient({ url: withLogin(url, login), timeoutMs, transport: nodeTransport });
   const { principal, role } = await client.whoami();
-  const { clusterId, name, cluster, marathon, master, zookeeper, ...cas } = await client.addresses();
-  const context = { clusterId, cluster, marathon, master, zookeeper };
-  const isReachable = contextProblem(context) !== undefined || marathon.includes(url) || (await firstListening(marathon));
-  return { context: { ...context, loginUrl: isReachable ? undefined : url }, name, cas, user: `${principal} (${role})` };
+  const { clusterId, name, cluster, marathon, publicMarathon, master, zookeeper, ...cas } = await client.addresses();
+  const context = { clusterId, cluster, marathon, publicMarathon, master, zookeeper };
+  return { context, name, cas, user: `${principal} (${role})` };
 }
 
 async function fromMarathon(

@@ -3,9 +3,10 @@ import { createHash, X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
 import type { IncomingMessage } from "node:http";
 import { get } from "node:https";
-import type { TLSSocket } from "node:tls";
+import { isIP } from "node:net";
+import { connect, type TLSSocket } from "node:tls";
 import { errorMessage } from "@mesolite/base/error-message";
-import { clusterTls, fetchText, isTlsProblem, readResponseText } from "@mesolite/net";
+import { clusterTls, dialOutward, fetchText, isTlsProblem, readResponseText } from "@mesolite/net";
 import { CommandError } from "../report.ts";
 import { ask, isInteractive } from "../terminal/ask.ts";
 import { writeErr } from "../terminal/print.ts";
@@ -97,7 +98,13 @@ async function findCa(url: string, hash: string | undefined): Promise<string> {
 
 /** Returns the CA from the cluster API, or else the self-signed root of the server's chain. The result is not yet trustworthy. */
 async function downloadCa(url: string, query = ""): Promise<string> {
-  const options = { agent: false, rejectUnauthorized: false, signal: AbortSignal.timeout(timeoutMs) };
+  const [{ hostname, port }, signal] = [new URL(url), AbortSignal.timeout(timeoutMs)];
+  const host = hostname.replace(/^\[|\]$/g, "");
+  const socket = await dialOutward({ host, port: Number(port || 443) }, signal).catch((error: unknown) => {
+    throw noResponse(url, error);
+  });
+  const createConnection = (): TLSSocket => connect({ socket, servername: isIP(host) ? "" : host, rejectUnauthorized: false });
+  const options = { createConnection, defaultPort: 443, signal };
   const response = await new Promise<IncomingMessage>((resolve, reject) => {
     get(`${url}/v2/cluster/ca${query}`, options, resolve).on("error", (error) => reject(noResponse(url, error)));
   });

@@ -1,6 +1,7 @@
 /** Keeps a stored context up to date while commands use it. A failure here never fails the command. */
 import { hash } from "node:crypto";
 import type { ClusterAddresses } from "@mesolite/api";
+import { urlsOf } from "@mesolite/client/contexts";
 import { displayUrl } from "@mesolite/net";
 import { withLogin } from "../cluster/credentials.ts";
 import { loadAddresses } from "../cluster/load-addresses.ts";
@@ -25,7 +26,7 @@ export function contextUpdater({ name, context, machineDir }: SelectedContext): 
   };
 }
 
-type Addresses = Pick<Context, "marathon" | "master" | "cluster" | "zookeeper"> & ClusterCas;
+type Addresses = Pick<Context, "marathon" | "publicMarathon" | "master" | "cluster" | "zookeeper"> & ClusterCas;
 export type ClusterCas = Pick<ClusterAddresses, "ca" | "caHashes">;
 
 /** After a key rotation, replaces the cluster's earlier CAs among the trusted ones. That of a public host name stays. */
@@ -38,12 +39,17 @@ export function withCurrentCa(trusted: string | undefined, { ca, caHashes }: Clu
 
 function fetchAddresses(context: Context, server: string): Promise<Addresses | undefined> {
   const isOnSameHost = (url: string): boolean => new URL(url).hostname === new URL(server).hostname;
-  const url = context.loginUrl ?? context.marathon.find(isOnSameHost) ?? context.marathon[0] ?? "";
+  const urls = urlsOf(context, "marathon");
+  // Without public addresses, only a response from the login's host shows which machine that is.
+  const url = (context.publicMarathon ? undefined : context.loginUrl) ?? urls.find(isOnSameHost) ?? urls[0] ?? "";
   return loadAddresses(withLogin(url, loginOfContext(context)), context.clusterId);
 }
 
 /** Replaces the addresses. Those that remain keep their order. */
-function withAddresses(stored: Context, { marathon, master, cluster = [], zookeeper, ...cas }: Addresses): Context {
+function withAddresses(
+  stored: Context,
+  { marathon, publicMarathon, master, cluster = [], zookeeper, ...cas }: Addresses,
+): Context {
   const merged = (old: readonly string[], urls: readonly string[]): readonly string[] => [
     ...new Set([...old.filter((url) => urls.includes(url)), ...urls]),
   ];
@@ -53,6 +59,8 @@ function withAddresses(stored: Context, { marathon, master, cluster = [], zookee
     master: merged(stored.master, master),
     cluster: merged(stored.cluster ?? [], cluster),
     zookeeper,
+    publicMarathon,
+    clusterCa: withCurrentCa(stored.clusterCa, cas),
     ca: withCurrentCa(stored.ca, cas),
   };
 }

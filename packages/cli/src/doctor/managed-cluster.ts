@@ -46,7 +46,8 @@ export async function checkManagedCluster(command: Command): Promise<ManagedFind
   const count = machines.length - silent.length;
   const { caFile } = clusterTls().settings;
   const ca = context?.ca ?? (caFile && readFileSync(caFile.path, "utf8"));
-  const isFirewalled = quorum.isManaged && quorum.hasQuorum && !(await reachesZooKeeper(machines));
+  const isFirewalled =
+    quorum.isManaged && (context?.loginUrl !== undefined || (quorum.hasQuorum && !(await reachesZooKeeper(machines))));
   const ensemble = isFirewalled
     ? { risks: [], unchecked: [firewalledText] }
     : await checkEnsemble(zookeeper, quorum.isManaged ? ca : undefined);

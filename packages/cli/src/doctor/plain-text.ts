@@ -1,4 +1,5 @@
-import { fetchText } from "@mesolite/net";
+import { get } from "node:http";
+import { connectTo, fetchText } from "@mesolite/net";
 import { agentTimeoutMs } from "../cluster/query-agents.ts";
 import type { Risk } from "./unauthenticated-access.ts";
 
@@ -6,9 +7,17 @@ import type { Risk } from "./unauthenticated-access.ts";
 export async function checkDowngrade(url: string): Promise<readonly Risk[]> {
   const { protocol, hostname, port } = new URL(url);
   if (protocol !== "https:") return [];
-  const { status } = await fetchText(`http://${hostname}:${port || 443}/health`, { silenceMs: agentTimeoutMs }).catch(() => ({
-    status: 400,
-  }));
+  const to = { host: hostname.replace(/^\[|\]$/g, ""), port: Number(port || 443), isSecure: false, timeoutMs: agentTimeoutMs };
+  // Unlike an ordinary plain request, this one must take the same route as the TLS connection.
+  const status = await new Promise((resolve) =>
+    connectTo(to, (_, socket) => {
+      if (!socket) return resolve(400);
+      const options = { createConnection: () => socket, signal: AbortSignal.timeout(agentTimeoutMs) };
+      get(`http://${hostname}:${to.port}/health`, options, (response) => resolve(response.destroy().statusCode)).on("error", () =>
+        resolve(400),
+      );
+    }),
+  );
   if (status === 400) return [];
   return [{ risk: "use its TLS port in plain text, which exposes passwords", remedy: "LIBPROCESS_SSL_SUPPORT_DOWNGRADE=false" }];
 }

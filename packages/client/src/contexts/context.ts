@@ -1,4 +1,4 @@
-import { clusterTls, Tls } from "@mesolite/net";
+import { clusterTls, dialOutward, dialWithGateways, Tls } from "@mesolite/net";
 
 type ServerKind = "marathon" | "master" | "cluster";
 
@@ -6,16 +6,20 @@ type ServerKind = "marathon" | "master" | "cluster";
 export interface Context {
   readonly marathon: readonly string[];
   readonly master: readonly string[];
-  /** The URLs of the cluster API. This field and the next two exist only for a cluster from `mesolite init`. */
+  /** The URLs of the cluster API. This field and the next three exist only for a cluster from `mesolite init`. */
   readonly cluster?: readonly string[] | undefined;
   readonly clusterId?: string | undefined;
   readonly zookeeper?: string | undefined;
-  /** The URL given to `login`, if the cluster's own addresses were unreachable, as behind a load balancer. */
+  /** The URLs of Marathon at the public addresses of the masters. */
+  readonly publicMarathon?: readonly string[] | undefined;
+  /** The URL given to `login`, if the cluster's own addresses were unreachable, as behind NAT or a load balancer. */
   readonly loginUrl?: string | undefined;
   /** The public address of the web UI, if the login used it. The next login uses it too, because single sign-on needs it. */
   readonly publicUrl?: string | undefined;
   /** The CA certificates in PEM format. If absent, the system's CAs are trusted. */
   readonly ca?: string | undefined;
+  /** The CA of the daemons, if another one verifies `loginUrl`. */
+  readonly clusterCa?: string | undefined;
   readonly principal?: string | undefined;
   readonly secret?: string | undefined;
   readonly token?: string | undefined;
@@ -39,13 +43,13 @@ export function isObject(value: unknown): value is Readonly<Record<string, unkno
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
-const textFields = ["clusterId", "zookeeper", "ca", "principal", "secret", "token"];
+const textFields = ["clusterId", "zookeeper", "ca", "clusterCa", "principal", "secret", "token"];
 
 /** Returns why `value` is not a `Context`, or undefined if it is one. The text never quotes a value. */
 export function contextProblem(value: unknown): string | undefined {
   if (!isObject(value)) return "expected an object";
-  const { marathon, master, cluster = [], loginUrl, publicUrl } = value;
-  for (const [name, urls] of Object.entries({ marathon, master, cluster }))
+  const { marathon, master, cluster = [], publicMarathon = [], loginUrl, publicUrl } = value;
+  for (const [name, urls] of Object.entries({ marathon, master, cluster, publicMarathon }))
     if (!Array.isArray(urls) || !urls.every(isServerUrl)) return `"${name}" must be a list of http:// or https:// URLs`;
   if ((marathon as readonly string[]).length === 0) return `"marathon" must not be empty`;
   if (publicUrl !== undefined && !isServerUrl(publicUrl)) return `"publicUrl" must be an https:// URL`;
@@ -60,9 +64,14 @@ function isServerUrl(url: unknown): boolean {
 
 /** The context's URLs for a kind of server. Marathon forwards requests to the cluster API. */
 export function urlsOf(context: Context, kind: ServerKind): readonly string[] {
-  const marathon = [...(context.loginUrl === undefined ? [] : [context.loginUrl]), ...context.marathon];
+  const marathon = [...new Set([...gatewayUrls(context), ...context.marathon])];
   if (kind !== "cluster") return kind === "master" ? context.master : marathon;
   return context.loginUrl === undefined ? [...(context.cluster ?? []), ...marathon] : [...marathon, ...(context.cluster ?? [])];
+}
+
+/** Returns the URLs of Marathon that this computer may reach without a tunnel. */
+function gatewayUrls({ loginUrl, marathon, publicMarathon = [] }: Context): readonly string[] {
+  return [...new Set([...(loginUrl === undefined ? marathon : [loginUrl]), ...publicMarathon])];
 }
 
 /** Whether the address names only servers of the context's ensemble, and the path of its masters or of Marathon. */
@@ -77,5 +86,40 @@ export function isContextsZooKeeper({ zookeeper = "" }: Context, kind: ServerKin
 /** Trusts only `ca`, or the default CAs if it is undefined, and verifies every server, whatever the LIBPROCESS_SSL_… variables say. */
 export function tlsTrusting(ca: string | undefined): Tls {
   const verification = { verifiesServers: true, verifiesAddresses: true, nameScheme: "openssl" } as const;
-  return new Tls({ ...clusterTls().settings, ...verification, supportsDowngrade: false, caPem: ca });
+  return new Tls({
+    ...clusterTls().settings,
+    ...verification,
+    supportsDowngrade: false,
+    caPem: ca,
+    extraCaPem: undefined,
+    dial: undefined,
+  });
+}
+
+/** Like {@link tlsTrusting}, for a user's computer. It may know a master under any name, and need a proxy to reach it. */
+export function userTls({ ca, clusterCa }: Pick<Context, "ca" | "clusterCa">): Tls {
+  return new Tls({
+    ...tlsTrusting(ca).settings,
+    extraCaPem: clusterCa,
+    acceptsMasters: ca !== undefined || clusterCa !== undefined,
+    dial: dialOutward,
+  });
+}
+
+/**
+ * Returns the settings for all connections of a context. A daemon that this computer cannot reach is contacted through Marathon.
+ * @param authorization returns the header for such a tunnel
+ */
+export function contextTls(
+  { context, machineDir }: { readonly context: Context; readonly machineDir?: string | undefined },
+  authorization: (() => string) | undefined,
+): Tls {
+  const urls = gatewayUrls(context).filter((url) => url.startsWith("https:"));
+  if (machineDir !== undefined || urls.length === 0) return tlsTrusting(context.ca);
+  const tls = userTls(context);
+  if (context.clusterId === undefined || !authorization) return tls;
+  return new Tls({
+    ...tls.settings,
+    dial: dialWithGateways({ urls, authorization, isOutside: context.loginUrl !== undefined }, tls),
+  });
 }

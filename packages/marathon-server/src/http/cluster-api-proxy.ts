@@ -1,6 +1,7 @@
 import type { IncomingMessage, RequestListener, ServerResponse } from "node:http";
 import {
   clientAddress,
+  fetchText,
   type HttpResponse,
   rejectCrossOrigin,
   responseSignal,
@@ -64,6 +65,13 @@ export class ClusterApiProxy {
       else respond(errorResponse(502, "badGateway", `No response from the member daemon at ${origin}: ${error.message}`));
     });
   };
+
+  /** Whether IP:PORT is the address of a daemon. Returns undefined if the member daemon does not say. */
+  async isDaemon(address: string, authorization: string | undefined): Promise<boolean | undefined> {
+    const options = { authorization, tls: this.#tls, deadlineMs: connectTimeoutMs, maxRedirects: 0 };
+    const response = await fetchText(`${this.#origin}/v2/cluster/daemons/${address}`, options).catch(() => undefined);
+    return response?.status === 204 || (response?.status === 404 ? false : undefined);
+  }
 
   async #forward(origin: string, request: IncomingMessage, response: ServerResponse): Promise<void> {
     // Each request has its own connection, because the member daemon could close a pooled one just as a request is sent. With

@@ -1,5 +1,5 @@
 import type { RequestListener } from "node:http";
-import { Tls } from "@mesolite/net";
+import { type ListenHttpOptions, Tls } from "@mesolite/net";
 import type { Log } from "@mesolite/runtime";
 import { orStartError, type ServerContext } from "@mesolite/service";
 import { exitStatus } from "../exit-status.ts";
@@ -25,6 +25,7 @@ export async function openListeners(
   server: ServerContext,
   listener: RequestListener,
   contextFor?: Tls["contextFor"],
+  onConnect?: ListenHttpOptions["onConnect"],
 ): Promise<MarathonListeners> {
   const { httpAddress, httpPort, https, log } = options;
   let httpsPort = https?.port;
@@ -37,7 +38,7 @@ export async function openListeners(
   if (tls) await orStartError("marathon", exitStatus.invalidFlag, () => tls.material());
   const isPlain = !https?.isOnly;
   const plainPort = isPlain ? await open({ host: httpAddress, port: httpPort, flags: httpFlags }) : undefined;
-  httpsPort = https && (await open({ host: https.address, port: https.port, flags: httpsFlags, tls }));
+  httpsPort = https && (await open({ host: https.address, port: https.port, flags: httpsFlags, tls, onConnect }));
   return {
     httpPort: plainPort,
     httpsPort,

@@ -1,7 +1,7 @@
 import { createPublicKey, randomBytes, randomUUID } from "node:crypto";
 import { addFirstMaster, type ClusterState, mastersOf, newNetwork } from "@mesolite/membership";
 import { assert } from "@mesolite/base";
-import { clusterPassword } from "@mesolite/net";
+import { clusterCaPrefix, clusterPassword } from "@mesolite/net";
 import { ClusterError, orThrow } from "../cluster-error.ts";
 import { caValidity, issueCertificate, keySha256, loadOrCreateKey } from "../machine/certificates.ts";
 import { derivedPassword } from "../machine/derived-secrets.ts";
@@ -79,7 +79,7 @@ async function newKeys(clusterName: string): Promise<ClusterKeys> {
   // The suffix keeps the CAs of two clusters apart in a trust store. A common name has at most 64 characters.
   const suffix = `${clusterName.slice(0, 30)} ${randomBytes(4).toString("hex")}`;
   return {
-    ca: makeCa({ name: `Mesolite CA ${suffix}`, ...validity }),
+    ca: makeCa({ name: clusterCaPrefix + suffix, ...validity }),
     quorumCa: makeCa({ name: `Mesolite quorum CA ${suffix}`, keyType: "ec", ...validity }),
     rootKey: randomBytes(32).toString("base64"),
   };

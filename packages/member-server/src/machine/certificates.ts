@@ -2,7 +2,7 @@
 import { createHash, createPrivateKey, createPublicKey, generateKeyPair, type KeyObject, X509Certificate } from "node:crypto";
 import { promisify } from "node:util";
 import type { Machine } from "@mesolite/api";
-import { agentUnit } from "@mesolite/net";
+import { agentUnit, masterUnit } from "@mesolite/net";
 import { ClusterError } from "../cluster-error.ts";
 import type { Layout } from "./layout.ts";
 import type { Authority, ClusterKeys } from "./machine-config.ts";
@@ -14,8 +14,6 @@ const lifetimeMs = 90 * dayMs;
 export const backdateMs = 3_600_000;
 /** A client can miss this many key rotations. libmesos accepts no longer chain by default. */
 export const maxCaLinks = 3;
-/** The organizational unit in the certificates of master machines. A machine cannot choose it. */
-export const masterUnit = "masters";
 
 export function sha256(data: string | Uint8Array): string {
   return createHash("sha256").update(data).digest("hex");

@@ -4,7 +4,7 @@ import type { IncomingMessage } from "node:http";
 import { type Agent, request, type RequestOptions } from "node:https";
 import { checkServerIdentity, createSecureContext, type PeerCertificate, type SecureContext } from "node:tls";
 import { clusterApiPath, type Transport } from "@mesolite/client";
-import { masterUnit } from "./certificates.ts";
+import { masterUnit } from "@mesolite/net";
 
 export interface ClusterTransportOptions {
   /** The only trusted CAs, in PEM format. A transport that may outlive a key rotation needs a function. */

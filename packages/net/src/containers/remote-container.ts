@@ -5,7 +5,7 @@ import type { Readable } from "node:stream";
 import { json } from "node:stream/consumers";
 import { err, errorMessage, ok, type Result } from "@mesolite/base";
 import { RecordDecoder } from "@mesolite/wire";
-import { loginOf } from "../http/open-url.ts";
+import { authorizationOf } from "../http/open-url.ts";
 import { connectTo } from "../tls/connect-to.ts";
 import { errorOf, responseTo, type SessionProblem } from "./remote-session.ts";
 
@@ -101,7 +101,12 @@ export class RemoteContainer {
 
   #request(method: string, path: string): ClientRequest {
     const { host, pathname } = this.#url;
-    const sent = request({ method, path: pathname + path, agent: this.#pool, headers: { Host: host, ...loginOf(this.#url) } });
+    const sent = request({
+      method,
+      path: pathname + path,
+      agent: this.#pool,
+      headers: { Host: host, ...authorizationOf(this.#url) },
+    });
     if (method === "PUT") return sent;
     const timer = setTimeout(
       () => sent.destroy(new Error(`no response within ${responseTimeoutMs / 1000} s`)),

@@ -6,7 +6,7 @@ import { type IncomingMessage, type OutgoingHttpHeaders, type ClientRequest, req
 import { urlToHttpOptions } from "node:url";
 import { err, errorMessage, ok, type Result, type TerminalSize } from "@mesolite/base";
 import { recordType } from "@mesolite/http-api";
-import { loginOf } from "../http/open-url.ts";
+import { authorizationOf } from "../http/open-url.ts";
 import { nodeConnection } from "../tls/client-connections.ts";
 import { agent, type CommandInfo, type ContainerID, encodeRecord, RecordDecoder } from "@mesolite/wire";
 
@@ -199,7 +199,7 @@ function shellStatus(status: number): number {
 
 function post({ origin, authorization }: Endpoint, types: OutgoingHttpHeaders, body?: Uint8Array): ClientRequest {
   const url = new URL(`${origin}/api/v1`);
-  const headers = { ...types, ...(authorization === undefined ? loginOf(url) : { Authorization: authorization }) };
+  const headers = { ...types, ...(authorization === undefined ? authorizationOf(url) : { Authorization: authorization }) };
   const sent = request({
     ...urlToHttpOptions(url),
     protocol: "http:",

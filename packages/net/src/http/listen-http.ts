@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import type { RequestListener, Server } from "node:http";
+import type { IncomingMessage, RequestListener, Server } from "node:http";
 import { createServer as createPort, type Socket } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { ListeningSockets } from "../handover/listening-sockets.ts";
@@ -27,6 +27,8 @@ export interface ListenHttpOptions {
   /** Set if the port stays open while the daemon restarts. */
   readonly sockets?: ListeningSockets | undefined;
   readonly listener: RequestListener;
+  /** Takes over the connection of a CONNECT request, which is otherwise closed. */
+  readonly onConnect?: ((request: IncomingMessage, head: Buffer) => void) | undefined;
   /** Whether the process may exit while this server is still listening. */
   readonly allowExit?: boolean;
   /** Whether a client may wait indefinitely before its first request. Otherwise Node.js closes the connection after about a minute. */
@@ -46,6 +48,14 @@ export async function listenHttp({ tls, note = () => {}, ...options }: ListenHtt
     toOriginForm(request);
     options.listener(request, response);
   });
+  // The server no longer tracks these connections.
+  const tunnels = new Set<Socket>();
+  if (options.onConnect)
+    server.on("connect", (request, socket: Socket, head) => {
+      tunnels.add(socket.on("error", () => {}).once("close", () => tunnels.delete(socket)));
+      if (port.listening) options.onConnect?.(request, head);
+      else socket.destroy();
+    });
   const silent = new SilentConnections((line) => note(line, "idle connections"));
   const enter = (socket: Socket): void => {
     if (!options.allowsSilentConnections) return void server.emit("connection", socket);
@@ -68,6 +78,7 @@ export async function listenHttp({ tls, note = () => {}, ...options }: ListenHtt
       if (settleMs > 0) await Promise.race([closed, sleep(settleMs, undefined, { ref: false })]);
       acceptor.close();
       silent.closeAll();
+      for (const socket of tunnels) socket.destroy();
       await closeConnections(server, graceMs, closed);
     },
   };

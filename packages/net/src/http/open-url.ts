@@ -83,7 +83,7 @@ export async function readResponseText(message: IncomingMessage, maxBytes: numbe
 export async function openUrl(url: string, options: OpenUrlOptions = {}): Promise<IncomingMessage> {
   let at = new URL(url);
   const { host } = at;
-  const authorization = options.authorization === undefined ? loginOf(at) : { Authorization: options.authorization };
+  const authorization = options.authorization === undefined ? authorizationOf(at) : { Authorization: options.authorization };
   const { maxRedirects = defaultMaxRedirects, trustsRedirects = false } = options;
   for (let i = 0; i <= maxRedirects; i++) {
     const response = await send(at, trustsRedirects || at.host === host ? authorization : {}, options);
@@ -148,7 +148,7 @@ async function send(
 }
 
 /** Returns the Authorization header for the credentials in a URL: `NAME:PASSWORD` or `:TOKEN`. */
-export function loginOf({ username, password }: URL): { readonly Authorization?: string } {
+export function authorizationOf({ username, password }: URL): { readonly Authorization?: string } {
   if (username === "" && password === "") return {};
   if (username === "") return { Authorization: `Bearer ${decodeURIComponent(password)}` };
   const pair = `${decodeURIComponent(username)}:${decodeURIComponent(password)}`;

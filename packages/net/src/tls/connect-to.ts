@@ -35,21 +35,22 @@ const keepAliveMs = 10_000;
 export function connectTo(to: Destination, done: OnConnected, tls: Tls = clusterTls()): () => void {
   let isSettled = false;
   const opened: Socket[] = [];
+  const dial = to.socketPath === undefined ? tls.settings.dial : undefined;
+  const dialing = dial && new AbortController();
   const end = (error: Error | null, socket: Socket | null): void => {
     if (isSettled) return socket ? void socket.destroy() : undefined;
     isSettled = true;
     clearTimeout(timer);
+    dialing?.abort();
     for (const other of error ? opened : []) other.destroy();
     done(error, socket);
   };
   const timer = setTimeout(() => end(timeoutError(to.timeoutMs), null), to.timeoutMs);
-  const open = (): Promise<Socket> => {
-    const socket = plainSocket(to);
+  const open = async (): Promise<Socket> => {
+    const socket = dial && dialing ? await dial(to, dialing.signal) : plainSocket(to);
     opened.push(socket);
-    return new Promise((resolve, reject) => {
-      socket.once("error", reject);
-      socket.once("connect", () => resolve(socket));
-    });
+    if (!dial) await new Promise((resolve, reject) => socket.once("error", reject).once("connect", resolve));
+    return socket;
   };
   reach(to, open, tls).then(
     (socket) => end(null, socket),
@@ -58,6 +59,7 @@ export function connectTo(to: Destination, done: OnConnected, tls: Tls = cluster
   return () => {
     isSettled = true;
     clearTimeout(timer);
+    dialing?.abort();
     for (const socket of opened) socket.destroy();
   };
 }
@@ -76,7 +78,7 @@ async function reach(to: Destination, open: () => Promise<Socket>, tls: Tls): Pr
   throw new TlsProblem("the peer does not use TLS, or closed the connection during the handshake");
 }
 
-function plainSocket({ host, port, socketPath, localAddress }: Destination): Socket {
+export function plainSocket({ host, port, socketPath, localAddress }: Omit<Destination, "isSecure" | "timeoutMs">): Socket {
   if (socketPath !== undefined) return connect({ path: socketPath });
   return connect({ host, port, localAddress, noDelay: true, keepAlive: true, keepAliveInitialDelay: keepAliveMs });
 }

@@ -4,12 +4,17 @@ import type { TLSSocket } from "node:tls";
 
 /** The organizational unit in the certificates of the agent machines of a cluster from `mesolite init`. */
 export const agentUnit = "mesolite-agents";
+/** The same for master machines. A machine cannot choose it. */
+export const masterUnit = "masters";
+/** The start of the common name of such a cluster's CA. In a certificate from any other CA, the unit `masters` means nothing. */
+export const clusterCaPrefix = "Mesolite CA ";
 /** The organizational unit in the certificates from `mesolite framework config`, which name no host. */
 export const frameworkUnit = "mesolite-frameworks";
 
 interface CertifiedPeer {
   readonly ips: readonly string[];
   readonly isAgentMachine: boolean;
+  readonly isMasterMachine: boolean;
   /** The fingerprint of the certificate, if it is that of a framework. */
   readonly framework: string | undefined;
 }
@@ -26,7 +31,8 @@ export function certifiedPeer(socket: Socket): CertifiedPeer {
     // Node.js escapes the commas within a name, so splitting is safe.
     const ips = certificate?.subjectaltname?.split(", ").flatMap((name) => /^IP Address:(.+)$/.exec(name)?.[1] ?? []) ?? [];
     const framework = certificate?.subject?.OU === frameworkUnit ? certificate.fingerprint256 : undefined;
-    peer = { ips, framework, isAgentMachine: certificate?.subject?.OU === agentUnit };
+    const isMasterMachine = certificate?.subject?.OU === masterUnit && String(certificate.issuer?.CN).startsWith(clusterCaPrefix);
+    peer = { ips, framework, isMasterMachine, isAgentMachine: certificate?.subject?.OU === agentUnit };
     peers.set(socket, peer);
   }
   return peer;

@@ -33,7 +33,9 @@ export async function secured(socket: Socket, host: string, tls: Tls, acceptsFra
     throw error;
   }
   const isFramework = acceptsFrameworks && certifiedPeer(secure).framework !== undefined;
-  const problem = tls.settings.verifiesServers && !isFramework ? await peerProblem(secure, host, tls.settings) : undefined;
+  const isMaster = tls.settings.acceptsMasters && certifiedPeer(secure).isMasterMachine;
+  const problem =
+    tls.settings.verifiesServers && !isFramework && !isMaster ? await peerProblem(secure, host, tls.settings) : undefined;
   if (problem === undefined && !secure.destroyed) return secure;
   secure.destroy();
   throw problem === undefined ? new Error("the connection was closed") : new TlsProblem(problem);

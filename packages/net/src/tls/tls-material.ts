@@ -104,8 +104,9 @@ function without(versions: readonly TlsVersion[]): number {
  * Returns the trusted CAs. With cluster TLS enabled and CAs configured, only those are trusted. Otherwise the system's CAs are
  * trusted too.
  */
-function trusted({ isEnabled, caFile, caDir, caPem }: TlsSettings): string[] {
-  if (caPem !== undefined) return [caPem];
+function trusted({ isEnabled, caFile, caDir, caPem, extraCaPem }: TlsSettings): string[] {
+  const extra = extraCaPem === undefined ? [] : [extraCaPem];
+  if (caPem !== undefined) return [caPem, ...extra];
   const named: string[] = [];
   if (caFile !== undefined) {
     const bytes = readNamed(caFile);
@@ -113,8 +114,8 @@ function trusted({ isEnabled, caFile, caDir, caPem }: TlsSettings): string[] {
     named.push(bytes.toString());
   }
   if (caDir !== undefined) named.push(...certificatesIn(caDir));
-  if (isEnabled && named.length > 0) return named;
-  return [...rootCertificates, ...certificatesOf(process.env), ...named];
+  if (isEnabled && named.length > 0) return [...named, ...extra];
+  return [...rootCertificates, ...certificatesOf(process.env), ...named, ...extra];
 }
 
 function certificatesIn(directory: NamedFile): readonly string[] {

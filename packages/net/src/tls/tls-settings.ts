@@ -1,3 +1,4 @@
+import type { Socket } from "node:net";
 import type { Result } from "@mesolite/base";
 
 export type TlsVersion = "TLSv1" | "TLSv1.1" | "TLSv1.2" | "TLSv1.3";
@@ -7,6 +8,9 @@ export interface NamedFile {
   readonly option: string;
   readonly path: string;
 }
+
+/** Opens the connection over which a client then performs its handshake. */
+export type Dial = (to: { readonly host: string; readonly port: number }, signal: AbortSignal) => Promise<Socket>;
 
 /** The settings from Mesos's `LIBPROCESS_SSL_…` variables. They apply to all incoming and outgoing connections of a process. */
 export interface TlsSettings {
@@ -21,6 +25,12 @@ export interface TlsSettings {
   readonly caDir: NamedFile | undefined;
   /** CA certificates in PEM format. If set, no other CA is trusted. */
   readonly caPem?: string | undefined;
+  /** CA certificates in PEM format that are trusted in addition to all others. */
+  readonly extraCaPem?: string | undefined;
+  /** Whether the certificate of a master machine is valid under any name. Masters have the CA's key, so this grants them nothing. */
+  readonly acceptsMasters?: boolean | undefined;
+  /** Default: a direct TCP connection. */
+  readonly dial?: Dial | undefined;
   readonly verifiesServers: boolean;
   /** Whether clients must present a certificate. */
   readonly requiresCertificates: boolean;
