@@ -1,13 +1,14 @@
 /** The routes for clients that cannot reach the machines' own addresses. */
 import { publicAddressRequestSchema } from "@mesolite/api";
 import { isDaemonAddress, machinePrincipal, setPublicAddress } from "@mesolite/membership";
+import { decodePath } from "@mesolite/service";
 import { ClusterError } from "../cluster-error.ts";
 import type { MasterContext } from "../masters/open-master.ts";
 import { readJsonBody, type Routes } from "./route.ts";
 
 export const addressRoutes = {
   checkDaemonAddress({ params: { address = "" } }, _caller, { replica }) {
-    if (isDaemonAddress(replica.state, address)) return { status: 204 };
+    if (isDaemonAddress(replica.state, decodePath(address))) return { status: 204 };
     throw new ClusterError("machineNotFound", "No daemon of the cluster has that address");
   },
   async setPublicAddress(request, caller, { store }) {

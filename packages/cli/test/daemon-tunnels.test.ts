@@ -6,7 +6,7 @@ import { contextTls, userTls } from "@mesolite/client/contexts";
 import { agentUnit, fetchText, masterUnit } from "@mesolite/net";
 import { makeCa, makeCertificate } from "@mesolite/net/make-certificates";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { DaemonTunnels } from "./daemon-tunnels.ts";
+import { DaemonTunnels } from "../../marathon-server/src/web/daemon-tunnels.ts";
 
 const validity = { from: new Date(0), until: new Date("2049-01-01"), keyType: "ec" } as const;
 const ca = makeCa({ name: "Mesolite CA test", ...validity });
