@@ -134,6 +134,20 @@ test("a supervisor that is still waiting for the log writer when its job ends is
   await expect.poll(() => readProcess(pid)?.state ?? "Z").toBe("Z");
 });
 
+test("at a shutdown of the machine, the log writer keeps the last output and exits with the task", async () => {
+  const { world, launch, containerizer, restart } = await startAgent();
+  const spec = world.command(`echo first; ${waitFor("go")}; echo last`);
+  const { pid } = await launch(spec);
+  await expect.poll(() => read(spec, "stdout")).toBe("first\n");
+  await containerizer.close();
+  const { shell, writer } = await logWriterPids(world.directory);
+  for (const one of [...shell, ...writer]) process.kill(one, "SIGTERM");
+  signal(spec, "go");
+  await expect.poll(() => [pid, ...writer].map((one) => readProcess(one)?.state ?? "Z")).toEqual(["Z", "Z"]);
+  expect([read(spec, "stdout"), read(spec, "stderr")]).toEqual(["first\nlast\n", ""]);
+  await restart();
+});
+
 test("the agent restarts a log writer whose shell was killed too", async () => {
   const { world, launch } = await startAgent();
   const spec = world.command(`echo first; ${waitFor("go")}; seq 100000`);

@@ -192,6 +192,8 @@ describe("failures", () => {
     ["TASK_FINISHED", {}, 2, true],
     ["TASK_KILLED", { healthy: false }, 2, true],
     ["TASK_GONE", {}, 2, false],
+    ["TASK_FAILED", { reason: "REASON_EXECUTOR_TERMINATED", source: "SOURCE_EXECUTOR" }, 2, false],
+    ["TASK_FAILED", { reason: "REASON_EXECUTOR_TERMINATED", source: "SOURCE_AGENT" }, 2, true],
     ["TASK_KILLED", {}, 0, false],
     ["TASK_KILLED", { reason: "REASON_AGENT_DRAINING" }, 0, false],
   ] as const)("two tasks that end in %s %j are %i restarts", (state, extra, count, isCrashing) => {

@@ -19,10 +19,15 @@ function write(path: string, text: string): void {
   writeFileSync(join(root, path), text, { mode: 0o755 });
 }
 
-function discover(script?: string) {
+function discover(script?: string, bootId = "1") {
   if (script !== undefined) write("nvidia-smi", `#!/bin/sh\n${script}`);
   const nvidiaSmi = script === undefined ? undefined : `${root}/nvidia-smi`;
-  const sources = { cdiDirectories: [`${root}/etc`, `${root}/run`], nvidiaSmi, deviceDirectory: `${root}/dev` };
+  const sources = {
+    cdiDirectories: [`${root}/etc`, `${root}/run`],
+    nvidiaSmi,
+    deviceDirectory: `${root}/dev`,
+    lastReport: { path: `${root}/work/report`, bootId },
+  };
   return discoverGpus(sources, (message) => warnings.push(message));
 }
 
@@ -106,6 +111,12 @@ containerEdits:
       { id: "GPU-aaaa", index: 0, name: "NVIDIA L4", own: { nodes: [{ containerPath: "/dev/nvidia3" }] } },
       { id: "GPU-bbbb", index: 1, shared: { nodes: [{ containerPath: "/dev/nvidiactl" }] } },
     ]);
+  });
+
+  test("the GPUs of running tasks keep their IDs if nvidia-smi fails before the next reboot", async () => {
+    const before = await discover(report);
+    expect(await discover("exit 18")).toEqual(before);
+    await expect(discover("exit 18", "2")).rejects.toThrow("nvidia-smi failed");
   });
 
   test("a failure of nvidia-smi is an error only on a machine with device nodes", async () => {

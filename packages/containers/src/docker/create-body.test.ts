@@ -32,6 +32,10 @@ function bodyOf(more: Partial<ContainerSpec> = {}, dockerMore: Partial<DockerSpe
 }
 
 describe("createBody", () => {
+  test("gives the engine the grace period for its own shutdown", () => {
+    expect(bodyOf({}, { stopTimeoutSeconds: 120 })).toMatchObject({ StopTimeout: 120 });
+  });
+
   test("builds the request for the tutorial's nginx", () => {
     expect(bodyOf()).toEqual({
       Image: "nginx:latest",
