@@ -26,6 +26,15 @@ const writer = new LogWriter(directory, warn);
 let hasHadAgent = false;
 let hasReportedSocketError = false;
 let idleScans = 0;
+let isStopping = false;
+
+// At a shutdown, every process gets these signals. Without a reader, commands would lose their last output, and their supervisors
+// would wait until they are killed.
+for (const signal of ["SIGTERM", "SIGHUP"])
+  process.on(signal, () => {
+    isStopping = true;
+    scan();
+  });
 
 // A socket address is limited to 107 bytes, and the directory's path may be longer. Use the directory's short path in
 // /proc/self/fd instead.
@@ -78,6 +87,7 @@ function serve(agent: Socket): void {
 
 function scan(): void {
   const waitingJobs = writer.scan();
+  if (isStopping && !writer.hasOpenPipes) process.exit(1);
   idleScans = agents.size > 0 || writer.openJobs > 0 ? 0 : idleScans + 1;
   const mayGetWork = waitingJobs > 0 || !hasHadAgent;
   if (idleScans > (mayGetWork ? graceScans : 0)) process.exit(0);

@@ -47,6 +47,11 @@ export class LogWriter {
     return this.#open.size;
   }
 
+  /** Whether a command depends on this process. Docker keeps the output of its containers for the next writer. */
+  get hasOpenPipes(): boolean {
+    return [...this.#open.values()].some(({ isDocker }) => !isDocker);
+  }
+
   /**
    * Opens the jobs that are not open yet, and retries writing the lines that report dropped output. Returns the number of jobs
    * that still cannot be opened.
