@@ -193,6 +193,8 @@ export interface DockerSpec {
   readonly isConfined?: true;
   /** The container has `NET_RAW` only on the cluster network, whose filter drops forged packets. Docker's bridges do not. */
   readonly limitsRawSockets?: true;
+  /** The grace period if the engine itself stops the container, as it does when it shuts down. */
+  readonly stopTimeoutSeconds?: number;
   readonly network: "HOST" | "BRIDGE" | "NONE" | "USER";
   readonly userNetwork?: string;
   /** The ID of the container whose network this one shares as a sidecar. */

@@ -42,7 +42,7 @@ export interface SpecContext extends ContainerContext {
 }
 
 /** The task or executor to launch. Only a task can have `labels`. */
-type LaunchRequest = Launchable & Pick<TaskInfo, "labels">;
+type LaunchRequest = Launchable & Pick<TaskInfo, "labels" | "kill_policy">;
 
 /**
  * Builds the container spec for a task or executor. On failure, returns a message for the task's status update. The function is

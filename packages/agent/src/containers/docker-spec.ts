@@ -32,7 +32,7 @@ interface ParentContext {
  * message for the task's status update.
  */
 export function dockerSpec(
-  task: Launchable & Pick<TaskInfo, "labels">,
+  task: Launchable & Pick<TaskInfo, "labels" | "kill_policy">,
   container: ContainerInfo,
   outer: ParentContext,
 ): Result<DockerSpec> {
@@ -52,6 +52,7 @@ export function dockerSpec(
   const linux = linuxParameters(container);
   if (!linux.ok) return linux;
   const config = container.mesos?.image?.docker?.config; // Registry credentials are read from `mesos.image` even for a Docker container, because ContainerInfo has no other field for them.
+  const grace = task.kill_policy?.grace_period;
   return ok({
     image: docker.image,
     network,
@@ -61,6 +62,7 @@ export function dockerSpec(
     forcePullImage: docker.force_pull_image ?? false,
     // The task's own parameters come after those derived from `linux_info`, so they take precedence.
     ...withSecurity(task, [...linux.value, ...(docker.parameters ?? [])]),
+    ...(grace && { stopTimeoutSeconds: Math.max(0, Math.ceil(grace.nanoseconds / 1e9)) }),
     hostname: container.hostname,
     volumes: volumes.value,
     pullConfig: config && encryptedSecret(config),

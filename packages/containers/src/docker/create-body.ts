@@ -38,6 +38,7 @@ export function createBody(spec: ContainerSpec, docker: DockerSpec, settings: Do
     Volumes: {},
     ...(docker.hostname !== undefined && { Hostname: docker.hostname }),
     ...(docker.user !== undefined && { User: docker.user }),
+    ...(docker.stopTimeoutSeconds !== undefined && { StopTimeout: docker.stopTimeoutSeconds }),
     ...commandFields(command),
     ...(spec.terminal && { Tty: true, OpenStdin: true }),
     HostConfig: {

@@ -125,7 +125,8 @@ function withContainer(turn: Turn, instance: Instance, own: Instance, moved: Ins
 function settle(turn: Turn, before: Instance, next: Instance, status: TaskStatus): void {
   if (isTerminal(next.condition)) {
     const hasEnded = recordTaskEnd(turn, next, status);
-    if (next.condition === "Failed" || (next.condition === "Finished" && !hasEnded)) recordCrash(turn, next);
+    const hasFailed = next.condition === "Failed" || (next.condition === "Finished" && !hasEnded);
+    if (hasFailed && !isStoppedByEngine(status)) recordCrash(turn, next);
     if (next.reservation && next.agent && isAgentGone(status)) turn.state.volumes.reports.set(next.agent.agentId, "gone");
     if (hasLostReservation(next) && isRejectedByAgent(status)) turn.state.volumes.reports.setRejected(next.id, turn.nowMs);
     if (next.goal === "Decommissioned" || hasEnded) return expungeInstance(turn, publishing(turn, next));
@@ -166,7 +167,12 @@ function recordTermination(turn: Turn, instance: Instance, status: TaskStatus): 
     recordHistory(turn, appId, { code: "taskFailed", ...facts, state: "TASK_FINISHED", detail: status.message });
   if (status.reason === "REASON_INVALID_OFFERS") return; // The launch was rejected, so the task never ran.
   const isLost = condition === "Gone" || condition === "Dropped" || condition === "Unknown";
-  recordRestart(turn, instance, !isLost, delayLeftMs(turn.state.queue.get(appId), app, turn.nowMs));
+  recordRestart(turn, instance, !isLost && !isStoppedByEngine(status), delayLeftMs(turn.state.queue.get(appId), app, turn.nowMs));
+}
+
+/** Whether the Docker Engine has stopped the container, as in its own restart. That says nothing about the app. */
+function isStoppedByEngine({ reason, source }: TaskStatus): boolean {
+  return reason === "REASON_EXECUTOR_TERMINATED" && source === "SOURCE_EXECUTOR";
 }
 
 function isAwaited({ unreachableStrategy: strategy }: Instance): boolean {
