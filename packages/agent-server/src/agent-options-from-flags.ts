@@ -72,7 +72,7 @@ export async function agentOptionsFromFlags(flags: AgentServerFlags, log: Logger
   const open = disabledAuthFlags(flags, ["authenticate_http_readwrite", "authenticate_http_readonly"]);
   const exposureMessage = exposureWarning("agent", address.ip, address.port, open, missingEncryption("agent"));
   const configured = infoOf(flags, address, workDir);
-  const gpus = await openGpus(flags, configured.resources ?? [], log);
+  const gpus = await openGpus(flags, configured.resources ?? [], workDir, log);
   const info = { ...configured, resources: gpus.resources };
   const credential = reloadingCredentialFlag("agent", "credential", flags, log);
   const httpCredentials = credentialsFlag("agent", "http_credentials", flags, log);

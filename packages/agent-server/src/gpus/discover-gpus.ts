@@ -1,7 +1,8 @@
 /** Finds the machine's NVIDIA GPUs: in CDI specs, otherwise with nvidia-smi, otherwise by their device nodes. */
 import { execFile } from "node:child_process";
 import { existsSync } from "node:fs";
-import { readdir } from "node:fs/promises";
+import { mkdir, readdir, readFile, writeFile } from "node:fs/promises";
+import { dirname } from "node:path";
 import { promisify } from "node:util";
 import { oneLine } from "@mesolite/base";
 import type { ContainerEdits, GpuDevice } from "@mesolite/containers";
@@ -13,6 +14,8 @@ export interface GpuSources {
   readonly nvidiaSmi: string | undefined;
   /** The directory of the device nodes, normally /dev. */
   readonly deviceDirectory: string;
+  /** Keeps the output of nvidia-smi until the next reboot. After a driver update the program fails, but running tasks still work. */
+  readonly lastReport: { readonly path: string; readonly bootId: string };
 }
 
 export const noEdits: ContainerEdits = { nodes: [], mounts: [], env: {}, hasHooks: false };
@@ -25,10 +28,10 @@ const smiTimeoutMs = 60_000;
 /** @throws an error with a message for the operator */
 export async function discoverGpus(sources: GpuSources, warn: (message: string) => void): Promise<readonly GpuDevice[]> {
   const described = await readCdiGpus(sources.cdiDirectories, warn);
-  if (described.length === 0) return (await queryNvidiaSmi(sources)) ?? listDeviceNodes(sources);
+  if (described.length === 0) return (await queryNvidiaSmi(sources, warn)) ?? listDeviceNodes(sources);
   // nvidia-smi supplies the UUIDs that older specs lack. It also creates the device nodes if they are missing after a reboot.
   const isComplete = described.every((gpu) => gpu.uuid !== undefined && missingNode(gpu) === undefined);
-  const reported = isComplete ? undefined : await queryNvidiaSmi(sources);
+  const reported = isComplete ? undefined : await queryNvidiaSmi(sources, warn);
   return described.flatMap((gpu) => {
     const missing = missingNode(gpu);
     if (missing !== undefined) {
@@ -45,18 +48,25 @@ function missingNode({ own }: GpuDevice): string | undefined {
 }
 
 /** Returns undefined if nvidia-smi is not installed, or if it fails on a machine without GPUs. */
-async function queryNvidiaSmi(sources: GpuSources): Promise<readonly GpuDevice[] | undefined> {
+async function queryNvidiaSmi(sources: GpuSources, warn: (message: string) => void): Promise<readonly GpuDevice[] | undefined> {
   if (sources.nvidiaSmi === undefined) return undefined;
+  const { path, bootId } = sources.lastReport;
   let report: string;
   try {
     // Only the full report has the minor number of the device node, which can differ from the index.
     const options = { timeout: smiTimeoutMs, killSignal: "SIGKILL", maxBuffer: 16 * 1024 * 1024 } as const;
     report = (await promisify(execFile)(sources.nvidiaSmi, ["--query"], options)).stdout;
+    await mkdir(dirname(path), { recursive: true })
+      .then(() => writeFile(path, `${bootId}\n${report}`))
+      .catch((error: Error) => warn(`Cannot save the list of GPUs: ${error.message}`));
   } catch (error) {
     if ((await listDeviceNodes(sources)).length === 0) return undefined;
     // Falling back to the device nodes would change the IDs of the GPUs, and the tasks that hold them would be killed.
     const { stdout, stderr, message } = error as Error & { readonly stdout?: string; readonly stderr?: string };
-    throw new Error(`${sources.nvidiaSmi} failed: ${oneLine(stderr || stdout || message, 300)}`, { cause: error });
+    const failure = `${sources.nvidiaSmi} failed: ${oneLine(stderr || stdout || message, 300)}`;
+    report = await readFile(path, "utf8").catch(() => "");
+    if (!report.startsWith(`${bootId}\n`)) throw new Error(failure, { cause: error });
+    warn(`${failure}. The agent keeps the GPUs that it found earlier, but new tasks may fail until the machine reboots`);
   }
   const sections = report.split(/^GPU \S+\s*$/m).slice(1);
   return sections.flatMap((section, index) => {
@@ -67,7 +77,7 @@ async function queryNvidiaSmi(sources: GpuSources): Promise<readonly GpuDevice[]
   });
 }
 
-async function listDeviceNodes(sources: GpuSources): Promise<readonly GpuDevice[]> {
+export async function listDeviceNodes(sources: GpuSources): Promise<readonly GpuDevice[]> {
   const names = await readdir(sources.deviceDirectory);
   const minors = names.flatMap((name) => /^nvidia(\d+)$/.exec(name)?.slice(1).map(Number) ?? []).sort((a, b) => a - b);
   return minors.map((minor, index) => ({ ...nodesOf(sources, minor), id: `/dev/nvidia${minor}`, index }));

@@ -1,10 +1,11 @@
+import { readFileSync } from "node:fs";
 import { gpuCount } from "@mesolite/agent";
 import { findProgram, type GpuDevice, namesGpuIsolator, ownNodes } from "@mesolite/containers";
 import { addResources, parseResourceList, parseResources, type Resources } from "@mesolite/resources";
 import type { Logger } from "@mesolite/runtime";
 import { StartError } from "@mesolite/service";
 import type { AgentServerFlags } from "../flags.ts";
-import { discoverGpus } from "./discover-gpus.ts";
+import { discoverGpus, listDeviceNodes } from "./discover-gpus.ts";
 import { describeGpus, selectGpus } from "./select-gpus.ts";
 
 export interface OpenedGpus {
@@ -18,20 +19,31 @@ export interface OpenedGpus {
 /**
  * Discovers GPUs if a flag asks for them. Without such a flag, the agent's resources must not change, because the agent would
  * then refuse to recover its tasks after an upgrade.
- * @throws StartError if discovery fails, or if the flags and the machine disagree
+ * @throws StartError if the flags and the machine disagree
  */
-export async function openGpus(flags: AgentServerFlags, resources: Resources, log: Logger): Promise<OpenedGpus> {
+export async function openGpus(flags: AgentServerFlags, resources: Resources, workDir: string, log: Logger): Promise<OpenedGpus> {
   const given = parseResourceList(flags.resources ?? "", flags.default_role);
   const count = given.ok && given.value.some(({ name }) => name === "gpus") ? gpuCount(resources) : undefined;
   const hasIsolator = namesGpuIsolator(flags.isolation);
   const listed = flags.nvidia_gpu_devices;
   const isWanted = listed.length > 0 || (count === undefined ? hasIsolator : count > 0);
   if (!isWanted) return { resources, offered: [], all: [] };
-  const sources = { cdiDirectories: flags.cdi_spec_dirs, nvidiaSmi: findProgram("nvidia-smi"), deviceDirectory: "/dev" };
-  const found = await discoverGpus(sources, (message) => log.warn(message)).catch((error: Error) => {
-    throw new StartError(`agent: cannot discover GPUs: ${error.message}`);
-  });
+  const lastReport = { path: `${workDir}/gpu-report`, bootId: readFileSync("/proc/sys/kernel/random/boot_id", "utf8").trim() };
+  const sources = {
+    lastReport,
+    cdiDirectories: flags.cdi_spec_dirs,
+    nvidiaSmi: findProgram("nvidia-smi"),
+    deviceDirectory: "/dev",
+  };
+  const withoutGpus = async (reason: string): Promise<OpenedGpus> => {
+    log.error(`The agent offers no GPUs until its next start, because their discovery has failed: ${reason}`);
+    return { resources: resources.filter(({ name }) => name !== "gpus"), offered: [], all: await listDeviceNodes(sources) };
+  };
+  const found = await discoverGpus(sources, (message) => log.warn(message)).catch((error: Error) => error);
+  if (found instanceof Error) return withoutGpus(found.message);
   const selected = selectGpus({ hasIsolator, count, listed }, found);
+  // A driver that does not load creates no device nodes.
+  if (!selected.ok && found.length === 0 && sources.nvidiaSmi !== undefined) return withoutGpus(selected.error);
   if (!selected.ok) throw new StartError(`agent: ${selected.error}`);
   const offered = selected.value;
   logGpus(found, offered, log);
