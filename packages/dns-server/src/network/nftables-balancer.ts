@@ -14,7 +14,7 @@ import {
   routeToLoopback,
 } from "../vips/container-networks.ts";
 import { DrainingConnections, flowName } from "../vips/draining-connections.ts";
-import { emptyTableScript, pickChainScript, tableName, uplinkScript } from "../vips/nft-script.ts";
+import { emptyTableScript, pickChainScript, tableName, timeoutsScript, uplinkScript } from "../vips/nft-script.ts";
 import { addRoutes, checkRangeIsFree, hasRangeRoutes, type Lock, readRoutes, tableState, tryLock } from "../vips/range-state.ts";
 import { runTool } from "../vips/run-tool.ts";
 import { forEachInSlices } from "../vips/for-each-in-slices.ts";
@@ -172,6 +172,7 @@ class NftablesBalancer implements Balancer {
     this.#table = "current";
     await forEachInSlices(transaction.draining, (change) => this.#draining.set(...change));
     await this.#configureBridges(isRebuild);
+    if (isRebuild) this.#warnOnError("extend the timeouts of connections", await runTool("nft", [timeoutsScript(this.#range)]));
     if (transaction.mayHaveStaleFlows) this.#scheduleUdpCleanup();
     return loaded;
   }

@@ -116,6 +116,32 @@ export function emptyTableScript(range: Ipv4Range): string {
 `;
 }
 
+/**
+ * A reply is translated only while its connection is tracked. By default, that ends 60 s after a client has closed its half, and 30 s
+ * after a UDP request. This script is separate, because a kernel may lack such policies.
+ */
+export function timeoutsScript(range: Ipv4Range): string {
+  const jumps = `ip daddr ${range.text} ip daddr != ${resolverAddress(range)} goto set_timeouts
+    ip daddr . meta l4proto . th dport @outside_range goto set_timeouts`;
+  return `table ip ${tableName(range)} {
+  ct timeout half_closed { protocol tcp; policy = { fin_wait: 3600, close_wait: 3600 }; }
+  ct timeout late_reply { protocol udp; policy = { unreplied: 180, replied: 180 }; }
+  chain set_timeouts {
+    meta l4proto tcp ct timeout set "half_closed"
+    meta l4proto udp ct timeout set "late_reply"
+  }
+  chain timeouts_output {
+    type nat hook output priority -111;
+    ${jumps}
+  }
+  chain timeouts_prerouting {
+    type nat hook prerouting priority -111;
+    ${jumps}
+  }
+}
+`;
+}
+
 /** Marks a device as a connection to other machines. It can be a bridge too, such as `br0` on a host of virtual machines. */
 export function uplinkScript(range: Ipv4Range, device: string): string {
   return `add element ip ${tableName(range)} uplinks { "${device}" }\n`;
