@@ -1,6 +1,7 @@
 // Three masters from the current `init`, which several teams share. Every scenario needs only "setup".
 import { describe } from "vitest";
 import { useMachines } from "./cluster.ts";
+import { distantLaptop } from "./scenarios/distant-laptop.ts";
 import { mistakes } from "./scenarios/mistakes.ts";
 import { releases } from "./scenarios/releases.ts";
 import { repairs } from "./scenarios/repairs.ts";
@@ -14,3 +15,4 @@ describe("repairs", repairs);
 describe("mistakes", mistakes);
 describe("teams", teams);
 describe("releases", releases);
+describe("distant laptop", distantLaptop);

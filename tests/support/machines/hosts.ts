@@ -13,6 +13,11 @@ export interface Host {
   curl(...args: readonly string[]): Promise<string>;
   /** Disconnects or reconnects the host's network link. */
   setLink(up: boolean): void;
+  /**
+   * Moves the host behind a router, which takes over its address. It then reaches the others only at `publicAddressOf` theirs, and only
+   * on these TCP ports.
+   */
+  moveBehindNat(ports: readonly number[]): void;
   /** Replaces the namespace with an empty one, as a reboot does. The MAC address stays the same. */
   replace(ip: string): Host;
 }
@@ -54,6 +59,19 @@ export function addHosts(ips: readonly string[]): Hosts {
       ip("-n", netns, "link", "set", "eth0", "up");
       return host(address, netns, {
         setLink: (up) => ip("-n", bridge, "link", "set", `h${index}`, up ? "up" : "down"),
+        moveBehindNat: (ports) => {
+          const translations = ips.map((one) => `${publicAddressOf(one)} : ${one}`);
+          const router = `ip addr add ${address}/24 dev br0; ip link set br0 address ${mac}
+            ip link set h${index} nomaster; ip addr add 198.51.100.1/24 dev h${index}; echo 1 > /proc/sys/net/ipv4/ip_forward
+            nft 'table ip router {
+              chain public { type nat hook prerouting priority dstnat; tcp dport { ${ports.join()} } dnat to ip daddr map { ${translations.join()} }; }
+              chain private { type filter hook forward priority filter; ct status dnat accept; iifname h${index} drop; }
+              chain source { type nat hook postrouting priority srcnat; ip saddr 198.51.100.7 masquerade; }
+            }'`;
+          ip("netns", "exec", bridge, "sh", "-ec", router);
+          const own = "ip addr flush dev eth0; ip addr add 198.51.100.7/24 dev eth0; ip route replace default via 198.51.100.1";
+          ip("netns", "exec", netns, "sh", "-ec", own);
+        },
         replace: (next) => {
           ip("-n", bridge, "link", "delete", `h${index}`);
           ip("netns", "delete", ...added.splice(added.indexOf(netns), 1));
@@ -68,6 +86,10 @@ export function addHosts(ips: readonly string[]): Hosts {
   }
 }
 
+export function publicAddressOf(address: string): string {
+  return address.replace(/.*\./, "203.0.113.");
+}
+
 /** Lets eth0 carry addresses in 127.0.0.0/8. Only 127.0.0.0/16 stays local to the host. */
 function routeLoopbackRange(netns: string): void {
   ip("-n", netns, "addr", "del", "127.0.0.1/8", "dev", "lo");
@@ -75,7 +97,7 @@ function routeLoopbackRange(netns: string): void {
   ip("netns", "exec", netns, "sh", "-c", "echo 1 > /proc/sys/net/ipv4/conf/eth0/route_localnet");
 }
 
-function host(address: string, netns: string, controls: Pick<Host, "setLink" | "replace">): Host {
+function host(address: string, netns: string, controls: Pick<Host, "setLink" | "moveBehindNat" | "replace">): Host {
   const prefix = netnsPrefix(netns);
   return {
     ip: address,
