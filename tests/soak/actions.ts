@@ -22,6 +22,7 @@ export const actions: Readonly<Record<string, Action>> = {
   "move-tag": releases.moveTag,
   pull: releases.pull,
   "forget-env": releases.forgetEnvFile,
+  "outdated-secret": releases.applyOutdatedSecret,
   "other-file": releases.applyOtherFile,
   "failing-migration": releases.failMigration,
   "crashing-release": releases.releaseCrashingService,

@@ -69,6 +69,16 @@ export async function forgetEnvFile(trial: Trial): Promise<void> {
   await trial.expectUnchanged();
 }
 
+/** One deployer rotates the secret, and the other still has the previous file. */
+export async function applyOutdatedSecret(trial: Trial, random: Random): Promise<void> {
+  const { secret } = trial.project;
+  await applyEdit(trial, random, edits["edit-secret"]);
+  trial.deployer = trial.deployer === "ann" ? "bob" : "ann";
+  await trial.checkOut({ ...trial.project, secret });
+  await trial.run(apply, ["succeeded", "refused"]);
+  await trial.expectUnchanged();
+}
+
 /** Applies another project that gets the same name from its directory. */
 export async function applyOtherFile(trial: Trial, random: Random): Promise<void> {
   await trial.checkOut(trial.project);
