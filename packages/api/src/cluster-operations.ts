@@ -75,6 +75,7 @@ export const clusterApiOperations = {
     access: "principal",
     summary: "Check that an address belongs to a daemon to which Marathon may open a tunnel",
     params: { address: "IP:PORT" },
+    response: object({ machine: string("The name of the machine.") }, "The location of the daemon."),
     errors: ["machineNotFound"],
   },
   setPublicAddress: {

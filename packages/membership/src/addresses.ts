@@ -16,9 +16,9 @@ export function loginUrlOf({ ip, publicAddress = ip, ports }: Pick<Machine, "ip"
   return machineUrl({ ip: publicAddress, ports }, "marathon");
 }
 
-/** Whether IP:PORT is a port that authenticates users. Those of ZooKeeper and of tasks rely on the firewall. */
-export function isDaemonAddress({ machines }: Pick<ClusterState, "machines">, address: string): boolean {
-  return machines.some(
+/** Looks up IP:PORT among the ports that authenticate users. Those of ZooKeeper and of tasks rely on the firewall. */
+export function machineWithDaemonAt({ machines }: Pick<ClusterState, "machines">, address: string): Machine | undefined {
+  return machines.find(
     ({ ip, role, state, ports: { cluster, agent, master, marathon } }) =>
       state === "member" &&
       [cluster, agent, ...(role === "master" ? [master, marathon] : [])].some((port) => hostAndPort(ip, port) === address),

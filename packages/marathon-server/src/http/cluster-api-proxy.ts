@@ -70,7 +70,7 @@ export class ClusterApiProxy {
   async isDaemon(address: string, authorization: string | undefined): Promise<boolean | undefined> {
     const options = { authorization, tls: this.#tls, deadlineMs: connectTimeoutMs, maxRedirects: 0 };
     const response = await fetchText(`${this.#origin}/v2/cluster/daemons/${address}`, options).catch(() => undefined);
-    return response?.status === 204 || (response?.status === 404 ? false : undefined);
+    return response?.status === 200 || (response?.status === 404 ? false : undefined);
   }
 
   async #forward(origin: string, request: IncomingMessage, response: ServerResponse): Promise<void> {

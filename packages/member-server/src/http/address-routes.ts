@@ -1,14 +1,15 @@
 /** The routes for clients that cannot reach the machines' own addresses. */
 import { publicAddressRequestSchema } from "@mesolite/api";
-import { isDaemonAddress, machinePrincipal, setPublicAddress } from "@mesolite/membership";
-import { decodePath } from "@mesolite/service";
+import { machinePrincipal, machineWithDaemonAt, setPublicAddress } from "@mesolite/membership";
+import { jsonResponse } from "@mesolite/net";
 import { ClusterError } from "../cluster-error.ts";
 import type { MasterContext } from "../masters/open-master.ts";
 import { readJsonBody, type Routes } from "./route.ts";
 
 export const addressRoutes = {
   checkDaemonAddress({ params: { address = "" } }, _caller, { replica }) {
-    if (isDaemonAddress(replica.state, decodePath(address))) return { status: 204 };
+    const machine = machineWithDaemonAt(replica.state, address);
+    if (machine) return jsonResponse({ machine: machine.name });
     throw new ClusterError("machineNotFound", "No daemon of the cluster has that address");
   },
   async setPublicAddress(request, caller, { store }) {
