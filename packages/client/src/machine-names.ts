@@ -22,26 +22,22 @@ export function setMachines(machines: readonly NamedMachine[], host?: string): v
     machinesByIp.set(responder.ip, { ...responder, publicAddress: host });
 }
 
-/** Shows a service at the machines' public addresses. A port that has such an address is not also listed at private ones. */
+/** Shows a service at public addresses. Every machine has a proxy, so one with a public address can stand in for one without. */
 export function withPublicAddresses(service: ServiceStatus): ServiceStatus {
-  if (machinesByIp.size === 0) return service;
-  const { addresses, routes, extendedListeners = [] } = service;
-  const all = addresses.map((one) => {
+  const all = [...machinesByIp.values()].filter(({ publicAddress }) => publicAddress);
+  const standIn = (all.find(({ isResponder }) => isResponder) ?? all[0])?.publicAddress;
+  if (standIn === undefined) return service;
+  const { addresses, routes, listeners, extendedListeners = [] } = service;
+  const shown = addresses.map((one) => {
     const ip = /^(?:https?:\/\/)?([\d.]+)(?:[:/]|$)/.exec(one.address)?.[1] ?? "";
+    const own = [...listeners, ...extendedListeners].filter(({ portIndex }) => portIndex === one.portIndex);
     // A port or a route that names the private address is not served at the public one.
-    const isNamed =
-      routes.some(({ host }) => host === ip) ||
-      extendedListeners.some(({ address, portIndex }) => address === ip && portIndex === one.portIndex);
-    const machine = one.kind === "dns" || isNamed ? undefined : machinesByIp.get(ip);
-    const host = machine?.publicAddress;
-    return {
-      shown: { ...one, address: one.address.replace(ip, host ?? ip) },
-      port: machine && one.kind + one.address.replace(ip, ""),
-      host,
-    };
+    const isNamed = routes.some(({ host }) => host === ip) || own.some(({ address }) => address === ip);
+    if (one.kind === "dns" || isNamed || !machinesByIp.has(ip)) return one;
+    const isProxied = one.kind === "url" || own.length > 0;
+    return { ...one, address: one.address.replace(ip, machinesByIp.get(ip)?.publicAddress ?? (isProxied ? standIn : ip)) };
   });
-  const published = new Set(all.filter(({ host }) => host).map(({ port }) => port));
-  return { ...service, addresses: all.filter(({ port, host }) => host ?? !published.has(port)).map(({ shown }) => shown) };
+  return { ...service, addresses: [...new Map(shown.map((one) => [`${one.address} ${one.portIndex}`, one])).values()] };
 }
 
 export function hasMachineNames(): boolean {

@@ -17,7 +17,7 @@ test.each([
     host,
   );
   const addresses = ["10.0.0.1:81", "10.0.0.2:81"].map((address) => ({ kind: "tcp", address }));
-  expect(withPublicAddresses({ addresses, routes: [], extendedListeners }).addresses.map(({ address }) => address)).toEqual(
-    expected,
-  );
+  expect(
+    withPublicAddresses({ addresses, routes: [], listeners: [{}], extendedListeners }).addresses.map(({ address }) => address),
+  ).toEqual(expected);
 });

@@ -12,11 +12,11 @@ const app = {
   expose: { host: "*", path: "/index.html" },
 };
 
-/** Needs the masters a, b and c. It must be the last scenario, because the laptop stays behind NAT and machine a stays off. */
+/** Needs the masters a, b and c. It must be the last scenario, because the laptop stays behind NAT and machine b stays off. */
 export function distantLaptop(): void {
   step("a laptop behind NAT logs in at a public address, and deploys an app", async () => {
     on.laptop.host.moveBehindNat([80, 8443]);
-    const address = publicAddressOf(on.a.ip);
+    const address = publicAddressOf(on.b.ip);
     await logIn(`${welcome.login.replace(on.a.ip, address)} --name admin`, "admin", welcome.password);
     expect(await on.laptop.run(applyLines(app))).toContain(`/far is at http://${address}/index.html`);
     await poll(() => on.laptop.run(`curl -fs http://${address}/index.html`)).toBe("hello\n");
@@ -35,11 +35,11 @@ export function distantLaptop(): void {
   });
 
   step("the laptop fails over to the public address of another master", async () => {
-    const address = publicAddressOf(on.b.ip);
-    await asAdmin(`cluster public-address b ${address}`);
-    await poll(() => on.b.run("ss -Hltn sport = :8443")).toContain("0.0.0.0:8443");
+    const address = publicAddressOf(on.a.ip);
+    await asAdmin(`cluster public-address a ${address}`);
+    await poll(() => on.a.run("ss -Hltn sport = :8443")).toContain("0.0.0.0:8443");
     await poll(() => asAdmin("services /far")).toContain(`http://${address}/index.html`);
-    await on.a.powerOff();
+    await on.b.powerOff();
     await poll(() => asAdmin("exec /far -- cat index.html")).toContain("hello\n");
   });
 }
