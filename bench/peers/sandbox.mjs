@@ -92,7 +92,8 @@ export async function runInSandbox(program, args) {
   process.on("SIGINT", kill).on("SIGTERM", kill);
   try {
     createCgroups();
-    child = spawn("sh", [...createArgs, program, ...args], {
+    // The sandbox also stops if the benchmark is killed.
+    child = spawn("setpriv", ["--pdeathsig=KILL", "sh", ...createArgs, program, ...args], {
       stdio: ["ignore", "pipe", "inherit"],
       detached: true,
     });
