@@ -89,7 +89,11 @@ export function releaseReservation(turn: Turn, instance: Instance): void {
   const record = retainedOf(instance, app && !isResident(app) ? "dropped" : "appRemoved", turn.nowMs);
   if (!record) return;
   const volumes = volumesExcept(record.volumes, turn.state.volumes.deletions.get(instance.id)?.volumes);
+  const dropped = turn.state.volumes.retained.get(instance.id);
   if (instance.reservation.isConfirmed && volumes.length > 0) retain(turn, { ...record, volumes });
+  // The instance may return for a volume that it dropped earlier, and must not repeat a task ID then.
+  else if (dropped && dropped.incarnation < record.incarnation)
+    putRetained(turn, { ...dropped, incarnation: record.incarnation });
   requestCleanup(turn, record);
   pollSoon(turn);
 }
