@@ -11,6 +11,7 @@ const needs: Record<string, Parameters<typeof need>[1][]> = {
   "large-cluster": ["zookeeper", "cgroupV1", "netns"],
   million: ["zookeeper"],
   neighbours: ["root", "cgroupV1"],
+  network: ["docker", "zookeeper", "cgroupV1", "netns", "wireguard", "iperf3"],
   peers: ["docker", "zookeeper", "cgroupV1", "netns", "busybox"],
   registry: ["zookeeper"],
   rollout: ["zookeeper"],

@@ -33,6 +33,7 @@ const missing = {
       : "needs ZooKeeper and a Java runtime (package zookeeper)",
   jdk: () => (spawnSync("javac", ["-version"]).status === 0 ? undefined : "needs a JDK (package default-jdk-headless)"),
   pip: () => (spawnSync("python3", ["-m", "pip", "--version"]).status === 0 ? undefined : "needs pip (package python3-pip)"),
+  iperf3: () => (spawnSync("iperf3", ["--version"]).status === 0 ? undefined : "needs iperf3"),
   restic: () => (spawnSync("restic", ["version"]).status === 0 ? undefined : "needs restic"),
   micromamba: () =>
     spawnSync("micromamba", ["--version"]).status === 0 ? undefined : "needs micromamba, to install programs from conda-forge",
