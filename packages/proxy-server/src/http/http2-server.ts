@@ -25,6 +25,11 @@ export function isHttp2Preface(bytes: Buffer): boolean {
 }
 
 export const maxConcurrentStreams = 100;
+/**
+ * Node.js 24 counts a cancelled stream until the next turn of the event loop, and resets new ones above the limit. With a trusted
+ * proxy those belong to other users, so it gets more room.
+ */
+const maxTrustedStreams = 250;
 
 /**
  * A cancelled stream does not count as concurrent, so a client could start requests without limit (CVE-2023-44487). A browser
@@ -58,7 +63,11 @@ export class Http2Server {
   accept(socket: Socket, connection: ClientConnection): void {
     socket.allowHalfOpen = false;
     const session = performServerHandshake(socket, {
-      settings: { maxConcurrentStreams, maxHeaderListSize: maxRequestHeaderBytes, initialWindowSize: maxWindowBytes },
+      settings: {
+        maxConcurrentStreams: connection.client.isTrusted ? maxTrustedStreams : maxConcurrentStreams,
+        maxHeaderListSize: maxRequestHeaderBytes,
+        initialWindowSize: maxWindowBytes,
+      },
       maxHeaderListPairs: maxRequestHeaders,
       maxSessionInvalidFrames: 100,
     });
