@@ -79,6 +79,13 @@ test.each([
   await expect(fetchText(agent.url, { tls: tlsOf() })).rejects.toThrow(`with status ${status}`);
 });
 
+test("a direct connection to another server does not end the use of tunnels", async () => {
+  const { agent, sockets, tlsOf } = await cluster(async () => sockets.length > 1);
+  const tls = tlsOf();
+  for (const { url } of [await serve("other", "127.0.0.1"), agent]) await fetchText(url, { tls });
+  expect(sockets).toHaveLength(2);
+});
+
 test("a tunnel goes through https_proxy", async () => {
   const { master, agent, sockets, tlsOf } = await cluster();
   const proxy = createProxy().on("connect", (_, socket) => {

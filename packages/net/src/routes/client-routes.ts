@@ -67,7 +67,14 @@ export function dialWithGateways({ urls, authorization, isOutside }: Gateways, t
     throw tunnelError(status, addressOf(gateway), addressOf(to));
   });
   const tunnel = firstRoute(tunnels, headStartMs.gateway);
-  const either = isOutside ? firstRoute([tunnel, dialOutward], Infinity) : firstRoute([dialOutward, tunnel], headStartMs.direct);
+  // An older Marathon has no tunnels, and none leads to a server outside the cluster.
+  const fromOutside: Dial = (to, signal) =>
+    tunnel(to, signal).catch((error: Error) =>
+      error instanceof DestinationError || signal.aborted
+        ? Promise.reject(error)
+        : dialOutward(to, signal).catch(() => Promise.reject(error)),
+    );
+  const either = isOutside ? fromOutside : firstRoute([dialOutward, tunnel], headStartMs.direct);
   return (to, signal) => (gateways.some((one) => addressOf(one) === addressOf(to)) ? dialOutward : either)(to, signal);
 }
 

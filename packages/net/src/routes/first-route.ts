@@ -35,7 +35,7 @@ export function firstRoute(routes: readonly Dial[], headStartMs: number): Dial {
         const route = finished.signal.aborted ? undefined : waiting.shift();
         if (!route) return;
         clearTimeout(timer);
-        if (headStartMs < Infinity) timer = setTimeout(() => void startNext(), headStartMs);
+        timer = setTimeout(() => void startNext(), headStartMs);
         try {
           const socket = await route(to, finished.signal);
           if (finished.signal.aborted) return void socket.destroy();
