@@ -82,7 +82,7 @@ export const clusterApiOperations = {
     method: "POST",
     path: "/machines/{name}/public-address",
     access: "principal",
-    summary: "Set or remove a machine's public address; only for administrators and that machine",
+    summary: "Set or remove a machine's public address; only for administrators and that agent machine",
     params: machine,
     body: cluster.publicAddressRequestSchema,
     errors: ["machineNotFound"],

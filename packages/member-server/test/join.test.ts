@@ -171,7 +171,7 @@ test("a machine is not admitted if the master cannot connect to it", async () =>
   expect(a.state.machines).toHaveLength(1);
 });
 
-test("only administrators and the machine itself set a public address, and tunnels lead only to daemons", async () => {
+test("only administrators and an agent machine itself set a public address, and tunnels lead only to daemons", async () => {
   const { cluster, a } = await withFakeZooKeeper();
   const b = await cluster.add("b", "agent", a);
   const set = (name: string, publicAddress?: string, client = a.client()) =>
@@ -179,6 +179,8 @@ test("only administrators and the machine itself set a public address, and tunne
   await set("a", "a.test");
   await set("b", "203.0.113.2", a.client(b.credential));
   await expect(set("a", "evil.test", a.client(b.credential))).rejects.toMatchObject({ code: "forbidden" });
+  const own = { principal: "machine/a", secret: JSON.parse(a.read("machine")).secret };
+  await expect(set("a", "evil.test", a.client(own))).rejects.toMatchObject({ code: "forbidden" });
   for (const address of ["", "https://a.test", "a.test:8443", "1.2.3", "256.1.1.1", "0.0.0.0", "u@a.test"])
     await expect(set("a", address)).rejects.toMatchObject({ code: "invalidField" });
   expect((await a.client().addresses()).publicMarathon).toEqual([`https://a.test:${cluster.ports.marathon}`]);

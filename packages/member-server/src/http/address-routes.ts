@@ -14,8 +14,10 @@ export const addressRoutes = {
   },
   async setPublicAddress(request, caller, { store }) {
     const { name = "" } = request.params;
-    if (caller.role !== "admin" && caller.principal !== machinePrincipal(name))
-      throw new ClusterError("forbidden", "Only administrators may change the addresses of other machines");
+    // A master's proxy has the machine's password too, and must not be able to open Marathon's port on other interfaces.
+    const isAgent = store.current.machines.some((one) => one.name === name && one.role === "agent");
+    if (caller.role !== "admin" && !(isAgent && caller.principal === machinePrincipal(name)))
+      throw new ClusterError("forbidden", "Only administrators may change the addresses of masters and of other machines");
     const { publicAddress } = await readJsonBody(request, publicAddressRequestSchema, 1_000);
     await store.change((state) => setPublicAddress(state, name, publicAddress));
     return { status: 204 };
