@@ -18,7 +18,7 @@ test("Spark 4 runs on workers that scale up and down, and that register with a r
   expect(await type(scale, 600_000)).toContain(resultOn(3));
 
   await type("mesolite scale /data/spark/worker 2 && mesolite restart /data/spark/master", 600_000);
-  const listWorkers = `curl -sf "$(mesolite services /data/spark/master | awk '$2 == "serving" { print $5 }')/json/"`;
+  const listWorkers = `curl -sf "$(mesolite services /data/spark/master --json | jq -r 'first(.[0].endpoints[] | select(.state == "serving")) | .host + ":" + (.ports[1].hostPort | tostring)')/json/"`;
   const hasWorkers = async (): Promise<boolean> => JSON.parse(await type(listWorkers)).aliveworkers === 2;
   await eventually("both workers register with the new master", hasWorkers, 400_000);
   expect(await type("./submit --total-executor-cores 2 squares.py", 600_000)).toContain(resultOn(2));
