@@ -26,7 +26,7 @@ function discover(script?: string, bootId = "1") {
     cdiDirectories: [`${root}/etc`, `${root}/run`],
     nvidiaSmi,
     deviceDirectory: `${root}/dev`,
-    lastReport: { path: `${root}/work/report`, bootId },
+    lastReport: { path: `${root}/agent/report`, bootId },
   };
   return discoverGpus(sources, (message) => warnings.push(message));
 }
