@@ -1,14 +1,15 @@
-// npm run test:debian: tests the packages on Debian 12 with systemd, in virtual machines without a network. The machine `deb` has
-// no Node.js, and runs tests/debian/deb.sh. The machines `v2` and `v1` have that cgroup version and the npm package, and run every
+// npm run test:debian: tests the packages on Debian 12 and 13 with systemd, in virtual machines without a network. A `deb` machine
+// has no Node.js, and runs tests/debian/deb.sh. A `v2` or `v1` machine has that cgroup version and the npm package, and runs every
 // file in tests/debian/checks.
 //
-//   npm run test:debian                     all three machines
-//   npm run test:debian -- deb              only the .deb
+//   npm run test:debian                     all machines
+//   npm run test:debian -- 13 deb           only the .deb, and only on Debian 13
+//   npm run test:debian -- --prepare 13     only builds the base systems
 //   npm run test:debian -- v1 restart       only cgroup v1, and only files whose name contains "restart"
 //   npm run test:debian -- --measure v2     runs bench/neighbours.mjs (all cases, or the named ones) instead of the checks
 //
 // It needs root, debootstrap and qemu-system-x86. The CPU is emulated and about ten times slower than the host, so a run takes
-// over 10 minutes for each machine. The first run takes 8 more to build the two base systems, which are cached in
+// over 10 minutes for each machine. The first run takes about 5 more for each base system, which is cached in
 // ~/.cache/mesolite-debian. Keep the host idle, because the daemons time out with less CPU.
 import { execFileSync, spawn, spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
@@ -31,15 +32,23 @@ import { buildRelease } from "./release/build-release.mjs";
 
 /** Kernel parameters that select the cgroup version. */
 const versions = { v2: "", v1: "systemd.unified_cgroup_hierarchy=0 systemd.legacy_systemd_cgroup_controller=1" };
+/** Debian 13 has no cgroup v1, and its docker.io only recommends the client. */
+const releases = {
+  12: { suite: "bookworm", kinds: ["deb", "v2", "v1"], dockerClient: [] },
+  13: { suite: "trixie", kinds: ["deb", "v2"], dockerClient: ["docker-cli", "docker-buildx"] },
+};
 /** The time limit for one virtual machine. */
 const maxMinutes = 60;
 
 const measures = process.argv.includes("--measure");
-const wanted = process.argv.slice(2).filter((argument) => argument !== "--measure");
-const machines = ["deb", ...Object.keys(versions)];
-const selected = machines.filter((name) => wanted.includes(name));
-const named = wanted.filter((one) => !machines.includes(one));
-const booted = selected.length > 0 ? selected : measures || named.length > 0 ? Object.keys(versions) : machines;
+const onlyPrepares = process.argv.includes("--prepare");
+const wanted = process.argv.slice(2).filter((argument) => !["--measure", "--prepare"].includes(argument));
+const allKinds = ["deb", ...Object.keys(versions)];
+const named = wanted.filter((one) => !allKinds.includes(one) && !(one in releases));
+const kinds = selectedFrom(allKinds) ?? (measures || named.length > 0 ? Object.keys(versions) : allKinds);
+const booted = (selectedFrom(Object.keys(releases)) ?? Object.keys(releases)).flatMap((release) =>
+  releases[release].kinds.filter((kind) => kinds.includes(kind)).map((kind) => ({ release, kind })),
+);
 const source = join(root, "tests/debian");
 const checks = readdirSync(join(source, "checks")).filter(
   (file) => named.length === 0 || named.some((one) => file.includes(one)),
@@ -47,30 +56,41 @@ const checks = readdirSync(join(source, "checks")).filter(
 
 const missing = whatIsMissing();
 if (missing !== undefined) {
-  for (const name of booted) console.log(`skipped: ${titleOf(name)}: ${missing}`);
+  for (const machine of booted) console.log(`skipped: ${titleOf(machine)}: ${missing}`);
   end({ passed: 0, failed: 0, skipped: booted.length });
+}
+if (booted.length === 0) {
+  console.error(`No machine matches "${wanted.join(" ")}".`);
+  end({ passed: 0, failed: 1, skipped: 0 });
 }
 if (checks.length === 0 && !measures) {
   console.error(`No file of tests/debian/checks has ${named.join(" or ")} in its name.`);
   end({ passed: 0, failed: 1, skipped: 0 });
 }
 checkNode();
-ensureInstalled();
-ensureBuilt();
 
 const workDir = mkdtempSync(join(tmpdir(), "mesolite-debian-"));
 process.once("exit", () => rmSync(workDir, { recursive: true, force: true }));
 for (const signal of ["SIGINT", "SIGTERM"]) process.once(signal, () => process.exit(1));
+const bases = booted.map(({ release, kind }) => (kind === "deb" ? bareBase : npmBase)(releases[release]));
+if (onlyPrepares) process.exit(0);
+ensureInstalled();
+ensureBuilt();
 const total = { passed: 0, failed: 0, skipped: 0 };
-for (const name of booted) {
-  const write = name === "deb" ? writeDebScenario : measures ? writeBenchmark : writeChecks;
-  const counts = await boot(name, name === "deb" ? bareBase() : npmBase(), makeTestDisk(name, write));
+for (const [index, machine] of booted.entries()) {
+  const write = machine.kind === "deb" ? writeDebScenario : measures ? writeBenchmark : writeChecks;
+  const counts = await boot(machine, bases[index], ensureTestDisk(write));
   for (const key of Object.keys(total)) total[key] += counts[key];
 }
 end(total);
 
-function titleOf(name) {
-  return name === "deb" ? "the .deb" : `cgroup ${name}`;
+function selectedFrom(names) {
+  const selected = names.filter((name) => wanted.includes(name));
+  return selected.length > 0 ? selected : undefined;
+}
+
+function titleOf({ release, kind }) {
+  return `Debian ${release} with ${kind === "deb" ? "the .deb" : `cgroup ${kind}`}`;
 }
 
 function whatIsMissing() {
@@ -85,31 +105,34 @@ function whatIsMissing() {
   return undefined;
 }
 
-function npmBase() {
+function npmBase({ suite, dockerClient }) {
   const npm = join(execFileSync("npm", ["root", "--global"], { encoding: "utf8" }).trim(), "npm");
-  return ensureBase("npm", [realpathSync(process.execPath), npm], process.version);
+  const daemons =
+    "apparmor, conntrack, default-jre-headless, docker.io, libslf4j-java, libzookeeper-java, nftables, wireguard-tools";
+  const relations = [daemons, "busybox, curl, e2fsprogs, procps", ...dockerClient].join();
+  return ensureBase(suite, "npm", [relations, realpathSync(process.execPath), npm], relations + process.version);
 }
 
-function bareBase() {
+function bareBase({ suite, dockerClient }) {
   const control = readFileSync(join(root, "packaging/control"), "utf8");
-  const relations = control.match(/(?<=^(Depends|Recommends): ).*/gm).join();
-  return ensureBase("bare", [relations], relations);
+  const relations = [...control.match(/(?<=^(Depends|Recommends): ).*/gm), ...dockerClient].join();
+  return ensureBase(suite, "bare", [relations], relations);
 }
 
 /**
  * Builds a base system without Mesolite, unless a cached one matches the recipe and `revision`.
  * @returns its directory
  */
-function ensureBase(variant, args, revision) {
+function ensureBase(suite, variant, args, revision) {
   const recipe = join(source, "make-base.sh");
   const key = createHash("sha256").update(readFileSync(recipe)).update(revision).digest("hex").slice(0, 16);
-  const cache = join(homedir(), ".cache/mesolite-debian", variant);
+  const cache = join(homedir(), ".cache/mesolite-debian", `${suite}-${variant}`);
   const base = join(cache, key);
   if (existsSync(base)) return base;
-  console.log("Building the Debian system ...");
+  console.log(`Building the base system ${suite}-${variant} ...`);
   const unfinished = join(workDir, variant);
   mkdirSync(unfinished);
-  execFileSync(recipe, [unfinished, variant, ...args], { stdio: ["ignore", "inherit", "inherit"] });
+  execFileSync(recipe, [unfinished, suite, variant, ...args], { stdio: ["ignore", "inherit", "inherit"] });
   rmSync(cache, { recursive: true, force: true });
   mkdirSync(cache, { recursive: true });
   // Unlike `cpSync`, this keeps the disk sparse.
@@ -118,11 +141,12 @@ function ensureBase(variant, args, revision) {
 }
 
 /** Builds the disk that the virtual machine mounts at /mnt. The machine runs its start.sh. */
-function makeTestDisk(name, write) {
-  const content = join(workDir, name);
+function ensureTestDisk(write) {
+  const content = join(workDir, write.name);
+  const disk = `${content}.img`;
+  if (existsSync(disk)) return disk;
   mkdirSync(content);
   write(content);
-  const disk = `${content}.img`;
   execFileSync("mkfs.ext4", ["-q", "-d", content, disk, "512M"], { stdio: ["ignore", "ignore", "inherit"] });
   return disk;
 }
@@ -187,18 +211,18 @@ function writeTwoVersions(content) {
  * Boots the virtual machine and streams its output.
  * @returns the number of checks that passed, failed and were skipped
  */
-async function boot(name, base, disk) {
-  console.log(`Debian 12 with ${titleOf(name)}`);
+async function boot({ release, kind }, base, disk) {
+  console.log(titleOf({ release, kind }));
   const consoleLog = join(workDir, "console.log");
   // Emulation is slow for the kernel's hardening, and for the vector instructions and five-level paging of newer CPUs.
   const fast = "mitigations=off init_on_alloc=0 norandmaps";
-  const kernel = `${fast} root=/dev/vda rw console=ttyS0 panic=1 quiet systemd.default_timeout_start_sec=900 ${versions[name] ?? ""}`;
+  const kernel = `${fast} root=/dev/vda rw console=ttyS0 panic=1 quiet systemd.default_timeout_start_sec=900 ${versions[kind] ?? ""}`;
   const drive = (file, more) => ["-drive", `file=${file},format=raw,if=virtio,${more}`];
   const machine = spawn(
     "qemu-system-x86_64",
     [
       ...["-accel", "tcg,thread=multi", "-cpu", "Westmere", "-smp", "2", "-m", "3G", "-nodefaults", "-display", "none"],
-      ...(name === "deb" ? [] : ["-no-reboot"]),
+      ...(kind === "deb" ? [] : ["-no-reboot"]),
       ...["-kernel", join(base, "vmlinuz"), "-initrd", join(base, "initrd"), "-append", kernel],
       ...drive(join(base, "disk"), "snapshot=on,cache=unsafe"),
       ...drive(disk, "readonly=on"),

@@ -1,36 +1,40 @@
 #!/bin/sh
-# Builds a Debian 12 image (disk, vmlinuz, initrd) in DIR. Needs root and debootstrap.
+# Builds an image (disk, vmlinuz, initrd) of the Debian release SUITE in DIR. Needs root and debootstrap. RELATIONS are as in Depends.
 #
-#   make-base.sh DIR npm NODE NPM    with Mesolite's dependencies, the Node binary NODE and the npm directory NPM
-#   make-base.sh DIR bare RELATIONS  without them, but with a local apt repository that satisfies RELATIONS, as in Depends
+#   make-base.sh DIR SUITE npm RELATIONS NODE NPM  with RELATIONS installed, the Node binary NODE and the npm directory NPM
+#   make-base.sh DIR SUITE bare RELATIONS          with PostgreSQL, and a local apt repository that satisfies RELATIONS
 #
 # On boot, the machine runs start.sh from its second disk, writes the output to its second serial port and powers off.
 set -eu
 cd "$1"
 trap 'rm -rf --one-file-system root' EXIT
 
-debootstrap --variant=minbase --include=systemd,systemd-sysv,dbus,udev,iproute2,linux-image-cloud-amd64 bookworm root > debootstrap.log
+debootstrap --variant=minbase --include=systemd,systemd-sysv,dbus,udev,iproute2,linux-image-cloud-amd64 "$2" root > debootstrap.log
 in_root() { env -i PATH=/usr/local/bin:/usr/bin:/bin:/usr/sbin:/sbin chroot root "$@" > /dev/null; }
 
 # The installation of Java needs /proc, which debootstrap has unmounted by now.
 apt_get() {
   unshare --mount sh -c 'mount -t proc proc root/proc && exec env -i PATH=/usr/bin:/bin:/usr/sbin:/sbin DEBIAN_FRONTEND=noninteractive \
-    chroot root apt-get --yes --no-install-recommends "$@"' sh "$@" >> debootstrap.log 2>&1
+    chroot root apt-get --yes --no-install-recommends -o DPkg::Options::=--force-unsafe-io "$@"' sh "$@" >> debootstrap.log 2>&1 ||
+    { tail debootstrap.log >&2; exit 1; }
 }
 
 prepare_npm() {
-  apt_get install nftables zookeeper wireguard-tools conntrack docker.io apparmor
-  # Only the check of the cluster network starts Docker.
+  apt_get satisfy "$1"
+  # A check that needs Docker starts it.
   in_root systemctl --quiet disable docker.service docker.socket containerd.service
-  install "$1" root/usr/local/bin/node
+  install "$2" root/usr/local/bin/node
   mkdir -p root/usr/local/lib/node_modules
-  cp -r "$2" root/usr/local/lib/node_modules/npm
+  cp -r "$3" root/usr/local/lib/node_modules/npm
   ln -s ../lib/node_modules/npm/bin/npm-cli.js root/usr/local/bin/npm
   in_root npm --version
 }
 
 prepare_bare() {
-  apt_get install apparmor busybox sudo
+  apt_get install apparmor busybox postgresql-common sudo
+  echo 'create_main_cluster = false' >> root/etc/postgresql-common/createcluster.conf
+  apt_get install postgresql
+  in_root systemctl --quiet disable postgresql.service
   apt_get clean
   apt_get satisfy --download-only "$1"
   mkdir root/srv/apt
@@ -49,8 +53,8 @@ prepare_bare() {
   in_root systemctl --quiet enable systemd-networkd.service
 }
 
-variant=$2
-shift 2
+variant=$3
+shift 3
 "prepare_$variant" "$@"
 
 echo debian > root/etc/hostname
