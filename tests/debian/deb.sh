@@ -1,5 +1,5 @@
 #!/bin/bash
-# Runs inside the VM, at each of its two boots: the life of a server that has only the .deb. install.sh, remove.sh and
+# Runs inside the VM, at each of its three boots: the life of a server that has only the .deb. install.sh, remove.sh and
 # troubleshoot.sh are blocks of the manual. Each step needs the previous one, so the first failure stops the scenario.
 cd /mnt || exit
 ip=192.0.2.10
@@ -32,6 +32,69 @@ YAML
   eventually mesolite apply $state/web.yaml
   eventually served_pid
   cat /proc/sys/kernel/random/boot_id > $state/boot_id
+}
+
+# A worker that needs 15 s to stop and then writes to PostgreSQL, and a command that needs longer than the agent's unit allows and
+# then writes to a cloud volume. Nothing keeps that mount busy.
+runs_a_database() {
+  bin=$(echo /usr/lib/postgresql/*/bin)
+  install -d -o postgres /srv/pg
+  runuser -u postgres -- $bin/initdb --no-sync --locale=C --auth=trust /srv/pg
+  echo 'host all all all trust' >> /srv/pg/pg_hba.conf
+  tar -C / -c bin lib lib64 etc/passwd etc/group | docker import - host:1
+  mkdir /srv/volume /srv/disk $state/shop
+  echo '/srv/disk /srv/volume none bind,nofail' >> /etc/fstab
+  mkdir /etc/systemd/system/mesolite@agent.service.d
+  printf '[Service]\nTimeoutStopSec=20\n' > /etc/systemd/system/mesolite@agent.service.d/short.conf
+  systemctl daemon-reload
+  systemctl start srv-volume.mount
+  cat > $state/shop/compose.yaml << YAML
+services:
+  db:
+    image: host:1
+    user: postgres
+    command: [$bin/postgres, -D, /data, -h, 0.0.0.0, -k, ""]
+    expose: [5432]
+    stop_signal: SIGINT
+    stop_grace_period: 5m
+    volumes: ["/usr:/usr:ro", "/srv/pg:/data"]
+  worker:
+    image: host:1
+    command: [sh, -c, "trap 'sleep 15; exec $bin/psql -h db -U postgres -c \"insert into jobs values (1)\"' TERM; sleep 1d & wait"]
+    depends_on: [db]
+    stop_grace_period: 5m
+    volumes: ["/usr:/usr:ro"]
+YAML
+  cat > $state/saver.yaml << YAML
+id: /saver
+cmd: trap 'sleep 40; date +%s >> /srv/volume/saved; exit 1' TERM; sleep 1d & wait
+cpus: 0.1
+mem: 32
+taskKillGracePeriodSeconds: 300
+YAML
+  mesolite apply --yes $state/shop/compose.yaml
+  mesolite apply $state/saver.yaml
+  eventually sql 'create table if not exists jobs (id int)'
+}
+
+stopped_its_tasks_in_order() {
+  journalctl --boot=-1 --output=short-unix > $state/shutdown.log
+  grep 'All tasks have stopped' $state/shutdown.log
+  fails grep -E 'systemd.*(meso|docker).*(timed out|Killing process)|ordering cycle' $state/shutdown.log
+  # The slowest task has exited, so nothing may wait for a timeout of 90 s or for a grace period.
+  test $(($(tail -n 1 $state/shutdown.log | cut -d. -f1) - $(cat /srv/disk/saved))) -lt 60
+  test "$(eventually sql 'select count(*) from jobs')" = 1
+  mesolite logs /shop/db 2>&1 | grep 'database system was shut down at'
+  for app in /shop/db /shop/worker /saver /web; do
+    mesolite events $app | tee $state/events.log
+    grep 'The machine is shutting down' $state/events.log
+    fails grep -iE 'failed|crash|lost' $state/events.log
+  done
+  mesolite remove /shop --yes
+}
+
+stopped_the_command_without_an_agent() {
+  test "$(wc -l < /srv/disk/saved)" = 2
 }
 
 serves_the_app_after_a_reboot() {
@@ -88,6 +151,7 @@ returns_after_a_reinstall() {
 fails() { ! "$@"; }
 pid_of() { systemctl show --value --property=MainPID "$1"; }
 installed_version() { dpkg-query --show --showformat='${Version}' mesolite; }
+sql() { mesolite exec /shop/worker -- /usr/lib/postgresql/*/bin/psql -h db -U postgres -Atc "$1"; }
 served_pid() { timeout 30 busybox wget -qO- "http://$ip" | grep -xE '[0-9]+'; }
 keeps_the_task() { test "$(eventually served_pid)" = "$(cat $state/pid)"; }
 is_ready() { [[ $(mesolite cluster status | grep "^debian ") = *" ready "*" $1"* ]]; }
@@ -105,6 +169,7 @@ step() {
   rm -f $state/step.log
   (set -ex -o pipefail; "$1") >> $state/step.log 2>&1 < /dev/null
   if [ $? != 0 ]; then
+    [ ! -e $state/shutdown.log ] || tail -n 250 $state/shutdown.log
     journalctl --lines=150 --unit='mesolite*'
     tail -n 60 $state/step.log
     echo "not ok: ${1//_/ }"
@@ -118,20 +183,30 @@ finish() {
   exit
 }
 
+# The machine would power off when this unit stops.
+reboot_machine() {
+  mkdir /run/systemd/system/start.service.d
+  printf '[Unit]\nSuccessAction=reboot\n' > /run/systemd/system/start.service.d/reboot.conf
+  exec systemctl daemon-reload
+}
+
 if [ ! -d $state ]; then
   mkdir $state
   touch $state/passed
   step installs_on_a_bare_system
   step serves_an_app
-  # The machine would power off when this unit stops.
-  mkdir /run/systemd/system/start.service.d
-  printf '[Unit]\nSuccessAction=reboot\n' > /run/systemd/system/start.service.d/reboot.conf
-  exec systemctl daemon-reload
+  step runs_a_database
+  reboot_machine
+elif [ -e $state/shutdown.log ]; then
+  step stopped_the_command_without_an_agent
+  finish 0
 fi
 step serves_the_app_after_a_reboot
+step stopped_its_tasks_in_order
 step runs_the_troubleshooting_commands
 step upgrades_and_keeps_the_task
 step rolls_back_a_broken_package
 step keeps_the_data_after_remove_and_purge
 step returns_after_a_reinstall
-finish 0
+systemctl stop mesolite mesolite@agent
+reboot_machine

@@ -42,5 +42,6 @@ export const actions: Readonly<Record<string, Action>> = {
   restore: operations.backUpAndRestore,
   crash: faults.crashAll,
   reboot: faults.reboot,
+  "shut-down": faults.shutDown,
   fault: faults.disturbDaemon,
 };

@@ -25,6 +25,17 @@ export async function reboot(trial: Trial, random: Random): Promise<void> {
   await trial.expectRunning();
 }
 
+export async function shutDown(trial: Trial, random: Random): Promise<void> {
+  const machine = random.pick(trial.cluster.servers);
+  trial.record(`# Shut the machine "${machine.name}" down with SIGPWR, and start it again.`);
+  machine.signal("member", "SIGPWR");
+  await machine.member?.exited(waitMs);
+  await machine.run('test -z "$(docker ps --quiet)" || { docker ps; exit 1; }; sync -f /var/lib/mesolite');
+  await cutPower(machine);
+  await waitForCluster(trial);
+  await trial.expectRunning();
+}
+
 export async function disturbDaemon(trial: Trial, random: Random): Promise<void> {
   await injectFault(trial, random);
   await trial.expectRunning();

@@ -10,6 +10,7 @@ import {
   hasExecutorAt,
   isAtMaster,
   locateVolumes,
+  machineShutdownLimitMs,
   measuredTasks,
 } from "@mesolite/agent";
 import { errorMessage } from "@mesolite/base/error-message";
@@ -23,11 +24,13 @@ import {
   encodeInternal,
   EventStreams,
   hmacMd5,
+  notifySystemd,
   OutageLog,
   readAuthenticator,
   type ServerContext,
   StartError,
   startServer,
+  stopInTime,
   watchMasters,
 } from "@mesolite/service";
 import { readAdoptionMark } from "@mesolite/service/adoption-mark";
@@ -65,6 +68,8 @@ const frameworkMessageNames: ReadonlySet<string> = new Set<(typeof agentInboundN
   "mesos.internal.ExecutorToFrameworkMessage",
   "mesos.internal.FrameworkToExecutorMessage",
 ]);
+/** systemd cuts a shutdown short after 30 minutes, and the other daemons and the file systems need some of that time. */
+const maxShutdownMs = 25 * 60_000;
 const processId = "slave(1)";
 const pong = { name: "mesos.internal.PongSlaveMessage", body: { disk_full: true } } as const;
 
@@ -247,6 +252,7 @@ async function start(options: AgentOptions, server: ServerContext): Promise<Omit
     find: async () => expiredSandboxes(core.state, disk.usage(), runner?.nowMs() ?? env.now()),
     remove: removeSandbox,
   };
+  let onTasksStopped: (() => void) | undefined;
   const running = runCore<AgentEvent, AgentEffect>({
     core,
     isUrgent,
@@ -286,7 +292,11 @@ async function start(options: AgentOptions, server: ServerContext): Promise<Omit
         }
       },
       measureDisk: () => disk.report(),
-      exit: ({ message, code }) => server.exit(message, code),
+      exit: ({ message, code }) => {
+        if (!onTasksStopped) return server.exit(message, code);
+        log.info(message);
+        onTasksStopped();
+      },
     },
   });
   runner = running;
@@ -319,6 +329,13 @@ async function start(options: AgentOptions, server: ServerContext): Promise<Omit
   return {
     url,
     leave: () => feed({ kind: "unregisterRequested" }),
+    async stopTasks() {
+      const limitMs = Math.ceil(Math.min(machineShutdownLimitMs(core.state), maxShutdownMs));
+      const stopped = new Promise<void>((resolve) => (onTasksStopped = resolve));
+      feed({ kind: "machineStopping" });
+      await notifySystemd(`EXTEND_TIMEOUT_USEC=${limitMs * 1000}`, log);
+      await stopInTime(stopped, warn, limitMs);
+    },
     limitsWarning,
     resolverNote,
     redetectMaster: () => finder.refresh(),

@@ -152,6 +152,8 @@ function everyEvent(world: World): readonly AgentEvent[] {
     { kind: "usageMeasured", samples: [], load: { fiveMinutes: 0, fifteenMinutes: 0 } },
     { kind: "agentDirectoriesFound", directories: [{ path: "/var/lib/agent/slaves/former", modifiedAtMs: 0 }] },
     { kind: "unregisterRequested" },
+    { kind: "machineStopping" },
+    { kind: "machineShutdownDue" },
     { kind: "shutdownGraceExpired" },
   ];
 }

@@ -48,6 +48,7 @@ import {
 } from "./resources/checkpoint.ts";
 import { onAgentDirectoriesFound } from "./sandboxes/former-agents.ts";
 import { onDiskUsage, onDiskWatchDue, onPathRemoved } from "./sandboxes/sandbox-gc.ts";
+import { finishMachineShutdown, onMachineShutdownDue, onMachineStopping } from "./lifecycle/machine-shutdown.ts";
 import { exitWhenDone, onShutdown, onShutdownGraceExpired, onUnregisterRequested } from "./lifecycle/shutdown.ts";
 import { initialize, onContainersRecovered } from "./lifecycle/start.ts";
 import type { AgentState } from "./state/agent-state.ts";
@@ -82,6 +83,7 @@ export class Agent implements Core<AgentEvent, AgentEffect> {
     updateGpuAccess(turn);
     endDrain(turn);
     exitWhenDone(turn);
+    finishMachineShutdown(turn);
     const effects = finishTurn(turn);
     if (effects.some((effect) => effect.kind === "exit")) state.exiting = true;
     return effects;
@@ -180,6 +182,10 @@ function handle(turn: Turn, event: Exclude<AgentEvent, AgentStarted>): void {
       return onUsageMeasured(turn, event);
     case "unregisterRequested":
       return onUnregisterRequested(turn);
+    case "machineStopping":
+      return onMachineStopping(turn);
+    case "machineShutdownDue":
+      return onMachineShutdownDue(turn);
     case "shutdownGraceExpired":
       return onShutdownGraceExpired(turn);
     default:

@@ -21,3 +21,4 @@ export { dockerImageNames } from "./api/operator/docker-image-names.ts";
 export * from "./store/identity-records.ts";
 export { agentInfoKey } from "./store/store-keys.ts";
 export { hasExecutorAt } from "./state/executor-table.ts";
+export { machineShutdownLimitMs } from "./lifecycle/machine-shutdown.ts";

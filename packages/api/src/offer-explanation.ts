@@ -51,7 +51,7 @@ const offerReasonSchema = union(
       {
         kind: literal("agentInactive"),
         why: enumOf(
-          ["notConnected", "deactivated", "draining", "drained", "notListed", "manyExecutors"],
+          ["notConnected", "shuttingDown", "deactivated", "draining", "drained", "notListed", "manyExecutors"],
           "Why the agent is not offered.",
         ),
       },

@@ -18,6 +18,7 @@ export * from "./json-text.ts";
 export * from "./kept-bytes.ts";
 export * from "./log-index.ts";
 export * from "./log-times.ts";
+export * from "./machine-shutdown.ts";
 export * from "./nearest-names.ts";
 export * from "./network-probe.ts";
 export * from "./one-line.ts";

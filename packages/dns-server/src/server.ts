@@ -1,11 +1,9 @@
-import { execFile } from "node:child_process";
 import { randomInt } from "node:crypto";
 import { isIPv6 } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
-import { promisify } from "node:util";
-import { errorMessage, oneLine, Random } from "@mesolite/base";
+import { Random } from "@mesolite/base";
 import type { Log } from "@mesolite/runtime";
-import { Cleanup, clusterNetworkFile, type Daemon, startServer } from "@mesolite/service";
+import { Cleanup, clusterNetworkFile, type Daemon, notifySystemd, startServer } from "@mesolite/service";
 import type { StartOverrides } from "@mesolite/service/define-service";
 import { marathonClientFromFlags } from "@mesolite/service/discovery";
 import { CatalogUpdater } from "./catalog-updater.ts";
@@ -151,18 +149,8 @@ export async function startDns(flags: DnsFlags, log: Log, overrides?: StartOverr
       url: `http://${hostAndPort(admin.adminHost === "0.0.0.0" ? "127.0.0.1" : admin.adminHost, admin.adminPort)}`,
     };
   });
-  await notifySystemd(log);
+  await notifySystemd("READY=1", log); // Lets systemd start the agent, whose first tasks need the published resolver.
   return daemon;
-}
-
-/** Lets systemd start the agent, whose first tasks need the published resolver. Node cannot write to systemd's socket itself. */
-async function notifySystemd(log: Log): Promise<void> {
-  if (!process.env["NOTIFY_SOCKET"]) return;
-  try {
-    await promisify(execFile)("systemd-notify", ["--ready"], { timeout: 10_000 });
-  } catch (error) {
-    log.warn(`Failed to notify systemd that the DNS server has started: ${oneLine(errorMessage(error), 300)}`);
-  }
 }
 
 /** @returns the function that ends the repetition */

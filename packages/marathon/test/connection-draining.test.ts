@@ -372,3 +372,47 @@ describe("a new leader with many routes", () => {
     expect(c.marathon.state.root.tally.claims.get("host-18.test/1")).toEqual(["/app-28", "/app-29"]);
   });
 });
+
+describe("the shutdown of a machine", () => {
+  const cause = { reason: "REASON_AGENT_DRAINING", message: "The machine is shutting down" };
+  const notify = (c, appId) => c.update(c.endpoints(appId)[0].id, "TASK_RUNNING", cause);
+  const killedApps = (c) => c.killed.map((id) => id.split(".")[0]);
+
+  it("takes an instance out of the load balancers before it is killed", () => {
+    const c = new WatchedCluster(1).connect().deploy(sleepApp("/a", 1, ports));
+    notify(c, "/a");
+    c.report(c.draining);
+    expect([c.states(), c.killed]).toEqual([["draining"], []]);
+    c.report();
+    expect(killedApps(c)).toEqual(["a"]);
+  });
+
+  it("stops dependent apps first, and the apps on every agent last", () => {
+    const c = new WatchedCluster(1)
+      .deploy({ ...sleepApp("/logs"), instances: undefined, onEveryAgent: true })
+      .deploy(sleepApp("/db", 1))
+      .deploy(sleepApp("/absent", 0, { dependencies: ["/db"] }))
+      .deploy(sleepApp("/web", 1, { dependencies: ["/absent"] }));
+    c.obeysKills = false;
+    for (const id of ["/logs", "/db", "/web"]) notify(c, id);
+    c.offerFree = () => {}; // The master does not offer this machine.
+    for (const expected of [["web"], ["web", "db"], ["web", "db", "logs"]]) {
+      expect(killedApps(c)).toEqual(expected);
+      c.update(c.killed.at(-1), "TASK_KILLED", cause);
+    }
+  });
+
+  it("lets a migration finish", () => {
+    const c = new WatchedCluster(1).deploy(sleepApp("/migrate", 1, { lifecycle: "once" }));
+    notify(c, "/migrate");
+    expect(c.killed).toEqual([]);
+  });
+
+  it("is recorded in the history, and is neither a failure nor a restart", () => {
+    const c = new WatchedCluster(1).deploy(sleepApp("/a", 1));
+    c.update(c.endpoints()[0].id, "TASK_KILLED", cause);
+    const { app } = c.http("GET", "/v2/apps/a?embed=app.restarts&embed=app.lastTaskFailure").json;
+    expect([app.lastTaskFailure, app.restarts.count]).toEqual([undefined, 0]);
+    expect(JSON.stringify(c.http("GET", "/v2/history?id=/a").json)).toContain(cause.message);
+  });
+});

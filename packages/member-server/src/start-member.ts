@@ -246,7 +246,13 @@ async function open({ dir, log, ...options }: MemberOptions, cleanup: Cleanup): 
     }))
     .then((failure) => (stopping || !failure ? new Promise<never>(() => {}) : failure));
   if (!replica.isRemoved) sync.start();
-  return { url: machineUrl(config, "cluster"), ready: sync.ready, failed, stop: () => (stopping ??= cleanup.run()) };
+  return {
+    url: machineUrl(config, "cluster"),
+    ready: sync.ready,
+    failed,
+    stopTasks: async () => runner.stopTasks?.(),
+    stop: () => (stopping ??= cleanup.run()),
+  };
 }
 
 async function lockMachine(layout: Layout, cleanup: Cleanup): Promise<Identity> {

@@ -68,6 +68,7 @@ export { type Daemon, type Failure, StartError, type StartErrorCode, stopInTime 
 export { heapLimitMiB } from "./lifecycle/heap-limit.ts";
 export { listensOn, portHolderText } from "./lifecycle/process-info.ts";
 export { retiringHeader, successorFdVariable } from "./lifecycle/successor-request.ts";
+export { meansMachineShutdown, notifySystemd } from "./lifecycle/systemd.ts";
 export { logUncaughtErrors } from "./lifecycle/uncaught-errors.ts";
 export { LoggingToggle } from "./logging/logging-toggle.ts";
 export { type LogFlags, openLog } from "./logging/open-log.ts";

@@ -227,9 +227,15 @@ function dockerConfigOf(text: string): DockerConfig {
 /** Returns the cgroups that tasks and the log writer join, so that they survive a restart of the agent's systemd unit. */
 function outlivingCgroups({ systemdRuntimeDir, isolation, log }: AgentOptions): readonly string[] {
   if (systemdRuntimeDir === undefined) return [];
+  // After a boot, systemd waits up to 90 seconds for a disk, and as long for its mount.
   const systemctl = (args: readonly string[]): void =>
-    void execFileSync("systemctl", args, { stdio: ["ignore", "ignore", "pipe"], timeout: 30_000 });
-  const joined = executorsSlice({ runtimeDirectory: systemdRuntimeDir, hierarchy: isolation.hierarchy, systemctl });
+    void execFileSync("systemctl", args, { stdio: ["ignore", "ignore", "pipe"], timeout: 200_000 });
+  const joined = executorsSlice({
+    runtimeDirectory: systemdRuntimeDir,
+    hierarchy: isolation.hierarchy,
+    root: isolation.root,
+    systemctl,
+  });
   if (joined.ok) return joined.value;
   log.warn(
     `Failed to create a systemd slice for tasks (${joined.error}). Tasks are killed when the agent's unit stops, unless it has KillMode=process`,

@@ -1,4 +1,4 @@
-import { err, ok, type Result, sameBytes } from "@mesolite/base";
+import { err, ok, type Result, sameBytes, machineShutdownText } from "@mesolite/base";
 import type { ExecutorInfo, FrameworkInfo, internal, TaskInfo } from "@mesolite/wire";
 import { assignGpus } from "../gpus/assign-gpus.ts";
 import { requestLaunch } from "../gpus/request-launch.ts";
@@ -114,8 +114,9 @@ function reasonToIgnore(turn: Turn, request: Launch): { readonly level: "warn" |
 function launchProblem(turn: Turn, request: Launch): Refusal | undefined {
   const { framework, executor, tasks, versions } = request;
   const isPartitionAware = hasCapability(framework, "PARTITION_AWARE");
-  if (turn.state.drain) {
-    const message = "Task was received while agent was already draining"; // The same wording as Mesos.
+  if (turn.state.drain || turn.state.machineShutdown) {
+    // The first message has the same wording as in Mesos.
+    const message = turn.state.drain ? "Task was received while agent was already draining" : machineShutdownText;
     return { state: isPartitionAware ? "TASK_DROPPED" : "TASK_LOST", reason: "REASON_AGENT_DRAINING", message };
   }
   const resources = [...(executor?.resources ?? []), ...tasks.flatMap((task) => task.resources ?? [])];

@@ -26,6 +26,7 @@ import { requestKill } from "../tasks/end-run.ts";
 import { killGraceMs } from "../tasks/kill-policy.ts";
 import { hostNetworks } from "../updates/task-status.ts";
 import { continueDrain } from "./drain.ts";
+import { beginMachineShutdown } from "./machine-shutdown.ts";
 import { openContainers, readStore, type Recovered } from "./read-store.ts";
 
 /** The result of the `started` event: the initial state, its random generator and the first effects. */
@@ -207,6 +208,7 @@ export function onContainersRecovered(turn: Turn, event: ContainersRecovered): v
   continueDrain(turn);
   armUsageTimer(turn);
   beginRegistration(turn);
+  beginMachineShutdown(turn);
 }
 
 function hasMoved({ previousHostname, info }: AgentState): boolean {

@@ -327,9 +327,10 @@ export function onPing(turn: Turn, from: string, connected: boolean): void {
   beginRegistration(turn);
 }
 
-/** A pong also reports whether the disk is full. */
+/** A pong also reports whether the disk is full, and whether the machine is shutting down. */
 export function sendPong(turn: Turn, to: string): void {
-  const body = turn.state.diskShortage === undefined ? {} : { disk_full: true };
+  const { diskShortage, machineShutdown } = turn.state;
+  const body = { ...(diskShortage !== undefined && { disk_full: true }), ...(machineShutdown && { shutting_down: true }) };
   send(turn, to, { name: "mesos.internal.PongSlaveMessage", body });
 }
 

@@ -44,6 +44,8 @@ export interface AgentState {
   resourceVersion: string;
   /** The drain in progress, if any. */
   drain: Drain | undefined;
+  /** While the machine shuts down, the agent waits for the acknowledgement of its notices, for its tasks, and for its last updates. */
+  machineShutdown?: "notifying" | "stopping" | "reporting";
   masterPid: string | undefined;
   /** The timeout that the master sent with its last registration confirmation. */
   pingTimeoutMs: number;

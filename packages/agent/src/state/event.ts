@@ -139,6 +139,7 @@ export type AgentTimer =
   | { readonly kind: "executorSilent"; readonly containerId: string }
   | { readonly kind: "diskWatchDue" }
   | { readonly kind: "usageDue" }
+  | { readonly kind: "machineShutdownDue" }
   | { readonly kind: "shutdownGraceExpired" };
 
 /** A directory that the agent server found in `<work_dir>/slaves` at startup. */
@@ -186,4 +187,6 @@ export type AgentEvent =
   | { readonly kind: "agentDirectoriesFound"; readonly directories: readonly AgentDirectory[] }
   /** An operator has asked the agent to leave the cluster. */
   | { readonly kind: "unregisterRequested" }
+  /** The machine is about to reboot or power off. */
+  | { readonly kind: "machineStopping" }
   | AgentTimer;

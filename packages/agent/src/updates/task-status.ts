@@ -1,4 +1,4 @@
-import { type ContainerNetwork, keptBytes, networkLabels } from "@mesolite/base";
+import { type ContainerNetwork, keptBytes, networkLabels, machineShutdownText } from "@mesolite/base";
 import type {
   CheckStatusInfo,
   ContainerID,
@@ -136,12 +136,13 @@ function ipAddress(address: string): NetworkInfo_IPAddress {
 
 interface DrainContext {
   readonly drain: Drain | undefined;
+  readonly machineShutdown?: string;
   readonly frameworks: ReadonlyMap<string, FrameworkRecord>;
 }
 
 type StatusOverride = Pick<TaskStatus, "state" | "reason" | "message">;
 
-/** Returns the fields that replace those of a status because the task is being preempted or drained. */
+/** Returns the fields that replace those of a status because of a preemption, a drain or the machine's shutdown. */
 export function statusOverride(
   context: DrainContext,
   frameworkId: string,
@@ -149,7 +150,22 @@ export function statusOverride(
   status: StatusOverride,
 ): StatusOverride | undefined {
   const run = context.frameworks.get(frameworkId)?.runs.get(taskId);
-  return (run && preemptionOverride(run, status)) ?? drainOverride(context, frameworkId, taskId, status.state);
+  return (
+    (run && preemptionOverride(run, status)) ??
+    drainOverride(context, frameworkId, taskId, status.state) ??
+    (context.machineShutdown === undefined ? undefined : shutdownOverride(run, status))
+  );
+}
+
+function shutdownOverride(run: TaskRun | undefined, status: StatusOverride): StatusOverride | undefined {
+  const isFailedByKill = run?.kill?.cause === "requested" && mayBeCausedByKill(status);
+  if (status.state !== "TASK_KILLED" && !isFailedByKill) return undefined;
+  const message = status.message ? `${machineShutdownText}. ${status.message}` : machineShutdownText;
+  return { state: "TASK_KILLED", reason: "REASON_AGENT_DRAINING", message };
+}
+
+function mayBeCausedByKill({ state, reason }: StatusOverride): boolean {
+  return state === "TASK_FAILED" && (reason === undefined || reason === "REASON_EXECUTOR_TERMINATED");
 }
 
 /**
@@ -158,7 +174,7 @@ export function statusOverride(
  */
 function preemptionOverride({ preemption, kill }: TaskRun, { state, reason }: StatusOverride): StatusOverride | undefined {
   if (preemption === undefined) return undefined;
-  const failedByKill = state === "TASK_FAILED" && (reason === undefined || reason === "REASON_EXECUTOR_TERMINATED");
+  const failedByKill = mayBeCausedByKill({ state, reason });
   if (state !== "TASK_KILLING" && state !== "TASK_KILLED" && !failedByKill) return undefined;
   const message = kill?.commandProblem === undefined ? preemption : `${preemption}. ${kill.commandProblem}`;
   return { state: failedByKill ? "TASK_KILLED" : state, reason: "REASON_CONTAINER_PREEMPTED", message };

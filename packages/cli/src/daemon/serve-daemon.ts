@@ -1,4 +1,12 @@
-import { type Daemon, type LogFlags, openLog, StartError, stopInTime, logUncaughtErrors } from "@mesolite/service";
+import {
+  type Daemon,
+  type LogFlags,
+  meansMachineShutdown,
+  openLog,
+  StartError,
+  stopInTime,
+  logUncaughtErrors,
+} from "@mesolite/service";
 import type { DaemonProgram } from "@mesolite/service/define-service";
 import type { Flags, FlagTable, Logger } from "@mesolite/runtime";
 import { ignoreHangup, ignoreOutputErrors } from "./ignore-terminal-loss.ts";
@@ -13,7 +21,8 @@ export interface ReadBefore {
 
 /**
  * Opens the log and runs the daemon until it exits. SIGINT and SIGTERM stop it gracefully. SIGUSR1 removes an agent from its
- * cluster. If a successor can take over the ports, the first SIGTERM requests one instead.
+ * cluster. If a successor can take over the ports, the first SIGTERM requests one instead. An agent stops its tasks
+ * only if the machine is shutting down.
  */
 export async function serveDaemon<Table extends FlagTable>(
   name: string,
@@ -47,21 +56,24 @@ export async function serveDaemon<Table extends FlagTable>(
 
 /** Runs until a signal arrives or the daemon fails. */
 async function serve(daemon: Daemon, log: Logger): Promise<void> {
-  const signal = new Promise<"signal">((resolve) => {
+  const signal = new Promise<NodeJS.Signals>((stop) => {
     const { replacement } = daemon;
-    const stop = (): void => resolve("signal");
+    if (daemon.stopTasks) process.on("SIGPWR", stop);
     if (!replacement) return void process.once("SIGINT", stop).once("SIGTERM", stop);
     process.on("SIGINT", stop).on("SIGTERM", () => {
       if (replacement.request()) log.info("Serving until a new process takes over the ports");
-      else stop();
+      else stop("SIGTERM");
     });
-    void replacement.finished.then(stop);
+    void replacement.finished.then(() => stop("SIGTERM"));
   });
   const ended = await Promise.race([signal, daemon.failed]);
-  if (ended === "signal") log.info("stopping; tasks keep running");
+  const isSignal = typeof ended === "string";
+  if (isSignal && daemon.stopTasks && (await meansMachineShutdown(ended)))
+    await Promise.race([daemon.stopTasks(), daemon.failed]);
+  else if (isSignal) log.info("stopping; tasks keep running");
   await stopInTime(daemon.stop(), (line) => log.warn(line));
-  if (ended !== "signal") log.error(ended.message); // Log the error last, because operators look for the cause at the end of the log.
-  process.exit(ended === "signal" ? 0 : ended.exitStatus);
+  if (!isSignal) log.error(ended.message); // Log the error last, because operators look for the cause at the end of the log.
+  process.exit(isSignal ? 0 : ended.exitStatus);
 }
 
 function fail(message: string, exitStatus: number): void {

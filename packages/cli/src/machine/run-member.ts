@@ -2,7 +2,7 @@ import { rmSync } from "node:fs";
 import { services } from "@mesolite/cluster/services";
 import { ForegroundSupervisor, type Layout, startMember } from "@mesolite/member-server";
 import { claimPidFile, DiskReserve, runningPid } from "@mesolite/member-server/setup";
-import { logUncaughtErrors, openLog, stopInTime } from "@mesolite/service";
+import { logUncaughtErrors, meansMachineShutdown, openLog, stopInTime } from "@mesolite/service";
 import { ignoreHangup, ignoreOutputErrors } from "../daemon/ignore-terminal-loss.ts";
 import { showProcessName } from "../daemon/program-name.ts";
 import { CommandError } from "../report.ts";
@@ -28,25 +28,30 @@ export async function runMember(layout: Layout, announce: () => Promise<void>): 
   ignoreHangup((line) => log.info(line));
   process.on("SIGUSR1", () => {}); // Without a handler, SIGUSR1 makes Node open its debugger to every user of the machine.
   // The handlers stay installed, so that a repeated signal cannot leave the daemons running without a supervisor.
-  const signal = new Promise<undefined>((resolve) => {
-    for (const name of ["SIGINT", "SIGTERM"] as const) process.on(name, () => resolve(undefined));
+  const signal = new Promise<NodeJS.Signals>((resolve) => {
+    for (const name of ["SIGINT", "SIGTERM", "SIGPWR"] as const) process.on(name, resolve);
   });
+  const isShutdown = signal.then(meansMachineShutdown);
   const supervisor = new ForegroundSupervisor(layout);
   const reserve = new DiskReserve(`${layout.run}/disk-reserve`, log);
   await reserve.start();
   const member = await startMember({ dir: layout.dir, log, daemons: services });
   announce().catch((error: Error) => log.error(error.message));
-  const failure = await Promise.race([signal, member.failed, supervisor.restartRequested]);
+  const failure = await Promise.race([signal.then(() => undefined), member.failed, supervisor.restartRequested]);
   // Of the commands that hold this lock, only `leave` stops the daemon, and it kills the tasks next.
   const isLeaving = runningPid(layout.pidFile("setup")) !== undefined;
-  if (!failure) log.info(isLeaving ? "Stopping, because this machine is leaving the cluster" : "Stopping; tasks keep running");
+  if (!failure && (await isShutdown)) {
+    log.info("Stopping, because this machine is shutting down");
+    await member.stopTasks?.();
+  } else if (!failure)
+    log.info(isLeaving ? "Stopping, because this machine is leaving the cluster" : "Stopping; tasks keep running");
   await stopInTime(member.stop(), (line) => log.warn(line), stopTimeoutMs);
   await reserve.stop();
   if (failure === "restart") {
     process.off("exit", releasePidFile);
     releasePidFile();
     log.info("Restarting with the installed version; tasks keep running");
-    const status = await supervisor.run(signal);
+    const status = await supervisor.run(isShutdown);
     await supervisor.close(log);
     return process.exit(status);
   }

@@ -14,7 +14,7 @@ function machine(...files: readonly string[]) {
   const calls: string[] = [];
   for (const file of ["run/x", ...files]) mkdirSync(join(directory, file, ".."), { recursive: true });
   for (const file of files) writeFileSync(join(directory, file), "");
-  const places = { runtimeDirectory: `${directory}/run`, hierarchy: `${directory}/cgroup` };
+  const places = { runtimeDirectory: `${directory}/run`, hierarchy: `${directory}/cgroup`, root: "mesos" };
   return { calls, places: { ...places, systemctl: (args: readonly string[]) => void calls.push(args.join(" ")) } };
 }
 
@@ -26,7 +26,7 @@ test.each([
   const { calls, places } = machine(...files);
   const joined = roots.map((root) => `${directory}/cgroup/${root}mesos_executors.slice/cgroup.procs`);
   expect(executorsSlice(places)).toEqual({ ok: true, value: joined });
-  expect(calls).toEqual(["daemon-reload", "start mesos_executors.slice"]);
+  expect(calls).toEqual(["daemon-reload", "start mesos_executors.slice mesos_executors.service"]);
   expect(existsSync(`${directory}/run/mesos_executors.slice`)).toBe(true);
 });
 

@@ -4,6 +4,7 @@
  */
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { err, errorMessage, ok, type Result } from "@mesolite/base";
+import { tasksUnit, writeTasksUnit } from "./shutdown-order.ts";
 
 /**
  * The name of the systemd slice. It is the same as in Mesos, because operators' drop-in files and monitoring tools refer to it.
@@ -15,6 +16,8 @@ export interface SystemdOptions {
   readonly runtimeDirectory: string;
   /** `--cgroups_hierarchy` */
   readonly hierarchy: string;
+  /** `--cgroups_root` */
+  readonly root: string;
   /**
    * Runs systemctl with these arguments.
    * @throws if the command fails
@@ -23,18 +26,21 @@ export interface SystemdOptions {
 }
 
 /**
- * Starts the slice.
+ * Starts the slice, and orders it for a shutdown.
  * @returns the slice's `cgroup.procs` files. A process that writes its pid to them outlives the agent's unit. The list is empty
  * if systemd is not running.
  */
-export function executorsSlice({ runtimeDirectory, hierarchy, systemctl }: SystemdOptions): Result<readonly string[]> {
+export function executorsSlice({ runtimeDirectory, hierarchy, root, systemctl }: SystemdOptions): Result<readonly string[]> {
   if (!existsSync(runtimeDirectory)) return ok([]);
   const unit = `${runtimeDirectory}/${sliceName}`;
   try {
     if (!existsSync(unit)) writeFileSync(unit, "[Unit]\nDescription=Tasks of Mesos agents\n");
+    const slices = hierarchiesOf(hierarchy).map((directory) => `${directory}/${sliceName}`);
+    // With cgroup v2, a task that has a cgroup of its own has left the slice.
+    writeTasksUnit(runtimeDirectory, [...slices, `${hierarchy}/${root}`]);
     systemctl(["daemon-reload"]);
-    systemctl(["start", sliceName]);
-    return ok(hierarchiesOf(hierarchy).map((root) => joinable(`${root}/${sliceName}`)));
+    systemctl(["start", sliceName, tasksUnit]);
+    return ok(slices.map(joinable));
   } catch (error) {
     return err(errorMessage(error).trim());
   }

@@ -60,7 +60,8 @@ export function cancelKill(turn: Turn, id: string): void {
 
 /** Called when the task has terminated or its instance has been expunged. */
 export function killFinished(turn: Turn, id: string): void {
-  const { waiting, inFlight } = turn.state.kills;
+  const { shuttingDown, waiting, inFlight } = turn.state.kills;
+  shuttingDown.delete(id);
   endDrain(turn, id);
   waiting.delete(id);
   if (inFlight.delete(id)) {

@@ -45,6 +45,7 @@ export function frameworkInfo(state: MarathonState, roles: readonly string[]): F
     webui_url: config.webuiUrl,
     roles,
     labels: { labels: [imageAwareLabel] },
+    wants_shutdown_notice: true,
     capabilities: [
       { type: "MULTI_ROLE" },
       { type: "PARTITION_AWARE" },

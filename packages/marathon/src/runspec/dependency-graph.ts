@@ -61,6 +61,16 @@ export function linkedApps(
   return sets;
 }
 
+/** Returns a set that includes the apps on which one of `appIds` depends, directly or indirectly. */
+export function prerequisitesOf(root: Root, appIds: readonly string[]): ReadonlySet<string> {
+  if (root.tally.dependants === 0) return new Set();
+  const needs = graphOf(root);
+  return reachable(
+    appIds.flatMap((id) => needs.get(id) ?? []),
+    needs,
+  );
+}
+
 type Edge = readonly [string, string];
 
 function neighbours(edges: readonly Edge[]): ReadonlyMap<string, readonly string[]> {

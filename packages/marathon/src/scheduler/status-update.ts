@@ -1,4 +1,4 @@
-import { beforeKillFailed, isSameJson, labelledNetworkId, layerDataLabel, oneLine } from "@mesolite/base";
+import { beforeKillFailed, isSameJson, labelledNetworkId, layerDataLabel, machineShutdownText, oneLine } from "@mesolite/base";
 import { encodeBase64, type NetworkInfo, type TaskStatus } from "@mesolite/wire";
 import { reportUnhealthyKill } from "../health/apply-health.ts";
 import { failureCause, publishAlive } from "../health/check-result.ts";
@@ -26,6 +26,7 @@ import { recordTaskEnd } from "../versions/record-completion.ts";
 import { recordCrash } from "../versions/version-health.ts";
 import { hasLostReservation, isAgentGone, isRejectedByAgent, withReservation } from "../volumes/confirm.ts";
 import { trackMounts } from "../volumes/track-named.ts";
+import { followMachineShutdown } from "./machine-shutdown.ts";
 
 /**
  * Handles a status update. The resulting changes are stored before the update is acknowledged, because the driver persists the
@@ -43,6 +44,7 @@ export function onStatusUpdate(turn: Turn, status: TaskStatus): void {
     if (instanceId !== undefined) skipIncarnation(turn, instanceId, incarnationOf(taskId));
     updateUnknown(turn, taskId, instanceId, conditionOf(status));
   }
+  if (own) followMachineShutdown(turn, instance, status);
   trackMounts(turn, own && instance, status);
   acknowledge(turn, status);
 }
@@ -107,7 +109,8 @@ function updateKnown(turn: Turn, instance: Instance, own: Instance, status: Task
   if (moved.condition !== own.condition) {
     publishStatusUpdate(turn, moved, status);
     if (isPreemption(status)) recordPreemption(turn, instance, status.message ?? "");
-    else if (isRunDrained(turn, instance, status)) recordPreemption(turn, instance, "The agent is being drained");
+    else if (isRunDrained(turn, instance, status))
+      recordPreemption(turn, instance, isStoppedByShutdown(status) ? machineShutdownText : "The agent is being drained");
     else recordFailure(turn, own, moved, status);
   }
   if (next.condition !== instance.condition && next.condition === "Running") returnLaunchToken(turn);
@@ -160,6 +163,7 @@ function recordTermination(turn: Turn, instance: Instance, status: TaskStatus): 
   const app = turn.state.root.apps.get(appId);
   if (!app || goal !== "Running" || isPreemption(status)) return;
   const facts = { ...taskFacts(instance), taskId: status.task_id.value };
+  if (isStoppedByShutdown(status)) return recordHistory(turn, appId, { code: "killed", ...facts, detail: status.message });
   if (isDrained(status)) return recordHistory(turn, appId, { code: "moved", ...facts, detail: "the agent is being drained" });
   if (condition === "Killed" && healthy !== false) return;
   // An exit with status 0 is not a `lastTaskFailure`, but it causes a restart like any other exit.
@@ -181,6 +185,10 @@ function isAwaited({ unreachableStrategy: strategy }: Instance): boolean {
 
 function isDrained({ state, reason }: TaskStatus): boolean {
   return reason === "REASON_AGENT_DRAINING" && (state === "TASK_KILLED" || state === "TASK_GONE_BY_OPERATOR");
+}
+
+function isStoppedByShutdown(status: TaskStatus): boolean {
+  return isDrained(status) && status.message?.startsWith(machineShutdownText) === true;
 }
 
 /** Whether a drain has stopped the task of a job run. The run is then queued again, as after a preemption. */

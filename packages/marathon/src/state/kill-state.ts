@@ -5,6 +5,8 @@ import type { Instance } from "../model/instance.ts";
  * are queued. The queue cannot grow beyond the number of instances and unknown tasks.
  */
 export interface KillState {
+  /** The IDs of the instances whose machine is shutting down. A new leader does not know them, and leaves them to the agent. */
+  readonly shuttingDown: Set<string>;
   /** The kills that wait until no watcher sends traffic to the instance, by instance ID. */
   readonly draining: Map<string, Drain>;
   /** The IDs of instances or unknown tasks, in request order. */
@@ -26,7 +28,7 @@ export interface Drain {
 }
 
 export function newKillState(): KillState {
-  return { draining: new Map(), waiting: new Set(), inFlight: new Map(), subscribedAtMs: 0 };
+  return { shuttingDown: new Set(), draining: new Map(), waiting: new Set(), inFlight: new Map(), subscribedAtMs: 0 };
 }
 
 /** Whether a kill was requested or the task reports TASK_KILLING. */

@@ -3,12 +3,16 @@ import type { MasterState } from "../state/master-state.ts";
 import type { Turn } from "../turn.ts";
 
 /** Why an agent is not offered to any framework, regardless of its free resources. */
-export type OfferBan = "notConnected" | "deactivated" | "draining" | "drained" | "notListed" | "manyExecutors";
+export type OfferBan = "notConnected" | "shuttingDown" | "deactivated" | "draining" | "drained" | "notListed" | "manyExecutors";
 
 /** Returns undefined if the agent may be offered. */
-export function offerBan(state: MasterState, { id, info, connected, deactivated, drain }: AgentRecord): OfferBan | undefined {
+export function offerBan(
+  state: MasterState,
+  { id, info, connected, deactivated, drain, isShuttingDown }: AgentRecord,
+): OfferBan | undefined {
   if (drain) return drain.state === "DRAINED" ? "drained" : "draining"; // Checked first, because a drain still applies after the agent reconnects.
   if (!connected) return "notConnected";
+  if (isShuttingDown) return "shuttingDown";
   if (deactivated) return "deactivated";
   if (state.whitelist?.has(info.hostname) === false) return "notListed";
   const maxExecutors = state.flags.maxExecutorsPerAgent;

@@ -1,5 +1,8 @@
 import type { internal } from "@mesolite/wire";
 import { patchAgent } from "../accounting/agents.ts";
+import { syncOfferBan } from "../accounting/offer-ban.ts";
+import { offersOnAgent } from "../accounting/offers.ts";
+import { rescindOffer } from "../offers/recover-offers.ts";
 import { log, setTimer, type Turn } from "../turn.ts";
 import { agentResponded } from "./probe.ts";
 import { cancelRemoval, declareUnreachable } from "./removal-rate.ts";
@@ -28,7 +31,11 @@ export function pingDue(turn: Turn, agentId: string, number: number): void {
   ping(turn, agentId, number); // Keep pinging an agent that is scheduled for removal, because a response cancels the removal.
 }
 
-export function pongReceived(turn: Turn, from: string, { disk_full = false }: internal.PongSlaveMessage): void {
+export function pongReceived(
+  turn: Turn,
+  from: string,
+  { disk_full = false, shutting_down = false }: internal.PongSlaveMessage,
+): void {
   const agentId = turn.state.agentsByPid.get(from) ?? "";
   const observer = turn.state.observers.get(agentId);
   if (!observer) return;
@@ -37,6 +44,17 @@ export function pongReceived(turn: Turn, from: string, { disk_full = false }: in
   agentResponded(turn, agentId);
   cancelRemoval(turn, agentId, "silent");
   recordDiskState(turn, agentId, disk_full);
+  recordShutdown(turn, agentId, shutting_down);
+}
+
+function recordShutdown(turn: Turn, agentId: string, isShuttingDown: boolean): void {
+  const agent = turn.state.agents.get(agentId);
+  if (!agent || (agent.isShuttingDown === true) === isShuttingDown) return;
+  patchAgent(turn, agentId, { isShuttingDown: isShuttingDown || undefined });
+  syncOfferBan(turn, agentId);
+  if (!isShuttingDown) return;
+  log(turn, "info", `The machine of agent ${agentId} (${agent.info.hostname}) is shutting down`);
+  for (const offer of offersOnAgent(turn, agentId)) if (!offer.accepted) rescindOffer(turn, offer);
 }
 
 /**

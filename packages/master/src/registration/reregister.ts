@@ -92,7 +92,13 @@ function updateKnown(turn: Turn, from: string, known: AgentRecord, description: 
   const { possible } = description;
   const resourceVersion = description.resourceVersion ?? known.resourceVersion;
   const reportedFields = { ...description, ...(resourceVersion && { resourceVersion }), possible, info };
-  patchAgent(turn, known.id, { ...reportedFields, pid: from, connected: true, reregisteredAtMs: turn.nowMs });
+  patchAgent(turn, known.id, {
+    ...reportedFields,
+    pid: from,
+    connected: true,
+    isShuttingDown: undefined,
+    reregisteredAtMs: turn.nowMs,
+  });
   state.agentsByPid.set(from, known.id);
   const observer = state.observers.get(known.id);
   if (observer) Object.assign(observer, { waiting: false, missed: 0 });

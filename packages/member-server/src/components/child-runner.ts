@@ -62,6 +62,11 @@ export class ChildRunner implements Runner {
     });
   }
 
+  stopTasks(): Promise<void> {
+    this.#isClosed = true;
+    return this.#enqueue(async () => this.#children.get("agent")?.finish("SIGPWR"));
+  }
+
   status(): ComponentStatus[] {
     return [...this.#children.values()].map((child) => child.status());
   }
@@ -136,6 +141,13 @@ class Child {
     this.#stopping.abort();
     if (prepare && this.#process?.pid !== undefined) await prepare(this.#process.pid);
     await this.#end(this.spec.handsOverPorts ? "SIGINT" : "SIGTERM");
+  }
+
+  /** Sends a signal, and waits for as long as the process takes to exit. */
+  finish(signal: NodeJS.Signals): Promise<void> {
+    this.#stopping.abort();
+    this.#process?.kill(signal);
+    return this.#supervised;
   }
 
   /** Like `stop`, but a process that can hand over its ports keeps serving for now. */

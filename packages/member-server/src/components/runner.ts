@@ -13,6 +13,8 @@ export interface Runner {
   stop(name: ComponentName): Promise<void>;
   /** Makes the agent unregister and kill its tasks, and then stops it. */
   stopAgentAndTasks(agent: Address): Promise<void>;
+  /** Makes the agent stop its tasks and exit, because the machine is shutting down. Under systemd, the agent's own unit does that. */
+  stopTasks?(): Promise<void>;
   /** The daemons that have been started with `ensure` and not stopped. */
   status(): ComponentStatus[];
   /** Passes changed configuration files on to the daemons that read copies of them. `ensure` does that too. */

@@ -103,11 +103,12 @@ const settings: Readonly<Record<ComponentName | "member", { title: string; after
   // The DNS server reports that it is ready when it has published the resolver that the agent gives to tasks.
   dns: { title: "DNS server", service: ["Type=notify", "NotifyAccess=all"] },
   proxy: { title: "load balancer" },
-  // Tasks keep running when the agent restarts, and a task that runs out of memory does not stop the agent.
+  // Tasks keep running when the agent restarts, and a task that runs out of memory does not stop the agent. At a
+  // shutdown, the agent asks systemd for the time that its tasks need.
   agent: {
     title: "agent",
     after: `docker.service ${unitOf("dns")}`,
-    service: ["KillMode=process", "OOMPolicy=continue", "TasksMax=infinity", proxyVariables],
+    service: ["KillMode=process", "OOMPolicy=continue", "TasksMax=infinity", "NotifyAccess=all", proxyVariables],
   },
 };
 

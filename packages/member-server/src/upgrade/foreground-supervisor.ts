@@ -32,10 +32,13 @@ export class ForegroundSupervisor {
       process.once("disconnect", () => process.kill(process.pid, "SIGTERM"));
   }
 
-  /** @returns the exit status of the last member daemon */
-  async run(stopRequested: Promise<unknown>): Promise<number> {
+  /**
+   * @param stopRequested resolves to whether the whole machine is shutting down
+   * @returns the exit status of the last member daemon
+   */
+  async run(stopRequested: Promise<boolean>): Promise<number> {
     const stopping = new AbortController();
-    void stopRequested.then(() => stopping.abort());
+    void stopRequested.then((isShutdown) => stopping.abort(isShutdown));
     for (await sleep(0); !stopping.signal.aborted;) {
       const { status, cause, wasStopped } = await this.#runChild(stopping.signal);
       if (wasStopped) continue;
@@ -61,6 +64,7 @@ export class ForegroundSupervisor {
     });
     let timer: NodeJS.Timeout | undefined;
     const stop = (): void => {
+      if (signal.reason === true) return void child.kill("SIGPWR"); // The tasks' grace periods limit the time.
       child.kill("SIGTERM");
       timer ??= setTimeout(() => child.kill("SIGKILL"), stopTimeoutMs);
     };

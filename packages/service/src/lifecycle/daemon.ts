@@ -10,6 +10,8 @@ export interface Daemon {
   stop(): Promise<void>;
   /** Handles SIGUSR1: an agent unregisters and kills its tasks, and then `failed` resolves. */
   leave?(): void;
+  /** Stops the tasks gracefully because the machine is shutting down. The caller then calls `stop`. */
+  stopTasks?(): Promise<void>;
   /** Set if a new process can take over the ports without closing them. */
   readonly replacement?: Replacement | undefined;
 }

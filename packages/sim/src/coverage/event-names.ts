@@ -63,6 +63,8 @@ export const agentEvents = all<Exclude<AgentEvent["kind"], "started" | "messageR
   pingTimedOut: true,
   registrationDue: true,
   shutdownGraceExpired: true,
+  machineStopping: true,
+  machineShutdownDue: true,
   unregisterRequested: true,
   updateRetryDue: true,
   usageDue: true,

@@ -42,7 +42,7 @@ export const machines: Readonly<Record<string, Machine>> = {
     never: [
       rule(
         "recovering",
-        "checkDue checkFinished containerGpusSet containerLaunchFailed containerStarted diskWatchDue executorSilent operationRetryDue pingTimedOut registrationDue updateRetryDue usageDue usageMeasured",
+        "checkDue checkFinished containerGpusSet containerLaunchFailed containerStarted diskWatchDue executorSilent machineShutdownDue operationRetryDue pingTimedOut registrationDue updateRetryDue usageDue usageMeasured",
         "timers, checks and launches begin after recovery",
       ),
       rule(
@@ -75,6 +75,8 @@ export const machines: Readonly<Record<string, Machine>> = {
         "only executors that reconnect during recovery have a link or a pending kill",
       ),
       rule("disconnected|registering", "containerGpusSet", "few seeds run custom executors with GPUs"),
+      rule("recovering|disconnected|registering", "machineStopping", "most machines shut down while their agent is registered"),
+      rule("disconnected|registering", "machineShutdownDue", "most machines shut down while their agent is registered"),
       rule("recovering", "diskUsage", "the disk becomes full, or has space again, during recovery"),
     ],
   },

@@ -58,7 +58,7 @@ export function injectFault(context: FaultContext, kind: PointFault, agent: Agen
     case "crashMarathonMidBatch":
       return marathon.crashMidBatch(draw.int(60_000));
     case "reboot":
-      return reboot(world, agent, draw.int(200_000));
+      return rebootEitherWay(world, agent, draw.int(200_000));
     case "breakExecutor":
       return breakExecutor(draw, agent);
     case "breakLink":
@@ -108,6 +108,12 @@ function oneOf<Node>(draw: Random, all: readonly Node[], leader: Node | undefine
 function crash({ queue }: World, daemon: World["daemons"][number], downMs: number): void {
   daemon.crash();
   queue.after(downMs, () => daemon.start());
+}
+
+/** Half of the reboots are orderly. The downtime decides, because another draw would change every later fault of a recorded seed. */
+function rebootEitherWay(world: World, agent: AgentNode, downMs: number): void {
+  if (agent.process.up && downMs % 2 === 0) agent.shutDown(Math.floor(downMs / 2));
+  else reboot(world, agent, downMs);
 }
 
 function reboot({ queue }: World, agent: AgentNode, downMs: number): void {

@@ -31,6 +31,7 @@ import type { EventQueue } from "../platform/event-queue.ts";
 import type { SimulatedNetwork } from "../platform/simulated-network.ts";
 import { SimulatedProcess } from "../platform/simulated-process.ts";
 import type { SlowKind } from "../platform/slowness.ts";
+import { Violation } from "../violation.ts";
 import { plainDigest, secret } from "./secrets.ts";
 
 export interface AgentNodeParts {
@@ -92,6 +93,7 @@ export class AgentNode {
   /** Replaced whenever the process restarts. */
   #authentication: AuthenticationClient;
   #downMs = 0;
+  #offMs = 0;
   #boots = 1;
   #starts = 0;
 
@@ -188,6 +190,19 @@ export class AgentNode {
     this.#boots++;
     this.host.reboot();
     this.crash();
+  }
+
+  /** Shuts the machine down in order, and starts it again `downMs` after the agent has exited. */
+  shutDown(downMs: number): void {
+    this.#offMs = downMs;
+    this.process.deliver({ kind: "machineStopping" });
+  }
+
+  #powerOff(): void {
+    const [alive] = this.host.tasks();
+    if (alive) throw new Violation("orderly shutdown", `${this.process.name} has exited while task ${alive.taskId} runs`);
+    this.reboot();
+    this.#parts.queue.after(this.#offMs, () => this.start());
   }
 
   /** Crashes partway through the effects of the next batch, and restarts `downMs` later. */
@@ -364,6 +379,7 @@ export class AgentNode {
         return process.deliverAfter(5, must(this.#parts.usage, "the usage of an oversubscribed agent").measure(running));
       }
       case "exit":
+        if (this.agent?.state.machineShutdown && effect.code === 0) return this.#powerOff();
         if (!this.#parts.exited) throw new InvariantError(`${process.name} tried to exit: ${effect.message} (at ${queue.nowMs})`);
         this.#parts.note(`${process.name} exits: ${effect.message}`);
         return this.#parts.exited(this);

@@ -850,9 +850,11 @@ export const PingSlaveMessage: MessageCodec<PingSlaveMessage> = /* @__PURE__ */ 
 /** mesos.internal.PongSlaveMessage */
 export interface PongSlaveMessage {
   readonly disk_full?: boolean | undefined;
+  readonly shutting_down?: boolean | undefined;
 }
 
 export function writePongSlaveMessage(w: Writer, m: PongSlaveMessage): void {
+  if (m.shutting_down !== undefined) w.bool(8008, m.shutting_down);
   if (m.disk_full !== undefined) w.bool(8000, m.disk_full);
 }
 
@@ -865,6 +867,9 @@ export function readPongSlaveMessage(r: Reader, into?: PongSlaveMessage): PongSl
       case 8000:
         m.disk_full = r.bool();
         break;
+      case 8008:
+        m.shutting_down = r.bool();
+        break;
       default:
         r.skip(tag);
     }
@@ -874,14 +879,21 @@ export function readPongSlaveMessage(r: Reader, into?: PongSlaveMessage): PongSl
 
 export function textPongSlaveMessage(m: PongSlaveMessage): string {
   let text = "";
+  let comma = "{";
   if (m.disk_full !== undefined) {
     text += '{"disk_full":' + jsonPlain(m.disk_full);
+    comma = ",";
+  }
+  if (m.shutting_down !== undefined) {
+    text += comma + '"shutting_down":' + jsonPlain(m.shutting_down);
+    comma = ",";
   }
   return text === "" ? "{}" : `${text}}`;
 }
 
 export const PongSlaveMessage: MessageCodec<PongSlaveMessage> = /* @__PURE__ */ messageCodec<PongSlaveMessage>("mesos.internal.PongSlaveMessage", writePongSlaveMessage, readPongSlaveMessage, textPongSlaveMessage, [
   ["disk_full", 1000, "optional", "bool"],
+  ["shutting_down", 1001, "optional", "bool"],
 ]);
 
 /** mesos.internal.DrainSlaveMessage */

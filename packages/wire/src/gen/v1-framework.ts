@@ -31,11 +31,13 @@ export interface FrameworkInfo {
   readonly capabilities?: readonly FrameworkInfo_Capability[] | undefined;
   readonly labels?: Labels | undefined;
   readonly offer_filters?: Readonly<Record<string, OfferFilters>> | undefined;
+  readonly wants_shutdown_notice?: boolean | undefined;
 }
 /** The default values of optional FrameworkInfo fields. */
 export const FrameworkInfo_defaults = { failover_timeout: 0, checkpoint: false, role: "*" } as const;
 
 export function writeFrameworkInfo(w: Writer, m: FrameworkInfo): void {
+  if (m.wants_shutdown_notice !== undefined) w.bool(8000, m.wants_shutdown_notice);
   if (m.offer_filters !== undefined) {
     const map = m.offer_filters;
     for (const key of Object.keys(map).reverse()) {
@@ -122,6 +124,9 @@ export function readFrameworkInfo(r: Reader, into?: FrameworkInfo): FrameworkInf
       case 106:
         setEntry((m.offer_filters ??= {}), readEntry(r, readOfferFilters));
         break;
+      case 8000:
+        m.wants_shutdown_notice = r.bool();
+        break;
       default:
         r.skip(tag);
     }
@@ -163,6 +168,9 @@ export function textFrameworkInfo(m: FrameworkInfo): string {
   if (m.offer_filters !== undefined && hasEntries(m.offer_filters)) {
     text += ',"offer_filters":' + jsonMap(m.offer_filters, textOfferFilters);
   }
+  if (m.wants_shutdown_notice !== undefined) {
+    text += ',"wants_shutdown_notice":' + jsonPlain(m.wants_shutdown_notice);
+  }
   return `${text}}`;
 }
 
@@ -180,6 +188,7 @@ export const FrameworkInfo: MessageCodec<FrameworkInfo> = /* @__PURE__ */ messag
   ["capabilities", 10, "repeated", "message", () => FrameworkInfo_Capability],
   ["labels", 11, "optional", "message", () => Labels],
   ["offer_filters", 13, "map", "message", () => OfferFilters],
+  ["wants_shutdown_notice", 1000, "optional", "bool"],
 ]);
 
 /** mesos.v1.FrameworkInfo.Capability */

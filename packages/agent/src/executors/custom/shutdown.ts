@@ -41,13 +41,14 @@ export function terminateCustom(
 }
 
 /**
- * During a drain, shuts down an executor that has no tasks left, because the idle executor would block the drain. Apache Mesos
+ * Shuts down an executor that has no tasks left if it would block a drain or the machine's shutdown. Apache Mesos
  * waits for such an executor indefinitely.
  */
 export function shutDownIfIdle(turn: Turn, { frameworkId, executorId }: ExecutorRecord): void {
   const framework = turn.state.frameworks.get(frameworkId);
   const executor = framework?.executors.get(executorId);
-  if (!turn.state.drain || !framework || executor?.kind !== "custom" || executor.kill || !isOpen(executor)) return;
+  if (!turn.state.drain && !turn.state.machineShutdown) return;
+  if (!framework || executor?.kind !== "custom" || executor.kill || !isOpen(executor)) return;
   if (!tasksOf(framework, executorId).some(isOpen)) shutDownCustom(turn, executor, "requested");
 }
 

@@ -12,6 +12,7 @@ export type Holder = ReasonOf<"nothingFree">["holders"][number];
 /** Why an agent is not offered to any framework, and how to change that. */
 const bans: Readonly<Record<OfferBan, { readonly reason: string; readonly change: string }>> = {
   notConnected: { reason: "the agent is not connected to the master", change: "connect the agent" },
+  shuttingDown: { reason: "the machine is shutting down", change: "wait until the machine has started again" },
   deactivated: { reason: "an operator deactivated the agent", change: "activate the agent: mesolite undrain HOST" },
   draining: {
     reason: "the agent is draining: its tasks are being stopped, and it accepts no new ones",

@@ -51,6 +51,10 @@ export class UnprivilegedRunner implements Runner {
     return this.#enqueue(() => this.#runner.stopAgentAndTasks(agent));
   }
 
+  async stopTasks(): Promise<void> {
+    await this.#runner.stopTasks?.();
+  }
+
   status(): ComponentStatus[] {
     return this.#runner.status();
   }

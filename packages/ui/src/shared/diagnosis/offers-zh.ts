@@ -65,6 +65,7 @@ const bans: Readonly<Record<ReasonOf<"agentInactive">["why"], { readonly reason:
   draining: { reason: "该节点正在排空：现有任务正在停止，也不再接受新任务", change: `等待排空完成，然后${reactivate}` },
   drained: { reason: "该节点已排空，重新启用之前不接受任务", change: reactivate },
   notListed: { reason: "该主机不在 --whitelist 文件中", change: "将该主机加入 --whitelist 文件" },
+  shuttingDown: { reason: "该机器正在关机", change: "等待该机器重新启动" },
   manyExecutors: {
     reason: "该节点的执行器数量已达到 --max_executors_per_agent 上限",
     change: "等待某个执行器退出，或调高 --max_executors_per_agent",
