@@ -375,7 +375,7 @@ describe("a new leader with many routes", () => {
 
 describe("the shutdown of a machine", () => {
   const cause = { reason: "REASON_AGENT_DRAINING", message: "The machine is shutting down" };
-  const notify = (c, appId) => c.update(c.endpoints(appId)[0].id, "TASK_RUNNING", cause);
+  const notify = (c, appId) => c.update(c.running(appId)[0].info.task_id.value, "TASK_RUNNING", cause);
   const killedApps = (c) => c.killed.map((id) => id.split(".")[0]);
 
   it("takes an instance out of the load balancers before it is killed", () => {
@@ -410,7 +410,7 @@ describe("the shutdown of a machine", () => {
 
   it("is recorded in the history, and is neither a failure nor a restart", () => {
     const c = new WatchedCluster(1).deploy(sleepApp("/a", 1));
-    c.update(c.endpoints()[0].id, "TASK_KILLED", cause);
+    c.update(c.running()[0].info.task_id.value, "TASK_KILLED", cause);
     const { app } = c.http("GET", "/v2/apps/a?embed=app.restarts&embed=app.lastTaskFailure").json;
     expect([app.lastTaskFailure, app.restarts.count]).toEqual([undefined, 0]);
     expect(JSON.stringify(c.http("GET", "/v2/history?id=/a").json)).toContain(cause.message);

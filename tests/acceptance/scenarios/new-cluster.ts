@@ -19,6 +19,7 @@ import {
 import { expectDaemonsWithoutRoot } from "../daemon-users.ts";
 import { composeFile, expectPrivate } from "../shop.ts";
 import { requestsOf, startLoad } from "../web.ts";
+import { machineShutdown } from "./machine-shutdown.ts";
 
 /** Creates a cluster on the machine `solo`, adds `partner`, and ends with `leave` on both. */
 export function newCluster(): void {
@@ -176,6 +177,8 @@ export function newCluster(): void {
       await signalDns("CONT");
     }
   });
+
+  machineShutdown();
 
   step("leave removes the network from the machine and from Docker", async () => {
     await on.partner.run("mesolite leave --force --yes");
