@@ -90,7 +90,7 @@ stopped_its_tasks_in_order() {
     grep 'The machine is shutting down' $state/events.log
     fails grep -iE 'failed|crash|lost' $state/events.log
   done
-  mesolite remove /shop --yes
+  mesolite remove /shop --recursive --yes
 }
 
 stopped_the_command_without_an_agent() {

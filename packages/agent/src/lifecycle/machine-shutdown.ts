@@ -3,12 +3,11 @@
  * unacknowledged updates. Nothing about the shutdown is stored, so the next process accepts tasks again.
  */
 import { machineShutdownText } from "@mesolite/base";
-import { shutDownIfIdle, terminateCustom } from "../executors/custom/shutdown.ts";
+import { shutDownCustom, shutDownIfIdle } from "../executors/custom/shutdown.ts";
 import { killForDrain } from "../executors/kill-task.ts";
 import { sendPong } from "../registration/registration.ts";
 import type { AgentState } from "../state/agent-state.ts";
 import { configOfExecutor } from "../state/config.ts";
-import type { ExecutorRecord } from "../state/executor-record.ts";
 import { countOpen, countTasks, isOpen, tasksOf } from "../state/executor-table.ts";
 import type { FrameworkRecord } from "../state/framework-record.ts";
 import { taskIdOf, type TaskRun } from "../state/task-run.ts";
@@ -73,31 +72,33 @@ export function finishMachineShutdown(turn: Turn): void {
 
 /** Returns the longest time that a shutdown can take if it begins now. */
 export function machineShutdownLimitMs(state: AgentState): number {
-  let longestMs = 0;
-  for (const framework of state.frameworks.values()) {
-    for (const run of framework.runs.values()) longestMs = Math.max(longestMs, stopTimeMs(state, run));
-    for (const one of framework.executors.values()) longestMs = Math.max(longestMs, executorGraceMs(state, framework, one));
+  let [taskMs, executorMs] = [0, 0];
+  for (const { runs, executors } of state.frameworks.values()) {
+    for (const run of runs.values()) taskMs = Math.max(taskMs, stopTimeMs(state, run));
+    for (const { info } of executors.values())
+      executorMs = Math.max(executorMs, configOfExecutor(state.config, info).executorShutdownGracePeriodMs);
   }
-  return noticeMs + longestMs + marginMs;
+  return noticeMs + taskMs + executorMs + marginMs;
 }
 
 function killRemaining(turn: Turn): void {
   forEachLiveRun(turn, (run) => killForDrain(turn, run, undefined));
-  // A custom executor may ignore the kills of its tasks.
-  for (const framework of turn.state.frameworks.values()) {
-    for (const executor of [...framework.executors.values()])
-      if (executor.kind === "custom" && !executor.kill)
-        terminateCustom(turn, executor, "requested", executorGraceMs(turn.state, framework, executor));
+  // A custom executor may ignore the kills of its tasks. It is shut down when their grace periods have passed.
+  const { state, nowMs } = turn;
+  const leftMsOf = (run: TaskRun): number => (run.kill?.startedAtMs ?? nowMs) + stopTimeMs(state, run) - nowMs;
+  let nextMs = Infinity;
+  for (const framework of state.frameworks.values()) {
+    for (const executor of [...framework.executors.values()].filter(({ kind, kill }) => kind === "custom" && !kill)) {
+      const leftMs = tasksOf(framework, executor.executorId).reduce((longestMs, run) => Math.max(longestMs, leftMsOf(run)), 0);
+      if (leftMs > 0) nextMs = Math.min(nextMs, leftMs);
+      else shutDownCustom(turn, executor, "requested");
+    }
   }
+  if (nextMs < Infinity) enter(turn, "stopping", nextMs);
 }
 
 function stopTimeMs({ config }: AgentState, run: TaskRun): number {
   return isOpen(run) ? (preKillCommand(run)?.timeoutSeconds ?? 0) * 1000 + killGraceMs(config, run.task.info, undefined) : 0;
-}
-
-function executorGraceMs(state: AgentState, framework: FrameworkRecord, { executorId, info }: ExecutorRecord): number {
-  const ownMs = configOfExecutor(state.config, info).executorShutdownGracePeriodMs;
-  return tasksOf(framework, executorId).reduce((longestMs, run) => Math.max(longestMs, stopTimeMs(state, run)), ownMs);
 }
 
 /** Skips the tasks that are being killed. */
