@@ -413,6 +413,6 @@ describe("the shutdown of a machine", () => {
     c.update(c.running()[0].info.task_id.value, "TASK_KILLED", cause);
     const { app } = c.http("GET", "/v2/apps/a?embed=app.restarts&embed=app.lastTaskFailure").json;
     expect([app.lastTaskFailure, app.restarts.count]).toEqual([undefined, 0]);
-    expect(JSON.stringify(c.http("GET", "/v2/history?id=/a").json)).toContain(cause.message);
+    expect(JSON.stringify(c.http("GET", "/v2/history?app=/a").json)).toContain(cause.message);
   });
 });

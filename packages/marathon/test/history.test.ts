@@ -154,6 +154,25 @@ describe("failures", () => {
     expect(restarts(c)).toMatchObject({ count: 3 * maxEntriesPerKind });
   });
 
+  it("an app that exits while its database starts after a reboot is crashing only if it keeps failing", () => {
+    const c = running();
+    c.http("POST", "/v2/apps", sleepApp("/db", 1));
+    c.http("PUT", "/v2/apps/web", { dependencies: ["/db"] });
+    c.advance(600_000);
+    const failTwice = () => {
+      for (let i = 0; i < 2; i++) {
+        c.update(c.running("/web")[0].info.task_id.value, "TASK_FAILED");
+        c.advance(10_000);
+      }
+    };
+    c.update(c.running("/db")[0].info.task_id.value, "TASK_KILLED", { reason: "REASON_AGENT_DRAINING" });
+    failTwice();
+    expect(restarts(c)).toMatchObject({ count: 2, isCrashing: false });
+    c.advance(60_000);
+    failTwice();
+    expect(restarts(c)).toMatchObject({ count: 4, isCrashing: true });
+  });
+
   it("an app is crashing while the replacement runs, until a task has kept running", () => {
     const c = running(3);
     crash(c);
