@@ -1,6 +1,6 @@
 /** Counts the restarts of each app, and detects crash loops. */
 import type { Restarts } from "@mesolite/api";
-import type { Instance } from "../model/instance.ts";
+import { hasLiveTask, type Instance } from "../model/instance.ts";
 import type { App } from "../runspec/app/app.ts";
 import { timestampOf } from "../runspec/timestamp.ts";
 import type { Crashes } from "../state/app-histories.ts";
@@ -27,10 +27,23 @@ export function recordRestart(turn: Turn, instance: Instance, isCrash: boolean, 
   if (!app) return;
   const before = history.restarts.get(appId);
   const isCurrent = configVersion === app.versionInfo.lastConfigChangeAt;
-  const crashes = isCrash && isCurrent ? withCrash(before?.crashes, instance, turn.nowMs, delayMs) : before?.crashes;
+  const counts = isCrash && isCurrent && !hasReturningDependency(turn, app);
+  const crashes = counts ? withCrash(before?.crashes, instance, turn.nowMs, delayMs) : before?.crashes;
   const record = { appId, count: (before?.count ?? 0) + 1, lastAtMs: turn.nowMs, crashes };
   history.restarts.set(appId, record);
   turn.persist(storeKeys.restarts(appId), record);
+}
+
+/** After a reboot, everything starts together, and many apps exit until their database accepts connections. */
+function hasReturningDependency({ state, nowMs }: Turn, app: App): boolean {
+  const isRelaunched = (one: Instance): boolean =>
+    (!hasLiveTask(one) || (one.task?.incarnation ?? 0) > 1) && nowMs - one.sinceMs < minRecoveryMs;
+  const isReturning = (id: string): boolean => {
+    const dependency = state.root.apps.get(id);
+    if (!dependency || state.instances.countOf(id) === 0 || restartsOf(state, dependency, nowMs).isCrashing) return false;
+    return state.instances.ofApp(id).every(isRelaunched);
+  };
+  return !state.deployments.hasApp(app.id) && app.dependencies.some(isReturning);
 }
 
 function withCrash(before: Crashes | undefined, instance: Instance, nowMs: number, delayMs: number): Crashes | undefined {
