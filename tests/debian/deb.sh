@@ -80,7 +80,7 @@ YAML
 stopped_its_tasks_in_order() {
   journalctl --boot=-1 --output=short-unix > $state/shutdown.log
   grep 'All tasks have stopped' $state/shutdown.log
-  fails grep -E 'systemd.*(meso|docker).*(timed out|Killing process)|ordering cycle' $state/shutdown.log
+  fails grep -E 'systemd.*(meso|docker).*(timed out|Killing process)|ordering cycle|is destructive' $state/shutdown.log
   # The slowest task has exited, so nothing may wait for a timeout of 90 s or for a grace period.
   test $(($(tail -n 1 $state/shutdown.log | cut -d. -f1) - $(cat /srv/disk/saved))) -lt 60
   test "$(eventually sql 'select count(*) from jobs')" = 1
@@ -90,6 +90,14 @@ stopped_its_tasks_in_order() {
     grep 'The machine is shutting down' $state/events.log
     fails grep -iE 'failed|crash|lost' $state/events.log
   done
+}
+
+restarts_docker_without_a_crash() {
+  test "$(systemctl show --value --property=TimeoutStopUSec docker)" = 25min
+  systemctl restart docker
+  eventually sql 'select 1'
+  mesolite logs /shop/db 2>&1 | grep 'database system was shut down at'
+  fails grep -i crashing <<< "$(mesolite apps)"
   mesolite remove /shop --recursive --yes
 }
 
@@ -203,6 +211,7 @@ elif [ -e $state/shutdown.log ]; then
 fi
 step serves_the_app_after_a_reboot
 step stopped_its_tasks_in_order
+step restarts_docker_without_a_crash
 step runs_the_troubleshooting_commands
 step upgrades_and_keeps_the_task
 step rolls_back_a_broken_package

@@ -9,9 +9,19 @@ export const tasksUnit = "mesos_executors.service";
 const agentUnits = ["mesolite@agent.service", "mesos-slave.service", "mesos-agent.service"];
 const neededUnits = [
   "network-online.target nss-lookup.target remote-fs.target docker.service containerd.service podman.service",
+  "mesolite-wg.service tailscaled.service",
   "mesolite.service mesolite@dns.service mesolite@proxy.service mesolite@marathon.service mesolite@master.service",
   "mesolite-dns.service mesolite-proxy.service marathon.service mesos-master.service zookeeper.service",
 ];
+
+const beforeTasks = `[Unit]\nBefore=${tasksUnit}\n`;
+const dropIns = {
+  // All mounts. No target covers one with `nofail`, which cloud providers recommend for their volumes.
+  mount: beforeTasks,
+  "wg-quick@.service": beforeTasks,
+  // The engine waits for the longest grace period of its containers, but systemd would kill it after 90 seconds.
+  "docker.service": "[Service]\nTimeoutStopSec=25min\n",
+};
 
 /** Stops the commands that are left because the agent was not running, within systemd's 90 seconds. The arguments are their cgroups. */
 const stopScript = [
@@ -36,7 +46,9 @@ export function writeTasksUnit(runtimeDirectory: string, cgroups: readonly strin
     `ExecStop=/bin/sh -c ${words.join(" ")}`,
   ];
   writeFileSync(`${runtimeDirectory}/${tasksUnit}`, `${lines.join("\n")}\n`);
-  // The targets do not cover a mount with `nofail`, which cloud providers recommend for their volumes. This applies to all mounts.
-  mkdirSync(`${runtimeDirectory}/mount.d`, { recursive: true });
-  writeFileSync(`${runtimeDirectory}/mount.d/mesos_executors.conf`, `[Unit]\nBefore=${tasksUnit}\n`);
+  for (const [units, text] of Object.entries(dropIns)) {
+    mkdirSync(`${runtimeDirectory}/${units}.d`, { recursive: true });
+    // The number lets the operator's own drop-ins take precedence.
+    writeFileSync(`${runtimeDirectory}/${units}.d/00-mesos_executors.conf`, text);
+  }
 }
