@@ -30,6 +30,15 @@ test.each([
   expect(existsSync(`${directory}/run/mesos_executors.slice`)).toBe(true);
 });
 
+test.each([
+  ["mesos", ["mesos_executors.slice", "mesos"]],
+  ["/", ["mesos_executors.slice"]],
+])("with --cgroups_root=%s, a shutdown signals only the cgroups of tasks", (root, cgroups) => {
+  executorsSlice({ ...machine("cgroup/cgroup.controllers").places, root });
+  const words = cgroups.map((name) => `"${directory}/cgroup/${name}"`).join(" ");
+  expect(readFileSync(`${directory}/run/mesos_executors.service`, "utf8")).toContain(`"sh" ${words}\n`);
+});
+
 test("keeps the operator's unit file, succeeds without systemd, and fails if systemctl fails", () => {
   const { places, calls } = machine("cgroup/systemd/cgroup.procs", "run/mesos_executors.slice");
   executorsSlice(places);

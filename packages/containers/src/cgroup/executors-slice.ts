@@ -36,8 +36,8 @@ export function executorsSlice({ runtimeDirectory, hierarchy, root, systemctl }:
   try {
     if (!existsSync(unit)) writeFileSync(unit, "[Unit]\nDescription=Tasks of Mesos agents\n");
     const slices = hierarchiesOf(hierarchy).map((directory) => `${directory}/${sliceName}`);
-    // With cgroup v2, a task that has a cgroup of its own has left the slice.
-    writeTasksUnit(runtimeDirectory, [...slices, `${hierarchy}/${root}`]);
+    // With cgroup v2, a task that has a cgroup of its own has left the slice. The host's root cgroup has other processes too.
+    writeTasksUnit(runtimeDirectory, /[^/.]/.test(root) ? [...slices, `${hierarchy}/${root}`] : slices);
     systemctl(["daemon-reload"]);
     systemctl(["start", sliceName, tasksUnit]);
     return ok(slices.map(joinable));
