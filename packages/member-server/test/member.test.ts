@@ -1,6 +1,8 @@
 import { createPublicKey } from "node:crypto";
+import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import { existsSync, rmSync, writeFileSync } from "node:fs";
-import { expect, test } from "vitest";
+import type { IncomingMessage } from "node:http";
+import { expect, onTestFinished, test } from "vitest";
 import { ClusterClient } from "@mesolite/client";
 import { silentLog } from "@mesolite/runtime";
 import { eventually } from "../../../tests/support/eventually.ts";
@@ -66,6 +68,18 @@ test("a removed machine loses its identity and its agent, stops its daemons and 
   await rejects(a.client(b.credential).whoami(), "unauthenticated");
   await eventually("the master rejects the agent", () => !a.read("masterCredentials").includes("machine/b"), 5_000);
   await rejects(b.join(await a.token("agent")), "machineRemoved");
+});
+
+test("a master does not report itself as missing if requests for its report fail", options, async () => {
+  const { a } = await withFakeZooKeeper();
+  const failReport = (message: unknown): void => {
+    const { request } = message as { request: IncomingMessage };
+    if (request.url?.startsWith("/v2/cluster/machine")) request.socket.destroy();
+  };
+  subscribe("http.server.request.start", failReport);
+  onTestFinished(() => void unsubscribe("http.server.request.start", failReport));
+  await rejects(a.client().machine(), "unreachable");
+  expect(await a.client().status()).toMatchObject({ machines: [{ report: { isReady: true } }], warnings: [] });
 });
 
 test("a machine that was removed while it was down stops when it returns", options, async () => {

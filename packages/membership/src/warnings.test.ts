@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import type { ClusterStatus, ComponentStatus, MachineReport } from "@mesolite/api";
 import { defaultPorts } from "./cluster-state.ts";
 import type { AgentObservation } from "./machine-health.ts";
-import { diagnoseCluster, droppedWarnings } from "./warnings.ts";
+import { diagnoseCluster, droppedWarnings, pauseWarnings } from "./warnings.ts";
 
 const dayMs = 86_400_000;
 type Row = ClusterStatus["machines"][number];
@@ -123,4 +123,14 @@ test("the repair of damaged ZooKeeper data replaces the general advice", () => {
   const { warnings } = diagnose([a, { ...machine("b"), report: undefined }], { quorum: { isManaged: true, hasQuorum: false } });
   expect(warnings.map(({ code }) => code)).toEqual(["noQuorum", "zookeeperDamaged", "machineMissing"]);
   expect(warnings[0]?.text).not.toContain("cluster recover");
+});
+
+test("the removal of a machine is not advised while it shows signs of life", () => {
+  const machines = [machine("a"), { ...machine("b"), role: "agent" as const, report: undefined }];
+  const textOf = (state: AgentObservation["state"]): string | undefined =>
+    diagnose(machines, {}, 0, new Map([["b", { state, attributes: {} }]])).warnings.find((one) => one.machine === "b")?.text;
+  expect(textOf("lost")).toContain("cluster remove b");
+  expect(textOf("connected")).toContain("overloaded");
+  expect(textOf("connected")).not.toContain("cluster remove");
+  expect(pauseWarnings({ missing: 1, total: 1, text: "" }, [machine("a")])[0]?.text).not.toContain("cluster remove");
 });

@@ -1,6 +1,9 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { MarathonClient } from "@mesolite/client";
+import { nodeTransport } from "@mesolite/client/node";
 import { silentLog } from "@mesolite/runtime";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { fakeEndpoint, fakeService, FakeServiceFeed } from "../../test/fake-service-feed.ts";
@@ -103,6 +106,13 @@ describe("followServices", () => {
     await poll(busy).toEqual(["a"]);
     isBusy = false;
     await poll(isReleased).toBe(true);
+  });
+
+  it("connects to a Marathon whose responses take longer than the timeout", async () => {
+    const feed = await FakeServiceFeed.start([web]);
+    const transport = async (request) => sleep(110, await nodeTransport(request), { signal: request.signal });
+    const { follower } = follow(feed, { marathon: new MarathonClient({ url: feed.url, transport, timeoutMs: 100 }) });
+    await poll(() => follower.isConnected).toBe(true);
   });
 
   it("logs a rejected credential and keeps retrying", async () => {
