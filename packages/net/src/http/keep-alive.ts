@@ -5,6 +5,7 @@
  */
 import { createServer, type IncomingMessage, type RequestListener, type Server, type ServerResponse } from "node:http";
 import type { Socket } from "node:net";
+import { unlessAbandoned } from "./abandoned-requests.ts";
 
 interface ServerTimeouts {
   /** The time allowed between a response and the next request. */
@@ -74,9 +75,10 @@ function limitBodyTime(request: IncomingMessage, response: ServerResponse, timeo
 /** Creates an HTTP server that closes idle connections, except for those in a {@link KeptConnections}. */
 export function createKeepAliveServer(listener: RequestListener, { idleMs, headersMs, bodyMs } = defaultTimeouts): Server {
   const options = { keepAliveTimeout: idleMs, headersTimeout: headersMs, requestTimeout: 0, noDelay: true };
+  const serve = unlessAbandoned(listener);
   const server = createServer(options, (request, response) => {
     limitBodyTime(request, response, bodyMs);
-    listener(request, response);
+    serve(request, response);
   });
   server.on("timeout", (socket: Socket) => {
     if (owners.get(socket)?.has(socket)) socket.setTimeout(idleMs);

@@ -1,5 +1,6 @@
 import type { Socket } from "node:net";
 import { createServer, type SecureContext, type Server, type TLSSocket } from "node:tls";
+import { afterNextRead } from "../http/abandoned-requests.ts";
 import { SilentConnections } from "../http/silent-connections.ts";
 import type { FromFiles } from "./from-files.ts";
 import { describeTlsError } from "./handshake-fault.ts";
@@ -84,11 +85,19 @@ export class TlsAcceptor {
     const leave = (): void => void socket.end(); // The server allows half-open connections, so close our side too.
     socket.once("end", leave);
     socket.once("data", (head: Buffer) => {
-      socket.off("end", leave);
+      const restore = (): void => socket.off("end", leave).unshift(head);
       socket.pause();
-      socket.unshift(head);
-      if (head[0] === handshakeRecord) this.#startHandshake(socket);
-      else this.#enterPlain(socket, peer);
+      if (head[0] !== handshakeRecord) {
+        restore();
+        return this.#enterPlain(socket, peer);
+      }
+      // The handshake is the largest cost of a client that has timed out in the backlog. A paused socket emits "end" only if its
+      // buffer is empty, so the data is put back afterwards.
+      afterNextRead(() => {
+        if (!socket.writable) return void socket.destroy();
+        restore();
+        this.#startHandshake(socket);
+      });
     });
     if (this.#waiting.size > this.#limits.waiting) this.#evictOldest();
   }
