@@ -1,4 +1,5 @@
 import { ClientError, type ErrorContext, responseError, type Service, transportError } from "./client-error.ts";
+import type { TimeoutBackoff } from "./timeout-backoff.ts";
 import { fetchTransport, type Method, type Transport, type TransportResponse } from "./transport.ts";
 
 export interface ClientOptions {
@@ -38,10 +39,16 @@ export interface CallOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
+/** For a request that is repeated in a loop. */
+export interface RepeatedCallOptions extends CallOptions {
+  /** Extends the time for the response headers while the servers are slow. */
+  readonly backoff?: TimeoutBackoff | undefined;
+}
+
 /** The query parameters of a request. A list value repeats the parameter, and `undefined` omits it. */
 export type Query = Readonly<Record<string, string | number | boolean | readonly string[] | undefined>>;
 
-export interface RequestOptions extends CallOptions {
+export interface RequestOptions extends RepeatedCallOptions {
   readonly query?: Query | undefined;
   /**
    * The request body, which is sent as JSON. A string is taken to be JSON text and is sent unchanged, so that the server can
@@ -108,7 +115,7 @@ export class Connection {
 
   /** Sends a request and parses the JSON response. The body is not validated against `T`. @throws ClientError */
   request<T>(method: Method, path: string, options: RequestOptions = {}): Promise<JsonResponse<T>> {
-    return this.#withFailover(method, path, options, async ({ status, headers, body, context }) => {
+    const result = this.#withFailover(method, path, options, async ({ status, headers, body, context }) => {
       const text = await readText(body, context);
       try {
         const isEmpty = text === "" && !isReadOnly(method, options);
@@ -117,11 +124,13 @@ export class Connection {
         throw new ClientError("invalidResponse", `${context.url} did not return JSON`, { ...context, status, cause });
       }
     });
+    return options.backoff?.observe(result) ?? result;
   }
 
   /** Sends a request for a stream or a download. @throws ClientError */
   open(method: Method, path: string, options: RequestOptions = {}): Promise<OpenResponse> {
-    return this.#withFailover(method, path, options, (response) => Promise.resolve(response));
+    const result = this.#withFailover(method, path, options, (response) => Promise.resolve(response));
+    return options.backoff?.observe(result) ?? result;
   }
 
   async #withFailover<T>(
@@ -206,7 +215,7 @@ export class Connection {
     context: ErrorContext,
     method: Method,
     authorization: string | undefined,
-    { body, signal, ...options }: RequestOptions,
+    { body, signal, backoff, ...options }: RequestOptions,
   ): Promise<OpenResponse & { readonly close: () => void }> {
     signal?.throwIfAborted();
     const { transport = fetchTransport, timeoutMs = 10_000, writeHeaders } = this.#options;
@@ -218,17 +227,25 @@ export class Connection {
     };
     signal?.addEventListener("abort", close);
 
+    const acceptedTimeoutMs = backoff?.scale(timeoutMs) ?? timeoutMs;
+
     /** The timer runs only while waiting for the server, not while the caller processes a chunk. */
-    const within = async <T>(limitMs: number, wait: () => Promise<T>): Promise<T> => {
-      const timer = setTimeout(close, limitMs);
+    const within = async <T>(limitMs: number, wait: (onAccepted: () => void) => Promise<T>): Promise<T> => {
+      let isAccepted = false;
+      let timer = setTimeout(() => {
+        if (isAccepted && acceptedTimeoutMs > limitMs) timer = setTimeout(close, acceptedTimeoutMs - limitMs);
+        else close();
+      }, limitMs);
       try {
-        return await wait();
+        return await wait(() => (isAccepted = true));
       } catch (cause) {
         const isTimeout = controller.signal.aborted;
         close();
         signal?.throwIfAborted();
         if (!isTimeout) throw transportError(context, cause);
-        throw new ClientError("timeout", `No response from ${context.url} within ${limitMs / 1_000} s`, context);
+        if (isAccepted) backoff?.recordSlowServer();
+        const waitedMs = isAccepted ? acceptedTimeoutMs : limitMs;
+        throw new ClientError("timeout", `No response from ${context.url} within ${waitedMs / 1_000} s`, context);
       } finally {
         clearTimeout(timer);
       }
@@ -242,8 +259,12 @@ export class Connection {
     };
     const text = body === undefined || typeof body === "string" ? body : JSON.stringify(body);
     const request = { method, url: context.url, headers, body: text, signal: controller.signal };
-    const response = await within(timeoutMs, () =>
-      transport({ ...request, timeoutMs: Math.max(timeoutMs, bodyTimeoutMs, firstChunkTimeoutMs) }),
+    const response = await within(timeoutMs, (onAccepted) =>
+      transport({
+        ...request,
+        ...(backoff && { onAccepted }),
+        timeoutMs: Math.max(acceptedTimeoutMs, bodyTimeoutMs, firstChunkTimeoutMs),
+      }),
     );
 
     async function* chunks(): AsyncGenerator<Uint8Array> {

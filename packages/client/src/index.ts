@@ -11,4 +11,5 @@ export * from "./machine-names.ts";
 export * from "./marathon-client.ts";
 export * from "./mesos-client.ts";
 export { otherAgentsOf } from "./other-agents.ts";
+export { TimeoutBackoff } from "./timeout-backoff.ts";
 export { fetchTransport, type Transport } from "./transport.ts";

@@ -1,6 +1,13 @@
 import type * as api from "@mesolite/api";
 import { ClientError } from "./client-error.ts";
-import { type CallOptions, type ClientOptions, Connection, encodeSegment, type RequestOptions } from "./connection.ts";
+import {
+  type CallOptions,
+  type ClientOptions,
+  Connection,
+  encodeSegment,
+  type RepeatedCallOptions,
+  type RequestOptions,
+} from "./connection.ts";
 import {
   jsonLines,
   parseEvent,
@@ -73,7 +80,7 @@ export interface HistoryOptions extends CallOptions {
   readonly limit?: number | undefined;
 }
 
-export interface WatchOptions extends CallOptions {
+export interface WatchOptions extends RepeatedCallOptions {
   /**
    * Registers the caller as a watcher, which must send reports and can delay the stop of an instance. `id` must be unique, and
    * stay the same when the caller reconnects. Without this option, the caller only observes.
@@ -297,7 +304,7 @@ export class MarathonClient {
     /** Returns the changes after the cursor `after`, with private keys. If there are none, Marathon waits a few seconds for one. */
     keys: (
       query: { readonly group: readonly string[]; readonly after?: string | undefined; readonly proxy?: string | undefined },
-      options?: CallOptions,
+      options?: RepeatedCallOptions,
     ): Promise<api.CertificateKeys> => this.connection.get("/v2/certificates/keys", { ...options, query }),
   };
 
@@ -449,9 +456,9 @@ export class MarathonClient {
    * Streams all services and then their changes. The stream ends when the leader changes. It does not reconnect, because every
    * connection starts with a new snapshot.
    */
-  async *watchServices({ watcher, idleTimeoutMs, signal }: WatchOptions = {}): AsyncGenerator<api.ServiceWatchEvent, void> {
+  async *watchServices({ watcher, idleTimeoutMs, ...options }: WatchOptions = {}): AsyncGenerator<api.ServiceWatchEvent, void> {
     const request = {
-      signal,
+      ...options,
       query: { ...watcher, reservedPorts: watcher?.reservedPorts?.map(String) },
       bodyTimeoutMs: idleTimeoutMs,
     };
@@ -459,7 +466,7 @@ export class MarathonClient {
   }
 
   /** Reports the progress of a watcher. Fails with the code `notFound` if the stream is closed. */
-  async reportWatch(watchId: string, report: api.WatchReport, options?: CallOptions): Promise<void> {
+  async reportWatch(watchId: string, report: api.WatchReport, options?: RepeatedCallOptions): Promise<void> {
     await this.write("POST", `/v2/services::watch/${encodeSegment(watchId)}`, { ...options, body: report });
   }
 

@@ -9,9 +9,19 @@ export const nodeTransport: Transport = nodeTransportWith(undefined);
 
 /** Like {@link nodeTransport}, with other TLS settings than those of the process, or with a connection that stays open. */
 export function nodeTransportWith(tls: Tls | undefined, connection?: ReusedConnection): Transport {
-  return async ({ method, url, headers, body, signal, timeoutMs }) => {
+  return async ({ method, url, headers, body, signal, timeoutMs, onAccepted }) => {
     const silenceMs = 2 * timeoutMs; // The client's own timer must expire first, so that the error has the code `timeout`.
-    const response = await openUrl(url, { method, headers, json: body, signal, silenceMs, maxRedirects: 0, tls, connection });
+    const response = await openUrl(url, {
+      method,
+      headers,
+      json: body,
+      signal,
+      silenceMs,
+      maxRedirects: 0,
+      tls,
+      connection,
+      onAccepted,
+    });
     response.on("error", () => {}); // Ignore the error that occurs when the client aborts an unread response. Code that reads the body still receives the error.
     return {
       status: response.statusCode ?? 0,

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { errorMessage } from "@mesolite/base/error-message";
-import { ClientError, type ClientOptions, MasterClient } from "@mesolite/client";
+import { ClientError, type ClientOptions, MasterClient, TimeoutBackoff } from "@mesolite/client";
 import { nodeTransport } from "@mesolite/client/node";
 import { readMasterInfo } from "@mesolite/net";
 import type { Log } from "@mesolite/runtime";
@@ -46,6 +46,7 @@ export class MasterFollower {
   readonly #source: MasterSource;
   readonly #listener: MasterListener;
   readonly #log: Log;
+  readonly #backoff = new TimeoutBackoff();
   readonly #outage: OutageLog;
   readonly #configured: MasterClient | undefined;
   readonly #running: Promise<void>;
@@ -127,6 +128,7 @@ export class MasterFollower {
       isReadOnly: true,
       firstChunkTimeoutMs: firstByteTimeoutMs,
       bodyTimeoutMs: idleTimeoutMs,
+      backoff: this.#backoff,
       signal,
     });
     this.#hasSubscribed = true;

@@ -166,7 +166,7 @@ export class HealthMonitor {
   /** Records the result of a probe, and returns the fields of its response. */
   async #probe(history: DaemonHistory, target: ProbeTarget): Promise<Readonly<Record<string, unknown>>> {
     const sentMs = performance.now();
-    const result = await probe(target, this.#loops.signal);
+    const result = await probe(target, this.#loops.signal, history.verdict(sentMs).kind === "unresponsive");
     if (result.kind !== "responded") {
       history.failed(result, sentMs, performance.now());
       return {};

@@ -1,10 +1,10 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Socket } from "node:net";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { probe } from "./probe.ts";
 
 /** @param respond undefined for a closed port */
-async function probeServer(respond?: (socket: Socket, timeOut: () => void) => void) {
+async function probeServer(respond?: (socket: Socket, timeOut: () => void) => void, lingers = false) {
   const deadline = new AbortController();
   const server = createServer((socket) =>
     socket.on("error", () => {}).once("data", () => respond?.(socket, () => deadline.abort())),
@@ -13,7 +13,7 @@ async function probeServer(respond?: (socket: Socket, timeOut: () => void) => vo
   await once(server.listen(0, "127.0.0.1"), "listening");
   const address = { host: "127.0.0.1", port: (server.address() as AddressInfo).port };
   if (!respond) server.close();
-  return probe({ address, send: { method: "GET", path: "/health" } }, deadline.signal);
+  return probe({ address, send: { method: "GET", path: "/health" } }, deadline.signal, lingers);
 }
 
 test("a probe distinguishes a response, a hung daemon, another program and a closed port", async () => {
@@ -21,6 +21,18 @@ test("a probe distinguishes a response, a hung daemon, another program and a clo
   expect(await probeServer((_socket, timeOut) => timeOut())).toEqual({ kind: "hung" });
   expect(await probeServer((socket) => socket.end("SSH-2.0\r\n"))).toMatchObject({ kind: "failed" });
   expect(await probeServer()).toEqual({ kind: "closed" });
+});
+
+test("a lingering probe keeps its connection after the timeout, but does not count a late response", async () => {
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+  onTestFinished(() => void vi.useRealTimers());
+  let isWaiting = false;
+  const result = await probeServer((socket) => {
+    vi.advanceTimersByTime(20_000);
+    isWaiting = vi.getTimerCount() > 0;
+    socket.end("HTTP/1.1 200 OK\r\n\r\n");
+  }, true);
+  expect([result, isWaiting]).toEqual([{ kind: "hung" }, true]);
 });
 
 test("a probe does not wait for the end of an oversized response", async () => {

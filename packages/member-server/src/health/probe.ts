@@ -23,16 +23,22 @@ export type ProbeResult =
   | { readonly kind: "failed"; readonly message: string };
 
 const timeoutMs = 5_000;
+const lingerMs = 25_000;
 /** The largest response is the Docker Engine's /info, with about 20 kB. The rest of a longer one is ignored. */
 const maxBodyLength = 256 * 1024;
 
-/** Any response counts, because a daemon that lacks a leader or a quorum is not the one to repair. Never rejects. */
-export function probe(target: ProbeTarget, signal: AbortSignal): Promise<ProbeResult> {
+/**
+ * Any response counts, because a daemon that lacks a leader or a quorum is not the one to repair. Never rejects.
+ * @param lingers whether to keep waiting after the timeout, so that probes do not pile up in the backlog of a daemon that is known
+ * to hang. The result is `hung` even if a response arrives in that time
+ */
+export function probe(target: ProbeTarget, signal: AbortSignal, lingers = false): Promise<ProbeResult> {
   const { address, send } = target;
   return new Promise((resolve) => {
     const socket = open(target);
+    let isLate = false;
     const finish = (result: ProbeResult): void => {
-      resolve(result);
+      resolve(isLate ? { kind: "hung" } : result);
       clearTimeout(timer);
       signal.removeEventListener("abort", timeOut);
       socket.destroy();
@@ -49,7 +55,11 @@ export function probe(target: ProbeTarget, signal: AbortSignal): Promise<ProbeRe
         if (body.length > maxBodyLength) end();
       });
     };
-    const timer = setTimeout(timeOut, timeoutMs);
+    let timer = setTimeout(() => {
+      if (!lingers || socket.connecting) return timeOut();
+      isLate = true;
+      timer = setTimeout(timeOut, lingerMs);
+    }, timeoutMs);
     signal.addEventListener("abort", timeOut);
     socket.on("error", fail);
     if (send === "srvr") {

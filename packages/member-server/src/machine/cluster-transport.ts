@@ -27,8 +27,8 @@ export function clusterTransport(options: ClusterTransportOptions): Transport {
       : Object.assign(new Error("the server's certificate is not that of a master"), { name: "TlsProblem" }));
   const secureContext = trusting(typeof ca === "string" ? () => ca : ca);
   const tls = { localAddress, agent: agent ?? false, rejectUnauthorized: true, checkServerIdentity: check };
-  return async ({ method, url, headers, body, signal }) => {
-    const response = await send(url, { ...tls, secureContext: secureContext(), method, headers, signal }, body);
+  return async ({ method, url, headers, body, signal, onAccepted }) => {
+    const response = await send(url, { ...tls, secureContext: secureContext(), method, headers, signal }, body, onAccepted);
     return {
       status: response.statusCode ?? 0,
       headers: Object.fromEntries(Object.entries(response.headers).map(([name, value]) => [name, value?.toString()])),
@@ -82,9 +82,11 @@ function send(
   url: string,
   options: RequestOptions & { readonly secureContext?: SecureContext },
   body?: string,
+  onAccepted?: () => void,
 ): Promise<IncomingMessage> {
   return new Promise((resolve, reject) => {
     const sent = request(url, options, (response) => resolve(response.on("error", () => {}))); // Readers of the body still get the error.
+    if (onAccepted) sent.once("socket", (socket) => socket.connecting && socket.once("connect", onAccepted));
     sent.on("error", (error) => {
       // The client recognizes a failed verification by this name, and then knows that it can retry a write on another server.
       const isUnverified = Boolean((sent.socket as { authorizationError?: unknown } | null)?.authorizationError);

@@ -1,7 +1,7 @@
 import { randomInt } from "node:crypto";
 import { Agent } from "node:https";
 import { type LinkRequest, viewResponseSchema } from "@mesolite/api";
-import { ClientError, ClusterClient, type Transport } from "@mesolite/client";
+import { ClientError, ClusterClient, TimeoutBackoff, type Transport } from "@mesolite/client";
 import {
   machineUrl,
   memberMasters,
@@ -32,6 +32,7 @@ export class MasterLink {
   /** A resumed session would skip the check against the current CA. */
   readonly #agent = new Agent({ keepAlive: true, maxFreeSockets: 1, maxCachedSessions: 0 });
   readonly #transport: Transport;
+  #backoff = new TimeoutBackoff();
   /** Selects the master that an agent polls. The random start spreads the agents over the masters. */
   #turn = randomInt(1_000);
   /** Whether the last poll got a response. Otherwise the next one does not wait, so that a dead master costs less time. */
@@ -66,8 +67,11 @@ export class MasterLink {
   /** Waits for a change at one master. After a failure, or if that master has no quorum, the next call tries another master. */
   async poll(signal: AbortSignal): Promise<void> {
     const urls = this.urls();
+    // While another master may respond, trying that one is faster than waiting.
+    if (!this.hasLostMasters) this.#backoff = new TimeoutBackoff();
     try {
-      const hasQuorum = await this.fetchView(urls[this.#turn % urls.length] ?? "", this.#isConnected, signal);
+      const url = urls[this.#turn % urls.length] ?? "";
+      const hasQuorum = await this.fetchView(url, this.#isConnected, signal, this.#backoff);
       // A master of an earlier release omits fields, so after each wait the next master is asked for the whole view.
       const needsFields = this.#isConnected && !this.#hasWholeView;
       if (!hasQuorum || needsFields) this.#turn++;
@@ -93,7 +97,7 @@ export class MasterLink {
    * Updates the replica from the server at `url`.
    * @returns whether that master has a quorum
    */
-  async fetchView(url: string, wait: boolean, signal?: AbortSignal): Promise<boolean> {
+  async fetchView(url: string, wait: boolean, signal?: AbortSignal, backoff?: TimeoutBackoff): Promise<boolean> {
     const replica = this.#replica;
     const { id, ip, zookeeperId } = this.#identity.config;
     // An upgrade of the masters adds fields to the view without changing its revision.
@@ -102,7 +106,7 @@ export class MasterLink {
     const query = { id, ip, zookeeperId, after, wait, peers: peersDigest(replica.view) };
     const client = this.#connect(url, requestTimeoutMs + (wait ? longPollMs : 0));
     try {
-      const body = await client.call("GET /view", { query, signal });
+      const body = await client.call("GET /view", { query, signal, backoff });
       const { view, state, isMember, hasQuorum, hasSamePeers } = valid(validate(viewResponseSchema, body));
       if (state !== undefined) replica.adoptState(valid(await validateWithoutBlocking(state)));
       else if (view !== undefined) {

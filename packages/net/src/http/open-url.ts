@@ -29,6 +29,8 @@ export interface OpenUrlOptions {
   readonly tls?: Tls | undefined;
   /** Default: a new connection. */
   readonly connection?: ReusedConnection | undefined;
+  /** Called when a new TCP connection is established, before the TLS handshake. */
+  readonly onAccepted?: (() => void) | undefined;
 }
 
 interface FetchTextOptions extends Omit<OpenUrlOptions, "signal"> {
@@ -108,6 +110,7 @@ async function send(
     headers,
     tls,
     connection,
+    onAccepted,
   }: OpenUrlOptions,
 ): Promise<IncomingMessage> {
   const type = json === undefined ? {} : { "Content-Type": "application/json" };
@@ -122,7 +125,7 @@ async function send(
     timeout: silenceMs, // `setTimeout` alone would start only after connecting.
     ...(signal && { signal }),
     ...(url.protocol === "https:"
-      ? (await import("../tls/client-connections.ts")).nodeConnection(url, silenceMs, signal, tls, isForMasters)
+      ? (await import("../tls/client-connections.ts")).nodeConnection(url, silenceMs, signal, tls, isForMasters, onAccepted)
       : { agent: false }), // No keep-alive: the server could close a pooled connection just as the next request is sent.
     ...(connection && { agent: connection }),
   };
@@ -132,11 +135,12 @@ async function send(
       hasResponse = true;
       resolve(response);
     });
+    if (onAccepted) sent.once("socket", (socket) => socket.connecting && socket.once("connect", onAccepted));
     sent.setTimeout(silenceMs, () => sent.destroy(new Error(`no response within ${silenceMs / 1000} s`)));
     sent.on("error", (error: NodeJS.ErrnoException) => {
       const wasClosed = sent.reusedSocket && (error.code === "ECONNRESET" || error.code === "EPIPE");
       if (wasClosed && !hasResponse && !body)
-        return resolve(send(url, authorization, { json, method, silenceMs, signal, headers, tls }));
+        return resolve(send(url, authorization, { json, method, silenceMs, signal, headers, tls, onAccepted }));
       // Connecting to a name with several addresses fails with an aggregate error that has an empty message.
       reject(error.message === "" ? new Error(error.code) : error);
     });

@@ -11,6 +11,7 @@ export function nodeConnection(
   signal?: AbortSignal,
   tls?: Tls,
   rejectsAgentMachines = false,
+  onAccepted?: () => void,
 ): RequestOptions {
   // No keep-alive: the server could close a pooled connection just as the next request is sent.
   if (url.protocol !== "https:") return { agent: false };
@@ -18,7 +19,7 @@ export function nodeConnection(
     defaultPort: 443,
     createConnection: (_options, done) => {
       const cancel = connectTo(
-        { ...hostAndPortOf(url), isSecure: true, timeoutMs, rejectsAgentMachines },
+        { ...hostAndPortOf(url), isSecure: true, timeoutMs, rejectsAgentMachines, onAccepted },
         (error, socket) => {
           signal?.removeEventListener("abort", stop);
           done(error, socket as NonNullable<typeof socket>);

@@ -16,6 +16,8 @@ export interface Destination {
   readonly rejectsAgentMachines?: boolean | undefined;
   /** Whether to accept the certificate of a framework instead of one for the host. */
   readonly acceptsFrameworks?: boolean | undefined;
+  /** Called before the TLS handshake. */
+  readonly onAccepted?: (() => void) | undefined;
 }
 
 /** Called once. This is the signature that undici and `node:http` expect. */
@@ -66,6 +68,7 @@ export function connectTo(to: Destination, done: OnConnected, tls: Tls = cluster
 
 async function reach(to: Destination, open: () => Promise<Socket>, tls: Tls): Promise<Socket> {
   const plain = await open();
+  to.onAccepted?.();
   if (!to.isSecure) return plain;
   const { secured } = await import("./secured.ts"); // Imported lazily, because most programs never need Node's TLS module.
   const secure = await secured(plain, to.host, tls, to.acceptsFrameworks);

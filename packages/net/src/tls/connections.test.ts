@@ -1,11 +1,12 @@
 import { execFile } from "node:child_process";
 import { generateKeyPairSync } from "node:crypto";
+import { once } from "node:events";
 import { copyFileSync, readFileSync } from "node:fs";
-import { connect, createServer, type Socket } from "node:net";
+import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { authentication } from "@mesolite/wire";
 import { onTestFinished, expect, test, vi } from "vitest";
 import { openLab, tlsOf } from "../../test/lab.ts";
-import { fetchText } from "../http/open-url.ts";
+import { fetchText, openUrl } from "../http/open-url.ts";
 import { listenHttp } from "../http/listen-http.ts";
 import { openLibprocessNode } from "../libprocess/libprocess-node.ts";
 import { agentPassword, clusterPassword } from "../tokens/cluster-password.ts";
@@ -406,4 +407,17 @@ test("cross certificates admit clients with an earlier CA, without making that C
     expect(await send(machine(1, [1]), machine(0, [0], isKeystore))).toBe(403);
     await expect(send(machine(0, [0], isKeystore), machine(1, [1]))).rejects.toThrow(/certificate/);
   }
+});
+
+test("a client learns that its connection was accepted although the handshake is pending", async () => {
+  const server = createServer((socket) => socket.on("error", () => {}).resume());
+  onTestFinished(() => void server.close());
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  const accepted = new AbortController();
+  const options = {
+    tls: tlsOf(openLab().env(here)),
+    signal: accepted.signal,
+    onAccepted: () => void setImmediate(() => accepted.abort()),
+  };
+  await expect(openUrl(`https://127.0.0.1:${(server.address() as AddressInfo).port}`, options)).rejects.toThrow(/aborted/);
 });

@@ -2,7 +2,7 @@ import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { CertificateKeys } from "@mesolite/api";
 import { errorMessage } from "@mesolite/base/error-message";
-import { ClientError, type MarathonClient } from "@mesolite/client";
+import { ClientError, type MarathonClient, TimeoutBackoff } from "@mesolite/client";
 import type { Log } from "@mesolite/runtime";
 import { OutageLog } from "@mesolite/service";
 import type { CertificateCache } from "./certificate-cache.ts";
@@ -29,6 +29,7 @@ export class CertificateFollower {
   readonly #parts: CertificateFollowerParts;
   readonly #id = randomUUID();
   readonly #stopped = new AbortController();
+  readonly #backoff = new TimeoutBackoff();
   readonly #outage: OutageLog;
   /** The certificates that Marathon has not confirmed since it last sent a reset. */
   #unconfirmed = new Set<string>();
@@ -59,7 +60,8 @@ export class CertificateFollower {
     const { signal } = this.#stopped;
     do {
       try {
-        this.#apply(await marathon.certificates.keys({ group: groups, after: this.#cursor, proxy: this.#id }, { signal }));
+        const query = { group: groups, after: this.#cursor, proxy: this.#id };
+        this.#apply(await marathon.certificates.keys(query, { signal, backoff: this.#backoff }));
         this.#outage.clear();
       } catch (error) {
         if (!signal.aborted) await sleep(this.#report(error) * (0.5 + Math.random() / 2), undefined, { signal }).catch(() => {});
@@ -96,6 +98,6 @@ export class CertificateFollower {
     this.#outage.report(
       `Cannot fetch certificates from Marathon: ${reason}. Serving the last ${this.#parts.store.size} known ones`,
     );
-    return isDenied ? deniedDelayMs : retryDelayMs;
+    return isDenied ? deniedDelayMs : this.#backoff.scale(retryDelayMs);
   }
 }

@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type ServiceEndpoint, type ServiceWatcher, watchProtocol, type WatchReport } from "@mesolite/api";
-import { ClientError, type MarathonClient } from "@mesolite/client";
+import { ClientError, type MarathonClient, TimeoutBackoff } from "@mesolite/client";
 import type { Log } from "@mesolite/runtime";
 import { OutageLog } from "../logging/outage-log.ts";
 import { CacheFile } from "./cache-file.ts";
@@ -83,6 +83,7 @@ class Follower implements ServiceFollower {
   readonly #id = randomUUID();
   readonly #stopped = new AbortController();
   readonly #slices = new TimeSlices();
+  readonly #backoff = new TimeoutBackoff();
   readonly #outage: OutageLog;
   readonly #cache: CacheFile | undefined;
   readonly #running: Promise<void>;
@@ -137,7 +138,7 @@ class Follower implements ServiceFollower {
       close();
       this.isConnected = false;
       if (signal.aborted) return;
-      const delayMs = this.#logFailure(error) * (0.5 + Math.random() / 2);
+      const delayMs = this.#backoff.scale(this.#logFailure(error)) * (0.5 + Math.random() / 2);
       await sleep(delayMs, undefined, { signal }).catch(() => {});
     }
   }
@@ -174,7 +175,7 @@ class Follower implements ServiceFollower {
     let appliedRevision = 0;
 
     const request = { watcher: { ...watcher, id: this.#id }, idleTimeoutMs: watchProtocol.idleTimeoutMs, signal };
-    for await (const event of marathon.watchServices(request)) {
+    for await (const event of marathon.watchServices({ ...request, backoff: this.#backoff })) {
       this.lastContactMs = Date.now();
       if (watcher.reservedPorts?.join() !== request.watcher.reservedPorts?.join())
         throw new Error("the reserved ports have changed");

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { type WatchReport, watchProtocol } from "@mesolite/api";
 import { isSameJson } from "@mesolite/base";
-import { ClientError, type MarathonClient } from "@mesolite/client";
+import { ClientError, type MarathonClient, TimeoutBackoff } from "@mesolite/client";
 
 const busyPollIntervalMs = 50;
 const retryDelayMs = 250;
@@ -12,6 +12,7 @@ export class WatchReporter {
   readonly #connection: AbortController;
   readonly #progress: () => WatchReport;
   readonly #takeRequestRates: (() => WatchReport["requestRates"]) | undefined;
+  readonly #backoff = new TimeoutBackoff();
   #isDue = false;
   #wake: (() => void) | undefined;
 
@@ -27,7 +28,7 @@ export class WatchReporter {
     progress: () => WatchReport,
     takeRequestRates?: () => WatchReport["requestRates"],
   ) {
-    this.#send = (report) => marathon.reportWatch(watchId, report, { signal: connection.signal });
+    this.#send = (report) => marathon.reportWatch(watchId, report, { signal: connection.signal, backoff: this.#backoff });
     this.#connection = connection;
     this.#progress = progress;
     this.#takeRequestRates = takeRequestRates;
@@ -73,7 +74,7 @@ export class WatchReporter {
       } catch (error) {
         if (!(error instanceof ClientError && error.isTransient)) throw error;
         this.#isDue = true;
-        await sleep(retryDelayMs, undefined, { signal });
+        await sleep(this.#backoff.scale(retryDelayMs), undefined, { signal });
       }
     }
   }
