@@ -185,6 +185,7 @@ async function open({ dir, log, ...options }: MemberOptions, cleanup: Cleanup): 
       nowMs: Date.now(),
     };
   };
+  if (master) master.machines.own = { report, settings: () => settings.report() };
   const audit = new AuditLog(program, join(layout.logs, "member-audit.log"), (line) => log.error(line));
   cleanup.add(() => audit.close());
   const api = new ClusterApi(config.ip, new Callers(identity, replica), audit, log);

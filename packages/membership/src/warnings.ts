@@ -29,7 +29,7 @@ export function diagnoseCluster(
     const { id, name, report } = machine;
     const link = agents && agentLinkOf(machine, agents.get(name), leaderNowMs);
     // Without a leader, the DNS server and the proxy of every machine are disconnected, and none of them needs a repair.
-    const own = machineWarnings(machine, report, skewsMs.get(id) ?? 0, nowMs).filter(
+    const own = machineWarnings(machine, report, link, skewsMs.get(id) ?? 0, nowMs).filter(
       ({ code }) => hasLeaders || code !== "daemonDisconnected",
     );
     // The machine knows more about the cause than the master.
@@ -92,9 +92,13 @@ export function droppedWarnings(
 /** @param pause the leading master's pause of removals, if there is one */
 export function pauseWarnings(
   pause: { readonly missing: number; readonly total: number; readonly resumes_at?: number; readonly text: string } | undefined,
+  machines: ClusterStatus["machines"],
 ): ClusterWarning[] {
   if (!pause) return [];
-  const paused = `${pause.missing} of ${pause.total} agents are missing, which suggests a network partition, so their instances are not replaced. Check the network. For each machine that is permanently lost, run \`mesolite cluster remove NAME\``;
+  const remedy = machines.every(({ report }) => report)
+    ? "All machines are running, so check their load and their agents too"
+    : "For each machine that is permanently lost, run `mesolite cluster remove NAME`";
+  const paused = `${pause.missing} of ${pause.total} agents are missing, which suggests a network partition, so their instances are not replaced. Check the network. ${remedy}`;
   return [{ code: "replacementPaused", text: pause.resumes_at === undefined ? paused : pause.text }];
 }
 
@@ -155,12 +159,23 @@ function caWarnings({ caExpiresAtMs }: Pick<ClusterStatus, "caExpiresAtMs">, now
   ];
 }
 
-function machineWarnings(machine: Machine, report: MachineReport | undefined, skewMs: number, nowMs: number): ClusterWarning[] {
+function machineWarnings(
+  machine: Machine,
+  report: MachineReport | undefined,
+  link: AgentLink | undefined,
+  skewMs: number,
+  nowMs: number,
+): ClusterWarning[] {
   const { name } = machine;
   const warnings: ClusterWarning[] = [];
   const warn = (code: string, text: string): void => void warnings.push({ code, text });
   if (machine.state === "joining")
     warn("machineJoining", `${name} has not finished joining. If \`mesolite join\` was interrupted, run it again`);
+  else if (!report && link === "connected")
+    warn(
+      "machineMissing",
+      `${name} (${machine.ip}) does not respond on port ${machine.ports.cluster}, but the master has not lost its agent. The machine is overloaded, has only just failed, or its member daemon is unreachable. Check its load, its member daemon and the firewall`,
+    );
   else if (!report)
     warn(
       "machineMissing",

@@ -149,7 +149,11 @@ export async function clusterStatus(context: SettingsContext, records = context.
   };
   const skewsMs = new Map([...observations].map(([id, { skewMs }]) => [id, skewMs]));
   const diagnosed = diagnoseCluster(status, skewsMs, survey?.agents, Date.now());
-  const warnings = [...diagnosed.warnings, ...pauseWarnings(survey?.pause), ...droppedWarnings(droppedMachines, volumes)];
+  const warnings = [
+    ...diagnosed.warnings,
+    ...pauseWarnings(survey?.pause, machines),
+    ...droppedWarnings(droppedMachines, volumes),
+  ];
   warnings.push(...settingsWarnings(context.catalog, store.current, flags), ...artifacts, ...backups);
   if (store.current.settings?.values["backup.repository"]) warnings.push(...resticWarnings(machines));
   warnings.push(...(await adoptionWarnings(current, survey?.awaited)), ...channelWarnings(current), ...rotationWarnings(current));

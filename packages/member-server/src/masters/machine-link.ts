@@ -22,6 +22,8 @@ export interface Observation {
 
 /** A master's requests to the member daemons of all machines. */
 export class MachineLink {
+  /** The reports of this machine. A request for them could time out under load, and the machine would report itself as missing. */
+  own: { report(): Promise<MachineReport>; settings(): SettingsReport } | undefined;
   readonly #context: MemberContext;
   readonly #transport: Transport;
   /** The IDs of the machines that know of this master. */
@@ -56,6 +58,7 @@ export class MachineLink {
   /** Never rejects. `outdated`: the machine runs a release without settings. */
   async settingsOf(machine: Machine): Promise<SettingsReport | "missing" | "outdated"> {
     try {
+      if (this.own && machine.id === this.#context.config.id) return this.own.settings();
       const signal = AbortSignal.timeout(reportTimeoutMs);
       const report = validate(settingsReportSchema, await this.clientOf(machine).call("GET /machine/settings", { signal }));
       return report.ok ? report.value : "missing";
@@ -98,6 +101,7 @@ export class MachineLink {
   }
 
   async #observe(machine: Machine): Promise<Observation | undefined> {
+    if (this.own && machine.id === this.#context.config.id) return { report: await this.own.report(), skewMs: 0 };
     const client = this.clientOf(machine);
     const sentMs = Date.now();
     const report = validate(machineReportSchema, await client.machine({ signal: AbortSignal.timeout(reportTimeoutMs) }));
