@@ -1,5 +1,5 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { availableParallelism, tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import type { Logger } from "@mesolite/runtime";
@@ -20,7 +20,7 @@ function choose(controllers: string, isolation?: string) {
 }
 
 const options = () =>
-  ({ defaultIsolation, hierarchy, root: "mesos", cpus: 4, enableCfs: false, pidsLimit: 100 }) as IsolationOptions;
+  ({ defaultIsolation, hierarchy, root: "mesos", cpus: 0.5, enableCfs: false, pidsLimit: 100 }) as IsolationOptions;
 
 function addVersion1(): void {
   for (const name of ["cpu", "cpuacct", "memory", "freezer"]) {
@@ -29,12 +29,14 @@ function addVersion1(): void {
   }
 }
 
-test("sets the combined CPU weight of all tasks from the offered CPUs", () => {
+test("sets the combined CPU weight of all tasks from the offered CPUs, up to those of the host", () => {
   addVersion1();
   chooseIsolation(options(), log);
-  expect(readFileSync(`${hierarchy}/cpu/mesos/cpu.shares`, "utf8")).toBe("4096");
+  expect(readFileSync(`${hierarchy}/cpu/mesos/cpu.shares`, "utf8")).toBe("512");
   choose("cpu memory pids");
-  expect(readFileSync(`${hierarchy}/mesos/cpu.weight`, "utf8")).toBe("400");
+  expect(readFileSync(`${hierarchy}/mesos/cpu.weight`, "utf8")).toBe("50");
+  chooseIsolation({ ...options(), cpus: 50 * availableParallelism() }, log);
+  expect(readFileSync(`${hierarchy}/mesos/cpu.weight`, "utf8")).toBe(`${Math.min(100 * availableParallelism(), 10_000)}`);
 });
 
 test("without --isolation, uses the default isolators that the host supports and reports the rest", () => {

@@ -8,6 +8,7 @@ import { readdirSync } from "node:fs";
 import { hostname } from "node:os";
 import { defaultPath } from "@mesolite/base";
 import { findProgram } from "@mesolite/containers";
+import { withoutPriority } from "@mesolite/containers/daemon-cgroups";
 import { TransferError } from "./transfer-context.ts";
 
 export interface ConfinedCommand {
@@ -69,7 +70,7 @@ export function runConfined(command: ConfinedCommand): ConfinedProcess {
   const unshare = [requireProgram("unshare"), ...(isRoot ? [] : ["--map-root-user"]), "--mount", "--propagation=slave"];
   if (!command.seesHost) unshare.push("--pid", "--kill-child");
   const shell = ["/bin/sh", "-ec", setupScript(command, isRoot), "sh", ...command.args];
-  const child = spawn(requireProgram("setpriv"), ["--pdeathsig=KILL", ...unshare, ...shell], {
+  const child = spawn(...withoutPriority(requireProgram("setpriv"), ["--pdeathsig=KILL", ...unshare, ...shell]), {
     cwd: "/",
     env: { LC_ALL: "C", ...command.environment, PATH: defaultPath },
     stdio: ["pipe", "pipe", "pipe", command.hasChannel ? "pipe" : "ignore"],
@@ -91,7 +92,11 @@ export function runConfined(command: ConfinedCommand): ConfinedProcess {
 /** Skips the cost of the confinement, for `find` and `sync`, which follow no link below their arguments. */
 export function runUnconfined(program: "find" | "sync", args: readonly string[], signal: AbortSignal): ConfinedProcess {
   signal.throwIfAborted();
-  const child = spawn(requireProgram(program), args, { cwd: "/", env: { LC_ALL: "C", PATH: defaultPath }, detached: true });
+  const child = spawn(...withoutPriority(requireProgram(program), args), {
+    cwd: "/",
+    env: { LC_ALL: "C", PATH: defaultPath },
+    detached: true,
+  });
   return { child, exited: waitForExit(child, { signal }).finally(() => signal.throwIfAborted()) };
 }
 

@@ -9,6 +9,7 @@ import type { Readable, Writable } from "node:stream";
 import { fileURLToPath } from "node:url";
 import { programBeside } from "@mesolite/base";
 import type { CopyReport } from "@mesolite/net";
+import { withoutPriority } from "../cgroup/daemon-cgroups.ts";
 import { systemProgram } from "../process/system-program.ts";
 import type { ContainerEntry, Credentials } from "../container-entry.ts";
 import { openMemoryCgroup } from "./memory-cgroup.ts";
@@ -54,7 +55,11 @@ export async function startCopy(entry: ContainerEntry, request: CopyRequest): Pr
     const [file, ...args] = [...prefix, process.execPath, "--max-semi-space-size=1", "--no-opt", program];
     const job: CopyJob = { ...request, user, freeMemoryBytes: cgroup?.freeBytes };
     const env = { MESOLITE_COPY: JSON.stringify(job), UV_USE_IO_URING: "0" };
-    const child = spawn(file, args, { cwd: "/", env, stdio: ["pipe", "pipe", "pipe", root.fd, cgroup?.procs.fd ?? "ignore"] });
+    const child = spawn(...withoutPriority(file, args), {
+      cwd: "/",
+      env,
+      stdio: ["pipe", "pipe", "pipe", root.fd, cgroup?.procs.fd ?? "ignore"],
+    });
     // If the container exits while the copy is in its cgroup, the engine fails to remove that, and does not retry.
     child.once("exit", () => {
       if (cgroup && !existsSync(`/proc/${entry.pid}`)) rmdir(cgroup.directory).catch(() => undefined);

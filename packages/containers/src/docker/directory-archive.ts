@@ -4,6 +4,7 @@ import { once } from "node:events";
 import { readdir, stat } from "node:fs/promises";
 import { posix } from "node:path";
 import { errorMessage, oneLine } from "@mesolite/base";
+import { withoutPriority } from "../cgroup/daemon-cgroups.ts";
 import { systemPath } from "../process/system-program.ts";
 import { inspect } from "./docker-recovery.ts";
 import { type Engine, EngineError } from "./engine.ts";
@@ -49,7 +50,11 @@ async function* tarOf(directory: string, signal: AbortSignal): AsyncGenerator<Bu
   const tar = ["tar", "--format=pax", "--numeric-owner", "-C", directory, "-cf", "-", "."];
   // Rootless Podman maps the owners in a user namespace.
   const [program = "", ...args] = process.getuid?.() === 0 ? tar : ["podman", "unshare", ...tar];
-  const child = spawn(program, args, { env: { ...process.env, PATH: systemPath() }, stdio: ["ignore", "pipe", "pipe"], signal });
+  const child = spawn(...withoutPriority(program, args), {
+    env: { ...process.env, PATH: systemPath() },
+    stdio: ["ignore", "pipe", "pipe"],
+    signal,
+  });
   let errors = "";
   child.stderr.on("data", (chunk: Buffer) => (errors = (errors + chunk.toString()).slice(-1000)));
   const closed = once(child, "close").catch(({ message }: Error) => (errors = message));

@@ -8,6 +8,7 @@ import { connect, type Socket } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { err, errorMessage, ok, oneLine, programBeside, type Result } from "@mesolite/base";
+import { withoutPriority } from "../cgroup/daemon-cgroups.ts";
 import { systemPath } from "../process/system-program.ts";
 import { onLines } from "../download/fetch-protocol.ts";
 import { findRunningWith } from "../process/process-table.ts";
@@ -173,7 +174,7 @@ export class WriterConnection {
     };
     const args = ["-f", "/bin/sh", "-c", restartLoop, "mesolite-log-writer", directory, process.execPath, program];
     try {
-      const child = spawn("setsid", [...args, ...outlivingCgroups], {
+      const child = spawn(...withoutPriority("setsid", [...args, ...outlivingCgroups]), {
         stdio: ["ignore", "ignore", "pipe"],
         env: { PATH: systemPath() },
         cwd: "/",

@@ -10,6 +10,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import type { Socket } from "node:net";
 import { oneLine } from "@mesolite/base";
+import { withoutPriority } from "../cgroup/daemon-cgroups.ts";
 import { originalOpenFiles } from "./open-files.ts";
 import { systemPath } from "./system-program.ts";
 
@@ -84,7 +85,7 @@ export class LaunchHelper {
     // The helper runs in its own session, so that Ctrl-C on the daemon's terminal does not reach its children.
     const openFiles = originalOpenFiles();
     const limited = openFiles === undefined ? program : `ulimit -Sn ${openFiles}\n${program}`;
-    const child = spawn("/bin/sh", ["-c", limited, "sh", program], {
+    const child = spawn(...withoutPriority("/bin/sh", ["-c", limited, "sh", program]), {
       stdio: ["pipe", "ignore", "pipe"],
       env: { PATH: systemPath() },
       cwd: "/",

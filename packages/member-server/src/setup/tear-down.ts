@@ -2,6 +2,7 @@
 import { existsSync, readdirSync, rmdirSync, rmSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { daemonsCgroup, helpersCgroup } from "@mesolite/containers/daemon-cgroups";
 import { makeDirectory, silentLog } from "@mesolite/runtime";
 import { stopLeftoverChildren } from "../components/child-runner.ts";
 import { cgroupsRootOf, componentSpecs } from "../components/component-specs.ts";
@@ -69,11 +70,11 @@ export async function tearDown({
     // The packet filter stays until the containers have stopped.
     if (process.getuid?.() === 0) await runCleanup(dns, "--cleanup").catch(warn("remove the virtual IPs and the bridge"));
   }
-  removeCgroups(cgroupsRootOf(config));
+  for (const root of [cgroupsRootOf(config), daemonsCgroup, helpersCgroup]) removeCgroups(root);
   return moveData(layout, config, isRemoved);
 }
 
-/** Removes the empty parent cgroup of the tasks from the unified hierarchy, or from each hierarchy of cgroup v1. */
+/** Removes an empty top-level cgroup from the unified hierarchy, or from each hierarchy of cgroup v1. */
 function removeCgroups(root: string, hierarchy = "/sys/fs/cgroup"): void {
   for (const parent of existsSync(hierarchy) ? ["", ...readdirSync(hierarchy)] : []) {
     try {

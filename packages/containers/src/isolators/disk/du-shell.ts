@@ -4,6 +4,7 @@
  * so that measuring still works when the disk is full.
  */
 import { type ChildProcess, spawn } from "node:child_process";
+import { withoutPriority } from "../../cgroup/daemon-cgroups.ts";
 import { systemPath } from "../../process/system-program.ts";
 import { shellQuote } from "../../process/shell-quote.ts";
 
@@ -60,7 +61,7 @@ export class DuShell {
   }
 
   #start(): ChildProcess {
-    const child = spawn("/bin/sh", ["-c", atLowPriority, program], {
+    const child = spawn(...withoutPriority("/bin/sh", ["-c", atLowPriority, program]), {
       stdio: ["pipe", "pipe", "ignore"],
       env: { PATH: systemPath() },
       cwd: "/",
