@@ -1,6 +1,8 @@
 import { execFileSync } from "node:child_process";
-import { connect } from "node:net";
+import { once } from "node:events";
+import { connect, type Socket } from "node:net";
 import { text } from "node:stream/consumers";
+import { connect as connectTls } from "node:tls";
 import { expect, onTestFinished, test } from "vitest";
 import { openLab, tlsOf } from "../../test/lab.ts";
 import type { Tls } from "../tls/tls.ts";
@@ -52,4 +54,19 @@ test("netcat gets its response after a half-close, and pipelined requests keep t
   socket.write("GET /a HTTP/1.1\r\nHost: h\r\nAccept: */*\r\n\r\nDELETE /a HTTP/1.1\r\nHost: h\r\nConnection: close\r\n\r\n");
   await text(socket);
   expect(served).toEqual(["GET /health", "GET /a", "DELETE /a"]);
+});
+
+test("a burst of TLS handshakes does not block the event loop", async () => {
+  const tls = tlsOf(openLab().env(["localhost"]));
+  tls.contextFor = () => undefined; // A server calls this hook only if it is set at its start.
+  const [url, sockets] = [`https://localhost:${(await serve(tls)).port}`, [] as Socket[]];
+  for (let i = 0; i < 40; i++) sockets.push(connect(Number(new URL(url).port), "127.0.0.1"));
+  await fetchText(url, { tls }); // The server has now accepted the earlier connections.
+  let [handshakes, beforeNextTurn] = [0, Infinity];
+  tls.contextFor = () => void (handshakes++ === 0 && setImmediate(() => (beforeNextTurn = handshakes)));
+  const clients = sockets.map((socket) => connectTls({ socket, servername: "localhost", rejectUnauthorized: false }));
+  await Promise.all(clients.map((client) => once(client, "secureConnect")));
+  for (const client of clients) client.destroy();
+  expect(handshakes).toBe(40);
+  expect(beforeNextTurn).toBeLessThan(20);
 });
