@@ -102,8 +102,8 @@ export class DaemonPriority {
     // With cgroup v2, a service manager regards a service whose cgroup is empty as stopped.
     const stays = version === 2 && path !== "/" && readFileSync(join(root, path, "cgroup.procs"), "utf8").trim() === `${pid}`;
     const target = stays ? path : `/${daemonsCgroup}`;
-    const names = target.split("/");
-    for (let depth = 1; version === 2 && depth < names.length; depth++) {
+    const names = version === 2 ? target.split("/") : [];
+    for (let depth = 1; depth < names.length; depth++) {
       const file = join(root, ...names.slice(0, depth), "cgroup.subtree_control");
       // In a cgroup that has processes, this fails, whereas `+cpu` alone would make its children unusable.
       writeFileSync(file, "+cpu +memory");
