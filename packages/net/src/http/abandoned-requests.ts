@@ -6,7 +6,7 @@ import type { IncomingMessage, RequestListener } from "node:http";
 import type { Socket } from "node:net";
 
 /** Node.js reads the end of a connection one iteration of the event loop after its last data. This waits for that iteration. */
-export function afterNextRead(callback: () => void): void {
+function afterNextRead(callback: () => void): void {
   setImmediate(() => setImmediate(callback));
 }
 

@@ -1,6 +1,5 @@
 import type { Socket } from "node:net";
 import { createServer, type SecureContext, type Server, type TLSSocket } from "node:tls";
-import { afterNextRead } from "../http/abandoned-requests.ts";
 import { SilentConnections } from "../http/silent-connections.ts";
 import type { FromFiles } from "./from-files.ts";
 import { describeTlsError } from "./handshake-fault.ts";
@@ -34,6 +33,9 @@ export interface HandshakeLimits {
  */
 const defaultLimits: HandshakeLimits = { handshakeMs: 30_000, waiting: 10_000 };
 
+/** The handshakes of a burst take turns with other work. A leader whose event loop they block would lose its ZooKeeper session. */
+const maxHandshakesPerTurn = 8;
+
 /** The first byte of every TLS handshake. No HTTP request starts with it. */
 const handshakeRecord = 0x16;
 
@@ -47,6 +49,8 @@ export class TlsAcceptor {
   #used: TlsMaterial;
   /** Pending handshakes, oldest first. Keyed by the peer's address and port, which the raw socket and its TLS socket share. */
   readonly #waiting = new Map<string, { readonly socket: Socket; readonly timer: NodeJS.Timeout }>();
+  /** The connections whose handshake is due, oldest first. Each function puts back the data that was read. */
+  readonly #queued = new Map<Socket, () => void>();
   /** Connections that have not sent any data yet. They may be libprocess links, which can stay silent forever. */
   readonly #silent = new SilentConnections((line) => this.#options.note(line, "idle connections"));
 
@@ -92,11 +96,9 @@ export class TlsAcceptor {
         return this.#enterPlain(socket, peer);
       }
       // The handshake is the largest cost of a client that has timed out in the backlog. A paused socket emits "end" only if its
-      // buffer is empty, so the data is put back afterwards.
-      afterNextRead(() => {
-        if (!socket.writable) return void socket.destroy();
-        restore();
-        this.#startHandshake(socket);
+      // buffer is empty, so the data is put back later. Node.js reads that end between the two immediates.
+      setImmediate(() => {
+        if (this.#queued.set(socket, restore).size === 1) setImmediate(() => this.#startQueued());
       });
     });
     if (this.#waiting.size > this.#limits.waiting) this.#evictOldest();
@@ -141,6 +143,19 @@ export class TlsAcceptor {
     socket.end(tlsRequiredResponse);
     socket.resume(); // Drain the rest of the request, or the client would not see the response.
     socket.setTimeout(rejectionTimeoutMs, () => socket.destroy());
+  }
+
+  #startQueued(): void {
+    let started = 0;
+    for (const [socket, restore] of this.#queued) {
+      if (started === maxHandshakesPerTurn) return void setImmediate(() => this.#startQueued());
+      this.#queued.delete(socket);
+      if (socket.writable) {
+        started++;
+        restore();
+        this.#startHandshake(socket);
+      } else socket.destroy();
+    }
   }
 
   #startHandshake(socket: Socket): void {
